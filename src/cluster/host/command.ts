@@ -3,15 +3,27 @@ export interface CommandResult {
   readonly stdout: string;
   readonly stderr: string;
   readonly code: number;
+  /** Why the step fails in which the command stands, whatever its script makes of the exit code. */
+  readonly complaint?: 'unknown-command' | 'unknown-option' | 'not-modelled' | 'refused';
+  /** A program that goes on in this one's place, with its input and output, and gives the exit code (`kubectl exec`). */
+  readonly exec?: { readonly host: string; readonly argv: readonly string[] };
 }
 
 /**
  * What a command waits for. `sleep` always answers true; `until` asks `poll` every `everyUs` and answers true as soon as
- * it holds, false after `timeoutUs`. `poll` runs in the kernel, outside a shell turn: no Date, no promises.
+ * it holds, false after `timeoutUs`.
  */
 export type Wait =
   | { readonly kind: 'sleep'; readonly us: number }
   | { readonly kind: 'until'; readonly poll: () => boolean; readonly everyUs: number; readonly timeoutUs: number };
+
+/** A process that an operator started on a host. */
+export interface ShellProcess {
+  readonly pid: number;
+  readonly parentPid: number;
+  readonly command: string;
+  readonly startedUs: number;
+}
 
 /** What a command may see and touch besides its arguments. */
 export interface CommandContext<Fleet> {
@@ -21,9 +33,9 @@ export interface CommandContext<Fleet> {
   readonly env: ReadonlyMap<string, string>;
   /** Wall clock of `onHost` in ms since 1970. */
   nowMs(): number;
-  /** Text of a file on `onHost` (relative paths from the working directory); null when there is none. */
-  readFile(path: string): string | null;
-  writeFile(path: string, text: string): void;
+  /** Text of a file on `host`, or `onHost` (relative paths from the working directory); null when there is none. */
+  readFile(path: string, host?: string): string | null;
+  writeFile(path: string, text: string, host?: string): void;
   /** Absolute path of a word by the shell's working directory. Without a shell, words are absolute. */
   resolvePath?(path: string): string;
   /**
@@ -31,17 +43,33 @@ export interface CommandContext<Fleet> {
    * (`--watch` and other commands without an end).
    */
   print(text: string): void;
+  /** What operators run on `onHost`, this command left out. Without a shell there is nothing. */
+  processes?(): readonly ShellProcess[];
+  /** Sends a signal to one of {@link processes}. */
+  signal?(pid: number, signal: number): void;
 }
 
 /**
  * A command of the simulated fleet: a generator that yields when it costs virtual time. The kernel runs the world until
  * the wait is over, and the command goes on. It is closed (`return`) when a timeout cuts it off, so `finally` works.
  */
-export type OperatorCommand<Fleet> = (
-  argv: readonly string[],
-  stdin: string,
-  ctx: CommandContext<Fleet>,
-) => Generator<Wait, CommandResult, boolean>;
+export interface OperatorCommand<Fleet> {
+  (argv: readonly string[], stdin: string, ctx: CommandContext<Fleet>): Generator<Wait, CommandResult, boolean>;
+  /** See {@link readingInput}. */
+  readonly readsInput?: (argv: readonly string[]) => boolean;
+}
+
+/**
+ * A command that is given all of its standard input, with those arguments for which `when` holds. Every other command
+ * gets '' and leaves the input to whoever reads next, as `while read host; do ping $host; done` needs it.
+ */
+export function readingInput<Fleet>(
+  command: OperatorCommand<Fleet>,
+  when: (argv: readonly string[]) => boolean = () => true,
+): OperatorCommand<Fleet> {
+  const copy: OperatorCommand<Fleet> = (argv, stdin, ctx) => command(argv, stdin, ctx);
+  return Object.assign(copy, { readsInput: when });
+}
 
 /** The commands of a system, by name. One that is named like a command of the shell (`rm`, `sleep`) stands before it. */
 export interface CommandTable<Fleet> {
@@ -54,4 +82,19 @@ export function ok(stdout: string): CommandResult {
 
 export function failed(code: number, stderr: string): CommandResult {
   return { stdout: '', stderr, code };
+}
+
+/** The real tool has no such option or subcommand, or cannot be called so: the runbook's mistake. */
+export function wrongUse(code: number, stderr: string): CommandResult {
+  return { ...failed(code, stderr), complaint: 'unknown-option' };
+}
+
+/** The real tool does this and ours does not: firedrill's gap. */
+export function notModelled(command: string, what: string): CommandResult {
+  return { ...failed(127, `${command}: ${what} is not modelled\n`), complaint: 'not-modelled' };
+}
+
+/** A guard of the simulated product does not let the command do its work. */
+export function refused(code: number, stderr: string): CommandResult {
+  return { ...failed(code, stderr), complaint: 'refused' };
 }

@@ -1,4 +1,4 @@
-import type { OperatorCommand } from '../command.ts';
+import { type OperatorCommand, readingInput } from '../command.ts';
 import type { HostFleet } from '../host-fleet.ts';
 import { aws } from './aws.ts';
 import { chronyc } from './chronyc.ts';
@@ -34,7 +34,7 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['dmesg', dmesg],
   ['du', du],
   ['ethtool', ethtool],
-  ['flamegraph.pl', flamegraph],
+  ['flamegraph.pl', readingInput(flamegraph)],
   ['free', free],
   ['iftop', iftop],
   ['iostat', iostat],
@@ -54,7 +54,7 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['reboot', reboot],
   ['rm', rm],
   ['smartctl', smartctl],
-  ['stackcollapse-perf.pl', stackcollapse],
+  ['stackcollapse-perf.pl', readingInput(stackcollapse)],
   ['systemctl', systemctl],
   ['tar', tar],
   ['tcpdump', tcpdump],
