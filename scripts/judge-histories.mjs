@@ -9,7 +9,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { checkHistory } from '../src/cli/check-history.ts';
+import { checkHistory } from '../src/cli/check-history/check-history.ts';
 
 const folders = process.argv.slice(2);
 if (folders.length === 0) {

@@ -10,10 +10,10 @@ import { parseArgs } from 'node:util';
 
 const built = new URL('../dist/', import.meta.url);
 const { runPool, workerEntry } = await import(`${built}campaign/pool.js`);
-const { knownNames } = await import(`${built}cli/known-names.js`);
-const { toPlan } = await import(`${built}scenarios/expand.js`);
-const { SCENARIO_ROOT } = await import(`${built}scenarios/files.js`);
-const { loadScenarios } = await import(`${built}scenarios/load.js`);
+const { knownNames } = await import(`${built}cli/scenarios/known-names.js`);
+const { toPlan } = await import(`${built}scenarios/format/expand.js`);
+const { SCENARIO_ROOT } = await import(`${built}scenarios/format/files.js`);
+const { loadScenarios } = await import(`${built}scenarios/format/load.js`);
 const { mix2 } = await import(`${built}sim/mix.js`);
 
 const { values, positionals } = parseArgs({

@@ -21,10 +21,10 @@ const built = new URL('../dist/', import.meta.url);
 const { loadRuleSet } = await import(`${built}alerts/rule-file.js`);
 const { RuleEngine } = await import(`${built}alerts/rules.js`);
 const { SeriesStore } = await import(`${built}alerts/series.js`);
-const { knownNames } = await import(`${built}cli/known-names.js`);
-const { toPlan } = await import(`${built}scenarios/expand.js`);
-const { readAlertRules, SCENARIO_ROOT } = await import(`${built}scenarios/files.js`);
-const { loadScenarios } = await import(`${built}scenarios/load.js`);
+const { knownNames } = await import(`${built}cli/scenarios/known-names.js`);
+const { toPlan } = await import(`${built}scenarios/format/expand.js`);
+const { readAlertRules, SCENARIO_ROOT } = await import(`${built}scenarios/format/files.js`);
+const { loadScenarios } = await import(`${built}scenarios/format/load.js`);
 const { runPlan } = await import(`${built}scenarios/run.js`);
 const { mix2 } = await import(`${built}sim/mix.js`);
 

@@ -20,13 +20,13 @@ import { parseArgs } from 'node:util';
 
 const built = new URL('../dist/', import.meta.url);
 const { Pool, workerEntry } = await import(`${built}campaign/pool.js`);
-const { knownNames } = await import(`${built}cli/known-names.js`);
+const { knownNames } = await import(`${built}cli/scenarios/known-names.js`);
 const { failsAsDeclared } = await import(`${built}plan/expected.js`);
-const { toPlan } = await import(`${built}scenarios/expand.js`);
+const { toPlan } = await import(`${built}scenarios/format/expand.js`);
 const { AS_BUILT } = await import(`${built}scenarios/profiles.js`);
-const { readSections, SCENARIO_ROOT } = await import(`${built}scenarios/files.js`);
+const { readSections, SCENARIO_ROOT } = await import(`${built}scenarios/format/files.js`);
 const { durationText } = await import(`${built}report/duration.js`);
-const { loadScenarios } = await import(`${built}scenarios/load.js`);
+const { loadScenarios } = await import(`${built}scenarios/format/load.js`);
 const { mix3 } = await import(`${built}sim/mix.js`);
 
 const { values, positionals } = parseArgs({

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { scenarioJsonSchema } from '../src/scenarios/schema.ts';
+import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 writeFileSync(`${root}scenarios/scenario.schema.json`, JSON.stringify(scenarioJsonSchema()));

@@ -182,9 +182,9 @@ describe('the layer test refuses', () => {
       'faults may not import cluster/vsr; see ARCHITECTURE.md',
     ],
     [
-      'src/checkers/a.ts',
-      `import { b } from '../cluster/vsr/b.ts'`,
-      'checkers may import only types of cluster/vsr; see ARCHITECTURE.md',
+      'src/cluster/vsr/properties/a.ts',
+      `import { b } from '../b.ts'`,
+      'cluster/<protocol>/properties may import only types of cluster/vsr; see ARCHITECTURE.md',
     ],
     [
       'src/report/a.ts',
@@ -210,8 +210,8 @@ describe('the layer test refuses', () => {
   it.each([
     ['src/plan/a.ts', `import type { Us } from '../sim/time.ts'`],
     ['src/plan/a.ts', `import { type Us, type Event } from '../sim/time.ts'`],
-    ['src/checkers/a.ts', `export type { B } from '../cluster/vsr/b.ts'`],
-    ['src/checkers/kimberlite/a.ts', `import { b } from '../../cluster/kimberlite/observe.ts'`],
+    ['src/cluster/vsr/properties/a.ts', `export type { B } from '../b.ts'`],
+    ['src/cluster/vsr/properties/a.ts', `import { b } from '../observe.ts'`],
     [
       'src/cluster/kimberlite/a.ts',
       `import '../vsr/b.ts'; import '../storage/b.ts'; import './c.ts'; import '../system.ts'`,

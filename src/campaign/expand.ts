@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { FAULT_KINDS } from '../faults/kind-table.ts';
 import type { RunPlan, Variant } from '../plan/plan.ts';
-import { toPlan } from '../scenarios/expand.ts';
-import { SCENARIO_ROOT } from '../scenarios/files.ts';
-import { loadScenarioFile } from '../scenarios/load.ts';
+import { toPlan } from '../scenarios/format/expand.ts';
+import { SCENARIO_ROOT } from '../scenarios/format/files.ts';
+import { loadScenarioFile } from '../scenarios/format/load.ts';
 import type { RangeSource } from './engine.ts';
 import { DEFAULT_STRATEGY, strategyOf } from './strategy.ts';
 

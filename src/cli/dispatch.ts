@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { isUserError } from '../plan/user-error.ts';
-import type { Versions } from './bundle.ts';
+import type { Versions } from './bundles/bundle.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
 import type { Engine } from './engine.ts';
 import { EXIT } from './exit-codes.ts';
-import type { CommandOutput } from './output.ts';
+import type { CommandOutput } from './terminal/output.ts';
 
 /** Reads the argument list, runs the command and returns the exit code. Nothing that goes wrong leaves as an exception. */
 export async function dispatch(argv: readonly string[], out: CommandOutput): Promise<number> {
@@ -46,53 +46,53 @@ async function runCommand(command: Command, out: CommandOutput, versions: Versio
   if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
   switch (command.name) {
     case 'list':
-      return (await import('./commands/list.ts')).list(command.options, out, await engine(versions));
+      return (await import('./list/list.ts')).list(command.options, out, await engine(versions));
     case 'explain':
-      return (await import('./commands/explain.ts')).explain(
+      return (await import('./explain/explain.ts')).explain(
         command.options,
         out,
-        (await import('./scenario-pages.ts')).ownPages(),
+        (await import('./explain/scenario-pages.ts')).ownPages(),
       );
     case 'run':
-      return (await import('./commands/run.ts')).run(command.options, out, await engine(versions));
+      return (await import('./run/run.ts')).run(command.options, out, await engine(versions));
     case 'fuzz':
-      return (await import('./commands/fuzz.ts')).fuzz(command.options, out, await engine(versions));
+      return (await import('./fuzz/fuzz.ts')).fuzz(command.options, out, await engine(versions));
     case 'replay':
-      return (await import('./commands/replay.ts')).replay(command.options, out, await engine(versions));
+      return (await import('./replay/replay.ts')).replay(command.options, out, await engine(versions));
     case 'tui':
-      return (await import('./commands/tui.ts')).tui(command.options, out, await engine(versions), {
+      return (await import('./tui/tui.ts')).tui(command.options, out, await engine(versions), {
         stdin: process.stdin,
         stdout: process.stdout,
         variables: process.env,
       });
     case 'shrink':
-      return (await import('./commands/shrink.ts')).shrinkBundle(command.options, out, await engine(versions));
+      return (await import('./shrink/shrink.ts')).shrinkBundle(command.options, out, await engine(versions));
     case 'report':
-      return (await import('./commands/report.ts')).report(
+      return (await import('./report/report.ts')).report(
         command.options,
         out,
         await engine(versions),
-        (await import('./scenario-pages.ts')).ownPages(),
+        (await import('./explain/scenario-pages.ts')).ownPages(),
       );
     case 'gate':
-      return (await import('./commands/gate.ts')).gate(
+      return (await import('./gate/gate.ts')).gate(
         command.options,
         out,
         await engine(versions),
-        (await import('./scenario-pages.ts')).ownPages(),
+        (await import('./explain/scenario-pages.ts')).ownPages(),
       );
     case 'mutants':
-      return (await import('./commands/mutants.ts')).mutants(command.options, out, await engine(versions));
+      return (await import('./mutants/mutants.ts')).mutants(command.options, out, await engine(versions));
     case 'bench':
-      return (await import('./commands/bench.ts')).bench(command.options, out);
+      return (await import('./bench/bench.ts')).bench(command.options, out);
     case 'check-history':
-      return (await import('./check-history.ts')).checkHistory(command.options, out);
+      return (await import('./check-history/check-history.ts')).checkHistory(command.options, out);
     case 'corpus':
-      return (await import('./commands/corpus.ts')).corpus(command.options, out, await engine(versions));
+      return (await import('./corpus/corpus.ts')).corpus(command.options, out, await engine(versions));
     case 'bisect':
-      return (await import('./commands/bisect.ts')).bisect(command.options, out);
+      return (await import('./bisect/bisect.ts')).bisect(command.options, out);
     case 'worker':
-      return (await import('./commands/worker.ts')).worker(command.options, out, await engine(versions));
+      return (await import('./worker/worker.ts')).worker(command.options, out, await engine(versions));
   }
 }
 

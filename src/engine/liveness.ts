@@ -1,6 +1,6 @@
-import type { Machine } from '../sim/machine.ts';
+import type { Machine } from '../sim/host/machine.ts';
 import { DOMAIN, mix2, mix3 } from '../sim/mix.ts';
-import { isolateOne } from '../sim/partition.ts';
+import { isolateOne } from '../sim/network/partition.ts';
 import type { Us } from '../sim/time.ts';
 import type { Engine } from './engine.ts';
 

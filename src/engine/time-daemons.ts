@@ -1,4 +1,4 @@
-import type { Machine } from '../sim/machine.ts';
+import type { Machine } from '../sim/host/machine.ts';
 import type { World } from '../sim/world.ts';
 
 /** Control number of a time daemon's poll; the second number is its host. */

@@ -1,5 +1,5 @@
+import type { Machine } from '../sim/host/machine.ts';
 import type { FaultClass, LedgerEntry } from '../sim/ledger.ts';
-import type { Machine } from '../sim/machine.ts';
 import type { FaultSurface, Zone, ZoneName } from './surface.ts';
 
 /** One unit of a zone that is damaged, or that an fsync lied about and a power loss would damage. */

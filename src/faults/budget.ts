@@ -1,6 +1,6 @@
 import type { BudgetMode, FaultPlan } from '../plan/plan.ts';
+import type { Machine } from '../sim/host/machine.ts';
 import type { FaultClass } from '../sim/ledger.ts';
-import type { Machine } from '../sim/machine.ts';
 import type { Us } from '../sim/time.ts';
 import { Atlas, isJournal, type OpenDamage } from './atlas.ts';
 import { faultKind, numberParam } from './kinds.ts';

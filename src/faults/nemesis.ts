@@ -1,5 +1,5 @@
 import type { FaultPlan } from '../plan/plan.ts';
-import type { Machine } from '../sim/machine.ts';
+import type { Machine } from '../sim/host/machine.ts';
 import { mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';

@@ -1,4 +1,4 @@
-import type { FsyncFailure } from '../sim/disk-sync-faults.ts';
+import type { FsyncFailure } from '../sim/disk/sync-faults.ts';
 import { fired, type Outcome, type Strike } from './strike.ts';
 import type { ZoneName } from './surface.ts';
 

@@ -1,4 +1,4 @@
-import type { Machine } from '../sim/machine.ts';
+import type { Machine } from '../sim/host/machine.ts';
 import { fired, later, type Outcome, refused, type Strike } from './strike.ts';
 
 /** Ends a process as {@link Machine.stop} does; a paused host goes on first, so that its clocks do not stay stopped. */

@@ -1,5 +1,5 @@
-import { DiskBurst } from '../sim/disk-burst.ts';
-import type { HostJob } from '../sim/host-jobs.ts';
+import { DiskBurst } from '../sim/disk/burst.ts';
+import type { HostJob } from '../sim/host/jobs.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import { fired, type Outcome, type Strike } from './strike.ts';
 

@@ -1,5 +1,5 @@
-import type { DirectedLink, LinkOptions } from '../sim/link.ts';
-import { bridge, isolateOne, majorityMinority, oneWay, ring, symmetric } from '../sim/partition.ts';
+import type { DirectedLink, LinkOptions } from '../sim/network/link.ts';
+import { bridge, isolateOne, majorityMinority, oneWay, ring, symmetric } from '../sim/network/partition.ts';
 import { fired, type Outcome, refused, type Strike } from './strike.ts';
 
 type Direction = 'both' | 'in' | 'out';

@@ -1,6 +1,6 @@
-import type { LinkOptions } from '../sim/link.ts';
+import type { LinkOptions } from '../sim/network/link.ts';
+import type { WayPart } from '../sim/network/topology.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
-import type { WayPart } from '../sim/topology.ts';
 import { fired, type Outcome, Strike } from './strike.ts';
 import { losePower } from './strike-host.ts';
 import { linksOf } from './strike-network.ts';

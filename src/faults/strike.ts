@@ -1,6 +1,6 @@
 import type { FaultPlan } from '../plan/plan.ts';
-import type { Disk } from '../sim/disk.ts';
-import type { Machine } from '../sim/machine.ts';
+import type { Disk } from '../sim/disk/disk.ts';
+import type { Machine } from '../sim/host/machine.ts';
 import { DOMAIN, mix3 } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';

@@ -9,7 +9,7 @@ import {
   type WorkloadPlan,
 } from '../plan/plan.ts';
 import { PERFECT_CLOCK } from '../sim/clock.ts';
-import { DISK_DEFAULT } from '../sim/disk-options.ts';
+import { DISK_DEFAULT } from '../sim/disk/options.ts';
 import { type Stream, stream } from '../sim/random.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { FaultKindName } from './kind-table.ts';

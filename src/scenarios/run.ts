@@ -7,7 +7,7 @@ import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
 import { Decisions, type TakenDecision } from '../sim/decisions.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import { systemOf } from '../systems/registry.ts';
-import { runScenario } from './scenario-run.ts';
+import { runScenario } from './rehearsal/scenario-run.ts';
 import type { Watcher } from './watcher.ts';
 
 /** What a run is asked to do beside its plan. */

@@ -1,7 +1,7 @@
 import type { Simulation } from '../cluster/kimberlite/subject/simulation.ts';
 import type { CommandRecord } from '../plan/result.ts';
 import type { CommandTable, OperatorCommand } from './command.ts';
-import type { Monitor } from './monitor.ts';
+import type { Monitor } from './rehearsal/monitor.ts';
 
 /**
  * Looks on while a plan runs, for recordings. It is told when the parts of a run exist and may read all of them; it must

@@ -1,6 +1,6 @@
 import type { DiskOp, Message } from './api.ts';
 import { EVENT } from './core.ts';
-import type { Deferred } from './host-journal.ts';
+import type { Deferred } from './host/journal.ts';
 import type { World } from './world.ts';
 
 /**

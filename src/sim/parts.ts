@@ -1,12 +1,12 @@
 import type { ProcessFactory } from './api.ts';
 import { Clock, type ClockOptions } from './clock.ts';
 import type { WorldCore } from './core.ts';
-import { Disk, type DiskOptions } from './disk.ts';
+import { Disk, type DiskOptions } from './disk/disk.ts';
 import { EventQueue } from './event-queue.ts';
+import { Machine } from './host/machine.ts';
 import { Ledger } from './ledger.ts';
-import type { LinkOptions } from './link.ts';
-import { Machine } from './machine.ts';
-import { Network } from './network.ts';
+import type { LinkOptions } from './network/link.ts';
+import { Network } from './network/network.ts';
 import type { World } from './world.ts';
 
 /**

@@ -2,18 +2,18 @@ import type { DiskOp, LogLevel, Message, ProcessAssertion, ProcessFactory } from
 import type { ClockOptions } from './clock.ts';
 import { EVENT, type WorldCore } from './core.ts';
 import type { Decisions } from './decisions.ts';
-import type { DiskOptions } from './disk.ts';
+import type { DiskOptions } from './disk/disk.ts';
 import type { EventQueue } from './event-queue.ts';
-import type { JournalLine, StopCause } from './host-journal.ts';
+import type { JournalLine, StopCause } from './host/journal.ts';
+import type { Machine } from './host/machine.ts';
 import type { Ledger } from './ledger.ts';
-import type { LinkOptions } from './link.ts';
-import type { Machine } from './machine.ts';
 import { DOMAIN, hi32, mix3 } from './mix.ts';
-import type { Network } from './network.ts';
+import type { LinkOptions } from './network/link.ts';
+import type { Network } from './network/network.ts';
+import { Topology } from './network/topology.ts';
 import { HONEST_PARTS, type WorldParts } from './parts.ts';
 import { Scheduling, type SchedulingOptions } from './scheduling.ts';
 import type { Us } from './time.ts';
-import { Topology } from './topology.ts';
 import { RECORD, Trace } from './trace.ts';
 
 /** One host of a world to be built. */

@@ -11,7 +11,7 @@ import { serveQueue } from '../../src/campaign/bullmq/worker-bullmq.ts';
 import type { CampaignEngine, RangeJob } from '../../src/campaign/engine.ts';
 import { LocalEngine } from '../../src/campaign/engine-local.ts';
 import { type PoolRun, workerEntry } from '../../src/campaign/pool.ts';
-import { worker } from '../../src/cli/commands/worker.ts';
+import { worker } from '../../src/cli/worker/worker.ts';
 import { fakeEngine, fakeWorker, listen } from '../cli/kit.ts';
 import { samplePlan, sampleResult } from '../support/sample-plan.ts';
 import { HAS_REDIS, OWN_BUILD, PrivateRedis } from './redis-kit.ts';

@@ -1,7 +1,7 @@
 /** `firedrill fuzz` over the fake engine, as a process that a test can kill: node fuzz-child.ts <arguments>. */
 import { readCommandLine } from '../../src/cli/command-line.ts';
-import { fuzz } from '../../src/cli/commands/fuzz.ts';
-import { processOutput } from '../../src/cli/output.ts';
+import { fuzz } from '../../src/cli/fuzz/fuzz.ts';
+import { processOutput } from '../../src/cli/terminal/output.ts';
 import { fakeEngine } from '../cli/kit.ts';
 
 const line = await readCommandLine(['fuzz', ...process.argv.slice(2)], '9.9.9');

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { GroundTruth } from '../../src/checkers/property.ts';
-import { StandbyNoVote } from '../../src/checkers/standby-no-vote.ts';
-import { VoterTable } from '../../src/checkers/voters.ts';
 import type { Prepare } from '../../src/cluster/storage/prepare.ts';
 import { draft, seal } from '../../src/cluster/vsr/message.ts';
+import { StandbyNoVote } from '../../src/cluster/vsr/properties/membership/standby-no-vote.ts';
+import { VoterTable } from '../../src/cluster/vsr/properties/membership/voters.ts';
+import type { GroundTruth } from '../../src/cluster/vsr/properties/property.ts';
 import { changeMembership } from '../../src/cluster/vsr/reconfiguration.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { TestCluster } from '../support/cluster-dsl.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { WORKLOADS } from '../../src/cli/bench-workloads.ts';
-import { bench } from '../../src/cli/commands/bench.ts';
+import { bench } from '../../src/cli/bench/bench.ts';
+import { WORKLOADS } from '../../src/cli/bench/workloads.ts';
 import { listen } from './kit.ts';
 
 it('an unknown workload is refused before anything is measured, with the names that there are', async () => {

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { readAttestation } from '../../src/cli/gate-attestation.ts';
-import { readGateInputs } from '../../src/cli/gate-inputs.ts';
-import { ownScenarios } from '../../src/cli/own-scenarios.ts';
-import type { ReportContext } from '../../src/cli/report-context.ts';
+import { readAttestation } from '../../src/cli/gate/attestation.ts';
+import { readGateInputs } from '../../src/cli/gate/inputs.ts';
+import type { ReportContext } from '../../src/cli/report/context.ts';
+import { ownScenarios } from '../../src/cli/scenarios/own-scenarios.ts';
 import { ROOT } from '../tidy/source.ts';
 
 interface Step {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { explain } from '../../src/cli/commands/explain.ts';
-import { ownPages } from '../../src/cli/scenario-pages.ts';
+import { explain } from '../../src/cli/explain/explain.ts';
+import { ownPages } from '../../src/cli/explain/scenario-pages.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
 import { faultWords } from '../../src/report/fault-words.ts';
 import { listen } from './kit.ts';

@@ -1,7 +1,7 @@
 import type { RunPlanFunction } from '../../src/campaign/worker-protocol.ts';
 import type { Engine } from '../../src/cli/engine.ts';
-import type { CommandOutput } from '../../src/cli/output.ts';
-import type { ScenarioEntry, ScenarioSource } from '../../src/cli/scenario-source.ts';
+import type { ScenarioEntry, ScenarioSource } from '../../src/cli/scenarios/scenario-source.ts';
+import type { CommandOutput } from '../../src/cli/terminal/output.ts';
 import type { ExpectedFailure, RunPlan, Variant } from '../../src/plan/plan.ts';
 import { fakeRunPlan } from '../campaign/fake-run.ts';
 import { samplePlan } from '../support/sample-plan.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkPlanNames, knownNames } from '../../src/cli/known-names.ts';
+import { checkPlanNames, knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { Outlet } from '../../src/cli/output.ts';
+import { Outlet } from '../../src/cli/terminal/output.ts';
 import { isUserError } from '../../src/plan/user-error.ts';
 
 /** A stream that refuses with an error code: while it is written to, or a moment later. */

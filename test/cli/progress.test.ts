@@ -1,10 +1,10 @@
 import { render } from 'ink-testing-library';
 import { createElement } from 'react';
 import { describe, expect, it, vi } from 'vitest';
-import { canDraw, wantsColour } from '../../src/cli/output.ts';
-import { lineProgress, progressOn } from '../../src/cli/progress.ts';
-import { LinesView } from '../../src/cli/progress-ink.ts';
-import { runLines } from '../../src/cli/progress-text.ts';
+import { canDraw, wantsColour } from '../../src/cli/terminal/output.ts';
+import { lineProgress, progressOn } from '../../src/cli/terminal/progress.ts';
+import { LinesView } from '../../src/cli/terminal/progress-ink.ts';
+import { runLines } from '../../src/cli/terminal/progress-text.ts';
 import { listen } from './kit.ts';
 
 describe('progress', () => {

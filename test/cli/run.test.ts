@@ -2,10 +2,10 @@ import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { readBundle } from '../../src/cli/bundle.ts';
+import { readBundle } from '../../src/cli/bundles/bundle.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
-import { list } from '../../src/cli/commands/list.ts';
-import { type RunCommandOptions, run } from '../../src/cli/commands/run.ts';
+import { list } from '../../src/cli/list/list.ts';
+import { type RunCommandOptions, run } from '../../src/cli/run/run.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { FOLDER_KEY } from '../campaign/fake-run.ts';
 import { samplePlan } from '../support/sample-plan.ts';

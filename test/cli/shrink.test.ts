@@ -2,13 +2,13 @@ import { lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundleOf, readBundle, writeBundle } from '../../src/cli/bundle.ts';
-import { type ShrinkCommandOptions, shrinkBundle } from '../../src/cli/commands/shrink.ts';
+import { bundleOf, readBundle, writeBundle } from '../../src/cli/bundles/bundle.ts';
 import { EXIT } from '../../src/cli/exit-codes.ts';
-import { scenarioPathPlans } from '../../src/cli/scenario-path.ts';
+import { scenarioPathPlans } from '../../src/cli/scenarios/scenario-path.ts';
+import { type ShrinkCommandOptions, shrinkBundle } from '../../src/cli/shrink/shrink.ts';
 import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { readPlanScenario } from '../../src/scenarios/plan-scenario.ts';
+import { readPlanScenario } from '../../src/scenarios/format/plan-scenario.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { fakeEngine, listen } from './kit.ts';
 

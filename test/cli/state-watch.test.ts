@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { StateWatch } from '../../src/cli/state-watch.ts';
+import { StateWatch } from '../../src/cli/recording/state-watch.ts';
 import type { Prepare } from '../../src/cluster/storage/prepare.ts';
 
 const entry = (op: number, client: number): Prepare =>

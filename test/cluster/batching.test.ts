@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { BackgroundLoad, Backlog } from '../../src/cluster/kimberlite/background-load.ts';
+import { BackgroundLoad, Backlog } from '../../src/cluster/kimberlite/load/background-load.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { Rig } from './commands/kit.ts';
 

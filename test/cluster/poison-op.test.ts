@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { KIMBERLITE_OPERATION, KimberliteMachine } from '../../src/cluster/kimberlite/machine.ts';
-import { PoisonOp } from '../../src/cluster/kimberlite/poison-op.ts';
+import { KIMBERLITE_OPERATION, KimberliteMachine } from '../../src/cluster/kimberlite/server/machine.ts';
+import { PoisonOp } from '../../src/cluster/kimberlite/server/poison-op.ts';
 import type { Prepare } from '../../src/cluster/storage/prepare.ts';
 
 const SUM = { a: 1, b: 2, c: 3, d: 4 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ReadService } from '../../src/cluster/kimberlite/read-service.ts';
+import { ReadService } from '../../src/cluster/kimberlite/server/read-service.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { Rig } from './commands/kit.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { KIMBERLITE_OPERATION, KimberliteMachine } from '../../src/cluster/kimberlite/machine.ts';
+import { KIMBERLITE_OPERATION, KimberliteMachine } from '../../src/cluster/kimberlite/server/machine.ts';
 import type { Prepare } from '../../src/cluster/storage/prepare.ts';
 import { operationBody } from '../../src/cluster/vsr/client.ts';
 import { Sessions } from '../../src/cluster/vsr/sessions.ts';

@@ -5,8 +5,8 @@ import type { FaultSurface } from '../../src/faults/surface.ts';
 import type { FaultPlan, Target, Trigger } from '../../src/plan/plan.ts';
 import type { DiskOp, Host, Message, Process } from '../../src/sim/api.ts';
 import { PERFECT_CLOCK } from '../../src/sim/clock.ts';
-import { DISK_DEFAULT } from '../../src/sim/disk-options.ts';
-import type { Machine } from '../../src/sim/machine.ts';
+import { DISK_DEFAULT } from '../../src/sim/disk/options.ts';
+import type { Machine } from '../../src/sim/host/machine.ts';
 import { World } from '../../src/sim/world.ts';
 
 export const SLOTS = 16;

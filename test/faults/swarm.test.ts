@@ -3,7 +3,7 @@ import { faultKind, validateFault } from '../../src/faults/kinds.ts';
 import { healthyPlan, swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
-import { checkLinkOptions } from '../../src/sim/link.ts';
+import { checkLinkOptions } from '../../src/sim/network/link.ts';
 
 const SEEDS = 500;
 const plans: RunPlan[] = [];

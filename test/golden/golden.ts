@@ -1,5 +1,5 @@
-import { traceHostName } from '../../src/cli/host-names.ts';
-import { traceLine } from '../../src/cli/trace-lines.ts';
+import { traceHostName } from '../../src/cli/recording/host-names.ts';
+import { traceLine } from '../../src/cli/recording/trace-lines.ts';
 import { healthyPlan, swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { traceTable } from '../../src/report/trace-table.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { HistoryRecorder } from '../../src/checkers/history-recorder.ts';
 import type { Prepare } from '../../src/cluster/storage/prepare.ts';
+import { HistoryRecorder } from '../../src/cluster/vsr/properties/clients/history-recorder.ts';
 import { readHistory } from '../../src/histories/formats/history-file.ts';
 import { NEVER_RETURNED } from '../../src/histories/sequential-model.ts';
 

@@ -1,5 +1,5 @@
-import { detailOfTrace } from '../../src/cli/report-detail.ts';
-import { traceRun } from '../../src/cli/trace-of-run.ts';
+import { traceRun } from '../../src/cli/recording/trace-of-run.ts';
+import { detailOfTrace } from '../../src/cli/report/detail.ts';
 import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { ReportModel, ReportScenario } from '../../src/report/model.ts';
 import type { TraceEntry } from '../../src/report/trace-model.ts';

@@ -1,6 +1,6 @@
 import { gunzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { htmlReport } from '../../src/cli/report-html.ts';
+import { htmlReport } from '../../src/cli/report/html.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { documentRun, HOSTILE, modelOf } from '../report/export-model.ts';
 import { CHROMIUM, inChromium, soon } from './browser.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readPlan } from '../../src/plan/plan-file.ts';
-import { LINK_OPTION_MAX } from '../../src/sim/link.ts';
+import { LINK_OPTION_MAX } from '../../src/sim/network/link.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 
 /** The sample as parsed JSON, with one place changed. */

@@ -8,7 +8,7 @@ import {
   LIMITS_DEFAULT,
   LINK_DEFAULT,
   WORKLOAD_DEFAULT,
-} from '../../src/scenarios/defaults.ts';
+} from '../../src/scenarios/format/defaults.ts';
 
 const us = fc.nat(2 ** 31 - 1);
 const word = fc.stringMatching(/^[a-z][a-z0-9.:-]{0,12}$/);

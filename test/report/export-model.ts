@@ -1,5 +1,5 @@
-import { runOfDocument } from '../../src/cli/report-run.ts';
-import { SignatureSums } from '../../src/cli/report-signatures.ts';
+import { runOfDocument } from '../../src/cli/report/run.ts';
+import { SignatureSums } from '../../src/cli/report/signatures.ts';
 import type { ReportModel, ReportRun } from '../../src/report/model.ts';
 import { REPORT_VERSION } from '../../src/report/model.ts';
 import { ReportSums } from '../../src/report/report-sums.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { columnsFor } from '../../src/cli/output.ts';
+import { columnsFor } from '../../src/cli/terminal/output.ts';
 import { fittedTable, wrappedCell } from '../../src/report/fitted-table.ts';
 import { painter } from '../../src/report/paint.ts';
 

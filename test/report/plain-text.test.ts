@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { printable } from '../../src/cli/output.ts';
+import { printable } from '../../src/cli/terminal/output.ts';
 import { painter } from '../../src/report/paint.ts';
 import { plainText } from '../../src/report/plain-text.ts';
 

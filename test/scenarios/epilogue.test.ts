@@ -3,7 +3,7 @@ import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation
 import { coldRestart } from '../../src/engine/cold-restart.ts';
 import { heal } from '../../src/engine/liveness.ts';
 import { healthyPlan } from '../../src/faults/swarm.ts';
-import type { Machine } from '../../src/sim/machine.ts';
+import type { Machine } from '../../src/sim/host/machine.ts';
 import { clearSectors } from '../support/clear-sectors.ts';
 import { honestSimulation } from '../support/simulation.ts';
 

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { planText, readPlanText } from '../../src/plan/read.ts';
-import { ScenarioError } from '../../src/scenarios/diagnostics.ts';
-import { toPlan } from '../../src/scenarios/expand.ts';
-import { readScenario } from '../../src/scenarios/read.ts';
-import type { Scenario } from '../../src/scenarios/schema.ts';
+import { ScenarioError } from '../../src/scenarios/format/diagnostics.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { readScenario } from '../../src/scenarios/format/read.ts';
+import type { Scenario } from '../../src/scenarios/format/schema.ts';
 
 const TEXT = readFileSync(new URL('./example.yaml.txt', import.meta.url), 'utf8');
 

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/known-names.ts';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { INCIDENT_REPORTS } from '../../src/cluster/kimberlite/commands/incident-report.ts';
-import { fieldText, type IncidentFacts, type IncidentReport } from '../../src/cluster/kimberlite/incident.ts';
+import { fieldText, type IncidentFacts, type IncidentReport } from '../../src/cluster/kimberlite/fleet/incident.ts';
 import { reportProblems } from '../../src/cluster/kimberlite/judges/incident-audit.ts';
 import type { Variant } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { toPlan } from '../../src/scenarios/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/files.ts';
-import { loadScenarios } from '../../src/scenarios/load.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
+import { loadScenarios } from '../../src/scenarios/format/load.ts';
+import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import type { Scenario } from '../../src/scenarios/schema.ts';
 
 const FACTS: IncidentFacts = {
   scenario: 'pir-template-generated',

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { SeriesStore } from '../../src/alerts/series.ts';
-import { knownNames } from '../../src/cli/known-names.ts';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
-import { toPlan } from '../../src/scenarios/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/files.ts';
-import { loadScenarios } from '../../src/scenarios/load.ts';
-import type { Monitor } from '../../src/scenarios/monitor.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
+import { loadScenarios } from '../../src/scenarios/format/load.ts';
+import type { Scenario } from '../../src/scenarios/format/schema.ts';
+import type { Monitor } from '../../src/scenarios/rehearsal/monitor.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import type { Scenario } from '../../src/scenarios/schema.ts';
 import { SECOND } from '../../src/sim/time.ts';
 import { query } from '../alerts/kit.ts';
 

@@ -5,7 +5,7 @@ import { SUPERBLOCK_COPIES, SUPERBLOCK_COPY_BYTES } from '../../src/cluster/vsr/
 import { judgeStuck } from '../../src/engine/drawn-run.ts';
 import { healthyPlan } from '../../src/faults/swarm.ts';
 import type { ClusterPlan } from '../../src/plan/plan.ts';
-import type { Machine } from '../../src/sim/machine.ts';
+import type { Machine } from '../../src/sim/host/machine.ts';
 import { clearSectors } from '../support/clear-sectors.ts';
 import { honestSimulation } from '../support/simulation.ts';
 

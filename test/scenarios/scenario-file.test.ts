@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { diagnosticText, ScenarioError } from '../../src/scenarios/diagnostics.ts';
-import { loadScenarioFile, loadScenarios } from '../../src/scenarios/load.ts';
-import { readScenario } from '../../src/scenarios/read.ts';
-import { scenarioJsonSchema } from '../../src/scenarios/schema.ts';
+import { diagnosticText, ScenarioError } from '../../src/scenarios/format/diagnostics.ts';
+import { loadScenarioFile, loadScenarios } from '../../src/scenarios/format/load.ts';
+import { readScenario } from '../../src/scenarios/format/read.ts';
+import { scenarioJsonSchema } from '../../src/scenarios/format/schema.ts';
 
 const EXAMPLE = readFileSync(new URL('./example.yaml.txt', import.meta.url), 'utf8');
 const KNOWN = {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/known-names.ts';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { OperatorPlan, OperatorStep, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { toPlan } from '../../src/scenarios/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/files.ts';
-import { loadScenarios } from '../../src/scenarios/load.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
+import { loadScenarios } from '../../src/scenarios/format/load.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 
 /** The rehearsal whose last step reverts the emergency setting, with that step changed or left out. */

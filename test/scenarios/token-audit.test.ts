@@ -6,7 +6,7 @@ import {
   TOKEN_KEYS,
   TOKEN_SPEND,
   tokenText,
-} from '../../src/cluster/kimberlite/support-tokens.ts';
+} from '../../src/cluster/kimberlite/server/support-tokens.ts';
 import { HOUR, SECOND } from '../../src/sim/time.ts';
 
 const T = 'kst-1-1770400000';

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/known-names.ts';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { isExpected } from '../../src/plan/expected.ts';
 import type { RunPlan, Variant } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { planWithout } from '../../src/plan/without.ts';
-import { toPlan } from '../../src/scenarios/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/files.ts';
-import { loadScenarios } from '../../src/scenarios/load.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
+import { loadScenarios } from '../../src/scenarios/format/load.ts';
+import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import type { Scenario } from '../../src/scenarios/schema.ts';
 
 const SEED = 3;
 

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/known-names.ts';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
 import { MUTANT_FIRED } from '../../src/engine/marks.ts';
 import { stormPlan } from '../../src/faults/storms.ts';
 import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { toPlan } from '../../src/scenarios/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/files.ts';
-import { loadScenarios } from '../../src/scenarios/load.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
+import { loadScenarios } from '../../src/scenarios/format/load.ts';
+import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import type { Scenario } from '../../src/scenarios/schema.ts';
 
 /**
  * Seeds at which each mutant was found, from `npm run mutants -- --strategy swarm --json` (field `killingSeed`). A change of the swarm or

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { EVENT } from '../../src/sim/core.ts';
-import { CpuModel } from '../../src/sim/cpu-model.ts';
+import { CpuModel } from '../../src/sim/host/cpu-model.ts';
 import { FakeCore } from './fake-core.ts';
 
 const OPTIONS = { cores: 1, memoryBytes: 1_000_000, eventUs: 1_000, applyUs: 0, quantumUs: 10_000 };

@@ -1,7 +1,7 @@
-import { Attempts } from '../../src/sim/attempts.ts';
 import { EVENT } from '../../src/sim/core.ts';
-import type { LinkOptions } from '../../src/sim/link.ts';
-import type { Machine } from '../../src/sim/machine.ts';
+import type { Machine } from '../../src/sim/host/machine.ts';
+import { Attempts } from '../../src/sim/network/attempts.ts';
+import type { LinkOptions } from '../../src/sim/network/link.ts';
 import type { World } from '../../src/sim/world.ts';
 
 /** What was decided in a run, by the key of R20, in a form that can be compared between runs. */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DiskOp } from '../../src/sim/api.ts';
-import { digestBytes } from '../../src/sim/disk-digest.ts';
+import { digestBytes } from '../../src/sim/disk/digest.ts';
 import { drain } from '../support/core.ts';
 import { bench, filled, prepared, readNow, syncNow, writeNow } from '../support/disk.ts';
 

@@ -2,9 +2,9 @@ import type { Message } from '../../src/sim/api.ts';
 import { EVENT, type WorldCore } from '../../src/sim/core.ts';
 import { EventQueue } from '../../src/sim/event-queue.ts';
 import { Ledger } from '../../src/sim/ledger.ts';
-import type { LinkOptions } from '../../src/sim/link.ts';
 import { DOMAIN, hi32, mix3 } from '../../src/sim/mix.ts';
-import { Network } from '../../src/sim/network.ts';
+import type { LinkOptions } from '../../src/sim/network/link.ts';
+import { Network } from '../../src/sim/network/network.ts';
 import type { Us } from '../../src/sim/time.ts';
 import { Trace } from '../../src/sim/trace.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { HostMemory } from '../../src/sim/host-memory.ts';
-import { HostThreads } from '../../src/sim/host-threads.ts';
+import { HostMemory } from '../../src/sim/host/memory.ts';
+import { HostThreads } from '../../src/sim/host/threads.ts';
 import { FakeCore } from './fake-core.ts';
 
 const SERVER = { owner: 'server', command: 'server', symbol: 'server::scan' } as const;

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Message } from '../../src/sim/api.ts';
-import { ATTEMPT_WINDOW, Attempts } from '../../src/sim/attempts.ts';
 import { EVENT } from '../../src/sim/core.ts';
-import type { LinkOptions } from '../../src/sim/link.ts';
-import type { Network } from '../../src/sim/network.ts';
+import { ATTEMPT_WINDOW, Attempts } from '../../src/sim/network/attempts.ts';
+import type { LinkOptions } from '../../src/sim/network/link.ts';
+import type { Network } from '../../src/sim/network/network.ts';
 import { calmNetwork, drain, FakeCore, messageOf } from './fake-core.ts';
 
 const ROUGH: Partial<LinkOptions> = {

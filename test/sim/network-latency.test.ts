@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { latencyUs, TAIL_1024 } from '../../src/sim/latency.ts';
-import { LINK_OPTION_MAX } from '../../src/sim/link.ts';
 import { DOMAIN, mix1 } from '../../src/sim/mix.ts';
+import { LINK_OPTION_MAX } from '../../src/sim/network/link.ts';
 
 test('the quantiles are those of the exponential distribution', () => {
   for (let index = 0; index < 256; index++) {

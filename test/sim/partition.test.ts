@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { DirectedLink } from '../../src/sim/link.ts';
+import type { DirectedLink } from '../../src/sim/network/link.ts';
 import {
   bridge,
   clientIsolating,
@@ -10,7 +10,7 @@ import {
   oneWay,
   ring,
   symmetric,
-} from '../../src/sim/partition.ts';
+} from '../../src/sim/network/partition.ts';
 import { calmNetwork, drain, FakeCore, messageOf } from './fake-core.ts';
 
 const SIZES = [2, 3, 4, 5, 6, 7];

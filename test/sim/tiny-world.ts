@@ -1,8 +1,8 @@
 import type { DiskOp, Host, Message, Process } from '../../src/sim/api.ts';
 import { PERFECT_CLOCK } from '../../src/sim/clock.ts';
-import { DISK_DEFAULT } from '../../src/sim/disk-options.ts';
-import type { LinkOptions } from '../../src/sim/link.ts';
-import type { Machine } from '../../src/sim/machine.ts';
+import { DISK_DEFAULT } from '../../src/sim/disk/options.ts';
+import type { Machine } from '../../src/sim/host/machine.ts';
+import type { LinkOptions } from '../../src/sim/network/link.ts';
 import { World } from '../../src/sim/world.ts';
 
 /** What a tiny process does; each part may be left out. `seen` outlives the process: it belongs to the test. */

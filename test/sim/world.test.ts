@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ProcessAssertion } from '../../src/sim/api.ts';
-import type { StopCause } from '../../src/sim/host-journal.ts';
+import type { StopCause } from '../../src/sim/host/journal.ts';
 import { RECORD } from '../../src/sim/trace.ts';
 import { note, type Script, startAll, tinyWorld } from './tiny-world.ts';
 

@@ -1,5 +1,5 @@
-import type { Directory } from '../../src/sim/disk-directory.ts';
-import type { DiskVolume } from '../../src/sim/disk-volume.ts';
+import type { Directory } from '../../src/sim/disk/directory.ts';
+import type { DiskVolume } from '../../src/sim/disk/volume.ts';
 
 /** A planted bug of the storage: durable sectors become zeroes, and no fault is to blame. */
 export function clearSectors(disk: DiskVolume, file: string, first: number, count: number): void {

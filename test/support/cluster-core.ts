@@ -1,10 +1,10 @@
-import { PropertySet } from '../../src/checkers/set.ts';
 import { KimberliteCluster } from '../../src/cluster/kimberlite/cluster.ts';
 import type { VsrClient } from '../../src/cluster/vsr/client.ts';
 import type { VsrMessage } from '../../src/cluster/vsr/message.ts';
+import { PropertySet } from '../../src/cluster/vsr/properties/set.ts';
 import type { Replica } from '../../src/cluster/vsr/replica.ts';
 import { HONEST_RULES, type Rules } from '../../src/cluster/vsr/rules.ts';
-import type { Machine } from '../../src/sim/machine.ts';
+import type { Machine } from '../../src/sim/host/machine.ts';
 import { SECOND, type Us } from '../../src/sim/time.ts';
 import { attachChecks, type ClusterOptions, ELECTION_US, KNOWN_MARKS, Relay, scenarioPlan } from './cluster-parts.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { KIMBERLITE_OPERATION, streamKey } from '../../src/cluster/kimberlite/machine.ts';
+import { KIMBERLITE_OPERATION, streamKey } from '../../src/cluster/kimberlite/server/machine.ts';
 import { operationBody } from '../../src/cluster/vsr/client.ts';
 import type { Replica } from '../../src/cluster/vsr/replica.ts';
 import { SECOND, type Us } from '../../src/sim/time.ts';

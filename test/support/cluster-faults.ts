@@ -1,7 +1,7 @@
 import type { VsrKind, VsrMessage } from '../../src/cluster/vsr/message.ts';
 import { EVENT } from '../../src/sim/core.ts';
-import type { FateRule } from '../../src/sim/network.ts';
-import { isolateOne, oneWay } from '../../src/sim/partition.ts';
+import type { FateRule } from '../../src/sim/network/network.ts';
+import { isolateOne, oneWay } from '../../src/sim/network/partition.ts';
 import { ClusterCore, type Sent } from './cluster-core.ts';
 
 export type Direction = 'both' | 'in' | 'out';

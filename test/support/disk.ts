@@ -1,5 +1,5 @@
-import { Disk } from '../../src/sim/disk.ts';
-import { DISK_DEFAULT, type DiskOptions } from '../../src/sim/disk-options.ts';
+import { Disk } from '../../src/sim/disk/disk.ts';
+import { DISK_DEFAULT, type DiskOptions } from '../../src/sim/disk/options.ts';
 import { drain, TestCore } from './core.ts';
 
 /** A disk alone in the world, with what it told about faults. */

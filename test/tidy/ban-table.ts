@@ -14,7 +14,6 @@ export const DETERMINISTIC_FOLDERS = [
   'src/cluster/',
   'src/faults/',
   'src/histories/',
-  'src/checkers/',
   'src/engine/',
 ] as const;
 

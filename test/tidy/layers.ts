@@ -21,7 +21,16 @@ const PROTOCOLS = [
   'cluster',
 ] as const;
 const CLUSTER = [...PROTOCOLS, 'cluster/<system>'] as const;
-const ABOVE_SCENARIOS = ['sim', 'plan', 'shell', ...CLUSTER, 'faults', 'histories', 'checkers', 'alerts'] as const;
+const ABOVE_SCENARIOS = [
+  'sim',
+  'plan',
+  'shell',
+  ...CLUSTER,
+  'faults',
+  'histories',
+  'cluster/<protocol>/properties',
+  'alerts',
+] as const;
 
 export const LAYERS: readonly Row[] = [
   { layer: 'sim', values: [] },
@@ -37,12 +46,12 @@ export const LAYERS: readonly Row[] = [
   { layer: 'cluster', values: ['sim', 'cluster/host', 'cluster/storage'] },
   {
     layer: 'cluster/<system>',
-    values: ['sim', 'plan', ...PROTOCOLS, 'faults', 'histories', 'checkers', 'engine'],
+    values: ['sim', 'plan', ...PROTOCOLS, 'faults', 'histories', 'cluster/<protocol>/properties', 'engine'],
   },
   { layer: 'faults', values: ['sim', 'plan'] },
   // What clients were answered, and whether an order explains it: the judge of recorded files and of runs alike.
   { layer: 'histories', values: [] },
-  { layer: 'checkers', values: ['sim', 'plan', 'histories'], types: PROTOCOLS },
+  { layer: 'cluster/<protocol>/properties', values: ['sim', 'plan', 'histories'], types: PROTOCOLS },
   { layer: 'alerts', values: ['sim', 'plan'] },
   { layer: 'engine', values: ['sim', 'plan', 'faults'] },
   { layer: 'systems', values: ['cluster/<system>'], types: ['engine'] },
@@ -51,7 +60,10 @@ export const LAYERS: readonly Row[] = [
   { layer: 'report', values: ['plan'] },
   // Browser code: scripts/build.mjs bundles it, nothing in node imports it.
   { layer: 'page', values: [], types: ['report'] },
-  { layer: 'selfcheck', values: ['sim', 'plan', ...CLUSTER, 'faults', 'histories', 'checkers', 'engine', 'scenarios'] },
+  {
+    layer: 'selfcheck',
+    values: ['sim', 'plan', ...CLUSTER, 'faults', 'histories', 'cluster/<protocol>/properties', 'engine', 'scenarios'],
+  },
   { layer: 'campaign', values: ['sim', 'plan', 'faults', 'systems', 'scenarios', 'store'] },
   { layer: 'tui', values: ['plan', 'report'] },
   {
@@ -66,7 +78,7 @@ const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;
 /** Which layers, or which of their files, may import a package. A package that is not listed is refused. */
 export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp[] }[] = [
   // Files, processes and the environment are met at the edge; scenarios reads its files and guards its shell (R22).
-  { name: /^node:/, from: [/^src\/(cli|campaign|store|tui)\//, /^src\/scenarios\/(shell|load|files)/] },
+  { name: /^node:/, from: [/^src\/(cli|campaign|store|tui)\//, /^src\/scenarios\/(shell|format\/(load|files))/] },
   // Checksums and gzip are pure functions of their bytes.
   { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|gzip)/] },
   { name: /^just-bash$/, from: [/^src\/scenarios\//] },
@@ -91,6 +103,7 @@ export function layerOf(path: string): string | undefined {
   const [, first, second, third] = path.split('/');
   if (first !== 'cluster') return second !== undefined && rows.has(first ?? '') ? first : undefined;
   if (second === undefined) return undefined;
+  if (third === 'properties' && rows.has(`cluster/${second}`)) return 'cluster/<protocol>/properties';
   return third === undefined ? 'cluster' : `cluster/${second}`;
 }
 
@@ -115,7 +128,7 @@ function judgeOwn({ from, target, kind }: Import): string | undefined {
   const layer = target.startsWith('src/') ? layerOf(target) : undefined;
   if (layer === undefined) return `${fromLayer} may not import ${target}; see ARCHITECTURE.md`;
   if (layer === fromLayer) return undefined;
-  if (fromLayer === 'checkers' && OBSERVATIONS.test(target)) return undefined;
+  if (fromLayer === 'cluster/<protocol>/properties' && OBSERVATIONS.test(target)) return undefined;
   const row = rows.get(rowOf(fromLayer));
   if (row?.values.includes(rowOf(layer))) return undefined;
   if (row?.types?.includes(rowOf(layer))) {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { RunPlan } from '../../plan/plan.ts';
-import { type Diagnostic, ScenarioError } from '../../scenarios/diagnostics.ts';
-import { readForm } from '../../scenarios/read.ts';
+import { type Diagnostic, ScenarioError } from '../../scenarios/format/diagnostics.ts';
+import { readForm } from '../../scenarios/format/read.ts';
 
 const milliseconds = (least: number, most: number) =>
   z.number({ error: 'is not a number of milliseconds' }).min(least).max(most);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { duration } from '../../scenarios/schema-values.ts';
+import { duration } from '../../scenarios/format/schema-values.ts';
 import { STRATEGIES } from '../strategy.ts';
 
 /** Verdicts that a policy may allow beside what scenarios declare. */

@@ -1,6 +1,6 @@
-import { type Diagnostic, type Located, ScenarioError } from '../../scenarios/diagnostics.ts';
-import { suggestion } from '../../scenarios/issues.ts';
-import { readForm } from '../../scenarios/read.ts';
+import { type Diagnostic, type Located, ScenarioError } from '../../scenarios/format/diagnostics.ts';
+import { suggestion } from '../../scenarios/format/issues.ts';
+import { readForm } from '../../scenarios/format/read.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */

@@ -1,5 +1,5 @@
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
-import { faultMoments } from '../../scenarios/moments.ts';
+import { faultMoments } from '../../scenarios/rehearsal/moments.ts';
 import { findingOf } from './failure.ts';
 import type { Search } from './search.ts';
 

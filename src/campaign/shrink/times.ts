@@ -1,5 +1,5 @@
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
-import { type FaultMoment, faultMoments, type MarkMoment, markMoments } from '../../scenarios/moments.ts';
+import { type FaultMoment, faultMoments, type MarkMoment, markMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { Search } from './search.ts';
 
 /** No fault strikes before the processes have come up. */

@@ -1,7 +1,7 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import type { ScenarioSource } from '../scenario-source.ts';
+import type { ScenarioSource } from '../scenarios/scenario-source.ts';
 
 /** A plan that differs in one thing, and what that is. */
 export interface Neighbour {

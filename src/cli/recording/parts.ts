@@ -1,7 +1,7 @@
 import { serverCount } from '../../cluster/kimberlite/hosts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RecordedHost, RecordedParts } from '../../tui/recording/layout.ts';
-import { traceHostName } from '../host-names.ts';
+import { traceHostName } from './host-names.ts';
 
 /** What a recording of a plan's run has to show. */
 export function partsOf(plan: RunPlan): RecordedParts {

@@ -1,9 +1,9 @@
-import type { Property } from '../../checkers/property.ts';
 import type { Simulation } from '../../cluster/kimberlite/subject/simulation.ts';
+import type { Property } from '../../cluster/vsr/properties/property.ts';
 import { labelKey } from '../../faults/targets.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { findingText } from '../../report/findings.ts';
-import type { Monitor } from '../../scenarios/monitor.ts';
+import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';
 import type { Watcher } from '../../scenarios/watcher.ts';
 import { EVENT } from '../../sim/core.ts';
 import { RECORD } from '../../sim/trace.ts';

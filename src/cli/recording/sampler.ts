@@ -1,7 +1,7 @@
 import type { Simulation } from '../../cluster/kimberlite/subject/simulation.ts';
 import type { VsrClient } from '../../cluster/vsr/client.ts';
-import type { Link } from '../../sim/link.ts';
-import type { Machine } from '../../sim/machine.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Link } from '../../sim/network/link.ts';
 import type { StateLayout } from '../../tui/recording/layout.ts';
 import { FLAG, LINK_WORDS, PROCESS_WORDS, ROLE_WORDS, STATUS_WORDS } from '../../tui/recording/words.ts';
 import type { RecordingWriter } from '../../tui/recording/writer.ts';

@@ -1,5 +1,5 @@
-import type { Disk } from '../../sim/disk.ts';
-import type { Machine } from '../../sim/machine.ts';
+import type { Disk } from '../../sim/disk/disk.ts';
+import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Wait } from './command.ts';
 import type { HostFleet } from './host-fleet.ts';

@@ -1,4 +1,4 @@
-import type { Machine } from '../../sim/machine.ts';
+import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 

@@ -1,7 +1,7 @@
 import type { DiskOp } from '../../sim/api.ts';
 import type { WorldCore } from '../../sim/core.ts';
-import type { Disk } from '../../sim/disk.ts';
-import { DISK_DEFAULT, type DiskOptions } from '../../sim/disk-options.ts';
+import type { Disk } from '../../sim/disk/disk.ts';
+import { DISK_DEFAULT, type DiskOptions } from '../../sim/disk/options.ts';
 import type { Ledger } from '../../sim/ledger.ts';
 import type { Stream } from '../../sim/random.ts';
 import { QueueCore } from './queue-core.ts';

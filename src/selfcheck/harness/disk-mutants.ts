@@ -1,6 +1,6 @@
 import type { DiskOp } from '../../sim/api.ts';
 import type { WorldCore } from '../../sim/core.ts';
-import { Disk, type DiskOptions } from '../../sim/disk.ts';
+import { Disk, type DiskOptions } from '../../sim/disk/disk.ts';
 import { Ledger, type LedgerEntry } from '../../sim/ledger.ts';
 import {
   CRASH_CACHE,

@@ -4,7 +4,7 @@ import type { Nemesis } from '../../faults/nemesis.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
 import type { BudgetMode, FaultPlan } from '../../plan/plan.ts';
 import { PERFECT_CLOCK } from '../../sim/clock.ts';
-import { DISK_DEFAULT } from '../../sim/disk-options.ts';
+import { DISK_DEFAULT } from '../../sim/disk/options.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';
 import { World } from '../../sim/world.ts';

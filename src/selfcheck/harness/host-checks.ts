@@ -1,8 +1,8 @@
 import { type Host, type Message, type Process, ProcessAssertion } from '../../sim/api.ts';
 import { type Clock, type ClockOptions, PERFECT_CLOCK } from '../../sim/clock.ts';
 import type { WorldCore } from '../../sim/core.ts';
-import { DISK_DEFAULT } from '../../sim/disk-options.ts';
-import type { Machine } from '../../sim/machine.ts';
+import { DISK_DEFAULT } from '../../sim/disk/options.ts';
+import type { Machine } from '../../sim/host/machine.ts';
 import type { WorldParts } from '../../sim/parts.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Us } from '../../sim/time.ts';

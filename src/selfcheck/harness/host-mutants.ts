@@ -1,8 +1,8 @@
 import type { Message, ProcessFactory } from '../../sim/api.ts';
 import { Clock } from '../../sim/clock.ts';
-import type { Disk } from '../../sim/disk.ts';
+import type { Disk } from '../../sim/disk/disk.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
-import { Machine } from '../../sim/machine.ts';
+import { Machine } from '../../sim/host/machine.ts';
 import { mix1 } from '../../sim/mix.ts';
 import { HONEST_PARTS, type WorldParts } from '../../sim/parts.ts';
 import type { Us } from '../../sim/time.ts';

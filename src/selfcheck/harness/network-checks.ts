@@ -1,8 +1,8 @@
 import type { Message } from '../../sim/api.ts';
 import type { WorldCore } from '../../sim/core.ts';
-import type { DirectedLink, LinkOptions } from '../../sim/link.ts';
-import type { Network } from '../../sim/network.ts';
-import { isolateOne, oneWay, symmetric } from '../../sim/partition.ts';
+import type { DirectedLink, LinkOptions } from '../../sim/network/link.ts';
+import type { Network } from '../../sim/network/network.ts';
+import { isolateOne, oneWay, symmetric } from '../../sim/network/partition.ts';
 import type { Stream } from '../../sim/random.ts';
 import { type Arrival, QueueCore } from './queue-core.ts';
 import type { Check } from './row.ts';

@@ -1,8 +1,8 @@
 import type { Message } from '../../sim/api.ts';
 import type { WorldCore } from '../../sim/core.ts';
-import type { DirectedLink, Link, LinkOptions } from '../../sim/link.ts';
 import { mix2 } from '../../sim/mix.ts';
-import { Network } from '../../sim/network.ts';
+import type { DirectedLink, Link, LinkOptions } from '../../sim/network/link.ts';
+import { Network } from '../../sim/network/network.ts';
 import { CLOG, KEYED_FATES, type NetworkMaker, OVERLAP, RATES, REACH } from './network-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 

@@ -1,6 +1,6 @@
-import { PropertySet } from '../../checkers/set.ts';
 import { groundTruth } from '../../cluster/kimberlite/subject/ground-truth.ts';
 import type { ReplicaObservation } from '../../cluster/vsr/observe.ts';
+import { PropertySet } from '../../cluster/vsr/properties/set.ts';
 import { HONEST_PARTS } from '../../sim/parts.ts';
 import { LedgerFindsAlways, LedgerNeverCleared, LedgerWithoutTimes } from './disk-mutants.ts';
 import {

@@ -1,10 +1,10 @@
 import type { DiskOp, Message } from '../../sim/api.ts';
 import { EVENT, type WorldCore } from '../../sim/core.ts';
-import type { Disk } from '../../sim/disk.ts';
+import type { Disk } from '../../sim/disk/disk.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
 import { Ledger } from '../../sim/ledger.ts';
 import { DOMAIN, hi32, mix3 } from '../../sim/mix.ts';
-import type { Network } from '../../sim/network.ts';
+import type { Network } from '../../sim/network/network.ts';
 import type { Us } from '../../sim/time.ts';
 import { Trace } from '../../sim/trace.ts';
 

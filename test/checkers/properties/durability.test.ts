@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { DurableAck } from '../../../src/checkers/durable-ack.ts';
-import { ViewFloors } from '../../../src/checkers/view-floors.ts';
+import { DurableAck } from '../../../src/cluster/vsr/properties/durability/durable-ack.ts';
+import { ViewFloors } from '../../../src/cluster/vsr/properties/durability/view-floors.ts';
 import { APPEND, CLIENT, corpus, Stage } from './stage.ts';
 
 const WRITE = { operation: APPEND, client: CLIENT } as const;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { EvidenceFirst } from '../../../src/checkers/evidence-first.ts';
+import { EvidenceFirst } from '../../../src/cluster/kimberlite/judges/evidence-first.ts';
 
 /** Plays a sequence against the property; returns the sites that it reported, with what changed the replica. */
 function judge(play: (property: EvidenceFirst) => void, judgesCorruption = false): string[] {

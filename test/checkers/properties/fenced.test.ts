@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { Fenced } from '../../../src/checkers/fenced.ts';
 import type { VsrMessage } from '../../../src/cluster/vsr/message.ts';
 import type { ReplicaObservation } from '../../../src/cluster/vsr/observe.ts';
+import { Fenced } from '../../../src/cluster/vsr/properties/views/fenced.ts';
 
 function seen(replica: number, op: number, epoch: number, more: Partial<ReplicaObservation> = {}): ReplicaObservation {
   return { replica, op, epoch, status: 'normal', mustRecover: false, ...more } as ReplicaObservation;

@@ -1,9 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { blobSum, parseRecord, recordSum, slowCrc32c } from '../../../src/checkers/disk-image.ts';
-import type { Property } from '../../../src/checkers/property.ts';
-import { PropertySet } from '../../../src/checkers/set.ts';
 import { crc32c, hash128 } from '../../../src/cluster/storage/checksum.ts';
 import { ZERO_SUM } from '../../../src/cluster/storage/prepare.ts';
+import {
+  blobSum,
+  parseRecord,
+  recordSum,
+  slowCrc32c,
+} from '../../../src/cluster/vsr/properties/durability/disk-image.ts';
+import type { Property } from '../../../src/cluster/vsr/properties/property.ts';
+import { PropertySet } from '../../../src/cluster/vsr/properties/set.ts';
 import { corpus, Stage } from './stage.ts';
 
 corpus('INV-SINGLE-INSTANCE', [

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { alwaysOn, type CheckOptions, type Checks } from '../../../src/checkers/always-on.ts';
-import type { GroundTruth } from '../../../src/checkers/property.ts';
-import { PropertySet } from '../../../src/checkers/set.ts';
 import { OPERATION, type Prepare, ZERO_SUM } from '../../../src/cluster/storage/prepare.ts';
 import { makePrepare } from '../../../src/cluster/storage/record.ts';
 import { type Draft, draft, seal, type VsrKind, type VsrMessage } from '../../../src/cluster/vsr/message.ts';
 import type { ReplicaObservation } from '../../../src/cluster/vsr/observe.ts';
+import { alwaysOn, type CheckOptions, type Checks } from '../../../src/cluster/vsr/properties/always-on.ts';
+import type { GroundTruth } from '../../../src/cluster/vsr/properties/property.ts';
+import { PropertySet } from '../../../src/cluster/vsr/properties/set.ts';
 import { Ledger } from '../../../src/sim/ledger.ts';
 
 export const APPEND = 16;

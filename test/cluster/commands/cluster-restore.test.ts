@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { diskSource, readSuperblock } from '../../../src/cluster/kimberlite/data-directory.ts';
+import { diskSource, readSuperblock } from '../../../src/cluster/kimberlite/storage/data-directory.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { Rig } from './kit.ts';
 

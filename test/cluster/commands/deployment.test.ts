@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { VersionGate } from '../../../src/checkers/version-gate.ts';
-import { releaseOfOperation } from '../../../src/cluster/kimberlite/machine.ts';
+import { releaseOfOperation } from '../../../src/cluster/kimberlite/server/machine.ts';
 import { OPERATION, ZERO_SUM } from '../../../src/cluster/storage/prepare.ts';
 import { makePrepare } from '../../../src/cluster/storage/record.ts';
 import { draft, seal } from '../../../src/cluster/vsr/message.ts';
+import { VersionGate } from '../../../src/cluster/vsr/properties/membership/version-gate.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { APPEND } from '../../checkers/properties/stage.ts';

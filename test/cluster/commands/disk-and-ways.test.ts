@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { FleetFiles } from '../../../src/cluster/kimberlite/files.ts';
-import { DiskBurst } from '../../../src/sim/disk-burst.ts';
+import { FleetFiles } from '../../../src/cluster/kimberlite/fleet/files.ts';
+import { DiskBurst } from '../../../src/sim/disk/burst.ts';
 import { MINUTE, SECOND } from '../../../src/sim/time.ts';
 import { between, Rig } from './kit.ts';
 

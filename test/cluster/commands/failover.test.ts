@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ForcedLeader } from '../../../src/cluster/kimberlite/fleet.ts';
+import type { ForcedLeader } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { between, Rig, type RigOptions } from './kit.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { FleetFiles } from '../../../src/cluster/kimberlite/files.ts';
+import { FleetFiles } from '../../../src/cluster/kimberlite/fleet/files.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { between, Rig } from './kit.ts';
 

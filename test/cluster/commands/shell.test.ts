@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { kimberliteCommands } from '../../../src/cluster/kimberlite/commands/table.ts';
-import { FleetFiles } from '../../../src/cluster/kimberlite/files.ts';
-import type { KimberliteFleet } from '../../../src/cluster/kimberlite/fleet.ts';
+import { FleetFiles } from '../../../src/cluster/kimberlite/fleet/files.ts';
+import type { KimberliteFleet } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
 import { AmbientGuard } from '../../../src/scenarios/ambient-guard.ts';
 import { OperatorShell } from '../../../src/scenarios/shell.ts';
 import { type LoadedShell, loadShell } from '../../../src/scenarios/shell-loaded.ts';
-import type { Machine } from '../../../src/sim/machine.ts';
+import type { Machine } from '../../../src/sim/host/machine.ts';
 import { Rig } from './kit.ts';
 
 let loaded: LoadedShell;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { diskSource, scanDataDirectory } from '../../../src/cluster/kimberlite/data-directory.ts';
+import { diskSource, scanDataDirectory } from '../../../src/cluster/kimberlite/storage/data-directory.ts';
 import { FILE } from '../../../src/cluster/vsr/config.ts';
 import { SUPERBLOCK_COPY_BYTES } from '../../../src/cluster/vsr/superblock.ts';
 import { SECOND } from '../../../src/sim/time.ts';

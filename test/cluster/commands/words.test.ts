@@ -8,7 +8,7 @@ import {
   parseDurationUs,
   parseSinceMs,
 } from '../../../src/cluster/host/wall-time.ts';
-import { metricsText } from '../../../src/cluster/kimberlite/metrics-text.ts';
+import { metricsText } from '../../../src/cluster/kimberlite/monitoring/metrics-text.ts';
 
 const USAGE: CommandUsage = {
   command: 'tool',

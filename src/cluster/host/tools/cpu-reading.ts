@@ -1,5 +1,5 @@
-import type { Thread } from '../../../sim/host-threads.ts';
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
+import type { Thread } from '../../../sim/host/threads.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { HostFleet } from '../host-fleet.ts';
 

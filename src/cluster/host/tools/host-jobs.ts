@@ -1,4 +1,4 @@
-import type { HostJob } from '../../../sim/host-jobs.ts';
+import type { HostJob } from '../../../sim/host/jobs.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { failed, type OperatorCommand, ok } from '../command.ts';
 import { type CommandUsage, parseFlags } from '../flags.ts';

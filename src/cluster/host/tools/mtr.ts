@@ -1,8 +1,8 @@
+import type { Machine } from '../../../sim/host/machine.ts';
 import { latencyUs } from '../../../sim/latency.ts';
-import type { Machine } from '../../../sim/machine.ts';
 import { chance, DOMAIN, hi32, mix6, mixString } from '../../../sim/mix.ts';
+import { HOPS } from '../../../sim/network/topology.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { HOPS } from '../../../sim/topology.ts';
 import { failed, type OperatorCommand, ok } from '../command.ts';
 import { type CommandUsage, parseFlags } from '../flags.ts';
 import { type HostFleet, ownMachine } from '../host-fleet.ts';

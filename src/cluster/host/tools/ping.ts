@@ -1,7 +1,7 @@
+import type { Machine } from '../../../sim/host/machine.ts';
 import { latencyUs } from '../../../sim/latency.ts';
-import type { Link } from '../../../sim/link.ts';
-import type { Machine } from '../../../sim/machine.ts';
 import { chance, DOMAIN, hi32, mix6, mixString } from '../../../sim/mix.ts';
+import type { Link } from '../../../sim/network/link.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { failed, type OperatorCommand } from '../command.ts';
 import { type CommandUsage, parseFlags } from '../flags.ts';

@@ -1,4 +1,4 @@
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { type CommandResult, failed, type OperatorCommand, ok, type Wait } from '../command.ts';
 import { type CommandUsage, parseFlags } from '../flags.ts';

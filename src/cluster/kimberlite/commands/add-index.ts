@@ -1,8 +1,8 @@
 import { SECOND } from '../../../sim/time.ts';
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { tableOf } from '../queries.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { tableOf } from '../load/queries.ts';
 
 const USAGE: CommandUsage = {
   command: 'add-index',

@@ -9,10 +9,10 @@ import { FILE } from '../../vsr/config.ts';
 import { draft, seal } from '../../vsr/message.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { isStandby } from '../../vsr/standby.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { format } from '../layout.ts';
-import { SETTING_STANDBYS } from '../machine.ts';
-import { runningNode, shownId } from '../replica-view.ts';
+import { runningNode, shownId } from '../monitoring/replica-view.ts';
+import { SETTING_STANDBYS } from '../server/machine.ts';
 import { agentAnswers, askAll, type Context, here, type Run, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

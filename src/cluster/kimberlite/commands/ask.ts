@@ -1,10 +1,10 @@
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { type CommandContext, type CommandResult, failed, type Wait } from '../../host/command.ts';
 import type { Flags } from '../../host/flags.ts';
 import { roundTripUs } from '../../host/host-fleet.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { membersSeen, type ReplicaView } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { membersSeen, type ReplicaView } from '../monitoring/replica-view.ts';
 
 export type Context = CommandContext<KimberliteFleet>;
 export type Run = Generator<Wait, CommandResult, boolean>;

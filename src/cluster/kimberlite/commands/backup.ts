@@ -3,8 +3,8 @@ import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { plainText } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { sourceOf } from '../local-backups.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { sourceOf } from '../storage/local-backups.ts';
 import { agentAnswers, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const LIST: CommandUsage = {

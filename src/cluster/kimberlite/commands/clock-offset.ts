@@ -5,7 +5,7 @@ import { roundTripUs } from '../../host/host-fleet.ts';
 import { msText } from '../../host/sizes.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { marzullo, type OffsetInterval } from '../../vsr/clock-sync.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { agentAnswers, askAll, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -6,9 +6,9 @@ import { OPERATION } from '../../storage/prepare.ts';
 import { write32 } from '../../storage/record.ts';
 import { clientId } from '../../vsr/commit.ts';
 import { draft, seal, type VsrMessage } from '../../vsr/message.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { SETTING, type SettingName } from '../machine.ts';
-import { isHealthy, type ReplicaView } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { isHealthy, type ReplicaView } from '../monitoring/replica-view.ts';
+import { SETTING, type SettingName } from '../server/machine.ts';
 import { askAll, type Context, here, ofMembers, type Run } from './ask.ts';
 
 const GET: CommandUsage = {

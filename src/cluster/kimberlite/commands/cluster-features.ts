@@ -2,7 +2,7 @@ import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { RELEASE_OF_UPGRADES, releaseText } from '../../vsr/releases.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { askAll, type Context, type Run } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -1,4 +1,4 @@
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { failed, ok } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
@@ -6,10 +6,17 @@ import type { Subcommand } from '../../host/subcommands.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { SuperblockState } from '../../vsr/superblock.ts';
-import { type Snapshot, snapshotSource } from '../backups.ts';
-import { diskSource, readSuperblock, type Scan, scanDataDirectory, writeSuperblock, ZONES } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { shownId } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { shownId } from '../monitoring/replica-view.ts';
+import { type Snapshot, snapshotSource } from '../storage/backups.ts';
+import {
+  diskSource,
+  readSuperblock,
+  type Scan,
+  scanDataDirectory,
+  writeSuperblock,
+  ZONES,
+} from '../storage/data-directory.ts';
 import { agentAnswers, type Context, here, type Run, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

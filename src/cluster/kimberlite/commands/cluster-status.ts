@@ -3,8 +3,8 @@ import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { msText } from '../../host/sizes.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { releaseText } from '../../vsr/releases.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { isHealthy, lagOf, type ReplicaView } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { isHealthy, lagOf, type ReplicaView } from '../monitoring/replica-view.ts';
 import { askAll, type Context, here, type Run } from './ask.ts';
 
 const STATUS: CommandUsage = {

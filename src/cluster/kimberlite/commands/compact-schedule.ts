@@ -1,9 +1,9 @@
 import { failed } from '../../host/command.ts';
 import { type CommandUsage, type Flags, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import type { Compaction } from '../compaction.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { type ReplicaView, shownId } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type ReplicaView, shownId } from '../monitoring/replica-view.ts';
+import type { Compaction } from '../storage/compaction.ts';
 import { agentAnswers, askAll, type Context, here, type Run, replicaFlag } from './ask.ts';
 
 const USAGE: CommandUsage = {

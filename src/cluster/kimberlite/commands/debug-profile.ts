@@ -3,7 +3,7 @@ import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { tenthsText } from '../../host/sizes.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { agentAnswers, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

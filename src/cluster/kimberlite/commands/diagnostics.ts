@@ -3,10 +3,10 @@ import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { journalText } from '../../host/tools/journal.ts';
 import { isoText } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { statusDocument } from '../http.ts';
-import { metricsText } from '../metrics-text.ts';
-import { releaseOn } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { statusDocument } from '../monitoring/http.ts';
+import { metricsText } from '../monitoring/metrics-text.ts';
+import { releaseOn } from '../monitoring/replica-view.ts';
 import type { Context } from './ask.ts';
 import { askAll, here, type Run } from './ask.ts';
 

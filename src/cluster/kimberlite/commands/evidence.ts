@@ -4,9 +4,9 @@ import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { sumText } from '../../storage/prepare.ts';
-import { diskSource, scanDataDirectory, ZONES } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { shownId } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { shownId } from '../monitoring/replica-view.ts';
+import { diskSource, scanDataDirectory, ZONES } from '../storage/data-directory.ts';
 import { agentAnswers, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
 import { zoneBytes } from './storage-verify.ts';
 

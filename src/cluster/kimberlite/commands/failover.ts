@@ -1,14 +1,14 @@
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { failed, ok, type Wait } from '../../host/command.ts';
 import { syncDisk } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import type { Replica } from '../../vsr/replica.ts';
-import { diskSource, scanDataDirectory, writeSuperblock } from '../data-directory.ts';
-import { eligibilityProblem, RPO_US } from '../eligibility.ts';
-import { DR_REGION, type KimberliteFleet } from '../fleet.ts';
-import { runningNode, shownId } from '../replica-view.ts';
+import { DR_REGION, type KimberliteFleet } from '../fleet/fleet.ts';
+import { runningNode, shownId } from '../monitoring/replica-view.ts';
+import { eligibilityProblem, RPO_US } from '../server/eligibility.ts';
+import { diskSource, scanDataDirectory, writeSuperblock } from '../storage/data-directory.ts';
 import { ask, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -1,7 +1,7 @@
 import { failed, ok } from '../../host/command.ts';
 import { ownMachine } from '../../host/host-fleet.ts';
 import { diskName } from '../../host/tools/disk-space.ts';
-import type { LocalBackup } from '../local-backups.ts';
+import type { LocalBackup } from '../storage/local-backups.ts';
 import type { Context, Run } from './ask.ts';
 
 const HELP = `usage: find DIRECTORY [-name PATTERN] [-mtime +DAYS|-DAYS|DAYS] [-delete]

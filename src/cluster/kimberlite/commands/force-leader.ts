@@ -2,9 +2,9 @@ import { failed, ok } from '../../host/command.ts';
 import { syncDisk } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import { diskSource, type Scan, scanDataDirectory, writeSuperblock } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { shownId } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { shownId } from '../monitoring/replica-view.ts';
+import { diskSource, type Scan, scanDataDirectory, writeSuperblock } from '../storage/data-directory.ts';
 import { type Context, here, type Run, replicaFlag } from './ask.ts';
 import { dataDirectoryHost, scanInTime } from './storage-verify.ts';
 

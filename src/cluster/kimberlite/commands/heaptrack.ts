@@ -1,9 +1,9 @@
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { type CommandResult, failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { serverPid } from '../../host/tools/processes.ts';
-import { diskSource, readSuperblock, writeSuperblock } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { diskSource, readSuperblock, writeSuperblock } from '../storage/data-directory.ts';
 import { here } from './ask.ts';
 
 const HELP = `usage: heaptrack kimberlite-server --config /etc/kimberlite/config.toml

@@ -1,8 +1,8 @@
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { type CommandUsage, type Flag, parseFlags } from '../../host/flags.ts';
 import { isoText } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import type { IncidentFacts, IncidentReport } from '../incident.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { IncidentFacts, IncidentReport } from '../fleet/incident.ts';
 
 type Command = OperatorCommand<KimberliteFleet>;
 type Section = readonly [field: string, text: string];

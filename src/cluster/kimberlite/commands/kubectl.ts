@@ -3,8 +3,8 @@ import { type CommandResult, failed, ok } from '../../host/command.ts';
 import { type CommandUsage, type Flags, parseFlags } from '../../host/flags.ts';
 import { journalText } from '../../host/tools/journal.ts';
 import { parseDurationUs } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import type { Pod, StatefulSet } from '../stateful-set.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { Pod, StatefulSet } from '../fleet/stateful-set.ts';
 import type { Context, Run } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -2,7 +2,7 @@ import { SECOND, type Us } from '../../../sim/time.ts';
 import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { plainText } from '../../host/wall-time.ts';
-import { type Certificate, certificateText, parseCertificate } from '../identity.ts';
+import { type Certificate, certificateText, parseCertificate } from '../server/identity.ts';
 import type { Context, Run } from './ask.ts';
 
 const OPENSSL: CommandUsage = {

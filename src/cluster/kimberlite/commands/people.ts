@@ -1,9 +1,9 @@
-import type { DirectedLink } from '../../../sim/link.ts';
+import type { DirectedLink } from '../../../sim/network/link.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import type { PeopleAct } from '../people-log.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { PeopleAct } from '../fleet/people-log.ts';
 
 type Command = OperatorCommand<KimberliteFleet>;
 

@@ -2,9 +2,9 @@ import { MS } from '../../../sim/time.ts';
 import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { type Queries, type Session, sqlOf } from '../queries.ts';
-import { shownId } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type Queries, type Session, sqlOf } from '../load/queries.ts';
+import { shownId } from '../monitoring/replica-view.ts';
 import { type Context, here } from './ask.ts';
 
 type Run = Subcommand<KimberliteFleet>['run'];

@@ -4,8 +4,8 @@ import { type CommandUsage, type Flags, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import type { Membership } from '../../vsr/membership.ts';
 import { cancelChange, changeMembership } from '../../vsr/reconfiguration.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { type ReplicaView, shownId } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type ReplicaView, shownId } from '../monitoring/replica-view.ts';
 import { askAll, type Context, type Run } from './ask.ts';
 
 /** How long the command watches a change that is under way; the change itself goes on without it. */

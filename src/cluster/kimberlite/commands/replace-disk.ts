@@ -2,8 +2,8 @@ import { MINUTE } from '../../../sim/time.ts';
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { unreadableSectors } from '../../host/tools/hardware.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { refuseWipe } from '../wipe-guard.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { refuseWipe } from '../storage/wipe-guard.ts';
 
 const USAGE: CommandUsage = {
   command: 'replace-disk',

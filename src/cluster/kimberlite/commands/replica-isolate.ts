@@ -2,10 +2,10 @@ import { SECOND } from '../../../sim/time.ts';
 import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import { diskSource, readSuperblock, writeSuperblock } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { isCaughtUp, membersSeen } from '../replica-view.ts';
-import { CAUGHT_UP_OPS } from '../wipe-guard.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { isCaughtUp, membersSeen } from '../monitoring/replica-view.ts';
+import { diskSource, readSuperblock, writeSuperblock } from '../storage/data-directory.ts';
+import { CAUGHT_UP_OPS } from '../storage/wipe-guard.ts';
 import { agentAnswers, askAll, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const ISOLATE: CommandUsage = {

@@ -3,10 +3,10 @@ import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { isoText, parseDurationUs } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { statusDocument } from '../http.ts';
-import { isCaughtUp, type ReplicaView } from '../replica-view.ts';
-import { CAUGHT_UP_OPS } from '../wipe-guard.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { statusDocument } from '../monitoring/http.ts';
+import { isCaughtUp, type ReplicaView } from '../monitoring/replica-view.ts';
+import { CAUGHT_UP_OPS } from '../storage/wipe-guard.ts';
 import { ask, askAll, type Context, here, type Run, replicaFlag } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -1,7 +1,7 @@
 import { SECOND } from '../../../sim/time.ts';
 import { type CommandResult, failed, ok, type Wait } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import { READ_NAME } from '../readers.ts';
+import { READ_NAME } from '../load/readers.ts';
 import { type Context, here } from './ask.ts';
 
 const USAGE: CommandUsage = {

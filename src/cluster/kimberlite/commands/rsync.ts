@@ -1,10 +1,10 @@
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import { type Snapshot, snapshotSource } from '../backups.ts';
-import { diskSource, scanDataDirectory, ZONES } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type Snapshot, snapshotSource } from '../storage/backups.ts';
+import { diskSource, scanDataDirectory, ZONES } from '../storage/data-directory.ts';
 import { here } from './ask.ts';
 
 const USAGE: CommandUsage = {

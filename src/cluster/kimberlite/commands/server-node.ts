@@ -1,9 +1,9 @@
 import { failed, ok, type Wait } from '../../host/command.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { Replica } from '../../vsr/replica.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { format } from '../layout.ts';
-import { runningNode, shownId } from '../replica-view.ts';
+import { runningNode, shownId } from '../monitoring/replica-view.ts';
 import { ask, type Context, here, type Run } from './ask.ts';
 
 /** Files in any of which a node may have kept something. */

@@ -1,7 +1,7 @@
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { RELEASE } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { RELEASE } from '../monitoring/replica-view.ts';
 import { startNode } from './server-node.ts';
 
 const USAGE: CommandUsage = {

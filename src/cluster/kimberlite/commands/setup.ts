@@ -1,6 +1,6 @@
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 
 type Command = OperatorCommand<KimberliteFleet>;
 

@@ -1,7 +1,7 @@
 import { ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { askAll, type Context, ofMembers, type Run } from './ask.ts';
 import { commitSetting } from './cluster-config.ts';
 

@@ -4,9 +4,9 @@ import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { humanBytes } from '../../host/sizes.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { parseDayMs } from '../../host/wall-time.ts';
-import { ARCHIVE_BUCKET } from '../backups.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { logBytes } from '../metrics.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { logBytes } from '../monitoring/metrics.ts';
+import { ARCHIVE_BUCKET } from '../storage/backups.ts';
 import { agentAnswers, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
 import { neededBy, segmentBytes } from './storage-compact.ts';
 

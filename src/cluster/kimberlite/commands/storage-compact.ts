@@ -3,9 +3,9 @@ import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { humanBytes } from '../../host/sizes.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { logBytes } from '../metrics.ts';
-import { membersSeen } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { logBytes } from '../monitoring/metrics.ts';
+import { membersSeen } from '../monitoring/replica-view.ts';
 import { agentAnswers, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

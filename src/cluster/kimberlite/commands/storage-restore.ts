@@ -5,10 +5,10 @@ import type { Subcommand } from '../../host/subcommands.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { SuperblockState } from '../../vsr/superblock.ts';
-import { type Snapshot, snapshotSource } from '../backups.ts';
-import { diskSource, readSuperblock, scanDataDirectory, writeSuperblock, ZONES } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { refuseWipe } from '../wipe-guard.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type Snapshot, snapshotSource } from '../storage/backups.ts';
+import { diskSource, readSuperblock, scanDataDirectory, writeSuperblock, ZONES } from '../storage/data-directory.ts';
+import { refuseWipe } from '../storage/wipe-guard.ts';
 import { agentAnswers, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -2,8 +2,8 @@ import { failed, type Wait } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import { diskSource, type Scan, scanDataDirectory, ZONES } from '../data-directory.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { diskSource, type Scan, scanDataDirectory, ZONES } from '../storage/data-directory.ts';
 import { agentAnswers, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const VERIFY: CommandUsage = {

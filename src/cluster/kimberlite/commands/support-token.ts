@@ -3,9 +3,9 @@ import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { clientId } from '../../vsr/commit.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { parseOutcome } from '../machine.ts';
-import { parseToken, TOKEN_KEYS, TOKEN_SPEND, type TokenRecord, tokenText } from '../support-tokens.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { parseOutcome } from '../server/machine.ts';
+import { parseToken, TOKEN_KEYS, TOKEN_SPEND, type TokenRecord, tokenText } from '../server/support-tokens.ts';
 import { type Context, here, type Run } from './ask.ts';
 import { commitSetting } from './cluster-config.ts';
 

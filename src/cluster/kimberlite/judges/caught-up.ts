@@ -1,6 +1,6 @@
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { isStandby } from '../../vsr/standby.ts';
-import { lagOf, runningNode } from '../replica-view.ts';
+import { lagOf, runningNode } from '../monitoring/replica-view.ts';
 import type { Simulation } from '../subject/simulation.ts';
 
 /** What the runbook calls recovered (catalogue, targets T-LAG), and for how long it must have been so. */

@@ -1,4 +1,4 @@
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import type { Simulation } from '../subject/simulation.ts';
 
 /**

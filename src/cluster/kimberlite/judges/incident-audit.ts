@@ -2,7 +2,7 @@ import { vacuity } from '../../../engine/drawn-run.ts';
 import type { AlertRecord, CommandRecord } from '../../../plan/result.ts';
 import type { Us } from '../../../sim/time.ts';
 import { durationWords, timelineLine } from '../commands/incident-report.ts';
-import type { KimberliteFleet } from '../fleet.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import {
   BUG_FIELDS,
   fieldText,
@@ -10,7 +10,7 @@ import {
   type IncidentFacts,
   type IncidentReport,
   REVIEW_FIELDS,
-} from '../incident.ts';
+} from '../fleet/incident.ts';
 import type { Simulation } from '../subject/simulation.ts';
 import { tokenProblems } from './token-audit.ts';
 

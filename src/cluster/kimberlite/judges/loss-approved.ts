@@ -1,4 +1,4 @@
-import type { ForcedLeader, KimberliteFleet } from '../fleet.ts';
+import type { ForcedLeader, KimberliteFleet } from '../fleet/fleet.ts';
 import { heldSomewhere } from '../subject/recoverable.ts';
 import type { Simulation } from '../subject/simulation.ts';
 import { commonPosition } from './lineage.ts';

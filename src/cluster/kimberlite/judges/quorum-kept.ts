@@ -1,8 +1,8 @@
-import type { Machine } from '../../../sim/machine.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { isHealthy, type ReplicaView, viewOf } from '../replica-view.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { isHealthy, type ReplicaView, viewOf } from '../monitoring/replica-view.ts';
+import { CAUGHT_UP_OPS } from '../storage/wipe-guard.ts';
 import type { Simulation } from '../subject/simulation.ts';
-import { CAUGHT_UP_OPS } from '../wipe-guard.ts';
 
 /**
  * INV-QUORUM-KEPT (catalogue, invariants.operations): no step of a procedure that is no outage itself takes the voting,

@@ -1,7 +1,7 @@
 import { MINUTE, type Us } from '../../../sim/time.ts';
-import { isCaughtUp, viewOf } from '../replica-view.ts';
+import { isCaughtUp, viewOf } from '../monitoring/replica-view.ts';
+import { CAUGHT_UP_OPS } from '../storage/wipe-guard.ts';
 import type { Simulation } from '../subject/simulation.ts';
-import { CAUGHT_UP_OPS } from '../wipe-guard.ts';
 
 /** A voter that is missing longer than a P1 may wait for an answer was left missing (catalogue, severities: 30 minutes). */
 const LEFT_US: Us = 30 * MINUTE;

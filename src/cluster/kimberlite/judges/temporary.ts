@@ -1,7 +1,7 @@
 import { settingsOn } from '../commands/cluster-config.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import type { SettingName } from '../machine.ts';
-import { viewOf } from '../replica-view.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { viewOf } from '../monitoring/replica-view.ts';
+import type { SettingName } from '../server/machine.ts';
 import type { Simulation } from '../subject/simulation.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
-import type { TokenRecord } from '../support-tokens.ts';
+import type { TokenRecord } from '../server/support-tokens.ts';
 
 /** The log's time may lie this far behind true time (the tolerance of the cluster clock, rounded up). */
 const TOLERANCE_US: Us = SECOND;

@@ -2,7 +2,7 @@ import type { RunPlan } from '../../../plan/plan.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { operationBody } from '../../vsr/client.ts';
 import type { ReplicaObservation } from '../../vsr/observe.ts';
-import { KIMBERLITE_OPERATION, streamKey } from '../machine.ts';
+import { KIMBERLITE_OPERATION, streamKey } from '../server/machine.ts';
 import type { Simulation } from './simulation.ts';
 
 /**

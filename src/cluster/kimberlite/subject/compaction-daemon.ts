@@ -1,4 +1,4 @@
-import type { Compaction } from '../compaction.ts';
+import type { Compaction } from '../storage/compaction.ts';
 import type { Simulation } from './simulation.ts';
 
 /** Control numbers of the servers' own compaction, and of the reads that old segments cost; the latter with the host. */

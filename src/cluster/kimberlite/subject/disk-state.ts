@@ -1,7 +1,7 @@
-import type { GroundTruth } from '../../../checkers/property.ts';
 import { hash128 } from '../../storage/checksum.ts';
 import { sameSum, ZERO_SUM } from '../../storage/prepare.ts';
 import { FILE } from '../../vsr/config.ts';
+import type { GroundTruth } from '../../vsr/properties/property.ts';
 import {
   openSuperblock,
   SUPERBLOCK_COPIES,

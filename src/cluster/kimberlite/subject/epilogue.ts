@@ -1,6 +1,6 @@
 import type { Remembered } from '../../../engine/system.ts';
 import { operationBody } from '../../vsr/client.ts';
-import { KIMBERLITE_OPERATION, type StreamState } from '../machine.ts';
+import { KIMBERLITE_OPERATION, type StreamState } from '../server/machine.ts';
 import type { Simulation } from './simulation.ts';
 
 /**

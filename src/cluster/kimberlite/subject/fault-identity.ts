@@ -1,7 +1,7 @@
 import type { FaultSurface } from '../../../faults/surface.ts';
-import type { Machine } from '../../../sim/machine.ts';
-import { configText } from '../config-text.ts';
-import { type CertificateFlaw, clusterNumber } from '../enrolment.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
+import { configText } from '../fleet/config-text.ts';
+import { type CertificateFlaw, clusterNumber } from '../fleet/enrolment.ts';
 import { format } from '../layout.ts';
 import type { Simulation } from './simulation.ts';
 

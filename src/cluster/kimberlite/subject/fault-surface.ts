@@ -1,14 +1,14 @@
 import type { FaultSurface } from '../../../faults/surface.ts';
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { OPERATION } from '../../storage/prepare.ts';
 import { write32 } from '../../storage/record.ts';
 import { FILE, HEADER_SECTOR_BYTES } from '../../vsr/config.ts';
 import { SUPERBLOCK_COPIES, SUPERBLOCK_COPY_BYTES } from '../../vsr/superblock.ts';
-import type { Batching } from '../batching.ts';
 import type { KimberliteCluster } from '../cluster.ts';
 import { firstVoterCount } from '../hosts.ts';
-import { SETTING } from '../machine.ts';
-import { PoisonOp } from '../poison-op.ts';
+import type { Batching } from '../server/batching.ts';
+import { SETTING } from '../server/machine.ts';
+import { PoisonOp } from '../server/poison-op.ts';
 import { identitySurface } from './fault-identity.ts';
 import type { Simulation } from './simulation.ts';
 

@@ -1,8 +1,8 @@
-import type { GroundTruth } from '../../../checkers/property.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
+import type { GroundTruth } from '../../vsr/properties/property.ts';
 import { firstVoterCount, serverCount } from '../hosts.ts';
 import { intactCheckpoint, superblockOn } from './disk-state.ts';
 

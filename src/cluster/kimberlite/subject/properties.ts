@@ -1,14 +1,14 @@
-import { alwaysOn, type Checks } from '../../../checkers/always-on.ts';
-import { EvidenceFirst } from '../../../checkers/evidence-first.ts';
-import { Fenced } from '../../../checkers/fenced.ts';
-import type { GroundTruth, Report } from '../../../checkers/property.ts';
-import { SingleInstance } from '../../../checkers/single-instance.ts';
-import { VersionGate } from '../../../checkers/version-gate.ts';
-import type { Machine } from '../../../sim/machine.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { DOMAIN, mix2 } from '../../../sim/mix.ts';
 import { replyDigest } from '../../vsr/commit.ts';
-import type { KimberliteFleet } from '../fleet.ts';
-import { chainStep, KIMBERLITE_OPERATION, releaseOfOperation } from '../machine.ts';
+import { alwaysOn, type Checks } from '../../vsr/properties/always-on.ts';
+import { VersionGate } from '../../vsr/properties/membership/version-gate.ts';
+import { SingleInstance } from '../../vsr/properties/processes/single-instance.ts';
+import type { GroundTruth, Report } from '../../vsr/properties/property.ts';
+import { Fenced } from '../../vsr/properties/views/fenced.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { EvidenceFirst } from '../judges/evidence-first.ts';
+import { chainStep, KIMBERLITE_OPERATION, releaseOfOperation } from '../server/machine.ts';
 import type { Simulation } from './simulation.ts';
 
 /** Steps of the linearizability search at the end of a run; beyond them the answer is `unknown` (R21). */

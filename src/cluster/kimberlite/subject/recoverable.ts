@@ -1,7 +1,7 @@
-import { parseRecord, VOTE_FILES } from '../../../checkers/disk-image.ts';
 import type { Certificate } from '../../../plan/result.ts';
 import type { LedgerEntry } from '../../../sim/ledger.ts';
 import { FILE, HEADER_SECTOR_BYTES } from '../../vsr/config.ts';
+import { parseRecord, VOTE_FILES } from '../../vsr/properties/durability/disk-image.ts';
 import type { SuperblockState } from '../../vsr/superblock.ts';
 import { intactCheckpoint, superblockOn } from './disk-state.ts';
 import type { Simulation } from './simulation.ts';

@@ -1,0 +1,172 @@
+import type { Us } from '../../../../sim/time.ts';
+import type { CommittedOps } from '../log/committed-ops.ts';
+import type { GroundTruth } from '../property.ts';
+import { CHECKPOINT_FILES, PREPARES_FILE, parseRecord, VOTE_FILES } from './disk-image.ts';
+
+/**
+ * The bytes that an fsync said it had made durable at a place, and did not (a lie becomes damage only at the power loss);
+ * null where none has lied.
+ */
+export type Claimed = (replica: number, file: string, offsetBytes: number, lengthBytes: number) => Uint8Array | null;
+
+/** A life of a replica that has spoken for ops: as a backup that acknowledged them, or as the primary that sent them. */
+interface Life {
+  readonly startedUs: Us;
+  /** The highest of them. */
+  op: number;
+}
+
+/**
+ * Which replicas hold an op, by the bytes that a power loss at this moment would leave. For a recent op these bytes are
+ * compared with the record that was applied, which is stricter and cheaper than checksums; for an older one the record
+ * is parsed by {@link parseRecord}.
+ */
+export class DurableCopies {
+  private readonly truth: GroundTruth;
+  private readonly committed: CommittedOps;
+  private readonly sectorBytes: number;
+  private readonly claimed: Claimed;
+  /** Per replica: op of its newest checkpoint announced as durable. */
+  private readonly checkpoints: Float64Array;
+  /** Per replica: start of its present life while that cannot trust its journal, else -1. */
+  private readonly recoveringSinceUs: Float64Array;
+  /** Per replica: its lives whose word may still count, the present one last; each spoke for more than the next. */
+  private readonly lives: Life[][];
+  /** Where durable bytes are read to, and the part of it that was used last. */
+  private readonly buffer: ArrayBuffer;
+  private scratch: Uint8Array;
+
+  constructor(truth: GroundTruth, committed: CommittedOps, sectorBytes: number, claimed: Claimed) {
+    this.truth = truth;
+    this.committed = committed;
+    this.sectorBytes = sectorBytes;
+    this.claimed = claimed;
+    this.checkpoints = new Float64Array(truth.replicaCount);
+    this.recoveringSinceUs = new Float64Array(truth.replicaCount).fill(-1);
+    this.lives = Array.from({ length: truth.replicaCount }, () => [{ startedUs: 0, op: 0 }]);
+    this.scratch = new Uint8Array(truth.slotBytes);
+    this.buffer = this.scratch.buffer as ArrayBuffer;
+  }
+
+  started(replica: number): void {
+    const lives = this.lives[replica] as Life[];
+    const last = lives.at(-1) as Life;
+    while (lives.length > 0 && (lives.at(-1) as Life).op <= last.op) lives.pop();
+    if (last.op > 0) lives.push(last);
+    lives.push({ startedUs: this.truth.nowUs(), op: 0 });
+    this.recoveringSinceUs[replica] = -1;
+  }
+
+  /** The present life of a replica has sent all ops up to this one as primary. */
+  sent(replica: number, op: number): void {
+    const life = (this.lives[replica] as Life[]).at(-1) as Life;
+    if (op > life.op) life.op = op;
+  }
+
+  /**
+   * The present life of a replica has said that it holds all ops up to this one. Returns the first of them of which its
+   * disk has no copy, -1 for none. Only places with open damage are looked at: what was never written at all shows when
+   * the op is acknowledged to a client.
+   */
+  acknowledged(replica: number, op: number): number {
+    const life = (this.lives[replica] as Life[]).at(-1) as Life;
+    const { ledger, journalSlots, slotBytes } = this.truth;
+    const known = Math.max(life.op, this.checkpoints[replica] as number, op - journalSlots);
+    if (op > life.op) life.op = op;
+    for (let next = known + 1; next <= op; next++) {
+      const sector = Math.floor(((next % journalSlots) * slotBytes) / this.sectorBytes);
+      if (ledger.find(replica, PREPARES_FILE, sector) !== null && !this.holds(replica, next)) return next;
+    }
+    return -1;
+  }
+
+  /** Ops above `op` are given up: nobody has spoken for what comes in their place. */
+  declaredLoss(op: number): void {
+    for (const lives of this.lives) for (const life of lives) life.op = Math.min(life.op, op);
+  }
+
+  /** Whether the replica's present life has lost its journal and gets it back from its peers. */
+  recovering(replica: number, isRecovering: boolean): void {
+    const present = (this.lives[replica] as Life[]).at(-1) as Life;
+    this.recoveringSinceUs[replica] = isRecovering ? present.startedUs : -1;
+  }
+
+  /** A replica announced a durable checkpoint: its journal need not hold ops up to there. */
+  checkpointed(replica: number, op: number): void {
+    this.checkpoints[replica] = op;
+  }
+
+  /**
+   * Whether `replica` holds committed `op` synced: its record, a checkpoint that covers it, or nothing but because an
+   * injected fault took a copy away that it had (see {@link wasTaken}).
+   */
+  holds(replica: number, op: number): boolean {
+    const { truth } = this;
+    const expected = this.committed.record(op);
+    const offset = (op % truth.journalSlots) * truth.slotBytes;
+    const length = expected === null ? truth.slotBytes : expected.length;
+    if (this.scratch.length !== length) this.scratch = new Uint8Array(this.buffer, 0, length);
+    const bytes = truth.peekDurable(replica, PREPARES_FILE, offset, length, this.scratch);
+    if (bytes !== null && this.shows(bytes, expected, op)) return true;
+    const life = (this.lives[replica] as Life[]).findLast((each) => each.op >= op) ?? null;
+    if (this.isCovered(replica, op, life)) return true;
+    if (life === null) return false;
+    const claimed = this.claimed(replica, PREPARES_FILE, offset, length);
+    return this.wasTaken(replica, offset, length, life) || (claimed !== null && this.shows(claimed, expected, op));
+  }
+
+  private shows(bytes: Uint8Array, expected: Uint8Array | null, op: number): boolean {
+    return expected === null ? this.parses(bytes, op) : sameBytes(bytes, expected);
+  }
+
+  private parses(bytes: Uint8Array, op: number): boolean {
+    const record = parseRecord(bytes, 0);
+    return record !== null && record.op === op && this.committed.compare(op, record.sum) !== 0;
+  }
+
+  /** Whether a checkpoint on the disk covers the op, or one did that damage took in the life that spoke for the op. */
+  private isCovered(replica: number, op: number, life: Life | null): boolean {
+    const { checkpointOn, ledger } = this.truth;
+    const isAnnounced = op <= (this.checkpoints[replica] as number);
+    if (checkpointOn === undefined) return isAnnounced;
+    if (checkpointOn(replica) >= op) return true;
+    if (!isAnnounced || life === null) return false;
+    const files = [...CHECKPOINT_FILES, ...VOTE_FILES];
+    return ledger.openOf(replica).some(({ file, tookUs }) => tookUs >= life.startedUs && files.includes(file));
+  }
+
+  /**
+   * Damage is no copy. It excuses a copy that was there when it struck, of a life that cannot know: the one that last
+   * spoke for the op. A later life has read the disk and speaks only for what it has written again. Bytes that no sync
+   * had covered (a reported error, a torn write) were never a copy. A life that has lost its journal lays out a blank
+   * one, while the word of the life before may still be under way.
+   */
+  private wasTaken(replica: number, offset: number, length: number, life: Life): boolean {
+    const { ledger } = this.truth;
+    const last = Math.floor((offset + length - 1) / this.sectorBytes);
+    for (let sector = Math.floor(offset / this.sectorBytes); sector <= last; sector++) {
+      const entry = ledger.find(replica, PREPARES_FILE, sector);
+      if (entry !== null && entry.tookUs >= life.startedUs) return true;
+    }
+    const recoveringUs = this.recoveringSinceUs[replica] as number;
+    const isPast = life !== (this.lives[replica] as Life[]).at(-1);
+    return recoveringUs >= 0 && isPast && ledger.wasDamaged(replica, VOTE_FILES, recoveringUs);
+  }
+}
+
+function sameBytes(left: Uint8Array, right: Uint8Array): boolean {
+  if (left.length !== right.length) return false;
+  const { length } = right;
+  let at = 0;
+  // Four at a time: this loop runs over every acknowledged byte, once for each copy.
+  for (const last = length - 4; at <= last; at += 4) {
+    const differs =
+      ((left[at] as number) ^ (right[at] as number)) |
+      ((left[at + 1] as number) ^ (right[at + 1] as number)) |
+      ((left[at + 2] as number) ^ (right[at + 2] as number)) |
+      ((left[at + 3] as number) ^ (right[at + 3] as number));
+    if (differs !== 0) return false;
+  }
+  for (; at < length; at++) if (left[at] !== right[at]) return false;
+  return true;
+}
