@@ -4,16 +4,7 @@
 //   npm run determinism -- PATH-TO-NODE    takes this one instead
 // Exit code: 0 all equal, 3 a difference, 1 it could not be found out.
 import { execFileSync } from 'node:child_process';
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -27,9 +18,9 @@ function build() {
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
   const options = ['-p', join(root, 'tsconfig.json'), '--outDir', join(work, 'dist'), '--sourceMap', 'false'];
   execFileSync(process.execPath, [tsc, ...options], { ...quiet, cwd: root });
-  mkdirSync(join(work, 'scripts'));
-  copyFileSync(join(root, 'scripts/golden.mjs'), join(work, 'scripts/golden.mjs'));
-  copyFileSync(join(root, 'package.json'), join(work, 'package.json'));
+  for (const file of ['scripts/golden.mjs', 'test/golden/plans.jsonl', 'package.json']) {
+    cpSync(join(root, file), join(work, file));
+  }
   symlinkSync(join(root, 'node_modules'), join(work, 'node_modules'), 'dir');
 }
 

@@ -1,25 +1,59 @@
-// Writes test/selfcheck/kills.json (or, with `storm`, storm-kills.json) from the output of `firedrill mutants --json`:
-//   npx firedrill mutants --strategy swarm --json --starts 1 > /tmp/mutants.json; node scripts/kills.mjs /tmp/mutants.json
-// and, for the ids of storm-kills.json, with `--strategy storm` and `node scripts/kills.mjs /tmp/mutants.json storm`.
-import { readFileSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+// Keeps test/selfcheck/kills.jsonl true: a plan that still kills its mutant stays, the others are replaced.
+//
+//   node scripts/kills.mjs [--seeds 2000] [id ..]
+//
+// A change of the protocol mostly moves timings only, so the old plan is tried with other seeds before new ones are
+// drawn. Exits 1 when a mutant is left without a plan that kills it.
+import { writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { DEFAULT_STRATEGY, strategyOf } from '../src/campaign/strategy.ts';
+import { MUTANTS } from '../src/cluster/kimberlite/mutants/table.ts';
+import { runPlan } from '../src/scenarios/run.ts';
+import { failsAsNamed } from '../src/selfcheck/mutants.ts';
+import { KILLS_FILE, killingPlans } from '../test/support/pinned-plans.ts';
 
-const [file, which = 'swarm'] = process.argv.slice(2);
-if (file === undefined) {
-  console.error('usage: node scripts/kills.mjs FILE [swarm|storm] (FILE: the output of firedrill mutants --json)');
+const RESEEDS = 30;
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { seeds: { type: 'string', default: '2000' } },
+});
+const drawn = MUTANTS.filter(({ scenario }) => scenario === undefined);
+const unknown = positionals.find((id) => !drawn.some((mutant) => mutant.id === id));
+if (unknown !== undefined) {
+  console.error(`${unknown} is no mutant that drawn plans hunt; use some of ${drawn.map(({ id }) => id).join(', ')}`);
   process.exit(64);
 }
-const { mutants } = JSON.parse(readFileSync(file, 'utf8'));
-const name = (strategy) =>
-  fileURLToPath(new URL(`../test/selfcheck/${strategy === 'storm' ? 'storm-' : ''}kills.json`, import.meta.url));
-// A mutant has its seed in one of three files; those that only a rehearsal exercises are written by hand.
-const rehearsals = fileURLToPath(new URL('../test/selfcheck/rehearsal-kills.json', import.meta.url));
-const elsewhere = [name(which === 'storm' ? 'swarm' : 'storm'), rehearsals].flatMap((each) =>
-  Object.keys(JSON.parse(readFileSync(each, 'utf8'))),
-);
-const kills = {};
-// The bugs planted in firedrill itself have no plan to be replayed: test/selfcheck/harness.test.ts runs them all.
-const planted = mutants.filter(({ part }) => part === 'protocol');
-for (const { id, killed, killingSeed } of planted) if (killed && !elsewhere.includes(id)) kills[id] = killingSeed;
-writeFileSync(name(which), `${JSON.stringify(kills, null, 2)}\n`);
-console.log(`${Object.keys(kills).length} of ${planted.length} written`);
+
+function* candidates(pinned) {
+  if (pinned !== undefined) {
+    yield pinned;
+    for (let step = 1; step <= RESEEDS; step++) yield { ...pinned, seed: pinned.seed + step };
+  }
+  const strategy = strategyOf(DEFAULT_STRATEGY, 0, { unrestricted: false });
+  for (let seed = 1; seed <= Number(values.seeds); seed++) yield strategy.generation(0, [seed])[0].plan;
+}
+
+async function firstKill(mutant, pinned) {
+  const run = async (plan, id) => (await runPlan({ ...plan, mutant: id }, { recording: false })).result;
+  for (const plan of candidates(pinned)) {
+    if (failsAsNamed(await run(plan, mutant.id), mutant) && (await run(plan, null)).verdict === 'passed') return plan;
+  }
+  return null;
+}
+
+const plans = new Map(killingPlans().map((plan) => [plan.mutant, plan]));
+for (const mutant of drawn.filter(({ id }) => positionals.length === 0 || positionals.includes(id))) {
+  const pinned = plans.get(mutant.id);
+  const plan = await firstKill(mutant, pinned);
+  if (plan === null) {
+    console.log(`${mutant.id}: survived ${values.seeds} seeds`);
+    process.exitCode = 1;
+  } else if (plan !== pinned) {
+    console.log(`${mutant.id}: pinned anew, seed ${plan.seed}`);
+    plans.set(mutant.id, { ...plan, mutant: mutant.id });
+  }
+  // After each, so that an interrupted hunt keeps what it has found.
+  const lines = drawn.filter(({ id }) => plans.has(id)).map(({ id }) => `${JSON.stringify(plans.get(id))}\n`);
+  writeFileSync(KILLS_FILE, lines.join(''));
+}

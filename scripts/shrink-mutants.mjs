@@ -1,17 +1,16 @@
-// Shrinks the killing plan of every mutant (test/selfcheck/kills.json and storm-kills.json) and prints what is left, as
+// Shrinks the killing plan of every mutant (test/selfcheck/kills.jsonl) and prints what is left, as
 // a table with totals.
 //
 //   node scripts/shrink-mutants.mjs [--for 60] [--runs 5000] [--json FILE] [id ..]
 //
-// The goal (issue 3, section 4): at most 5 faults and 20 client operations for 90 % of them, within 60 s each on one
+// The goal: at most 5 faults and 20 client operations for 90 % of them, within 60 s each on one
 // core. Counts are those up to the failure. Seconds are CPU time of this process, which runs every plan itself, so that
 // a busy machine does not count. Exits 1 when the goal is missed.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { shrink } from '../src/campaign/shrink/shrink.ts';
-import { stormPlan } from '../src/faults/storms.ts';
-import { swarmPlan } from '../src/faults/swarm.ts';
 import { runPlan } from '../src/scenarios/run.ts';
+import { killingPlans } from '../test/support/pinned-plans.ts';
 
 const FAULTS_MAX = 5;
 const OPERATIONS_MAX = 20;
@@ -26,19 +25,14 @@ const { values, positionals } = parseArgs({
   },
 });
 
-function killsIn(file, strategy, planOf) {
-  const kills = JSON.parse(readFileSync(new URL(`../test/selfcheck/${file}`, import.meta.url), 'utf8'));
-  return Object.entries(kills).map(([mutant, seed]) => ({ mutant, strategy, seed, plan: planOf(seed) }));
-}
-
 function cpuMs() {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
 
-async function rowOf({ mutant, strategy, seed, plan }) {
+async function rowOf(plan) {
   const startMs = cpuMs();
-  const shrunk = await shrink({ ...plan, mutant }, runPlan, {
+  const shrunk = await shrink(plan, runPlan, {
     runsMax: Number(values.runs),
     wallMs: Number(values.for) * 1000,
     nowMs: cpuMs,
@@ -47,7 +41,7 @@ async function rowOf({ mutant, strategy, seed, plan }) {
     onPass: process.env.VERBOSE ? (progress) => console.error(JSON.stringify(progress)) : () => {},
   });
   const seconds = Number(((cpuMs() - startMs) / 1000).toFixed(1));
-  const head = { mutant, strategy, seed };
+  const head = { mutant: plan.mutant, seed: plan.seed };
   if (shrunk === null) return { ...head, met: false, ended: 'does not fail' };
   const { original, minimal, runs, ended } = shrunk;
   const { faults, decisions, operations, clients, replicas } = minimal.counts;
@@ -58,7 +52,6 @@ async function rowOf({ mutant, strategy, seed, plan }) {
 
 const COLUMNS = [
   ['mutant', 27],
-  ['strategy', -8],
   ['seed', 5],
   ['from', 8],
   ['faults', 6],
@@ -80,9 +73,7 @@ function cells(wordOf) {
   return COLUMNS.map(cell).join('  ').trimEnd();
 }
 
-const kills = [...killsIn('kills.json', 'swarm', swarmPlan), ...killsIn('storm-kills.json', 'storm', stormPlan)].filter(
-  ({ mutant }) => positionals.length === 0 || positionals.includes(mutant),
-);
+const kills = killingPlans().filter(({ mutant }) => positionals.length === 0 || positionals.includes(mutant));
 
 console.log(cells((name) => name));
 const rows = [];

@@ -11,9 +11,10 @@ import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { storyText } from '../../src/report/story.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { killingPlan } from '../support/pinned-plans.ts';
 
-/** The storm in which a replica that forgot its log votes (test/selfcheck/kills.json). */
-const PLAN: RunPlan = { ...swarmPlan(27), mutant: 'blank-voter' };
+/** The storm in which a replica that forgot its log votes. */
+const PLAN: RunPlan = killingPlan('blank-voter');
 
 function budget(runsMax: number, changes: Partial<ShrinkBudget> = {}): ShrinkBudget {
   return { runsMax, wallMs: 600_000, nowMs: () => 0, cancelled: () => false, breathe: async () => {}, ...changes };
@@ -24,7 +25,7 @@ describe('shrinking a planted bug', () => {
 
   beforeAll(async () => {
     const found = await shrink(PLAN, runPlan, { ...budget(90), onPass: () => {} });
-    if (found === null) throw new Error('the plan of blank-voter does not fail: see test/selfcheck/kills.json');
+    if (found === null) throw new Error('the plan of blank-voter does not fail: run node scripts/kills.mjs');
     shrunk = found;
   });
 

@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type CheckHistoryOptions, checkHistory } from '../../src/cli/check-history/check-history.ts';
 import { runAndWriteHistory } from '../../src/cli/recording/write-history.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import { readHistory } from '../../src/histories/formats/history-file.ts';
 import { NEVER_RETURNED } from '../../src/histories/sequential-model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
 
 const HISTORIES = fileURLToPath(new URL('../../../shared/histories/', import.meta.url));
 
@@ -177,7 +177,7 @@ describe('check-history', () => {
 
   it('judges what a run of ours wrote down, and finds one answer changed in it', async () => {
     const path = join(folder, 'own.ndjson');
-    const plan = swarmPlan(8);
+    const plan = goldenPlan(8);
     const plain = await runPlan(plan, { recording: false });
     const outcome = await runAndWriteHistory(path, plan, runPlan, { recording: false });
     expect(outcome.result.traceHash).toBe(plain.result.traceHash);

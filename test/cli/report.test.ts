@@ -5,12 +5,12 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { rowOf } from '../../src/campaign/run-row.ts';
 import { bundleOf, writeBundle } from '../../src/cli/bundles/bundle.ts';
 import { type ReportOptions, report } from '../../src/cli/report/report.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { CampaignStore } from '../../src/store/campaign-store.ts';
 import { documentRun, failedRun, modelOf } from '../report/export-model.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
 import { fakeEngine, listen } from './kit.ts';
 
 const PAGES = { ids: [], page: () => null };
@@ -39,7 +39,7 @@ async function shown(what: string, changes: Partial<ReportOptions> = {}): Promis
 
 /** Fails within a second: acknowledgements leave before anything is synced. */
 function failingPlan(): RunPlan {
-  return { ...swarmPlan(3), guardsOff: ['fsync'] };
+  return { ...goldenPlan(3), guardsOff: ['fsync'] };
 }
 
 describe('firedrill report', () => {

@@ -5,11 +5,10 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { bundleOf, readBundle, writeBundle } from '../../src/cli/bundles/bundle.ts';
 import { EXIT } from '../../src/cli/exit-codes.ts';
 import { scenarioPathPlans } from '../../src/cli/scenarios/scenario-path.ts';
-import { type ShrinkCommandOptions, shrinkBundle } from '../../src/cli/shrink/shrink.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlanScenario } from '../../src/scenarios/format/plan-scenario.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
 import { fakeEngine, listen } from './kit.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'firedrill-shrink-'));
@@ -17,7 +16,7 @@ const engine = fakeEngine({ runPlan });
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** Fails within milliseconds of virtual time. */
-const FAILING: RunPlan = { ...swarmPlan(1), mutant: 'ack-before-sync' };
+const FAILING: RunPlan = { ...goldenPlan(1), mutant: 'ack-before-sync' };
 
 function options(bundle: string, changes: Partial<ShrinkCommandOptions> = {}): ShrinkCommandOptions {
   const small = { runsMax: 60, seconds: 600, out: join(folder, 'small.json'), reports: folder };

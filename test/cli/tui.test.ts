@@ -4,13 +4,12 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleOf, bundleText } from '../../src/cli/bundles/bundle.ts';
 import { opOf } from '../../src/cli/recording/recorder.ts';
-import { sessionOf, type TuiOptions, tui } from '../../src/cli/tui/tui.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { press } from '../../src/tui/press.ts';
 import { screenLines } from '../../src/tui/screen.ts';
 import { firstView, type Session, type View } from '../../src/tui/view.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
 import { filesUnder, ROOT } from '../tidy/source.ts';
 import { plainText, screenHash } from '../tui/kit.ts';
 import { fakeEngine, listen } from './kit.ts';
@@ -42,8 +41,8 @@ const shrunk = filesUnder('corpus')
 
 const FAILING: readonly RunPlan[] = [
   ...shrunk,
-  { ...swarmPlan(1), mutant: 'ack-before-sync' },
-  { ...swarmPlan(1), mutant: 'commit-quorum-half' },
+  { ...goldenPlan(1), mutant: 'ack-before-sync' },
+  { ...goldenPlan(1), mutant: 'commit-quorum-half' },
 ];
 
 async function opened(plan: RunPlan): Promise<{ session: Session; hash: string; property: string }> {

@@ -1,13 +1,11 @@
 import { traceHostName } from '../../src/cli/recording/host-names.ts';
 import { traceLine } from '../../src/cli/recording/trace-lines.ts';
-import { healthyPlan, swarmPlan } from '../../src/faults/swarm.ts';
+import { healthyPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { traceTable } from '../../src/report/trace-table.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { RECORD, type TraceRecord } from '../../src/sim/trace.ts';
-
-/** Seeds of the default swarm whose hashes are pinned (R23). */
-export const GOLDEN_SEEDS: readonly number[] = Array.from({ length: 50 }, (_, index) => index + 1);
+import { goldenPlans } from '../support/pinned-plans.ts';
 
 /** How both golden files are written anew after a change that is meant to change what runs do. */
 export const GOLDEN_UPDATE = 'node scripts/golden-update.mjs';
@@ -15,8 +13,8 @@ export const GOLDEN_UPDATE = 'node scripts/golden-update.mjs';
 /** The trace hash of each golden plan, by seed. */
 export async function goldenHashes(): Promise<Record<string, string>> {
   const hashes: Record<string, string> = {};
-  for (const seed of GOLDEN_SEEDS) {
-    hashes[seed] = (await runPlan(swarmPlan(seed), { recording: false })).result.traceHash;
+  for (const plan of goldenPlans()) {
+    hashes[plan.seed] = (await runPlan(plan, { recording: false })).result.traceHash;
   }
   return hashes;
 }

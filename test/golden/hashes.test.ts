@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { GOLDEN_SEEDS, GOLDEN_UPDATE, goldenHashes, goldenTrace } from './golden.ts';
+import { GOLDEN_UPDATE, goldenHashes, goldenTrace } from './golden.ts';
 
 /*
  * Pinned results: a difference here means that runs of old plans and bundles no longer replay. When a change is meant
@@ -14,13 +14,14 @@ function pinned(name: string): string {
 }
 
 describe('golden', () => {
-  test('hashes of 50 swarm plans are as pinned', async () => {
+  test('hashes of the golden plans are as pinned', async () => {
     const expected = JSON.parse(pinned('hashes.json')) as Record<string, string>;
-    expect(Object.keys(expected).map(Number)).toEqual(GOLDEN_SEEDS);
-    expect(new Set(Object.values(expected)).size).toBe(GOLDEN_SEEDS.length);
     const hashes = await goldenHashes();
-    const moved = GOLDEN_SEEDS.filter((seed) => hashes[seed] !== expected[seed]);
-    expect(moved, `hashes of ${moved.length} seeds moved; ${REMEDY}`).toEqual([]);
+    const seeds = Object.keys(hashes);
+    expect(Object.keys(expected)).toEqual(seeds);
+    expect(new Set(Object.values(expected)).size).toBe(seeds.length);
+    const moved = seeds.filter((seed) => hashes[seed] !== expected[seed]);
+    expect(moved, `hashes of ${moved.length} plans moved; ${REMEDY}`).toEqual([]);
   });
 
   test('the trace of a crash and its recovery is as pinned', async () => {

@@ -7,13 +7,13 @@ import { bundleOf, writeBundle } from '../../src/cli/bundles/bundle.ts';
 import { gate } from '../../src/cli/gate/gate.ts';
 import { report } from '../../src/cli/report/report.ts';
 import type { ScenarioSource } from '../../src/cli/scenarios/scenario-source.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { CampaignStore } from '../../src/store/campaign-store.ts';
 import { fakeEngine, fakeSource, listen } from '../cli/kit.ts';
 import { documentRun, failedRun } from '../report/export-model.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
 import { CHROMIUM, inChromium, soon } from './browser.ts';
 
 const PAGES = { ids: [], page: () => null };
@@ -60,7 +60,7 @@ describe.skipIf(CHROMIUM === undefined)('what the commands write opens in Chromi
 
   it('a campaign', async () => {
     const path = join(folder(), 'c.db');
-    const { result } = await runPlan({ ...swarmPlan(3), guardsOff: ['fsync'] }, { recording: false });
+    const { result } = await runPlan({ ...goldenPlan(3), guardsOff: ['fsync'] }, { recording: false });
     const store = CampaignStore.open(path);
     const id = store.create(SPEC);
     const slot = { index: 0, seed: 3, scenario: 'swarm', variant: 'swarm' } as const;
@@ -76,7 +76,7 @@ describe.skipIf(CHROMIUM === undefined)('what the commands write opens in Chromi
   it('a bundle whose replicas applied different entries: the first op on which they differ is marked', async () => {
     const path = join(folder(), 'b.json');
     // A planted bug: a replica passes over a hole in its log and applies what follows.
-    const { result } = await runPlan({ ...swarmPlan(3), mutant: 'hole-skipped' }, { recording: false });
+    const { result } = await runPlan({ ...goldenPlan(3), mutant: 'hole-skipped' }, { recording: false });
     expect(result.property).toBe('INV-PREFIX');
     writeBundle(path, bundleOf(result, VERSIONS));
     const model = JSON.parse(readFileSync(await written(path, 'json'), 'utf8')) as ReportModel;

@@ -1,10 +1,10 @@
 import { traceRun } from '../../src/cli/recording/trace-of-run.ts';
 import { detailOfTrace } from '../../src/cli/report/detail.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { ReportModel, ReportScenario } from '../../src/report/model.ts';
 import type { TraceEntry } from '../../src/report/trace-model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { documentRun, failedRun, HOSTILE, modelOf } from '../report/export-model.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
 
 /** A report with something in every part, its failure a real run; every text of a person is hostile. */
 export async function fullModel(): Promise<ReportModel> {
@@ -12,7 +12,7 @@ export async function fullModel(): Promise<ReportModel> {
   const [first, second] = model.signatures;
   const run = model.runs.find(({ property }) => property === 'INV-DURABLE-ACK')!;
   // Fails within a second: acknowledgements leave before anything is synced.
-  const traced = await traceRun({ ...swarmPlan(3), guardsOff: ['fsync'] }, runPlan);
+  const traced = await traceRun({ ...goldenPlan(3), guardsOff: ['fsync'] }, runPlan);
   const detail = detailOfTrace(traced, { ...run, explanation: HOSTILE });
   const shown = { ...detail, trace: { ...detail.trace, hosts: hostile(detail.trace.hosts) } };
   return {

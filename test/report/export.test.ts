@@ -6,7 +6,6 @@ import { z } from 'zod';
 import { traceRun } from '../../src/cli/recording/trace-of-run.ts';
 import { detailOfTrace } from '../../src/cli/report/detail.ts';
 import { runOfResult } from '../../src/cli/report/run.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import { githubReport } from '../../src/report/export/github.ts';
 import { junitReport } from '../../src/report/export/junit.ts';
 import { MARKDOWN_BYTES_MAX, markdownReport } from '../../src/report/export/markdown.ts';
@@ -14,6 +13,7 @@ import { type ChromeEvent, perfettoReport } from '../../src/report/export/perfet
 import { SHIVIZ_REGEX, shivizReport } from '../../src/report/export/shiviz.ts';
 import { windowAround } from '../../src/report/trace-window.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
 import { ROOT } from '../tidy/source.ts';
 import { documentRun, failedRun, HOSTILE, modelOf } from './export-model.ts';
 
@@ -64,7 +64,7 @@ describe('json', () => {
   const schema = z.fromJSONSchema(JSON.parse(readFileSync(join(ROOT, 'docs/report.schema.json'), 'utf8')));
 
   it('has the form that is written down', async () => {
-    const plan = swarmPlan(5);
+    const plan = goldenPlan(5);
     const traced = await traceRun({ ...plan, faultPhaseUs: 3_000_000 }, runPlan);
     const row = runOfResult(traced.result, { expected: true, wallMs: 1, bundle: null, again: '' });
     const model = modelOf([documentRun(), failedRun(2, 'INV-A')], { shown: detailOfTrace(traced, row) });
@@ -137,7 +137,7 @@ describe('github', () => {
 });
 
 describe('trace viewers', async () => {
-  const { result, trace } = await traceRun(swarmPlan(3), runPlan);
+  const { result, trace } = await traceRun(goldenPlan(3), runPlan);
 
   it('watching changes nothing, and every delivery has its message', () => {
     expect(result.traceHash).not.toBe('');

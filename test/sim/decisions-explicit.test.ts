@@ -1,15 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { type Decision, Decisions, keyOf } from '../../src/sim/decisions.ts';
-
-const KILLS = JSON.parse(readFileSync(new URL('../selfcheck/kills.json', import.meta.url), 'utf8')) as Record<
-  string,
-  number
->;
+import { killingPlans } from '../support/pinned-plans.ts';
 
 /** Mutants that fail in most plans, so that consecutive seeds give failing runs. */
 const OFTEN = ['ack-before-sync', 'commit-quorum-half', 'primary-resumes', 'projection-ahead', 'ok-counted-twice'];
@@ -75,8 +70,8 @@ describe('decisions', () => {
   });
 
   it(`replay ${FAILING} failing runs with the same findings and the same hash`, async () => {
-    // The rare mutants at their killing seeds, the frequent ones at the seeds that follow.
-    const plans = Object.entries(KILLS).map(([mutant, seed]): RunPlan => ({ ...swarmPlan(seed), mutant }));
+    // The rare mutants in the plans that kill them, the frequent ones in any.
+    const plans = killingPlans();
     for (let seed = 2; plans.length < FAILING + 60; seed++) {
       plans.push({ ...swarmPlan(seed), mutant: OFTEN[seed % OFTEN.length] as string });
     }
