@@ -5,6 +5,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { bundleOf, readBundle, writeBundle } from '../../src/cli/bundles/bundle.ts';
 import { EXIT } from '../../src/cli/exit-codes.ts';
 import { scenarioPathPlans } from '../../src/cli/scenarios/scenario-path.ts';
+import { type ShrinkCommandOptions, shrinkBundle } from '../../src/cli/shrink/shrink.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlanScenario } from '../../src/scenarios/format/plan-scenario.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

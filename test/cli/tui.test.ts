@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundleOf, bundleText } from '../../src/cli/bundles/bundle.ts';
 import { opOf } from '../../src/cli/recording/recorder.ts';
+import { sessionOf, type TuiOptions, tui } from '../../src/cli/tui/tui.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { press } from '../../src/tui/press.ts';

@@ -6,7 +6,7 @@ import type { RunPlan } from '../../src/plan/plan.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
 import { loadScenarios } from '../../src/scenarios/format/load.ts';
-import type { Scenario, Scenario } from '../../src/scenarios/format/schema.ts';
+import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { killingPlans } from '../support/pinned-plans.ts';
 
