@@ -7,7 +7,7 @@ import { traceHostName } from '../src/cli/recording/host-names.ts';
 import { traceLine } from '../src/cli/recording/trace-lines.ts';
 import { checkPlanNames, knownNames } from '../src/cli/scenarios/known-names.ts';
 import { ownScenarios } from '../src/cli/scenarios/own-scenarios.ts';
-import type { FaultKind } from '../src/faults/kind-params.ts';
+import type { FaultKind } from '../src/faults/kind.ts';
 import { FAULT_KINDS } from '../src/faults/kind-table.ts';
 import { traceTable } from '../src/report/trace-table.ts';
 import { diagnosticText } from '../src/scenarios/format/diagnostics.ts';
@@ -187,7 +187,15 @@ describe('docs/scenarios.md', () => {
       params: [...params.matchAll(/`(\w+)`/g)].map(([, name]) => name),
     }));
     const kinds: readonly FaultKind[] = FAULT_KINDS;
-    expect(written).toEqual(kinds.map((each) => ({ ...each, params: each.params.map(({ name }) => name) })));
+    expect(written).toEqual(
+      kinds.map(({ kind, faultClass, lasts, targets, params }) => ({
+        kind,
+        faultClass,
+        lasts,
+        targets,
+        params: params.map(({ name }) => name),
+      })),
+    );
   });
 });
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import type { FaultKindName } from '../faults/kind-table.ts';
-import { faultKind } from '../faults/kinds.ts';
+import type { ParamValues, Values } from '../faults/recipe.ts';
+import { type KindRecipe, paramValues, RECIPES } from '../faults/swarm-recipes.ts';
 import type { FaultPlan, Target, Trigger } from '../plan/plan.ts';
 import { MS, SECOND } from '../sim/time.ts';
 
@@ -135,96 +136,35 @@ const durationUs = fc.oneof(
   { weight: 1, arbitrary: fc.integer({ min: 2 * SECOND, max: 8 * SECOND }) },
 );
 
-const int = (min: number, max: number): fc.Arbitrary<number> => fc.integer({ min, max });
-const among = (...names: string[]): fc.Arbitrary<string> => fc.constantFrom(...names);
-const params = (fields: Record<string, fc.Arbitrary<number | string>> = {}): fc.Arbitrary<Params> => plain(fields);
+function anyOf(values: Values): fc.Arbitrary<number | string> {
+  if (typeof values !== 'object') return fc.constant(values);
+  return 'min' in values ? fc.integer(values) : fc.oneof(...values.map(anyOf));
+}
 
-const direction = among('both', 'in', 'out');
-const mode = among('mix', 'unreadable');
-const bootUs = int(50 * MS, 400 * MS);
-const witness = among('journal-headers', 'journal-prepares', 'superblock');
-const journal = among('journal-headers', 'journal-prepares');
-const units = int(1, 3);
-const ms = fc.oneof(int(-30_000, -20), int(20, 400), int(600, 30_000));
-const outageUs = int(20 * MS, 2 * SECOND);
+function paramsOf(recipe: KindRecipe): fc.Arbitrary<Params> {
+  const withGroup = (group: ParamValues): fc.Arbitrary<Params> =>
+    plain(Object.fromEntries(paramValues(recipe, group).map(([name, values]) => [name, anyOf(values)])));
+  return fc.oneof(...(recipe.oneOf ?? [{}]).map(withGroup));
+}
 
-const DEGRADATIONS: fc.Arbitrary<Params> = fc.oneof(
-  params({ lossPer65536: int(655, 13_107), direction }),
-  params({ latencyUsMin: int(1 * MS, 20 * MS), latencyUsMean: int(20 * MS, 60 * MS), direction }),
-  params({ duplicatePer65536: int(3_277, 19_660), direction }),
-  params({ reorderPer65536: int(6_554, 32_768), reorderUsMax: int(5 * MS, 200 * MS), direction }),
-  params({ corruptPer65536: int(655, 6_554), direction }),
-  params({ bytesPerMs: int(100, 1_000), direction }),
-);
+const TARGETS = {
+  any: drawnFrom(anyReplica, manyReplicas),
+  'some-minority': anyReplica,
+  'one-by-number': oneReplica,
+  'one-or-all': oneOrAll,
+  clocks: oneReplica,
+  clients: client,
+};
 
-/**
- * How a fault of each kind that campaigns draw is parametrised, whom it strikes, and how likely it is; and how long it
- * lasts where its kind does not tell.
- */
-type Drawn = readonly [FaultKindName, number, fc.Arbitrary<Target>, fc.Arbitrary<Params>, fc.Arbitrary<number>?];
-
-/** Nobody restarts a process that exited: most come back, the others stay away for the rest of the fault phase. */
-const awayUs = fc.oneof({ weight: 3, arbitrary: durationUs }, { weight: 1, arbitrary: fc.constant(0) });
-
-/** Faults that take effect whenever they strike. */
-const PLAIN: readonly Drawn[] = [
-  ['process.crash', 4, anyReplica, params({ cause: among('crash', 'oom-kill') })],
-  ['process.crash', 2, anyReplica, params({ cause: among('exit') }), awayUs],
-  ['process.pause', 4, anyReplica, params({ jump: int(0, 1) })],
-  ['process.slow-cpu', 2, anyReplica, params({ cpuUsPerEvent: int(100, 1_500) })],
-  ['memory.corrupt', 1, anyReplica, params()],
-  ['host.power-loss', 4, drawnFrom(anyReplica, manyReplicas), params({ mode, outageUs, bootUs })],
-  ['host.down', 2, anyReplica, params({ mode, bootUs })],
-  [
-    'net.partition',
-    6,
-    anyReplica,
-    params({
-      shape: among('symmetric', 'one-way', 'isolate-one', 'clients', 'majority-minority', 'bridge', 'ring'),
-      direction,
-      clients: among('reach-all', 'reach-rest'),
-    }),
-  ],
-  ['net.flap', 2, anyReplica, params({ upUs: int(50 * MS, 800 * MS), downUs: int(50 * MS, 800 * MS), direction })],
-  ['net.degrade', 4, oneOrAll, DEGRADATIONS],
-  ['net.clog', 2, anyReplica, params({ direction })],
-  ['disk.fsync-error', 2, anyReplica, params({ semantics: among('ext4', 'xfs', 'btrfs') })],
-  ['disk.write-error', 1, anyReplica, params({ count: int(1, 1) })],
-  ['disk.slow', 3, anyReplica, params({ factorPermille: int(1_500, 20_000) })],
-  ['disk.iops-cap', 1, anyReplica, params({ iops: int(50, 500) })],
-  ['disk.stall', 2, anyReplica, params()],
-  ['disk.full', 1, anyReplica, params({ percent: int(100, 100) })],
-  ['disk.lost', 1, anyReplica, params()],
-  ['disk.file-lost', 2, anyReplica, params({ zone: among('journal', 'superblock', 'checkpoint') })],
-  ['clock.step', 1, oneReplica, params({ ms })],
-  ['clock.skew', 1, oneReplica, params({ ms })],
-  ['clock.drift', 1, oneReplica, params({ ppm: fc.oneof(int(-20_000, -200), int(200, 20_000)) })],
-  ['clock.freeze', 1, oneReplica, params()],
-  ['clock.ntp-wrong', 1, oneReplica, params({ ms })],
-  ['clock.slew', 1, oneReplica, params({ ms, ppm: int(500, 50_000) })],
-  ['client.crash', 2, client, params()],
-];
-
-/** Faults that show only when the process reads its disk again. */
-const HIDDEN: readonly Drawn[] = [
-  ['disk.bit-rot', 4, oneReplica, params({ zone: fc.oneof(witness, fc.constant('checkpoint')), units })],
-  ['disk.latent-error', 2, oneReplica, params({ zone: witness, units })],
-  ['disk.zeroed', 1, oneReplica, params({ zone: witness, units })],
-  ['disk.read-error', 1, oneReplica, params({ count: units })],
-  ['disk.lying-fsync', 2, oneReplica, params({ zone: witness, count: units })],
-  ['disk.lost-write', 1, oneReplica, params({ zone: witness, count: int(1, 1) })],
-  ['disk.torn-write', 1, oneReplica, params({ zone: witness, count: int(1, 1) })],
-  ['disk.misdirected-write', 1, oneReplica, params({ zone: journal, offsetSectors: int(1, 12) })],
-  ['disk.misdirected-read', 1, oneReplica, params({ zone: journal, offsetSectors: int(1, 12) })],
-  ['disk.stale-read', 1, oneReplica, params({ zone: witness })],
-];
+const isPlain = ({ companion, sure }: KindRecipe): boolean => companion === undefined && sure !== false;
+/** Faults that take effect whenever they strike, and those that show only when the process reads its disk again. */
+const PLAIN = RECIPES.filter(isPlain);
+const HIDDEN = RECIPES.filter((recipe) => !isPlain(recipe));
 
 /** Kinds that a drawn plan can hold, for switching a subset of them off. */
-export const DRAWN_KINDS: readonly FaultKindName[] = [...new Set([...PLAIN, ...HIDDEN].map(([kind]) => kind))];
+export const DRAWN_KINDS: readonly FaultKindName[] = [...new Set(RECIPES.map(({ kind }) => kind))];
 
-/** Of the hidden kinds, those that take effect at once or at the next write. */
-const DONE_AT_ONCE = ['disk.bit-rot', 'disk.latent-error', 'disk.zeroed', 'disk.lying-fsync', 'disk.lost-write'];
-const CERTAIN_KINDS: readonly string[] = [...PLAIN.map(([kind]) => kind), ...DONE_AT_ONCE];
+const CERTAIN_KINDS: readonly string[] = PLAIN.map(({ kind }) => kind);
 
 /** Whether a fault takes effect in nearly every run: its moment comes, and it needs nothing else. */
 export function isCertain({ kind, trigger }: FaultPlan): boolean {
@@ -245,29 +185,29 @@ function labelled(kind: FaultKindName): fc.Arbitrary<string> {
   );
 }
 
-function faultOf(
-  [kind, , target, drawn, lastsUs]: Drawn,
-  when: fc.Arbitrary<Trigger> = trigger,
-): fc.Arbitrary<FaultPlan> {
-  const lasts = faultKind(kind)?.lasts === 'lasting' && kind !== 'process.crash';
+function faultOf(recipe: KindRecipe, when: fc.Arbitrary<Trigger> = trigger): fc.Arbitrary<FaultPlan> {
+  const { kind } = recipe;
   return plain({
     label: labelled(kind),
     kind: fc.constant(kind),
     trigger: when,
-    target,
-    durationUs: lastsUs ?? (lasts ? durationUs : fc.constant(0)),
-    params: drawn,
+    target: TARGETS[recipe.victims ?? 'any'],
+    durationUs: drawnFrom(
+      recipe.durationUs === undefined ? durationUs : (anyOf(recipe.durationUs) as fc.Arbitrary<number>),
+      fc.nat(10 * SECOND),
+    ),
+    params: paramsOf(recipe),
   });
 }
 
-const weighted = (table: readonly Drawn[]): fc.Arbitrary<FaultPlan> =>
-  fc.oneof(...table.map((drawn) => ({ weight: drawn[1], arbitrary: faultOf(drawn) })));
+const weighted = (table: readonly KindRecipe[]): fc.Arbitrary<FaultPlan> =>
+  fc.oneof(...table.map((drawn) => ({ weight: drawn.weight, arbitrary: faultOf(drawn) })));
 
 /** One fault that takes effect whenever it strikes. */
 export const plainFault: fc.Arbitrary<FaultPlan> = weighted(PLAIN);
 /** One fault that strikes at a time and takes effect. */
 export const timedFault: fc.Arbitrary<FaultPlan> = fc.oneof(
-  ...PLAIN.map((drawn) => ({ weight: drawn[1], arbitrary: faultOf(drawn, time) })),
+  ...PLAIN.map((drawn) => ({ weight: drawn.weight, arbitrary: faultOf(drawn, time) })),
 );
 /** One fault that only a later restart reveals. */
 export const hiddenFault: fc.Arbitrary<FaultPlan> = weighted(HIDDEN);
@@ -277,7 +217,7 @@ export const anyFault: fc.Arbitrary<FaultPlan> = fc.oneof(
   { weight: 1, arbitrary: hiddenFault },
 );
 /** A fault that takes a replica out, so that it has to come back. */
-export const downFault: fc.Arbitrary<FaultPlan> = weighted(PLAIN.filter(([kind]) => DOWN_KINDS.includes(kind)));
+export const downFault: fc.Arbitrary<FaultPlan> = weighted(PLAIN.filter(({ kind }) => DOWN_KINDS.includes(kind)));
 /** Power fails at all replicas, or at several, at one instant. */
 export const powerCut: fc.Arbitrary<FaultPlan> = plain({
   label: labelled('host.power-loss'),
@@ -285,5 +225,5 @@ export const powerCut: fc.Arbitrary<FaultPlan> = plain({
   trigger,
   target: manyReplicas,
   durationUs: fc.constant(0),
-  params: params({ mode, outageUs, bootUs }),
+  params: fc.oneof(...PLAIN.filter(({ kind }) => kind === 'host.power-loss').map(paramsOf)),
 });

@@ -10,31 +10,6 @@ export interface EngineMark {
 const drawn = (mark: string): EngineMark => ({ mark, onlyElsewhere: '' });
 const elsewhere = (mark: string, onlyElsewhere: string): EngineMark => ({ mark, onlyElsewhere });
 
-/** Faults that only scenarios use, with the reason. */
-const FAULTS_ELSEWHERE: ReadonlyMap<string, string> = new Map([
-  ['clock.ntp-down', 'stops a time daemon; drawn hosts have none, and clock.drift is drawn'],
-  ['load.query', 'needs hosts with a CPU, which drawn plans do not give'],
-  ['load.cpu', 'needs hosts with a CPU, which drawn plans do not give'],
-  ['load.memory', 'needs hosts with memory, which drawn plans do not give'],
-  ['load.write', 'changes the load, which drawn plans settle for a whole run'],
-  ['process.hot-function', 'needs hosts with a CPU, which drawn plans do not give'],
-  ['backup.job-fails', 'needs backups, which drawn plans never have'],
-  ['config.wrong', 'needs the settings of scenarios about throughput and compaction'],
-  ['load.offered', 'needs background load, which drawn plans never have'],
-  ['load.reads', 'needs servers that answer reads by themselves, which drawn plans never have'],
-  ['tls.mismatch', 'needs certificates, which drawn plans never have'],
-  ['release.regression', 'needs servers installed from releases, which drawn plans never have'],
-  ['disk.competing-io', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['disk.queue-depth', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['disk.iops-burst', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['net.way', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['net.competing-traffic', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['net.placement', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['host.site-down', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['process.poison-op', 'only scenarios have it; drawn plans use the faults that act alike'],
-  ['process.slow-encoder', 'needs background load, which drawn plans never have'],
-]);
-
 /**
  * Every mark whose name stands in the source, and one for each kind of fault. Marks of operator steps and alerts belong
  * to their scenarios. A test compares this table with the source (test/campaign/marks.test.ts).
@@ -120,12 +95,8 @@ export const ENGINE_MARKS: readonly EngineMark[] = [
   elsewhere('replica-retired', 'needs an operator who changes the membership'),
   elsewhere('standby-added', 'needs an operator who changes the membership'),
   elsewhere('unreadable-form-refused', 'needs servers installed from releases, which drawn plans never have'),
-  ...FAULT_KINDS.map(({ kind }): EngineMark => faultMark(kind)),
+  ...FAULT_KINDS.map(({ kind, drawn: how }) => elsewhere(`fault:${kind}`, 'never' in how ? how.never : '')),
 ];
-
-function faultMark(kind: string): EngineMark {
-  return elsewhere(`fault:${kind}`, FAULTS_ELSEWHERE.get(kind) ?? '');
-}
 
 /** Share of the runs below which a mark counts as rare. */
 export const RARE_SHARE = 0.001;

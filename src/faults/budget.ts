@@ -1,27 +1,22 @@
 import type { BudgetMode, FaultPlan } from '../plan/plan.ts';
 import type { Machine } from '../sim/host/machine.ts';
-import type { FaultClass } from '../sim/ledger.ts';
 import type { Us } from '../sim/time.ts';
 import { Atlas, isJournal, type OpenDamage } from './atlas.ts';
-import { faultKind, numberParam } from './kinds.ts';
+import type { FaultKind } from './kind.ts';
+import { choiceParam, faultKind, numberParam } from './kinds.ts';
+import type { Hit, Verdict } from './strike.ts';
 import type { FaultSurface, Zone } from './surface.ts';
-
-/** What the budget says to a fault; `reason` names the assumption that it would break. */
-export type Verdict = { readonly ok: true } | { readonly ok: false; readonly reason: string };
 
 const OK: Verdict = { ok: true };
 
-/** A class B or C hit on a sector (or, with -1, on a whole file or request) of one replica. */
-export interface Hit {
-  readonly label: string;
-  readonly faultClass: FaultClass;
-  readonly host: number;
-  readonly file: string;
-  readonly sector: number;
+function chargeOf(fault: FaultPlan | null): FaultKind['charged'] {
+  return fault === null ? undefined : faultKind(fault.kind)?.charged;
 }
 
-/** Kinds that take a whole file or disk and are judged once, by {@link Budget.admits}. */
-const LOSSES: readonly string[] = ['disk.lost', 'disk.file-lost'];
+/** An older copy of a whole data directory: every witness of what came since is gone at once. */
+function forgets(fault: FaultPlan): boolean {
+  return chargeOf(fault) === 'roll-back' && choiceParam(fault, 'zone') === 'any';
+}
 
 /**
  * The fault budget (R1, R12), asked when a fault is about to hit, on ground truth. Class A always passes. Class B passes
@@ -61,15 +56,18 @@ export class Budget {
   /** Whether a fault may strike these hosts now, as far as the fault as a whole decides that. */
   admits(fault: FaultPlan, targets: readonly number[], _nowUs: Us): Verdict {
     if (faultKind(fault.kind)?.faultClass === 'A') return OK;
-    if (LOSSES.includes(fault.kind)) return this.judged(fault.label, this.loss(targets));
-    if (fault.kind === 'memory.corrupt') return this.judged(fault.label, this.memory(targets));
+    if (chargeOf(fault) === 'loss') return this.judged(fault.label, this.loss(targets));
+    if (chargeOf(fault) === 'memory') return this.judged(fault.label, this.memory(targets));
+    if (forgets(fault) && this.mode !== 'declared-loss') {
+      return this.judged(fault.label, refuse('an older data directory leaves no witness of what it lacks (R1 iii)'));
+    }
     return OK;
   }
 
   /** Notes that an admitted loss or corruption has happened. */
   happened(fault: FaultPlan, host: number): void {
-    if (LOSSES.includes(fault.kind)) this.atlas.lose(host, fault.label);
-    if (fault.kind === 'memory.corrupt') this.corrupted.set(host, this.machine(host).incarnation);
+    if (chargeOf(fault) === 'loss') this.atlas.lose(host, fault.label);
+    if (chargeOf(fault) === 'memory') this.corrupted.set(host, this.machine(host).incarnation);
   }
 
   /** Whether a class B or C hit is in budget now. */
@@ -87,12 +85,12 @@ export class Budget {
   private judge(hit: Hit): Verdict {
     const fault = this.faults.get(hit.label) ?? null;
     // Admitted as a whole before the disk was told.
-    if (fault !== null && LOSSES.includes(fault.kind)) return OK;
+    if (fault !== null && (chargeOf(fault) === 'loss' || forgets(fault))) return OK;
     const zone = this.atlas.zoneOf(hit.file);
     if (zone === null) return OK;
     if (hit.faultClass === 'C') return this.hitC(hit, zone, fault);
     // A sector torn by power loss held an un-synced write: no acknowledged copy is lost, but a witness may be.
-    const tear = fault === null || fault.kind === 'host.power-loss' || fault.kind === 'host.down';
+    const tear = fault === null || chargeOf(fault) === 'tear';
     return this.hitB(hit, zone, tear);
   }
 
@@ -139,7 +137,7 @@ export class Budget {
     const others = this.atlas.othersDamaged(host, isC);
     if (others >= this.spare) return refuse(`class C damage on ${others + 1} replicas exceeds n - Qr (R1 i)`);
     // What a lie about a file that is being created would lose has no sector, hence no entry in the ledger.
-    if (fault?.kind === 'disk.lying-fsync' && this.atlas.isLost(host)) {
+    if (chargeOf(fault) === 'lie' && this.atlas.isLost(host)) {
       return refuse(`replica ${host} creates its files anew: what a lying fsync would lose cannot be named (R11)`);
     }
     const own = this.atlas.damageOf(host);
@@ -148,7 +146,7 @@ export class Budget {
     if (zone.name === 'checkpoint') return refuse('class C damage to a checkpoint would roll a replica back (R1 ii)');
     const witness = this.witness(own, hit, zone, unit);
     if (!witness.ok) return witness;
-    if (fault?.kind === 'disk.misdirected-write') {
+    if (fault !== null && chargeOf(fault) === 'misdirection') {
       const landed = this.landing(hit, zone, fault);
       const lands = this.hitB({ ...hit, sector: landed }, zone, false);
       if (!lands.ok) return lands;

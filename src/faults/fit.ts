@@ -135,6 +135,8 @@ function fitTrigger(trigger: Trigger, faultPhaseUs: Us): Trigger {
 function fitDuration({ kind, durationUs }: FaultPlan, faultPhaseUs: Us): Us {
   const lasts = faultKind(kind)?.lasts;
   if (lasts === 'instant') return 0;
+  // What is to outlast the phase ends with it.
+  if (durationUs > faultPhaseUs) return durationUs;
   const longestUs = Math.floor(faultPhaseUs / 4);
   if (lasts === 'lasting' && durationUs === 0 && kind !== 'process.crash') return Math.min(SECOND, longestUs);
   return Math.min(durationUs, longestUs);

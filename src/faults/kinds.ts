@@ -1,5 +1,5 @@
 import type { FaultPlan } from '../plan/plan.ts';
-import type { FaultKind, ParamSpec } from './kind-params.ts';
+import type { FaultKind, ParamSpec } from './kind.ts';
 import { FAULT_KINDS } from './kind-table.ts';
 
 /** The kind's description, or null for a name that is no kind. */
@@ -10,6 +10,13 @@ export function faultKind(name: string): FaultKind | null {
 /** Position of a kind in the table. */
 export function faultKindIndex(name: string): number {
   return FAULT_KINDS.findIndex((known) => known.kind === name);
+}
+
+/** The fault with every parameter of its kind. */
+export function withDefaults(fault: FaultPlan): FaultPlan {
+  const params = { ...fault.params };
+  for (const spec of faultKind(fault.kind)?.params ?? []) params[spec.name] ??= spec.default;
+  return { ...fault, params };
 }
 
 /** A numeric parameter of a fault, or its default. Throws for a name that the kind does not have. */
@@ -57,7 +64,7 @@ function validateDuration(place: string, fault: FaultPlan, kind: FaultKind): str
   if (kind.lasts === 'instant' && fault.endsOn !== undefined) {
     return `${place}: endsOn is given, but ${fault.kind} is done at once; leave it out`;
   }
-  if (fault.durationUs === 0 && (fault.kind === 'net.clog' || fault.kind === 'disk.stall')) {
+  if (fault.durationUs === 0 && kind.needsDuration === true) {
     return `${place}: durationUs is 0, but ${fault.kind} needs an end; give microseconds from 1`;
   }
   return null;
@@ -110,7 +117,8 @@ function validateParams(place: string, fault: FaultPlan, kind: FaultKind): strin
     const names = kind.params.map((spec) => spec.name).join(', ');
     return `${place}: ${fault.kind} has no parameter as in ${rest}; it takes ${names === '' ? 'none' : names}`;
   }
-  return fault.kind === 'net.degrade' ? validateDegrade(place, fault, kind) : null;
+  const between = kind.mistake?.(withDefaults(fault).params) ?? null;
+  return between === null ? null : `${place}: ${between}`;
 }
 
 function validateParam(place: string, spec: ParamSpec, value: number | string): string | null {
@@ -119,22 +127,11 @@ function validateParam(place: string, spec: ParamSpec, value: number | string): 
       ? null
       : `${place}: ${spec.name} is ${value}; use one of ${spec.choices.join(', ')}`;
   }
+  if (typeof value === 'string' && spec.words.includes(value)) return null;
+  const words = spec.words.map((word) => `, or ${word}`).join('');
   return typeof value === 'number' && Number.isInteger(value) && value >= spec.min && value <= spec.max
     ? null
-    : `${place}: ${spec.name} is ${value}; give an integer from ${spec.min} to ${spec.max}`;
-}
-
-function validateDegrade(place: string, fault: FaultPlan, kind: FaultKind): string | null {
-  const latencyUsMin = numberParam(fault, 'latencyUsMin');
-  const latencyUsMean = numberParam(fault, 'latencyUsMean');
-  if (latencyUsMean > 0 && latencyUsMean < latencyUsMin) {
-    return `${place}: latencyUsMean ${latencyUsMean} is below latencyUsMin ${latencyUsMin}; raise it`;
-  }
-  if (numberParam(fault, 'reorderPer65536') > 0 !== numberParam(fault, 'reorderUsMax') > 0) {
-    return `${place}: reorderPer65536 and reorderUsMax work only together; give both or none`;
-  }
-  const changes = kind.params.some((spec) => spec.kind === 'number' && numberParam(fault, spec.name) > 0);
-  return changes ? null : `${place}: net.degrade changes nothing; give lossPer65536 or another rate above 0`;
+    : `${place}: ${spec.name} is ${value}; give an integer from ${spec.min} to ${spec.max}${words}`;
 }
 
 function isCount(value: number): boolean {

@@ -5,11 +5,11 @@ import type { Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
 import type { Budget } from './budget.ts';
-import { strikeNow } from './dispatch.ts';
-import { choiceParam, faultKind, faultKindIndex, validateFault } from './kinds.ts';
-import { Layers, type Outcome, Strike } from './strike.ts';
+import type { FaultKind } from './kind.ts';
+import { faultKind, faultKindIndex, validateFault, withDefaults } from './kinds.ts';
+import { Layers, labelKey, type Outcome, Strike } from './strike.ts';
 import type { FaultSurface } from './surface.ts';
-import { checkTargets, labelKey, resolveTargets } from './targets.ts';
+import { checkTargets, resolveTargets } from './targets.ts';
 
 /** Control numbers of the nemesis (`World.scheduleControl`, first argument); the second is the fault's index. */
 export const NEMESIS_CONTROL = { strike: 1_000, end: 1_001, step: 1_002 } as const;
@@ -18,7 +18,7 @@ export const NEMESIS_CONTROL = { strike: 1_000, end: 1_001, step: 1_002 } as con
 const RETRY_US: Us = 100_000;
 const RETRIES_MAX = 50;
 
-/** Begins the name of a trigger's mark that counts writes to a zone, as in `write:journal-headers`. */
+/** Begins the name of a trigger's mark that counts writes to a zone, as in `write:journal-headers` or `write:any`. */
 export const WRITE_MARK = 'write:';
 
 /** A trigger that waits for its mark; `control` says what it lets happen. */
@@ -92,7 +92,7 @@ export class Nemesis {
   }
 
   private prepareDisks(): void {
-    const stale = this.faults.some((fault) => fault.kind === 'disk.stale-read');
+    const stale = this.faults.some((fault) => faultKind(fault.kind)?.needsHistory);
     for (const host of this.surface.replicaHosts) {
       const { disk } = this.machine(host);
       disk.admit = (label, faultClass, file, sector) => {
@@ -113,7 +113,7 @@ export class Nemesis {
   }
 
   private checkZones({ label, trigger, endsOn }: FaultPlan): string | null {
-    const names = this.surface.zones.map(({ name }) => name);
+    const names = [...this.surface.zones.map(({ name }) => name), 'any'];
     for (const on of [trigger, endsOn]) {
       if (on?.kind !== 'on' || !on.mark.startsWith(WRITE_MARK)) continue;
       if (names.some((name) => on.mark === `${WRITE_MARK}${name}`)) continue;
@@ -147,6 +147,7 @@ export class Nemesis {
       this.machine(host).disk.onWrite ??= (file) => {
         const zone = this.budget.atlas.zoneOf(file);
         if (zone !== null) this.onMark(`${WRITE_MARK}${zone.name}`, host);
+        this.onMark(`${WRITE_MARK}any`, host);
       };
     }
   }
@@ -242,7 +243,8 @@ export class Nemesis {
       return;
     }
     this.struckHosts.set(fault.label, hosts);
-    const outcome = strikeNow(new Strike(this.surface, this.budget, this.layers, fault, hosts));
+    const kind = faultKind(fault.kind) as FaultKind;
+    const outcome = kind.strike(new Strike(this.surface, this.budget, this.layers, withDefaults(fault), hosts));
     if (outcome.kind === 'later') this.retry(index, fault, tries, outcome.reason);
     else if (outcome.kind === 'refused') this.suppress(fault.label, outcome.reason);
     else this.begin(index, fault, hosts, outcome);
@@ -304,12 +306,8 @@ export class Nemesis {
     this.fired.push(fault.label);
     if (this.firstFiredUs < 0) this.firstFiredUs = this.world.nowUs;
     this.note(fault, hosts, 0, 'takes effect');
-    if (fault.kind === 'process.crash' && choiceParam(fault, 'cause') === 'oom-kill') {
-      for (const host of hosts) this.world.kernelLog(host, 'error', 'Out of memory: Killed process');
-    }
-    if (fault.kind.endsWith('-error')) {
-      for (const host of hosts) this.world.kernelLog(host, 'error', 'blk_update_request: I/O error, dev nvme0n1');
-    }
+    const line = faultKind(fault.kind)?.kernelLine?.(withDefaults(fault).params) ?? '';
+    if (line !== '') for (const host of hosts) this.world.kernelLog(host, 'error', line);
     this.onFire?.(fault, hosts);
     this.world.mark(`fault:${fault.kind}`, hosts[0] ?? -1);
   }

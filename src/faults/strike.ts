@@ -1,14 +1,35 @@
 import type { FaultPlan } from '../plan/plan.ts';
 import type { Disk } from '../sim/disk/disk.ts';
 import type { Machine } from '../sim/host/machine.ts';
-import { DOMAIN, mix3 } from '../sim/mix.ts';
+import type { FaultClass } from '../sim/ledger.ts';
+import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
 import { folder } from './atlas.ts';
-import type { Budget } from './budget.ts';
-import { choiceParam, numberParam } from './kinds.ts';
 import type { FaultSurface, Zone, ZoneName } from './surface.ts';
-import { labelKey } from './targets.ts';
+
+/** What the budget says to a fault; `reason` names the assumption that it would break. */
+export type Verdict = { readonly ok: true } | { readonly ok: false; readonly reason: string };
+
+/** A class B or C hit on a sector (or, with -1, on a whole file or request) of one replica. */
+export interface Hit {
+  readonly label: string;
+  readonly faultClass: FaultClass;
+  readonly host: number;
+  readonly file: string;
+  readonly sector: number;
+}
+
+/** The budget as a strike needs it. */
+interface Budget {
+  admitsHit(hit: Hit): Verdict;
+  happened(fault: FaultPlan, host: number): void;
+}
+
+/** The fault's own key word: all its draws are keyed by its label (R20). */
+export function labelKey(fault: FaultPlan): number {
+  return mixString(0, fault.label);
+}
 
 /** What a fault did when it struck. */
 export type Outcome =
@@ -75,6 +96,7 @@ export class Strike {
   readonly world: World;
   readonly budget: Budget;
   readonly layers: Layers;
+  /** With the defaults of its parameters filled in. */
   readonly fault: FaultPlan;
   readonly hosts: readonly number[];
   /** The label as a key word. */
@@ -99,11 +121,22 @@ export class Strike {
   }
 
   number(name: string): number {
-    return numberParam(this.fault, name);
+    return this.param(name) as number;
   }
 
   choice(name: string): string {
-    return choiceParam(this.fault, name);
+    return this.param(name) as string;
+  }
+
+  private param(name: string): number | string {
+    const { label, kind, params } = this.fault;
+    const value = params[name];
+    if (value === undefined) throw new Error(`fault ${label}: ${kind} has no parameter ${name}`);
+    return value;
+  }
+
+  get service(): string {
+    return this.surface.service ?? 'service';
   }
 
   /** The zone of that name and the prefix of its files. Throws when the system has no such zone. */

@@ -2,8 +2,7 @@ import type { FaultPlan, Target, Trigger } from '../plan/plan.ts';
 import { type Stream, stream } from '../sim/random.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { FaultKindName } from './kind-table.ts';
-import { faultKind } from './kinds.ts';
-import { RECIPES, type Recipe } from './swarm-recipes.ts';
+import { drawDuration, drawParams, type KindRecipe, RECIPES } from './swarm-recipes.ts';
 
 /** What the faults of a plan must fit to. */
 export interface SwarmFrame {
@@ -69,7 +68,7 @@ export function swarmFaults(seed: number, frame: SwarmFrame): readonly FaultPlan
   const spare = Math.floor((frame.replicaCount - 1) / 2);
   const timeline = new Timeline(spare);
   const clockVictims = draw.shuffle(range(frame.replicaCount)).slice(0, spare);
-  const sure = recipes.filter((recipe) => recipe.sure);
+  const sure = recipes.filter((recipe) => recipe.sure !== false);
   const faults: FaultPlan[] = [];
   let powerAll = draw.chance(1, 3);
   for (let number = 1; faults.length < count; number++) {
@@ -88,21 +87,21 @@ export function swarmFaults(seed: number, frame: SwarmFrame): readonly FaultPlan
 }
 
 /** A random subset of the kinds, at least four where so many are allowed (swarm testing). */
-function switchedOn(draw: Stream, frame: SwarmFrame): readonly Recipe[] {
+function switchedOn(draw: Stream, frame: SwarmFrame): readonly KindRecipe[] {
   const allowed = RECIPES.filter(
     (recipe) =>
       (frame.kinds === null || frame.kinds.includes(recipe.kind)) &&
-      (recipe.kind !== 'client.crash' || frame.clientCount > 2),
+      (recipe.victims !== 'clients' || frame.clientCount > 2),
   );
   if (allowed.length === 0) throw new Error('swarm: no kind of fault is allowed; name at least one that can be drawn');
   const order = draw.shuffle(allowed);
   const kept = order.slice(0, Math.max(Math.min(4, order.length), draw.int(Math.ceil(order.length / 4), order.length)));
-  if (kept.some((recipe) => recipe.sure)) return kept;
-  const fallback = order.find((recipe) => recipe.sure);
+  if (kept.some((recipe) => recipe.sure !== false)) return kept;
+  const fallback = order.find((recipe) => recipe.sure !== false);
   return fallback === undefined ? kept : [...kept, fallback];
 }
 
-function weighted(draw: Stream, recipes: readonly Recipe[]): Recipe {
+function weighted(draw: Stream, recipes: readonly KindRecipe[]): KindRecipe {
   let total = 0;
   for (const recipe of recipes) total += recipe.weight;
   let rest = draw.int(1, total);
@@ -146,27 +145,26 @@ class Maker {
     ];
   }
 
-  make(number: number, recipe: Recipe, certain: boolean): readonly FaultPlan[] {
+  make(number: number, recipe: KindRecipe, certain: boolean): readonly FaultPlan[] {
     const { draw, frame } = this;
     const label = `${number}-${recipe.kind}`;
-    const params = recipe.params(draw, frame);
-    const lasts = faultKind(recipe.kind)?.lasts === 'lasting' && recipe.kind !== 'process.crash';
+    const params = drawParams(draw, recipe);
     if (recipe.victims === 'clients') {
       const host = frame.replicaCount + draw.int(0, frame.clientCount - 1);
       const target: Target = { kind: 'hosts', hosts: [host] };
       return [{ label, kind: recipe.kind, trigger: this.trigger(certain), target, durationUs: 0, params }];
     }
-    let durationUs = lasts || (params as { cause?: string }).cause === 'exit' ? this.duration(recipe) : 0;
-    const impairUs = recipe.impairs ? durationUs + recipe.recoveryUs(frame) : 0;
+    let durationUs = drawDuration(draw, recipe) ?? this.duration(recipe);
+    const impairUs = recipe.outOfAction === undefined ? 0 : durationUs + recipe.outOfAction(frame.restartDelayUs);
     const trigger = this.trigger(certain);
     const placed =
       trigger.kind === 'at'
         ? this.place(recipe, trigger.atUs, impairUs)
         : { atUs: -1, fits: false, ...this.whom(recipe) };
-    if (recipe.impairs && !placed.fits) durationUs = Math.min(durationUs, OUTAGE_US_MAX);
+    if (impairUs > 0 && !placed.fits) durationUs = Math.min(durationUs, OUTAGE_US_MAX);
     const when: Trigger = placed.atUs < 0 ? trigger : { kind: 'at', atUs: placed.atUs };
     const fault: FaultPlan = { label, kind: recipe.kind, trigger: when, target: placed.target, durationUs, params };
-    return recipe.companion === null ? [fault] : [fault, this.companion(number, fault, recipe.companion)];
+    return recipe.companion === undefined ? [fault] : [fault, this.companion(number, fault, recipe.companion)];
   }
 
   /** What was done to a disk shows when the process reads it again: a crash or a power loss a little later. */
@@ -206,7 +204,7 @@ class Maker {
   }
 
   /** 50 ms to 8 s, mostly short, never above a quarter of the phase. */
-  private duration(recipe: Recipe): Us {
+  private duration(recipe: KindRecipe): Us {
     const { draw, frame } = this;
     const which = draw.int(1, 5);
     const [low, high] = which <= 2 ? [50, 500] : which <= 4 ? [500, 2_000] : [2_000, 8_000];
@@ -215,14 +213,14 @@ class Maker {
 
   /** A time and a victim such that no more than f hosts are out of action, if eight attempts find any. */
   private place(
-    recipe: Recipe,
+    recipe: KindRecipe,
     atUs: Us,
     impairUs: Us,
   ): { readonly atUs: Us; readonly target: Target; readonly fits: boolean } {
     let tryUs = atUs;
     for (let attempt = 0; attempt < 8; attempt++) {
       const { target, hosts } = this.whom(recipe);
-      if (!recipe.impairs) return { atUs: tryUs, target, fits: true };
+      if (impairUs === 0) return { atUs: tryUs, target, fits: true };
       if (this.timeline.fits(hosts, tryUs, tryUs + impairUs)) {
         this.timeline.take(hosts, tryUs, tryUs + impairUs);
         return { atUs: tryUs, target, fits: true };
@@ -233,7 +231,7 @@ class Maker {
   }
 
   /** A victim; hosts that only the strike will know stand as numbers below 0. */
-  private whom(recipe: Recipe): { readonly target: Target; readonly hosts: readonly number[] } {
+  private whom(recipe: KindRecipe): { readonly target: Target; readonly hosts: readonly number[] } {
     const { draw, frame } = this;
     const replica = draw.int(0, frame.replicaCount - 1);
     const spare = Math.floor((frame.replicaCount - 1) / 2);

@@ -2,12 +2,10 @@ import type { FaultPlan, RunPlan, Target } from '../plan/plan.ts';
 import { type Stream, stream } from '../sim/random.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
 import { FAULT_KINDS } from './kind-table.ts';
-import { faultKind } from './kinds.ts';
 import { swarmPlan } from './swarm.ts';
-import { RECIPES, type Recipe } from './swarm-recipes.ts';
+import { drawDuration, drawParams, type KindRecipe, RECIPES } from './swarm-recipes.ts';
 
 const FROM_US: Us = 2 * SECOND;
-const DURATION_US_MAX: Us = 8 * SECOND;
 
 /**
  * The plainest plan that a seed can give, the yardstick of the other strategies (R25): cluster, network and workload as
@@ -28,22 +26,20 @@ export function uniformPlan(seed: number): RunPlan {
 
 function uniformFault(draw: Stream, number: number, frame: RunPlan): FaultPlan {
   const recipe = draw.pick(RECIPES);
-  const lasts = faultKind(recipe.kind)?.lasts === 'lasting' && recipe.kind !== 'process.crash';
-  const { replicaCount, restartDelayUs } = frame.cluster;
-  const params = recipe.params(draw, { replicaCount, restartDelayUs });
-  const durationUs = draw.int(50 * MS, Math.min(DURATION_US_MAX, recipe.durationUsMax));
+  const params = drawParams(draw, recipe);
+  const durationUs = drawDuration(draw, recipe) ?? draw.int(50 * MS, recipe.durationUsMax);
   return {
     label: `${number}-${recipe.kind}`,
     kind: recipe.kind,
     trigger: { kind: 'at', atUs: draw.int(FROM_US, frame.faultPhaseUs - SECOND) },
     target: victim(draw, recipe, frame),
-    durationUs: lasts ? durationUs : 0,
+    durationUs,
     params,
   };
 }
 
 /** Clocks of at most f replicas go wrong, the same ones in all of a plan: beyond that writes are refused (R6). */
-function victim(draw: Stream, recipe: Recipe, frame: RunPlan): Target {
+function victim(draw: Stream, recipe: KindRecipe, frame: RunPlan): Target {
   const { replicaCount, clientCount } = frame.cluster;
   const bad = Math.floor((replicaCount - 1) / 2);
   switch (recipe.victims) {

@@ -24,7 +24,7 @@ export function unrestrictedPlan(plan: RunPlan): RunPlan {
       durationUs: 0,
       params,
     });
-    switch (draw.int(1, 4)) {
+    switch (draw.int(1, 5)) {
       case 1:
         faults.push(
           fault('a', 'disk.lying-fsync', 0, { zone: 'journal-prepares', count: draw.int(1, 8) }),
@@ -42,6 +42,9 @@ export function unrestrictedPlan(plan: RunPlan): RunPlan {
         break;
       case 3:
         faults.push(fault('a', 'disk.file-lost', 0, { zone: draw.pick(['journal', 'superblock']) }));
+        break;
+      case 4:
+        faults.push({ ...fault('a', 'disk.rolled-back', 0, {}), durationUs: draw.int(100, 1_500) * MS });
         break;
       default:
         faults.push(fault('a', 'disk.lost', 0, {}));

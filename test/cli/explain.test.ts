@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { explain } from '../../src/cli/explain/explain.ts';
 import { ownPages } from '../../src/cli/explain/scenario-pages.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
-import { faultWords } from '../../src/report/fault-words.ts';
 import { listen } from './kit.ts';
 
 const pages = ownPages();
@@ -58,6 +57,6 @@ describe('firedrill explain', () => {
   });
 
   it('has words for every kind of fault', () => {
-    expect(FAULT_KINDS.filter(({ kind }) => faultWords(kind) === kind)).toEqual([]);
+    expect(FAULT_KINDS.filter(({ words }) => !words.includes(' '))).toEqual([]);
   });
 });

@@ -30,7 +30,7 @@ describe('validation', () => {
   test('accepts every kind with its defaults, where a default does something', () => {
     for (const known of FAULT_KINDS) {
       const needsMore = known.kind === 'net.degrade';
-      const needsEnd = known.kind === 'net.clog' || known.kind === 'disk.stall';
+      const needsEnd = known.needsDuration === true;
       const made = fault(known.kind, {
         durationUs: needsEnd ? 1_000 : 0,
         params: needsMore ? { lossPer65536: 100 } : {},

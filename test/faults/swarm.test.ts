@@ -50,7 +50,7 @@ describe('a swarm plan', () => {
       expect(new Set(faults.map((fault) => fault.label)).size).toBe(faults.length);
       for (const fault of faults) {
         expect(validateFault(fault)).toBeNull();
-        expect(fault.durationUs <= 8_000_000).toBe(true);
+        expect(fault.durationUs).toBeLessThanOrEqual(fault.kind === 'disk.stall' ? 300_000_000 : 8_000_000);
         if (fault.trigger.kind === 'at') expect(fault.trigger.atUs).toBeLessThanOrEqual(faultPhaseUs);
         const clients = faultKind(fault.kind)!.targets === 'clients';
         const { replicaCount, clientCount } = cluster;

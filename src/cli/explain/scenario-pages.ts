@@ -1,8 +1,8 @@
 import type { AlertRule } from '../../alerts/rule.ts';
 import { loadRuleSet } from '../../alerts/rule-file.ts';
 import { serverCount } from '../../cluster/kimberlite/hosts.ts';
+import { faultKind } from '../../faults/kinds.ts';
 import { durationText } from '../../report/duration.ts';
-import { faultWords } from '../../report/fault-words.ts';
 import { propertyMeaning } from '../../report/findings.ts';
 import type { PageAlert, PageFault, PageLiteral, PageStep, ScenarioPage } from '../../report/scenario-page.ts';
 import { clusterOf } from '../../scenarios/format/expand.ts';
@@ -69,7 +69,7 @@ function breaking(scenario: Scenario, fault: ScenarioFault): PageFault {
         ? `, until ${fault.until.mark}`
         : '';
   const detail = settings.length === 0 ? '' : ` (${settings.join(', ')})`;
-  const text = `${targetText(scenario, fault.target)}: ${faultWords(kind)}${detail}, ${whenText(fault)}${lasts}  [${label}: ${kind}]`;
+  const text = `${targetText(scenario, fault.target)}: ${faultKind(kind)?.words ?? kind}${detail}, ${whenText(fault)}${lasts}  [${label}: ${kind}]`;
   return { label, kind, text };
 }
 

@@ -1,6 +1,6 @@
 import type { Simulation } from '../../cluster/kimberlite/subject/simulation.ts';
 import type { Property } from '../../cluster/vsr/properties/property.ts';
-import { labelKey } from '../../faults/targets.ts';
+import { labelKey } from '../../faults/strike.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { findingText } from '../../report/findings.ts';
 import type { Monitor } from '../../scenarios/rehearsal/monitor.ts';

@@ -1,4 +1,4 @@
-import { labelKey } from '../../faults/targets.ts';
+import { labelKey } from '../../faults/strike.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Us } from '../../sim/time.ts';
 import { RECORD, type TraceRecord } from '../../sim/trace.ts';

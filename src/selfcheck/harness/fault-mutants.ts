@@ -1,5 +1,6 @@
-import { Budget, type Verdict } from '../../faults/budget.ts';
+import { Budget } from '../../faults/budget.ts';
 import { NEMESIS_CONTROL, Nemesis } from '../../faults/nemesis.ts';
+import type { Verdict } from '../../faults/strike.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { World } from '../../sim/world.ts';

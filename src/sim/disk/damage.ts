@@ -15,6 +15,7 @@ export interface AtRiskSector {
 /** Device bytes of a file at one time, for {@link DiskFaults.rollBackFile}. */
 export interface FileImage {
   readonly file: string;
+  readonly sizeBytes: number;
   readonly sectors: readonly (Uint8Array | null)[];
 }
 
@@ -134,7 +135,11 @@ export class DiskDamage {
   snapshotFile(file: string): FileImage | null {
     const target = this.target(file);
     if (target === null) return null;
-    return { file, sectors: target.sectors.map((sector) => sector?.durable?.slice() ?? null) };
+    return {
+      file,
+      sizeBytes: target.durableSizeBytes,
+      sectors: target.sectors.map((sector) => sector?.durable?.slice() ?? null),
+    };
   }
 
   /** Class C: the device's bytes of the file are again those of the image. False when nothing differs. */

@@ -146,7 +146,7 @@ export class Disk extends DiskVolume {
     const { core } = this;
     if (request.epoch !== this.epoch) return false;
     if (core.nowUs < this.queue.stallUntilUs) {
-      core.schedule(this.queue.stallUntilUs, EVENT.disk, this.host, request.incarnation, 0, request);
+      core.schedule(this.queue.heldUntilUs(core.nowUs), EVENT.disk, this.host, request.incarnation, 0, request);
       return false;
     }
     if (request.target?.lost === true) request.error = 'EIO';

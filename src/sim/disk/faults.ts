@@ -17,6 +17,7 @@ interface ArmedFault {
   readonly mark: DeviceMark | null;
   readonly offsetSectors: number;
   readonly sector: number;
+  readonly storedPercent: number;
 }
 
 /**
@@ -40,10 +41,10 @@ export class DiskFaults extends DiskDamage {
     label: string,
     prefix: string,
     count: number,
-    rest: Partial<Pick<ArmedFault, 'failure' | 'mark' | 'offsetSectors' | 'sector'>> = {},
+    rest: Partial<Pick<ArmedFault, 'failure' | 'mark' | 'offsetSectors' | 'sector' | 'storedPercent'>> = {},
   ): void {
-    const { failure = 'ext4', mark = null, offsetSectors = 0, sector = -1 } = rest;
-    this.list.push({ kind, label, prefix, count, failure, mark, offsetSectors, sector });
+    const { failure = 'ext4', mark = null, offsetSectors = 0, sector = -1, storedPercent = 0 } = rest;
+    this.list.push({ kind, label, prefix, count, failure, mark, offsetSectors, sector, storedPercent });
     this.armed = this.list.length;
   }
 
@@ -70,6 +71,11 @@ export class DiskFaults extends DiskDamage {
   /** Class A: the next requests of that kind end in EIO; a write does not reach the cache. */
   failNext(kind: 'read' | 'write', label: string, prefix = '', count = 1): void {
     this.arm(kind === 'read' ? 'read-error' : 'write-error', label, prefix, count);
+  }
+
+  /** Class A: only that share of the next write reaches the cache, from its beginning, and it ends in EIO. */
+  shortenNextWrite(label: string, prefix: string, storedPercent: number): void {
+    this.arm('write-error', label, prefix, 1, { storedPercent });
   }
 
   /** Class A (R4): the next fsync reports EIO once; see {@link failSync}. */
@@ -116,7 +122,7 @@ export class DiskFaults extends DiskDamage {
     if (fault === null) return null;
     this.strike(fault);
     if (fault.kind === 'write-error') this.context.fired(fault.label);
-    return { mark: fault.mark };
+    return fault;
   }
 
   /** Marks the sectors of a write for the device's next write-back. */
@@ -208,6 +214,8 @@ export class DiskFaults extends DiskDamage {
 
 /** What {@link DiskFaults.takeWrite} decided: an error (no mark) or a mark for the write-back. */
 export interface ArmedWriteFault {
+  /** How much is stored before the error. */
+  readonly storedPercent: number;
   readonly mark: DeviceMark | null;
 }
 

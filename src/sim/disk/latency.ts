@@ -1,4 +1,7 @@
-import type { Us } from '../time.ts';
+import { SECOND, type Us } from '../time.ts';
+
+const LONG_STALL_US: Us = 10 * SECOND;
+
 import type { DiskBurst } from './burst.ts';
 
 /**
@@ -81,7 +84,7 @@ export class DiskQueue {
         lane = index;
       }
     }
-    let startUs = Math.max(nowUs, freeUs, this.stallUntilUs);
+    let startUs = Math.max(nowUs, freeUs, this.heldUntilUs(nowUs));
     if (this.iopsMax > 0) {
       startUs = Math.max(startUs, this.nextStartUs);
       this.nextStartUs = startUs + Math.floor(1_000_000 / this.iopsMax);
@@ -97,6 +100,11 @@ export class DiskQueue {
     lanes[lane] = endUs;
     this.busyUs += endUs - startUs;
     return endUs;
+  }
+
+  /** The end of a stall. A long one may be mended before its time, so what waits looks again at each full second. */
+  heldUntilUs(nowUs: Us): Us {
+    return this.stallUntilUs - nowUs > LONG_STALL_US ? nowUs - (nowUs % SECOND) + SECOND : this.stallUntilUs;
   }
 
   /** Requests in service at one time. */

@@ -66,7 +66,13 @@ export class DiskVolume {
       if (this.newSectorBytes(target, offsetBytes, endBytes) > this.freeBytes()) return 'ENOSPC';
     } else if (endBytes > target.sizeBytes && endBytes - target.sizeBytes > this.freeBytes()) return 'ENOSPC';
     const fault = this.faults.armed > 0 ? this.faults.takeWrite(target) : null;
-    if (fault !== null && fault.mark === null) return 'EIO';
+    if (fault !== null && fault.mark === null) {
+      const stored = bytes.subarray(0, Math.floor((bytes.length * fault.storedPercent) / 100));
+      if (stored.length === 0) return 'EIO';
+      if (offsetBytes + stored.length > target.sizeBytes) this.directory.resize(target, offsetBytes + stored.length);
+      target.write(offsetBytes, stored);
+      return 'EIO';
+    }
     if (endBytes > target.sizeBytes) this.directory.resize(target, endBytes);
     const error = target.write(offsetBytes, bytes);
     if (fault !== null && fault.mark !== null && error === '') {

@@ -1,4 +1,4 @@
-import type { FaultSurface } from '../../../faults/surface.ts';
+import type { FaultSurface, Zone } from '../../../faults/surface.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { OPERATION } from '../../storage/prepare.ts';
 import { write32 } from '../../storage/record.ts';
@@ -98,10 +98,23 @@ function activityOf(cluster: KimberliteCluster, host: number): string {
   return `${node.status}, view ${view}, op ${op}, commit ${commit}`;
 }
 
+function zonesOf({ cluster, plan }: Simulation): Zone[] {
+  const { journalSlots: units, slotBytes } = plan.cluster;
+  const newestUnit = (host: number): number | null => {
+    const replica = cluster.nodes[host]?.vsr.replica;
+    return replica === undefined ? null : replica.journal.slotOf(replica.op);
+  };
+  return [
+    { name: 'superblock', file: FILE.superblock, unitBytes: SUPERBLOCK_COPY_BYTES, units: SUPERBLOCK_COPIES },
+    { name: 'journal-headers', file: FILE.headers, unitBytes: HEADER_SECTOR_BYTES, units, newestUnit },
+    { name: 'journal-prepares', file: FILE.prepares, unitBytes: slotBytes, units, newestUnit },
+    { name: 'checkpoint', file: FILE.checkpoint[0], unitBytes: 4096, units: 1 },
+  ];
+}
+
 /** What faults may do to a Kimberlite cluster, in words that know no cluster. */
 export function faultSurface(simulation: Simulation): FaultSurface {
   const { cluster, plan } = simulation;
-  const { journalSlots, slotBytes } = plan.cluster;
   const { batching } = cluster;
   return {
     ...(batching === null ? {} : loadSurface(batching)),
@@ -115,17 +128,13 @@ export function faultSurface(simulation: Simulation): FaultSurface {
       return true;
     },
     world: cluster.world,
+    service: 'kimberlite',
     replicaHosts: cluster.replicaHosts,
     clientHosts: cluster.clientHosts,
     ...(cluster.standbyHosts.length === 0 ? {} : { standbyHosts: cluster.standbyHosts }),
     quorum: Math.floor(firstVoterCount(plan.cluster) / 2) + 1,
     primaryHost: () => cluster.primaryHost(),
-    zones: [
-      { name: 'superblock', file: FILE.superblock, unitBytes: SUPERBLOCK_COPY_BYTES, units: SUPERBLOCK_COPIES },
-      { name: 'journal-headers', file: FILE.headers, unitBytes: HEADER_SECTOR_BYTES, units: journalSlots },
-      { name: 'journal-prepares', file: FILE.prepares, unitBytes: slotBytes, units: journalSlots },
-      { name: 'checkpoint', file: FILE.checkpoint[0], unitBytes: 4096, units: 1 },
-    ],
+    zones: zonesOf(simulation),
     corruptMemory: (host) => {
       const replica = cluster.nodes[host]?.vsr.replica;
       if (replica === undefined || (cluster.world.machines[host] as Machine).process === null) return false;

@@ -1,33 +1,66 @@
-import type { DirectedLink, LinkOptions } from '../sim/network/link.ts';
-import { bridge, isolateOne, majorityMinority, oneWay, ring, symmetric } from '../sim/network/partition.ts';
-import { fired, type Outcome, refused, type Strike } from './strike.ts';
+import type { DirectedLink } from '../../sim/network/link.ts';
+import { bridge, isolateOne, majorityMinority, oneWay, ring, symmetric } from '../../sim/network/partition.ts';
+import { SECOND } from '../../sim/time.ts';
+import { choice, defineKind } from '../kind.ts';
+import { SOON } from '../recipe.ts';
+import { fired, refused, type Strike } from '../strike.ts';
+import { DIRECTION, DIRECTIONS, type Direction } from './link.ts';
 
-type Direction = 'both' | 'in' | 'out';
-
-/** Options that `net.degrade` sets where its parameter is above 0. */
-const LINK_PARAMS = [
-  'lossPer65536',
-  'duplicatePer65536',
-  'reorderPer65536',
-  'reorderUsMax',
-  'latencyUsMin',
-  'latencyUsMean',
-  'corruptPer65536',
-  'bytesPerMs',
-  'queueMax',
-] as const satisfies readonly (keyof LinkOptions)[];
-
-export function partition(strike: Strike): Outcome {
-  const links = partitionLinks(strike);
-  if (links.length === 0) return refused(`shape ${strike.choice('shape')} cuts nothing between these hosts`);
-  strike.world.network.cut(strike.fault.label, links);
-  return fired(() => {
-    strike.world.network.heal(strike.fault.label);
-  });
-}
+export const NET_PARTITION = defineKind({
+  kind: 'net.partition',
+  words: 'hosts do not reach each other',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'hosts',
+  params: [
+    choice(
+      'shape',
+      [
+        'symmetric',
+        'one-way',
+        'isolate-one',
+        'isolate-each',
+        'majority-minority',
+        'bridge',
+        'ring',
+        'clients',
+        'region',
+      ],
+      'symmetric',
+    ),
+    DIRECTION,
+    choice('clients', ['reach-all', 'reach-rest'], 'reach-all'),
+  ],
+  drawn: [
+    {
+      weight: 5,
+      params: {
+        shape: ['symmetric', 'one-way', 'isolate-one', 'clients'],
+        direction: DIRECTIONS,
+        clients: ['reach-all', 'reach-all', 'reach-rest'],
+      },
+      outOfAction: SOON,
+    },
+    {
+      weight: 2,
+      params: { shape: ['majority-minority', 'majority-minority', 'bridge', 'bridge', 'ring'] },
+      victims: 'some-minority',
+      outOfAction: SOON,
+      durationUsMax: 4 * SECOND,
+    },
+  ],
+  strike(strike) {
+    const links = partitionLinks(strike);
+    if (links.length === 0) return refused(`shape ${strike.choice('shape')} cuts nothing between these hosts`);
+    strike.world.network.cut(strike.fault.label, links);
+    return fired(() => {
+      strike.world.network.heal(strike.fault.label);
+    });
+  },
+});
 
 /** The links that a partition of this shape around these hosts cuts, in the present view of the system. */
-export function partitionLinks(strike: Strike): DirectedLink[] {
+function partitionLinks(strike: Strike): DirectedLink[] {
   const { surface, hosts } = strike;
   const replicas = surface.replicaHosts;
   const inside = hosts.filter((host) => !surface.clientHosts.includes(host));
@@ -88,59 +121,6 @@ function keyedOrder(strike: Strike, hosts: readonly number[]): number[] {
     order[other] = held;
   }
   return order;
-}
-
-/** Cuts the hosts off everybody, opens again, and so on. Begins with a cut. */
-export function flap(strike: Strike): Outcome {
-  const links = linksOf(strike);
-  const { label } = strike.fault;
-  const { network } = strike.world;
-  let isCut = false;
-  const step = (): number => {
-    isCut = !isCut;
-    if (isCut) network.cut(label, links);
-    else network.heal(label);
-    return strike.number(isCut ? 'downUs' : 'upUs');
-  };
-  return fired(
-    () => {
-      network.heal(label);
-    },
-    -1,
-    step,
-  );
-}
-
-export function degrade(strike: Strike): Outcome {
-  const changes: { -readonly [Name in keyof LinkOptions]?: number } = {};
-  for (const name of LINK_PARAMS) {
-    const value = strike.number(name);
-    if (value > 0) changes[name] = value;
-  }
-  strike.world.network.degrade(strike.fault.label, linksOf(strike), changes);
-  return fired(() => {
-    strike.world.network.restore(strike.fault.label);
-  });
-}
-
-export function clog(strike: Strike): Outcome {
-  const { label, durationUs } = strike.fault;
-  const { network, nowUs } = strike.world;
-  for (const { from, to } of linksOf(strike)) network.clog(label, from, to, nowUs + durationUs);
-  return fired(() => {
-    network.unclog(label);
-  });
-}
-
-/** All links between the targets and every other replica and client, each once, as the direction says. */
-export function linksOf(strike: Strike): DirectedLink[] {
-  const { surface, hosts } = strike;
-  const everybody = [...surface.replicaHosts, ...surface.clientHosts, ...(surface.standbyHosts ?? [])];
-  const direction = strike.choice('direction') as Direction;
-  const outgoing = direction === 'in' ? [] : oneWay(hosts, everybody);
-  if (direction === 'out') return outgoing;
-  const outside = direction === 'in' ? everybody : everybody.filter((host) => !hosts.includes(host));
-  return [...outgoing, ...oneWay(outside, hosts)];
 }
 
 function without(hosts: readonly number[], host: number): number[] {

@@ -1,11 +1,12 @@
-import { DiskBurst } from '../sim/disk/burst.ts';
-import type { HostJob } from '../sim/host/jobs.ts';
-import { MS, SECOND, type Us } from '../sim/time.ts';
-import { fired, type Outcome, type Strike } from './strike.ts';
+import type { HostJob } from '../../sim/host/jobs.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { choice, defineKind, number } from '../kind.ts';
+import { ALIKE } from '../recipe.ts';
+import { fired, type Strike } from '../strike.ts';
 
 /** How often a load issues what has become due. */
 const TICK_US: Us = 20 * MS;
-const BATCH_COMMAND = '/usr/bin/nightly-backup --full /var/lib/kimberlite';
+
 const SERVICE_COMMAND = 'projection readers';
 
 /** Requests of one job that are on their way: their ends in order, so that finished ones are forgotten cheaply. */
@@ -38,28 +39,42 @@ class InFlight {
  * that an operator can end; the readers of the service itself are not. Those of the log look into every old segment, so they
  * ask in proportion to the accounted bytes of the log, as it was when they began.
  */
-export function competeForDisk(strike: Strike): Outcome {
-  const ofService = strike.choice('owner') !== 'batch';
-  const { nowUs } = strike.world;
-  const loads = strike.hosts.map((host) => {
-    const machine = strike.machine(host);
-    const job = ofService
-      ? machine.jobs.start('kimberlite', SERVICE_COMMAND, true, nowUs)
-      : machine.jobs.start('backup', BATCH_COMMAND, false, nowUs);
-    return { host, job, flight: new InFlight(), logBytes: machine.disk.fillBytes, due: { units: 0 } };
-  });
-  return fired(
-    () => {
-      for (const { job } of loads) job.stopped = true;
-    },
-    -1,
-    () => {
-      let nextUs = SECOND;
-      for (const load of loads) nextUs = Math.min(nextUs, issue(strike, load));
-      return nextUs;
-    },
-  );
-}
+export const DISK_COMPETING_IO = defineKind({
+  kind: 'disk.competing-io',
+  words: 'another program on the host keeps the disk busy',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [
+    number('iops', 0, 100_000, 0),
+    number('outstanding', 1, 10_000, 32),
+    number('requestBytes', 512, 16_777_216, 65_536),
+    choice('owner', ['batch', 'service', 'log-readers'], 'batch'),
+  ],
+  drawn: { never: ALIKE },
+  strike(strike) {
+    const ofService = strike.choice('owner') !== 'batch';
+    const { nowUs } = strike.world;
+    const loads = strike.hosts.map((host) => {
+      const machine = strike.machine(host);
+      const job = ofService
+        ? machine.jobs.start(strike.service, SERVICE_COMMAND, true, nowUs)
+        : machine.jobs.start('backup', `/usr/bin/nightly-backup --full /var/lib/${strike.service}`, false, nowUs);
+      return { host, job, flight: new InFlight(), logBytes: machine.disk.fillBytes, due: { units: 0 } };
+    });
+    return fired(
+      () => {
+        for (const { job } of loads) job.stopped = true;
+      },
+      -1,
+      () => {
+        let nextUs = SECOND;
+        for (const load of loads) nextUs = Math.min(nextUs, issue(strike, load));
+        return nextUs;
+      },
+    );
+  },
+});
 
 interface Load {
   readonly host: number;
@@ -100,29 +115,4 @@ function issue(strike: Strike, { host, job, flight, logBytes, due }: Load): Us {
   job.readBytes += count * bytes;
   job.readRequests += count;
   return iops === 0 ? Math.max(MS, flight.halfDoneUs(nowUs) - nowUs) : TICK_US;
-}
-
-/** The block layer lets the device serve fewer requests at one time than it could. */
-export function shallowQueue(strike: Strike): Outcome {
-  const requests = strike.number('requests');
-  for (const host of strike.hosts) strike.disk(host).queue.setDepth(requests);
-  return fired(() => {
-    for (const host of strike.hosts) {
-      const { queue, options } = strike.disk(host);
-      if (queue.depth === requests) queue.setDepth(options.queueDepth);
-      else queue.keepDepthAtBoot(options.queueDepth);
-    }
-  });
-}
-
-/** The volume is one of a provider that limits its requests, with credits for a burst. */
-export function burstIops(strike: Strike): Outcome {
-  for (const host of strike.hosts) {
-    const [baseline, burst] = [strike.number('baselineIops'), strike.number('burstIops')];
-    const [most, credits] = [strike.number('creditsMax'), strike.number('credits')];
-    strike.disk(host).queue.burst = new DiskBurst(baseline, burst, most, credits, strike.world.nowUs);
-  }
-  return fired(() => {
-    for (const host of strike.hosts) strike.disk(host).queue.burst = null;
-  });
 }

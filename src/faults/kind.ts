@@ -1,0 +1,73 @@
+import type { FaultPlan } from '../plan/plan.ts';
+import type { FaultClass } from '../sim/ledger.ts';
+import type { Recipe } from './recipe.ts';
+import type { Outcome, Strike } from './strike.ts';
+
+export const HOUR_US = 3_600_000_000;
+
+/** A parameter of a fault: an integer whose unit stands last in its name, or a string of a closed set. */
+export type ParamSpec =
+  | {
+      readonly kind: 'number';
+      readonly name: string;
+      readonly min: number;
+      readonly max: number;
+      readonly default: number;
+      /** Words that may stand in the place of a number. */
+      readonly words: readonly string[];
+    }
+  | { readonly kind: 'choice'; readonly name: string; readonly choices: readonly string[]; readonly default: string };
+
+/** All that there is to know about a kind of fault. The kinds stand in `kinds/`, and `kind-table.ts` lists them. */
+export interface FaultKind<Name extends string = string> {
+  readonly kind: Name;
+  /** What it does, for people who do not know firedrill's names. */
+  readonly words: string;
+  /** As R1 defines it. */
+  readonly faultClass: FaultClass;
+  /**
+   * `instant` faults are done at once and take no duration. `lasting` ones end after the plan's duration, or with the fault
+   * phase when it is 0. `armed` ones wait, no longer than a duration that is not 0, and have fired only when a disk says so.
+   */
+  readonly lasts: 'instant' | 'lasting' | 'armed';
+  readonly targets: 'replicas' | 'clients' | 'hosts';
+  readonly params: readonly ParamSpec[];
+  /** A duration of 0 is refused. */
+  readonly needsDuration?: true;
+  /** Disks have to keep the former bytes of each sector for it. */
+  readonly needsHistory?: true;
+  /** The rule of `budget.ts` that applies, where it is not enough to ask about each sector that is hit. */
+  readonly charged?: 'loss' | 'memory' | 'roll-back' | 'tear' | 'lie' | 'misdirection';
+  /** How plans draw it, or why they never do. */
+  readonly drawn: readonly Recipe[] | { readonly never: string };
+  /** What is wrong between parameters that are each in range, with the remedy. Defaults are filled in. */
+  mistake?(params: FaultPlan['params']): string | null;
+  /** What the kernel of a struck host logs; empty for nothing. */
+  kernelLine?(params: FaultPlan['params']): string;
+  /** Lets it take effect now; the outcome says how it ends. */
+  strike(strike: Strike): Outcome;
+}
+
+/** Keeps the name as a literal type. */
+export function defineKind<Name extends string>(kind: FaultKind<Name>): FaultKind<Name> {
+  return kind;
+}
+
+export function number(
+  name: string,
+  min: number,
+  max: number,
+  byDefault: number,
+  words: readonly string[] = [],
+): ParamSpec {
+  return { kind: 'number', name, min, max, default: byDefault, words };
+}
+
+export function choice(name: string, choices: readonly string[], byDefault: string): ParamSpec {
+  return { kind: 'choice', name, choices, default: byDefault };
+}
+
+/** The part of the disk that a fault strikes. */
+export function zone(choices: readonly string[], byDefault: string): ParamSpec {
+  return choice('zone', choices, byDefault);
+}

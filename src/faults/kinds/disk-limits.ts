@@ -1,0 +1,147 @@
+import { DiskBurst } from '../../sim/disk/burst.ts';
+import { SECOND } from '../../sim/time.ts';
+import { defineKind, number } from '../kind.ts';
+import { ALIKE, between, SOON } from '../recipe.ts';
+import { fired } from '../strike.ts';
+
+export const DISK_SLOW = defineKind({
+  kind: 'disk.slow',
+  words: 'the disk is slow',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [number('factorPermille', 1, 10_000_000, 5_000)],
+  drawn: [{ weight: 3, params: { factorPermille: [2_000, 5_000, 20_000] }, durationUsMax: 4 * SECOND }],
+  strike(strike) {
+    const { label } = strike.fault;
+    for (const host of strike.hosts) {
+      const value = strike.layers.push('slow', host, label, strike.number('factorPermille'));
+      strike.disk(host).queue.slowFactorPermille = value;
+    }
+    return fired(() => {
+      for (const host of strike.hosts) {
+        strike.disk(host).queue.slowFactorPermille = strike.layers.remove('slow', host, label, 1_000);
+      }
+    });
+  },
+});
+
+export const DISK_IOPS_CAP = defineKind({
+  kind: 'disk.iops-cap',
+  words: 'the disk serves only so many requests a second',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [number('iops', 1, 1_000_000, 100)],
+  drawn: [{ weight: 1, params: { iops: between(50, 500) }, durationUsMax: 3 * SECOND }],
+  strike(strike) {
+    const { label } = strike.fault;
+    for (const host of strike.hosts) {
+      strike.disk(host).queue.iopsMax = strike.layers.push('iops', host, label, strike.number('iops'));
+    }
+    return fired(() => {
+      for (const host of strike.hosts) strike.disk(host).queue.iopsMax = strike.layers.remove('iops', host, label, 0);
+    });
+  },
+});
+
+/** Nothing ends on the device until the duration is over; what was due meanwhile ends then. */
+export const DISK_STALL = defineKind({
+  kind: 'disk.stall',
+  words: 'the disk answers nothing for a while',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [],
+  needsDuration: true,
+  drawn: [
+    { weight: 2, outOfAction: SOON, durationUsMax: 3 * SECOND },
+    // Longer than any timeout: the others have to go on without this host.
+    { weight: 1, outOfAction: SOON, durationUs: between(60 * SECOND, 300 * SECOND) },
+  ],
+  strike(strike) {
+    const { label, durationUs } = strike.fault;
+    for (const host of strike.hosts) {
+      const untilUs = strike.layers.push('stall', host, label, strike.world.nowUs + durationUs);
+      const { queue } = strike.disk(host);
+      queue.stallUntilUs = Math.max(queue.stallUntilUs, untilUs);
+    }
+    return fired(() => {
+      for (const host of strike.hosts) {
+        strike.disk(host).queue.stallUntilUs = strike.layers.remove('stall', host, label, 0);
+      }
+    });
+  },
+});
+
+/** Something outside the simulation fills the disk; it is gone again at the end. */
+export const DISK_FULL = defineKind({
+  kind: 'disk.full',
+  words: 'the data volume fills up',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [number('percent', 1, 100, 100)],
+  drawn: [{ weight: 1, outOfAction: SOON, durationUsMax: 5 * SECOND }],
+  strike(strike) {
+    const { label } = strike.fault;
+    for (const host of strike.hosts) {
+      strike.disk(host).setFull(label, strike.layers.push('full', host, label, strike.number('percent')));
+    }
+    return fired(() => {
+      for (const host of strike.hosts) {
+        const percent = strike.layers.remove('full', host, label, 0);
+        if (percent > 0) strike.disk(host).setFull(label, percent);
+        else strike.disk(host).setFill(0);
+      }
+    });
+  },
+});
+
+/** The block layer lets the device serve fewer requests at one time than it could. */
+export const DISK_QUEUE_DEPTH = defineKind({
+  kind: 'disk.queue-depth',
+  words: 'the disk takes only so many requests at a time',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [number('requests', 1, 1_024, 1)],
+  drawn: { never: ALIKE },
+  strike(strike) {
+    const requests = strike.number('requests');
+    for (const host of strike.hosts) strike.disk(host).queue.setDepth(requests);
+    return fired(() => {
+      for (const host of strike.hosts) {
+        const { queue, options } = strike.disk(host);
+        if (queue.depth === requests) queue.setDepth(options.queueDepth);
+        else queue.keepDepthAtBoot(options.queueDepth);
+      }
+    });
+  },
+});
+
+/** The volume is one of a provider that limits its requests, with credits for a burst. */
+export const DISK_IOPS_BURST = defineKind({
+  kind: 'disk.iops-burst',
+  words: 'the volume is fast until its burst credits are used up',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [
+    number('baselineIops', 1, 1_000_000, 3_000),
+    number('burstIops', 1, 1_000_000, 10_000),
+    number('creditsMax', 0, 100_000_000, 5_400_000),
+    number('credits', 0, 100_000_000, 0),
+  ],
+  drawn: { never: ALIKE },
+  strike(strike) {
+    for (const host of strike.hosts) {
+      const [baseline, burst] = [strike.number('baselineIops'), strike.number('burstIops')];
+      const [most, credits] = [strike.number('creditsMax'), strike.number('credits')];
+      strike.disk(host).queue.burst = new DiskBurst(baseline, burst, most, credits, strike.world.nowUs);
+    }
+    return fired(() => {
+      for (const host of strike.hosts) strike.disk(host).queue.burst = null;
+    });
+  },
+});

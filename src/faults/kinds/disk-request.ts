@@ -1,0 +1,148 @@
+import type { DiskFaults } from '../../sim/disk/faults.ts';
+import type { FsyncFailure } from '../../sim/disk/sync-faults.ts';
+import { SECOND } from '../../sim/time.ts';
+import { choice, defineKind, number, zone } from '../kind.ts';
+import { between, RESTART, REVEALED } from '../recipe.ts';
+import type { Outcome, Strike } from '../strike.ts';
+import { ANY_ZONE, JOURNAL, WITNESS_ZONE, WITNESSES, zonePrefix } from './zones.ts';
+
+const COUNT = number('count', 1, 1000, 1);
+const OFFSET = number('offsetSectors', 1, 1_048_575, 1);
+/** A misdirected request would hit two superblock copies, which R5 never allows. */
+const JOURNAL_ZONE = zone(JOURNAL, 'journal-prepares');
+
+export const IO_ERROR = (): string => 'blk_update_request: I/O error, dev nvme0n1';
+
+export const DISK_FSYNC_ERROR = defineKind({
+  kind: 'disk.fsync-error',
+  words: 'a sync fails and says so',
+  faultClass: 'A',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [choice('semantics', ['ext4', 'xfs', 'btrfs'], 'ext4'), ANY_ZONE],
+  kernelLine: IO_ERROR,
+  drawn: [{ weight: 2, params: { semantics: ['ext4', 'xfs', 'btrfs'] }, outOfAction: RESTART }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) =>
+      faults.failNextFsync(label, prefix, strike.choice('semantics') as FsyncFailure),
+    ),
+});
+
+export const DISK_WRITE_ERROR = defineKind({
+  kind: 'disk.write-error',
+  words: 'a write fails and says so',
+  faultClass: 'A',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [COUNT, ANY_ZONE],
+  kernelLine: IO_ERROR,
+  drawn: [{ weight: 1, outOfAction: RESTART }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) => faults.failNext('write', label, prefix, strike.number('count'))),
+});
+
+export const DISK_SHORT_WRITE = defineKind({
+  kind: 'disk.short-write',
+  words: 'a write stores its first bytes only and says so',
+  faultClass: 'A',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [number('percent', 1, 99, 50), ANY_ZONE],
+  kernelLine: IO_ERROR,
+  drawn: [{ weight: 1, params: { percent: between(1, 99), zone: ['any', ...WITNESSES] }, outOfAction: RESTART }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) => faults.shortenNextWrite(label, prefix, strike.number('percent'))),
+});
+
+export const DISK_READ_ERROR = defineKind({
+  kind: 'disk.read-error',
+  words: 'a read fails and says so',
+  faultClass: 'A',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [COUNT, ANY_ZONE],
+  kernelLine: IO_ERROR,
+  drawn: [{ ...REVEALED, weight: 1, params: { count: between(1, 3) } }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) => faults.failNext('read', label, prefix, strike.number('count'))),
+});
+
+export const DISK_LYING_FSYNC = defineKind({
+  kind: 'disk.lying-fsync',
+  words: 'a sync reports success and did nothing',
+  faultClass: 'C',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [COUNT, WITNESS_ZONE],
+  charged: 'lie',
+  drawn: [
+    {
+      ...REVEALED,
+      weight: 2,
+      sure: false,
+      params: { count: between(1, 3), zone: WITNESSES },
+      companion: 'host.power-loss',
+      outOfAction: () => 4 * SECOND,
+    },
+  ],
+  strike: (strike) => arm(strike, (faults, label, prefix) => faults.lieFsync(label, strike.number('count'), prefix)),
+});
+
+export const DISK_LOST_WRITE = defineKind({
+  kind: 'disk.lost-write',
+  words: 'a write reports success and is lost',
+  faultClass: 'C',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [COUNT, WITNESS_ZONE],
+  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) => faults.loseNextWrite(label, prefix, strike.number('count'))),
+});
+
+export const DISK_TORN_WRITE = defineKind({
+  kind: 'disk.torn-write',
+  words: 'a write reaches the disk in parts',
+  faultClass: 'C',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [COUNT, WITNESS_ZONE],
+  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) => faults.tearNextWrite(label, prefix, strike.number('count'))),
+});
+
+export const DISK_MISDIRECTED_WRITE = defineKind({
+  kind: 'disk.misdirected-write',
+  words: 'a write lands at another address',
+  faultClass: 'C',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [OFFSET, JOURNAL_ZONE],
+  charged: 'misdirection',
+  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: JOURNAL, offsetSectors: between(1, 12) } }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) => faults.misdirectNextWrite(label, strike.number('offsetSectors'), prefix)),
+});
+
+export const DISK_MISDIRECTED_READ = defineKind({
+  kind: 'disk.misdirected-read',
+  words: 'a read answers with what stands elsewhere',
+  faultClass: 'C',
+  lasts: 'armed',
+  targets: 'replicas',
+  params: [OFFSET, JOURNAL_ZONE],
+  drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: JOURNAL, offsetSectors: between(1, 12) } }],
+  strike: (strike) =>
+    arm(strike, (faults, label, prefix) => faults.misdirectNextRead(label, strike.number('offsetSectors'), prefix)),
+});
+
+/** Lets the fault wait on each disk for a request to a file of its zone. */
+function arm(strike: Strike, set: (faults: DiskFaults, label: string, prefix: string) => void): Outcome {
+  for (const host of strike.hosts) set(strike.disk(host).faults, strike.fault.label, zonePrefix(strike));
+  return { kind: 'armed', end: () => disarm(strike) };
+}
+
+export function disarm(strike: Strike): void {
+  for (const host of strike.hosts) strike.disk(host).faults.disarm(strike.fault.label);
+}

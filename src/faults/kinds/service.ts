@@ -1,0 +1,158 @@
+import { choice, defineKind, HOUR_US, number } from '../kind.ts';
+import { fired, later, refused } from '../strike.ts';
+
+/** Clients that are not simulated one by one offer more, or less, for a while. */
+export const LOAD_OFFERED = defineKind({
+  kind: 'load.offered',
+  words: 'clients offer more, or fewer, operations a second',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [number('opsPerS', 0, 1_000_000, 50_000)],
+  drawn: { never: 'needs background load, which drawn plans never have' },
+  strike(strike) {
+    const { offerLoad: offer } = strike.surface;
+    if (offer === undefined) return refused('the plan has no background load');
+    const before = offer(strike.number('opsPerS'));
+    return fired(() => {
+      offer(before);
+    });
+  },
+});
+
+/** Applications that only read come to the struck hosts, until they go again. */
+export const LOAD_READS = defineKind({
+  kind: 'load.reads',
+  words: 'many reads are asked of a server',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [
+    number('qps', 1, 1_000_000, 5_000),
+    number('answerBytes', 1, 16_777_216, 28_000),
+    number('bufferUs', 1, HOUR_US, 1_000_000),
+    number('cpuUs', 0, 1_000_000, 0),
+    number('workers', 1, 4_096, 256),
+  ],
+  drawn: { never: 'needs servers that answer reads by themselves, which drawn plans never have' },
+  strike(strike) {
+    const { readers } = strike.surface;
+    if (readers === undefined) return refused('the system answers no such reads');
+    const load = {
+      qps: strike.number('qps'),
+      answerBytes: strike.number('answerBytes'),
+      bufferUs: strike.number('bufferUs'),
+      cpuUs: strike.number('cpuUs'),
+      workers: strike.number('workers'),
+    };
+    if (!readers.begin(strike.hosts, load)) return later('other readers are there');
+    return fired(
+      () => readers.end(),
+      -1,
+      () => readers.turn(),
+    );
+  },
+});
+
+/** A function on the way of every operation has become slow on some hosts, until its cause is taken away. */
+export const PROCESS_SLOW_ENCODER = defineKind({
+  kind: 'process.slow-encoder',
+  words: 'the server takes long to write an operation into its batch',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [number('nsPerOp', 1, 100_000_000, 200_000)],
+  drawn: { never: 'needs background load, which drawn plans never have' },
+  strike(strike) {
+    const { setCost } = strike.surface;
+    if (setCost === undefined) return refused('operations cost no CPU time in this plan');
+    for (const host of strike.hosts) setCost(host, strike.number('nsPerOp'));
+    return fired(() => {
+      for (const host of strike.hosts) setCost(host, 0);
+    });
+  },
+});
+
+/** The nightly backups of some hosts have failed for so many days, until somebody mends the job. */
+export const BACKUP_JOB_FAILS = defineKind({
+  kind: 'backup.job-fails',
+  words: 'the backup job has failed for days',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [number('days', 0, 365, 9)],
+  drawn: { never: 'needs backups, which drawn plans never have' },
+  strike(strike) {
+    const fail = strike.surface.failBackups;
+    if (fail === undefined) return refused('the system has no backups');
+    const struck = strike.hosts.filter((host) => fail(host, strike.number('days')));
+    if (struck.length === 0) return refused('the run has no backups');
+    return fired(() => {
+      for (const host of struck) fail(host, -1);
+    });
+  },
+});
+
+/** Somebody sets a wrong value. It stays until somebody sets the right one. */
+export const CONFIG_WRONG = defineKind({
+  kind: 'config.wrong',
+  words: 'a setting has a wrong value',
+  faultClass: 'A',
+  lasts: 'instant',
+  targets: 'replicas',
+  params: [
+    choice('key', ['max-batch-size', 'batching-enabled', 'compaction', 'cluster-name', 'node-id'], 'max-batch-size'),
+    number('value', 0, 1_000_000, 0),
+  ],
+  drawn: { never: 'needs settings of throughput or compaction, which drawn plans never have' },
+  strike(strike) {
+    const change = strike.surface.changeSetting;
+    if (change === undefined) return refused('the system has no such setting');
+    return change(strike.hosts, strike.choice('key'), strike.number('value'))
+      ? fired()
+      : later('nobody can set it now');
+  },
+});
+
+/** The certificate of some hosts does not fit, until somebody installs another one. */
+export const TLS_MISMATCH = defineKind({
+  kind: 'tls.mismatch',
+  words: "a server's certificate is expired, or not the one that it should have",
+  faultClass: 'A',
+  lasts: 'instant',
+  targets: 'replicas',
+  params: [choice('flaw', ['wrong-san', 'expired', 'wrong-ca'], 'wrong-san'), number('agoDays', 0, 365, 1)],
+  drawn: { never: 'needs certificates, which drawn plans never have' },
+  strike(strike) {
+    const flaw = strike.surface.flawCertificate;
+    if (flaw === undefined) return refused('servers have no certificates in this plan');
+    for (const host of strike.hosts) flaw(host, strike.choice('flaw'), strike.number('agoDays'));
+    return fired();
+  },
+});
+
+/** A release turns out to have a defect, wherever it runs: hosts are not struck, the release is. */
+export const RELEASE_REGRESSION = defineKind({
+  kind: 'release.regression',
+  words: 'the new release has a fault of its own',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [
+    number('release', 100, 999_999, 400),
+    choice('defect', ['latency', 'crash-on-start'], 'latency'),
+    number('cpuUsPerEvent', 1, 10_000_000, 5_000),
+    number('afterUs', 0, HOUR_US, 0),
+  ],
+  drawn: { never: 'needs servers installed from releases, which drawn plans never have' },
+  strike(strike) {
+    const { label } = strike.fault;
+    const { releases } = strike.surface;
+    if (releases === undefined) return refused('this run has no releases');
+    releases.regress(label, strike.number('release'), strike.choice('defect') as 'latency' | 'crash-on-start', {
+      cpuUs: strike.number('cpuUsPerEvent'),
+      afterUs: strike.number('afterUs'),
+    });
+    return fired(() => releases.mend(label));
+  },
+});

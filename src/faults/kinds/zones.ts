@@ -1,0 +1,17 @@
+import { zone } from '../kind.ts';
+import type { Strike } from '../strike.ts';
+import type { ZoneName } from '../surface.ts';
+
+export const ANY_ZONE = zone(['any', 'superblock', 'journal-headers', 'journal-prepares', 'checkpoint'], 'any');
+/** Zones with redundant witnesses or copies: class C may strike there within the budget. */
+export const WITNESS_ZONE = zone(['superblock', 'journal-headers', 'journal-prepares'], 'journal-prepares');
+
+/** Zones as they are drawn: records twice as often as the others. */
+export const WITNESSES = ['journal-headers', 'journal-prepares', 'journal-prepares', 'superblock'];
+export const JOURNAL = ['journal-headers', 'journal-prepares'];
+
+/** What the names of the files in the fault's zone begin with; empty for `any`. */
+export function zonePrefix(strike: Strike): string {
+  const name = strike.choice('zone');
+  return name === 'any' ? '' : strike.zoneFiles(name as ZoneName).prefix;
+}
