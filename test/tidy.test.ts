@@ -196,7 +196,7 @@ describe('the layer test refuses', () => {
     ['src/cli/a.ts', `import '../../test/b.ts'`, 'cli may not import test/b.ts; see ARCHITECTURE.md'],
     ['src/sim/a.ts', `import 'node:fs'`, 'sim may not import node:fs; see ARCHITECTURE.md'],
     ['src/scenarios/plan.ts', `import 'fs/promises'`, 'scenarios may not import node:fs; see ARCHITECTURE.md'],
-    ['src/cli/a.ts', `import { Bash } from 'just-bash'`, 'cli may not import just-bash; see ARCHITECTURE.md'],
+    ['src/cli/a.ts', `import { RE2JS } from 're2js'`, 'cli may not import re2js; see ARCHITECTURE.md'],
     [
       'src/cli/a.ts',
       `import 'left-pad'`,
@@ -216,7 +216,7 @@ describe('the layer test refuses', () => {
       'src/cluster/kimberlite/a.ts',
       `import '../vsr/b.ts'; import '../storage/b.ts'; import './c.ts'; import '../system.ts'`,
     ],
-    ['src/scenarios/a.ts', `import 'just-bash'; import '../alerts/b.ts'`],
+    ['src/scenarios/a.ts', `import 're2js'; import '../alerts/b.ts'`],
     ['src/cli/a.ts', `import 'node:fs'; const b = await import('../tui/b.ts')`],
   ])('but not %s: %s', (path, text) => {
     expect(judge(path, text)).toEqual([]);

@@ -47,7 +47,7 @@ export async function runPlan(plan: RunPlan, options: RunOptions): Promise<RunOu
   const watcher = options.watcher ?? null;
   const simulation = engine.subject as Simulation;
   watcher?.built(simulation);
-  const ending = plan.alerts === null ? runDrawn(engine) : await runScenario(simulation, watcher);
+  const ending = plan.alerts === null ? runDrawn(engine) : runScenario(simulation, watcher);
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(limited, engine, ending);
   return {
     result: result(plan, engine, ending, options.coverage ?? false),

@@ -1,6 +1,6 @@
+import { type CommandTable, type OperatorCommand, readingInput } from '../cluster/host/command.ts';
 import type { Simulation } from '../cluster/kimberlite/subject/simulation.ts';
 import type { CommandRecord } from '../plan/result.ts';
-import type { CommandTable, OperatorCommand } from './command.ts';
 import type { Monitor } from './rehearsal/monitor.ts';
 
 /**
@@ -24,7 +24,9 @@ export interface Watcher {
 /** The same commands, each of which tells the watcher what it does. */
 export function watchedCommands<Fleet>(table: CommandTable<Fleet>, watcher: Watcher): CommandTable<Fleet> {
   const commands = new Map<string, OperatorCommand<Fleet>>();
-  for (const [name, command] of table.commands) commands.set(name, watched(name, command, watcher));
+  for (const [name, command] of table.commands) {
+    commands.set(name, readingInput(watched(name, command, watcher), command.readsInput ?? (() => false)));
+  }
   return { commands };
 }
 

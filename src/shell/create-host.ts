@@ -4,7 +4,7 @@ import { FileTree } from './kernel/file-tree.ts';
 import type { Kernel } from './kernel/kernel.ts';
 import { Device } from './kernel/open-file.ts';
 import { INTERPRETER } from './language/execute.ts';
-import type { Command, Complaint, ShellHost } from './language/host.ts';
+import type { Command, ShellHost } from './language/host.ts';
 import { PROGRAMS } from './programs/table.ts';
 import { Memo } from './text/memo.ts';
 
@@ -18,7 +18,6 @@ export interface HostOptions {
   readonly draw32: () => number;
   /** Programs beside the ordinary ones, or in their place. */
   readonly programs?: ReadonlyMap<string, Command>;
-  readonly complain?: (complaint: Complaint) => void;
   /** Shared by the hosts of a run: what was parsed once is known to all. */
   readonly memo?: Memo;
 }
@@ -40,7 +39,7 @@ const RANDOM_BYTES = 512;
 
 /** A host with the folders and devices of a fresh Debian. */
 export function createHost(options: HostOptions): ShellHost {
-  const { name, kernel, wallMs, draw32, programs, complain = () => {}, memo = new Memo() } = options;
+  const { name, kernel, wallMs, draw32, programs, memo = new Memo() } = options;
   const files = new FileTree(wallMs);
   for (const path of FOLDERS) files.makeFolders(path);
   files.get('/tmp').mode = 0o1777;
@@ -65,6 +64,5 @@ export function createHost(options: HostOptions): ShellHost {
     locks: new Map(),
     wallMs,
     draw32,
-    complain,
   };
 }

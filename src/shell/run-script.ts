@@ -1,7 +1,7 @@
 import { Device, Outlet } from './kernel/open-file.ts';
-import type { Process } from './kernel/process.ts';
+import type { Process, Steps } from './kernel/process.ts';
 import type { ShellHost } from './language/host.ts';
-import { spawn } from './language/processes.ts';
+import { ended, spawn } from './language/processes.ts';
 import { Shell } from './language/shell.ts';
 
 /** The variables of a login as root. */
@@ -35,4 +35,11 @@ export function loginShell(host: ShellHost, print: (bytes: string, descriptor: 1
 /** Starts a script in a shell. Nothing of it has run before its kernel settles. */
 export function startScript(shell: Shell, text: string): Process {
   return spawn(shell, shell.name, shell, (each) => each.host.interpreter.script(each, text));
+}
+
+/** Does something in a fresh login on another host, with the input and output of `shell`; answers its exit code. */
+export function runOnHost(shell: Shell, host: ShellHost, body: (there: Shell) => Steps<void>): Steps<number> {
+  const there = loginShell(host, () => {});
+  there.startedBy(shell);
+  return ended(spawn(shell, there.name, there, body));
 }

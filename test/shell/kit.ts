@@ -38,7 +38,6 @@ export function run(script: string, options: RunOptions = {}): Ran {
       seed = (Math.imul(seed, 1_103_515_245) + 12_345) >>> 0;
       return seed >>> 8;
     },
-    complain: (complaint) => complaints.push(complaint),
   });
   host.files.makeFolders(directory);
   const printed = { 1: '', 2: '' };
@@ -46,6 +45,7 @@ export function run(script: string, options: RunOptions = {}): Ran {
     printed[descriptor] += bytes;
   });
   Object.assign(shell, { directory, fromArgument });
+  shell.complain = (complaint) => complaints.push(complaint);
   const process = startScript(shell, script);
   for (let us: number | null = 0; us !== null && us <= limitUs; ) us = kernel.settle(us);
   return {

@@ -54,8 +54,10 @@ export const LAYERS: readonly Row[] = [
   { layer: 'cluster/<protocol>/properties', values: ['sim', 'plan', 'histories'], types: PROTOCOLS },
   { layer: 'alerts', values: ['sim', 'plan'] },
   { layer: 'engine', values: ['sim', 'plan', 'faults'] },
+  // Steps of a runbook in shells on the hosts of any system.
+  { layer: 'operator', values: ['sim', 'plan', 'shell', 'cluster/host'], types: ['engine'] },
   { layer: 'systems', values: ['cluster/<system>'], types: ['engine'] },
-  { layer: 'scenarios', values: [...ABOVE_SCENARIOS, 'engine', 'systems'] },
+  { layer: 'scenarios', values: [...ABOVE_SCENARIOS, 'engine', 'operator', 'systems'] },
   { layer: 'store', values: ['plan'] },
   { layer: 'report', values: ['plan'] },
   // Browser code: scripts/build.mjs bundles it, nothing in node imports it.
@@ -68,7 +70,18 @@ export const LAYERS: readonly Row[] = [
   { layer: 'tui', values: ['plan', 'report'] },
   {
     layer: 'cli',
-    values: [...ABOVE_SCENARIOS, 'engine', 'systems', 'scenarios', 'store', 'report', 'selfcheck', 'campaign', 'tui'],
+    values: [
+      ...ABOVE_SCENARIOS,
+      'engine',
+      'operator',
+      'systems',
+      'scenarios',
+      'store',
+      'report',
+      'selfcheck',
+      'campaign',
+      'tui',
+    ],
   },
 ];
 
@@ -77,11 +90,10 @@ const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;
 
 /** Which layers, or which of their files, may import a package. A package that is not listed is refused. */
 export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp[] }[] = [
-  // Files, processes and the environment are met at the edge; scenarios reads its files and guards its shell (R22).
-  { name: /^node:/, from: [/^src\/(cli|campaign|store|tui)\//, /^src\/scenarios\/(shell|format\/(load|files))/] },
+  // Files, processes and the environment are met at the edge; scenarios reads its files.
+  { name: /^node:/, from: [/^src\/(cli|campaign|store|tui)\//, /^src\/scenarios\/format\/(load|files)/] },
   // Checksums and gzip are pure functions of their bytes.
   { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|gzip)/] },
-  { name: /^just-bash$/, from: [/^src\/scenarios\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^@noble\/hashes$/, from: [/^src\/(sim|cluster\/storage)\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },

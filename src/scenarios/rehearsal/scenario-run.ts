@@ -24,13 +24,10 @@ import { coldRestart } from '../../engine/cold-restart.ts';
 import { type Ending, judgeStuck, vacuity } from '../../engine/drawn-run.ts';
 import { converge, heal } from '../../engine/liveness.ts';
 import { CONTROL_NTP, TimeDaemons } from '../../engine/time-daemons.ts';
+import { CONTROL_JOBS, Operator } from '../../operator/operator.ts';
 import type { OperatorPlan } from '../../plan/plan.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
-import { AmbientGuard } from '../ambient-guard.ts';
 import { readAlertRules } from '../format/files.ts';
-import { Operator } from '../operator.ts';
-import { OperatorShell } from '../shell.ts';
-import { loadShell } from '../shell-loaded.ts';
 import { type Watcher, watchedCommands } from '../watcher.ts';
 import { judgeFalseAlerts } from './false-alerts.ts';
 import { Gates } from './gates.ts';
@@ -48,7 +45,7 @@ const CONTROL_KUBERNETES = 40;
  * A rehearsal: the cluster under load and watched; the incident; the alert; the operator's diagnosis and resolution by
  * the runbook's own commands; recovery; then what every run ends with (R10, R12).
  */
-export async function runScenario(simulation: Simulation, watcher: Watcher | null): Promise<Ending> {
+export function runScenario(simulation: Simulation, watcher: Watcher | null): Ending {
   const { plan, cluster } = simulation;
   const alerts = plan.alerts;
   if (alerts === null) throw new Error('a scenario plan names its alert rules');
@@ -69,10 +66,11 @@ export async function runScenario(simulation: Simulation, watcher: Watcher | nul
       redundancy.tick();
     } else if (control === CONTROL_NTP) daemons.poll(host);
     else if (control === CONTROL_COMPACTION || control === CONTROL_UPKEEP) compaction?.turn(control, host);
+    else if (control === CONTROL_JOBS) operator?.turn();
     else if (control === CONTROL_KUBERNETES) controlPods(simulation, fleet);
   };
   watchFleet(simulation, fleet);
-  const operator = await hire(simulation, fleet, watcher);
+  const operator = hire(simulation, fleet, watcher);
   gates = watchGates(simulation, fleet, monitor, operator);
   const audit = new IncidentAudit(simulation, fleet, monitor, () => operator?.records ?? []);
   cluster.start();
@@ -80,12 +78,12 @@ export async function runScenario(simulation: Simulation, watcher: Watcher | nul
   simulation.nemesis.start();
   let recoveredUs = -1;
   if (operator !== null && plan.operator !== null) {
-    await operator.work(plan.operator.steps.filter((step) => step.phase === 'prepare'));
+    operator.work(plan.operator.steps.filter((step) => step.phase === 'prepare'));
     cluster.world.mark('prepared', -1);
   }
   settings.note();
   redundancy.note();
-  await workThrough(simulation, monitor, operator);
+  workThrough(simulation, monitor, operator);
   const zeroUs = zeroPoint(simulation, monitor);
   if (running(simulation)) recoveredUs = awaitRecovery(simulation, zeroUs);
   for (const judge of [gates, redundancy, audit]) if (running(simulation)) judge.close();
@@ -131,11 +129,7 @@ function running(simulation: Simulation): boolean {
 }
 
 /** The operator is paged, diagnoses and resolves; a plan without one only lets the faults strike. */
-async function workThrough(
-  simulation: Simulation,
-  monitor: Monitor,
-  operator: Operator<KimberliteFleet> | null,
-): Promise<void> {
+function workThrough(simulation: Simulation, monitor: Monitor, operator: Operator<KimberliteFleet> | null): void {
   const { plan } = simulation;
   if (operator === null || plan.operator === null) {
     simulation.advance(plan.faultPhaseUs);
@@ -145,8 +139,8 @@ async function workThrough(
   if (plan.faults.length === 0 && plan.operator.onAlerts.length === 0) return;
   if (!awaitAlert(simulation, monitor, plan.operator)) return;
   const { steps } = plan.operator;
-  const diagnosed = await operator.work(steps.filter((step) => step.phase === 'diagnose'));
-  if (diagnosed) await operator.work(steps.filter((step) => step.phase === 'resolve'));
+  const diagnosed = operator.work(steps.filter((step) => step.phase === 'diagnose'));
+  if (diagnosed) operator.work(steps.filter((step) => step.phase === 'resolve'));
 }
 
 /** The deadlines run from the page on; a run without operator has nobody who could keep one. */
@@ -164,32 +158,20 @@ function watchGates(
   });
 }
 
-async function hire(
+function hire(
   simulation: Simulation,
   fleet: KimberliteFleet,
   watcher: Watcher | null,
-): Promise<Operator<KimberliteFleet> | null> {
+): Operator<KimberliteFleet> | null {
   if (simulation.plan.operator === null) return null;
   judgeQuorumKept(simulation, fleet);
-  const { world } = simulation.cluster;
-  const loaded = await loadShell();
-  const resolveHost = (name: string): string | null => fleet.resolve(name);
-  const shell = new OperatorShell<KimberliteFleet>({
-    loaded,
-    guard: new AmbientGuard(),
+  const operator = new Operator(simulation.engine, {
     table: watcher === null ? kimberliteCommands() : watchedCommands(kimberliteCommands(), watcher),
     fleet,
-    clock: {
-      nowUs: () => world.nowUs,
-      wallMs: (host) =>
-        simulation.plan.startWallMs + Math.floor((world.machine(host)?.clock.wallUs() ?? world.nowUs) / 1_000),
-    },
-    seed: simulation.plan.seed | 0,
     files: new FleetFiles(fleet),
-    resolveHost,
+    resolveHost: (name) => fleet.resolve(name),
     canReach: (from, to) => fleet.canReach(from, to),
   });
-  const operator = new Operator(simulation, shell, resolveHost);
   watcher?.hired(operator.records);
   return operator;
 }

@@ -1,6 +1,7 @@
 import type { Process, Steps } from '../kernel/process.ts';
 import { SIGNAL_NAMES, SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
 import { Failure } from '../language/leave.ts';
+import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 
 /** A job as `%2` names it, else the process with that number. */
@@ -79,7 +80,11 @@ export function* kill(shell: Shell, args: readonly string[]): Steps<number> {
   let status = 0;
   for (const text of targets) {
     const process = text.startsWith('%') ? jobOf(shell, text) : shell.kernel.processes.get(Math.abs(Number(text)));
-    if (process === undefined || process.done || process.host !== shell.host.name) {
+    const program = shell.host.programs.get('kill');
+    if (process === undefined && program !== kill && /^\d+$/.test(text)) {
+      // The system on this host has processes of its own.
+      status = (yield* runProgram(shell, ['kill', ...(signal === SIGTERM ? [] : [`-${signal}`]), text])) || status;
+    } else if (process === undefined || process.done || process.host !== shell.host.name) {
       yield* shell.warn(`${shell.name}: line ${shell.line}: kill: (${text}) - No such process`);
       status = 1;
     } else if (text.startsWith('-')) shell.kernel.killTree(process, signal);

@@ -94,6 +94,11 @@ export class FolderNode implements Attributes {
     this.modifiedMs = modifiedMs;
   }
 
+  /** Whether its entries, or some below it, are a model's: it can then be neither moved nor removed. */
+  get isMounted(): boolean {
+    return [...this.entries.values()].some((node) => node.kind === 'folder' && node.isMounted);
+  }
+
   get(name: string): TreeNode | undefined {
     return this.entries.get(name);
   }

@@ -1,3 +1,4 @@
+import { notModelled } from '../language/leave.ts';
 import { type FileNode, FileProblem, FolderNode, PlainFile, type TreeNode } from './file-nodes.ts';
 
 /** Links that are followed before a path counts as a circle, as in Linux. */
@@ -125,6 +126,7 @@ export class FileTree {
     const { folder, name, node } = this.place(path, false);
     if (node === null) throw new FileProblem('No such file or directory', path);
     if (folder === null) throw new FileProblem('Device or resource busy', path);
+    if (node.kind === 'folder' && node.isMounted) throw notModelled(`taking ${path} away like this`);
     folder.remove(name);
     this.touch(folder);
   }

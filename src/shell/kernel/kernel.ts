@@ -27,13 +27,14 @@ export class Kernel {
   /** Earliest last. */
   private readonly timers: Timer[] = [];
   private current: Process | null = null;
-  private pids = 1_000;
+  /** Above those that systems give to their own processes. */
+  private pids = 70_000;
 
   spawn({ parent, host, name, body }: Spawn): Process {
     const process = new Process(++this.pids, parent, host, name, this.nowUs);
     process.segments.push(body(process));
     this.processes.set(process.pid, process);
-    this.ready.push(process);
+    this.enqueue(process);
     return process;
   }
 
@@ -84,18 +85,19 @@ export class Kernel {
 
   /** Sends a signal to a process and to all that come from it, the youngest first. */
   killTree(process: Process, signal: number): void {
-    for (const each of [...this.processes.values()]) if (each.parent === process) this.killTree(each, signal);
-    this.kill(process, signal);
+    for (const each of [...this.processes.values()].reverse()) if (each.comesFrom(process)) this.kill(each, signal);
   }
 
   private enqueue(process: Process): void {
     process.turn++;
-    this.ready.push(process);
+    if (!process.isReady) this.ready.push(process);
+    process.isReady = true;
   }
 
   private runReady(): void {
     for (let index = 0; index < this.ready.length; index++) {
       const process = this.ready[index] as Process;
+      process.isReady = false;
       if (!process.done) this.advance(process);
       // A long queue is cut now and then, so that it does not keep everybody who ever ran.
       if (index === 4_096) {

@@ -38,6 +38,8 @@ export class Process extends Watched {
   onEnd: () => void = () => {};
   /** Counts its waits: who wakes it for an earlier one comes too late. */
   turn = 0;
+  /** Whether it stands in the kernel's queue. */
+  isReady = false;
   /** Steps within steps, the innermost last. */
   readonly segments: Steps<unknown>[] = [];
   /** To be thrown where it waits. */
@@ -50,6 +52,13 @@ export class Process extends Watched {
     this.host = host;
     this.name = name;
     this.startedUs = startedUs;
+  }
+
+  /** Whether it is that process or was started from it, also by way of some that have ended. */
+  comesFrom(ancestor: Process): boolean {
+    let each: Process | null = this;
+    while (each !== null && each !== ancestor) each = each.parent;
+    return each !== null;
   }
 
   /** Goes on until it waits; answers the wait, or its exit code. */

@@ -1,3 +1,4 @@
+import { FileProblem } from '../kernel/file-nodes.ts';
 import { Device, type OpenFile, Pipe } from '../kernel/open-file.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import { parseScript } from '../syntax/parse.ts';
@@ -5,9 +6,9 @@ import type { Command, Pipeline, Statement } from '../syntax/tree.ts';
 import { runCompound } from './compound.ts';
 import { callFunction } from './functions.ts';
 import type { Interpreter } from './host.ts';
-import { AbandonLine, ExitShell, Failure } from './leave.ts';
+import { AbandonLine, ExitShell, Failure, WrongUse } from './leave.ts';
 import { ended, spawn } from './processes.ts';
-import { runProgram } from './programs.ts';
+import { complain, runProgram } from './programs.ts';
 import { withRedirections } from './redirect.ts';
 import type { Shell } from './shell.ts';
 import { runSimple } from './simple.ts';
@@ -181,9 +182,12 @@ function* runWords(shell: Shell, words: readonly string[], functions: boolean): 
     const result = builtin(shell, args);
     shell.status = typeof result === 'number' ? result : yield* result;
   } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    yield* shell.warn(`${shell.name}: line ${shell.line}: ${name}: ${error.message}`);
-    shell.status = error.code;
+    const failure = error instanceof FileProblem ? new Failure(`write error: ${error.reason}`) : error;
+    if (!(failure instanceof Failure)) throw failure;
+    const printed = `${shell.name}: line ${shell.line}: ${name}: ${failure.message}`;
+    if (failure instanceof WrongUse) complain(shell, failure.kind, words, printed, failure.code);
+    yield* shell.warn(printed);
+    shell.status = failure.code;
   }
 }
 

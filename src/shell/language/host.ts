@@ -4,6 +4,7 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { Steps, Watched } from '../kernel/process.ts';
 import type { Command as CommandNode, Statement } from '../syntax/tree.ts';
 import type { Memo } from '../text/memo.ts';
+import type { ComplaintKind } from './leave.ts';
 import type { Shell } from './shell.ts';
 
 /** Runs in a shell with its arguments and answers its exit code. */
@@ -11,13 +12,16 @@ export type Command = (shell: Shell, args: readonly string[]) => Steps<number> |
 
 /** A command that is wrong whatever its script makes of the exit code. */
 export interface Complaint {
-  /** Why: nobody knows the command, it has no such option, or the model does not offer what it asks for. */
-  readonly kind: 'unknown-command' | 'unknown-option' | 'refused';
+  readonly kind: ComplaintKind;
   readonly host: string;
+  /** In the outermost script. */
   readonly line: number;
+  /** The source of the statement, where it belongs to a script that this line started. */
+  readonly inner?: string;
   /** The command with its arguments. */
   readonly command: string;
   readonly printed: string;
+  readonly code: number;
 }
 
 /** A simulated host as its shells see it. */
@@ -36,7 +40,6 @@ export interface ShellHost {
   wallMs(): number;
   /** A fresh unsigned 32-bit draw. */
   draw32(): number;
-  complain(complaint: Complaint): void;
 }
 
 /** What expansions, builtins and programs need of the interpreter that runs them. */

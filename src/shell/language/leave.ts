@@ -55,3 +55,21 @@ export class Failure {
     this.code = code;
   }
 }
+
+/** `not-modelled` is a gap of firedrill, `refused` comes from the simulated system, the others are the script's mistakes. */
+export type ComplaintKind = 'syntax' | 'unknown-command' | 'unknown-option' | 'not-modelled' | 'refused';
+
+/** Ends a builtin or program that was called in a way in which the real one, or ours, cannot be called. */
+export class WrongUse extends Failure {
+  readonly kind: ComplaintKind;
+
+  constructor(kind: ComplaintKind, message: string, code = 1) {
+    super(message, code);
+    this.kind = kind;
+  }
+}
+
+/** To be thrown for what a real host does and this one does not. */
+export function notModelled(what: string): WrongUse {
+  return new WrongUse('not-modelled', `${what} is not modelled`, 127);
+}

@@ -3,7 +3,7 @@ import type { Process, Steps } from '../kernel/process.ts';
 import { SIGPIPE, Signalled } from '../kernel/signals.ts';
 import { toText } from '../text/bytes.ts';
 import type { Complaint } from './host.ts';
-import { Failure } from './leave.ts';
+import { Failure, WrongUse } from './leave.ts';
 import { ended, finish, spawn } from './processes.ts';
 import { Shell } from './shell.ts';
 
@@ -42,30 +42,27 @@ function* failed(shell: Shell, name: string, words: readonly string[], error: un
   }
   if (!(error instanceof Failure)) throw error;
   const printed = `${name}: ${error.message}`;
-  if (error instanceof WrongUse) complain(shell, error.kind, words, printed);
+  if (error instanceof WrongUse) complain(shell, error.kind, words, printed, error.code);
   yield* shell.warn(printed);
   return error.code;
 }
 
-/** Ends a program that was called in a way in which the real one, or ours, cannot be called. */
-export class WrongUse extends Failure {
-  readonly kind: Complaint['kind'];
-
-  constructor(kind: Complaint['kind'], message: string, code = 1) {
-    super(message, code);
-    this.kind = kind;
-  }
-}
-
-export function complain(shell: Shell, kind: Complaint['kind'], words: readonly string[], printed: string): void {
-  shell.host.complain({ kind, host: shell.host.name, line: shell.line, command: words.join(' '), printed });
+export function complain(
+  shell: Shell,
+  kind: Complaint['kind'],
+  words: readonly string[],
+  printed: string,
+  code: number,
+): void {
+  const inner = shell.isInner ? { inner: shell.statement } : {};
+  shell.complain({ kind, host: shell.host.name, line: shell.line, ...inner, command: words.join(' '), printed, code });
 }
 
 function* unknownCommand(shell: Shell, words: readonly string[]): Steps<number> {
   const [name = ''] = words;
   const reason = name.includes('/') ? 'No such file or directory' : 'command not found';
   const printed = `${shell.name}: line ${shell.line}: ${name}: ${reason}`;
-  complain(shell, 'unknown-command', words, printed);
+  complain(shell, 'unknown-command', words, printed, 127);
   yield* shell.warn(printed);
   return 127;
 }
@@ -107,8 +104,7 @@ export function* runShell(shell: Shell, { text, name, args, options, fromArgumen
   for (const [signal, command] of shell.traps) if (command === '') child.traps.set(signal, command);
   for (const option of options ?? []) child.options.add(option);
   Object.assign(child, { directory: shell.directory, positional: args, name, fromArgument });
-  child.files = shell.files.slice();
-  for (const file of child.files) file?.hold();
+  child.startedBy(shell);
   const body = (each: Shell): Steps<void> => each.host.interpreter.script(each, text);
   if (!shell.takenOver || shell.calls.length > 0) return yield* ended(spawn(shell, name, child, body));
   // In the place of this process, so that `kill $!` and `timeout` reach the script.

@@ -4,7 +4,7 @@ import type { OpenFile } from '../kernel/open-file.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import type { Command, FunctionCommand } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
-import type { ShellHost } from './host.ts';
+import type { Complaint, ShellHost } from './host.ts';
 import { Failure } from './leave.ts';
 import { Variables } from './variables.ts';
 
@@ -73,6 +73,10 @@ export class Shell {
   /** Commands since time was last charged for them. */
   uncharged = 0;
   process: Process | null = null;
+  /** Hears of each command that is wrong whatever the script makes of its exit code. */
+  complain: (complaint: Complaint) => void = () => {};
+  /** Whether another script has started this one. */
+  isInner = false;
 
   constructor(host: ShellHost) {
     this.host = host;
@@ -95,8 +99,8 @@ export class Shell {
     for (const option of this.options) child.options.add(option);
     const { directory, directories, positional, name, status, guarded, calls, sources, lastJob, line } = this;
     Object.assign(child, { directory, directories, positional, name, status, guarded, calls, sources, lastJob, line });
-    const { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld } = this;
-    Object.assign(child, { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld });
+    const { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner } = this;
+    Object.assign(child, { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner });
     child.depth = this.depth + 1;
     child.parentJobs = this.jobs.size > 0 ? this.jobs : this.parentJobs;
     child.files = this.files.slice();
@@ -105,6 +109,20 @@ export class Shell {
       if (command === '' || (signal === 'ERR' && this.options.has('errtrace'))) child.traps.set(signal, command);
     }
     return child;
+  }
+
+  /** Gives a fresh shell the open files of the script that starts it, which also hears its complaints. */
+  startedBy({ files, line, complain }: Shell): void {
+    this.files = files.slice();
+    for (const file of files) file?.hold();
+    this.isInner = true;
+    this.complain = (complaint) => complain({ ...complaint, line });
+  }
+
+  /** Waits for so long, also through signals that a trap is to see afterwards. */
+  *sleep(us: number): Steps<void> {
+    const untilUs = this.kernel.nowUs + us;
+    while (this.kernel.nowUs < untilUs) yield { untilUs };
   }
 
   closeFiles(): void {

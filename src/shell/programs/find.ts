@@ -1,8 +1,8 @@
 import type { TreeNode } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
 import type { Command } from '../language/host.ts';
-import { Failure } from '../language/leave.ts';
-import { runProgram, WrongUse } from '../language/programs.ts';
+import { Failure, notModelled, WrongUse } from '../language/leave.ts';
+import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 import { formatTime } from '../text/dates.ts';
 import { extendedSource, globSource } from '../text/patterns.ts';
@@ -235,7 +235,7 @@ const LACKS =
   '-amin -anewer -atime -cmin -cnewer -ctime -executable -fls -follow -fprint -fstype -gid -ilname -inum -ipath -iregex -links -lname -newermt -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
 
 function unknown(option: string): never {
-  if (LACKS.split(' ').includes(option)) throw new WrongUse('refused', `${option} is not modelled`);
+  if (LACKS.split(' ').includes(option)) throw notModelled(option);
   throw new WrongUse('unknown-option', `unknown predicate \`${option}'`);
 }
 

@@ -1,5 +1,5 @@
 import type { Steps } from '../kernel/process.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, WrongUse } from '../language/leave.ts';
 import { FolderHandle, openPath } from '../language/open.ts';
 import type { Shell } from '../language/shell.ts';
 
@@ -37,7 +37,7 @@ export function* eachInput(
         file.release();
       }
     } catch (error) {
-      if (!(error instanceof Failure)) throw error;
+      if (!(error instanceof Failure) || error instanceof WrongUse) throw error;
       yield* shell.warn(`${tool}: ${error.message}`);
       status = error.code;
     }

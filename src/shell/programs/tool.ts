@@ -1,6 +1,6 @@
 import type { Steps } from '../kernel/process.ts';
 import type { Command } from '../language/host.ts';
-import { WrongUse } from '../language/programs.ts';
+import { notModelled, WrongUse } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 
 /** How a tool is called. */
@@ -55,7 +55,7 @@ export type ToolBody = (shell: Shell, options: Options, operands: string[]) => S
  */
 export function tool(spec: ToolSpec, body: ToolBody): Command {
   return function* (shell, args): Steps<number> {
-    if (args.includes('--help')) {
+    if (spec.stops === true ? args[0] === '--help' : args.includes('--help')) {
       yield* shell.print(`Usage: ${spec.name} ${spec.usage}\n${offered(spec)}`);
       return 0;
     }
@@ -104,7 +104,7 @@ function takeName(spec: ToolSpec, given: [string, string][], word: string, next:
   const close = names.filter((each) => each.startsWith(name));
   const found = names.includes(name) ? name : close.length === 1 ? close[0] : undefined;
   if (found === undefined) {
-    if (lacks(spec, name)) throw new WrongUse('refused', `option '--${name}' is not modelled`, spec.wrong);
+    if (lacks(spec, name)) throw notModelled(`option '--${name}'`);
     throw wrongUse(spec, `unrecognized option '--${name}'`);
   }
   const target = spec.names?.[found] as string;
@@ -127,7 +127,7 @@ function takeLetters(spec: ToolSpec, given: [string, string][], word: string, ne
     const letter = word[at] as string;
     const kind = takes(spec, letter);
     if (kind === null) {
-      if (lacks(spec, letter)) throw new WrongUse('refused', `option -${letter} is not modelled`, spec.wrong);
+      if (lacks(spec, letter)) throw notModelled(`option -${letter}`);
       throw wrongUse(spec, `invalid option -- '${letter}'`);
     }
     const rest = word.slice(at + 1);

@@ -1,6 +1,5 @@
 import type { Command } from '../../language/host.ts';
-import { Failure } from '../../language/leave.ts';
-import { WrongUse } from '../../language/programs.ts';
+import { Failure, WrongUse } from '../../language/leave.ts';
 import { toBytes } from '../../text/bytes.ts';
 import { readPath } from '../inputs.ts';
 import { Machine } from './machine.ts';

@@ -1,7 +1,6 @@
 import type { Steps } from '../../kernel/process.ts';
 import type { Command } from '../../language/host.ts';
-import { Failure } from '../../language/leave.ts';
-import { WrongUse } from '../../language/programs.ts';
+import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
 import { toBytes, toText } from '../../text/bytes.ts';
 import { readPath } from '../inputs.ts';
@@ -68,8 +67,7 @@ function takeFlags(flags: Set<string>, word: string): void {
   const letters = word.startsWith('--') ? [LONG[word.slice(2)] ?? ''] : [...word.slice(1)];
   for (const letter of letters) {
     if (letter === '' || (letter.length === 1 && !'rRncejaSMCs'.includes(letter))) {
-      if (['--seq', '--stream', '--jsonargs'].includes(word) || letter === 'L')
-        throw new WrongUse('refused', `option ${word} is not modelled`, 2);
+      if (['--seq', '--stream', '--jsonargs'].includes(word) || letter === 'L') throw notModelled(`option ${word}`);
       throw new WrongUse(
         'unknown-option',
         `Unknown option ${word}\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq`,

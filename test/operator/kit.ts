@@ -1,13 +1,17 @@
-import { AmbientGuard } from '../../src/scenarios/ambient-guard.ts';
-import { type CommandTable, failed, type OperatorCommand, ok } from '../../src/scenarios/command.ts';
-import { OperatorShell } from '../../src/scenarios/shell.ts';
-import type { HostFiles } from '../../src/scenarios/shell-files.ts';
-import { parseFlags } from '../../src/scenarios/shell-flags.ts';
-import { type LoadedShell, loadShell } from '../../src/scenarios/shell-loaded.ts';
-import type { ShellRun } from '../../src/scenarios/shell-run.ts';
+import {
+  type CommandTable,
+  failed,
+  type OperatorCommand,
+  ok,
+  readingInput,
+  refused,
+} from '../../src/cluster/host/command.ts';
+import { parseFlags } from '../../src/cluster/host/flags.ts';
+import type { HostFiles } from '../../src/operator/reach.ts';
+import { type ScriptResult, Shells } from '../../src/operator/shells.ts';
 
 /** 2026-02-06T10:00:00Z, as the plan's default. */
-export const START_MS = 1_770_372_000_000;
+const START_MS = 1_770_372_000_000;
 
 /** A world of three hosts, a bastion and a clock that only waits move. */
 export class FakeWorld {
@@ -69,11 +73,23 @@ const broken: OperatorCommand<FakeWorld> = function* () {
   throw new Error('a bug of ours');
 };
 
-export const TABLE: CommandTable<FakeWorld> = {
+const wipe: OperatorCommand<FakeWorld> = function* () {
+  yield { kind: 'sleep', us: 1 };
+  return refused(1, 'wipe: refused: the last copy\n');
+};
+
+const enter: OperatorCommand<FakeWorld> = function* ([host = '', ...argv]) {
+  yield { kind: 'sleep', us: 1 };
+  return { ...ok(''), exec: { host, argv } };
+};
+
+const TABLE: CommandTable<FakeWorld> = {
   commands: new Map<string, OperatorCommand<FakeWorld>>([
     ['kctl', status],
     ['rm', remove],
-    ['look', read],
+    ['look', readingInput(read)],
+    ['wipe', wipe],
+    ['enter', enter],
     ['broken', broken],
   ]),
 };
@@ -98,63 +114,36 @@ function filesOf(world: FakeWorld): HostFiles {
 
 export interface Rig {
   readonly world: FakeWorld;
-  readonly guard: AmbientGuard;
-  readonly shell: OperatorShell<FakeWorld>;
+  readonly shells: Shells<FakeWorld>;
 }
 
-export async function rig(loaded?: LoadedShell): Promise<Rig> {
+export const HOUR_US = 3_600_000_000;
+
+export function rig(seed = 7): Rig {
   const world = new FakeWorld();
-  const guard = new AmbientGuard();
-  const shell = new OperatorShell<FakeWorld>({
-    loaded: loaded ?? (await loadShell()),
-    guard,
-    table: TABLE,
-    fleet: world,
-    clock: {
+  const shells = new Shells<FakeWorld>(
+    {
+      table: TABLE,
+      fleet: world,
+      files: filesOf(world),
+      resolveHost: (name) => /^(bastion|replica-\d)(\.kimberlite\.prod)?$/.exec(name)?.[1] ?? null,
+      canReach: (_from, to) => world.up.has(to),
+    },
+    {
       nowUs: () => world.nowUs,
       wallMs: (host) => START_MS + Math.floor(world.nowUs / 1000) + (world.wallOffsetMs.get(host) ?? 0),
+      advance: (untilUs) => {
+        world.nowUs = untilUs;
+        return true;
+      },
     },
-    seed: 7,
-    files: filesOf(world),
-    resolveHost: (name) => /^(bastion|replica-\d)(\.kimberlite\.prod)?$/.exec(name)?.[1] ?? null,
-    canReach: (_from, to) => world.up.has(to),
-  });
-  return { world, guard, shell };
+    seed,
+  );
+  return { world, shells };
 }
 
-/** What the engine does: lets the world pass until the shell's wait is over, and lets the shell go on. */
-export async function drive(world: FakeWorld, run: ShellRun): Promise<ShellRun> {
-  await run.pump();
-  while (run.state !== 'done') {
-    const wait = run.wait;
-    if (wait === null) throw new Error('neither waiting nor done');
-    run.resume(pass(world, wait));
-    await run.pump();
-  }
-  return run;
-}
-
-export function pass(world: FakeWorld, wait: NonNullable<ShellRun['wait']>): boolean {
-  if (wait.kind === 'sleep') {
-    world.nowUs += wait.us;
-    return true;
-  }
-  const endUs = world.nowUs + wait.timeoutUs;
-  while (!wait.poll()) {
-    if (world.nowUs >= endUs) return false;
-    world.nowUs = Math.min(endUs, world.nowUs + wait.everyUs);
-  }
-  return true;
-}
-
-export async function sh(script: string, setUp: (rig: Rig) => void = () => {}, timeoutUs?: number) {
-  const made = await rig();
+export function sh(script: string, setUp: (rig: Rig) => void = () => {}, timeoutUs = HOUR_US) {
+  const made = rig();
   setUp(made);
-  made.guard.install();
-  try {
-    const run = await drive(made.world, made.shell.start(script, 'bastion', timeoutUs));
-    return { ...run.result, run, world: made.world };
-  } finally {
-    made.guard.uninstall();
-  }
+  return { ...(made.shells.run(script, 'bastion', timeoutUs) as ScriptResult), world: made.world };
 }

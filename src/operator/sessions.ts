@@ -1,4 +1,5 @@
-import { parse } from 'just-bash';
+import { parseScript } from '../shell/syntax/parse.ts';
+import { singleQuoted } from '../shell/text/quote.ts';
 
 /** A line that only opens a session: `ssh [-o x] HOST`, no command behind the host. */
 const OPENS = /^\s*ssh(\s+-[a-zA-Z]+(\s+[^\s-]\S*)?(?=\s))*\s+[^\s-][^\s;|&<>()]*\s*(#.*)?$/;
@@ -6,7 +7,7 @@ const CLOSES = /^\s*(exit|logout)(\s+\d+)?\s*(#.*)?$/;
 
 /**
  * Runbooks write `ssh HOST` on a line of its own and mean that the next lines are typed over there, until `exit` or the
- * end. Such lines become the text that `ssh` reads (`ssh HOST <<'...'`), so that they run on HOST with an environment of
+ * end. Such lines become the text that `ssh` reads (`ssh HOST <<<'...'`), so that they run on HOST with an environment of
  * its own. Only a complete statement's next line can open a session: within a loop, a function or another here-document
  * the line is left alone. Sessions within sessions are opened by the inner shell, which reads its lines in the same way.
  */
@@ -21,9 +22,9 @@ export function openSessions(script: string): string {
     const end = endOfSession(lines, at + 1);
     const body = lines.slice(at + 1, end);
     if (body.every((text) => text.trim() === '')) continue;
-    const mark = `FIREDRILL_SESSION_${at}`;
-    out[out.length - 1] = `${line.replace(/\s*#.*$/, '')} <<'${mark}'`;
-    out.push(...body, ...(end < lines.length ? [(lines[end] ?? '').trim()] : []), mark);
+    // A quoted word takes as many lines as the session did, so that those behind it keep their numbers.
+    const typed = singleQuoted(['', ...lines.slice(at + 1, end + 1)].join('\n'));
+    out[out.length - 1] = `${line.replace(/\s*#.*$/, '')} <<<${typed}`;
     at = end;
   }
   return out.join('\n');
@@ -41,9 +42,5 @@ function endOfSession(lines: readonly string[], from: number): number {
 
 /** Whether the text parses by itself and leaves no here-document open. */
 function isComplete(text: string): boolean {
-  try {
-    return !JSON.stringify(parse(text)).includes('"terminated":false');
-  } catch {
-    return false;
-  }
+  return parseScript(text).problem === null;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sh } from './shell-kit.ts';
+import { sh } from './kit.ts';
 
 const FILES = `printf 'a b\\nc\\na b\\n' > /tmp/f; printf '(x)\\n' > /tmp/g;`;
 
@@ -23,20 +23,11 @@ describe('a command within arithmetic', () => {
     ['from=$(date +%s); sleep 5; echo $(( $(date +%s) - from ))', '5\n'],
     ['bash -c \'x="a b"; echo $(( $(grep -c "$x" /tmp/f) + 0 ))\'', '2\n'],
     ['ssh replica-1 \'x="a b"; echo $(( $(echo "$x" | wc -w) + 0 ))\'', '2\n'],
-  ])('%s', async (script, expected) => {
-    const { stdout, stderr, code } = await sh(`${FILES} ${script}`);
+    ['for ((i = 0; i < $(echo 2); i++)); do echo $i; done', '0\n1\n'],
+    ['echo $(( $(grep -c "(" /tmp/g) ))', '1\n'],
+    ['false; echo $? $(( $(echo 3) ))', '1 3\n'],
+  ])('%s', (script, expected) => {
+    const { stdout, stderr, code } = sh(`${FILES} ${script}`);
     expect([stderr, stdout, code]).toEqual(['', expected, 0]);
-  });
-
-  it.each([
-    ['echo $(( $(wait; echo 3) + 1 ))', 'wait'],
-    ['echo $(( `echo $RANDOM` + 1 ))', '$RANDOM'],
-    ['for ((i = 0; i < $(echo 3); i++)); do echo $i; done', 'a command within this arithmetic'],
-    ['echo $(( $(grep -c "(" /tmp/g) ))', 'a command within this arithmetic'],
-    ['false; echo $? $(( $(echo 3) ))', 'a command within this arithmetic'],
-  ])('%s is refused', async (script, what) => {
-    const { stdout, stderr, code } = await sh(script);
-    expect([stdout, code]).toEqual(['', 127]);
-    expect(stderr).toContain(`bash: ${what}: not available in a rehearsal`);
   });
 });

@@ -1,0 +1,122 @@
+import type { CommandContext, CommandResult, OperatorCommand, Wait } from '../cluster/host/command.ts';
+import { absolutePath } from '../shell/kernel/file-tree.ts';
+import type { Steps } from '../shell/kernel/process.ts';
+import type { Command, ShellHost } from '../shell/language/host.ts';
+import { complain, runProgram } from '../shell/language/programs.ts';
+import type { Shell } from '../shell/language/shell.ts';
+import { PROGRAMS } from '../shell/programs/table.ts';
+import { runOnHost } from '../shell/run-script.ts';
+import { toBytes, toText } from '../shell/text/bytes.ts';
+import type { Us } from '../sim/time.ts';
+import type { Reach } from './reach.ts';
+
+/** How long the world runs at least between two looks at what a command waits for. */
+const POLL_US_MIN: Us = 1_000;
+
+/** A system has these for its data disk, whose files are not text; elsewhere the shell's own do the work. */
+const FOR_DATA_DISK: readonly string[] = ['cp', 'du', 'find', 'ls', 'rm', 'tar'];
+
+type HostOf = (name: string) => ShellHost;
+
+/** The commands of a system as programs of the shell. */
+export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<string, Command> {
+  const programs = new Map<string, Command>();
+  for (const [name, command] of reach.table.commands) {
+    const ordinary = FOR_DATA_DISK.includes(name) ? PROGRAMS.get(name) : undefined;
+    programs.set(name, function* (shell, args) {
+      if (ordinary !== undefined && !namesDataDisk(shell, args, reach.files.roots(shell.host.name)[0])) {
+        const steps = ordinary(shell, args);
+        return typeof steps === 'number' ? steps : yield* steps;
+      }
+      const { stdout, stderr, code, complaint, exec } = yield* run(
+        shell,
+        command,
+        args,
+        contextOf(shell, reach.fleet, hostOf),
+      );
+      if (complaint !== undefined) complain(shell, complaint, [name, ...args], stderr.trimEnd(), code);
+      yield* shell.print(stdout);
+      if (stderr !== '') yield* shell.warn(stderr);
+      if (exec === undefined) return code;
+      return yield* runOnHost(shell, hostOf(exec.host), function* (there) {
+        there.status = yield* runProgram(there, exec.argv);
+      });
+    });
+  }
+  return programs;
+}
+
+function namesDataDisk(shell: Shell, args: readonly string[], root: string | undefined): boolean {
+  return (
+    root !== undefined && args.some((word) => !word.startsWith('-') && `${shell.path(word)}/`.startsWith(`${root}/`))
+  );
+}
+
+type Context<Fleet> = Omit<CommandContext<Fleet>, 'print'>;
+
+function contextOf<Fleet>(shell: Shell, fleet: Fleet, hostOf: HostOf): Context<Fleet> {
+  const { kernel, host } = shell;
+  const pathOn = (name: string, path: string): string =>
+    absolutePath(name === host.name ? shell.directory : '/root', path);
+  return {
+    fleet,
+    onHost: host.name,
+    env: shell.variables.exported(),
+    nowMs: () => host.wallMs(),
+    resolvePath: (path) => shell.path(path),
+    readFile: (path, name = host.name) => {
+      const node = hostOf(name).files.find(pathOn(name, path));
+      return node?.kind === 'file' ? toText(node.read()) : null;
+    },
+    writeFile: (path, text, name = host.name) => {
+      const { files } = hostOf(name);
+      const full = pathOn(name, path);
+      if (full === '/dev/null') return;
+      files.makeFolders(absolutePath(full, '..'));
+      files.write(full, toBytes(text));
+    },
+    processes: () =>
+      [...kernel.processes.values()]
+        .filter((each) => each.host === host.name && each !== shell.process)
+        .map(({ pid, parent, name, startedUs }) => ({ pid, parentPid: parent?.pid ?? 1, command: name, startedUs })),
+    signal: (pid, signal) => {
+      const process = kernel.processes.get(pid);
+      if (process?.host === host.name) kernel.kill(process, signal);
+    },
+  };
+}
+
+/** Runs a command to its end. What it prints on the way reaches its reader before each wait. */
+function* run<Fleet>(
+  shell: Shell,
+  command: OperatorCommand<Fleet>,
+  args: readonly string[],
+  context: Context<Fleet>,
+): Steps<CommandResult> {
+  const stdin = command.readsInput?.(args) === true ? toText(yield* shell.readAll()) : '';
+  const printed: string[] = [];
+  const steps = command(args, stdin, { ...context, print: (text) => printed.push(text) });
+  try {
+    for (let step = steps.next(); ; step = steps.next(yield* waitFor(shell, step.value))) {
+      yield* shell.print(printed.splice(0).join(''));
+      if (step.done === true) return step.value;
+    }
+  } finally {
+    // After a signal or a closed pipe, so that the command's own `finally` runs.
+    steps.return({ stdout: '', stderr: '', code: 143 });
+  }
+}
+
+function* waitFor(shell: Shell, wait: Wait): Steps<boolean> {
+  if (wait.kind === 'sleep') {
+    yield* shell.sleep(wait.us);
+    return true;
+  }
+  const { kernel } = shell;
+  const untilUs = kernel.nowUs + wait.timeoutUs;
+  while (!wait.poll()) {
+    if (kernel.nowUs >= untilUs) return false;
+    yield* shell.sleep(Math.min(Math.max(wait.everyUs, POLL_US_MIN), untilUs - kernel.nowUs));
+  }
+  return true;
+}

@@ -1,0 +1,102 @@
+import { type FileNode, FileProblem, FolderNode, type TreeNode } from '../shell/kernel/file-nodes.ts';
+import type { ShellHost } from '../shell/language/host.ts';
+import { notModelled } from '../shell/language/leave.ts';
+import { compareText, toBytes, toText } from '../shell/text/bytes.ts';
+import type { HostFiles } from './reach.ts';
+
+interface Mount {
+  readonly host: ShellHost;
+  readonly model: HostFiles;
+}
+
+/** Shows the folders of a host's model among the files of its shells. */
+export function mountModel(host: ShellHost, model: HostFiles): void {
+  for (const [index, root] of model.roots(host.name).entries()) {
+    host.files.makeFolders(root);
+    host.files.put(root, new ModelFolder({ host, model }, root, index === 0));
+  }
+}
+
+class ModelFile implements FileNode {
+  readonly kind = 'file';
+  mode = 0o644;
+  modifiedMs = 0;
+  links = 1;
+  private readonly mount: Mount;
+  private readonly path: string;
+
+  constructor(mount: Mount, path: string) {
+    this.mount = mount;
+    this.path = path;
+  }
+
+  read(): string {
+    return toBytes(this.mount.model.read(this.mount.host.name, this.path) ?? '');
+  }
+
+  replace(bytes: string): void {
+    const problem = this.mount.model.write(this.mount.host.name, this.path, toText(bytes));
+    if (problem !== '') throw new FileProblem(problem, this.path);
+  }
+
+  get sizeBytes(): number {
+    return this.mount.model.size?.(this.mount.host.name, this.path) ?? this.read().length;
+  }
+}
+
+class ModelFolder extends FolderNode {
+  private readonly mount: Mount;
+  private readonly path: string;
+  private readonly isOnDataDisk: boolean;
+  /** One node for each file, so that its mode and its locks last. */
+  private readonly known = new Map<string, ModelFile>();
+
+  constructor(mount: Mount, path: string, isOnDataDisk: boolean) {
+    super(mount.host.wallMs());
+    this.mount = mount;
+    this.path = path;
+    this.isOnDataDisk = isOnDataDisk;
+  }
+
+  override get(name: string): TreeNode | undefined {
+    const { host, model } = this.mount;
+    const path = `${this.path}/${name}`;
+    if (model.list(host.name, path) !== null) return new ModelFolder(this.mount, path, this.isOnDataDisk);
+    return model.read(host.name, path) === null ? super.get(name) : this.fileOf(name);
+  }
+
+  override names(): string[] {
+    const listed = this.mount.model.list(this.mount.host.name, this.path) ?? [];
+    const written = [...this.known.keys()].filter((name) => !listed.includes(name) && this.get(name) !== undefined);
+    return [...listed, ...written, ...super.names()].sort(compareText);
+  }
+
+  override create(name: string): FileNode {
+    const file = this.fileOf(name);
+    file.replace('');
+    return file;
+  }
+
+  override put(name: string, node: TreeNode): void {
+    if (node.kind === 'file') this.fileOf(name).replace(node.read());
+    else if (!this.isOnDataDisk && this.get(name) === undefined) super.put(name, node);
+    else throw notModelled(`a new ${node.kind} at ${this.path}/${name}`);
+  }
+
+  override remove(name: string): void {
+    if (super.get(name) === undefined) throw notModelled(`taking ${this.path}/${name} away like this`);
+    super.remove(name);
+  }
+
+  override get isMounted(): boolean {
+    return true;
+  }
+
+  private fileOf(name: string): ModelFile {
+    const file = this.known.get(name) ?? new ModelFile(this.mount, `${this.path}/${name}`);
+    this.known.set(name, file);
+    // A model keeps no times of files.
+    file.modifiedMs = this.mount.host.wallMs();
+    return file;
+  }
+}

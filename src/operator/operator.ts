@@ -1,0 +1,76 @@
+import type { Engine } from '../engine/engine.ts';
+import type { OperatorStep } from '../plan/plan.ts';
+import type { CommandRecord } from '../plan/result.ts';
+import type { Us } from '../sim/time.ts';
+import { judgeStep } from './judge-step.ts';
+import type { Reach } from './reach.ts';
+import { type ShellClock, Shells } from './shells.ts';
+
+/** Control number of the jobs that steps have left in the background: see {@link Operator.turn}. */
+export const CONTROL_JOBS = 41;
+
+/** The operator of a scenario: works through the steps, one script after another, while the world goes on (R22). */
+export class Operator<Fleet> {
+  readonly records: CommandRecord[] = [];
+  readonly shells: Shells<Fleet>;
+  private readonly engine: Engine;
+  /** When the jobs have their next turn; null while a step runs, which gives them theirs. */
+  private turnUs: Us | null = null;
+
+  constructor(engine: Engine, reach: Reach<Fleet>) {
+    this.engine = engine;
+    this.shells = new Shells(reach, clockOf(engine), engine.plan.seed | 0);
+  }
+
+  /** Runs `steps` in order; stops early when the run has ended. Returns whether all were run. */
+  work(steps: readonly OperatorStep[]): boolean {
+    this.turnUs = null;
+    if (!steps.every((step) => this.engine.running && this.step(step))) return false;
+    this.leaveJobs();
+    return true;
+  }
+
+  /** Lets the jobs in the background go on while no step runs. */
+  turn(): void {
+    if (this.turnUs === this.engine.world.nowUs) this.leaveJobs();
+  }
+
+  private leaveJobs(): void {
+    this.turnUs = this.shells.settle();
+    if (this.turnUs !== null) this.engine.world.scheduleControl(this.turnUs, CONTROL_JOBS, 0, null);
+  }
+
+  private step(step: OperatorStep): boolean {
+    const { engine, shells } = this;
+    const { world } = engine;
+    world.mark(`operator:${step.id}`, -1);
+    const host = shells.reach.resolveHost(step.on);
+    if (host === null) throw new Error(`step ${step.id}: no host ${step.on}; use a host name or alias of the cluster`);
+    const startedUs = world.nowUs;
+    const result = shells.run(step.script, host, step.timeoutUs);
+    if (result === null) return false;
+    const facts = judgeStep(step, result);
+    this.records.push({
+      step: step.id,
+      on: step.on,
+      script: step.script,
+      startedUs,
+      endedUs: world.nowUs,
+      code: result.code,
+      stdout: result.stdout.slice(0, 8_192),
+      stderr: result.stderr.slice(0, 4_096),
+      asExpected: facts === null,
+    });
+    if (facts !== null) engine.report('INV-STEP-AS-EXPECTED', step.phase, facts);
+    return !engine.failed;
+  }
+}
+
+function clockOf(engine: Engine): ShellClock {
+  const { world, plan } = engine;
+  return {
+    nowUs: () => world.nowUs,
+    wallMs: (host) => plan.startWallMs + Math.floor((world.machine(host)?.clock.wallUs() ?? world.nowUs) / 1_000),
+    advance: (untilUs) => engine.advance(untilUs),
+  };
+}

@@ -1,0 +1,30 @@
+import type { CommandTable } from '../cluster/host/command.ts';
+
+/**
+ * Files of a simulated host that its system keeps. Everything else on the host is the shell's own and lives in memory.
+ * All paths are absolute and normalised.
+ */
+export interface HostFiles {
+  /** Folders that belong to the host's model, the data disk first. */
+  roots(host: string): readonly string[];
+  /** Text of a file; null when there is none (or when it is a folder). */
+  read(host: string, path: string): string | null;
+  /** Bytes of a file whose text only describes it; null where its text is all of it. */
+  size?(host: string, path: string): number | null;
+  /** Names in a folder, sorted; null when it is none. */
+  list(host: string, path: string): readonly string[] | null;
+  /** Replaces a file's text; answers '' or the reason of a refusal (`No space left on device`). */
+  write(host: string, path: string, text: string): string;
+}
+
+/** What an operator can reach of a system: its hosts, their commands and their files. */
+export interface Reach<Fleet> {
+  readonly table: CommandTable<Fleet>;
+  /** Handed to the commands of the table. */
+  readonly fleet: Fleet;
+  readonly files: HostFiles;
+  /** The host's own name for a name or alias; null when it does not resolve. */
+  resolveHost(name: string): string | null;
+  /** Whether `ssh` from one host reaches another now (both by their own names). */
+  canReach(from: string, to: string): boolean;
+}

@@ -1,0 +1,112 @@
+import { createHost } from '../shell/create-host.ts';
+import { Kernel } from '../shell/kernel/kernel.ts';
+import type { Process } from '../shell/kernel/process.ts';
+import { SIGKILL, SIGTERM } from '../shell/kernel/signals.ts';
+import type { Command, Complaint, ShellHost } from '../shell/language/host.ts';
+import type { Shell } from '../shell/language/shell.ts';
+import { loginShell, startScript } from '../shell/run-script.ts';
+import { toText } from '../shell/text/bytes.ts';
+import { Memo } from '../shell/text/memo.ts';
+import { DOMAIN, mix2, mixString } from '../sim/mix.ts';
+import type { Us } from '../sim/time.ts';
+import { fleetPrograms } from './fleet-programs.ts';
+import { mountModel } from './model-files.ts';
+import type { Reach } from './reach.ts';
+import { openSessions } from './sessions.ts';
+import { ssh } from './ssh.ts';
+
+/** The time of the world in which shells run. */
+export interface ShellClock {
+  nowUs(): Us;
+  /** Wall clock of a host in ms since 1970. */
+  wallMs(host: string): number;
+  /** Lets the world pass until then; false when its run has ended first. */
+  advance(untilUs: Us): boolean;
+}
+
+/** A script that has ended, or that its time limit has cut off with code 124. */
+export interface ScriptResult {
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly code: number;
+  readonly timedOut: boolean;
+  readonly complaints: readonly Complaint[];
+}
+
+/** As timeout(1) has it. */
+const TIMED_OUT = 124;
+
+/** The shells of one run: bash in virtual time, on hosts that keep their files and jobs from script to script (R22). */
+export class Shells<Fleet> {
+  readonly kernel = new Kernel();
+  readonly reach: Reach<Fleet>;
+  private readonly clock: ShellClock;
+  private readonly seed: number;
+  private readonly programs: Map<string, Command>;
+  private readonly hosts = new Map<string, ShellHost>();
+  private readonly memo = new Memo();
+
+  constructor(reach: Reach<Fleet>, clock: ShellClock, seed: number) {
+    this.reach = reach;
+    this.clock = clock;
+    this.seed = seed;
+    const hostOf = (name: string): ShellHost => this.hostOf(name);
+    this.programs = new Map([['ssh', ssh(reach, hostOf)], ...fleetPrograms(reach, hostOf)]);
+  }
+
+  /** A fresh shell of root on a host (its own name). `print` gets bytes. */
+  login(host: string, print: (bytes: string, descriptor: 1 | 2) => void): Shell {
+    this.settle();
+    return loginShell(this.hostOf(host), print);
+  }
+
+  /** Runs a script on a host while the world goes on; null when the run ended before the script. */
+  run(script: string, host: string, timeoutUs: Us): ScriptResult | null {
+    const printed = { 1: '', 2: '' };
+    const complaints: Complaint[] = [];
+    const shell = this.login(host, (bytes, descriptor) => {
+      printed[descriptor] += bytes;
+    });
+    shell.complain = (complaint) => complaints.push(complaint);
+    const process = startScript(shell, openSessions(script));
+    if (!this.pass(() => process.done, this.clock.nowUs() + timeoutUs)) return null;
+    const timedOut = !process.done;
+    if (timedOut) this.cutOff(process);
+    const code = timedOut ? TIMED_OUT : process.status;
+    return { stdout: toText(printed[1]), stderr: toText(printed[2]), code, timedOut, complaints };
+  }
+
+  /** Lets processes and world take turns until `done` holds or it is `untilUs`; false when the run ended first. */
+  pass(done: () => boolean, untilUs: Us): boolean {
+    for (;;) {
+      const nextUs = this.settle();
+      if (done() || this.clock.nowUs() >= untilUs) return true;
+      if (!this.clock.advance(Math.min(nextUs ?? untilUs, untilUs))) return false;
+    }
+  }
+
+  /** Lets those processes go on whose time has come; answers when the next one wants to. */
+  settle(): Us | null {
+    return this.kernel.settle(this.clock.nowUs());
+  }
+
+  /** Ends a script with all that it started; its traps may do what takes no time. */
+  cutOff(process: Process): void {
+    for (const signal of [SIGTERM, SIGKILL]) {
+      this.kernel.killTree(process, signal);
+      this.settle();
+    }
+  }
+
+  private hostOf(name: string): ShellHost {
+    const known = this.hosts.get(name);
+    if (known !== undefined) return known;
+    const { kernel, programs, memo } = this;
+    let draws = 0;
+    const draw32 = (): number => mix2(this.seed, DOMAIN.shell, mixString(0, name), draws++) >>> 0;
+    const host = createHost({ name, kernel, programs, memo, draw32, wallMs: () => this.clock.wallMs(name) });
+    mountModel(host, this.reach.files);
+    this.hosts.set(name, host);
+    return host;
+  }
+}

@@ -1,0 +1,52 @@
+import { CONNECT_TIMEOUT_US } from '../cluster/host/host-fleet.ts';
+import { Device } from '../shell/kernel/open-file.ts';
+import type { Command, ShellHost } from '../shell/language/host.ts';
+import { Failure, WrongUse } from '../shell/language/leave.ts';
+import { readArguments, type ToolSpec, tool } from '../shell/programs/tool.ts';
+import { runOnHost } from '../shell/run-script.ts';
+import { toText } from '../shell/text/bytes.ts';
+import { SECOND } from '../sim/time.ts';
+import type { Reach } from './reach.ts';
+import { openSessions } from './sessions.ts';
+
+const SSH: ToolSpec = {
+  name: 'ssh',
+  usage: '[OPTION]... [USER@]HOST [COMMAND]',
+  letters: '46AaCnqTtvxo:p:i:l:F:J:',
+  lacks: 'BbcDEefGgIKkLMmNOQRSsVWwXYy',
+  stops: true,
+  wrong: 255,
+};
+
+/**
+ * `ssh HOST TEXT`, or `ssh HOST` with the script on its standard input. The words behind the host are joined by blanks and
+ * parsed by the far shell.
+ */
+export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellHost): Command {
+  return tool(SSH, function* (shell, before, [destination, ...rest]) {
+    if (destination === undefined) throw new WrongUse('unknown-option', `usage: ssh ${SSH.usage}`, 255);
+    // Options may stand on both sides of the host.
+    const { options: behind, operands: words } = readArguments(SSH, rest);
+    const name = destination.replace(/^[^@]*@/, '');
+    const target = reach.resolveHost(name);
+    if (target === null) throw new Failure(`Could not resolve hostname ${name}: Name or service not known`, 255);
+    if (!reach.canReach(shell.host.name, target)) {
+      const seconds = /^ConnectTimeout[= ](\d{1,6})$/im.exec([...before.all('o'), ...behind.all('o')].join('\n'))?.[1];
+      yield* shell.sleep(Number(seconds ?? 0) * SECOND || CONNECT_TIMEOUT_US);
+      throw new Failure(`connect to host ${name} port 22: Connection timed out`, 255);
+    }
+    const script = words.length > 0 ? words.join(' ') : toText(yield* shell.readAll());
+    if (script.trim() === '') {
+      const remedy = `write ssh ${name} "COMMAND", or ssh on a line of its own followed by the lines to type there`;
+      throw new WrongUse('not-modelled', `no command: ${remedy}`, 2);
+    }
+    const input = before.has('n') || behind.has('n') ? undefined : shell.files[0];
+    const code = yield* runOnHost(shell, hostOf(target), (there) => {
+      if (input === undefined) there.replaceFile(0, new Device());
+      return there.host.interpreter.script(there, openSessions(script));
+    });
+    // ssh sends its input whether or not anybody reads it there, which ends `while read host; do ssh ...` early.
+    input?.skip(input.peek()?.length ?? 0);
+    return code;
+  });
+}
