@@ -3,6 +3,7 @@ import { Nemesis } from '../faults/nemesis.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
 import { MEMORY_BYTES_MAX_DEFAULT, MemoryBudget } from '../sim/memory.ts';
+import { isolateOne } from '../sim/network/partition.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
 import type { Subject } from './system.ts';
@@ -71,6 +72,10 @@ export class Engine {
     const { plan } = this;
     this.subject = subject;
     this.world = world;
+    for (const { host, network } of plan.perHost ?? []) {
+      const others = world.machines.map(({ id }) => id).filter((id) => id !== host);
+      world.network.degrade(`hardware of host ${host}`, isolateOne(host, others, 'both'), network);
+    }
     this.memory = new MemoryBudget(world, plan.limits.memoryBytesMax ?? MEMORY_BYTES_MAX_DEFAULT);
     this.budget = new Budget(plan.budget ?? 'safety', surface);
     this.nemesis = new Nemesis(surface, plan.faults, this.budget);

@@ -1,5 +1,6 @@
+import type { PlanMistake } from './contradictions.ts';
 import type { RunPlan } from './plan.ts';
-import { type PlanMistake, readPlan } from './plan-file.ts';
+import { readPlan } from './plan-file.ts';
 
 /** Larger plans are refused unread: a shrunk or swarm plan has some kilobytes. */
 export const PLAN_FILE_BYTES_MAX = 16 * 1024 * 1024;

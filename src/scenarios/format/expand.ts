@@ -3,12 +3,10 @@ import type {
   ClockPlan,
   ClusterPlan,
   DeploymentPlan,
-  DiskPlan,
   ExpectedFailure,
   FaultPlan,
   GatePlan,
   HostsPlan,
-  LinkPlan,
   OperatorPlan,
   OperatorStep,
   RunPlan,
@@ -22,16 +20,15 @@ import {
   BATCHING_DEFAULT,
   CLUSTER_DEFAULT,
   COMPACTION_DEFAULT,
-  DISK_PLAN_DEFAULT,
   FAULT_PHASE_US,
   HOSTS_DEFAULT,
   LIMITS_DEFAULT,
-  LINK_DEFAULT,
   OPERATOR_HOST,
   STANDBY_DEFAULT,
   STEP_TIMEOUT_US,
   WORKLOAD_DEFAULT,
 } from './defaults.ts';
+import { hardwareOf } from './hardware.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 import type { Range, Words } from './units.ts';
 
@@ -59,8 +56,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     startWallMs: START_WALL_MS,
     profile: scenario.profile ?? 'intended',
     cluster,
-    network: networkOf(scenario),
-    disk: diskOf(scenario),
+    ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),
     workload: workloadOf(scenario),
     faults: (chosen.inject ?? scenario.inject).map((fault) => faultOf(fault, seed)),
@@ -179,37 +175,6 @@ function deploymentOf({
       joining: deployment.joining ?? -1,
       ...(recovered.release === undefined ? {} : { goal: recovered.release }),
     },
-  };
-}
-
-function networkOf({ network = {} }: Scenario): LinkPlan {
-  const base = LINK_DEFAULT;
-  return {
-    latencyUsMin: network.latency_min ?? base.latencyUsMin,
-    latencyUsMean: network.latency_mean ?? base.latencyUsMean,
-    lossPer65536: network.loss ?? base.lossPer65536,
-    duplicatePer65536: network.duplicate ?? base.duplicatePer65536,
-    reorderPer65536: network.reorder ?? base.reorderPer65536,
-    reorderUsMax: network.reorder_max ?? base.reorderUsMax,
-    corruptPer65536: network.corrupt ?? base.corruptPer65536,
-    bytesPerMs: network.bytes_per_ms ?? base.bytesPerMs,
-    queueMax: network.queue ?? base.queueMax,
-  };
-}
-
-function diskOf({ disk = {} }: Scenario): DiskPlan {
-  const base = DISK_PLAN_DEFAULT;
-  return {
-    sectorBytes: disk.sector ?? base.sectorBytes,
-    capacityBytes: disk.capacity ?? base.capacityBytes,
-    writeLatencyUsMin: disk.write_min ?? base.writeLatencyUsMin,
-    writeLatencyUsMean: disk.write_mean ?? base.writeLatencyUsMean,
-    readLatencyUsMin: disk.read_min ?? base.readLatencyUsMin,
-    readLatencyUsMean: disk.read_mean ?? base.readLatencyUsMean,
-    fsyncLatencyUsMin: disk.fsync_min ?? base.fsyncLatencyUsMin,
-    fsyncLatencyUsMean: disk.fsync_mean ?? base.fsyncLatencyUsMean,
-    bytesPerMs: disk.bytes_per_ms ?? base.bytesPerMs,
-    queueDepth: disk.queue_depth ?? base.queueDepth,
   };
 }
 

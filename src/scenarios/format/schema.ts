@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { disk, network, perHost } from './hardware.ts';
 import { drawnDuration, duration, params, pattern, share, size, target } from './schema-values.ts';
 
 /**
@@ -49,31 +50,6 @@ const deployment = z.strictObject({
     .describe('release on each replica at the start; v0.3.0 on all by default'),
   volume: z.enum(['claim', 'ephemeral']).optional().describe('what the data of a pod lies on'),
   joining: count.optional().describe('number of the host that is called new-node'),
-});
-
-const network = z.strictObject({
-  latency_min: duration.optional(),
-  latency_mean: duration.optional(),
-  loss: share.optional(),
-  duplicate: share.optional(),
-  reorder: share.optional(),
-  reorder_max: duration.optional(),
-  corrupt: share.optional(),
-  bytes_per_ms: positive.optional(),
-  queue: positive.optional(),
-});
-
-const disk = z.strictObject({
-  sector: size.optional(),
-  capacity: size.optional(),
-  write_min: duration.optional(),
-  write_mean: duration.optional(),
-  read_min: duration.optional(),
-  read_mean: duration.optional(),
-  fsync_min: duration.optional(),
-  fsync_mean: duration.optional(),
-  bytes_per_ms: positive.optional(),
-  queue_depth: positive.optional(),
 });
 
 const clock = z.strictObject({
@@ -219,6 +195,7 @@ export const scenarioSchema = z.strictObject({
   deployment: deployment.optional().describe('how servers are installed and started; who joins'),
   network: network.optional(),
   disk: disk.optional(),
+  per_host: perHost.optional(),
   clock: clock.optional(),
   load: load.optional(),
   hosts: hosts.optional().describe('CPU and memory of the replicas; without limit where it is left out'),

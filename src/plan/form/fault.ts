@@ -1,0 +1,53 @@
+import { z } from 'zod';
+import { count, us } from './units.ts';
+
+const onState = z.strictObject({
+  kind: z.literal('on'),
+  /** A mark of `Host.reached`, or an operator mark `operator:<step id>`, or `ack` (n-th acknowledged operation). */
+  mark: z.string().min(1),
+  /** Counted from 1 over all hosts, or over `host` when it is given (-1: any). */
+  nth: z.int().min(1),
+  host: z.int().min(-1),
+  delayUs: us,
+});
+
+/** When a fault strikes: at a time, or a delay after the n-th time that a mark was reached (R17: by state). */
+const trigger = z.discriminatedUnion('kind', [z.strictObject({ kind: z.literal('at'), atUs: us }), onState]);
+
+/** Whom a fault strikes. Roles are resolved at the moment of the strike. */
+const target = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.literal('hosts'), hosts: z.array(count) }),
+  z.strictObject({
+    kind: z.literal('role'),
+    role: z.enum(['primary', 'backup', 'any-replica', 'all-replicas']),
+    index: count,
+  }),
+]);
+
+/** One fault of a plan. Its label is its identity: keys of its decisions, ledger entries and reports name it. */
+export const fault = z.strictObject({
+  label: z.string().min(1),
+  /** One of the kinds that `src/faults` knows; unknown kinds are refused when a plan is read. */
+  kind: z.string().min(1),
+  trigger,
+  target,
+  /** 0 for a fault that is an instant. */
+  durationUs: us,
+  /** State that ends it, counted from its first effect on; `durationUs` ends it, too, if that comes first. */
+  endsOn: onState.exactOptional(),
+  /** Numbers with their unit in the name, or strings of a closed set, as the kind defines. */
+  params: z.record(z.string(), z.union([z.number(), z.string()])),
+});
+
+/**
+ * An unfair scheduler for the fault phase (PCT): hosts have ranks, 0 served first, and messages from or to a host come
+ * later the lower it ranks. `changes` say after how many events of its own a host falls behind all others.
+ */
+export const scheduling = z.strictObject({
+  kind: z.literal('pct'),
+  /** Per host, replicas first; the hosts that are not listed have rank 0. */
+  ranks: z.array(z.int().min(0).max(63)),
+  changes: z.array(z.strictObject({ host: count, afterEvents: z.int().min(1).max(0x7fff_ffff) })).max(16),
+  /** Extra delay of a message of the last host; below every timeout of the plan. */
+  delayUsMax: us,
+});

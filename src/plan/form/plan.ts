@@ -1,0 +1,71 @@
+import { z } from 'zod';
+import { decisionSchema } from '../decision.ts';
+import { batching, cluster, compaction, deployment, workload } from './cluster.ts';
+import { fault, scheduling } from './fault.ts';
+import { clock, disk, hosts, network, ownHardware } from './hardware.ts';
+import { alerts, expectedFailure, gate, operator } from './rehearsal.ts';
+import { count, us } from './units.ts';
+
+/**
+ * A complete, resolved description of exactly what will run. Nothing is filled in and nothing may be added: a key that is
+ * missing or unknown is a mistake. The types of `../plan.ts` are inferred from here.
+ */
+export const plan = z.strictObject({
+  version: z.literal(1),
+  system: z.string().min(1),
+  /** Scenario id, or `swarm`. */
+  scenario: z.string().regex(/^[a-z0-9][a-z0-9-]*$/, 'is not an id of lower-case letters, digits and dashes'),
+  variant: z.enum(['safe', 'literal', 'swarm']),
+  seed: z.int().min(0).max(0xffff_ffff),
+  startWallMs: count,
+  profile: z.enum(['intended', 'as_built']),
+  cluster,
+  network,
+  disk,
+  clock,
+  perHost: z.array(ownHardware).exactOptional(),
+  workload,
+  faults: z.array(fault),
+  operator: operator.nullable(),
+  alerts: alerts.nullable(),
+  /** Marks that must have been reached, else the run is inconclusive (vacuous). */
+  mustReach: z.array(z.string()),
+  /** Guards of the simulated product that are switched off (R18). */
+  guardsOff: z.array(z.string()),
+  /** A planted bug, by id; null in every honest run. */
+  mutant: z.string().nullable(),
+  expectedFailure: expectedFailure.nullable(),
+  /** Recovery budget from the first alert, for INV-RECOVERS in scenarios; 0: none. */
+  mttrUs: us,
+  /** Properties that are judged in addition to the always-on ones. */
+  properties: z.array(z.string()),
+  /** Length of the phase under faults; the liveness phase and the epilogue follow (R12). */
+  faultPhaseUs: us,
+  limits: z.strictObject({
+    eventsMax: z.int().min(1),
+    virtualUsMax: z.int().min(1),
+    /** Modelled bytes (R28, `src/sim/memory.ts`); a run that passes them ends as `crashed`. Without it: 1 GiB. */
+    memoryBytesMax: z.int().min(1).exactOptional(),
+  }),
+  /** Whether legal rarities (R9) are drawn. */
+  rarities: z.boolean(),
+  /** Given where load is the subject; without it CPU and memory of the hosts are without limit. */
+  hosts: hosts.exactOptional(),
+  /** Given in scenarios whose subject is throughput, never in drawn plans: batches and background load. */
+  batching: batching.exactOptional(),
+  /** Given in scenarios about the size of the log, never in drawn plans. */
+  compaction: compaction.exactOptional(),
+  /** Given where releases, their platform, or joining are the subject. */
+  deployment: deployment.exactOptional(),
+  /** Given in scenarios with an incident process: its deadlines. */
+  gates: z.array(gate).exactOptional(),
+  /** Given: rates decide nothing any more; what is listed deviates, all else takes its default (R26). */
+  decisions: z.array(decisionSchema).exactOptional(),
+  /** Given in drawn plans only: which hosts are served late while faults strike. */
+  scheduling: scheduling.exactOptional(),
+  /**
+   * `unrestricted` lets class C faults strike outside the budget (R1): the run is then out of model. `declared-loss` lets every
+   * disk be lost, for rehearsals of a loss that somebody approves (R16). Else `safety`.
+   */
+  budget: z.enum(['safety', 'unrestricted', 'declared-loss']).exactOptional(),
+});

@@ -1,0 +1,60 @@
+import { z } from 'zod';
+import { count, us } from './units.ts';
+
+/** One step of the operator: a shell script run on a host, with what it must show. */
+const step = z.strictObject({
+  id: z.string().min(1),
+  /** Host name or alias whose shell runs the script. */
+  on: z.string().min(1),
+  script: z.string(),
+  /** `prepare` steps set the scene before anything breaks; the mark `prepared` follows them. */
+  phase: z.enum(['prepare', 'diagnose', 'resolve']),
+  expectCode: z.int().min(0).max(255),
+  /** JavaScript regular expressions that stdout+stderr must match, and must not match. */
+  expectMatch: z.array(z.string()),
+  expectNoMatch: z.array(z.string()),
+  /** A script that takes longer than this has failed. */
+  timeoutUs: us,
+});
+
+export const operator = z.strictObject({
+  /** The operator starts at the first firing of one of these alerts (empty: at `startUs`). */
+  onAlerts: z.array(z.string()),
+  /** Fault labels that the operator waits for in any case, and the reaction time after both. */
+  startUs: us,
+  reactionUs: us,
+  steps: z.array(step),
+});
+
+export const alerts = z.strictObject({
+  /** Rule ids that are loaded. */
+  rules: z.array(z.string()),
+  /** Rule ids that must fire, each within `withinUs` of the first fault. */
+  mustFire: z.array(z.strictObject({ id: z.string(), withinUs: us })),
+  /** Rule ids that may fire. Any other firing alert fails INV-NO-FALSE-ALERT. */
+  mayFire: z.array(z.string()),
+});
+
+/**
+ * A deadline of the incident process (INV-GATES-MET): what people must have done, and by when. Escalations that are due
+ * only while the incident is unresolved have `whileOpen`; with `repeats` no gap between two acts may be longer.
+ */
+export const gate = z.strictObject({
+  id: z.string().min(1),
+  act: z.enum(['ack-alert', 'escalate', 'approve', 'open-ticket', 'post-update', 'set-status-page']),
+  /** Whom or what the act concerns, as its command says it; empty: any. */
+  about: z.string(),
+  withinUs: us,
+  /** The step at whose end the clock starts; empty: the first alert that must fire. */
+  afterStep: z.string(),
+  repeats: z.boolean(),
+  whileOpen: z.boolean(),
+});
+
+/** What a literal variant declares (R18). */
+export const expectedFailure = z.strictObject({
+  property: z.string().min(1),
+  seeds: z.enum(['every', 'some']),
+  pinned: count,
+  reason: z.string(),
+});
