@@ -6,9 +6,11 @@ import { MEMORY_BYTES_MAX_DEFAULT, MemoryBudget } from '../sim/memory.ts';
 import { isolateOne } from '../sim/network/partition.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
-import type { Subject } from './system.ts';
+import type { Property, RunEvent } from './property.ts';
+import type { Subject } from './subject.ts';
 
-/** Control numbers below this belong to the engine and its system, those from 1000 on to the nemesis. */
+/** Control events are appointments ({@link Engine.appoint}), or from 1000 on the nemesis's. */
+const APPOINTMENT = 0;
 const NEMESIS_CONTROL_MIN = 1_000;
 
 /** Findings kept of a run; beyond them only the first of its property and site. */
@@ -28,6 +30,8 @@ export interface EngineOptions {
 export class Engine {
   readonly plan: RunPlan;
   readonly findings: Finding[];
+  /** Those that hear {@link tell}, in judging order. */
+  readonly properties: Property[];
   subject!: Subject;
   world!: World;
   nemesis!: Nemesis;
@@ -42,8 +46,6 @@ export class Engine {
   disturbedUs: Us;
   /** Servers outside the chosen core are cut off, some of them on part of their links only (R12). */
   frozen: boolean;
-  /** Appointments of whoever watches or keeps the system, by their control number. */
-  onControl: (a: number, b: number, ref: unknown) => void;
   /** Operations that clients began, and that were answered; the latter also by client. */
   invoked: number;
   acknowledged: number;
@@ -58,7 +60,7 @@ export class Engine {
     this.exhausted = '';
     this.disturbedUs = 0;
     this.frozen = false;
-    this.onControl = () => {};
+    this.properties = [];
     this.invoked = 0;
     this.acknowledged = 0;
     this.acknowledgedBy = new Map();
@@ -79,6 +81,8 @@ export class Engine {
     this.memory = new MemoryBudget(world, plan.limits.memoryBytesMax ?? MEMORY_BYTES_MAX_DEFAULT);
     this.budget = new Budget(plan.budget ?? 'safety', surface);
     this.nemesis = new Nemesis(surface, plan.faults, this.budget);
+    this.properties.push(...subject.properties);
+    this.nemesis.onFire = (fault) => this.tell({ kind: 'fault', fault });
     world.onMark = (mark, host) => {
       subject.onMark?.(mark, host);
       this.nemesis.onMark(mark, host);
@@ -88,7 +92,7 @@ export class Engine {
       if (a >= NEMESIS_CONTROL_MIN) {
         this.disturbedUs = world.nowUs;
         this.nemesis.onControl(a, b, ref);
-      } else this.onControl(a, b, ref);
+      } else (ref as () => void)();
     };
     world.onStart = (machine) => {
       this.disturbedUs = world.nowUs;
@@ -98,6 +102,21 @@ export class Engine {
       this.disturbedUs = world.nowUs;
       subject.onStop?.(machine, cause, isOwn);
     };
+  }
+
+  /** The one stream of a run's events, the engine's and a system's `Own`: every property hears each. */
+  tell<Own = never>(event: RunEvent | NoInfer<Own>): void {
+    for (const property of this.properties as Property<Own>[]) property.onEvent?.(event);
+  }
+
+  /** Does something at a time, between the events of hosts. */
+  appoint(atUs: Us, action: () => void): void {
+    this.world.scheduleControl(atUs, APPOINTMENT, 0, action);
+  }
+
+  /** Takes a turn after `delayUs`, and again after the delay that each turn returns. */
+  repeat(delayUs: Us, turn: () => Us): void {
+    this.appoint(this.world.nowUs + Math.floor(delayUs), () => this.repeat(turn(), turn));
   }
 
   /** A client began an operation. */
@@ -132,7 +151,7 @@ export class Engine {
 
   /** The run has come to its end: what is left is judged. */
   end(): void {
-    for (const property of this.subject.properties) property.onEnd?.();
+    for (const property of this.properties) property.onEnd?.();
   }
 
   /** Neither failed nor at the end of its budget. */

@@ -1,4 +1,5 @@
 import type { CommandContext, CommandResult, OperatorCommand, Wait } from '../cluster/host/command.ts';
+import type { Reach } from '../engine/reach.ts';
 import { absolutePath } from '../shell/kernel/file-tree.ts';
 import type { Steps } from '../shell/kernel/process.ts';
 import type { Command, ShellHost } from '../shell/language/host.ts';
@@ -8,7 +9,6 @@ import { PROGRAMS } from '../shell/programs/table.ts';
 import { runOnHost } from '../shell/run-script.ts';
 import { toBytes, toText } from '../shell/text/bytes.ts';
 import type { Us } from '../sim/time.ts';
-import type { Reach } from './reach.ts';
 
 /** How long the world runs at least between two looks at what a command waits for. */
 const POLL_US_MIN: Us = 1_000;

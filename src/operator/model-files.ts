@@ -1,8 +1,8 @@
+import type { HostFiles } from '../engine/reach.ts';
 import { type FileNode, FileProblem, FolderNode, type TreeNode } from '../shell/kernel/file-nodes.ts';
 import type { ShellHost } from '../shell/language/host.ts';
 import { notModelled } from '../shell/language/leave.ts';
 import { compareText, toBytes, toText } from '../shell/text/bytes.ts';
-import type { HostFiles } from './reach.ts';
 
 interface Mount {
   readonly host: ShellHost;

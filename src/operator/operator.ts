@@ -1,13 +1,10 @@
 import type { Engine } from '../engine/engine.ts';
+import type { Reach } from '../engine/reach.ts';
 import type { OperatorStep } from '../plan/plan.ts';
 import type { CommandRecord } from '../plan/result.ts';
 import type { Us } from '../sim/time.ts';
 import { judgeStep } from './judge-step.ts';
-import type { Reach } from './reach.ts';
 import { type ShellClock, Shells } from './shells.ts';
-
-/** Control number of the jobs that steps have left in the background: see {@link Operator.turn}. */
-export const CONTROL_JOBS = 41;
 
 /** The operator of a scenario: works through the steps, one script after another, while the world goes on (R22). */
 export class Operator<Fleet> {
@@ -37,7 +34,7 @@ export class Operator<Fleet> {
 
   private leaveJobs(): void {
     this.turnUs = this.shells.settle();
-    if (this.turnUs !== null) this.engine.world.scheduleControl(this.turnUs, CONTROL_JOBS, 0, null);
+    if (this.turnUs !== null) this.engine.appoint(this.turnUs, () => this.turn());
   }
 
   private step(step: OperatorStep): boolean {

@@ -1,3 +1,4 @@
+import type { Reach } from '../engine/reach.ts';
 import { createHost } from '../shell/create-host.ts';
 import { Kernel } from '../shell/kernel/kernel.ts';
 import type { Process } from '../shell/kernel/process.ts';
@@ -11,7 +12,6 @@ import { DOMAIN, mix2, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import { fleetPrograms } from './fleet-programs.ts';
 import { mountModel } from './model-files.ts';
-import type { Reach } from './reach.ts';
 import { openSessions } from './sessions.ts';
 import { ssh } from './ssh.ts';
 

@@ -1,4 +1,5 @@
 import { CONNECT_TIMEOUT_US } from '../cluster/host/host-fleet.ts';
+import type { Reach } from '../engine/reach.ts';
 import { Device } from '../shell/kernel/open-file.ts';
 import type { Command, ShellHost } from '../shell/language/host.ts';
 import { Failure, WrongUse } from '../shell/language/leave.ts';
@@ -6,7 +7,6 @@ import { readArguments, type ToolSpec, tool } from '../shell/programs/tool.ts';
 import { runOnHost } from '../shell/run-script.ts';
 import { toText } from '../shell/text/bytes.ts';
 import { SECOND } from '../sim/time.ts';
-import type { Reach } from './reach.ts';
 import { openSessions } from './sessions.ts';
 
 const SSH: ToolSpec = {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
-import { type Simulation, simulate } from '../../src/cluster/kimberlite/subject/simulation.ts';
+import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
+import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
 import { runDrawn } from '../../src/engine/drawn-run.ts';
 import { healthyPlan, swarmPlan } from '../../src/faults/swarm.ts';

@@ -124,7 +124,7 @@ describe('recovery points', () => {
     const names = rig.run(`ls ${folder}`, 'replica-2').stdout.trim().split('\n');
     expect(names.length).toBe(6);
     const removed = vi.fn();
-    rig.fleet.onBackupsRemoved = removed;
+    rig.fleet.tell = ({ kind, host }) => kind === 'backups-removed' && removed(host);
     expect(rig.run(`rm ${folder}/${names[0]}`, 'replica-2').code).toBe(0);
     expect([percent(rig, 2) > 49, percent(rig, 2) < 51, removed.mock.calls]).toEqual([true, true, [[2]]]);
     expect(rig.run(`rm -rfv ${folder}`, 'replica-2').stdout.match(/removed/g)?.length).toBe(5);

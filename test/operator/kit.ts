@@ -7,7 +7,7 @@ import {
   refused,
 } from '../../src/cluster/host/command.ts';
 import { parseFlags } from '../../src/cluster/host/flags.ts';
-import type { HostFiles } from '../../src/operator/reach.ts';
+import type { HostFiles } from '../../src/engine/reach.ts';
 import { type ScriptResult, Shells } from '../../src/operator/shells.ts';
 
 /** 2026-02-06T10:00:00Z, as the plan's default. */

@@ -20,13 +20,12 @@ function ended(): Simulation {
 function clearsNewest(simulation: Simulation, hosts: readonly number[]): void {
   const { cluster, checks, plan } = simulation;
   const { slotBytes, journalSlots } = plan.cluster;
-  simulation.engine.onControl = () => {
+  simulation.engine.appoint(cluster.world.nowUs + 12_000_000, () => {
     const count = slotBytes / plan.disk.sectorBytes;
     const slot = checks.committed.head % journalSlots;
     for (const host of hosts)
       clearSectors((cluster.world.machines[host] as Machine).disk, 'log/prepares', slot * count, count);
-  };
-  cluster.world.scheduleControl(cluster.world.nowUs + 12_000_000, 7, 0, null);
+  });
 }
 
 // R10: what is acknowledged is on the disks of a quorum at the end, however well the processes remember it.

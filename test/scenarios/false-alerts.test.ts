@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { AlertRecord } from '../../src/plan/result.ts';
-import { judgeFalseAlerts } from '../../src/scenarios/rehearsal/false-alerts.ts';
+import { noFalseAlert } from '../../src/scenarios/rehearsal/alert-properties.ts';
 import { SECOND } from '../../src/sim/time.ts';
 
 const firing = (id: string, atS: number): AlertRecord => ({
@@ -15,7 +15,7 @@ const firing = (id: string, atS: number): AlertRecord => ({
 });
 
 /** Findings about these firings in a run whose incident begins at second 60: one must page, one may. */
-function judge(records: readonly AlertRecord[], from = 0): string[] {
+function judge(records: readonly AlertRecord[], due = records.length): string[] {
   const found: string[] = [];
   const alerts = { rules: [], mustFire: [{ id: 'must', withinUs: 90 * SECOND }], mayFire: ['may'] };
   const run = {
@@ -26,7 +26,14 @@ function judge(records: readonly AlertRecord[], from = 0): string[] {
       found.push(`${property} ${site} ${args['alert']}`);
     },
   };
-  expect(judgeFalseAlerts(run, { records: () => [...records] }, from)).toBe(records.length);
+  let seen = records.slice(0, due);
+  const property = noFalseAlert(run, { records: () => seen });
+  property.onEvent?.({ kind: 'alerts-due' });
+  seen = [...records];
+  const before = found.length;
+  property.onEvent?.({ kind: 'alerts-over', cleared: false });
+  expect(found).toHaveLength(before);
+  property.onEvent?.({ kind: 'alerts-over', cleared: true });
   return found;
 }
 
@@ -37,5 +44,8 @@ it('an alert that is not listed is a false one, and so is one of the incident be
 });
 
 it('what was judged before the wait for the alerts to clear is not judged again, what fires in it is', () => {
-  expect(judge([firing('other', 75), firing('last', 300)], 1)).toEqual(['INV-NO-FALSE-ALERT not-listed last']);
+  expect(judge([firing('other', 75), firing('last', 300)], 1)).toEqual([
+    'INV-NO-FALSE-ALERT not-listed other',
+    'INV-NO-FALSE-ALERT not-listed last',
+  ]);
 });

@@ -24,7 +24,7 @@ function judge(plans: readonly GatePlan[], acts: readonly Partial<PeopleRecord>[
   const records: PeopleRecord[] = [];
   const simulation = {
     plan: { gates: plans },
-    cluster: { world },
+    world,
     report: (property: string, _site: string, args: Record<string, unknown>) => {
       found.push(`${property} ${args['gate']} due ${args['dueS']} at ${world.nowUs / SECOND}`);
     },
@@ -32,7 +32,7 @@ function judge(plans: readonly GatePlan[], acts: readonly Partial<PeopleRecord>[
   const gates = new Gates(simulation as unknown as ConstructorParameters<typeof Gates>[0], {
     pagedUs: () => (world.nowUs >= PAGED_US ? PAGED_US : -1),
     commands: () => [],
-    people: { records } as unknown as ConstructorParameters<typeof Gates>[1]['people'],
+    acts: records,
   });
   for (; world.nowUs < closedUs; world.nowUs += 15 * SECOND) {
     for (const act of acts) {
@@ -40,9 +40,9 @@ function judge(plans: readonly GatePlan[], acts: readonly Partial<PeopleRecord>[
         records.push({ atUs: 0, act: 'ack-alert', about: '', text: '', ...act });
       }
     }
-    gates.tick();
+    gates.onEvent({ kind: 'scraped' });
   }
-  gates.close();
+  gates.onEvent({ kind: 'closed' });
   return found;
 }
 

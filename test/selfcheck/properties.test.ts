@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
-import { simulate } from '../../src/cluster/kimberlite/subject/simulation.ts';
+import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
 import { swarmPlan } from '../../src/faults/swarm.ts';
 

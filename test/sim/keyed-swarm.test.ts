@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
-import { simulate } from '../../src/cluster/kimberlite/subject/simulation.ts';
+import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
 import { runDrawn } from '../../src/engine/drawn-run.ts';
 import { swarmPlan } from '../../src/faults/swarm.ts';

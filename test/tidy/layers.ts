@@ -51,9 +51,9 @@ export const LAYERS: readonly Row[] = [
   { layer: 'faults', values: ['sim', 'plan'] },
   // What clients were answered, and whether an order explains it: the judge of recorded files and of runs alike.
   { layer: 'histories', values: [] },
-  { layer: 'cluster/<protocol>/properties', values: ['sim', 'plan', 'histories'], types: PROTOCOLS },
+  { layer: 'cluster/<protocol>/properties', values: ['sim', 'plan', 'histories'], types: [...PROTOCOLS, 'engine'] },
   { layer: 'alerts', values: ['sim', 'plan'] },
-  { layer: 'engine', values: ['sim', 'plan', 'faults'] },
+  { layer: 'engine', values: ['sim', 'plan', 'faults'], types: ['cluster/host'] },
   // Steps of a runbook in shells on the hosts of any system.
   { layer: 'operator', values: ['sim', 'plan', 'shell', 'cluster/host'], types: ['engine'] },
   { layer: 'systems', values: ['cluster/<system>'], types: ['engine'] },

@@ -7,7 +7,7 @@ import { COMMAND_GUARDS } from './guards.ts';
 import { STANDBY_ID_MIN, serverCount } from './hosts.ts';
 import { GUARDS, MUTANTS, rulesOf } from './mutants/table.ts';
 import { checksOf } from './subject/properties.ts';
-import { Simulation } from './subject/simulation.ts';
+import { KimberliteSubject } from './subject/subject.ts';
 
 /** Kimberlite as the engine knows it. */
 export const KIMBERLITE: System = {
@@ -22,7 +22,7 @@ export const KIMBERLITE: System = {
     const rules = rulesOf(engine.plan, HONEST_RULES, () => {
       if (!engine.world.marks.has(MUTANT_FIRED)) engine.world.mark(MUTANT_FIRED, -1);
     });
-    return new Simulation(engine, { ...options, rules, checks: checksOf });
+    return new KimberliteSubject(engine, { ...options, rules, checks: checksOf });
   },
 };
 

@@ -1,5 +1,6 @@
-import type { PeopleAct, PeopleLog } from '../../cluster/kimberlite/fleet/people-log.ts';
-import type { Simulation } from '../../cluster/kimberlite/subject/simulation.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { Act } from '../../engine/operations.ts';
+import type { Property, RunEvent } from '../../engine/property.ts';
 import type { GatePlan } from '../../plan/plan.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
@@ -9,7 +10,7 @@ export interface GateFacts {
   /** First firing of an alert that must fire, or -1. */
   readonly pagedUs: () => Us;
   readonly commands: () => readonly CommandRecord[];
-  readonly people: PeopleLog;
+  readonly acts: readonly Act[];
 }
 
 /**
@@ -17,42 +18,38 @@ export interface GateFacts {
  * page, or from the end of the step in which the operator learned what makes the gate apply. Judged while the incident is
  * open and once more when it closes; each gate is reported once.
  */
-export class Gates {
-  private readonly simulation: Simulation;
+export class Gates implements Property {
+  readonly id = 'INV-GATES-MET';
+  private readonly engine: Engine;
   private readonly facts: GateFacts;
   private readonly plans: readonly GatePlan[];
   private readonly missed: Set<string>;
   private closed: boolean;
 
-  constructor(simulation: Simulation, facts: GateFacts) {
-    this.simulation = simulation;
+  constructor(engine: Engine, facts: GateFacts) {
+    this.engine = engine;
     this.facts = facts;
-    this.plans = simulation.plan.gates ?? [];
+    this.plans = engine.plan.gates ?? [];
     this.missed = new Set();
     this.closed = false;
   }
 
-  /** To be called now and then: a gate is missed as soon as its deadline has passed. */
-  tick(): void {
-    if (!this.closed) this.judge(false);
-  }
-
-  /** The incident is over. What was to be done in any case, and was not, is missed now. */
-  close(): void {
-    if (this.closed) return;
-    this.judge(true);
-    this.closed = true;
+  /** A gate is missed as soon as its deadline has passed; what was to be done in any case, when the incident closes. */
+  onEvent({ kind }: RunEvent): void {
+    if (this.closed || (kind !== 'scraped' && kind !== 'closed')) return;
+    this.closed = kind === 'closed';
+    this.judge(this.closed);
   }
 
   private judge(closing: boolean): void {
-    const { nowUs } = this.simulation.cluster.world;
+    const { nowUs } = this.engine.world;
     for (const gate of this.plans) {
       const sinceUs = this.sinceUs(gate);
       if (sinceUs < 0 || this.missed.has(gate.id)) continue;
       const dueUs = this.overdueUs(gate, sinceUs, closing ? Number.MAX_SAFE_INTEGER : nowUs, nowUs);
       if (dueUs < 0) continue;
       this.missed.add(gate.id);
-      this.simulation.report('INV-GATES-MET', 'missed', {
+      this.engine.report(this.id, 'missed', {
         gate: gate.id,
         act: gate.act,
         about: gate.about,
@@ -68,9 +65,8 @@ export class Gates {
 
   /** The deadline that was not kept, or -1. `byUs` is the time at which something that is still owed counts as missed. */
   private overdueUs(gate: GatePlan, sinceUs: Us, byUs: Us, nowUs: Us): Us {
-    const done = this.facts.people.records.filter(
-      ({ act, about, atUs }) =>
-        act === (gate.act as PeopleAct) && (gate.about === '' || about === gate.about) && atUs >= sinceUs,
+    const done = this.facts.acts.filter(
+      ({ act, about, atUs }) => act === gate.act && (gate.about === '' || about === gate.about) && atUs >= sinceUs,
     );
     if (!gate.repeats) {
       const dueUs = sinceUs + gate.withinUs;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ForcedLeader } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
+import type { ForcedLeader } from '../../../src/cluster/kimberlite/fleet/events.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { between, Rig, type RigOptions } from './kit.ts';
 
@@ -12,7 +12,7 @@ function standby(options: RigOptions = {}): { rig: Rig; forced: ForcedLeader[] }
   const latencies = { latencyUsMin: 20_000, latencyUsMean: 22_000 };
   const rig = new Rig({ standbys: { count: 1, spare: 0, ...latencies, dnsTtlUs: 60 * SECOND }, ...options });
   const forced: ForcedLeader[] = [];
-  rig.fleet.onForced = (each) => forced.push(each);
+  rig.fleet.tell = (event) => event.kind === 'forced' && forced.push(event);
   return { rig, forced };
 }
 

@@ -99,7 +99,7 @@ describe('heaptrack', () => {
     expect(new Rig({ hosts: HOSTS }).run(line, 'replica-1').stderr).toContain('is in use by process 1001');
     const rig = new Rig({ hosts: HOSTS, guardsOff: ['data-directory-lock'] });
     const seen: number[] = [];
-    rig.fleet.onSecondServer = (host, incarnation) => seen.push(host, incarnation);
+    rig.fleet.tell = (event) => event.kind === 'second-server' && seen.push(event.host, event.incarnation);
     expect(rig.run(line, 'replica-1').stderr).toContain('Address already in use');
     expect(seen).toEqual([1, 2]);
     rig.run('systemctl stop kimberlite', 'replica-1');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { MetricSample } from '../../../src/cluster/kimberlite/monitoring/metrics-text.ts';
+import type { MetricSample } from '../../../src/engine/operations.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { between, Rig } from './kit.ts';
 

@@ -141,7 +141,8 @@ function announce(
   newEpoch: boolean,
   scan: Scan,
 ): void {
-  fleet.onForced({
+  fleet.tell({
+    kind: 'forced',
     host: members[0] as number,
     members,
     epoch,

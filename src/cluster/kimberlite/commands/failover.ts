@@ -128,7 +128,8 @@ function* promote(fleet: KimberliteFleet, host: number, declared: Us): Generator
   const problem = writeSuperblock(machine.disk, next, scan.opened, 1);
   if (problem !== '') return problem;
   fleet.promoted.add(host);
-  fleet.onForced({
+  fleet.tell({
+    kind: 'forced',
     host,
     epoch,
     newEpoch: epoch > state.epoch,

@@ -87,7 +87,8 @@ function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Ru
   fleet.changing(machine, USAGE.command);
   const problem = writeSuperblock(machine.disk, next, scan.opened, 1);
   if (problem !== '') return failed(1, `${USAGE.command}: ${problem}\n`);
-  fleet.onForced({
+  fleet.tell({
+    kind: 'forced',
     host,
     epoch,
     newEpoch: epoch > state.epoch,

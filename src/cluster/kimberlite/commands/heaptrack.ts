@@ -54,7 +54,7 @@ function second(fleet: KimberliteFleet, machine: Machine): CommandResult {
   if (found.kind !== 'open') return failed(1, `${fleet.program}: superblock cannot be read\n`);
   const incarnation = found.state.incarnation + 1;
   const problem = writeSuperblock(machine.disk, { ...found.state, incarnation }, found, 0);
-  fleet.onSecondServer(machine.id, incarnation);
+  fleet.tell({ kind: 'second-server', host: machine.id, incarnation });
   return failed(1, `${fleet.program}: ${problem === '' ? 'bind 0.0.0.0:7001: Address already in use' : problem}\n`);
 }
 

@@ -59,6 +59,6 @@ export const rsync: OperatorCommand<KimberliteFleet> = function* (argv, _stdin, 
     listing += `${zone}\n`;
   }
   machine.disk.syncAll();
-  fleet.onChanged(machine.id, 'rsync');
+  fleet.tell({ kind: 'changed', host: machine.id, command: 'rsync' });
   return ok(parsed.flags.has('verbose') ? `${listing}total size is ${snapshot.sizeBytes}\n` : '');
 };

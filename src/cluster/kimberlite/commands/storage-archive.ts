@@ -106,7 +106,7 @@ function* archive(argv: readonly string[], _stdin: string, ctx: Context): Run {
 function remove(fleet: KimberliteFleet, host: number, sizeBytes: number): void {
   const { disk } = fleet.machineOfReplica(host);
   disk.setFill(Math.max(0, disk.fillBytes - sizeBytes));
-  fleet.onArchived(host, sizeBytes);
+  fleet.tell({ kind: 'archived', host, bytes: sizeBytes });
 }
 
 function keep(fleet: KimberliteFleet, host: number, index: number, sizeBytes: number): void {

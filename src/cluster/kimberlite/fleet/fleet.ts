@@ -2,7 +2,6 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
 import { type BucketObject, type Evidence, type HostFleet, type HttpAnswer, wallMsOf } from '../../host/host-fleet.ts';
-import type { Sum } from '../../storage/prepare.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { isStandby } from '../../vsr/standby.ts';
 import type { KimberliteCluster } from '../cluster.ts';
@@ -17,6 +16,7 @@ import { Compaction } from '../storage/compaction.ts';
 import { LocalBackups } from '../storage/local-backups.ts';
 import { Volumes } from '../storage/volumes.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
+import type { FleetEvent } from './events.ts';
 import type { IncidentFacts, IncidentReport } from './incident.ts';
 import { PeopleLog } from './people-log.ts';
 import { StatefulSet } from './stateful-set.ts';
@@ -27,23 +27,6 @@ export const HTTP_PORT = 9090;
 export const SSH_PORT = 22;
 /** Region of the standbys (catalogue, topologies T3S). */
 export const DR_REGION = 'us-west-2';
-
-/** A node that force-leader has made the only member, or one of those that were restored from one snapshot. */
-export interface ForcedLeader {
-  readonly host: number;
-  /** Everybody in the new configuration; `host` alone where it is absent. */
-  readonly members?: readonly number[];
-  readonly epoch: number;
-  readonly newEpoch: boolean;
-  /** Whether a loss of data had been approved at that moment (R16). */
-  readonly approved: boolean;
-  /** Last op of the log that it leads from. */
-  readonly head: number;
-  /** Sum of its entry at `op`; null where its journal has none (under its checkpoint). */
-  readonly sumAt: (op: number) => Sum | null;
-  /** Of a promoted standby: how old the oldest lost operation may be, by what was declared (INV-PROMOTE-CONSISTENT). */
-  readonly declaredUs?: Us;
-}
 
 /**
  * A Kimberlite cluster as its operators meet it: hosts by name, who reaches whom, the backup store, and what people
@@ -98,23 +81,8 @@ export class KimberliteFleet implements HostFleet {
   sessions: number;
   /** People mend what a fault broke (network operations, power): set by the engine; false when there is no such fault. */
   mend: (label: string) => boolean;
-  /** Told of evidence that was kept, and of commands that change a replica's files: set by the engine. */
-  onEvidence: (host: number, kind: Evidence['kind']) => void;
-  onChange: (host: number, command: string) => void;
-  /** Told of commands that have replaced a replica's files: set by the engine. */
-  onChanged: (host: number, command: string) => void;
-  /** Told when a command is about to end a server that runs: set by the engine. */
-  onStopping: (host: number, command: string) => void;
-  /** Told when so many bytes of the log left a replica's disk for the archive: set by the engine. */
-  onArchived: (host: number, bytes: number) => void;
-  /** Told when snapshots were removed from a replica's disk: set by the engine. */
-  onBackupsRemoved: (host: number) => void;
-  /** Told of a second server that has opened a data directory in use: set by the engine. */
-  onSecondServer: (host: number, incarnation: number) => void;
-  /** Told of a verification that found damage: set by the engine. */
-  onCorruption: (host: number) => void;
-  /** Told when an operator has made one node the only member: set by the engine. */
-  onForced: (forced: ForcedLeader) => void;
+  /** Into the stream of the run's events: set by the engine. */
+  tell: (event: FleetEvent) => void;
   private readonly guardsOff: ReadonlySet<string>;
 
   /** `guardsOff` names the guards that the plan switches off (see guards.ts). */
@@ -147,15 +115,7 @@ export class KimberliteFleet implements HostFleet {
     this.incident = () => ({ scenario: '', variant: '', seed: 0, alerts: [], events: [], acknowledged: 0 });
     this.sessions = 0;
     this.mend = () => false;
-    this.onEvidence = () => {};
-    this.onChange = () => {};
-    this.onChanged = () => {};
-    this.onStopping = () => {};
-    this.onSecondServer = () => {};
-    this.onCorruption = () => {};
-    this.onBackupsRemoved = () => {};
-    this.onArchived = () => {};
-    this.onForced = () => {};
+    this.tell = () => {};
     this.guardsOff = guardsOff;
     this.metrics = new Metrics(this);
     const { compaction } = cluster.plan;
@@ -344,15 +304,15 @@ export class KimberliteFleet implements HostFleet {
 
   keepEvidence(kind: Evidence['kind'], host: number, path: string): void {
     this.evidence.push({ atUs: this.world.nowUs, kind, host, path });
-    this.onEvidence(host, kind);
+    this.tell({ kind: 'evidence-kept', host, evidence: kind });
   }
 
   stopping(machine: Machine, command: string): void {
-    if (machine.isUp) this.onStopping(machine.id, command);
+    if (machine.isUp) this.tell({ kind: 'stopping', host: machine.id, command });
   }
 
   changing(machine: Machine, command: string): void {
-    this.onChange(machine.id, command);
+    this.tell({ kind: 'changing', host: machine.id, command });
   }
 
   bucketObjects(bucket: string): readonly BucketObject[] | null {

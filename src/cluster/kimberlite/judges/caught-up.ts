@@ -1,3 +1,4 @@
+import type { Property, RunEvent } from '../../../engine/property.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { isStandby } from '../../vsr/standby.ts';
 import { lagOf, runningNode } from '../monitoring/replica-view.ts';
@@ -12,31 +13,29 @@ const STEADY_US: Us = 5 * SECOND;
  * scenario allows. By the leader's own books no member's lag, and by its own no standby's, passes 100 ms for five seconds.
  * For the scenarios that name it.
  */
-export class CaughtUp {
+export class CaughtUp implements Property {
+  readonly id = 'INV-CATCHUP';
   private readonly simulation: Simulation;
-  /** Whether the scenario names the property. */
-  readonly judged: boolean;
   private sinceUs: Us;
 
   constructor(simulation: Simulation) {
     this.simulation = simulation;
-    this.judged = simulation.plan.properties.includes('INV-CATCHUP');
     this.sinceUs = -1;
   }
 
   /** Whether all members have kept up for long enough; to be asked again and again. */
   look(): boolean {
-    if (!this.judged) return true;
     const { nowUs } = this.simulation.cluster.world;
     if (this.worst().us > LAG_US_MAX) this.sinceUs = -1;
     else if (this.sinceUs < 0) this.sinceUs = nowUs;
     return this.sinceUs >= 0 && nowUs - this.sinceUs >= STEADY_US;
   }
 
-  report(): void {
+  onEvent(event: RunEvent): void {
+    if (event.kind !== 'recovery' || event.lack?.property !== this.id) return;
     const { host, us, ops } = this.worst();
     const lagMs = Math.floor(us / MS);
-    this.simulation.report('INV-CATCHUP', 'lags', { replica: host, lagMs, ops });
+    this.simulation.report(this.id, 'lags', { replica: host, lagMs, ops });
   }
 
   private worst(): { readonly host: number; readonly us: Us; readonly ops: number } {

@@ -1,4 +1,6 @@
+import type { RunEvent } from '../../../engine/property.ts';
 import type { Property, Report } from '../../vsr/properties/property.ts';
+import type { FleetEvent } from '../fleet/events.ts';
 
 // Bits of what must have been kept (runbook, Scenario 5, diagnosis step 2).
 const STATE_DUMP = 1;
@@ -33,6 +35,12 @@ export class EvidenceFirst implements Property {
 
   onStart(replica: number): void {
     this.changed(replica, 'start');
+  }
+
+  onEvent(event: RunEvent | FleetEvent): void {
+    if (event.kind === 'evidence-kept') this.keep(event.host, event.evidence);
+    else if (event.kind === 'changing') this.changed(event.host, event.command);
+    else if (event.kind === 'found-corrupt') this.foundCorrupt(event.host);
   }
 
   /** An operator's verification has found the storage of `replica` damaged. */

@@ -1,5 +1,6 @@
 import { vacuity } from '../../../engine/drawn-run.ts';
-import type { AlertRecord, CommandRecord } from '../../../plan/result.ts';
+import type { IncidentLog } from '../../../engine/operations.ts';
+import type { Property } from '../../../engine/property.ts';
 import type { Us } from '../../../sim/time.ts';
 import { durationWords, timelineLine } from '../commands/incident-report.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
@@ -14,45 +15,26 @@ import {
 import type { Simulation } from '../subject/simulation.ts';
 import { tokenProblems } from './token-audit.ts';
 
-interface AlertLog {
-  records(): readonly AlertRecord[];
-}
-
 /**
  * INV-AUDIT-NO-GAP for the documents of an incident: the event log of the run is what a review and a bug report are written
  * from, and each document fills every required field and leaves out no event that the log had at that moment. Judged
  * where a scenario names it; a scenario that names it must end with a document or a support token (`tokenProblems`).
  */
-export class IncidentAudit {
-  private readonly simulation: Simulation;
-  private readonly fleet: KimberliteFleet;
-
-  constructor(
-    simulation: Simulation,
-    fleet: KimberliteFleet,
-    monitor: AlertLog,
-    commands: () => readonly CommandRecord[],
-  ) {
-    this.simulation = simulation;
-    this.fleet = fleet;
-    fleet.incident = () => factsOf(simulation, fleet, monitor, commands());
-  }
-
-  /** The incident is over. */
-  close(): void {
-    if (!this.simulation.plan.properties.includes('INV-AUDIT-NO-GAP')) return;
-    // Where nothing happened there is nothing to write about (R17).
-    if (vacuity(this.simulation.engine) !== '') return;
-    const { reports, tokens } = this.fleet;
-    for (const problem of tokenProblems(tokens))
-      this.simulation.report('INV-AUDIT-NO-GAP', 'support-token', { problem });
-    if (reports.length === 0 && tokens.length === 0) this.simulation.report('INV-AUDIT-NO-GAP', 'no-document', {});
-    for (const report of reports) {
-      for (const problem of reportProblems(report)) {
-        this.simulation.report('INV-AUDIT-NO-GAP', 'document-incomplete', { path: report.path, problem });
+export function incidentAudit(simulation: Simulation, { reports, tokens }: KimberliteFleet): Property {
+  return {
+    id: 'INV-AUDIT-NO-GAP',
+    onEvent({ kind }) {
+      // Where nothing happened there is nothing to write about (R17).
+      if (kind !== 'closed' || vacuity(simulation.engine) !== '') return;
+      for (const problem of tokenProblems(tokens)) simulation.report(this.id, 'support-token', { problem });
+      if (reports.length === 0 && tokens.length === 0) simulation.report(this.id, 'no-document', {});
+      for (const report of reports) {
+        for (const problem of reportProblems(report)) {
+          simulation.report(this.id, 'document-incomplete', { path: report.path, problem });
+        }
       }
-    }
-  }
+    },
+  };
 }
 
 /** What a document lacks, in the order of its fields; empty when it is complete. */
@@ -75,21 +57,17 @@ export function reportProblems({ kind, text, facts }: IncidentReport): string[] 
   return problems;
 }
 
-function factsOf(
-  simulation: Simulation,
-  fleet: KimberliteFleet,
-  monitor: AlertLog,
-  commands: readonly CommandRecord[],
-): IncidentFacts {
+/** What the documents of an incident are written from. */
+export function factsOf(simulation: Simulation, fleet: KimberliteFleet, seen: IncidentLog): IncidentFacts {
   const { scenario, variant, seed, startWallMs } = simulation.plan;
   const events: { readonly atUs: Us; readonly what: string }[] = [];
-  const alerts = monitor.records();
+  const alerts = seen.alerts();
   for (const { id, labels, firingUs, resolvedUs } of alerts) {
     events.push({ atUs: firingUs, what: `${id} fires (${labels})` });
     if (resolvedUs >= 0) events.push({ atUs: resolvedUs, what: `${id} is resolved (${labels})` });
   }
   for (const { atUs, act, about } of fleet.people.records) events.push({ atUs, what: `${act}: ${about}` });
-  for (const { step, startedUs, code } of commands)
+  for (const { step, startedUs, code } of seen.commands())
     events.push({ atUs: startedUs, what: `step ${step} (exit ${code})` });
   const since = alerts.reduce((first, { firingUs }) => Math.min(first, firingUs), Number.MAX_SAFE_INTEGER);
   const log = events

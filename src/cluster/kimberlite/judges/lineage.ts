@@ -1,5 +1,5 @@
 import type { CommittedOps } from '../../vsr/properties/log/committed-ops.ts';
-import type { ForcedLeader } from '../fleet/fleet.ts';
+import type { ForcedLeader } from '../fleet/events.ts';
 import type { Simulation } from '../subject/simulation.ts';
 
 /**

@@ -1,4 +1,6 @@
-import type { ForcedLeader, KimberliteFleet } from '../fleet/fleet.ts';
+import type { Property, RunEvent } from '../../../engine/property.ts';
+import type { FleetEvent, ForcedLeader } from '../fleet/events.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { heldSomewhere } from '../subject/recoverable.ts';
 import type { Simulation } from '../subject/simulation.ts';
 import { commonPosition } from './lineage.ts';
@@ -11,17 +13,20 @@ const COUNTED_MAX = 10_000;
  * approved or not, while a disk that its operator can reach still holds them (R16, avoidable loss). Judged by ground truth
  * when the command has taken effect: by what lies on the disks, not by what anybody believes. For the scenarios that name it.
  */
-export class LossApproved {
+export class LossApproved implements Property<FleetEvent> {
+  readonly id = 'INV-LOSS-APPROVED';
   private readonly simulation: Simulation;
   private readonly fleet: KimberliteFleet;
 
   constructor(simulation: Simulation, fleet: KimberliteFleet) {
     this.simulation = simulation;
     this.fleet = fleet;
-    if (simulation.plan.properties.includes('INV-LOSS-APPROVED')) {
-      fleet.onChanged = (host, command) => this.changed(host, command);
-      fleet.onBackupsRemoved = (host) => this.backupsRemoved(host);
-    }
+  }
+
+  onEvent(event: RunEvent | FleetEvent): void {
+    if (event.kind === 'changed') this.changed(event.host, event.command);
+    else if (event.kind === 'backups-removed') this.backupsRemoved(event.host);
+    else if (event.kind === 'forced') this.forced(event);
   }
 
   /** Files of a data directory were replaced: is there still a copy of everything that is committed? */
@@ -37,7 +42,7 @@ export class LossApproved {
       first = op;
     }
     if (lost === 0) return;
-    this.simulation.report('INV-LOSS-APPROVED', 'no-copy-left', { host, command, firstOp: first, lostOps: lost });
+    this.simulation.report(this.id, 'no-copy-left', { host, command, firstOp: first, lostOps: lost });
   }
 
   /** Snapshots were deleted: is there still an intact recovery point of this replica anywhere? */
@@ -50,24 +55,23 @@ export class LossApproved {
       (each) => fleet.backups.check(each, config) === '',
     );
     if (intact) return;
-    this.simulation.report('INV-LOSS-APPROVED', 'last-recovery-point', { host, command: 'find -delete' });
+    this.simulation.report(this.id, 'last-recovery-point', { host, command: 'find -delete' });
   }
 
   /** A node was made the only member. */
-  forced(forced: ForcedLeader): void {
-    if (!this.simulation.plan.properties.includes('INV-LOSS-APPROVED')) return;
+  private forced(forced: ForcedLeader): void {
     const { committed } = this.simulation.checks;
     const position = commonPosition(committed, forced);
     const lostOps = committed.head - position;
     if (lostOps === 0) return;
     const host = forced.host;
     if (!forced.approved) {
-      this.simulation.report('INV-LOSS-APPROVED', 'forced-unapproved', { host, firstOp: position + 1, lostOps });
+      this.simulation.report(this.id, 'forced-unapproved', { host, firstOp: position + 1, lostOps });
       return;
     }
     const { machines } = this.simulation.cluster.world;
     const others = this.simulation.cluster.serverHosts.filter((id) => id !== host && machines[id]?.powered === true);
     if (!heldSomewhere(this.simulation, others, position + 1)) return;
-    this.simulation.report('INV-LOSS-APPROVED', 'avoidable-loss', { host, firstOp: position + 1, lostOps });
+    this.simulation.report(this.id, 'avoidable-loss', { host, firstOp: position + 1, lostOps });
   }
 }

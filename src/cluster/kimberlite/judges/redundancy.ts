@@ -1,3 +1,4 @@
+import type { Property, RunEvent } from '../../../engine/property.ts';
 import { MINUTE, type Us } from '../../../sim/time.ts';
 import { isCaughtUp, viewOf } from '../monitoring/replica-view.ts';
 import { CAUGHT_UP_OPS } from '../storage/wipe-guard.ts';
@@ -11,28 +12,27 @@ const LEFT_US: Us = 30 * MINUTE;
  * that name it: a procedure ends with as many voting, caught-up replicas as it began with, and does not leave one missing
  * for so long that the next failure takes the quorum.
  */
-export class Redundancy {
+export class Redundancy implements Property {
+  readonly id = 'INV-REDUNDANCY-RESTORED';
   private readonly simulation: Simulation;
-  private readonly judges: boolean;
   private before: number;
   /** By host: since when it has been no caught-up voter. */
   private readonly missingSinceUs: Map<number, Us>;
 
   constructor(simulation: Simulation) {
     this.simulation = simulation;
-    this.judges = simulation.plan.properties.includes('INV-REDUNDANCY-RESTORED');
     this.before = 0;
     this.missingSinceUs = new Map();
   }
 
-  /** The scene is set: as many voters as now must be there at the end. */
-  note(): void {
-    if (this.judges) this.before = this.voters().length;
+  onEvent({ kind }: RunEvent): void {
+    // As many voters as there are when the scene is set must be there at the end.
+    if (kind === 'prepared') this.before = this.voters().length;
+    else if (kind === 'scraped' && this.before > 0) this.tick();
+    else if (kind === 'closed') this.close();
   }
 
-  /** To be called now and then while the incident is open. */
-  tick(): void {
-    if (!this.judges || this.before === 0) return;
+  private tick(): void {
     const { nowUs } = this.simulation.cluster.world;
     const { members } = this.simulation;
     const voters = this.voters();
@@ -45,7 +45,7 @@ export class Redundancy {
     for (const [host, sinceUs] of this.missingSinceUs) {
       if (nowUs - sinceUs <= LEFT_US) continue;
       const missingUs = nowUs - sinceUs;
-      this.simulation.report('INV-REDUNDANCY-RESTORED', 'quorum-lost-meanwhile', {
+      this.simulation.report(this.id, 'quorum-lost-meanwhile', {
         replica: host,
         missingUs,
         voters: voters.length,
@@ -56,11 +56,10 @@ export class Redundancy {
   }
 
   /** The procedure is over and the cluster counts as recovered. */
-  close(): void {
-    if (!this.judges) return;
+  private close(): void {
     const voters = this.voters().length;
     if (voters >= this.before) return;
-    this.simulation.report('INV-REDUNDANCY-RESTORED', 'fewer-voters', { before: this.before, voters });
+    this.simulation.report(this.id, 'fewer-voters', { before: this.before, voters });
   }
 
   private voters(): number[] {

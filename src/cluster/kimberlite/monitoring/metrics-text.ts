@@ -1,9 +1,4 @@
-/** One sample of a scrape: labels as (name, value) pairs in ascending order of the name. */
-export interface MetricSample {
-  readonly name: string;
-  readonly labels: readonly (readonly [string, string])[];
-  readonly value: number;
-}
+import type { MetricSample } from '../../../engine/operations.ts';
 
 /** Samples in Prometheus's text exposition format, one line each. */
 export function metricsText(samples: readonly MetricSample[]): string {

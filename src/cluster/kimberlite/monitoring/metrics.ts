@@ -1,3 +1,4 @@
+import type { MetricSample } from '../../../engine/operations.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Replica } from '../../vsr/replica.ts';
@@ -5,7 +6,6 @@ import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { eligibilityProblem } from '../server/eligibility.ts';
 import { type KimberliteNode, LATENCY_BUCKETS_US } from '../server/node.ts';
 import { LatencyWindow } from './latency-window.ts';
-import type { MetricSample } from './metrics-text.ts';
 import { isHealthy, lagOf, runningNode, shownId, viewOf } from './replica-view.ts';
 
 /** Disk usage is sampled that often, and at the start of a process (catalogue, monitoring_intervals). */

@@ -80,7 +80,7 @@ export class LocalBackups {
     if (this.fleet.fillName(machine) === 'backup') {
       machine.disk.setFill(left.length === 0 ? 0 : machine.disk.fillBytes - each * (files.length - left.length));
     }
-    this.fleet.onBackupsRemoved(machine.id);
+    this.fleet.tell({ kind: 'backups-removed', host: machine.id });
   }
 
   private write(host: number, ageDays: number): LocalBackup {

@@ -1,4 +1,4 @@
-import type { Remembered } from '../../../engine/system.ts';
+import type { Remembered } from '../../../engine/subject.ts';
 import { operationBody } from '../../vsr/client.ts';
 import { KIMBERLITE_OPERATION, type StreamState } from '../server/machine.ts';
 import type { Simulation } from './simulation.ts';

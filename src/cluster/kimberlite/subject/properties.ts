@@ -3,10 +3,8 @@ import { DOMAIN, mix2 } from '../../../sim/mix.ts';
 import { replyDigest } from '../../vsr/commit.ts';
 import { alwaysOn, type Checks } from '../../vsr/properties/always-on.ts';
 import { VersionGate } from '../../vsr/properties/membership/version-gate.ts';
-import { SingleInstance } from '../../vsr/properties/processes/single-instance.ts';
 import type { GroundTruth, Report } from '../../vsr/properties/property.ts';
 import { Fenced } from '../../vsr/properties/views/fenced.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { EvidenceFirst } from '../judges/evidence-first.ts';
 import { chainStep, KIMBERLITE_OPERATION, releaseOfOperation } from '../server/machine.ts';
 import type { Simulation } from './simulation.ts';
@@ -61,21 +59,6 @@ function versionGate(report: Report, simulation: Simulation): readonly VersionGa
     neededBy: releaseOfOperation,
   };
   return [new VersionGate(facts, report)];
-}
-
-/** Tells INV-EVIDENCE-FIRST, where it judges, what operators keep and change. */
-export function watchEvidence(simulation: Simulation, fleet: KimberliteFleet): void {
-  const judge = simulation.checks.properties.find((property) => property instanceof EvidenceFirst);
-  if (judge === undefined) return;
-  fleet.onEvidence = (host, kind) => judge.keep(host, kind);
-  fleet.onChange = (host, command) => judge.changed(host, command);
-  fleet.onCorruption = (host) => judge.foundCorrupt(host);
-}
-
-/** Tells INV-SINGLE-INSTANCE of servers that somebody starts beside the one that the supervisor knows. */
-export function watchInstances(simulation: Simulation, fleet: KimberliteFleet): void {
-  const judge = simulation.checks.properties.find((property) => property instanceof SingleInstance);
-  fleet.onSecondServer = (host, incarnation) => judge?.onStart(host, incarnation);
 }
 
 /** No fault, start or stop for ten election timeouts, and links that lose nothing. */

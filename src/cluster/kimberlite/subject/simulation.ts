@@ -1,10 +1,9 @@
-import { Engine, type EngineOptions } from '../../../engine/engine.ts';
-import type { ClientLook, Look, Observer, Remembered, Subject } from '../../../engine/system.ts';
+import type { Engine } from '../../../engine/engine.ts';
+import type { Observer } from '../../../engine/system.ts';
 import type { Budget } from '../../../faults/budget.ts';
 import type { Nemesis } from '../../../faults/nemesis.ts';
-import type { FaultSurface } from '../../../faults/surface.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
-import type { Certificate, Finding } from '../../../plan/result.ts';
+import type { Finding } from '../../../plan/result.ts';
 import { EVENT } from '../../../sim/core.ts';
 import type { Decisions } from '../../../sim/decisions.ts';
 import type { StopCause } from '../../../sim/host/journal.ts';
@@ -23,12 +22,8 @@ import type { Rules } from '../../vsr/rules.ts';
 import { KimberliteCluster } from '../cluster.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { firstVoterCount } from '../hosts.ts';
-import { budgetUs, calmUs, pendingReason, writeOnce } from './at-rest.ts';
 import { Coverage } from './coverage.ts';
-import { remember } from './epilogue.ts';
-import { faultSurface } from './fault-surface.ts';
 import { groundTruth } from './ground-truth.ts';
-import { certificatesOf, isRecoverable, type Surveys } from './recoverable.ts';
 
 /** What a run is made of besides its plan. */
 export interface SimulationOptions {
@@ -44,23 +39,14 @@ export interface SimulationOptions {
   readonly observer?: Observer | null;
 }
 
-/** A cluster with an engine of its own, ready to start. */
-export function simulate(plan: RunPlan, options: SimulationOptions & EngineOptions): Simulation {
-  const engine = new Engine(plan, options);
-  const simulation = new Simulation(engine, options);
-  engine.take(simulation);
-  return simulation;
-}
-
 const FIELDS = 8;
 
 /** A run of the cluster in the making: its world with the properties that judge it, driven by an {@link Engine}. */
-export class Simulation implements Subject {
+export abstract class Simulation {
   readonly engine: Engine;
   readonly cluster: KimberliteCluster;
   readonly world: World;
-  readonly surface: FaultSurface;
-  readonly restUsMax: Us;
+  abstract readonly restUsMax: Us;
   /** Tells the properties what happens. */
   readonly heard: PropertySet;
   readonly checks: Checks;
@@ -91,7 +77,6 @@ export class Simulation implements Subject {
     this.cluster = new KimberliteCluster(plan, options.rules, relay, relay, options);
     const world = this.cluster.world;
     this.world = world;
-    this.restUsMax = budgetUs(plan);
     this.members = this.cluster.replicaHosts.slice(0, firstVoterCount(plan.cluster));
     this.truth = groundTruth(this.cluster);
     this.checks = options.checks(this.truth, (property, site, args) => this.report(property, site, args), this);
@@ -114,85 +99,9 @@ export class Simulation implements Subject {
       if (this.injectedViolations.size > 0) this.judgeInjected(host);
       this.sample(host);
     };
-    this.surface = faultSurface(this);
   }
 
-  // ---- What the engine asks of a system ----
-
-  get servers(): readonly number[] {
-    return this.cluster.serverHosts;
-  }
-
-  get properties(): readonly Property[] {
-    return this.heard.properties;
-  }
-
-  start(): void {
-    this.cluster.start();
-  }
-
-  quiet(): void {
-    this.cluster.quietClients();
-  }
-
-  probe(): void {
-    writeOnce(this);
-  }
-
-  pending(servers: readonly number[]): string {
-    return pendingReason(this, servers);
-  }
-
-  isSpare(server: number): boolean {
-    return this.cluster.isSpare(server);
-  }
-
-  calmUs(): Us {
-    return calmUs(this);
-  }
-
-  survey(): (servers: readonly number[]) => boolean {
-    const surveys: Surveys = new Map();
-    return (servers) => isRecoverable(this, servers, surveys);
-  }
-
-  certificates(servers: readonly number[]): readonly Certificate[] {
-    return certificatesOf(this, servers);
-  }
-
-  remember(): Remembered {
-    return remember(this);
-  }
-
-  look(server: number): Look | null {
-    const seen = this.cluster.observation(server);
-    if (seen === null) return null;
-    const { isPrimary, view, op, commit } = seen;
-    return {
-      status: this.cluster.nodes[server]?.status ?? '-',
-      leads: isPrimary,
-      term: view,
-      held: op,
-      settled: commit,
-    };
-  }
-
-  lookAtClient(host: number): ClientLook | null {
-    const client = this.cluster.clients[host - this.cluster.serverHosts.length] ?? null;
-    return client === null ? null : { request: client.inFlight?.request ?? 0, acknowledged: client.acknowledged };
-  }
-
-  committed(): number {
-    return Math.max(0, ...this.servers.map((host) => this.cluster.observation(host)?.commit ?? 0));
-  }
-
-  undecided(): boolean {
-    return this.checks.linearizable.undecided.length > 0;
-  }
-
-  features(): readonly number[] {
-    return this.coverage?.features() ?? [];
-  }
+  // ---- What the engine tells a system ----
 
   onMark(mark: string, host: number): void {
     this.coverage?.reaches(mark, host);

@@ -1,3 +1,4 @@
+import type { Report, Property as RunProperty } from '../../../engine/property.ts';
 import type { Ledger } from '../../../sim/ledger.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Prepare } from '../../storage/prepare.ts';
@@ -38,16 +39,13 @@ export interface GroundTruth {
   diskRefused?(replica: number, incarnation: number): boolean;
 }
 
-/** Where properties put what they found. Recording is the engine's business: the first finding ends a normal run. */
-export type Report = (property: string, site: string, args: Readonly<Record<string, number | string>>) => void;
+export type { Report };
 
 /**
  * A property: an observer that is told what happened and reports what must not. Every hook is optional; each must cost
  * O(1) amortised, and keep a bounded window of state.
  */
-export interface Property {
-  /** Catalogue id, `INV-...`. */
-  readonly id: string;
+export interface Property extends RunProperty {
   /** A message left a host (also one that the network then drops). */
   onSend?(from: number, to: number, message: VsrMessage): void;
   /** A replica applied an entry. */
@@ -83,6 +81,4 @@ export interface Property {
    * replicas only `keepers` go on; the others may still hold lost ops.
    */
   onDeclaredLoss?(op: number, keepers: readonly number[]): void;
-  /** Once, after the epilogue. */
-  onEnd?(): void;
 }

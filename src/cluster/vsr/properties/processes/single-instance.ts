@@ -1,3 +1,4 @@
+import type { RunEvent } from '../../../../engine/property.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
 
 /** INV-SINGLE-INSTANCE: at most one process uses a replica's data directory; incarnations only count up. */
@@ -12,6 +13,11 @@ export class SingleInstance implements Property {
     this.report = report;
     this.running = new Float64Array(truth.replicaCount);
     this.newest = new Float64Array(truth.replicaCount);
+  }
+
+  /** A server that somebody starts beside the one that the supervisor knows. */
+  onEvent(event: RunEvent | { kind: 'second-server'; host: number; incarnation: number }): void {
+    if (event.kind === 'second-server') this.onStart(event.host, event.incarnation);
   }
 
   onStart(replica: number, incarnation: number): void {

@@ -1,0 +1,54 @@
+import type { AlertRecord, CommandRecord } from '../plan/result.ts';
+import type { Us } from '../sim/time.ts';
+import type { Lack, Property } from './property.ts';
+import type { Reach } from './reach.ts';
+
+/** A system as monitoring and operators meet it: what a rehearsal needs beyond a drawn run. */
+export interface Operations {
+  readonly reach: Reach<unknown>;
+  /** Judge procedures, beside the properties of every run. */
+  readonly properties?: readonly Property[];
+  /** What people have done so far, for the deadlines of a plan. */
+  readonly acts?: readonly Act[];
+  /** What the monitor is to scrape now. A target that is listed no more has left its configuration. */
+  targets(): readonly Target[];
+  /**
+   * What is missing for full redundancy under load; null when nothing is. Asked again and again once the operator is
+   * through; `answered`: a client has had an answer since then.
+   */
+  lack(answered: boolean): Lack | null;
+  /** Starts what runs around the servers, which have just been started. */
+  start?(): void;
+}
+
+/** What has been seen of the incident so far. */
+export interface IncidentLog {
+  alerts(): readonly AlertRecord[];
+  commands(): readonly CommandRecord[];
+}
+
+export interface Act {
+  readonly atUs: Us;
+  readonly act: string;
+  readonly about: string;
+}
+
+/** An endpoint of metrics. Its series get the labels `job`, and `instance` with the name of its host. */
+export interface Target {
+  readonly host: number;
+  readonly job: string;
+  /** null: nobody answers. Not called while the network keeps the monitor away. */
+  scrape(): readonly MetricSample[] | null;
+}
+
+/** One sample of a scrape: labels as (name, value) pairs in ascending order of the name. */
+export interface MetricSample {
+  readonly name: string;
+  readonly labels: readonly (readonly [string, string])[];
+  readonly value: number;
+}
+
+/** Checks that commands and fleet fit together, and forgets the fleet's type: the shell only hands it to them. */
+export function reachOf<Fleet>(reach: Reach<Fleet>): Reach<unknown> {
+  return reach as Reach<unknown>;
+}

@@ -1,0 +1,83 @@
+import type { FaultSurface } from '../faults/surface.ts';
+import type { Certificate } from '../plan/result.ts';
+import type { StopCause } from '../sim/host/journal.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import type { Us } from '../sim/time.ts';
+import type { World } from '../sim/world.ts';
+import type { IncidentLog, Operations } from './operations.ts';
+import type { Property } from './property.ts';
+
+/** Where a server stands, for screens and reports. */
+export interface Look {
+  /** One word: `normal`, `recovering`, ... */
+  readonly status: string;
+  readonly leads: boolean;
+  /** Number of the present leadership: a view, a term; 0 where nobody is elected. */
+  readonly term: number;
+  /** What it has, and how much of that is settled for good. */
+  readonly held: number;
+  readonly settled: number;
+}
+
+export interface ClientLook {
+  /** Number of the operation in flight; 0: none. */
+  readonly request: number;
+  readonly acknowledged: number;
+}
+
+/** What a system had before the cold restart. */
+export interface Remembered {
+  /** What has to be there to remember anything, and is not; '' when all is. */
+  readonly missing: string;
+  /** Looks whether it is still there, and reports what is not. Returns what could not be found out; '' when all could. */
+  audit(): string;
+}
+
+/** A system in a world of its own, as the engine drives and judges it. Hosts are numbers of that world. */
+export interface Subject {
+  readonly world: World;
+  /** Its servers, clients and disks, as faults see them. */
+  readonly surface: FaultSurface;
+  /** Every host that runs a server, those that are still empty included. */
+  readonly servers: readonly number[];
+  /** Servers that must come to rest as the system is configured at present. */
+  readonly members: readonly number[];
+  readonly properties: readonly Property[];
+  /** How long a healed system may take to come to rest. */
+  readonly restUsMax: Us;
+
+  /** Starts every process. */
+  start(): void;
+  /** From now on clients only finish what they have begun. */
+  quiet(): void;
+  /** Every client begins one more operation. */
+  probe(): void;
+  /** What keeps these servers, or a client, from being at rest, in one line; '' when nothing does. */
+  pending(servers: readonly number[]): string;
+  look(server: number): Look | null;
+  lookAtClient(client: number): ClientLook | null;
+  /** How many operations are settled for good. */
+  committed(): number;
+
+  /** Sets up what a rehearsal needs, before anything has started. Absent: the system has drawn plans only. */
+  operate?(log: IncidentLog): Operations;
+  /** Whether a server is still an empty machine, which nobody starts. */
+  isSpare?(server: number): boolean;
+  /** For how long nobody else must come to lead before a healed system counts as calm. Absent: nobody is elected. */
+  calmUs?(): Us;
+  /** Looks at all disks, and says of any servers whether they can come to rest with the others cut off (R12). */
+  survey?(): (servers: readonly number[]) => boolean;
+  /** The injected damage that excuses servers which do not come to rest (R11). Absent: nothing does. */
+  certificates?(servers: readonly number[]): readonly Certificate[];
+  /** Takes down what must still be there after all servers have lost power. */
+  remember?(): Remembered;
+  /** Whether a property could not decide within its bounds: then the run is no proof (R21). */
+  undecided?(): boolean;
+  /** Abstract states that the run went through, as distinct numbers in ascending order (R25). */
+  features?(): readonly number[];
+
+  onMark?(mark: string, host: number): void;
+  onStart?(machine: Machine): void;
+  /** `isOwn`: the process ended by its own wish. */
+  onStop?(machine: Machine, cause: StopCause, isOwn: boolean): void;
+}

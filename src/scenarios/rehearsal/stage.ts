@@ -1,0 +1,69 @@
+import { loadRuleSet } from '../../alerts/rule-file.ts';
+import { SCRAPE_INTERVAL_US } from '../../alerts/scrape.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { Operations } from '../../engine/operations.ts';
+import type { Reach } from '../../engine/reach.ts';
+import { startTimeDaemons } from '../../engine/time-daemons.ts';
+import { Operator } from '../../operator/operator.ts';
+import type { CommandRecord } from '../../plan/result.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { systemOf } from '../../systems/registry.ts';
+import { readAlertRules } from '../format/files.ts';
+import { type Watcher, watchedCommands } from '../watcher.ts';
+import { alertClears, alertFires, noFalseAlert } from './alert-properties.ts';
+import { Gates } from './gates.ts';
+import { Monitor } from './monitor.ts';
+import { recoversInTime } from './recovers.ts';
+
+/** What stands around a system in a rehearsal. */
+export interface Stage {
+  readonly engine: Engine;
+  readonly operations: Operations;
+  readonly monitor: Monitor;
+  /** null in a plan without steps. */
+  readonly operator: Operator<unknown> | null;
+  /** Alerts that must fire. */
+  readonly paging: readonly string[];
+}
+
+/** Sets up monitoring, time daemons, the operator and the properties of a rehearsal, and starts system and faults. */
+export function stage(engine: Engine, watcher: Watcher | null): Stage {
+  const { plan, subject } = engine;
+  const commands = (): readonly CommandRecord[] => operator?.records ?? [];
+  const operations = subject.operate?.({ alerts: () => monitor.records(), commands });
+  if (operations === undefined) {
+    throw new UserError(`system ${plan.system} has neither metrics nor commands`, 'leave out signals and steps');
+  }
+  const hosts = systemOf(plan.system).hosts(plan);
+  const monitorHost = hosts.findIndex(({ role }) => role === 'monitor');
+  const rules = loadRuleSet(readAlertRules(plan.system), new Set(plan.alerts?.rules));
+  const monitor: Monitor = new Monitor(engine, monitorHost, rules);
+  engine.repeat(SCRAPE_INTERVAL_US, () => {
+    monitor.tick(operations.targets());
+    engine.tell({ kind: 'scraped' });
+    return SCRAPE_INTERVAL_US;
+  });
+  watcher?.monitored(monitor);
+  startTimeDaemons(engine);
+  const operator = plan.operator === null ? null : hire(engine, operations.reach, watcher);
+  const paging = plan.alerts?.mustFire.map(({ id }) => id) ?? [];
+  engine.properties.push(
+    alertFires(engine, monitor),
+    noFalseAlert(engine, monitor),
+    alertClears(engine, monitor),
+    recoversInTime(engine),
+    new Gates(engine, { pagedUs: () => monitor.firstFiringUs(paging), commands, acts: operations.acts ?? [] }),
+    ...(operations.properties ?? []),
+  );
+  subject.start();
+  operations.start?.();
+  engine.nemesis.start();
+  return { engine, operations, monitor, operator, paging };
+}
+
+function hire(engine: Engine, reach: Reach<unknown>, watcher: Watcher | null): Operator<unknown> {
+  const table = watcher === null ? reach.table : watchedCommands(reach.table, watcher);
+  const operator = new Operator(engine, { ...reach, table });
+  watcher?.hired(operator.records);
+  return operator;
+}
