@@ -1,5 +1,5 @@
 /**
- * Judges every history of a folder and compares with the verdicts of its `verdicts.tsv` (file, tab, true or false).
+ * Judges every history of a folder and compares with the verdicts of its `verdicts.tsv` (a file a line, with true or false).
  *
  *     node scripts/judge-histories.mjs ../shared/histories/etcd [more folders]
  *
@@ -29,9 +29,10 @@ for (const folder of folders) {
   let slowest = { name: '-', ms: 0 };
   const startMs = performance.now();
   for (const row of rows) {
-    const [name, known] = row.split('\t');
+    const [name, ...others] = row.split('\t');
+    const known = others.find((each) => each === 'true' || each === 'false');
     const beforeMs = performance.now();
-    const answer = await verdictOf(join(folder, name));
+    const answer = verdictOf(join(folder, name));
     const ms = performance.now() - beforeMs;
     if (ms > slowest.ms) slowest = { name, ms };
     if (answer === known) agreed += 1;
@@ -45,10 +46,10 @@ for (const folder of folders) {
 }
 process.exitCode = disagreed === 0 ? 0 : 1;
 
-async function verdictOf(file) {
+function verdictOf(file) {
   let stdout = '';
   let stderr = '';
   const out = { stdout: (text) => (stdout += text), stderr: (text) => (stderr += text) };
-  const code = await checkHistory({ file, json: true }, out);
+  const code = checkHistory({ file, json: true }, out);
   return code === 64 ? `bad input (${stderr.trim()})` : String(JSON.parse(stdout).linearizable);
 }

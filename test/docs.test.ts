@@ -9,8 +9,8 @@ import { checkPlanNames, knownNames } from '../src/cli/scenarios/known-names.ts'
 import { ownScenarios } from '../src/cli/scenarios/own-scenarios.ts';
 import type { FaultKind } from '../src/faults/kind.ts';
 import { FAULT_KINDS } from '../src/faults/kind-table.ts';
+import { diagnosticText } from '../src/input/diagnostics.ts';
 import { traceTable } from '../src/report/trace-table.ts';
-import { diagnosticText } from '../src/scenarios/format/diagnostics.ts';
 import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';

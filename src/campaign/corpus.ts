@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { parseJson } from '../input/json.ts';
+import { readText } from '../input/text.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { readPlan } from '../plan/plan-file.ts';
 import { planText } from '../plan/read.ts';
@@ -77,7 +79,7 @@ export function entryName({ property, site, plan }: Pick<CorpusEntry, 'property'
 
 /** Reads one entry. Throws a `UserError` that names the file and the field. */
 export function readEntry(path: string): CorpusEntry {
-  const value = parse(path);
+  const value = parseJson(readText(path, 'corpus entry'), path).value;
   const read = form.safeParse(value);
   if (!read.success) {
     const issue = read.error.issues[0]!;
@@ -101,20 +103,6 @@ export function readEntry(path: string): CorpusEntry {
     throw new UserError(`${path}: needs: does not name what the plan plants`, `write ${JSON.stringify(wanted)} there`);
   }
   return { ...head, plan: reading.plan };
-}
-
-function parse(path: string): unknown {
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch (error) {
-    throw new UserError(`cannot read the corpus entry ${path}: ${systemReason(error)}`, 'name a readable folder');
-  }
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new UserError(`${path} is not JSON`, 'restore the file from version control');
-  }
 }
 
 /** All entries of a folder, by file name. A folder that is not there is an empty corpus only where `mayMiss` says so. */

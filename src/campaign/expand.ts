@@ -26,7 +26,7 @@ export function learns(strategy: string): boolean {
  * every machine with this version makes the same ones. Scenario files are read only for ranges that name one; they were
  * checked in full by the command that began the campaign.
  *
- * @throws ScenarioError when the scenario's file is missing or cannot be read
+ * @throws InputError when the scenario's file is missing or cannot be read
  * @throws UserError for an unknown strategy
  */
 export async function plansOf(source: RangeSource, count: number): Promise<readonly RunPlan[]> {

@@ -1,11 +1,12 @@
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
-import { readInteger, readJobs, readNode, readSeconds, readSeeds, readTimeUs } from './argument-values.ts';
+import { readInteger, readJobs, readNode, readSeeds, readTimeUs } from './argument-values.ts';
 import type { BenchOptions } from './bench/bench.ts';
 import type { BisectCommandOptions } from './bisect/bisect.ts';
 import { BISECT } from './bisect/row.ts';
 import type { CheckHistoryOptions } from './check-history/check-history.ts';
+import { CHECK_HISTORY } from './check-history/row.ts';
 import type { CorpusOptions } from './corpus/corpus.ts';
 import { CORPUS } from './corpus/row.ts';
 import type { ExplainOptions } from './explain/explain.ts';
@@ -247,41 +248,6 @@ const BENCH: CommandRow = {
   notes: 'Each workload has a process of its own, which is warm before it is measured; what that costs is a column.',
   read: (values) => ({ name: 'bench', options: { workloads: list(values, 'workload'), json: isSet(values, 'json') } }),
 };
-
-const CHECK_HISTORY: CommandRow = {
-  name: 'check-history',
-  usage: 'check-history <file>',
-  summary: 'judge whether a recorded history is linearizable',
-  positionals: [['file', 'a history: a Jepsen log, a key-value history, or one of our own (docs/histories.md)']],
-  options: [
-    value('model', 'insist on this sequential model; without it the file says which', ['register', 'kv', 'log']),
-    value('seconds', 'wall time to search before the answer is unknown'),
-    value('steps', 'steps to search before it is (default: 200000000)'),
-    value('memory-mb', 'what the search may remember, in MiB, before it is (default: 256)'),
-    JSON_FLAG,
-  ],
-  examples: [
-    ['$0 check-history history.log --model register', 'exit code 0 linearizable, 1 not, 2 unknown'],
-    ['$0 check-history kv.txt --seconds 10', 'unknown after ten seconds'],
-  ],
-  notes: 'What no order explains is drawn: the shortest part of the history, one row a client.',
-  read: (values) => ({ name: 'check-history', options: readCheckHistory(values) }),
-};
-
-function readCheckHistory(values: Record<string, unknown>): CheckHistoryOptions {
-  const model = text(values, 'model');
-  const seconds = text(values, 'seconds');
-  const steps = text(values, 'steps');
-  const memory = text(values, 'memory-mb');
-  return {
-    file: text(values, 'file')!,
-    json: isSet(values, 'json'),
-    ...(model === undefined ? {} : { model }),
-    ...(seconds === undefined ? {} : { seconds: readSeconds('--seconds', seconds) }),
-    ...(steps === undefined ? {} : { steps: readInteger('--steps', steps, 1, 1e12) }),
-    ...(memory === undefined ? {} : { memoryMb: readInteger('--memory-mb', memory, 1, 65_536) }),
-  };
-}
 
 /** Every command, in the order of the help. */
 export const COMMANDS: readonly CommandRow[] = [

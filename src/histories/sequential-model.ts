@@ -11,7 +11,7 @@ export type ModelKey = string | number;
 
 /**
  * A sequential specification. It must be deterministic: state and input alone fix the next state, the output is only
- * judged. (The search leaves out unknown operations that change nothing, and treats equal ones as interchangeable.)
+ * judged. What is optional only spares the search work.
  */
 export interface SequentialModel<State, Input, Output> {
   readonly init: () => State;
@@ -19,17 +19,21 @@ export interface SequentialModel<State, Input, Output> {
   readonly step: (state: State, input: Input, output: Output | undefined) => Step<State>;
   readonly stateKey: (state: State) => ModelKey;
   /** Operations of different partitions never influence each other; each partition has its own state. */
-  readonly partition?: (input: Input) => ModelKey;
-  /** Equal for inputs with the same effect; unknown operations of one key are then tried in call order only. */
-  readonly inputKey?: (input: Input) => ModelKey;
+  readonly partition?: (input: Input) => ModelKey | undefined;
+  /** Equal for operations that fit the same states and do the same there. */
+  readonly twinKey?: (input: Input, output: Output | undefined) => ModelKey | undefined;
+  /** Whether an operation changes no state in which it fits: a read, a comparison that was refused. */
+  readonly observes?: (input: Input, output: Output | undefined) => boolean;
+  /** Whether an operation fits every state. */
+  readonly blind?: (input: Input) => boolean;
   /**
    * Asked when `state` refuses a completed operation: true if every state reachable from it does too. The branch is cut
    * there. In a model with `overwrites` it is asked of operations further on, whether or not `state` refuses them, and
    * `reachable` means: by operations that do not overwrite.
    */
   readonly hopeless?: (state: State, input: Input, output: Output) => boolean;
-  /** Whether an operation may lead to any state whatever. */
-  readonly overwrites?: (input: Input) => boolean;
+  /** The state that an operation leaves if it takes effect, whatever was before; undefined where there is no such state. */
+  readonly overwrites?: (input: Input, output: Output | undefined) => State | undefined;
   /** Modelled size of a remembered state, for the memory budget; 64 bytes where it is not given. */
   readonly stateBytes?: (state: State) => number;
   /**

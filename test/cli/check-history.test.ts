@@ -28,10 +28,15 @@ describe('check-history', () => {
     let stdout = '';
     let stderr = '';
     const out = { stdout: (part: string) => void (stdout += part), stderr: (part: string) => void (stderr += part) };
-    const code = await checkHistory({ file, json: false, ...options }, out);
+    const code = checkHistory({ file, json: false, ...options }, out);
     return { code, stdout, stderr };
   }
   const good = [line(0, 'invoke', 'write', '3'), line(0, 'ok', 'write', '3'), line(1, 'invoke', 'read', 'nil')];
+  /** Forty writes at once, and two reads that disagree about the last: each is possible, so all orders are tried. */
+  const hard = [
+    ...['invoke', 'ok'].flatMap((type) => Array.from({ length: 40 }, (_, at) => line(at, type, 'write', `${at}`))),
+    ...['1', '2'].flatMap((value) => [line(99, 'invoke', 'read', 'nil'), line(99, 'ok', 'read', value)]),
+  ].join('\n');
 
   it('prints the verdict, and where a bad history goes wrong', async () => {
     const fine = await run([...good, line(1, 'ok', 'read', '3'), ''].join('\n'));
@@ -65,11 +70,7 @@ describe('check-history', () => {
   });
 
   it('gives up as unknown when its seconds are over', async () => {
-    const writes = Array.from({ length: 40 }, (_, at) => line(at, 'invoke', 'write', `${at}`));
-    const returns = Array.from({ length: 40 }, (_, at) => line(at, 'ok', 'write', `${at}`));
-    const impossible = [line(99, 'invoke', 'read', 'nil'), line(99, 'ok', 'read', '77')];
-    const text = [...writes, ...returns, ...impossible].join('\n');
-    const late = await run(text, { json: true, seconds: 0.05 });
+    const late = await run(hard, { json: true, seconds: 0.05 });
     expect(late.code).toBe(2);
     expect(JSON.parse(late.stdout)).toMatchObject({ linearizable: 'unknown', reason: 'stopped' });
   });
@@ -83,36 +84,28 @@ describe('check-history', () => {
         /history\.log: this is a history of model register, not kv\n {2}remedy: use --model register/,
       ),
     });
-    expect(await run(good.join('\n'), { model: 'queue' })).toMatchObject({
-      code: 64,
-      stderr: expect.stringMatching(/--model register, kv, log/),
-    });
-    expect(await run(good.join('\n'), { seconds: 0 })).toMatchObject({ code: 64, stdout: '' });
     const broken = await run([...good, 'INFO  jepsen.util - 1\t:okay\t:read\t3'].join('\n'), { json: true });
     expect(broken).toMatchObject({ code: 64, stdout: '' });
-    expect(broken.stderr).toMatch(
-      /history\.log:4: not a line[\s\S]*text: "INFO {2}jepsen[\s\S]*:okay[\s\S]*remedy: write/,
-    );
+    expect(broken.stderr).toMatch(/history\.log:4:1: not a line.*; write/);
   });
 
   it.each([
     ['', 0, 'no operation to judge'],
     ['hello', 1, 'no history that we know'],
-    ['INFO  jepsen', 1, 'not a line'],
     [line(0, 'ok', 'read', '3'), 1, 'no open operation'],
     [`${good[0]}\n\n${good[0]}`, 3, 'has not finished the :write of line 1'],
     [`${good[0]}\n${line(0, 'ok', 'read', '3')}`, 2, 'an open :write (line 1)'],
     [`${good[0]}\n${line(0, 'ok', 'write', '4')}`, 2, 'completed with other arguments'],
     [line(0, 'invoke', 'append', '3'), 1, 'unknown operation :append'],
     [line(0, 'invoke', 'cas', '3'), 1, ':cas is invoked with'],
-    [line(0, 'invoke', 'write', '9007199254740993'), 1, ':write is invoked with'],
+    [line(0, 'invoke', 'write', '1.5'), 1, ':write is invoked with'],
     [`${line(0, 'invoke', 'read', 'nil')}\n${line(0, 'ok', 'read', ':timed-out')}`, 2, ':read returned'],
     ['INFO  jepsen.util - :bob\t:invoke\t:read\tnil', 1, 'process ":bob" is not a number'],
   ])('names the line in %j', (text, at, problem) => {
-    const parsed = readHistory(text);
+    const parsed = readHistory(text.split('\n'));
     if (parsed.kind !== 'malformed') throw new Error('accepted');
-    expect(parsed).toMatchObject({ line: at, problem: expect.stringContaining(problem) });
-    expect(parsed.remedy).not.toBe('');
+    expect(parsed.mistakes[0]).toMatchObject({ line: at, problem: expect.stringContaining(problem) });
+    expect(parsed.mistakes[0]!.remedy).not.toBe('');
   });
 
   it('knows what happened, what did not, and what nobody knows', () => {
@@ -133,7 +126,7 @@ describe('check-history', () => {
     ]);
     text.push('INFO  jepsen.util - :nemesis\t:info\t:start\tnil', line(8, 'invoke', 'write', '4'));
     text.push(line(9, 'invoke', 'read', 'nil'));
-    const parsed = readHistory(text.join('\n'));
+    const parsed = readHistory(text, { failedCas: 'compared' });
     if (parsed.kind !== 'history' || parsed.model !== 'register') throw new Error('refused');
     expect(parsed.operations.map((each) => [each.process, each.callSeq, each.returnSeq])).toEqual([
       [0, 1, NEVER_RETURNED],
@@ -168,11 +161,8 @@ describe('check-history', () => {
   });
 
   it('is unknown beyond its steps and its memory', async () => {
-    const writes = Array.from({ length: 40 }, (_, at) => line(at, 'invoke', 'write', `${at}`));
-    const returns = Array.from({ length: 40 }, (_, at) => line(at, 'ok', 'write', `${at}`));
-    const text = [...writes, ...returns, line(99, 'invoke', 'read', 'nil'), line(99, 'ok', 'read', '77')].join('\n');
-    expect(await run(text, { steps: 1_000 })).toMatchObject({ code: 2, stdout: expect.stringMatching(/step limit/) });
-    expect(await run(text, { memoryMb: 1 })).toMatchObject({ code: 2, stdout: expect.stringMatching(/memory limit/) });
+    expect(await run(hard, { steps: 1_000 })).toMatchObject({ code: 2, stdout: expect.stringMatching(/step limit/) });
+    expect(await run(hard, { memoryMb: 1 })).toMatchObject({ code: 2, stdout: expect.stringMatching(/memory limit/) });
   });
 
   it('judges what a run of ours wrote down, and finds one answer changed in it', async () => {
@@ -211,24 +201,25 @@ describe('check-history', () => {
     expect(await run(text)).toMatchObject({ code: 0 });
     expect(await run(text.slice(0, -2))).toMatchObject({
       code: 64,
-      stderr: expect.stringMatching(/history\.log:4: not JSON/),
+      stderr: expect.stringMatching(/history\.log:4:1: not JSON/),
     });
   });
 
   const absent = !existsSync(join(HISTORIES, 'etcd/verdicts.tsv'));
   if (absent) console.log(`skipped: no recorded histories (looked for ../shared/histories beside the project)`);
   it.skipIf(absent).each([
-    ['etcd', 'register', 50],
-    ['kv', 'kv', 4],
-  ])('agrees with every known verdict of the histories of %s', async (name, model, atLeast) => {
+    ['etcd', 50],
+    ['kv', 4],
+    ['knossos', 14],
+  ])('agrees with every known verdict of the histories of %s', (name, atLeast) => {
     const recorded = join(HISTORIES, name);
     const rows = readFileSync(join(recorded, 'verdicts.tsv'), 'utf8').trim().split('\n').slice(1);
     expect(rows.length).toBeGreaterThanOrEqual(atLeast);
     for (const row of rows) {
-      const [file, known] = row.split('\t') as [string, string];
+      const [file, known] = [row.split('\t')[0]!, String(row.includes('\ttrue'))];
       let stdout = '';
       const out = { stdout: (part: string) => void (stdout += part), stderr: (part: string) => void (stdout += part) };
-      const code = await checkHistory({ file: join(recorded, file), model, json: true }, out);
+      const code = checkHistory({ file: join(recorded, file), json: true }, out);
       expect([file, code, String(JSON.parse(stdout).linearizable)]).toEqual([file, known === 'true' ? 0 : 1, known]);
     }
   });

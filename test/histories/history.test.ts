@@ -7,9 +7,14 @@ import { NEVER_RETURNED } from '../../src/histories/sequential-model.ts';
 const HEADER = '{"format":"firedrill-history","version":1,"model":"kv"}';
 
 function history(text: string) {
-  const read = readHistory(text);
-  if (read.kind === 'malformed') throw new Error(`${read.line}: ${read.problem}`);
+  const read = readHistory(text.split('\n'), { failedCas: 'compared' });
+  if (read.kind === 'malformed') throw new Error(JSON.stringify(read.mistakes));
   return read;
+}
+
+function firstMistake(text: string) {
+  const read = readHistory(text.split('\n'));
+  return read.kind === 'malformed' ? read.mistakes[0] : undefined;
 }
 
 describe('the text form of key-value histories', () => {
@@ -49,7 +54,7 @@ describe('the text form of key-value histories', () => {
   });
 
   it.each([
-    ['{:process 0}', 1, 'not a line of a key-value history'],
+    ['{:process 0}', 1, 'an event needs'],
     [line(0, 'ok', 'get', '"a"'), 1, 'no open operation'],
     [
       `${line(0, 'invoke', 'get', 'nil')}\n${line(0, 'invoke', 'get', 'nil')}`,
@@ -65,7 +70,7 @@ describe('the text form of key-value histories', () => {
     [line(0, 'begin', 'get', 'nil'), 1, 'unknown :type :begin'],
     [line(0, 'invoke', 'put', '"\\q"'), 1, ':put is invoked with'],
   ])('names the line in %j', (text, at, problem) => {
-    expect(readHistory(text)).toMatchObject({ kind: 'malformed', line: at, problem: expect.stringContaining(problem) });
+    expect(firstMistake(text)).toMatchObject({ line: at, problem: expect.stringContaining(problem) });
   });
 });
 
@@ -141,9 +146,9 @@ describe('our own form', () => {
     ['\n{\n"format":\n"x",\n,\n}', 5, 'no JSON from here on'],
     ['{\n"format":', 2, 'no JSON from here on'],
   ])('says what is wrong with %j', (text, at, problem) => {
-    const read = readHistory(text);
-    expect(read).toMatchObject({ kind: 'malformed', line: at, problem: expect.stringContaining(problem) });
-    expect(read.kind === 'malformed' && read.remedy).toMatch(/\w/);
+    const read = firstMistake(text);
+    expect(read).toMatchObject({ line: at, problem: expect.stringContaining(problem) });
+    expect(read?.remedy).toMatch(/\w/);
   });
 });
 

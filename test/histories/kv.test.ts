@@ -95,7 +95,7 @@ describe('hand-made histories of a store', () => {
   it('counts the characters of values it remembers', () => {
     const long = 'x'.repeat(100_000);
     const writes = Array.from({ length: 30 }, (_, at) => put(1 + at, 100 + at, `${long}${at}`));
-    const check = checkLinearizability(kvModel(), [...writes, get(200, 201, 'never')], {
+    const check = checkLinearizability(kvModel(), [...writes, get(200, 201, `${long}28`), get(202, 203, `${long}29`)], {
       ...PLENTY,
       memoBytesMax: 2e6,
     });

@@ -1,7 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { appendLogModel, type LogHead } from '../../src/histories/models/append-log.ts';
-import { type RegisterInput, type RegisterOutput, registerModel } from '../../src/histories/models/register.ts';
+import {
+  type RegisterInput,
+  type RegisterOutput,
+  type RegisterValue,
+  registerModel,
+} from '../../src/histories/models/register.ts';
 import { checkLinearizability } from '../../src/histories/search/linearizability.ts';
 import { mix32, SearchMemo } from '../../src/histories/search/search-memo.ts';
 import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../src/histories/sequential-model.ts';
@@ -90,7 +95,8 @@ describe('hand-made register histories', () => {
 
   it('says where the best order ends', () => {
     const history = [read(5, 6, 8), write(1, 2, 7), read(3, 4, 7)];
-    expect(checkLinearizability(registerModel(), history, PLENTY)).toMatchObject({
+    const { init, step, stateKey } = registerModel();
+    expect(checkLinearizability({ init, step, stateKey }, history, PLENTY)).toMatchObject({
       verdict: 'illegal',
       prefix: [1, 2],
       state: 7,
@@ -239,7 +245,7 @@ describe('larger histories', () => {
 describe('partitions', () => {
   type KeyedInput = { readonly key: string; readonly operation: RegisterInput };
   const base = registerModel();
-  const model: SequentialModel<number | null, KeyedInput, RegisterOutput> = {
+  const model: SequentialModel<RegisterValue, KeyedInput, RegisterOutput> = {
     init: base.init,
     step: (state, input, output) => base.step(state, input.operation, output),
     stateKey: base.stateKey,
@@ -289,7 +295,7 @@ describe('partitions', () => {
 
 describe('the visited set', () => {
   it('tells records with equal hashes apart', () => {
-    const memo = new SearchMemo(() => 1);
+    const memo = new SearchMemo(new Int32Array(0), () => 1);
     for (let i = 0; i < 500; i += 1) expect(memo.add(Int32Array.of(i, 5), 2)).toBe(true);
     for (let i = 0; i < 500; i += 1) expect(memo.add(Int32Array.of(i, 5), 2)).toBe(false);
     expect(memo.add(Int32Array.of(3), 1)).toBe(true);

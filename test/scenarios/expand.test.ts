@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { InputError } from '../../src/input/diagnostics.ts';
 import { planText, readPlanText } from '../../src/plan/read.ts';
-import { ScenarioError } from '../../src/scenarios/format/diagnostics.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
@@ -10,7 +10,7 @@ const TEXT = readFileSync(new URL('./example.yaml.txt', import.meta.url), 'utf8'
 
 function scenario(text = TEXT): Scenario {
   const reading = readScenario(text, 'a.yaml', { systems: ['kimberlite'], faults: ['process.crash', 'disk.slow'] });
-  if (!reading.ok) throw new ScenarioError(reading.diagnostics);
+  if (!reading.ok) throw new InputError(reading.diagnostics);
   return reading.scenario;
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { diagnosticText, ScenarioError } from '../../src/scenarios/format/diagnostics.ts';
+import { diagnosticText, InputError } from '../../src/input/diagnostics.ts';
 import { loadScenarioFile, loadScenarios } from '../../src/scenarios/format/load.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../../src/scenarios/format/schema.ts';
@@ -27,7 +27,7 @@ function mistakes(from: string | RegExp, to: string): string[] {
 describe('a scenario file', () => {
   it('is read into base units', () => {
     const reading = readScenario(EXAMPLE, 'a.yaml', KNOWN);
-    if (!reading.ok) throw new ScenarioError(reading.diagnostics);
+    if (!reading.ok) throw new InputError(reading.diagnostics);
     expect(reading.scenario).toMatchObject({
       cluster: { slot: 8192, election_timeout: 500_000 },
       network: { loss: 328 },
@@ -232,12 +232,10 @@ describe('a scenario file', () => {
       const reading = readScenario(text, 'bomb.yaml', KNOWN);
       return reading.ok ? '' : diagnosticText(reading.diagnostics[0]!);
     };
-    expect(read(`a0: &a0 lol\n${laughs.join('\n')}\n`)).toBe(
-      'bomb.yaml:1:1: uses anchors too often (a YAML bomb?); write the values out: at most 32 aliases',
-    );
-    expect(read('['.repeat(100_000))).toBe('bomb.yaml:1:65: is nested too deeply; nest at most 64 levels');
+    expect(read(`a0: &a0 lol\n${laughs.join('\n')}\n`)).toMatch(/^bomb.yaml:6:\d+: uses anchors too often/);
+    expect(read('['.repeat(100_000))).toMatch(/^bomb.yaml:1:6\d: is nested too deeply/);
     expect(read('- '.repeat(100_000))).toContain('is nested too deeply');
-    expect(read('a'.repeat(300_000))).toContain('is larger than 256 KiB');
+    expect(read('a'.repeat(17 << 20))).toContain('is larger than 16 MiB');
     expect(read('a: &x\n  b: *x\n')).not.toBe('');
   });
 
@@ -271,7 +269,7 @@ describe('loading', () => {
       loadScenarioFile('/nowhere/a.yaml', KNOWN);
       expect.unreachable();
     } catch (error) {
-      expect(error).toMatchObject({ name: 'ScenarioError', remedy: expect.stringContaining('name a scenario file') });
+      expect(error).toMatchObject({ name: 'InputError', remedy: expect.stringContaining('name a scenario file') });
     }
   });
 

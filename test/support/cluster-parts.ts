@@ -1,12 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KimberliteCluster } from '../../src/cluster/kimberlite/cluster.ts';
-import { chainStep, KIMBERLITE_OPERATION } from '../../src/cluster/kimberlite/server/machine.ts';
+import { KIMBERLITE_OPERATION } from '../../src/cluster/kimberlite/server/machine.ts';
 import { groundTruth } from '../../src/cluster/kimberlite/subject/ground-truth.ts';
 import { replyDigest } from '../../src/cluster/vsr/commit.ts';
 import { alwaysOn, type Checks } from '../../src/cluster/vsr/properties/always-on.ts';
 import type { Report } from '../../src/cluster/vsr/properties/property.ts';
 import type { PropertySet } from '../../src/cluster/vsr/properties/set.ts';
+import { chainStep } from '../../src/histories/models/append-log.ts';
 import { PLAN_VERSION, type RunPlan, START_WALL_MS } from '../../src/plan/plan.ts';
 
 /** Election timeout of scenario tests: short, so that a view change costs few events. */

@@ -29,6 +29,7 @@ const ABOVE_SCENARIOS = [
   'faults',
   'histories',
   'cluster/<protocol>/properties',
+  'input',
   'alerts',
 ] as const;
 
@@ -52,7 +53,9 @@ export const LAYERS: readonly Row[] = [
   // What clients were answered, and whether an order explains it: the judge of recorded files and of runs alike.
   { layer: 'histories', values: [] },
   { layer: 'cluster/<protocol>/properties', values: ['sim', 'plan', 'histories'], types: [...PROTOCOLS, 'engine'] },
-  { layer: 'alerts', values: ['sim', 'plan'] },
+  // Files of people: their text, YAML and JSON with places, and how a mistake is told.
+  { layer: 'input', values: ['plan'] },
+  { layer: 'alerts', values: ['sim', 'plan', 'input'] },
   { layer: 'engine', values: ['sim', 'plan', 'faults'], types: ['cluster/host'] },
   // Steps of a runbook in shells on the hosts of any system.
   { layer: 'operator', values: ['sim', 'plan', 'shell', 'cluster/host'], types: ['engine'] },
@@ -66,7 +69,7 @@ export const LAYERS: readonly Row[] = [
     layer: 'selfcheck',
     values: ['sim', 'plan', ...CLUSTER, 'faults', 'histories', 'cluster/<protocol>/properties', 'engine', 'scenarios'],
   },
-  { layer: 'campaign', values: ['sim', 'plan', 'faults', 'systems', 'scenarios', 'store'] },
+  { layer: 'campaign', values: ['sim', 'plan', 'input', 'faults', 'systems', 'scenarios', 'store'] },
   { layer: 'tui', values: ['plan', 'report'] },
   {
     layer: 'cli',
@@ -91,14 +94,18 @@ const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;
 /** Which layers, or which of their files, may import a package. A package that is not listed is refused. */
 export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp[] }[] = [
   // Files, processes and the environment are met at the edge; scenarios reads its files.
-  { name: /^node:/, from: [/^src\/(cli|campaign|store|tui)\//, /^src\/scenarios\/format\/(load|files)/] },
+  {
+    name: /^node:/,
+    from: [/^src\/(cli|campaign|store|tui)\//, /^src\/scenarios\/format\/(load|files)/, /^src\/input\/text/],
+  },
   // Checksums and gzip are pure functions of their bytes.
   { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|gzip)/] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^@noble\/hashes$/, from: [/^src\/(sim|cluster\/storage)\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },
-  { name: /^zod$/, from: [/^src\/(plan|scenarios|alerts|campaign)\//] },
-  { name: /^yaml$/, from: [/^src\/(plan|scenarios|alerts|campaign)\//] },
+  { name: /^zod$/, from: [/^src\/(plan|input|scenarios|alerts|campaign)\//] },
+  { name: /^jsonc-parser$/, from: [/^src\/input\//] },
+  { name: /^yaml$/, from: [/^src\/(input|scenarios|alerts|campaign)\//] },
   { name: /^re2js$/, from: [/^src\/(plan|scenarios|alerts)\//] },
   { name: /^(ink|react)$/, from: [/^src\/(tui|cli)\//] },
   { name: /^(preact|@observablehq\/plot)$/, from: [/^src\/page\//] },

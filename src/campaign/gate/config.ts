@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { collecting, type Diagnostic, InputError } from '../../input/diagnostics.ts';
+import { readForm } from '../../input/yaml.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { type Diagnostic, ScenarioError } from '../../scenarios/format/diagnostics.ts';
-import { readForm } from '../../scenarios/format/read.ts';
 
 const milliseconds = (least: number, most: number) =>
   z.number({ error: 'is not a number of milliseconds' }).min(least).max(most);
@@ -67,10 +67,11 @@ function isEmpty(value: object | undefined): boolean {
   return value !== undefined && Object.keys(value).length === 0;
 }
 
-/** Reads a configuration. Throws a `ScenarioError` with the place of each mistake; a setting that is not modelled is refused by name. */
+/** Reads a configuration. Throws an `InputError` with the place of each mistake; a setting that is not modelled is refused by name. */
 export function readConfig(content: string, file: string): ClusterConfig {
-  const read = readForm(content, file, configSchema, 'a configuration has some lines: hand in the right file');
-  if (read.ok) {
+  const mistakes: Diagnostic[] = [];
+  const read = collecting(mistakes, () => readForm(content, file, configSchema));
+  if (read !== undefined) {
     const { value, located } = read;
     const { network, disk } = value;
     const sections: [string[], object | undefined][] = [
@@ -80,9 +81,9 @@ export function readConfig(content: string, file: string): ClusterConfig {
     ];
     const places = sections.flatMap(([path, section]) => (isEmpty(section) ? [path] : []));
     if (places.length === 0) return value;
-    throw new ScenarioError(places.map((path) => located.at(path, 'sets nothing', SET_SOMETHING)));
+    throw new InputError(places.map((path) => located.at(path, 'sets nothing', SET_SOMETHING)));
   }
-  throw new ScenarioError(read.diagnostics.map(notModelled));
+  throw new InputError(mistakes.map(notModelled));
 }
 
 function notModelled(diagnostic: Diagnostic): Diagnostic {

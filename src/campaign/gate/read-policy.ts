@@ -1,6 +1,6 @@
-import { type Diagnostic, type Located, ScenarioError } from '../../scenarios/format/diagnostics.ts';
-import { suggestion } from '../../scenarios/format/issues.ts';
-import { readForm } from '../../scenarios/format/read.ts';
+import { type Diagnostic, InputError, type Located } from '../../input/diagnostics.ts';
+import { suggestion } from '../../input/issues.ts';
+import { readForm } from '../../input/yaml.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */
@@ -15,11 +15,9 @@ export interface PolicyNames {
   readonly severities: readonly string[];
 }
 
-/** Reads a policy. Throws a `ScenarioError` with the place of each mistake. */
+/** Reads a policy. Throws an `InputError` with the place of each mistake. */
 export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
-  const read = readForm(content, file, policySchema, 'a policy has some kilobytes: hand in the right file');
-  if (!read.ok) throw new ScenarioError(read.diagnostics);
-  const { value: policy, located } = read;
+  const { value: policy, located } = readForm(content, file, policySchema);
   const mistakes: Diagnostic[] = [];
   const among = (
     path: readonly PropertyKey[],
@@ -64,7 +62,7 @@ export function readPolicy(content: string, file: string, names: PolicyNames): G
       located.at(['coverage', 'features'], 'counts features of drawn plans, and there are none', 'add drawn'),
     );
   }
-  if (mistakes.length > 0) throw new ScenarioError(mistakes);
+  if (mistakes.length > 0) throw new InputError(mistakes);
   return policy;
 }
 

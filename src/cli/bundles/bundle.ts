@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readText } from '../../input/text.ts';
 import { bundleExpectedForm } from '../../plan/document-form.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
@@ -96,18 +96,9 @@ export function writePlan(path: string, plan: RunPlan): void {
   writeForUser(path, 'plan', planText(plan));
 }
 
-/** Reads a file of the user as text; throws a `UserError` that says why it cannot be read. */
-export function readUserFile(path: string, what: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    throw new UserError(`cannot read the ${what} ${path}: ${systemReason(error)}`, `name a readable ${what} file`);
-  }
-}
-
 /** Reads a plan file; throws a `UserError` with the place in the file when it is not a complete plan. */
 export function readPlanFile(path: string): RunPlan {
-  const reading = readPlanText(readUserFile(path, 'plan'), path);
+  const reading = readPlanText(readText(path, 'plan'), path);
   if (reading.ok) return reading.plan;
   const { file, path: place, problem, remedy } = reading.mistake;
   throw new UserError(`${file}: ${place}: ${problem}`, remedy);
@@ -125,7 +116,7 @@ function parseBundle(path: string, text: string): Partial<BundleContent> {
 
 /** Reads a bundle. Throws a `UserError` for another version, a changed byte or a plan that cannot be used. */
 export function readBundle(path: string): BundleContent {
-  const text = readUserFile(path, 'bundle');
+  const text = readText(path, 'bundle');
   const found = parseBundle(path, text);
   if (found.version !== BUNDLE_VERSION) {
     throw new UserError(

@@ -1,14 +1,13 @@
 /** `firedrill check-history`: judges a recorded history file by the linearizability search. */
 import { performance } from 'node:perf_hooks';
-import { chainStep } from '../../cluster/kimberlite/server/machine.ts';
-import {
-  HISTORY_MODELS,
-  type RecordedHistory,
-  type RecordedOperation,
-} from '../../histories/formats/history-record.ts';
-import { appendLogModel } from '../../histories/models/append-log.ts';
+import { ednForms } from '../../histories/formats/edn.ts';
+import type { Reading, RecordedHistory, RecordedOperation } from '../../histories/formats/history-record.ts';
+import { registerValue } from '../../histories/formats/jepsen-dialects.ts';
+import { appendLogModel, chainStep } from '../../histories/models/append-log.ts';
 import { kvModel } from '../../histories/models/kv.ts';
-import { registerModel } from '../../histories/models/register.ts';
+import { multiRegisterModel } from '../../histories/models/multi-register.ts';
+import { mutexModel } from '../../histories/models/mutex.ts';
+import { type RegisterValue, registerModel } from '../../histories/models/register.ts';
 import { shortestIllegalPrefix } from '../../histories/search/illegal-prefix.ts';
 import {
   checkLinearizability,
@@ -20,10 +19,12 @@ import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { TextOutput } from '../terminal/output.ts';
 import { readHistoryFile } from './read.ts';
 import { type Judged, jsonReport, textReport } from './report.ts';
-import { KV_WORDS, LOG_WORDS, REGISTER_WORDS, type Words } from './words.ts';
+import { KV_WORDS, LOG_WORDS, MULTI_REGISTER_WORDS, MUTEX_WORDS, REGISTER_WORDS, type Words } from './words.ts';
 
-export interface CheckHistoryOptions {
+export interface CheckHistoryOptions extends Partial<Reading> {
   readonly file: string;
+  /** What registers hold at first, in EDN. */
+  readonly initial?: string;
   /** What the history must be of; without it, the file says. */
   readonly model?: string;
   readonly json: boolean;
@@ -50,13 +51,13 @@ const PREFIX_STEPS_MAX = 10_000_000;
  * code: 0 linearizable, 1 not linearizable, 2 unknown (a limit was reached), 64 bad input (explained on stderr, nothing
  * on stdout).
  */
-export async function checkHistory(options: CheckHistoryOptions, out: TextOutput): Promise<number> {
+export function checkHistory(options: CheckHistoryOptions, out: TextOutput): number {
   let judged: Judged;
   try {
-    checkOptions(options);
-    const history = await readHistoryFile(options.file);
+    const history = readHistoryFile(options.file, { failedCas: options.failedCas ?? 'no-effect' });
     checkModel(options, history);
-    judged = judge(options, history);
+    const initial = initialOf(options, history);
+    judged = { ...judge(options, history, initial ?? null), ...(initial === undefined ? {} : { initial }) };
   } catch (error) {
     if (!isUserError(error)) throw error;
     out.stderr(`firedrill check-history: ${error.message}\n`);
@@ -74,30 +75,37 @@ export async function checkHistory(options: CheckHistoryOptions, out: TextOutput
   }
 }
 
-function checkOptions({ model, seconds }: CheckHistoryOptions): void {
-  if (model !== undefined && !HISTORY_MODELS.some((each) => each === model)) {
-    throw new UserError(
-      `unknown model ${JSON.stringify(model)}`,
-      `use --model ${HISTORY_MODELS.join(', ')}, or leave it out`,
-    );
+function initialOf({ initial }: CheckHistoryOptions, history: RecordedHistory): RegisterValue | undefined {
+  if (initial === undefined) {
+    if (history.model !== 'multi-register') return undefined;
+    // A history does not say how its registers began. Jepsen's tests leave them empty, Knossos' own begin at 0.
+    return history.operations.some(({ output }) => output?.includes(null)) ? null : 0;
   }
-  if (seconds !== undefined && !(seconds > 0)) {
-    throw new UserError(`--seconds must be above 0, not ${seconds}`, 'give the time to spend, such as --seconds 10');
-  }
+  if (!history.model.endsWith('register'))
+    throw new UserError(`--initial is for registers, not for a ${history.model}`, 'leave it out');
+  const forms = ednForms(initial);
+  const value = forms.length === 1 ? registerValue(forms[0]!) : undefined;
+  if (value === undefined)
+    throw new UserError(`--initial ${initial} is no value of a register`, `write 0, nil or '"text"'`);
+  return value;
 }
 
 function checkModel({ file, model }: CheckHistoryOptions, history: RecordedHistory): void {
-  if (model === undefined || model === history.model) return;
+  if (model === undefined || (model === 'cas-register' ? 'register' : model) === history.model) return;
   throw new UserError(
     `${file}: this is a history of model ${history.model}, not ${model}`,
     `use --model ${history.model}, or leave it out: the file says what it is of`,
   );
 }
 
-function judge(options: CheckHistoryOptions, history: RecordedHistory): Judged {
+function judge(options: CheckHistoryOptions, history: RecordedHistory, initial: RegisterValue): Judged {
   switch (history.model) {
     case 'register':
-      return search(options, history, history.operations, registerModel(), REGISTER_WORDS);
+      return search(options, history, history.operations, registerModel(initial), REGISTER_WORDS);
+    case 'multi-register':
+      return search(options, history, history.operations, multiRegisterModel(initial), MULTI_REGISTER_WORDS);
+    case 'mutex':
+      return search(options, history, history.operations, mutexModel(), MUTEX_WORDS);
     case 'kv':
       return search(options, history, history.operations, kvModel(history.absent), KV_WORDS);
     case 'log': {
@@ -109,7 +117,7 @@ function judge(options: CheckHistoryOptions, history: RecordedHistory): Judged {
 
 function search<State, Input, Output>(
   options: CheckHistoryOptions,
-  { format, model: name }: RecordedHistory,
+  { format, positions, model: name }: RecordedHistory,
   operations: readonly RecordedOperation<Input, Output>[],
   model: SequentialModel<State, Input, Output>,
   words: Words<State, Input, Output>,
@@ -124,6 +132,7 @@ function search<State, Input, Output>(
   return {
     file: options.file,
     format,
+    positions,
     model: name,
     operations,
     verdict: result.verdict,

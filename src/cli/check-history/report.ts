@@ -16,7 +16,10 @@ const VALUE_LENGTH_MAX = 200;
 export interface Judged {
   readonly file: string;
   readonly format: HistoryFormat;
+  readonly positions: 'line' | 'position';
   readonly model: HistoryModel;
+  /** What registers were taken to hold at first, where it is not simply nil. */
+  readonly initial?: string | number | null;
   readonly operations: readonly RecordedOperation<unknown, unknown>[];
   readonly verdict: 'linearizable' | 'illegal' | 'unknown';
   /** Why it is unknown. */
@@ -30,7 +33,8 @@ export interface Judged {
 
 export function textReport(judged: Judged): string[] {
   const { file, operations, stepsUsed, verdict } = judged;
-  const size = `${counted(operations.length)}, ${countUnknown(operations)} of unknown outcome`;
+  const begun = judged.initial === undefined ? '' : `, registers ${judged.initial ?? 'nil'} at first`;
+  const size = `${counted(operations.length)}, ${countUnknown(operations)} of unknown outcome${begun}`;
   const effort = `${stepsUsed} search steps`;
   switch (verdict) {
     case 'linearizable':
@@ -45,7 +49,14 @@ export function textReport(judged: Judged): string[] {
 /** `prefix` is the counterexample's part of the history as it was known when it ended. */
 export function jsonReport(judged: Judged): object {
   const { file, model, format, operations, stepsUsed, verdict, prefix } = judged;
-  const common = { file, model, format, operations: operations.length, unknownOperations: countUnknown(operations) };
+  const common = {
+    file,
+    model,
+    format,
+    initial: judged.initial,
+    operations: operations.length,
+    unknownOperations: countUnknown(operations),
+  };
   switch (verdict) {
     case 'linearizable':
       return { linearizable: true, ...common, stepsUsed };
@@ -74,7 +85,7 @@ function counterexampleJson(judged: Judged, prefix: IllegalPrefix<unknown>): obj
   };
   return {
     key: judged.key ?? null,
-    positions: positionWord(judged),
+    positions: judged.positions,
     shortest,
     endsAt: endSeq,
     operations: indices.map(described),
@@ -94,7 +105,7 @@ function counterexample(judged: Judged, prefix: IllegalPrefix<unknown>): string[
   const { lines, hidden } = timeline(bars);
   return [
     `  ${whose}${what}`,
-    `  has ${counted(indices.length)} and ends at ${positionWord(judged)} ${endSeq}${rest}:`,
+    `  has ${counted(indices.length)} and ends at ${judged.positions} ${endSeq}${rest}:`,
     '',
     ...lines.map((line) => `  ${line}`),
     '',
@@ -143,14 +154,10 @@ function placesOf(order: readonly number[]): Map<number, number> {
   return new Map(order.map((index, at) => [index, at + 1]));
 }
 
-function positionWord({ format }: Judged): string {
-  return format === 'firedrill' ? 'position' : 'line';
-}
-
 function placeText(judged: Judged, index: number, endSeq: number): string {
   const operation = asOf(judged.operations[index]!, endSeq);
   const { process, callSeq, returnSeq } = operation;
-  const word = positionWord(judged);
+  const word = judged.positions;
   const end = Number.isFinite(returnSeq) ? `answered at ${word} ${returnSeq}` : 'not answered by then';
   return `${cut(judged.words.operation(operation))}  (client ${process}, called at ${word} ${callSeq}, ${end})`;
 }

@@ -7,6 +7,8 @@ import type {
 } from '../../histories/formats/history-record.ts';
 import type { LogHead } from '../../histories/models/append-log.ts';
 import type { KvValue } from '../../histories/models/kv.ts';
+import type { Registers, Transaction } from '../../histories/models/multi-register.ts';
+import type { MutexInput } from '../../histories/models/mutex.ts';
 import type { RegisterValue } from '../../histories/models/register.ts';
 
 /** How a history of a model is told. */
@@ -28,13 +30,31 @@ export const REGISTER_WORDS: Words<
       case 'read':
         return `read -> ${output?.kind === 'value' ? (output.value ?? 'nil') : '?'}`;
       case 'write':
-        return `write ${input.value}${output === undefined ? ' -> ?' : ''}`;
+        return `write ${input.value ?? 'nil'}${output === undefined ? ' -> ?' : ''}`;
       case 'cas':
-        return `cas ${input.from} to ${input.to} -> ${comparedText(output)}`;
+        return `cas ${input.from ?? 'nil'} to ${input.to ?? 'nil'} -> ${comparedText(output)}`;
     }
   },
   subject: 'the register',
   state: (state) => String(state ?? 'nil'),
+};
+
+export const MULTI_REGISTER_WORDS: Words<Registers, Transaction, readonly RegisterValue[]> = {
+  operation: ({ input, output }) =>
+    input.accesses
+      .map(({ kind, register, value }, at) => {
+        if (kind === 'write') return `write ${register} ${value ?? 'nil'}`;
+        return `read ${register} -> ${output === undefined ? '?' : (output[at] ?? 'nil')}`;
+      })
+      .join(', '),
+  subject: 'the store',
+  state: (state) => state.map(([name, value]) => `${name} ${value ?? 'nil'}`).join(', ') || 'what it held at first',
+};
+
+export const MUTEX_WORDS: Words<boolean, MutexInput, 'done'> = {
+  operation: ({ input, output }) => `${input.kind}${output === undefined ? ' -> ?' : ''}`,
+  subject: 'the mutex',
+  state: (held) => (held ? 'a lock' : 'no lock'),
 };
 
 export const KV_WORDS: Words<KvValue, KvOperation['input'], NonNullable<KvOperation['output']>> = {

@@ -19,7 +19,7 @@ export interface ScenarioPages {
   page(id: string): ScenarioPage | null;
 }
 
-/** The scenario files that come with firedrill. Throws a `ScenarioError` with the mistakes of all files. */
+/** The scenario files that come with firedrill. Throws an `InputError` with the mistakes of all files. */
 export function ownPages(): ScenarioPages {
   const scenarios = loadScenarios(SCENARIO_ROOT, knownNames());
   return {

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { GateBaseline } from '../../campaign/gate/evidence.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
+import { readText } from '../../input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportTotals } from '../../report/model.ts';
-import { readUserFile, type Versions } from '../bundles/bundle.ts';
+import type { Versions } from '../bundles/bundle.ts';
 
 /** Version of the attestation's form. */
 export const ATTESTATION_VERSION = 1;
@@ -88,7 +89,7 @@ const ACCEPTED = 'name the attestation.json of a gate that opened, or leave out 
 
 /** Reads an attestation. Throws a `UserError` for another document, or one whose hash does not match. */
 export function readAttestation(path: string): Attestation {
-  const text = readUserFile(path, 'attestation');
+  const text = readText(path, 'attestation');
   let value: unknown;
   try {
     value = JSON.parse(text);

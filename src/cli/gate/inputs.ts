@@ -1,7 +1,7 @@
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { readPolicy } from '../../campaign/gate/read-policy.ts';
 import { ENGINE_MARKS } from '../../campaign/marks.ts';
-import { readUserFile } from '../bundles/bundle.ts';
+import { readText } from '../../input/text.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { ScenarioSource } from '../scenarios/scenario-source.ts';
 import { type Attestation, sha256 } from './attestation.ts';
@@ -22,7 +22,7 @@ export async function readGateInputs(
   { policy: file, configFrom }: Pick<GateOptions, 'policy' | 'configFrom'>,
   { source, entries }: ReportContext,
 ): Promise<GateInputs> {
-  const text = readUserFile(file, 'policy');
+  const text = readText(file, 'policy');
   const all = [...entries.values()];
   const policy = readPolicy(text, file, {
     systems: [...new Set(all.map(({ system }) => system))],
@@ -35,6 +35,6 @@ export async function readGateInputs(
   const config =
     configFrom === null
       ? null
-      : (await import('./config.ts')).readGateConfig(readUserFile(configFrom, 'configuration'), configFrom);
+      : (await import('./config.ts')).readGateConfig(readText(configFrom, 'configuration'), configFrom);
   return { policy, cited: { file, name: policy.name, sha256: sha256(text) }, config, source };
 }

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isRecord, parseJson } from '../../input/json.ts';
+import { readText } from '../../input/text.ts';
 import { type Form, formOfSchema, runDocumentForm } from '../../plan/document-form.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { REPORT_VERSION } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { RUNS_VERSION, type RunReport } from '../../report/run-report.ts';
-import { readUserFile } from '../bundles/bundle.ts';
 
 /** What a file to be reported turned out to be. */
 export type ReportSource =
@@ -31,7 +32,7 @@ function checkForm(form: Form, value: unknown, file: string, place: string, reme
 
 /** Tells the JSON documents of firedrill apart. Throws a `UserError` for any other file. */
 export function readReportSource(path: string): ReportSource {
-  const value = parseJson(path, 'report source');
+  const value = readJson(path, 'report source');
   if (isRecord(value)) {
     if (Array.isArray(value['runs']) && isRecord(value['totals']) && value['format'] === undefined) {
       // Documents from before the version was named have the first one's form.
@@ -68,7 +69,7 @@ function readRun(path: string, run: unknown, index: number): RunReport {
 
 /** The kill table of `firedrill mutants --json`. */
 export function readMutants(path: string): readonly MutantFate[] {
-  const value = parseJson(path, 'kill table');
+  const value = readJson(path, 'kill table');
   const rows = isRecord(value) ? value['mutants'] : null;
   const remedy = 'name what firedrill mutants --json printed';
   if (!Array.isArray(rows)) throw new UserError(`${path} is no kill table`, remedy);
@@ -77,15 +78,6 @@ export function readMutants(path: string): readonly MutantFate[] {
   return rows as unknown as readonly MutantFate[];
 }
 
-function parseJson(path: string, what: string): unknown {
-  const text = readUserFile(path, what);
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new UserError(`${path} is not JSON`, 'hand in the whole document, unchanged');
-  }
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+function readJson(path: string, what: string): unknown {
+  return parseJson(readText(path, what), path).value;
 }

@@ -20,7 +20,7 @@ const SWARM: ScenarioEntry = {
   healsAlone: true,
 };
 
-/** The scenario files that come with firedrill, sorted by id. Throws a `ScenarioError` with the mistakes of all files. */
+/** The scenario files that come with firedrill, sorted by id. Throws an `InputError` with the mistakes of all files. */
 export function ownScenarios(): ScenarioSource {
   const scenarios = loadScenarios(SCENARIO_ROOT, knownNames());
   return {

@@ -1,7 +1,7 @@
+import { readText } from '../../input/text.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readPlanScenario } from '../../scenarios/format/plan-scenario.ts';
-import { readUserFile } from '../bundles/bundle.ts';
 import { checkPlanNames } from './known-names.ts';
 import type { Selection } from './select.ts';
 
@@ -20,7 +20,7 @@ export function scenarioPathPlans({ scenarios, seeds, variant, system, profiles 
     );
   }
   return scenarios.map((path) => {
-    const plan = readPlanScenario(readUserFile(path, 'scenario'), path);
+    const plan = readPlanScenario(readText(path, 'scenario'), path);
     checkPlanNames(plan, path);
     return plan;
   });

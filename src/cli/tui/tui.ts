@@ -1,9 +1,10 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { readText } from '../../input/text.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Recording } from '../../tui/recording/recording.ts';
 import type { Session } from '../../tui/view.ts';
-import { readBundle, readPlanFile, readUserFile } from '../bundles/bundle.ts';
+import { readBundle, readPlanFile } from '../bundles/bundle.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -144,7 +145,7 @@ async function wantedOf(options: TuiOptions, engine: Engine): Promise<Wanted> {
 
 /** A bundle, or a plan alone: a bundle has an `expected`. */
 function fileWanted(path: string): Wanted {
-  const text = readUserFile(path, 'bundle or plan');
+  const text = readText(path, 'bundle or plan');
   if (/^\s*\{[^{]*"firedrill"\s*:/.test(text)) {
     const { plan, expected } = readBundle(path);
     checkPlanNames(plan, `${path}: plan`);

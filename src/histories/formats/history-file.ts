@@ -1,71 +1,62 @@
 /** Reads a recorded history of any format: the first line that is not blank says which one it is. */
 
-import { jepsenReader } from './history-jepsen.ts';
+import { jepsenEdnReader, jepsenLinesReader } from './history-jepsen.ts';
 import { jsonReader } from './history-json.ts';
-import { kvTextReader } from './history-kv-text.ts';
-import { fault, type HistoryFault, type HistoryReader, quote, type RecordedHistory } from './history-record.ts';
+import { fault, type HistoryReader, type Reading, type RecordedHistory, type Report } from './history-record.ts';
 
 /** What is wrong with a history: `line` counts from 1 and is 0 when the whole text is meant. */
-export interface HistoryError {
-  readonly kind: 'malformed';
+export interface HistoryMistake {
   readonly line: number;
-  /** The line as it stands, shortened and quoted; empty for the whole text. */
-  readonly text: string;
+  readonly column: number;
   readonly problem: string;
   readonly remedy: string;
 }
 
-/** Takes the lines of a file one after the other. After the first error it takes no more. */
-export class HistoryFile {
-  private reader: HistoryReader | undefined;
-  private lineNumber = 0;
+/** A file with more mistakes is something else than a history. */
+const MISTAKES_MAX = 100;
 
-  /** The next line, without its line feed. */
-  line(text: string): HistoryError | undefined {
-    this.lineNumber += 1;
-    const content = text.trimEnd();
-    if (content === '') return undefined;
-    this.reader ??= readerFor(content);
-    if (this.reader === undefined) return this.malformed(UNKNOWN_FORMAT, content);
-    const found = this.reader.line(content, this.lineNumber);
-    return found === undefined ? undefined : this.malformed(found, content);
+/** Reads a history line by line, so that its text need not fit into memory. */
+export function readHistory(
+  lines: Iterable<string>,
+  reading: Reading = { failedCas: 'no-effect' },
+): RecordedHistory | { readonly kind: 'malformed'; readonly mistakes: readonly HistoryMistake[] } {
+  const mistakes: HistoryMistake[] = [];
+  let number = 0;
+  const report: Report = (found) => {
+    if (found === undefined || mistakes.length >= MISTAKES_MAX) return;
+    mistakes.push({
+      line: found.line ?? number,
+      column: found.column ?? 1,
+      problem: found.problem,
+      remedy: found.remedy,
+    });
+  };
+  let reader: HistoryReader | undefined;
+  for (const line of lines) {
+    number += 1;
+    const content = line.trimEnd();
+    if (content === '') continue;
+    reader ??= readerFor(content.trimStart(), reading, report);
+    reader.line(content, number);
+    if (mistakes.length >= MISTAKES_MAX) break;
   }
-
-  end(): RecordedHistory | HistoryError {
-    const history = this.reader?.end();
-    if (history?.kind === 'fault') return this.malformed({ line: 0, ...history }, '');
-    if (history === undefined || history.operations.length === 0) {
-      const remedy = 'give a history with at least one operation that completed or may have taken effect';
-      return this.malformed({ ...fault('no operation to judge', remedy), line: 0 }, '');
-    }
-    return history;
+  number = 0;
+  const history = reader?.end();
+  if (mistakes.length === 0) {
+    if (history !== undefined && history.operations.length > 0) return history;
+    report(
+      fault(
+        'no operation to judge',
+        'give a history with at least one operation that completed or may have taken effect',
+      ),
+    );
   }
-
-  private malformed({ problem, remedy, line }: HistoryFault, content: string): HistoryError {
-    const at = line ?? this.lineNumber;
-    return { kind: 'malformed', line: at, text: at === 0 || content === '' ? '' : quote(content), problem, remedy };
-  }
+  return { kind: 'malformed', mistakes: mistakes.sort((a, b) => a.line - b.line || a.column - b.column) };
 }
 
-const UNKNOWN_FORMAT = fault(
-  'no history that we know begins like this line',
-  "a Jepsen log begins with 'INFO  jepsen.util', a key-value history with '{:process', ours with " +
-    '{"format":"firedrill-history",...} (docs/histories.md)',
-);
-
-function readerFor(line: string): HistoryReader | undefined {
-  if (/^INFO\s/.test(line)) return jepsenReader();
-  if (/^\{\s*:/.test(line)) return kvTextReader();
-  if (/^\s*\{\s*("|$)/.test(line)) return jsonReader();
-  return undefined;
-}
-
-/** Reads a history that is in memory as text. */
-export function readHistory(text: string): RecordedHistory | HistoryError {
-  const file = new HistoryFile();
-  for (const line of text.split('\n')) {
-    const error = file.line(line);
-    if (error !== undefined) return error;
-  }
-  return file.end();
+function readerFor(line: string, reading: Reading, report: Report): HistoryReader {
+  if (/^\{\s*("|$)/.test(line)) return jsonReader(report);
+  return /^[[(]?\s*($|;|(#[\w.]+\s*)?\{)/.test(line)
+    ? jepsenEdnReader(reading, report)
+    : jepsenLinesReader(reading, report);
 }

@@ -140,7 +140,7 @@ function isRegisterValue(value: unknown): value is RegisterValue {
 
 /** `+ 0` turns -0 into 0: the same value. */
 function unsigned(value: RegisterValue): RegisterValue {
-  return value === null ? null : value + 0;
+  return typeof value === 'number' ? value + 0 : value;
 }
 
 function wrong(field: string, value: unknown, remedy: string): HistoryFault {

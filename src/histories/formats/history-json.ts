@@ -9,15 +9,14 @@ import { isRecord, type JsonRecord, readKv, readLog, readRegister } from './hist
 import {
   byCall,
   fault,
-  HISTORY_MODELS,
   type HistoryFault,
-  type HistoryModel,
   type HistoryReader,
   type KvOperation,
   type LogOperation,
   quote,
   type RecordedHistory,
   type RegisterOperation,
+  type Report,
 } from './history-record.ts';
 
 /** The value of `format` in the header. */
@@ -26,15 +25,31 @@ export const HISTORY_VERSION = 1;
 /** Characters of a history that is one document; a larger one has to be lines. */
 const DOCUMENT_LENGTH_MAX = 64 * 1024 * 1024;
 
+const HISTORY_MODELS = ['register', 'kv', 'log'] as const;
+
 type Any = RegisterOperation | KvOperation | LogOperation;
 
-export function jsonReader(): HistoryReader {
+export function jsonReader(report: Report): HistoryReader {
   const reading = new JsonHistory();
-  return { line: (text, number) => reading.line(text, number), end: () => reading.end() };
+  let headless = false;
+  return {
+    line: (text, number) => {
+      if (headless) return;
+      const found = reading.line(text, number);
+      headless = found !== undefined && reading.model === undefined;
+      report(found);
+    },
+    end: () => {
+      const read = headless ? undefined : reading.end();
+      if (read?.kind !== 'fault') return read;
+      report(read);
+      return undefined;
+    },
+  };
 }
 
 class JsonHistory {
-  private model: HistoryModel | undefined;
+  model: (typeof HISTORY_MODELS)[number] | undefined;
   /** Lines of a document that is not complete yet. */
   private document: string[] | undefined;
   private documentLength = 0;
@@ -43,12 +58,12 @@ class JsonHistory {
 
   line(text: string, number: number): HistoryFault | undefined {
     if (this.model !== undefined) return this.operationLine(text);
-    if (this.document !== undefined) return this.keep(text);
+    if (this.document !== undefined) return this.keep(text, number);
     const first = parsed(text);
     // A document that is spread over lines begins with a line that is none by itself.
     if (first === undefined) {
-      this.document = new Array(number - 1).fill('');
-      return this.keep(text);
+      this.document = [];
+      return this.keep(text, number);
     }
     return this.header(first);
   }
@@ -63,7 +78,7 @@ class JsonHistory {
     }
     const { operations } = this;
     operations.sort(byCall);
-    const common = { kind: 'history', format: 'firedrill' } as const;
+    const common = { kind: 'history', format: 'firedrill', positions: 'position' } as const;
     switch (this.model) {
       case 'register':
         return { ...common, model: 'register', operations: operations as RegisterOperation[] };
@@ -79,8 +94,8 @@ class JsonHistory {
     }
   }
 
-  private keep(text: string): HistoryFault | undefined {
-    this.document!.push(text);
+  private keep(text: string, number: number): HistoryFault | undefined {
+    this.document![number - 1] = text;
     this.documentLength += text.length + 1;
     return this.documentLength <= DOCUMENT_LENGTH_MAX
       ? undefined

@@ -1,7 +1,9 @@
 /** What readers of recorded histories share: what they give, and how they say what is wrong. */
 import type { AppendLogInput, LogHead } from '../models/append-log.ts';
 import type { KvInput, KvOutput, KvValue } from '../models/kv.ts';
-import type { RegisterInput, RegisterOutput } from '../models/register.ts';
+import type { Transaction } from '../models/multi-register.ts';
+import type { MutexInput } from '../models/mutex.ts';
+import type { RegisterInput, RegisterOutput, RegisterValue } from '../models/register.ts';
 import type { Operation } from '../sequential-model.ts';
 
 /** An operation that remembers which process (or client) ran it. */
@@ -13,24 +15,38 @@ export interface RecordedOperation<Input, Output> extends Operation<Input, Outpu
 export type LogInput = AppendLogInput<number> & { readonly key: string };
 
 /** The models of recorded histories. */
-export const HISTORY_MODELS = ['register', 'kv', 'log'] as const;
-export type HistoryModel = (typeof HISTORY_MODELS)[number];
+export type HistoryModel = RecordedHistory['model'];
+
+/** What a file cannot say about itself. */
+export interface Reading {
+  /** What `:fail` of a compare-and-set means: only that it had no effect, or that it found another value. */
+  readonly failedCas: 'no-effect' | 'compared';
+}
 
 /** The forms in which histories are recorded; docs/histories.md describes them. */
-export type HistoryFormat = 'jepsen' | 'kv-text' | 'firedrill';
+export type HistoryFormat = 'jepsen' | 'edn' | 'kv-text' | 'firedrill';
 
 export type RegisterOperation = RecordedOperation<RegisterInput, RegisterOutput>;
 export type KvOperation = RecordedOperation<KvInput, KvOutput>;
 export type LogOperation = RecordedOperation<LogInput, LogHead>;
 
 /**
- * A history in call order. `callSeq` and `returnSeq` are line numbers in the recorded text formats (the first line is 1)
- * and the recorder's own numbers in ours.
+ * A history in call order. `callSeq` and `returnSeq` are line numbers where each event has a line of its own;
+ * otherwise positions: among the events, or the recorder's own numbers.
  */
-export type RecordedHistory = { readonly kind: 'history'; readonly format: HistoryFormat } & (
+export type RecordedHistory = {
+  readonly kind: 'history';
+  readonly format: HistoryFormat;
+  readonly positions: 'line' | 'position';
+} & (
   | { readonly model: 'register'; readonly operations: readonly RegisterOperation[] }
   | { readonly model: 'kv'; readonly operations: readonly KvOperation[]; readonly absent: KvValue }
   | { readonly model: 'log'; readonly operations: readonly LogOperation[] }
+  | { readonly model: 'mutex'; readonly operations: readonly RecordedOperation<MutexInput, 'done'>[] }
+  | {
+      readonly model: 'multi-register';
+      readonly operations: readonly RecordedOperation<Transaction, readonly RegisterValue[]>[];
+    }
 );
 
 /** What is wrong with a history and what to do; the line, where it is not the one just read. */
@@ -40,14 +56,18 @@ export interface HistoryFault {
   readonly remedy: string;
   /** 0: the whole history is meant. */
   readonly line?: number;
+  readonly column?: number;
 }
+
+/** Takes what a reader has found, if anything; reading goes on, so that all mistakes are told at once. */
+export type Report = (found: HistoryFault | undefined) => void;
 
 /** Reads one format, line by line, so that a history may be larger than memory holds as text. */
 export interface HistoryReader {
   /** Takes the next line without its end; `number` counts from 1. Blank lines are not handed in. */
-  line(text: string, number: number): HistoryFault | undefined;
-  /** After the last line. */
-  end(): RecordedHistory | HistoryFault;
+  line(text: string, number: number): void;
+  /** After the last line. What it gives counts only if nothing was reported. */
+  end(): RecordedHistory | undefined;
 }
 
 const TEXT_LENGTH_MAX = 120;
@@ -73,26 +93,4 @@ export function integer(text: string): number | undefined {
 /** The first of several operations by their calls, for `sort`. */
 export function byCall(a: Operation<unknown, unknown>, b: Operation<unknown, unknown>): number {
   return a.callSeq - b.callSeq;
-}
-
-/** A process that begins an operation while another one of its own is open. */
-export function stillOpen(process: number, name: string, line: number): HistoryFault {
-  return fault(
-    `process ${process} has not finished the :${name} of line ${line}`,
-    'a process runs one operation at a time: add the missing completion, or use another process number',
-  );
-}
-
-/** A completion that fits no open operation of its process. */
-export function notOpen(
-  process: number,
-  event: string,
-  name: string,
-  open: { readonly name: string; readonly line: number } | undefined,
-): HistoryFault {
-  const has = open === undefined ? 'no open operation' : `an open :${open.name} (line ${open.line})`;
-  return fault(
-    `:${event} of a :${name}, but process ${process} has ${has}`,
-    `add the ':invoke :${name}' line that this one completes, or remove it`,
-  );
 }

@@ -21,12 +21,19 @@ export type AppendLogOutput = LogHead;
 /** The stream's hash: the words after `eventId` was chained to (chain0, chain1). Pure, 32-bit integers. */
 export type ChainStep<EventId> = (chain0: number, chain1: number, eventId: EventId) => readonly [number, number];
 
+/** The chain of our own histories (docs/histories.md): its next words after the event `value`. */
+export function chainStep(chain0: number, chain1: number, value: number): readonly [number, number] {
+  const a = Math.imul(chain0 ^ value, 0x85ebca6b) ^ (chain1 >>> 13);
+  const b = (Math.imul(chain1 ^ (value << 7), 0xc2b2ae35) + a) | 0;
+  return [a | 0, b];
+}
+
 /** The head of a stream without events, when the system's chain starts at zero. */
 export const EMPTY_LOG_HEAD: LogHead = { length: 0, chain0: 0, chain1: 0 };
 
 /** The stream's specification; `initial` is where the recorded history begins. */
 export function appendLogModel<EventId>(
-  chainStep: ChainStep<EventId>,
+  chain: ChainStep<EventId>,
   initial: LogHead = EMPTY_LOG_HEAD,
 ): SequentialModel<LogHead, AppendLogInput<EventId>, AppendLogOutput> {
   return {
@@ -34,7 +41,7 @@ export function appendLogModel<EventId>(
     step: (state, input, output): Step<LogHead> => {
       switch (input.kind) {
         case 'append': {
-          const [chain0, chain1] = chainStep(state.chain0, state.chain1, input.eventId);
+          const [chain0, chain1] = chain(state.chain0, state.chain1, input.eventId);
           const after = { length: state.length + 1, chain0, chain1 };
           return { ok: output === undefined || equalHeads(after, output), state: after };
         }
@@ -43,6 +50,7 @@ export function appendLogModel<EventId>(
       }
     },
     stateKey: (state) => `${state.length} ${state.chain0} ${state.chain1}`,
+    observes: (input) => input.kind === 'read',
     // A stream never shrinks, and `state` itself does not fit: only an operation that saw it longer still can.
     hopeless: (state, input, output) =>
       input.kind === 'append' ? output.length <= state.length + 1 : output.length <= state.length,

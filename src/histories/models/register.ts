@@ -1,13 +1,15 @@
 /** A single register with read, write and compare-and-set, as in the Jepsen test of etcd. */
 import type { SequentialModel, Step } from '../sequential-model.ts';
 
-/** A register's content; null before the first write. */
-export type RegisterValue = number | null;
+/** A register's content; null before the first write. What is no integer stands as the text that the history has for it. */
+export type RegisterValue = number | string | null;
 
-export type RegisterInput =
+/** `key` says which of several independent registers. */
+export type RegisterInput = { readonly key?: string } & (
   | { readonly kind: 'read' }
-  | { readonly kind: 'write'; readonly value: number }
-  | { readonly kind: 'cas'; readonly from: number; readonly to: number };
+  | { readonly kind: 'write'; readonly value: RegisterValue }
+  | { readonly kind: 'cas'; readonly from: RegisterValue; readonly to: RegisterValue }
+);
 
 export type RegisterOutput =
   | { readonly kind: 'value'; readonly value: RegisterValue }
@@ -22,8 +24,21 @@ export function registerModel(
     init: () => initial,
     step: stepRegister,
     stateKey: (state) => (state === null ? 'nil' : state),
-    inputKey: registerInputKey,
+    partition: ({ key }) => key,
+    twinKey: (input, output) => (observes(input, output) ? undefined : `${registerInputKey(input)} ${output?.kind}`),
+    observes,
+    blind: (input) => input.kind === 'write',
+    hopeless: (state, input, output) => !stepRegister(state, input, output).ok,
+    overwrites: (input, output) => {
+      if (input.kind === 'read' || observes(input, output)) return undefined;
+      return input.kind === 'write' ? input.value : input.to;
+    },
   };
+}
+
+function observes(input: RegisterInput, output: RegisterOutput | undefined): boolean {
+  if (input.kind !== 'cas') return input.kind === 'read';
+  return input.from === input.to || (output?.kind === 'compared' && !output.swapped);
 }
 
 function stepRegister(

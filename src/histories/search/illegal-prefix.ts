@@ -55,7 +55,8 @@ export function shortestIllegalPrefix<State, Input, Output>(
     stepsUsed += result.stepsUsed;
     return { called, part, result };
   };
-  const { at, proven } = firstIllegal(returns.length, (candidate) => {
+  const suspect = returns.indexOf(operations[found.blocked]!.returnSeq);
+  const { at, proven } = firstIllegal(returns.length, suspect, (candidate) => {
     const { verdict } = judge(returns[candidate]!, returns[candidate]!).result;
     return verdict === 'unknown' ? undefined : verdict === 'illegal';
   });
@@ -132,10 +133,11 @@ function withoutIdleEnd<State, Input, Output>(
 
 /**
  * The first of `count` candidates that is illegal, as far as it can be told (`proven`). The last one is illegal, and so
- * is every one after an illegal one; a candidate without an answer is taken for legal.
+ * is every one after an illegal one; a candidate without an answer is taken for legal. `suspect` is asked first.
  */
 function firstIllegal(
   count: number,
+  suspect: number,
   isIllegal: (at: number) => boolean | undefined,
 ): { readonly at: number; readonly proven: boolean } {
   let legal = -1;
@@ -148,6 +150,7 @@ function firstIllegal(
     if (answer === undefined) proven = false;
     return answer === true;
   };
+  for (const at of [suspect, suspect - 1]) if (at > legal && at < illegal) ask(at);
   for (let stride = 1; legal + stride < illegal && !ask(legal + stride); stride *= 2);
   while (illegal - legal > 1) ask((legal + illegal) >>> 1);
   return { at: illegal, proven };

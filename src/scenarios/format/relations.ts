@@ -1,4 +1,4 @@
-import { suggestion } from './issues.ts';
+import { suggestion } from '../../input/issues.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 
 /** Names that stand elsewhere. What is left out is not checked. */

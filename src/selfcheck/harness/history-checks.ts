@@ -44,7 +44,7 @@ function withStaleRead(draw: Stream, history: readonly RegisterOperation[]): Reg
   const stale = draw.pick(reads.slice(1));
   return history.map((each, index) => {
     if (index !== stale || each.output?.kind !== 'value') return each;
-    return { ...each, output: { kind: 'value', value: (each.output.value ?? 1) - 1 } };
+    return { ...each, output: { kind: 'value', value: Number(each.output.value ?? 1) - 1 } };
   });
 }
 

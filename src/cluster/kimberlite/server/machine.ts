@@ -1,3 +1,4 @@
+import { chainStep } from '../../../histories/models/append-log.ts';
 import { OPERATION, type Prepare } from '../../storage/prepare.ts';
 import { RELEASE_OF_UPGRADES } from '../../vsr/releases.ts';
 import type { Rules } from '../../vsr/rules.ts';
@@ -49,13 +50,6 @@ export interface StreamState {
 /** A stream's key: tenant in the upper, stream in the lower 16 bits. */
 export function streamKey(tenant: number, streamNumber: number): number {
   return tenant * 65_536 + streamNumber;
-}
-
-/** The next value of a stream's chain after an event `value` (a word that identifies the event). */
-export function chainStep(chain0: number, chain1: number, value: number): readonly [number, number] {
-  const a = Math.imul(chain0 ^ value, 0x85ebca6b) ^ (chain1 >>> 13);
-  const b = (Math.imul(chain1 ^ (value << 7), 0xc2b2ae35) + a) | 0;
-  return [a | 0, b];
 }
 
 /**

@@ -1,4 +1,5 @@
-import { chainStep, type KimberliteMachine, type StreamState } from './machine.ts';
+import { chainStep } from '../../../histories/models/append-log.ts';
+import type { KimberliteMachine, StreamState } from './machine.ts';
 
 /** An op that waits to be projected; `key` is -1 where it changes no stream. */
 interface Waiting {

@@ -1,3 +1,4 @@
+import { chainStep } from '../../../histories/models/append-log.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { DOMAIN, mix2 } from '../../../sim/mix.ts';
 import { replyDigest } from '../../vsr/commit.ts';
@@ -6,7 +7,7 @@ import { VersionGate } from '../../vsr/properties/membership/version-gate.ts';
 import type { GroundTruth, Report } from '../../vsr/properties/property.ts';
 import { Fenced } from '../../vsr/properties/views/fenced.ts';
 import { EvidenceFirst } from '../judges/evidence-first.ts';
-import { chainStep, KIMBERLITE_OPERATION, releaseOfOperation } from '../server/machine.ts';
+import { KIMBERLITE_OPERATION, releaseOfOperation } from '../server/machine.ts';
 import type { Simulation } from './simulation.ts';
 
 /** Steps of the linearizability search at the end of a run; beyond them the answer is `unknown` (R21). */

@@ -1,19 +1,23 @@
 import type { z } from 'zod';
-import { nearest } from '../../plan/nearest.ts';
-import type { Diagnostic, Located } from './diagnostics.ts';
+import { nearest } from '../plan/nearest.ts';
+import type { Mistake } from './diagnostics.ts';
 
 type Issue = z.core.$ZodIssue;
 
-/** What the form found, as located mistakes: unknown keys first, because a mistyped key is missed elsewhere, too. */
-export function issueDiagnostics(issues: readonly Issue[], schema: z.ZodType, located: Located): Diagnostic[] {
+/** What the form found, as mistakes: unknown keys first, because a mistyped key is missed elsewhere, too. */
+export function formMistakes(issues: readonly Issue[], schema: z.ZodType): Mistake[] {
   const rank = (issue: Issue): number => (issue.code === 'unrecognized_keys' ? 0 : 1);
   const ordered = [...issues].sort((one, other) => rank(one) - rank(other));
-  return ordered.flatMap((issue) => {
-    if (issue.code !== 'unrecognized_keys') return [located.at(issue.path, problemOf(issue), remedyOf(issue))];
+  return ordered.flatMap((issue): Mistake[] => {
+    if (issue.code !== 'unrecognized_keys')
+      return [{ path: issue.path, problem: problemOf(issue), remedy: remedyOf(issue) }];
     const known = keysAt(schema, issue.path);
-    return issue.keys.map((key) =>
-      located.at([...issue.path, key], `key ${key} is not known here`, suggestion(key, known), true),
-    );
+    return issue.keys.map((key) => ({
+      path: [...issue.path, key],
+      problem: `key ${key} is not known here`,
+      remedy: suggestion(key, known),
+      atKey: true,
+    }));
   });
 }
 

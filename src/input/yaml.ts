@@ -1,0 +1,112 @@
+import {
+  Composer,
+  type CST,
+  type Document,
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  Lexer,
+  type Node,
+  Parser,
+} from 'yaml';
+import type { z } from 'zod';
+import { InputError, Located, MISTAKES_MAX, type Parsed, type Path, wholeFile } from './diagnostics.ts';
+import { formMistakes } from './issues.ts';
+
+/** The parser takes about a second for each MiB. */
+const LENGTH_MAX = 16 * 1024 * 1024;
+/** Deeper nesting is refused before the composer, which recurses, sees it. */
+const NESTING_MAX = 64;
+/** Values that all aliases of a file may stand for together. */
+const ALIASED_MAX = 50_000;
+
+/** Reads one document of YAML 1.2 as nodes. @throws InputError */
+export function parseYamlNodes(text: string, file: string): Parsed<Document> {
+  if (text.length > LENGTH_MAX) throw wholeFile(file, 'is larger than 16 MiB', 'split it');
+  const located: Located = new Located(file, text, (path, atKey) => offsetOf(document, path, atKey));
+  const composer = new Composer({ version: '1.2', stringKeys: true });
+  const [first, ...others] = composer.compose(tokens(text, located), true, text.length);
+  const document = first!;
+  const broken = [...document.errors, ...document.warnings]
+    .slice(0, MISTAKES_MAX)
+    .map(({ message, pos }) => located.atOffset(pos[0], `the YAML is broken: ${message}`, 'mend it there'));
+  const second = others.find(({ contents }) => !isScalar(contents) || contents.value !== null);
+  if (second !== undefined)
+    broken.push(located.atOffset(second.range[0], 'a second document begins', 'give each a file of its own'));
+  if (broken.length > 0) throw new InputError(broken);
+  checkAliases(document, located);
+  return { value: document, located };
+}
+
+/** The same as plain values. */
+export function parseYaml(text: string, file: string): Parsed {
+  const { value, located } = parseYamlNodes(text, file);
+  return { value: value.toJS({ maxAliasCount: -1 }), located };
+}
+
+/** The same in the form of `schema`. */
+export function readForm<S extends z.ZodType>(text: string, file: string, schema: S): Parsed<z.output<S>> {
+  const { value, located } = parseYaml(text, file);
+  const parsed = schema.safeParse(value, { reportInput: true });
+  if (!parsed.success) throw located.error(formMistakes(parsed.error.issues, schema));
+  return { value: parsed.data, located };
+}
+
+function* tokens(text: string, located: Located): Generator<CST.Token> {
+  const parser = new Parser();
+  for (const lexeme of new Lexer().lex(text)) {
+    yield* parser.next(lexeme);
+    if (parser.stack.length <= NESTING_MAX) continue;
+    throw new InputError([
+      located.atOffset(parser.offset, 'is nested too deeply', `nest at most ${NESTING_MAX} levels`),
+    ]);
+  }
+  yield* parser.end();
+}
+
+/** The library's own limit on aliases names no place, lets a value hold itself, and does not guard readers of nodes. */
+function checkAliases(document: Document, located: Located): void {
+  const sizes = new Map<string, number>();
+  let aliased = 0;
+  const sizeOf = (node: unknown): number => {
+    if (isPair(node)) return sizeOf(node.key) + sizeOf(node.value);
+    if (!isNode(node)) return 0;
+    if (isAlias(node)) {
+      const wrong = (problem: string, remedy: string) =>
+        new InputError([located.atOffset(node.range?.[0] ?? 0, problem, remedy)]);
+      const size = sizes.get(node.source);
+      if (size === undefined)
+        throw wrong(
+          `nothing has the anchor &${node.source} yet`,
+          'name it before it is used, or put the text in quotes',
+        );
+      aliased += size;
+      if (aliased > ALIASED_MAX)
+        throw wrong('uses anchors too often (a YAML bomb?)', `let aliases stand for at most ${ALIASED_MAX} values`);
+      return size;
+    }
+    if (node.anchor !== undefined) sizes.delete(node.anchor);
+    let size = 1;
+    if (isCollection(node)) for (const item of node.items) size += sizeOf(item);
+    if (node.anchor !== undefined) sizes.set(node.anchor, size);
+    return size;
+  };
+  sizeOf(document.contents);
+}
+
+function offsetOf(document: Document, path: Path, atKey: boolean): number {
+  let place: Node | null = document.contents;
+  for (const [depth, part] of path.entries()) {
+    const node: unknown = isAlias(place) ? place.resolve(document) : place;
+    const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && key.value === String(part)) : undefined;
+    const ofPair = atKey && depth === path.length - 1 ? pair?.key : (pair?.value ?? pair?.key);
+    const child: unknown = isSeq(node) ? node.items[Number(part)] : ofPair;
+    if (!isNode(child)) break;
+    place = child;
+  }
+  return place?.range?.[0] ?? 0;
+}
