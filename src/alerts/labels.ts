@@ -69,7 +69,7 @@ export function overlayLabels(base: Labels, over: readonly (readonly [string, st
   return labelsOf([...dropLabels(base, names), ...over]);
 }
 
-/** A readable form for messages: `{instance="n1", job="kimberlite"}`. */
+/** A readable form for messages: `{instance="n1", job="node"}`. */
 export function formatLabels(labels: Labels): string {
   return `{${labels.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(', ')}}`;
 }

@@ -6,6 +6,7 @@ import { MEMORY_BYTES_MAX_DEFAULT, MemoryBudget } from '../sim/memory.ts';
 import { isolateOne } from '../sim/network/partition.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
+import { noException } from './no-exception.ts';
 import type { Property, RunEvent } from './property.ts';
 import type { Subject } from './subject.ts';
 
@@ -81,7 +82,8 @@ export class Engine {
     this.memory = new MemoryBudget(world, plan.limits.memoryBytesMax ?? MEMORY_BYTES_MAX_DEFAULT);
     this.budget = new Budget(plan.budget ?? 'safety', surface);
     this.nemesis = new Nemesis(surface, plan.faults, this.budget);
-    this.properties.push(...subject.properties);
+    this.properties.push(noException(this.report.bind(this)), ...subject.properties);
+    world.onException = ({ id }, error) => this.tell({ kind: 'exception', host: id, error });
     this.nemesis.onFire = (fault) => this.tell({ kind: 'fault', fault });
     world.onMark = (mark, host) => {
       subject.onMark?.(mark, host);

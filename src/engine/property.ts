@@ -1,6 +1,7 @@
 import type { FaultPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
 import type { Us } from '../sim/time.ts';
+import type { AppliedEntry } from './look.ts';
 
 /** Where a property puts what it found. `site` is a literal of the source (R23). */
 export type Report = (property: string, site: string, args: Finding['args']) => void;
@@ -15,6 +16,11 @@ export interface Lack {
 /** What happens in a run of any system. From `prepared` on they are a rehearsal's, in the order in which they come. */
 export type RunEvent =
   | { readonly kind: 'fault'; readonly fault: FaultPlan }
+  /** A handler of the host's process has thrown; the process ends. */
+  | { readonly kind: 'exception'; readonly host: number; readonly error: unknown }
+  /** For screens and reports, so a system need tell these two only while the trace is recording. */
+  | { readonly kind: 'applied'; readonly host: number; readonly entry: AppliedEntry }
+  | { readonly kind: 'outcome-unknown'; readonly host: number }
   /** The scene is set, and the incident is still to come. */
   | { readonly kind: 'prepared' }
   /** The monitor has scraped its targets and evaluated its rules. */

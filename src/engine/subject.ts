@@ -4,26 +4,9 @@ import type { StopCause } from '../sim/host/journal.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
+import type { ClientLook, Look, Screen } from './look.ts';
 import type { IncidentLog, Operations } from './operations.ts';
 import type { Property } from './property.ts';
-
-/** Where a server stands, for screens and reports. */
-export interface Look {
-  /** One word: `normal`, `recovering`, ... */
-  readonly status: string;
-  readonly leads: boolean;
-  /** Number of the present leadership: a view, a term; 0 where nobody is elected. */
-  readonly term: number;
-  /** What it has, and how much of that is settled for good. */
-  readonly held: number;
-  readonly settled: number;
-}
-
-export interface ClientLook {
-  /** Number of the operation in flight; 0: none. */
-  readonly request: number;
-  readonly acknowledged: number;
-}
 
 /** What a system had before the cold restart. */
 export interface Remembered {
@@ -45,6 +28,7 @@ export interface Subject {
   readonly properties: readonly Property[];
   /** How long a healed system may take to come to rest. */
   readonly restUsMax: Us;
+  readonly screen?: Screen;
 
   /** Starts every process. */
   start(): void;
@@ -54,6 +38,7 @@ export interface Subject {
   probe(): void;
   /** What keeps these servers, or a client, from being at rest, in one line; '' when nothing does. */
   pending(servers: readonly number[]): string;
+  /** null while it does not run, or has not read its disk. */
   look(server: number): Look | null;
   lookAtClient(client: number): ClientLook | null;
   /** How many operations are settled for good. */

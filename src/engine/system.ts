@@ -27,8 +27,33 @@ export interface System {
   readonly guards: readonly string[];
   /** Bugs that can be planted in it, each with the property that must catch it. */
   readonly mutants: readonly { readonly id: string; readonly property: string }[];
+  /** What it means when one of its properties fails, by id. An id means the same in every system that has it. */
+  readonly meanings: Readonly<Record<string, string>>;
+  readonly shrinking?: Shrinking;
+  /** Begins to take down what the clients of one run call and are answered (`--history`). */
+  history?(): History;
   /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
   build(engine: Engine, options: BuildOptions): Subject;
+}
+
+/** What only a system knows of how its plans get smaller (R26). */
+export interface Shrinking {
+  /** Plans in which less has to happen before its rare paths are reached, the boldest first. */
+  tighter?(plan: RunPlan): readonly RunPlan[];
+  /** The plan with plain settings. */
+  calmer?(plan: RunPlan): RunPlan;
+  /** Sets of replicas, each ascending, that would make a cluster without the others. */
+  fewerReplicas?(plan: RunPlan): readonly (readonly number[])[];
+  /** Kinds of messages whose `id1` counts one client's requests, and not the operations of all. */
+  readonly clientMessages?: readonly string[];
+}
+
+/** Model and operations as docs/histories.md has them. */
+export interface History {
+  readonly model: string;
+  /** Comes back to the system in {@link BuildOptions}. */
+  readonly observer: Observer;
+  operations(): readonly object[];
 }
 
 export interface BuildOptions {

@@ -99,6 +99,8 @@ export interface ReportGroup {
 export interface ReportRun {
   /** Unique in the report; usable in an address: `scenario-variant-profile-seed`, with the index in a campaign. */
   readonly id: string;
+  /** Missing in reports of former releases. */
+  readonly system?: string;
   readonly scenario: string;
   readonly variant: string;
   readonly profile: string;

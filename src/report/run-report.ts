@@ -18,6 +18,8 @@ export interface JudgedRun {
 
 /** One run in the JSON of `firedrill run`. Times are virtual microseconds, `wallMs` excepted. */
 export interface RunReport {
+  /** Missing in documents of former releases. */
+  readonly system?: string;
   readonly scenario: string;
   readonly variant: string;
   readonly profile: string;
@@ -52,6 +54,7 @@ export interface Totals {
 
 export function runReport({ result, expected, wallMs, bundle, again }: JudgedRun): RunReport {
   return {
+    system: result.plan.system,
     scenario: result.plan.scenario,
     variant: result.plan.variant,
     profile: result.plan.profile,

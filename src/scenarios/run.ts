@@ -1,4 +1,3 @@
-import type { KimberliteSubject } from '../cluster/kimberlite/subject/subject.ts';
 import { type Ending, runDrawn } from '../engine/drawn-run.ts';
 import { Engine } from '../engine/engine.ts';
 import type { Observer } from '../engine/system.ts';
@@ -45,8 +44,7 @@ export async function runPlan(plan: RunPlan, options: RunOptions): Promise<RunOu
   const decisions = decisionsOf(plan, options.recordDecisions ?? false);
   const engine = begin(limited, options, decisions);
   const watcher = options.watcher ?? null;
-  const simulation = engine.subject as KimberliteSubject;
-  watcher?.built(simulation);
+  watcher?.built(engine);
   const ending = plan.alerts === null ? runDrawn(engine) : runScenario(engine, watcher);
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(limited, engine, ending);
   return {

@@ -1,5 +1,5 @@
 import { type CommandTable, type OperatorCommand, readingInput } from '../cluster/host/command.ts';
-import type { Simulation } from '../cluster/kimberlite/subject/simulation.ts';
+import type { Engine } from '../engine/engine.ts';
 import type { CommandRecord } from '../plan/result.ts';
 import type { Monitor } from './rehearsal/monitor.ts';
 
@@ -8,8 +8,8 @@ import type { Monitor } from './rehearsal/monitor.ts';
  * not change anything, so that a watched run has the hash of an unwatched one.
  */
 export interface Watcher {
-  /** The simulation is built and nothing has run. */
-  built(simulation: Simulation): void;
+  /** The system is built and nothing has run. */
+  built(engine: Engine): void;
   /** A rehearsal has its monitoring. */
   monitored(monitor: Monitor): void;
   /** It has an operator, whose steps enter `steps` as they end. */

@@ -33,6 +33,8 @@ export interface WorldOptions {
   readonly rarities: boolean;
   /** Records what chance decides, or decides by a list (R26). */
   readonly decisions?: Decisions | null;
+  /** The unit under which hosts' journals have what processes log. */
+  readonly unit?: string;
   readonly link: LinkOptions;
   /** Priorities of hosts; null or absent: a fair world. */
   readonly scheduling?: SchedulingOptions | null;
@@ -57,6 +59,7 @@ export class World implements WorldCore {
   readonly queue: EventQueue;
   readonly machines: Machine[];
   readonly network: Network;
+  readonly unit: string;
   readonly topology: Topology;
   readonly logging: boolean;
   readonly rarities: boolean;
@@ -74,6 +77,8 @@ export class World implements WorldCore {
   onStart: ((machine: Machine) => void) | null;
   onStop: ((machine: Machine, cause: StopCause, isOwn: boolean) => void) | null;
   onAssertion: ((machine: Machine, error: ProcessAssertion) => void) | null;
+  /** A handler threw what is neither assertion nor exit. The process crashes, unless this throws, as it does at first. */
+  onException: (machine: Machine, error: unknown) => void;
   onLog: ((machine: Machine, line: JournalLine) => void) | null;
   /** Called when an injected fault really took effect, with its label. */
   onFault: ((label: string) => void) | null;
@@ -88,6 +93,7 @@ export class World implements WorldCore {
     this.ledger = parts.ledger();
     this.decisions = options.decisions ?? null;
     this.queue = parts.queue();
+    this.unit = options.unit ?? 'server';
     this.logging = options.logging;
     this.rarities = options.rarities;
     const unfair = options.scheduling ?? null;
@@ -103,6 +109,9 @@ export class World implements WorldCore {
     this.onStart = null;
     this.onStop = null;
     this.onAssertion = null;
+    this.onException = (_machine, error) => {
+      throw error;
+    };
     this.onLog = null;
     this.onFault = null;
     this.describe = (message) => message.kind;

@@ -1,8 +1,12 @@
-import { KIMBERLITE } from '../cluster/kimberlite/system.ts';
 import type { System } from '../engine/system.ts';
 
 /** Every system that can be simulated: a line each. */
-export const SYSTEMS: readonly System[] = [KIMBERLITE];
+export const SYSTEMS: readonly [System, ...System[]] = [
+  // The first is meant where none is named.
+  (await import('../cluster/kimberlite/system.ts')).KIMBERLITE,
+];
+
+export const FIRST_SYSTEM: System = SYSTEMS[0];
 
 export function systemOf(id: string): System {
   const found = SYSTEMS.find((system) => system.id === id);

@@ -2,6 +2,8 @@ import { expect, it } from 'vitest';
 import type { SeriesStore } from '../../src/alerts/series.ts';
 import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
+import type { KimberliteSubject } from '../../src/cluster/kimberlite/subject/subject.ts';
+import type { Engine } from '../../src/engine/engine.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
 import { loadScenarios } from '../../src/scenarios/format/load.ts';
@@ -26,8 +28,8 @@ it('a promoted standby leaves nothing of its former job behind', async () => {
   let simulation: Simulation | null = null;
   const looks: { promoted: boolean; series: string[] }[] = [];
   const watcher = {
-    built: (built: Simulation) => {
-      simulation = built;
+    built: (built: Engine) => {
+      simulation = built.subject as KimberliteSubject;
     },
     monitored: (monitor: Monitor) => {
       const tick = monitor.tick.bind(monitor);

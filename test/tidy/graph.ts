@@ -76,7 +76,7 @@ export function deadFiles(paths: readonly string[], imports: readonly Import[]):
 }
 
 const LAZY_ONLY =
-  /^(src\/(sim|cluster|faults|histories|checkers|alerts|shell|operator|scenarios|campaign|store|tui|selfcheck)\/|ink$|react$|better-sqlite3$|bullmq$)/;
+  /^(src\/(sim|cluster|faults|histories|engine|systems|alerts|shell|operator|scenarios|campaign|store|tui|selfcheck)\/|ink$|react$|better-sqlite3$|bullmq$)/;
 
 /** What the command loads before it has looked at its arguments: `cli` imports every layer lazily. */
 export function eagerImports(imports: readonly Import[]): Finding[] {

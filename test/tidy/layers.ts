@@ -62,7 +62,7 @@ export const LAYERS: readonly Row[] = [
   { layer: 'systems', values: ['cluster/<system>'], types: ['engine'] },
   { layer: 'scenarios', values: [...ABOVE_SCENARIOS, 'engine', 'operator', 'systems'] },
   { layer: 'store', values: ['plan'] },
-  { layer: 'report', values: ['plan'] },
+  { layer: 'report', values: ['plan', 'engine', 'systems'] },
   // Browser code: scripts/build.mjs bundles it, nothing in node imports it.
   { layer: 'page', values: [], types: ['report'] },
   {
@@ -70,7 +70,7 @@ export const LAYERS: readonly Row[] = [
     values: ['sim', 'plan', ...CLUSTER, 'faults', 'histories', 'cluster/<protocol>/properties', 'engine', 'scenarios'],
   },
   { layer: 'campaign', values: ['sim', 'plan', 'input', 'faults', 'systems', 'scenarios', 'store'] },
-  { layer: 'tui', values: ['plan', 'report'] },
+  { layer: 'tui', values: ['plan', 'report'], types: ['engine'] },
   {
     layer: 'cli',
     values: [

@@ -19,6 +19,13 @@ function layoutOf(servers: readonly string[]): StateLayout {
       { name: 'operator', kind: 'operator' },
       { name: 'monitor', kind: 'monitor' },
     ],
+    heads: { term: 'view', held: 'op', settled: 'commit' },
+    columns: [
+      { head: 'jrnl', width: 6, unit: 'per-mille' },
+      { head: 'disk', width: 5, unit: 'per-mille' },
+      { head: 'clock', width: 9, unit: 'tenth-ms' },
+    ],
+    words: ['-'],
     serverCount: servers.length,
     clientCount: 2,
     faultCount: 1,
@@ -73,7 +80,7 @@ export function smallRun(
     }
     const cells: [number, number][] = [
       [layout.server(host, 'process'), 1],
-      [layout.server(host, 'op'), event],
+      [layout.server(host, 'held'), event],
     ];
     if (event === 40) cells.push([layout.fault(0), 1], [layout.link(1, 0), 4]);
     writeEvents(writer, [{ rows, cells }]);

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Build } from './job.ts';
 
 /** Folders beside `campaign` whose code decides what a run does, and those that make plans of seeds. */
-const FOLDERS = ['sim', 'plan', 'cluster', 'faults', 'checkers', 'alerts', 'scenarios', 'campaign'] as const;
+const FOLDERS = ['sim', 'plan', 'cluster', 'faults', 'engine', 'alerts', 'scenarios', 'campaign'] as const;
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = ['package.json', 'scenarios/'] as const;
 

@@ -1,5 +1,6 @@
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
+import { systemOf } from '../../systems/registry.ts';
 import type { Search } from './search.ts';
 import { momentsOf } from './times.ts';
 
@@ -71,7 +72,7 @@ function tied({ faults }: RunPlan): number[] {
 
 /** Faults tied to operation `fromNth` or a later one strike `by` operations earlier. */
 function moved(plan: RunPlan, fromNth: number, by: number): RunPlan {
-  const { decisions, cluster } = plan;
+  const { decisions } = plan;
   const faults = plan.faults.map((fault): FaultPlan => {
     const { trigger } = fault;
     return isTied(trigger) && trigger.nth >= fromNth
@@ -79,14 +80,15 @@ function moved(plan: RunPlan, fromNth: number, by: number): RunPlan {
       : fault;
   });
   if (decisions === undefined) return { ...plan, faults };
-  const move = (decision: PlanDecision): PlanDecision => movedDecision(decision, fromNth, by, cluster.clientCount);
+  const move = (decision: PlanDecision): PlanDecision => movedDecision(decision, fromNth, by, plan);
   return { ...plan, faults, decisions: decisions.map(move) };
 }
 
 /** The second word of a packet's identity is a client's request number, or an op number (or one that grows as it does). */
-function movedDecision(decision: PlanDecision, fromNth: number, by: number, clients: number): PlanDecision {
+function movedDecision(decision: PlanDecision, fromNth: number, by: number, plan: RunPlan): PlanDecision {
   if (decision.kind !== 'packet') return decision;
-  const ofClient = decision.message === 'request' || decision.message === 'reply';
+  const ofClient = systemOf(plan.system).shrinking?.clientMessages?.includes(decision.message) === true;
+  const clients = plan.cluster.clientCount;
   const first = ofClient ? Math.floor(fromNth / clients) : fromNth;
   const less = ofClient ? Math.floor(by / clients) : by;
   // An op number runs ahead of acknowledgements, a request number of one client may lag: leave room of a few.

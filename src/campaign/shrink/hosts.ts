@@ -1,5 +1,6 @@
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, RunPlan, SchedulingPlan, Trigger } from '../../plan/plan.ts';
+import { systemOf } from '../../systems/registry.ts';
 
 /** New number of a host, or -1 when it is gone. */
 type Renumber = (host: number) => number;
@@ -10,7 +11,8 @@ type Renumber = (host: number) => number;
  */
 export function withClients(plan: RunPlan, clientCount: number): RunPlan {
   const { cluster } = plan;
-  const first = cluster.replicaCount + clientCount;
+  const hosts = systemOf(plan.system).hosts(plan);
+  const first = hosts.findIndex(({ role }) => role === 'client') + clientCount;
   const removed = cluster.clientCount - clientCount;
   const renumber = (host: number): number => (host < first ? host : host < first + removed ? -1 : host - removed);
   return renumbered({ ...plan, cluster: { ...cluster, clientCount } }, renumber);
@@ -25,13 +27,15 @@ export function withReplicas(plan: RunPlan, kept: readonly number[]): RunPlan {
 }
 
 function renumbered(plan: RunPlan, renumber: Renumber): RunPlan {
-  const { clock, decisions, scheduling } = plan;
+  const { clock, decisions, scheduling, perHost } = plan;
+  const hardware = perHost?.map((own) => ({ ...own, host: renumber(own.host) })).filter(({ host }) => host >= 0);
   const stays = (_value: number, host: number): boolean => renumber(host) >= 0;
   return {
     ...plan,
     clock: { wallOffsetUs: clock.wallOffsetUs.filter(stays), driftPpm: clock.driftPpm.filter(stays) },
     faults: plan.faults.flatMap((fault) => faultOf(fault, renumber)),
     ...(decisions === undefined ? {} : { decisions: decisions.flatMap((decision) => decisionOf(decision, renumber)) }),
+    ...(hardware === undefined ? {} : { perHost: hardware }),
     ...(scheduling === undefined ? {} : { scheduling: schedulingOf(scheduling, renumber) }),
   };
 }

@@ -1,4 +1,5 @@
 import type { RunPlan } from '../../plan/plan.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { withClients, withReplicas } from './hosts.ts';
 import type { Search } from './search.ts';
 
@@ -50,42 +51,22 @@ async function fewerClients(search: Search): Promise<void> {
   }
 }
 
-/** Rings that are tried instead of a larger one; below 8 slots a pipeline of 2 has no room beside a checkpoint. */
-const RING_SLOTS = [8, 12, 16, 24];
-
-/**
- * A shorter journal with its parts in the proportions that a drawn plan has: a failure that needs an entry to be
- * overwritten, or a replica to fall behind by a whole ring, then needs few operations.
- */
-export async function shorterRing(search: Search): Promise<void> {
-  for (const slots of RING_SLOTS) {
-    const { cluster } = search.best.plan;
-    if (slots >= cluster.journalSlots) return;
-    const pipelineMax = Math.min(cluster.pipelineMax, slots / 4);
-    for (const checkpointOps of [slots / 2, slots / 4]) {
-      const ring = { ...cluster, journalSlots: slots, checkpointOps, pipelineMax };
-      if (await search.simplify({ ...search.best.plan, cluster: ring })) return;
-    }
+/** The first of the system's tighter plans that fails alike. */
+export async function tighten(search: Search): Promise<void> {
+  const { plan } = search.best;
+  for (const tighter of systemOf(plan.system).shrinking?.tighter?.(plan) ?? []) {
+    if (await search.simplify(tighter)) return;
   }
 }
 
-/** Three replicas instead of five (R26, 4): any three of them, with the decisions that remain or with none. */
+/** Fewer replicas (R26, 4), with the decisions that remain or with none. */
 export async function reduceReplicas(search: Search): Promise<void> {
   const { plan } = search.best;
-  if (plan.cluster.replicaCount !== 5) return;
-  for (const kept of threeOfFive()) {
+  for (const kept of systemOf(plan.system).shrinking?.fewerReplicas?.(plan) ?? []) {
     const smaller = withReplicas(plan, kept);
     if (await search.improve(smaller)) return;
     if (smaller.decisions?.length && (await search.improve({ ...smaller, decisions: [] }))) return;
   }
-}
-
-function threeOfFive(): number[][] {
-  const sets: number[][] = [];
-  for (let a = 0; a < 3; a++) {
-    for (let b = a + 1; b < 4; b++) for (let c = b + 1; c < 5; c++) sets.push([a, b, c]);
-  }
-  return sets;
 }
 
 export function withWorkload(plan: RunPlan, changes: Partial<RunPlan['workload']>): RunPlan {

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { faultKind } from '../../faults/kinds.ts';
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { systemOf } from '../../systems/registry.ts';
 import type { Search } from './search.ts';
 
 /** One number of a plan: where it stands, what it may become, and how to put another in its place. */
@@ -208,10 +209,6 @@ function calmLoad(plan: RunPlan): RunPlan {
   return { ...plan, workload: { ...workload, readPer65536: 0, streamCount: 1, bodyBytesMax: workload.bodyBytesMin } };
 }
 
-/** Checkpoints early, so that a failure that needs one needs few operations; never below what a pipeline fills. */
 function calmCluster(plan: RunPlan): RunPlan {
-  const { cluster } = plan;
-  const checkpointOps = Math.min(cluster.checkpointOps, 8);
-  const pipelineMax = Math.min(cluster.pipelineMax, 4);
-  return { ...plan, cluster: { ...cluster, checkpointOps, pipelineMax } };
+  return systemOf(plan.system).shrinking?.calmer?.(plan) ?? plan;
 }

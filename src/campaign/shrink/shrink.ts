@@ -3,7 +3,7 @@ import type { RunPlanFunction } from '../worker-protocol.ts';
 import { moveToEarlierOperations } from './earlier.ts';
 import { type Failure, failureOf } from './failure.ts';
 import { dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
-import { reduceOperations, reduceReplicas, shorterRing } from './load.ts';
+import { reduceOperations, reduceReplicas, tighten } from './load.ts';
 import { type Neighbour, nearestPassing } from './neighbours.ts';
 import { LONG, tryOtherSeeds } from './reseed.ts';
 import { shrinkScalars } from './scalars.ts';
@@ -89,7 +89,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     await pass('decisions', () => reduceDecisions(search, partsMax));
     await pass('faults', () => reduceFaults(search));
     await pass('steps', () => reduceSteps(search));
-    await pass('ring', () => shorterRing(search));
+    await pass('sizes', () => tighten(search));
     await pass('operations', () => reduceOperations(search));
     if (search.best.counts.operations > HUGE) await otherSeeds(round, SEEDS_FEW);
     await pass('replicas', () => reduceReplicas(search));

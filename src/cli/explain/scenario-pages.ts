@@ -1,15 +1,16 @@
 import type { AlertRule } from '../../alerts/rule.ts';
 import { loadRuleSet } from '../../alerts/rule-file.ts';
-import { serverCount } from '../../cluster/kimberlite/hosts.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { durationText } from '../../report/duration.ts';
 import { propertyMeaning } from '../../report/findings.ts';
 import type { PageAlert, PageFault, PageLiteral, PageStep, ScenarioPage } from '../../report/scenario-page.ts';
+import { subjectOf } from '../../report/subject.ts';
 import { clusterOf } from '../../scenarios/format/expand.ts';
 import { readAlertRules, readSections, SCENARIO_ROOT } from '../../scenarios/format/files.ts';
 import { loadScenarios } from '../../scenarios/format/load.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from '../../scenarios/format/schema.ts';
 import { type Range, unitOfName, type Words } from '../../scenarios/format/units.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { traceHostName } from '../recording/host-names.ts';
 import { knownNames } from '../scenarios/known-names.ts';
 
@@ -38,7 +39,7 @@ function pageOf(scenario: Scenario): ScenarioPage {
   const must = signals?.must_fire ?? [];
   const may = signals?.may_fire ?? [];
   return {
-    subject: `Subject: firedrill's model of ${capital(system)}, profile ${scenario.profile ?? 'intended'}, anchored at 221c1b3; not the shipped binary (docs/fidelity.md).`,
+    subject: `Subject: ${subjectOf([{ system, profile: scenario.profile ?? 'intended' }])}.`,
     id,
     system,
     title: safe.title ?? title,
@@ -95,8 +96,10 @@ function targetText(scenario: Scenario, target: ScenarioFault['target']): string
   if (target.kind === 'role') return `${target.role}${target.index > 0 ? ` ${target.index}` : ''}`;
   const cluster = clusterOf(scenario);
   const name = (host: number): string =>
-    host === scenario.deployment?.joining ? 'new-node' : traceHostName({ cluster }, host);
-  const clientMin = serverCount(cluster);
+    host === scenario.deployment?.joining ? 'new-node' : traceHostName({ system: scenario.system, cluster }, host);
+  const clientMin = systemOf(scenario.system)
+    .hosts({ cluster })
+    .findIndex(({ role }) => role === 'client');
   const servers = target.hosts.filter((host) => host < clientMin).map(name);
   return [...servers, ...rowText(target.hosts.filter((host) => host >= clientMin).map(name))].join(', ');
 }
@@ -199,8 +202,4 @@ function provenOf(scenario: Scenario, safe: ScenarioVariant): string[] {
       ? []
       : [`with these protections of the product switched off: ${(safe.guards_off ?? []).join(', ')}`]),
   ];
-}
-
-function capital(text: string): string {
-  return text.slice(0, 1).toUpperCase() + text.slice(1);
 }

@@ -3,6 +3,7 @@ import { type RareMark, rareMarks } from '../../campaign/marks.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { TriagedSignature } from '../../campaign/triage.ts';
+import { subjectOf } from '../../report/subject.ts';
 import type { CampaignRecord } from '../../store/rows.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { ScenarioEntry } from '../scenarios/scenario-source.ts';
@@ -75,7 +76,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const drawn = spec.scenarios.includes(DRAWN);
   return {
-    subject: subjectOf(spec.profile),
+    subject: subjectOf([spec]),
     campaign: { id: record.id, db: parts.db, state: parts.state, engine: parts.engine, jobs: parts.jobs, ...spec },
     summary,
     features: parts.features,
@@ -88,14 +89,6 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     problems,
     exitCode: exitOf(summary, problems),
   };
-}
-
-/** R30: the first sentence of every report. */
-function subjectOf(profile: string): string {
-  return (
-    `firedrill's model of Kimberlite, profile ${profile}, anchored at 221c1b3; ` +
-    'not the shipped binary (docs/fidelity.md)'
-  );
 }
 
 const UNBOUND = ['crashed', 'hung', NONDETERMINISM, 'out-of-model'] as const;

@@ -9,7 +9,7 @@ import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import { type Commit, ownCommit, UNKNOWN_COMMIT } from '../fuzz/keep.ts';
-import { reportContext, subjectOf } from '../report/context.ts';
+import { reportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 import { checkFolder } from '../write-file.ts';
@@ -88,7 +88,7 @@ export async function gate(
   const verdict = reasons.length === 0 ? 'passed' : 'failed';
   const totals = ledger.totals();
   const attestation: Attested = {
-    subject: subjectOf(ledger.profiles()),
+    subject: ledger.assembly.subject(),
     verdict,
     reasons,
     exitCode,

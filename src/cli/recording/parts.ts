@@ -1,33 +1,45 @@
-import { serverCount } from '../../cluster/kimberlite/hosts.ts';
-import type { RunPlan } from '../../plan/plan.ts';
-import type { RecordedHost, RecordedParts } from '../../tui/recording/layout.ts';
-import { traceHostName } from './host-names.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { Column } from '../../engine/look.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { systemOf } from '../../systems/registry.ts';
+import type { RecordedParts } from '../../tui/recording/layout.ts';
 
-/** What a recording of a plan's run has to show. */
-export function partsOf(plan: RunPlan): RecordedParts {
-  const { replicaCount, clientCount } = plan.cluster;
-  const servers = serverCount(plan.cluster);
-  const hosts: RecordedHost[] = [];
-  for (let host = 0; host < servers + clientCount + 2; host++) {
-    const name = traceHostName(plan, host);
-    const rest = host - servers - clientCount;
-    const kind =
-      host < replicaCount
-        ? 'replica'
-        : host < servers
-          ? 'standby'
-          : rest < 0
-            ? 'client'
-            : rest === 0
-              ? 'operator'
-              : 'monitor';
-    hosts.push({ name, kind });
-  }
+/** What a recording of a run has to show. It holds on to nothing of the run's world. */
+export function partsOf(engine: Engine): RecordedParts {
+  const { plan, subject } = engine;
+  const hosts = systemOf(plan.system).hosts(plan);
   return {
-    hosts,
-    serverCount: servers,
-    clientCount,
+    hosts: hosts.map(({ name, role }) => ({ name, kind: role })),
+    heads: subject.screen?.heads ?? { term: 'term', held: 'held', settled: 'done' },
+    columns: columnsOf(engine).map(({ read: _, ...column }) => column),
+    words: ['-'],
+    serverCount: subject.servers.length,
+    clientCount: hosts.filter(({ role }) => role === 'client').length,
     faultCount: plan.faults.length,
     alertCount: plan.alerts?.rules.length ?? 0,
   };
+}
+
+/** The system's own columns, then those of any host. */
+export function columnsOf({ subject, world }: Engine): Column[] {
+  const ofHost = (read: (machine: Machine) => number) => (host: number) => read(world.machines[host] as Machine);
+  return [
+    ...(subject.screen?.columns ?? []),
+    {
+      head: 'disk',
+      width: 5,
+      unit: 'per-mille',
+      warnAbove: 900,
+      // The sum over a disk's files costs more than all the rest.
+      everyEvents: 64,
+      read: ofHost(({ disk }) => Math.floor((disk.usedBytes() * 1_000) / disk.capacityBytes)),
+    },
+    {
+      head: 'clock',
+      width: 9,
+      unit: 'tenth-ms',
+      warnAbove: 5_000,
+      read: ofHost(({ clock }) => Math.round(clock.offsetUs() / 100)),
+    },
+  ];
 }

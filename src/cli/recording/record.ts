@@ -4,25 +4,23 @@ import { explanation } from '../../report/findings.ts';
 import type { Chunk } from '../../tui/recording/chunk.ts';
 import { Recording } from '../../tui/recording/recording.ts';
 import { kindNumber } from '../../tui/recording/words.ts';
-import { Recorder } from './recorder.ts';
+import { Recorder, type RecorderOptions } from './recorder.ts';
 
-export interface RecordOptions {
+export interface RecordOptions extends Pick<RecorderOptions, 'bytesMax'> {
   /** The hash that a bundle promises; null where there is none. */
   readonly expectedHash: string | null;
   /** What the screen calls it; without one what {@link titleOf} says. */
   readonly title?: string;
-  /** Bytes that the recording may hold; its default where it is not given. */
-  readonly bytesMax?: number;
 }
 
 /** Runs a plan and records what the screen shows of it. The run's hash is the one that it has unwatched. */
 export async function recordRun(
   plan: RunPlan,
   runPlan: RunPlanFunction,
-  { expectedHash, title, bytesMax }: RecordOptions,
+  { expectedHash, title, ...options }: RecordOptions,
 ): Promise<Recording> {
-  const recorder = new Recorder(bytesMax);
-  const { result } = await runPlan(plan, { recording: true, observer: recorder.observer, watcher: recorder });
+  const recorder = new Recorder(options);
+  const { result } = await runPlan(plan, { recording: true, watcher: recorder });
   recorder.end();
   const { layout, writer } = recorder.made;
   const rows = rowsOfKind(writer.chunks, kindNumber('finding'));

@@ -1,5 +1,4 @@
-import type { Simulation } from '../../cluster/kimberlite/subject/simulation.ts';
-import type { Property } from '../../cluster/vsr/properties/property.ts';
+import type { Engine } from '../../engine/engine.ts';
 import { labelKey } from '../../faults/strike.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { findingText } from '../../report/findings.ts';
@@ -11,11 +10,10 @@ import { StateLayout } from '../../tui/recording/layout.ts';
 import type { RecordedFinding, TerminalLine } from '../../tui/recording/recording.ts';
 import { FAULT_WORDS, kindNumber } from '../../tui/recording/words.ts';
 import { RecordingWriter } from '../../tui/recording/writer.ts';
+import { AppliedLogs } from './applied-logs.ts';
 import { partsOf } from './parts.ts';
 import { StateSampler } from './sampler.ts';
 
-/** Client numbers of the protocol are life * 1024 + host. */
-const CLIENT_HOSTS = 1_024;
 const OPERATOR_MARK = 'operator:';
 const CAUSES: ReadonlySet<number> = new Set([RECORD.deliver, RECORD.disk]);
 
@@ -25,19 +23,26 @@ export function opOf(text: string): number {
   return at < 0 ? -1 : Number.parseInt(text.slice(at + 4), 10);
 }
 
+export interface RecorderOptions {
+  /** Bytes that the rows may hold; a default where it is not given. */
+  readonly bytesMax?: number;
+  /** Also keeps what only reports read, without a bound: the trace's own records, and what servers applied. */
+  readonly whole?: boolean;
+}
+
 /**
  * Records a run while it happens: each event's rows and what it changed. It stands in front of two methods of the world
  * that it watches (the step, and the trace's record), so that the simulator knows nothing of recordings.
  */
 export class Recorder implements Watcher {
-  readonly observer: Property;
+  readonly applied = new AppliedLogs();
   readonly findings: RecordedFinding[];
   readonly terminal: TerminalLine[];
-  private simulation: Simulation | null;
+  private engine: Engine | null;
   private monitor: Monitor | null;
   private steps: readonly CommandRecord[];
   private parts: { layout: StateLayout; writer: RecordingWriter; sampler: StateSampler } | null;
-  private readonly bytesMax: number | undefined;
+  private readonly options: RecorderOptions;
   private stepsSeen: number;
   private transitionsSeen: number;
   private faultIndex: Map<number, number>;
@@ -46,16 +51,14 @@ export class Recorder implements Watcher {
   /** What the commands of the step that goes on have printed. */
   private printed: string;
 
-  constructor(bytesMax?: number) {
-    const unknown = (client: number): void => this.made.sampler.unknown(client % CLIENT_HOSTS);
-    this.observer = { id: 'recorder', onUnknown: unknown, onEvicted: unknown };
+  constructor(options: RecorderOptions) {
     this.findings = [];
     this.terminal = [];
-    this.simulation = null;
+    this.engine = null;
     this.monitor = null;
     this.steps = [];
     this.parts = null;
-    this.bytesMax = bytesMax;
+    this.options = options;
     this.stepsSeen = 0;
     this.transitionsSeen = 0;
     this.faultIndex = new Map();
@@ -70,17 +73,25 @@ export class Recorder implements Watcher {
     return this.parts;
   }
 
-  built(simulation: Simulation): void {
-    const layout = new StateLayout(partsOf(simulation.plan));
-    const writer = new RecordingWriter(layout.cellCount, this.bytesMax);
-    const sampler = new StateSampler(simulation, layout, writer);
-    this.simulation = simulation;
+  built(engine: Engine): void {
+    const layout = new StateLayout(partsOf(engine));
+    const writer = new RecordingWriter(layout.cellCount, this.options.bytesMax);
+    const sampler = new StateSampler(engine, layout, writer);
+    this.engine = engine;
     this.parts = { layout, writer, sampler };
-    for (const [index, fault] of simulation.plan.faults.entries()) {
+    for (const [index, fault] of engine.plan.faults.entries()) {
       this.faultIndex.set(labelKey(fault) | 0, index);
       this.faultLabels.set(fault.label, index);
     }
-    this.standInFront(simulation, sampler);
+    engine.properties.push({
+      id: 'recorder',
+      onEvent: (event) => {
+        if (event.kind === 'outcome-unknown') sampler.unknown(event.host);
+        else if (event.kind === 'applied' && this.options.whole)
+          this.applied.add(event.host, event.entry, engine.world.nowUs);
+      },
+    });
+    this.standInFront(engine, sampler);
   }
 
   monitored(monitor: Monitor): void {
@@ -113,8 +124,12 @@ export class Recorder implements Watcher {
     this.close();
   }
 
-  private standInFront({ cluster: { world } }: Simulation, sampler: StateSampler): void {
-    world.trace.record = (atUs, kind, host, a, _b, c, text) => this.record(atUs, kind, host, a, c, text);
+  private standInFront({ world }: Engine, sampler: StateSampler): void {
+    const keep = this.options.whole ? world.trace.record.bind(world.trace) : null;
+    world.trace.record = (atUs, kind, host, a, b, c, text) => {
+      keep?.(atUs, kind, host, a, b, c, text);
+      this.record(atUs, kind, host, a, c, text);
+    };
     const step = world.step.bind(world);
     world.step = () => {
       // What has entered since the last step was done from outside: by the operator, or by the engine between phases.
@@ -140,7 +155,7 @@ export class Recorder implements Watcher {
 
   private record(atUs: number, kind: number, host: number, a: number, c: number, text: string): void {
     const { writer } = this.made;
-    const event = this.simulation?.cluster.world.trace.count ?? 0;
+    const event = this.engine?.world.trace.count ?? 0;
     if (kind === RECORD.mark && text.startsWith(OPERATOR_MARK)) {
       this.stepBegins(atUs, event, text.slice(OPERATOR_MARK.length));
       return;
@@ -168,7 +183,7 @@ export class Recorder implements Watcher {
   private stepBegins(atUs: number, event: number, step: string): void {
     this.close();
     const { writer } = this.made;
-    const found = this.simulation?.plan.operator?.steps.find(({ id }) => id === step);
+    const found = this.engine?.plan.operator?.steps.find(({ id }) => id === step);
     const on = found === undefined ? '' : ` on ${found.on}`;
     const row = { atUs, event, kind: RECORD.operator, host: -1, peer: -1, op: -1 };
     writer.row({ ...row, text: `step ${step} begins${on}` });
@@ -202,7 +217,7 @@ export class Recorder implements Watcher {
   private faultTurns(fault: number | undefined, begins: boolean): void {
     if (fault === undefined) return;
     const { layout, writer } = this.made;
-    const plan = this.simulation?.plan.faults[fault];
+    const plan = this.engine?.plan.faults[fault];
     const lasts = plan !== undefined && (plan.durationUs > 0 || plan.endsOn !== undefined);
     const word = !begins ? 'over' : lasts ? 'active' : 'struck';
     writer.set(layout.fault(fault), FAULT_WORDS.indexOf(word));
@@ -243,7 +258,7 @@ export class Recorder implements Watcher {
       const where = labels.map(([name, value]) => `${name}=${value}`).join(' ');
       const row = { atUs: nowUs, event: trace.count, kind: kindNumber('alert'), host: -1, peer: -1, op: -1 };
       writer.row({ ...row, text: `${id} ${alert}: ${from} -> ${to}${where === '' ? '' : ` (${where})`}` });
-      const rule = this.simulation?.plan.alerts?.rules.indexOf(id) ?? -1;
+      const rule = this.engine?.plan.alerts?.rules.indexOf(id) ?? -1;
       if (rule < 0) continue;
       for (const phase of ['pending', 'firing'] as const) {
         const cell = layout.alert(rule, phase);
@@ -254,7 +269,7 @@ export class Recorder implements Watcher {
   }
 
   private newFindings(): void {
-    const all = this.simulation?.findings ?? [];
+    const all = this.engine?.findings ?? [];
     while (this.findings.length < all.length) {
       const finding = all[this.findings.length];
       if (finding === undefined) return;
@@ -269,8 +284,8 @@ export class Recorder implements Watcher {
     }
   }
 
-  private world(): Simulation['cluster']['world'] {
-    if (this.simulation === null) throw new Error('the recorder watches no run yet');
-    return this.simulation.cluster.world;
+  private world(): Engine['world'] {
+    if (this.engine === null) throw new Error('the recorder watches no run yet');
+    return this.engine.world;
   }
 }

@@ -1,50 +1,49 @@
-import type { Simulation } from '../../cluster/kimberlite/subject/simulation.ts';
-import type { VsrClient } from '../../cluster/vsr/client.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { Column } from '../../engine/look.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Link } from '../../sim/network/link.ts';
 import type { StateLayout } from '../../tui/recording/layout.ts';
-import { FLAG, LINK_WORDS, PROCESS_WORDS, ROLE_WORDS, STATUS_WORDS } from '../../tui/recording/words.ts';
+import { FLAG, LINK_WORDS, PROCESS_WORDS } from '../../tui/recording/words.ts';
 import type { RecordingWriter } from '../../tui/recording/writer.ts';
+import { columnsOf } from './parts.ts';
 
-/** Events on a host between two looks at how full its disk is: the sum over its files costs more than all the rest. */
-const DISK_LOOK_EVENTS = 64;
-
-/** Reads the observable state of a simulation into the cells of a recording. It only ever reads. */
+/** Reads the observable state of a run into the cells of a recording. It only ever reads. */
 export class StateSampler {
   /** Links may have changed since the last look. */
   linksDirty: boolean;
-  private readonly simulation: Simulation;
+  private readonly engine: Engine;
   private readonly layout: StateLayout;
   private readonly writer: RecordingWriter;
   private readonly ordinary: Map<number, Pick<Link, 'latencyUsMean' | 'lossPer65536' | 'corruptPer65536'>>;
   /** When the first of the held links opens again. */
   private heldUntilUs: number;
   private readonly looks: number[];
-  private readonly clients: (VsrClient | null)[];
+  private readonly columns: readonly Column[];
+  /** By client: the life that was seen last, and what those before it were answered. */
+  private readonly lives: number[];
   private readonly answered: number[];
   private committed: number;
 
-  constructor(simulation: Simulation, layout: StateLayout, writer: RecordingWriter) {
+  constructor(engine: Engine, layout: StateLayout, writer: RecordingWriter) {
     this.linksDirty = true;
-    this.simulation = simulation;
+    this.engine = engine;
     this.layout = layout;
     this.writer = writer;
     this.ordinary = new Map();
     this.heldUntilUs = Number.POSITIVE_INFINITY;
-    this.looks = simulation.cluster.world.machines.map(() => 0);
-    this.clients = simulation.cluster.clients.map(() => null);
-    this.answered = simulation.cluster.clients.map(() => 0);
+    this.looks = engine.world.machines.map(() => 0);
+    this.columns = columnsOf(engine);
+    this.lives = [];
+    this.answered = [];
     this.committed = 0;
   }
 
   /** Everything, as after something whose reach is not known. */
   all(): void {
-    const { serverHosts, clientHosts } = this.simulation.cluster;
-    for (const host of serverHosts) {
-      this.looks[host] = 0;
-      this.server(host);
-    }
-    for (const host of clientHosts) this.client(host);
+    const { serverCount, clientCount } = this.layout.parts;
+    this.looks.fill(0);
+    for (let host = 0; host < serverCount; host++) this.server(host);
+    for (let index = 0; index < clientCount; index++) this.client(serverCount + index);
     this.links();
   }
 
@@ -64,56 +63,57 @@ export class StateSampler {
   }
 
   private server(host: number): void {
-    const { layout, writer, simulation } = this;
-    const { cluster } = simulation;
-    const machine = cluster.world.machines[host] as Machine;
-    const seen = cluster.observation(host);
+    const { layout, writer, engine } = this;
+    const machine = engine.world.machines[host] as Machine;
+    const look = machine.isUp ? engine.subject.look(host) : null;
     const base = layout.server(host, 'process');
     writer.set(base, PROCESS_WORDS.indexOf(processWord(machine)));
-    const status = machine.process === null ? '-' : seen === null ? 'starting' : (cluster.nodes[host]?.status ?? '-');
-    writer.set(base + 2, STATUS_WORDS.indexOf(status));
-    if (seen === null) writer.set(base + 1, ROLE_WORDS.indexOf('-'));
-    else {
-      const role = status === 'standby' || status === 'removed' ? status : seen.isPrimary ? 'primary' : 'backup';
-      writer.set(base + 1, ROLE_WORDS.indexOf(role));
-      writer.set(base + 3, seen.view);
-      writer.set(base + 4, seen.op);
-      writer.set(base + 5, seen.commit);
-      const { journalSlots } = simulation.plan.cluster;
-      writer.set(base + 6, Math.floor(((seen.op - seen.checkpointOp) * 1_000) / journalSlots));
-      if (seen.commit > this.committed) {
-        this.committed = seen.commit;
+    writer.set(base + 1, this.word(look === null ? '-' : (look.role ?? (look.leads ? 'primary' : 'backup'))));
+    writer.set(base + 2, this.word(look?.status ?? look?.phase ?? (machine.isUp ? 'starting' : '-')));
+    writer.set(base + 3, this.word(look?.phase ?? '-'));
+    if (look !== null) {
+      writer.set(base + 4, look.term);
+      writer.set(base + 5, look.held);
+      writer.set(base + 6, look.settled);
+      if (look.settled > this.committed) {
+        this.committed = look.settled;
         writer.flag(FLAG.commit);
       }
     }
     const looks = this.looks[host] as number;
     this.looks[host] = looks + 1;
-    if (looks % DISK_LOOK_EVENTS === 0) {
-      writer.set(base + 7, Math.floor((machine.disk.usedBytes() * 1_000) / machine.disk.capacityBytes));
+    for (const [index, column] of this.columns.entries()) {
+      const value = looks % (column.everyEvents ?? 1) === 0 ? column.read(host) : null;
+      if (value !== null) writer.set(layout.column(host, index), value);
     }
-    writer.set(base + 8, Math.round(machine.clock.offsetUs() / 100));
+  }
+
+  private word(word: string): number {
+    const { words } = this.layout.parts;
+    const known = words.indexOf(word);
+    return known >= 0 ? known : words.push(word) - 1;
   }
 
   private client(host: number): void {
-    const { layout, writer, simulation } = this;
+    const { layout, writer, engine } = this;
     const index = host - layout.parts.serverCount;
-    const machine = simulation.cluster.world.machines[host] as Machine;
-    const client = simulation.cluster.clients[index] ?? null;
+    const machine = engine.world.machines[host] as Machine;
+    const client = engine.subject.lookAtClient(host);
     const base = layout.client(index, 'process');
     writer.set(base, PROCESS_WORDS.indexOf(processWord(machine)));
     const running = machine.process === null ? null : client;
-    writer.set(base + 1, running?.inFlight?.request ?? 0);
+    writer.set(base + 1, running?.request ?? 0);
     if (client === null) return;
     // A client that was started again counts from 0: what its earlier lives were answered stays counted.
-    if (this.clients[index] !== client) {
-      this.clients[index] = client;
+    if (this.lives[index] !== machine.incarnation) {
+      this.lives[index] = machine.incarnation;
       this.answered[index] = writer.get(base + 2);
     }
     writer.set(base + 2, (this.answered[index] as number) + client.acknowledged);
   }
 
   private links(): void {
-    const { nowUs } = this.simulation.cluster.world;
+    const { nowUs } = this.engine.world;
     if (!this.linksDirty && nowUs < this.heldUntilUs) return;
     this.linksDirty = false;
     this.heldUntilUs = Number.POSITIVE_INFINITY;
@@ -124,7 +124,7 @@ export class StateSampler {
   }
 
   private link(from: number, to: number, nowUs: number): void {
-    const link = this.simulation.cluster.world.network.link(from, to);
+    const link = this.engine.world.network.link(from, to);
     const index = from * this.layout.parts.hosts.length + to;
     const ordinary = this.ordinary.get(index);
     if (ordinary === undefined) {

@@ -1,12 +1,14 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
-import { firstVoterCount, serverCount } from '../../cluster/kimberlite/hosts.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { TraceEntry, TraceHost, TraceModel, TraceSpan, TraceState } from '../../report/trace-model.ts';
 import { faultMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
-import { traceHostName } from './host-names.ts';
-import { StateWatch } from './state-watch.ts';
+import { systemOf } from '../../systems/registry.ts';
+import type { Chunk } from '../../tui/recording/chunk.ts';
+import type { ServerCell, StateLayout } from '../../tui/recording/layout.ts';
+import type { AppliedLogs } from './applied-logs.ts';
+import { Recorder } from './recorder.ts';
 import { traceLine } from './trace-lines.ts';
 import { traceMessages } from './trace-messages.ts';
 
@@ -14,23 +16,48 @@ import { traceMessages } from './trace-messages.ts';
 export interface TracedRun {
   readonly result: RunResult;
   readonly trace: TraceModel;
-  readonly watch: StateWatch;
+  readonly applied: AppliedLogs;
 }
 
 /** Runs a plan and keeps its whole trace. Watching changes nothing: the hash is that of any other run of the plan. */
 export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise<TracedRun> {
-  const heard: { watch: StateWatch | null } = { watch: null };
-  const { result, records } = await runPlan(plan, {
-    recording: true,
-    observer: (truth) => {
-      // The counterfactual of an excuse runs after the run itself and is not what is shown.
-      const watch = new StateWatch(truth);
-      heard.watch ??= watch;
-      return watch;
-    },
-  });
-  const watch = heard.watch ?? new StateWatch({ nowUs: () => 0 });
-  return { result, trace: traceModel(result, records, watch.states), watch };
+  const recorder = new Recorder({ whole: true, bytesMax: Infinity });
+  const { result, records } = await runPlan(plan, { recording: true, watcher: recorder });
+  recorder.end();
+  const { layout, writer } = recorder.made;
+  return { result, trace: traceModel(result, records, statesOf(layout, writer.chunks)), applied: recorder.applied };
+}
+
+/** How each server stood, whenever that changed. */
+function statesOf(layout: StateLayout, chunks: readonly Chunk[]): TraceState[] {
+  const { words, serverCount } = layout.parts;
+  const states: TraceState[] = [];
+  const cells = new Float64Array(layout.cellCount);
+  const moved = new Set<number>();
+  const hostOf = new Map<number, number>();
+  for (let host = 0; host < serverCount; host++) {
+    for (const name of ['role', 'phase', 'term', 'held', 'settled'] as const)
+      hostOf.set(layout.server(host, name), host);
+  }
+  const stateOf = (host: number, atUs: number): TraceState => {
+    const value = (name: ServerCell): number => cells[layout.server(host, name)] as number;
+    const status = value('phase') === 0 ? 'down' : (words[value('phase')] as TraceState['status']);
+    const isPrimary = words[value('role')] === 'primary';
+    return { atUs, host, status, isPrimary, view: value('term'), op: value('held'), commit: value('settled') };
+  };
+  const change = (cell: number, value: number): void => {
+    cells[cell] = value;
+    const host = hostOf.get(cell);
+    if (host !== undefined) moved.add(host);
+  };
+  for (const chunk of chunks) {
+    for (let row = chunk.firstRow; row < chunk.firstRow + chunk.rowCount; row++) {
+      chunk.changesAt(row, change);
+      for (const host of moved) states.push(stateOf(host, chunk.timeAt(row)));
+      if (moved.size > 0) moved.clear();
+    }
+  }
+  return states;
 }
 
 function traceModel(result: RunResult, records: readonly TraceRecord[], states: readonly TraceState[]): TraceModel {
@@ -52,17 +79,9 @@ function traceModel(result: RunResult, records: readonly TraceRecord[], states: 
 }
 
 function hostsOf(plan: RunPlan, entries: readonly TraceEntry[]): TraceHost[] {
-  const { cluster } = plan;
-  const most = entries.reduce((highest, { host }) => Math.max(highest, host), serverCount(cluster) - 1);
-  const servers = serverCount(cluster);
-  return Array.from({ length: most + 1 }, (_, host): TraceHost => {
-    const name = traceHostName(plan, host);
-    if (host < cluster.replicaCount) return { host, name, role: 'replica' };
-    if (host < servers) return { host, name, role: 'standby' };
-    if (host < servers + cluster.clientCount) return { host, name, role: 'client' };
-    const role = name === 'operator' || name === 'monitor' ? name : 'other';
-    return { host, name, role };
-  });
+  const most = entries.reduce((highest, { host }) => Math.max(highest, host), serverHosts(plan).length - 1);
+  const hosts = systemOf(plan.system).hosts(plan);
+  return hosts.slice(0, most + 1).map((entry, host) => ({ host, ...entry }));
 }
 
 function spansOf(result: RunResult, records: readonly TraceRecord[], states: readonly TraceState[]): TraceSpan[] {
@@ -125,9 +144,8 @@ function stateSpans(states: readonly TraceState[], virtualUs: number): TraceSpan
   return [...spans, ...openOf.values()];
 }
 
-/** Hosts whose logs are compared: those that vote at first, then the rest of the servers. */
-export function serverHosts({ cluster }: RunPlan): number[] {
-  const voters = firstVoterCount(cluster);
-  const hosts = Array.from({ length: serverCount(cluster) }, (_, host) => host);
-  return [...hosts.slice(0, voters), ...hosts.slice(voters)];
+/** Hosts whose logs are compared. */
+export function serverHosts(plan: RunPlan): number[] {
+  const hosts = systemOf(plan.system).hosts(plan);
+  return hosts.flatMap(({ role }, host) => (role === 'replica' || role === 'standby' ? [host] : []));
 }

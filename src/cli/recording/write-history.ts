@@ -1,11 +1,12 @@
 /** Writes the history of a run's clients, in the form that `firedrill check-history` reads (docs/histories.md). */
+
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
-import { KIMBERLITE_OPERATION } from '../../cluster/kimberlite/server/machine.ts';
-import { HistoryRecorder, type StreamRecord } from '../../cluster/vsr/properties/clients/history-recorder.ts';
+import type { History } from '../../engine/system.ts';
 import { HISTORY_FORMAT, HISTORY_VERSION } from '../../histories/formats/history-json.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { RunOptions, RunOutcome } from '../../scenarios/run.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { writeWhole } from '../write-file.ts';
 
 /** Runs `plan` with a recorder beside the properties, which changes nothing, and writes what it heard to `path`. */
@@ -15,9 +16,10 @@ export async function runAndWriteHistory(
   runPlan: RunPlanFunction,
   options: RunOptions,
 ): Promise<RunOutcome> {
-  const recorder = new HistoryRecorder(KIMBERLITE_OPERATION);
-  const outcome = await runPlan(plan, { ...options, observer: recorder });
-  const text = historyText(recorder.records, plan, outcome.result.traceHash);
+  const history = systemOf(plan.system).history?.();
+  if (history === undefined) throw new UserError(`system ${plan.system} keeps no history`, 'leave out --history');
+  const outcome = await runPlan(plan, { ...options, observer: history.observer });
+  const text = historyText(history, plan, outcome.result.traceHash);
   try {
     writeWhole(path, text);
   } catch (error) {
@@ -26,30 +28,8 @@ export async function runAndWriteHistory(
   return outcome;
 }
 
-function historyText(
-  records: readonly StreamRecord[],
-  { scenario, variant, seed }: RunPlan,
-  traceHash: string,
-): string {
+function historyText(history: History, { scenario, variant, seed }: RunPlan, traceHash: string): string {
   const source = { scenario, variant, seed, traceHash };
-  const header = { format: HISTORY_FORMAT, version: HISTORY_VERSION, model: 'log', source };
-  return `${[header, ...records.map(operationOf)].map((each) => JSON.stringify(each)).join('\n')}\n`;
-}
-
-function operationOf({
-  client,
-  stream,
-  append,
-  value,
-  callSeq,
-  returnSeq,
-  length,
-  chain0,
-  chain1,
-}: StreamRecord): object {
-  const times = { client, call: callSeq, return: returnSeq };
-  const what = append ? { op: 'append', key: String(stream), value } : { op: 'read', key: String(stream) };
-  return returnSeq === null
-    ? { ...times, ...what }
-    : { ...times, ...what, result: { length, chain: [chain0, chain1] } };
+  const header = { format: HISTORY_FORMAT, version: HISTORY_VERSION, model: history.model, source };
+  return `${[header, ...history.operations()].map((each) => JSON.stringify(each)).join('\n')}\n`;
 }

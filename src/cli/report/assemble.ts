@@ -6,7 +6,8 @@ import {
   type ReportTotals,
 } from '../../report/model.ts';
 import { ReportSums } from '../../report/report-sums.ts';
-import { declaredProperty, type ReportContext, ScenarioSums, subjectOf } from './context.ts';
+import { type Simulated, subjectOf } from '../../report/subject.ts';
+import { declaredProperty, type ReportContext, ScenarioSums } from './context.ts';
 import { SignatureSums, withDetails } from './signatures.ts';
 
 /** What runs do not say of themselves. */
@@ -22,7 +23,7 @@ export class ReportAssembly {
   private readonly sums: ReportSums;
   private readonly scenarios: ScenarioSums;
   private readonly signatures: SignatureSums;
-  private readonly profiles: Set<string>;
+  private readonly ran: Map<string, Simulated>;
   private readonly declared: Map<string, string>;
 
   constructor(context: ReportContext) {
@@ -30,7 +31,7 @@ export class ReportAssembly {
     this.sums = new ReportSums(new Map([...context.entries].map(([id, { title }]) => [id, title])));
     this.scenarios = new ScenarioSums();
     this.signatures = new SignatureSums();
-    this.profiles = new Set();
+    this.ran = new Map();
     this.declared = new Map();
   }
 
@@ -38,10 +39,14 @@ export class ReportAssembly {
     const key = `${run.scenario} ${run.variant}`;
     const declared = this.declared.get(key) ?? declaredProperty(this.context, run);
     this.declared.set(key, declared);
-    this.profiles.add(run.profile);
+    this.ran.set(`${run.system} ${run.profile}`, run);
     this.sums.add(run, declared);
     this.scenarios.add(run, run.verdict === 'failed' && run.expected && declared !== '');
     this.signatures.add(run);
+  }
+
+  subject(): string {
+    return `Subject: ${subjectOf([...this.ran.values()])}`;
   }
 
   totals(): ReportTotals {
@@ -56,7 +61,7 @@ export class ReportAssembly {
       format: 'firedrill-report',
       version: REPORT_VERSION,
       kind: parts.kind,
-      subject: subjectOf([...this.profiles]),
+      subject: this.subject(),
       title: parts.title,
       made: this.context.origin(parts.source),
       totals: this.sums.totals(),

@@ -81,6 +81,7 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
   const there = bundle !== null && existsSync(bundle);
   return {
     id: `${runId(named)}-${index}`,
+    system: context.entries.get(scenario)?.system ?? spec.system,
     scenario,
     variant,
     profile,

@@ -30,13 +30,6 @@ export async function reportContext(engine: Engine, pages: ScenarioPages, report
   };
 }
 
-/** R30: the first sentence of every report, for the profiles that ran. */
-export function subjectOf(profiles: readonly string[]): string {
-  const named = [...new Set(profiles)].sort();
-  const profile = named.length > 1 ? `profiles ${named.join(' and ')}` : `profile ${named[0] ?? 'intended'}`;
-  return `Subject: firedrill's model of Kimberlite, ${profile}, anchored at 221c1b3; not the shipped binary (docs/fidelity.md)`;
-}
-
 /** The property by which a variant of a scenario is declared to fail; '' where it must pass or is not known. */
 export function declaredProperty(
   { entries, source }: ReportContext,

@@ -12,7 +12,7 @@ export async function detailOfPlan(plan: RunPlan, run: ReportRun, { engine }: Re
   return detailOfTrace(await traceRun(plan, await engine.runPlan()), run);
 }
 
-export function detailOfTrace({ result, trace, watch }: TracedRun, run: ReportRun): ReportDetail {
+export function detailOfTrace({ result, trace, applied }: TracedRun, run: ReportRun): ReportDetail {
   const reported = reportedFinding(result);
   const atUs = reported?.atUs ?? result.virtualUs;
   const window = windowAround(trace, atUs, DETAIL_EVENTS_MAX);
@@ -30,7 +30,7 @@ export function detailOfTrace({ result, trace, watch }: TracedRun, run: ReportRu
     chain: causalChain(window.trace, failedHost(reported, trace.records, atUs), atUs),
     alerts: result.alerts,
     commands: result.commands,
-    logs: watch.logs(serverHosts(result.plan), numberOf(reported, 'op'), atUs),
+    logs: applied.logs(serverHosts(result.plan), numberOf(reported, 'op'), atUs),
   };
 }
 

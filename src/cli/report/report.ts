@@ -1,5 +1,6 @@
 import { basename, extname, join } from 'node:path';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { subjectOf } from '../../report/subject.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -7,7 +8,7 @@ import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { refuseOwnInput, writeWhole } from '../write-file.ts';
 import { onlyBundles, runOfBundle, tracedBundle } from './bundle.ts';
-import { type ReportContext, reportContext, subjectOf } from './context.ts';
+import { type ReportContext, reportContext } from './context.ts';
 import { detailOfTrace } from './detail.ts';
 import { isDatabase, reportModel } from './model.ts';
 import { openFile } from './open-file.ts';
@@ -95,8 +96,12 @@ async function traceText({ what, format }: ReportOptions, context: ReportContext
     const { trace } = detailOfTrace(traced, runOfBundle(what, traced));
     return (await import('../../report/export/shiviz.ts')).shivizReport(trace);
   }
-  const { scenario, variant, seed, profile } = bundle.plan;
-  const about = { subject: subjectOf([profile]), run: `${scenario} ${variant} seed ${seed}`, bundle: what };
+  const { system, scenario, variant, seed, profile } = bundle.plan;
+  const about = {
+    subject: `Subject: ${subjectOf([{ system, profile }])}`,
+    run: `${scenario} ${variant} seed ${seed}`,
+    bundle: what,
+  };
   return (await import('../../report/export/perfetto.ts')).perfettoReport(traced.trace, about);
 }
 

@@ -23,6 +23,7 @@ export function runOfDocument(run: RunReport): ReportRun {
     verdict === 'failed' ? propertyMeaning(property) : reason === '' ? '' : reasonMeaning(reason as InconclusiveReason);
   return {
     id: runId(run),
+    ...(typeof run.system === 'string' ? { system: run.system } : {}),
     scenario,
     variant,
     profile,
@@ -57,6 +58,7 @@ export function runOfResult(
   const { scenario, variant, profile, seed } = plan;
   return {
     id: runId(plan),
+    system: plan.system,
     scenario,
     variant,
     profile,

@@ -139,7 +139,8 @@ function keepBundles(
     const expected = isExpected(result, expectation);
     const observed = expectation.kind === 'observed' ? { observed: true } : {};
     let bundle: string | null = null;
-    if (result.verdict === 'failed' && (options.bundle || !expected) && problem === null) {
+    const isTelling = result.verdict === 'failed' || result.reason === 'excused';
+    if (isTelling && (options.bundle || !expected) && problem === null) {
       try {
         bundle = bundlePath(options.reports, result);
         writeBundle(bundle, bundleOf(result, engine.versions));

@@ -5,7 +5,10 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { HONEST_RULES } from '../vsr/rules.ts';
 import { COMMAND_GUARDS } from './guards.ts';
 import { STANDBY_ID_MIN, serverCount } from './hosts.ts';
+import { MEANINGS } from './meanings.ts';
 import { GUARDS, MUTANTS, rulesOf } from './mutants/table.ts';
+import { SHRINKING } from './shrinking.ts';
+import { history } from './subject/history.ts';
 import { checksOf } from './subject/properties.ts';
 import { KimberliteSubject } from './subject/subject.ts';
 
@@ -18,6 +21,9 @@ export const KIMBERLITE: System = {
   draw: (seed) => swarmPlan(seed),
   guards: [...GUARDS.keys(), ...COMMAND_GUARDS.map(({ name }) => name)],
   mutants: MUTANTS,
+  meanings: MEANINGS,
+  shrinking: SHRINKING,
+  history,
   build: (engine, options) => {
     const rules = rulesOf(engine.plan, HONEST_RULES, () => {
       if (!engine.world.marks.has(MUTANT_FIRED)) engine.world.mark(MUTANT_FIRED, -1);

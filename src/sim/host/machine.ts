@@ -150,7 +150,7 @@ export class Machine implements Host {
   }
 
   log(level: LogLevel, text: () => string): void {
-    if (this.world.logging) this.logLine('kimberlite', level, text());
+    if (this.world.logging) this.logLine(this.world.unit, level, text());
   }
 
   reached(mark: string): void {
@@ -191,9 +191,9 @@ export class Machine implements Host {
     this.timers.reset(this.incarnation);
     this.world.trace.fold(this.world.nowUs, RECORD.start, this.id, this.incarnation, 0, 0);
     if (this.world.trace.recording) this.note(RECORD.start, `process starts, incarnation ${this.incarnation}`);
-    this.process = this.factory(this);
-    this.world.onStart?.(this);
     try {
+      this.process = this.factory(this);
+      this.world.onStart?.(this);
       this.process.onStart();
     } catch (error) {
       this.failed(error);
@@ -384,17 +384,16 @@ export class Machine implements Host {
   }
 
   private failed(error: unknown): void {
-    if (error instanceof ProcessExit) {
-      if (this.world.logging) this.logLine('kimberlite', 'error', error.message);
-      this.stop('crash', true);
+    if (error instanceof ProcessAssertion) {
+      this.assertionFailures++;
+      this.reached('assertion-failed');
+      this.world.onAssertion?.(this, error);
+      this.log('error', () => `assertion failed: ${error.message}`);
+      this.stop('assertion');
       return;
     }
-    if (!(error instanceof ProcessAssertion)) throw error;
-    this.assertionFailures++;
-    this.reached('assertion-failed');
-    this.outCount = 0;
-    this.world.onAssertion?.(this, error);
-    if (this.world.logging) this.logLine('kimberlite', 'error', `assertion failed: ${error.message}`);
-    this.stop('assertion');
+    if (error instanceof ProcessExit) this.log('error', () => error.message);
+    else this.world.onException(this, error);
+    this.stop('crash', error instanceof ProcessExit);
   }
 }

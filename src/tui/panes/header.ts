@@ -35,7 +35,10 @@ function verdictOf(run: Recording, row: number): Segment {
   const at = failureRow(run);
   if (result.verdict !== 'failed') {
     const tone: Tone = result.verdict === 'passed' ? 'good' : 'warn';
-    return { text: `${result.verdict}${result.reason === '' ? '' : ` (${result.reason})`}`, tone };
+    const [first, ...more] = new Set(result.certificates.map(({ label }) => label));
+    const by = first === undefined ? '' : ` by ${cellText(first)}${more.length > 0 ? ` +${more.length}` : ''}`;
+    const reason = result.reason === 'excused' ? `excused${by}` : result.reason;
+    return { text: `${result.verdict}${reason === '' ? '' : ` (${reason})`}`, tone };
   }
   if (at >= 0 && row < at) return { text: `will fail ${result.property}`, tone: 'warn' };
   return { text: `FAILED ${result.property}`, tone: 'bad' };

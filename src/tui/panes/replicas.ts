@@ -1,18 +1,28 @@
+import type { Column } from '../../engine/look.ts';
 import { cell, cellText, type Line, shortNames, type Tone } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
-import { PROCESS_WORDS, ROLE_WORDS, STATUS_WORDS } from '../recording/words.ts';
+import { PROCESS_WORDS } from '../recording/words.ts';
 
-/** Columns of the wide table; a narrow one leaves out what stands behind `op`, the narrowest shortens names, too. */
+/** Columns of the wide table; a narrow one leaves out the system's own columns, the narrowest shortens names, too. */
 const WIDE = 80;
 const NARROW = 56;
+/** The numbers that every system has, with their widths. */
+const NUMBERS = [
+  ['term', 4],
+  ['held', 6],
+  ['settled', 7],
+] as const;
 
 /** One line a server: what it is, where it stands, what it has in use. `>` marks the host of the present event. */
 export function replicaLines(run: Recording, state: Float64Array, host: number, width: number): Line[] {
   const wide = width >= WIDE;
   const nameWidth = width < NARROW ? shortWidth(run) : 11;
+  const { heads, columns } = run.layout.parts;
+  const numbers = NUMBERS.map(([name, cells]) => cell(heads[name], cells, 'right'));
+  const own = columns.map((column) => cell(column.head, column.width, 'right'));
   const head = wide
-    ? ` ${cell('host', 11)} process  role    status      view    op commit  jrnl disk    clock`
-    : ` ${cell(width < NARROW ? '' : 'host', nameWidth)} process  status     view op/commit`;
+    ? ` ${cell('host', 11)} process  role    status      ${[...numbers, ...own].join('')}`
+    : ` ${cell(width < NARROW ? '' : 'host', nameWidth)} process  status     ${numbers[0]} ${heads.held}/${heads.settled}`;
   const lines: Line[] = [[{ text: head, tone: 'quiet' }]];
   for (let server = 0; server < run.layout.parts.serverCount; server++) {
     lines.push(replicaLine(run, state, { server, here: server === host, wide, nameWidth }));
@@ -36,8 +46,8 @@ interface Place {
 function replicaLine({ layout }: Recording, state: Float64Array, { server, here, wide, nameWidth }: Place): Line {
   const value = (name: Parameters<typeof layout.server>[1]): number => state[layout.server(server, name)] as number;
   const process = PROCESS_WORDS[value('process')] ?? '?';
-  const role = ROLE_WORDS[value('role')] ?? '?';
-  const status = STATUS_WORDS[value('status')] ?? '?';
+  const role = layout.parts.words[value('role')] ?? '?';
+  const status = layout.parts.words[value('status')] ?? '?';
   const full = cellText(layout.parts.hosts[server]?.name ?? '');
   const name = cell(nameWidth < 11 ? shortNames(full) : full, nameWidth);
   const first = { text: `${here ? '>' : ' '}${name} `, tone: here ? ('title' as const) : ('plain' as const) };
@@ -51,7 +61,7 @@ function replicaLine({ layout }: Recording, state: Float64Array, { server, here,
       first,
       { text: cell(process, 9), tone: processTone },
       { text: cell(where, 11), tone: role === 'primary' ? 'title' : statusTone },
-      { text: `${cell(String(value('view')), 4, 'right')} ${value('op')}/${value('commit')}`, tone: numbers },
+      { text: `${cell(String(value('term')), 4, 'right')} ${value('held')}/${value('settled')}`, tone: numbers },
     ];
   }
   return [
@@ -59,17 +69,18 @@ function replicaLine({ layout }: Recording, state: Float64Array, { server, here,
     { text: cell(process, 9), tone: processTone },
     { text: cell(role === 'primary' ? 'PRIMARY' : role, 8), tone: role === 'primary' ? 'title' : 'plain' },
     { text: cell(status, 12), tone: statusTone },
-    { text: cell(String(value('view')), 4, 'right'), tone: numbers },
-    { text: cell(String(value('op')), 6, 'right'), tone: numbers },
-    { text: cell(String(value('commit')), 7, 'right'), tone: numbers },
-    { text: cell(percentText(value('journal')), 6, 'right'), tone: value('journal') > 900 ? 'warn' : numbers },
-    { text: cell(percentText(value('disk')), 5, 'right'), tone: value('disk') > 900 ? 'bad' : numbers },
-    { text: cell(clockText(value('clock')), 9, 'right'), tone: Math.abs(value('clock')) > 5_000 ? 'warn' : numbers },
+    ...NUMBERS.map(([number, cells]) => ({ text: cell(String(value(number)), cells, 'right'), tone: numbers })),
+    ...layout.parts.columns.map(({ width, unit, warnAbove = Infinity }, column) => {
+      const number = state[layout.column(server, column)] as number;
+      const tone: Tone = Math.abs(number) > warnAbove ? 'warn' : numbers;
+      return { text: cell(numberText(number, unit), width, 'right'), tone };
+    }),
   ];
 }
 
-function percentText(perMille: number): string {
-  return `${Math.floor(perMille / 10)}%`;
+function numberText(number: number, unit: Column['unit']): string {
+  if (unit === 'per-mille') return `${Math.floor(number / 10)}%`;
+  return unit === 'tenth-ms' ? clockText(number) : String(number);
 }
 
 /** Tenths of a millisecond from true time. */

@@ -179,6 +179,15 @@ export class Chunk {
     for (let delta = 0; delta < end; delta++) state[this.cells[delta] as number] = this.values[delta] as number;
   }
 
+  /** Shows the cells that `row` changed. */
+  changesAt(row: number, show: (cell: number, value: number) => void): void {
+    const at = row - this.firstRow;
+    const end = this.deltaEnds[at] as number;
+    for (let delta = this.deltaEnds[at - 1] ?? 0; delta < end; delta++) {
+      show(this.cells[delta] as number, this.values[delta] as number);
+    }
+  }
+
   private textNumber(text: string): number {
     const found = this.known?.get(text);
     if (found !== undefined) return found;

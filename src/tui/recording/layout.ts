@@ -1,3 +1,5 @@
+import type { Column, Screen } from '../../engine/look.ts';
+
 /** A host as the screen knows it. */
 export interface RecordedHost {
   readonly name: string;
@@ -7,14 +9,18 @@ export interface RecordedHost {
 /** What a recording shows of: the hosts (servers first, then clients, operator, monitor), planned faults, loaded alerts. */
 export interface RecordedParts {
   readonly hosts: readonly RecordedHost[];
+  readonly heads: Screen['heads'];
+  readonly columns: readonly Omit<Column, 'read'>[];
+  /** What the cells `role`, `status` and `phase` index: `-`, then words in the order in which they were first seen. */
+  readonly words: string[];
   readonly serverCount: number;
   readonly clientCount: number;
   readonly faultCount: number;
   readonly alertCount: number;
 }
 
-/** Cells of a server, in order. `journal` and `disk` are thousandths in use, `clock` tenths of a ms from true time. */
-export const SERVER_CELLS = ['process', 'role', 'status', 'view', 'op', 'commit', 'journal', 'disk', 'clock'] as const;
+/** Cells of a server, in order; those of the columns follow. */
+export const SERVER_CELLS = ['process', 'role', 'status', 'phase', 'term', 'held', 'settled'] as const;
 /** Cells of a client: number of the request in flight (0: none), operations answered, operations of unknown outcome. */
 export const CLIENT_CELLS = ['process', 'inFlight', 'acknowledged', 'unknown'] as const;
 
@@ -28,6 +34,7 @@ export type ClientCell = (typeof CLIENT_CELLS)[number];
 export class StateLayout {
   readonly parts: RecordedParts;
   readonly cellCount: number;
+  private readonly serverCells: number;
   private readonly clients: number;
   private readonly links: number;
   private readonly faults: number;
@@ -36,7 +43,8 @@ export class StateLayout {
   constructor(parts: RecordedParts) {
     const { hosts, serverCount, clientCount, faultCount, alertCount } = parts;
     this.parts = parts;
-    this.clients = serverCount * SERVER_CELLS.length;
+    this.serverCells = SERVER_CELLS.length + parts.columns.length;
+    this.clients = serverCount * this.serverCells;
     this.links = this.clients + clientCount * CLIENT_CELLS.length;
     this.faults = this.links + hosts.length * hosts.length;
     this.alerts = this.faults + faultCount;
@@ -44,7 +52,11 @@ export class StateLayout {
   }
 
   server(server: number, cell: ServerCell): number {
-    return server * SERVER_CELLS.length + SERVER_CELLS.indexOf(cell);
+    return server * this.serverCells + SERVER_CELLS.indexOf(cell);
+  }
+
+  column(server: number, column: number): number {
+    return server * this.serverCells + SERVER_CELLS.length + column;
   }
 
   /** `client` counts from 0. */

@@ -31,17 +31,6 @@ export function kindNumber(kind: RowKind): number {
 
 /** What a host's process does: the value of its cell is the index. */
 export const PROCESS_WORDS = ['down', 'up', 'paused', 'no power'] as const;
-export const ROLE_WORDS = ['-', 'primary', 'backup', 'standby', 'removed'] as const;
-export const STATUS_WORDS = [
-  '-',
-  'starting',
-  'normal',
-  'view-change',
-  'recovering',
-  'isolated',
-  'standby',
-  'removed',
-] as const;
 
 /** States of a directed link. `held`: what is sent waits until the link opens again. */
 export const LINK_WORDS = ['open', 'slow', 'lossy', 'held', 'cut'] as const;

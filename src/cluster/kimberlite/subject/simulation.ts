@@ -24,6 +24,7 @@ import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { firstVoterCount } from '../hosts.ts';
 import { Coverage } from './coverage.ts';
 import { groundTruth } from './ground-truth.ts';
+import { narrator } from './screen.ts';
 
 /** What a run is made of besides its plan. */
 export interface SimulationOptions {
@@ -80,7 +81,11 @@ export abstract class Simulation {
     this.members = this.cluster.replicaHosts.slice(0, firstVoterCount(plan.cluster));
     this.truth = groundTruth(this.cluster);
     this.checks = options.checks(this.truth, (property, site, args) => this.report(property, site, args), this);
-    this.heard = new PropertySet([...this.checks.properties, ...observers(options.observer ?? null, this.truth)]);
+    this.heard = new PropertySet([
+      ...this.checks.properties,
+      ...(options.recording ? [narrator(engine)] : []),
+      ...observers(options.observer ?? null, this.truth),
+    ]);
     this.cluster.onProjection = (...args) => this.heard.onProjection(...args);
     relay.simulation = this;
     relay.set = this.heard;

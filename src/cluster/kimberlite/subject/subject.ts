@@ -1,6 +1,7 @@
 import { Engine, type EngineOptions } from '../../../engine/engine.ts';
+import type { ClientLook, Look, Screen } from '../../../engine/look.ts';
 import type { IncidentLog, Operations } from '../../../engine/operations.ts';
-import type { ClientLook, Look, Remembered, Subject } from '../../../engine/subject.ts';
+import type { Remembered, Subject } from '../../../engine/subject.ts';
 import type { FaultSurface } from '../../../faults/surface.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { Certificate } from '../../../plan/result.ts';
@@ -11,6 +12,7 @@ import { remember } from './epilogue.ts';
 import { faultSurface } from './fault-surface.ts';
 import { operationsOf } from './operations.ts';
 import { certificatesOf, isRecoverable, type Surveys } from './recoverable.ts';
+import { lookOf, screenOf } from './screen.ts';
 import { Simulation, type SimulationOptions } from './simulation.ts';
 
 /** A cluster with an engine of its own, ready to start. */
@@ -24,6 +26,7 @@ export function simulate(plan: RunPlan, options: SimulationOptions & EngineOptio
 /** A simulation with the answers to what the engine asks of a system. */
 export class KimberliteSubject extends Simulation implements Subject {
   readonly surface: FaultSurface = faultSurface(this);
+  readonly screen: Screen = screenOf(this.cluster);
   readonly restUsMax: Us = budgetUs(this.plan);
 
   get servers(): readonly number[] {
@@ -72,16 +75,7 @@ export class KimberliteSubject extends Simulation implements Subject {
   }
 
   look(server: number): Look | null {
-    const seen = this.cluster.observation(server);
-    if (seen === null) return null;
-    const { isPrimary, view, op, commit } = seen;
-    return {
-      status: this.cluster.nodes[server]?.status ?? '-',
-      leads: isPrimary,
-      term: view,
-      held: op,
-      settled: commit,
-    };
+    return lookOf(this.cluster, server);
   }
 
   lookAtClient(host: number): ClientLook | null {

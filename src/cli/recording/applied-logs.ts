@@ -1,8 +1,5 @@
-import { type Prepare, sumText } from '../../cluster/storage/prepare.ts';
-import type { ReplicaObservation } from '../../cluster/vsr/observe.ts';
-import type { GroundTruth, Property } from '../../cluster/vsr/properties/property.ts';
+import type { AppliedEntry } from '../../engine/look.ts';
 import type { LogEntry, ReplicaLogs } from '../../report/model.ts';
-import type { TraceState } from '../../report/trace-model.ts';
 
 /** Ops on each side of the one that a report's logs are about. */
 const ROWS_AROUND = 30;
@@ -15,46 +12,17 @@ interface Applied extends LogEntry {
   readonly before?: Applied;
 }
 
-/** Writes down how the replicas stood, and what they applied, beside the properties of a run. It judges nothing. */
-export class StateWatch implements Property {
-  readonly id = 'state-watch';
-  readonly states: TraceState[];
-  private readonly truth: Pick<GroundTruth, 'nowUs'>;
+/** What the servers of a recorded run applied. */
+export class AppliedLogs {
   /** By host, then by op; what a restarted replica applies again stands before what it had applied. */
-  private readonly applied: Map<number, Map<number, Applied>>;
-  private readonly last: Map<number, TraceState>;
+  private readonly applied = new Map<number, Map<number, Applied>>();
 
-  constructor(truth: Pick<GroundTruth, 'nowUs'>) {
-    this.truth = truth;
-    this.states = [];
-    this.applied = new Map();
-    this.last = new Map();
-  }
-
-  onState({ replica, status, isPrimary, view, op, commit }: ReplicaObservation): void {
-    this.note({ atUs: this.truth.nowUs(), host: replica, status, isPrimary, view, op, commit });
-  }
-
-  onStop(replica: number): void {
-    const before = this.last.get(replica);
-    const { view = 0, op = 0, commit = 0 } = before ?? {};
-    this.note({ atUs: this.truth.nowUs(), host: replica, status: 'down', isPrimary: false, view, op, commit });
-  }
-
-  onApply(
-    replica: number,
-    _incarnation: number,
-    { op, view, client, request, sum }: Prepare,
-    hash0: number,
-    hash1: number,
-  ): void {
-    const log = this.applied.get(replica) ?? new Map<number, Applied>();
-    this.applied.set(replica, log);
-    const hash = hex(hash0) + hex(hash1);
+  add(host: number, { op, term: view, client, request, sum, hash }: AppliedEntry, atUs: number): void {
+    const log = this.applied.get(host) ?? new Map<number, Applied>();
+    this.applied.set(host, log);
     const earlier = log.get(op);
-    const atUs = this.truth.nowUs();
     const firstUs = earlier?.firstUs ?? atUs;
-    const entry: Applied = { view, client, request, hash, atUs, sum: sumText(sum), firstUs };
+    const entry: Applied = { view, client, request, hash, atUs, sum, firstUs };
     // Applied again after a restart: another entry than before is kept beside it, the first that differs.
     const before = earlier === undefined ? undefined : differ(earlier, entry) ? earlier : earlier.before;
     log.set(op, before === undefined ? entry : { ...entry, before });
@@ -77,11 +45,6 @@ export class StateWatch implements Property {
     const rows = shown.map((op) => ({ op, entries: logs.map((log) => entryOf(log.get(op))) }));
     return { hosts, rows, firstDisagreement, findingOp, lastOp, rowsLeftOut: ops.length - shown.length };
   }
-
-  private note(state: TraceState): void {
-    this.last.set(state.host, state);
-    this.states.push(state);
-  }
 }
 
 function disagree(entries: readonly (Applied | undefined)[]): boolean {
@@ -98,8 +61,4 @@ function entryOf(applied: Applied | undefined): LogEntry | null {
   const { view, client, request, hash, atUs, before } = applied;
   const entry = { view, client, request, hash, atUs };
   return before === undefined ? entry : { ...entry, before: entryOf(before)! };
-}
-
-function hex(word: number): string {
-  return (word >>> 0).toString(16).padStart(8, '0');
 }

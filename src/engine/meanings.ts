@@ -1,0 +1,10 @@
+/** What it means when a property fails that judges every system. Each system has the sentences of its own. */
+export const MEANINGS: Readonly<Record<string, string>> = {
+  'INV-RECOVERS': 'the cluster did not recover within its bound after the faults had stopped',
+  'INV-ALERT-FIRES': 'an alert that has to notice this incident did not fire in time',
+  'INV-ALERT-CLEARS': 'an alert still fires at the end, or was cleared by something other than its condition',
+  'INV-NO-FALSE-ALERT': 'an alert fired that has nothing to do with this incident',
+  'INV-STEP-AS-EXPECTED': 'a step of the runbook exited or printed otherwise than the scenario expects',
+  'INV-GATES-MET': 'an acknowledgement, update or escalation came later than its deadline, or not at all',
+  'INV-NO-EXCEPTION': 'a process ended by an exception that it did not catch',
+};

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
+import { runDrawn } from '../../src/engine/drawn-run.ts';
+import { SimulatorBug } from '../../src/sim/api.ts';
+import { goldenPlan } from '../support/pinned-plans.ts';
+import { honestSimulation } from '../support/simulation.ts';
+
+function throwing(thrown: () => unknown) {
+  const restartsFromDisk = (): never => {
+    throw thrown();
+  };
+  return honestSimulation(goldenPlan(1), { rules: { ...HONEST_RULES, restartsFromDisk } }).engine;
+}
+
+it('an exception in a process ends it, and is a finding with its stack', () => {
+  const engine = throwing(() => new RangeError('planted'));
+  runDrawn(engine);
+  const [finding] = engine.findings;
+  expect(finding).toMatchObject({ property: 'INV-NO-EXCEPTION', args: { error: 'RangeError: planted' } });
+  expect(finding?.args['stack']).toMatch(/restartsFromDisk .* < .*\(cluster\/vsr\/[\w/-]+\.ts:\d+/);
+  expect(engine.world.machines[Number(finding?.args['replica'])]?.isUp).toBe(false);
+});
+
+it('what is thrown need not be an error', () => {
+  const engine = throwing(() => 'words');
+  runDrawn(engine);
+  expect(engine.findings[0]?.args).toMatchObject({ error: 'words', stack: '' });
+});
+
+it('a crash of the world or of a property inside a handler is no verdict', () => {
+  expect(() => runDrawn(throwing(() => new SimulatorBug('ours')))).toThrow('ours');
+  const observer = { id: 'broken', onApply: () => JSON.parse('{') };
+  const judged = honestSimulation(goldenPlan(1), { observer }).engine;
+  expect(() => runDrawn(judged)).toThrow(SyntaxError);
+  const { engine } = honestSimulation(goldenPlan(1));
+  engine.world.onMark = () => JSON.parse('{');
+  expect(() => runDrawn(engine)).toThrow(SyntaxError);
+  expect([...judged.findings, ...engine.findings]).toEqual([]);
+});
