@@ -1,6 +1,6 @@
 import { DOMAIN, mix2 } from '../sim/mix.ts';
 import type { Engine } from './engine.ts';
-import { converge } from './liveness.ts';
+import { CALM_AGAIN_PERCENT, converge } from './liveness.ts';
 
 /**
  * The end of every run (R10): all servers lose power at one instant, restart from their disks and converge; then the
@@ -13,7 +13,7 @@ export function coldRestart(engine: Engine): string {
   const mode = mix2(plan.seed | 0, DOMAIN.powerLossTear, 77, 0) % 2 === 0 ? 'mix' : 'unreadable';
   for (const host of subject.servers) world.machines[host]?.powerLoss('epilogue', mode);
   for (const host of subject.servers) world.machines[host]?.powerOn(300_000);
-  const pending = converge(engine, subject.members);
+  const pending = converge(engine, subject.members, CALM_AGAIN_PERCENT);
   if (pending !== '' || engine.failed) return pending;
   return remembered.audit();
 }

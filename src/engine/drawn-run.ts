@@ -1,7 +1,7 @@
 import type { Certificate, RunResult } from '../plan/result.ts';
 import { coldRestart } from './cold-restart.ts';
 import type { Engine } from './engine.ts';
-import { chooseCore, converge, freezeOthers, heal, thaw } from './liveness.ts';
+import { CALM_AGAIN_PERCENT, chooseCore, converge, freezeOthers, heal, thaw } from './liveness.ts';
 
 /** How a run ended, before it is put into words. */
 export interface Ending {
@@ -35,7 +35,7 @@ export function runDrawn(engine: Engine): Ending {
   if (!engine.running) return ended('');
   if (pending !== '') return ended(...judgeStuck(engine, core, pending));
   thaw(engine);
-  const rest = converge(engine, all);
+  const rest = core.length === all.length ? '' : converge(engine, all, CALM_AGAIN_PERCENT);
   if (!engine.running) return ended('');
   if (rest !== '') return ended(...judgeStuck(engine, all, rest));
   const cold = coldRestart(engine);

@@ -7,6 +7,12 @@ import type { Engine } from './engine.ts';
 /** How often convergence is looked at. */
 const SLICE_US: Us = 50_000;
 
+/**
+ * Share of the quiet window that is waited again when the others have joined the core, and after the cold restart. All
+ * links are open then, so whoever is going to give up on the leader does so at its first timeout.
+ */
+export const CALM_AGAIN_PERCENT = 30;
+
 /** Ends all faults, brings every host up and lets links open; latent damage on disks stays and must be repaired. */
 export function heal(engine: Engine): void {
   const { world, subject } = engine;
@@ -73,20 +79,20 @@ export function thaw(engine: Engine): void {
  * Waits for convergence of `core`, then for a new write of every client, then for a while in which nobody else comes to
  * lead (R12). Returns what did not happen; empty when all did.
  */
-export function converge(engine: Engine, core: readonly number[]): string {
+export function converge(engine: Engine, core: readonly number[], calmPercent = 100): string {
   const { world, subject } = engine;
   const untilUs = world.nowUs + subject.restUsMax;
   const settled = (): boolean => subject.pending(core) === '';
   if (!engine.advanceUntil(settled, SLICE_US, untilUs)) return subject.pending(core);
   subject.probe();
   if (!engine.advanceUntil(settled, SLICE_US, untilUs)) return subject.pending(core);
-  return quiet(engine, core, untilUs);
+  return quiet(engine, core, untilUs, calmPercent);
 }
 
 /** A stretch of calm within the bound; one that was not calm begins again. */
-function quiet(engine: Engine, core: readonly number[], untilUs: Us): string {
+function quiet(engine: Engine, core: readonly number[], untilUs: Us, calmPercent: number): string {
   const { world, subject } = engine;
-  const calmUs = subject.calmUs?.() ?? 0;
+  const calmUs = Math.floor(((subject.calmUs?.() ?? 0) * calmPercent) / 100);
   if (calmUs === 0) return '';
   const termOf = (): number => subject.look(core[0] as number)?.term ?? -1;
   for (;;) {

@@ -1,8 +1,9 @@
+import { blockWords } from '../../sim/words.ts';
 import type { Sum } from './prepare.ts';
 
 /**
  * The two digests of the log: CRC-32C finds damage, and a 128-bit hash identifies an entry and links it to its
- * predecessor (R29). Both read bytes one at a time, so they do not depend on the byte order of the machine.
+ * predecessor (R29). Neither depends on the byte order of the machine.
  */
 
 /** Reversed Castagnoli polynomial (RFC 3720, section 12.1). */
@@ -28,27 +29,31 @@ function crcTables(): Int32Array {
 export function crc32c(bytes: Uint8Array, start: number, end: number): number {
   const t = TABLE;
   let crc = -1;
-  let i = start;
-  for (const last = end - 16; i <= last; i += 16) {
+  const words = blockWords(bytes, start, end);
+  for (let at = 0; at < words.length; at += 4) {
+    const a = words[at]! ^ crc;
+    const b = words[at + 1]!;
+    const c = words[at + 2]!;
+    const d = words[at + 3]!;
     crc =
-      t[3840 + (bytes[i]! ^ (crc & 255))]! ^
-      t[3584 + (bytes[i + 1]! ^ ((crc >>> 8) & 255))]! ^
-      t[3328 + (bytes[i + 2]! ^ ((crc >>> 16) & 255))]! ^
-      t[3072 + (bytes[i + 3]! ^ (crc >>> 24))]! ^
-      t[2816 + bytes[i + 4]!]! ^
-      t[2560 + bytes[i + 5]!]! ^
-      t[2304 + bytes[i + 6]!]! ^
-      t[2048 + bytes[i + 7]!]! ^
-      t[1792 + bytes[i + 8]!]! ^
-      t[1536 + bytes[i + 9]!]! ^
-      t[1280 + bytes[i + 10]!]! ^
-      t[1024 + bytes[i + 11]!]! ^
-      t[768 + bytes[i + 12]!]! ^
-      t[512 + bytes[i + 13]!]! ^
-      t[256 + bytes[i + 14]!]! ^
-      t[bytes[i + 15]!]!;
+      t[3840 + (a & 255)]! ^
+      t[3584 + ((a >>> 8) & 255)]! ^
+      t[3328 + ((a >>> 16) & 255)]! ^
+      t[3072 + ((a >>> 24) & 255)]! ^
+      t[2816 + (b & 255)]! ^
+      t[2560 + ((b >>> 8) & 255)]! ^
+      t[2304 + ((b >>> 16) & 255)]! ^
+      t[2048 + ((b >>> 24) & 255)]! ^
+      t[1792 + (c & 255)]! ^
+      t[1536 + ((c >>> 8) & 255)]! ^
+      t[1280 + ((c >>> 16) & 255)]! ^
+      t[1024 + ((c >>> 24) & 255)]! ^
+      t[768 + (d & 255)]! ^
+      t[512 + ((d >>> 8) & 255)]! ^
+      t[256 + ((d >>> 16) & 255)]! ^
+      t[(d >>> 24) & 255]!;
   }
-  for (; i < end; i++) crc = (crc >>> 8) ^ t[(crc ^ bytes[i]!) & 255]!;
+  for (let i = start + words.length * 4; i < end; i++) crc = (crc >>> 8) ^ t[(crc ^ bytes[i]!) & 255]!;
   return ~crc >>> 0;
 }
 
@@ -82,21 +87,22 @@ export function hash128(bytes: Uint8Array, start: number, end: number, seed: Sum
   let b = seed.b | 0;
   let c = seed.c | 0;
   let d = seed.d | 0;
-  let i = start | 0;
-  for (const last = (end - 16) | 0; i <= last; i = (i + 16) | 0) {
-    const k1 = Math.imul(bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24), C1);
+  const words = blockWords(bytes, start, end);
+  for (let at = 0; at < words.length; at += 4) {
+    const k1 = Math.imul(words[at]!, C1);
     a ^= Math.imul((k1 << 15) | (k1 >>> 17), C2);
     a = (Math.imul((((a << 19) | (a >>> 13)) + b) | 0, 5) + 0x561ccd1b) | 0;
-    const k2 = Math.imul(bytes[i + 4]! | (bytes[i + 5]! << 8) | (bytes[i + 6]! << 16) | (bytes[i + 7]! << 24), C2);
+    const k2 = Math.imul(words[at + 1]!, C2);
     b ^= Math.imul((k2 << 16) | (k2 >>> 16), C3);
     b = (Math.imul((((b << 17) | (b >>> 15)) + c) | 0, 5) + 0x0bcaa747) | 0;
-    const k3 = Math.imul(bytes[i + 8]! | (bytes[i + 9]! << 8) | (bytes[i + 10]! << 16) | (bytes[i + 11]! << 24), C3);
+    const k3 = Math.imul(words[at + 2]!, C3);
     c ^= Math.imul((k3 << 17) | (k3 >>> 15), C4);
     c = (Math.imul((((c << 15) | (c >>> 17)) + d) | 0, 5) + 0x96cd1c35) | 0;
-    const k4 = Math.imul(bytes[i + 12]! | (bytes[i + 13]! << 8) | (bytes[i + 14]! << 16) | (bytes[i + 15]! << 24), C4);
+    const k4 = Math.imul(words[at + 3]!, C4);
     d ^= Math.imul((k4 << 18) | (k4 >>> 14), C1);
     d = (Math.imul((((d << 13) | (d >>> 19)) + a) | 0, 5) + 0x32ac3b17) | 0;
   }
+  const i = start + words.length * 4;
   if (i < end) {
     const k1 = Math.imul(partial(bytes, i, end), C1);
     const k2 = Math.imul(partial(bytes, i + 4, end), C2);

@@ -1,7 +1,6 @@
 import type { FaultClass } from '../ledger.ts';
 import { DOMAIN, mix6, mixString } from '../mix.ts';
 import { type DiskContext, TEAR_UNIT_BYTES } from './context.ts';
-import type { DiskFile } from './file.ts';
 import { copyRange, type DeviceMark, type Sector } from './sector.ts';
 
 /**
@@ -9,8 +8,18 @@ import { copyRange, type DeviceMark, type Sector } from './sector.ts';
  * the book-keeping of damage. Everything above (pages, fsync, directory) decides when these run.
  */
 
+/** A file as the device knows it. */
+interface DeviceFile {
+  readonly name: string;
+  readonly hash: number;
+  readonly sizeBytes: number;
+  readonly keepsHistory: boolean;
+  readonly sectors: readonly (Sector | null)[];
+  sectorAt(index: number): Sector;
+}
+
 /** Makes room for a change of the device's bytes and counts it. */
-export function openDurable(context: DiskContext, file: DiskFile, sector: Sector): Uint8Array {
+export function openDurable(context: DiskContext, file: DeviceFile, sector: Sector): Uint8Array {
   if (sector.durable === null) sector.durable = context.pool.takeZeroed();
   if (file.keepsHistory) {
     if (sector.previous === null) sector.previous = context.pool.take();
@@ -23,7 +32,7 @@ export function openDurable(context: DiskContext, file: DiskFile, sector: Sector
 /** Honest write-back of [low, high): the bytes are on the device for good. */
 export function commitBytes(
   context: DiskContext,
-  file: DiskFile,
+  file: DeviceFile,
   sector: Sector,
   buffer: Uint8Array,
   low: number,
@@ -40,7 +49,14 @@ export function commitBytes(
 }
 
 /** Takes rewritten bytes off the sector's damage; the ledger's entry closes when none is left (R11). */
-function settle(context: DiskContext, file: DiskFile, sector: Sector, low: number, high: number, exact: boolean): void {
+function settle(
+  context: DiskContext,
+  file: DeviceFile,
+  sector: Sector,
+  low: number,
+  high: number,
+  exact: boolean,
+): void {
   sector.lie = '';
   // A device writes whole sectors: a page that was whole when the sector went bad makes it readable again.
   sector.unreadable = false;
@@ -50,7 +66,7 @@ function settle(context: DiskContext, file: DiskFile, sector: Sector, low: numbe
   if (sector.damageLow >= sector.damageHigh) clearDamage(context, file, sector);
 }
 
-export function clearDamage(context: DiskContext, file: DiskFile, sector: Sector): void {
+export function clearDamage(context: DiskContext, file: DeviceFile, sector: Sector): void {
   sector.damageLow = 0;
   sector.damageHigh = 0;
   context.core.ledger.clear(context.host, file.name, sector.index, context.core.nowUs);
@@ -62,7 +78,7 @@ export function clearDamage(context: DiskContext, file: DiskFile, sector: Sector
  */
 export function damageSector(
   context: DiskContext,
-  file: DiskFile,
+  file: DeviceFile,
   sector: Sector,
   label: string,
   faultClass: FaultClass,
@@ -95,7 +111,7 @@ export function differs(sector: Sector, buffer: Uint8Array, low: number, high: n
  */
 export function tearBytes(
   context: DiskContext,
-  file: DiskFile,
+  file: DeviceFile,
   sector: Sector,
   buffer: Uint8Array,
   low: number,
@@ -118,7 +134,7 @@ export function tearBytes(
 }
 
 /** Gives up a page that was taken for clean; a claim of durability that rested on it becomes damage. */
-export function evictPage(context: DiskContext, file: DiskFile, sector: Sector): void {
+export function evictPage(context: DiskContext, file: DeviceFile, sector: Sector): void {
   const page = sector.overlay;
   if (page === null || sector.set !== null) return;
   if (sector.lie !== '') {
@@ -136,7 +152,7 @@ export function evictPage(context: DiskContext, file: DiskFile, sector: Sector):
  * Prepares a sector for damage below its page: a dirty page is in memory as a whole and its write-back will heal the
  * sector; a page taken for clean is dropped so that the damage is seen.
  */
-export function detachPage(context: DiskContext, file: DiskFile, sector: Sector): void {
+export function detachPage(context: DiskContext, file: DeviceFile, sector: Sector): void {
   if (sector.overlay === null) return;
   if (sector.set === null) evictPage(context, file, sector);
   else widenPage(context, sector, 0, context.sectorBytes);
@@ -164,7 +180,7 @@ function fillPage(page: Uint8Array, sector: Sector, from: number, to: number): v
 /** Write-back of a sector on which a fault was armed. Class C: the sector keeps a state that looks valid. */
 export function writeBackMarked(
   context: DiskContext,
-  file: DiskFile,
+  file: DeviceFile,
   sector: Sector,
   buffer: Uint8Array,
   low: number,
@@ -191,7 +207,7 @@ export function writeBackMarked(
 /** Lands the page in another sector of the file, where its address reveals it (class B). */
 function misdirect(
   context: DiskContext,
-  file: DiskFile,
+  file: DeviceFile,
   sector: Sector,
   buffer: Uint8Array,
   low: number,

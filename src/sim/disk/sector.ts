@@ -87,6 +87,8 @@ export class SyncSet {
 }
 
 const SLAB_SECTORS = 16;
+/** The first bytes of a sector are the busy ones; exactly 4 KiB apart they would all share the same sets of the CPU's cache. */
+const GAP_BYTES = 256;
 
 /** Sector buffers of one disk, carved from slabs and reused. */
 export class SectorPool {
@@ -121,11 +123,11 @@ export class SectorPool {
 
   private carve(): Uint8Array {
     if (this.slabUsedBytes >= this.slab.byteLength) {
-      this.slab = new ArrayBuffer(SLAB_SECTORS * this.sectorBytes);
+      this.slab = new ArrayBuffer(SLAB_SECTORS * (this.sectorBytes + GAP_BYTES));
       this.slabUsedBytes = 0;
     }
     const buffer = new Uint8Array(this.slab, this.slabUsedBytes, this.sectorBytes);
-    this.slabUsedBytes += this.sectorBytes;
+    this.slabUsedBytes += this.sectorBytes + GAP_BYTES;
     this.allocatedBytes += this.sectorBytes;
     return buffer;
   }

@@ -1,4 +1,5 @@
 import { chainStep } from '../../../histories/models/append-log.ts';
+import { blockWords } from '../../../sim/words.ts';
 import { OPERATION, type Prepare } from '../../storage/prepare.ts';
 import { RELEASE_OF_UPGRADES } from '../../vsr/releases.ts';
 import type { Rules } from '../../vsr/rules.ts';
@@ -251,9 +252,10 @@ export class KimberliteMachine implements StateMachine {
 /** Stands for an event's payload, which is part of the state although no reply shows it. */
 function payloadDigest(body: Uint8Array): number {
   let digest = body.length;
-  for (let at = 8; at + 4 <= body.length; at += 4) {
-    const four = (body[at] as number) | ((body[at + 1] as number) << 8) | ((body[at + 2] as number) << 16);
-    digest = Math.imul(digest ^ four ^ ((body[at + 3] as number) << 24), 0x9e3779b1);
+  const words = blockWords(body, 8, body.length);
+  for (let index = 0; index < words.length; index++) digest = Math.imul(digest ^ words[index]!, 0x9e3779b1);
+  for (let at = 8 + words.length * 4; at + 4 <= body.length; at += 4) {
+    digest = Math.imul(digest ^ word(body, at), 0x9e3779b1);
   }
   return digest;
 }

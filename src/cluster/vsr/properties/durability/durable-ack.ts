@@ -164,9 +164,11 @@ export class DurableAck implements Property {
   private count(voters: readonly number[], first: number, op: number, enough: number): number {
     let held = 0;
     if (first >= 0 && voters.includes(first) && this.copies.holds(first, op)) held++;
-    for (const voter of voters) {
-      if (held >= enough) break;
-      if (voter !== first && this.copies.holds(voter, op)) held++;
+    // Those who spoke for the op come first: to find no copy on a disk takes reading its superblock and checkpoint.
+    for (let turn = 0; turn < 2 * voters.length && held < enough; turn++) {
+      const voter = voters[turn % voters.length] as number;
+      const isTurn = this.copies.spokeFor(voter, op) === turn < voters.length;
+      if (voter !== first && isTurn && this.copies.holds(voter, op)) held++;
     }
     return held;
   }

@@ -80,6 +80,11 @@ export class DurableCopies {
     return -1;
   }
 
+  /** Whether the present life of a replica has sent or acknowledged the op. */
+  spokeFor(replica: number, op: number): boolean {
+    return ((this.lives[replica] as Life[]).at(-1) as Life).op >= op;
+  }
+
   /** Ops above `op` are given up: nobody has spoken for what comes in their place. */
   declaredLoss(op: number): void {
     for (const lives of this.lives) for (const life of lives) life.op = Math.min(life.op, op);

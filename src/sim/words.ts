@@ -1,0 +1,18 @@
+const LITTLE_ENDIAN = new Uint8Array(new Int32Array([1]).buffer)[0] === 1;
+
+/**
+ * The whole 16-byte blocks of `bytes[start, end)` as little-endian words: a view where the bytes lie so, else a copy.
+ * Loops over words take a quarter of the reads and bounds checks of loops over bytes.
+ */
+export function blockWords(bytes: Uint8Array, start: number, end: number): Int32Array {
+  const count = (Math.max(0, Math.min(end, bytes.length) - start) >>> 4) * 4;
+  // V8 keeps up to 64 bytes inside the array, and asking for its buffer would move them out.
+  if (LITTLE_ENDIAN && count > 0 && bytes.length > 64 && ((bytes.byteOffset + start) & 3) === 0) {
+    return new Int32Array(bytes.buffer, bytes.byteOffset + start, count);
+  }
+  const words = new Int32Array(count);
+  for (let index = 0, at = start; index < count; index++, at += 4) {
+    words[index] = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
+  }
+  return words;
+}

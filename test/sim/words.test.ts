@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { digestBytes } from '../../src/sim/disk/digest.ts';
+import { blockWords } from '../../src/sim/words.ts';
+
+const bytes = Uint8Array.from({ length: 203 }, (_none, at) => at * 37);
+
+test.each([0, 1, 2, 3, 4, 150, 200])('words from byte %i on are little-endian, in whole blocks', (start) => {
+  const view = new DataView(bytes.buffer, start);
+  const length = Math.floor(view.byteLength / 16) * 4;
+  const expected = Int32Array.from({ length }, (_none, index) => view.getInt32(index * 4, true));
+  expect(blockWords(bytes, start, bytes.length)).toEqual(expected);
+  expect(blockWords(bytes.subarray(start), 0, view.byteLength)).toEqual(expected);
+});
+
+test('every byte of a write enters its digest', () => {
+  const digests = [...bytes].map((byte, at) => digestBytes(bytes.with(at, byte ^ 0x80)));
+  expect(new Set([digestBytes(bytes), ...digests]).size).toBe(bytes.length + 1);
+});
