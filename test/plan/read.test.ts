@@ -1,14 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { CLUSTER_DEFAULT, LIMITS_DEFAULT, LINK_DEFAULT, WORKLOAD_DEFAULT } from '../../src/engine/blank-plan.ts';
 import type { FaultPlan, OperatorStep, RunPlan } from '../../src/plan/plan.ts';
 import { planText, readPlanText } from '../../src/plan/read.ts';
-import {
-  CLUSTER_DEFAULT,
-  DISK_PLAN_DEFAULT,
-  LIMITS_DEFAULT,
-  LINK_DEFAULT,
-  WORKLOAD_DEFAULT,
-} from '../../src/scenarios/format/defaults.ts';
+import { DISK_PLAN_DEFAULT } from '../../src/scenarios/format/defaults.ts';
 
 const us = fc.nat(2 ** 31 - 1);
 const word = fc.stringMatching(/^[a-z][a-z0-9.:-]{0,12}$/);

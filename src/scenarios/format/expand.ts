@@ -1,3 +1,4 @@
+import { CLUSTER_DEFAULT, FAULT_PHASE_US, LIMITS_DEFAULT, WORKLOAD_DEFAULT } from '../../engine/blank-plan.ts';
 import type {
   AlertPlan,
   ClockPlan,
@@ -18,15 +19,11 @@ import { PLAN_VERSION, START_WALL_MS } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import {
   BATCHING_DEFAULT,
-  CLUSTER_DEFAULT,
   COMPACTION_DEFAULT,
-  FAULT_PHASE_US,
   HOSTS_DEFAULT,
-  LIMITS_DEFAULT,
   OPERATOR_HOST,
   STANDBY_DEFAULT,
   STEP_TIMEOUT_US,
-  WORKLOAD_DEFAULT,
 } from './defaults.ts';
 import { hardwareOf } from './hardware.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';

@@ -1,7 +1,8 @@
 import { z } from 'zod';
+import { LINK_DEFAULT } from '../../engine/blank-plan.ts';
 import { DISK_OPTIONS, type HardwareOption, LINK_OPTIONS } from '../../plan/form/hardware.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { DISK_PLAN_DEFAULT, LINK_DEFAULT } from './defaults.ts';
+import { DISK_PLAN_DEFAULT } from './defaults.ts';
 import { duration, share, size } from './schema-values.ts';
 
 const UNITS = { duration, share, size, positive: z.int().min(1) };
