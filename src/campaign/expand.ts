@@ -5,7 +5,7 @@ import { toPlan } from '../scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../scenarios/format/files.ts';
 import { loadScenarioFile } from '../scenarios/format/load.ts';
 import type { RangeSource } from './engine.ts';
-import { DEFAULT_STRATEGY, strategyOf } from './strategy.ts';
+import { strategyOf } from './strategy.ts';
 
 /** Systems that have a folder of scenarios. */
 const SYSTEMS = ['kimberlite'] as const;
@@ -15,7 +15,7 @@ export const DRAWN = 'swarm';
 export const REHEARSED = 'scenario';
 
 /** Strategies whose plans depend on the coverage of earlier generations; only the coordinator can make them. */
-const LEARNING: readonly string[] = ['guided', DEFAULT_STRATEGY];
+const LEARNING: readonly string[] = ['guided'];
 
 export function learns(strategy: string): boolean {
   return LEARNING.includes(strategy);

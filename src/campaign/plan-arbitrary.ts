@@ -1,6 +1,6 @@
 import fc from 'fast-check';
+import { swarmPlan } from '../cluster/kimberlite/drawn/swarm.ts';
 import { fitPlan } from '../faults/fit.ts';
-import { swarmPlan } from '../faults/swarm.ts';
 import type { ClockPlan, ClusterPlan, DiskPlan, FaultPlan, LinkPlan, RunPlan, WorkloadPlan } from '../plan/plan.ts';
 import { stream } from '../sim/random.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';

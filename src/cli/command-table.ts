@@ -200,6 +200,7 @@ const MUTANTS: CommandRow = {
       'swarm',
       'storm',
       'pct',
+      'ordeal',
       'guided',
       'portfolio',
     ]),

@@ -1,7 +1,16 @@
 import type { Certificate, RunResult } from '../plan/result.ts';
 import { coldRestart } from './cold-restart.ts';
 import type { Engine } from './engine.ts';
-import { CALM_AGAIN_PERCENT, chooseCore, converge, freezeOthers, heal, thaw } from './liveness.ts';
+import {
+  awaitVoters,
+  bearableDeaths,
+  CALM_AGAIN_PERCENT,
+  chooseCore,
+  converge,
+  freezeOthers,
+  heal,
+  thaw,
+} from './liveness.ts';
 
 /** How a run ended, before it is put into words. */
 export interface Ending {
@@ -16,7 +25,6 @@ export interface Ending {
 /** A drawn plan: faults, then a healed core that must converge, then everybody, then the cold restart (R12, R10). */
 export function runDrawn(engine: Engine): Ending {
   const { plan, subject } = engine;
-  const all = subject.surface.replicaHosts;
   subject.start();
   engine.nemesis.start();
   const ended = (pending: string, excused: readonly Certificate[] = []): Ending => ({
@@ -28,14 +36,22 @@ export function runDrawn(engine: Engine): Ending {
     commands: [],
   });
   if (!engine.advance(plan.faultPhaseUs)) return ended('');
-  heal(engine);
-  const core = chooseCore(engine);
+  const dead = bearableDeaths(engine);
+  const living = (): number[] => subject.members.filter((host) => !dead.includes(host));
+  heal(engine, dead);
+  const isKnown = awaitVoters(engine);
+  if (!engine.running) return ended('');
+  if (!isKnown) return ended(...judgeStuck(engine, living(), 'a change of the voters does not end'));
+  const all = subject.members;
+  const core = dead.length > 0 ? living() : chooseCore(engine);
   freezeOthers(engine, core);
   const pending = converge(engine, core);
   if (!engine.running) return ended('');
   if (pending !== '') return ended(...judgeStuck(engine, core, pending));
   thaw(engine);
-  const rest = core.length === all.length ? '' : converge(engine, all, CALM_AGAIN_PERCENT);
+  // The others have done without the dead. These come back now, so that the epilogue reads every disk.
+  if (dead.length > 0) heal(engine);
+  const rest = core.length === all.length && dead.length === 0 ? '' : converge(engine, all, CALM_AGAIN_PERCENT);
   if (!engine.running) return ended('');
   if (rest !== '') return ended(...judgeStuck(engine, all, rest));
   const cold = coldRestart(engine);
@@ -49,7 +65,8 @@ export function runDrawn(engine: Engine): Ending {
 export function judgeStuck(engine: Engine, core: readonly number[], pending: string): [string, readonly Certificate[]] {
   const certificates = engine.subject.certificates?.(core) ?? [];
   if (certificates.length > 0) return [pending, certificates];
-  engine.report('INV-RECOVERS', 'not-converged', { pending });
+  const step = engine.subject.stuckAt?.(core);
+  engine.report('INV-RECOVERS', step === undefined ? 'not-converged' : `not-converged:${step}`, { pending });
   return [pending, []];
 }
 
@@ -61,7 +78,7 @@ export function vacuity({ plan, world, nemesis, acknowledged, acknowledgedBy }: 
   if (acknowledged < 50 || acknowledgedBy.size < Math.min(2, plan.cluster.clientCount)) {
     return `${acknowledged} operations of ${acknowledgedBy.size} clients acknowledged`;
   }
-  const planned = plan.faults.length - nemesis.suppressed.length;
+  const planned = nemesis.dueCount;
   if (nemesis.fired.length * 2 < planned) return `${nemesis.fired.length} of ${planned} faults fired`;
   return '';
 }

@@ -13,14 +13,14 @@ const SLICE_US: Us = 50_000;
  */
 export const CALM_AGAIN_PERCENT = 30;
 
-/** Ends all faults, brings every host up and lets links open; latent damage on disks stays and must be repaired. */
-export function heal(engine: Engine): void {
+/** Ends all faults, brings every host up but `dead` and lets links open; latent damage stays and must be repaired. */
+export function heal(engine: Engine, dead: readonly number[] = []): void {
   const { world, subject } = engine;
   engine.nemesis.stopAll();
   world.scheduling?.clear();
   engine.disturbedUs = world.nowUs;
   for (const host of subject.servers) {
-    if (subject.isSpare?.(host) === true) continue;
+    if (subject.isSpare?.(host) === true || dead.includes(host)) continue;
     const machine = world.machines[host] as Machine;
     // The time daemon of a healed host steps its clock to the server's: clocks within tolerance are part of the core.
     machine.clock.restartNtp();
@@ -33,15 +33,34 @@ export function heal(engine: Engine): void {
   subject.quiet();
 }
 
+/** The hosts that have died for good, if ground truth shows that the others can do without them (R12); else none. */
+export function bearableDeaths({ subject, world, nemesis: { dead } }: Engine): readonly number[] {
+  if (dead.length === 0) return [];
+  const living = (hosts: readonly number[]): number[] => hosts.filter((host) => !dead.includes(host));
+  const [old = subject.members, ...wanted] = subject.surface.maintenance?.electorates() ?? [];
+  if (wanted.length === 0) return subject.survey?.()(living(old)) === true ? dead : [];
+  // A change needs a quorum of each side, and waits for every newcomer.
+  const hasQuorums = [old, ...wanted].every((voters) => living(voters).length * 2 > voters.length);
+  const hasNewcomers = wanted.flat().every((host) => old.includes(host) || !dead.includes(host));
+  return hasQuorums && hasNewcomers && world.ledger.entries.length === 0 ? dead : [];
+}
+
+/** Waits until no change of the voters is under way; false when one does not end. */
+export function awaitVoters(engine: Engine): boolean {
+  const { surface, restUsMax } = engine.subject;
+  const isKnown = (): boolean => (surface.maintenance?.electorates().length ?? 1) === 1;
+  return engine.advanceUntil(isKnown, SLICE_US, engine.world.nowUs + restUsMax);
+}
+
 /** A subset of voters that is to converge, with the others cut off, or all of them: drawn by key (R12). */
 export function chooseCore({ subject, plan: { seed } }: Engine): readonly number[] {
-  const { replicaHosts: all, quorum } = subject.surface;
+  const all = subject.members;
   if (mix2(seed | 0, DOMAIN.core, 0, 0) % 2 === 0) return all;
   const recoverable = subject.survey?.() ?? (() => false);
   const sets: number[][] = [];
   for (let mask = 1; mask < 1 << all.length; mask++) {
-    const set = all.filter((host) => (mask & (1 << host)) !== 0);
-    if (set.length >= quorum && set.length < all.length && recoverable(set)) sets.push(set);
+    const set = all.filter((_host, index) => (mask & (1 << index)) !== 0);
+    if (set.length < all.length && recoverable(set)) sets.push(set);
   }
   if (sets.length === 0) return all;
   return sets[mix2(seed | 0, DOMAIN.core, 1, 0) % sets.length] as number[];
@@ -49,13 +68,13 @@ export function chooseCore({ subject, plan: { seed } }: Engine): readonly number
 
 /** Freezes everybody outside the core: cut off both ways, or keeping arbitrary one-way links into it (R12). */
 export function freezeOthers(engine: Engine, core: readonly number[]): void {
-  const { replicaHosts, clientHosts } = engine.subject.surface;
-  engine.frozen = core.length < replicaHosts.length;
+  const { members, servers, surface } = engine.subject;
+  engine.frozen = core.length < members.length;
   const { seed } = engine.plan;
   const { network } = engine.world;
-  const hosts = [...replicaHosts, ...clientHosts];
+  const hosts = [...servers, ...surface.clientHosts];
   const partial = mix2(seed | 0, DOMAIN.core, 2, 0) % 2 === 0;
-  for (const host of replicaHosts) {
+  for (const host of members) {
     if (core.includes(host)) continue;
     let links = isolateOne(
       host,
@@ -71,7 +90,7 @@ export function freezeOthers(engine: Engine, core: readonly number[]): void {
 /** Opens the links of everybody again. */
 export function thaw(engine: Engine): void {
   engine.frozen = false;
-  for (const host of engine.subject.surface.replicaHosts) engine.world.network.heal(`frozen-${host}`);
+  for (const host of engine.subject.servers) engine.world.network.heal(`frozen-${host}`);
   engine.disturbedUs = engine.world.nowUs;
 }
 

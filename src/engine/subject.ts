@@ -54,6 +54,8 @@ export interface Subject {
   survey?(): (servers: readonly number[]) => boolean;
   /** The injected damage that excuses servers which do not come to rest (R11). Absent: nothing does. */
   certificates?(servers: readonly number[]): readonly Certificate[];
+  /** One word, a literal of the source, for where servers that do not come to rest have stopped: part of the signature. */
+  stuckAt?(servers: readonly number[]): string;
   /** Takes down what must still be there after all servers have lost power. */
   remember?(): Remembered;
   /** Whether a property could not decide within its bounds: then the run is no proof (R21). */

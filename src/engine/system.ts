@@ -23,6 +23,8 @@ export interface System {
   hosts(plan: Pick<RunPlan, 'cluster'>): readonly HostEntry[];
   /** The plan that a seed stands for when plans are drawn. */
   draw(seed: number): RunPlan;
+  /** What campaigns draw their plans with. Absent: {@link draw} alone. */
+  readonly generators?: readonly Generator[];
   /** What plans may switch off (`guards_off`). */
   readonly guards: readonly string[];
   /** Bugs that can be planted in it, each with the property that must catch it. */
@@ -54,6 +56,13 @@ export interface History {
   /** Comes back to the system in {@link BuildOptions}. */
   readonly observer: Observer;
   operations(): readonly object[];
+}
+
+/** A way from a seed to a plan: `--strategy NAME` takes it alone, the default in proportion to its share. */
+export interface Generator {
+  readonly name: string;
+  readonly share: number;
+  readonly draw: (seed: number) => RunPlan;
 }
 
 export interface BuildOptions {

@@ -1,6 +1,6 @@
 import type { Machine } from '../sim/host/machine.ts';
 import type { FaultClass, LedgerEntry } from '../sim/ledger.ts';
-import type { FaultSurface, Zone, ZoneName } from './surface.ts';
+import { type FaultSurface, votersOf, type Zone, type ZoneName } from './surface.ts';
 
 /** One unit of a zone that is damaged, or that an fsync lied about and a power loss would damage. */
 export interface OpenDamage {
@@ -111,7 +111,7 @@ export class Atlas {
   /** Replicas other than `host` for which some open damage satisfies `matches`, or which lost a file or disk. */
   othersDamaged(host: number, matches: (damage: OpenDamage) => boolean): number {
     let count = 0;
-    for (const other of this.surface.replicaHosts) {
+    for (const other of votersOf(this.surface)) {
       if (other === host) continue;
       if (this.isLost(other) || this.damageOf(other).some(matches)) count++;
     }

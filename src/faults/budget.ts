@@ -5,7 +5,7 @@ import { Atlas, isJournal, type OpenDamage } from './atlas.ts';
 import type { FaultKind } from './kind.ts';
 import { choiceParam, faultKind, numberParam } from './kinds.ts';
 import type { Hit, Verdict } from './strike.ts';
-import type { FaultSurface, Zone } from './surface.ts';
+import { type FaultSurface, votersOf, type Zone } from './surface.ts';
 
 const OK: Verdict = { ok: true };
 
@@ -32,8 +32,6 @@ export class Budget {
   readonly outOfModel: { readonly label: string; readonly reason: string }[];
   readonly atlas: Atlas;
   private readonly surface: FaultSurface;
-  /** n - Qr: replicas whose copy may be missing. */
-  private readonly spare: number;
   private readonly faults: Map<string, FaultPlan>;
   /** Hosts whose memory a fault corrupted, with the incarnation that it hit. */
   private readonly corrupted: Map<number, number>;
@@ -43,9 +41,23 @@ export class Budget {
     this.outOfModel = [];
     this.atlas = new Atlas(surface);
     this.surface = surface;
-    this.spare = surface.replicaHosts.length - surface.quorum;
     this.faults = new Map();
     this.corrupted = new Map();
+  }
+
+  /** n - Qr: replicas whose copy may be missing; while the voters change, of the fewest (R16). */
+  private get spare(): number {
+    const { maintenance, replicaHosts, quorum } = this.surface;
+    return maintenance === undefined
+      ? replicaHosts.length - quorum
+      : Math.min(...maintenance.electorates().map(spareOf));
+  }
+
+  /** Whether the damage that is open stays in budget when these become the voters. */
+  admitsVoters(fault: FaultPlan, voters: readonly number[]): Verdict {
+    const damaged = voters.filter((host) => this.atlas.isLost(host) || this.atlas.damageOf(host).length > 0).length;
+    if (damaged <= spareOf(voters)) return OK;
+    return this.judged(fault.label, refuse(`${damaged} of ${voters.length} new voters are damaged (R16)`));
   }
 
   /** Tells the budget the faults of the plan: hits name them by label only. */
@@ -97,7 +109,7 @@ export class Budget {
   private loss(targets: readonly number[]): Verdict {
     if (this.mode === 'declared-loss') return OK;
     let damaged = 0;
-    for (const host of this.surface.replicaHosts) {
+    for (const host of votersOf(this.surface)) {
       if (targets.includes(host)) continue;
       const journal = (damage: OpenDamage): boolean => damage.zone !== 'superblock';
       if (this.atlas.isLost(host) || this.atlas.damageOf(host).some(journal)) damaged++;
@@ -187,6 +199,10 @@ export class Budget {
   private machine(host: number): Machine {
     return this.surface.world.machines[host] as Machine;
   }
+}
+
+function spareOf(voters: readonly number[]): number {
+  return Math.max(0, Math.floor((voters.length - 1) / 2));
 }
 
 function sameSlot(damage: OpenDamage, unit: number): boolean {

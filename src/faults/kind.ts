@@ -36,9 +36,13 @@ export interface FaultKind<Name extends string = string> {
   readonly needsDuration?: true;
   /** Disks have to keep the former bytes of each sector for it. */
   readonly needsHistory?: true;
+  /** The network has to keep what it has carried for it. */
+  readonly needsTape?: true;
+  /** The healed system has to come to rest without its targets, if it can (R12). */
+  readonly forGood?: true;
   /** The rule of `budget.ts` that applies, where it is not enough to ask about each sector that is hit. */
   readonly charged?: 'loss' | 'memory' | 'roll-back' | 'tear' | 'lie' | 'misdirection';
-  /** How plans draw it, or why they never do. */
+  /** How plans draw it, or why they never do. Without recipes: only where a system's generator names it. */
   readonly drawn: readonly Recipe[] | { readonly never: string };
   /** What is wrong between parameters that are each in range, with the remedy. Defaults are filled in. */
   mistake?(params: FaultPlan['params']): string | null;

@@ -1,6 +1,7 @@
 import type { FaultPlan } from '../plan/plan.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { mixString } from '../sim/mix.ts';
+import { Tape } from '../sim/network/tape.ts';
 import type { Us } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
@@ -8,8 +9,9 @@ import type { Budget } from './budget.ts';
 import type { FaultKind } from './kind.ts';
 import { faultKind, faultKindIndex, validateFault, withDefaults } from './kinds.ts';
 import { Layers, labelKey, type Outcome, Strike } from './strike.ts';
-import type { FaultSurface } from './surface.ts';
+import { type FaultSurface, possibleVoters } from './surface.ts';
 import { checkTargets, resolveTargets } from './targets.ts';
+import { awaitedLabel, STRUCK_MARK, Triggers, WRITE_MARK } from './triggers.ts';
 
 /** Control numbers of the nemesis (`World.scheduleControl`, first argument); the second is the fault's index. */
 export const NEMESIS_CONTROL = { strike: 1_000, end: 1_001, step: 1_002 } as const;
@@ -17,19 +19,6 @@ export const NEMESIS_CONTROL = { strike: 1_000, end: 1_001, step: 1_002 } as con
 /** A fault with nothing to strike (no primary, process down) is tried again this often, for {@link RETRIES_MAX} times. */
 const RETRY_US: Us = 100_000;
 const RETRIES_MAX = 50;
-
-/** Begins the name of a trigger's mark that counts writes to a zone, as in `write:journal-headers` or `write:any`. */
-export const WRITE_MARK = 'write:';
-
-/** A trigger that waits for its mark; `control` says what it lets happen. */
-interface Waiting {
-  readonly control: typeof NEMESIS_CONTROL.strike | typeof NEMESIS_CONTROL.end;
-  readonly index: number;
-  readonly nth: number;
-  readonly host: number;
-  readonly delayUs: Us;
-  count: number;
-}
 
 interface Active {
   readonly fault: FaultPlan;
@@ -63,7 +52,9 @@ export class Nemesis {
   private readonly faults: readonly FaultPlan[];
   private readonly budget: Budget;
   private readonly layers: Layers;
-  private readonly waiting: Map<string, Waiting[]>;
+  private readonly triggers: Triggers;
+  /** By a fault's index: the host that reached the mark of its trigger. */
+  private readonly reachers: Map<number, number> = new Map();
   private readonly active: Map<string, Active>;
   private readonly firedLabels: Set<string>;
   private readonly struckHosts: Map<string, readonly number[]>;
@@ -80,7 +71,9 @@ export class Nemesis {
     this.faults = faults;
     this.budget = budget;
     this.layers = new Layers();
-    this.waiting = new Map();
+    this.triggers = new Triggers(
+      (label) => !this.firedLabels.has(label) && faults.some((fault) => fault.label === label),
+    );
     this.active = new Map();
     this.firedLabels = new Set();
     this.struckHosts = new Map();
@@ -88,12 +81,13 @@ export class Nemesis {
     this.stopped = false;
     budget.enlist(faults);
     this.prepareDisks();
+    if (faults.some((fault) => faultKind(fault.kind)?.needsTape)) this.world.network.tape = new Tape();
     for (const [index, fault] of faults.entries()) this.check(index, fault);
   }
 
   private prepareDisks(): void {
     const stale = this.faults.some((fault) => faultKind(fault.kind)?.needsHistory);
-    for (const host of this.surface.replicaHosts) {
+    for (const host of possibleVoters(this.surface)) {
       const { disk } = this.machine(host);
       disk.admit = (label, faultClass, file, sector) => {
         const verdict = this.budget.admitsHit({ label, faultClass, host, file, sector });
@@ -134,16 +128,17 @@ export class Nemesis {
     }
   }
 
-  private await(control: Waiting['control'], index: number, on: NonNullable<FaultPlan['endsOn']>): void {
-    const { nth, host, delayUs, mark } = on;
-    if (mark.startsWith(WRITE_MARK)) this.countWrites();
-    const list = this.waiting.get(mark) ?? [];
-    this.waiting.set(mark, [...list, { control, index, nth, host, delayUs, count: 0 }]);
+  private await(control: number, index: number, on: NonNullable<FaultPlan['endsOn']>): void {
+    if (on.mark.startsWith(WRITE_MARK)) this.countWrites();
+    this.triggers.await(on, (host) => {
+      if (control === NEMESIS_CONTROL.strike) this.reachers.set(index, host);
+      this.schedule(this.world.nowUs + on.delayUs, control, index, 0);
+    });
   }
 
   /** Counts the writes that replicas issue, by zone. These are no marks of the run: only triggers know them. */
   private countWrites(): void {
-    for (const host of this.surface.replicaHosts) {
+    for (const host of possibleVoters(this.surface)) {
       this.machine(host).disk.onWrite ??= (file) => {
         const zone = this.budget.atlas.zoneOf(file);
         if (zone !== null) this.onMark(`${WRITE_MARK}${zone.name}`, host);
@@ -157,6 +152,20 @@ export class Nemesis {
     return [...this.refusals].map(([label, reason]) => ({ label, reason }));
   }
 
+  /** Faults that had their chance: neither suppressed, nor behind one that never took effect. */
+  get dueCount(): number {
+    return this.faults.filter(({ label, trigger }) => {
+      const awaited = awaitedLabel(trigger);
+      return !this.refusals.has(label) && (awaited === '' || this.firedLabels.has(awaited));
+    }).length;
+  }
+
+  /** Hosts that have died for good. */
+  get dead(): readonly number[] {
+    const deaths = this.faults.filter(({ kind, label }) => faultKind(kind)?.forGood && this.firedLabels.has(label));
+    return deaths.flatMap(({ label }) => this.struckHosts.get(label) ?? []);
+  }
+
   /** Lasting faults in effect now, armed ones included. */
   get activeCount(): number {
     let count = 0;
@@ -167,20 +176,7 @@ export class Nemesis {
   /** A mark was reached: counts the triggers that wait for it. To be called for every mark, its own included. */
   onMark(mark: string, host: number): void {
     this.budget.atlas.review();
-    const list = this.waiting.get(mark);
-    if (list === undefined || this.stopped) return;
-    let met = false;
-    for (const waiting of list) {
-      if (waiting.host >= 0 && waiting.host !== host) continue;
-      waiting.count++;
-      if (waiting.count !== waiting.nth) continue;
-      met = true;
-      this.schedule(this.world.nowUs + waiting.delayUs, waiting.control, waiting.index, 0);
-    }
-    if (!met) return;
-    const rest = list.filter((waiting) => waiting.count < waiting.nth);
-    if (rest.length === 0) this.waiting.delete(mark);
-    else this.waiting.set(mark, rest);
+    if (!this.stopped) this.triggers.onMark(mark, host);
   }
 
   /** A control entry with `a` of {@link NEMESIS_CONTROL} came up. */
@@ -215,7 +211,7 @@ export class Nemesis {
    */
   stopAll(exceptHosts: readonly number[] = []): void {
     this.stopped = true;
-    this.waiting.clear();
+    this.triggers.clear();
     for (const [label, { hosts }] of [...this.active]) {
       if (hosts.length === 0 || !hosts.every((host) => exceptHosts.includes(host))) this.end(label);
     }
@@ -232,9 +228,9 @@ export class Nemesis {
   }
 
   private strike(index: number, fault: FaultPlan, tries: number): void {
-    const hosts = resolveTargets(this.surface, fault);
+    const hosts = resolveTargets(this.surface, fault, this.reachers.get(index));
     if (hosts === null) {
-      this.retry(index, fault, tries, 'there is no primary');
+      this.retry(index, fault, tries, this.surface.primaryHost() < 0 ? 'there is no primary' : 'nobody has that role');
       return;
     }
     const verdict = this.budget.admits(fault, hosts, this.world.nowUs);
@@ -310,6 +306,7 @@ export class Nemesis {
     if (line !== '') for (const host of hosts) this.world.kernelLog(host, 'error', line);
     this.onFire?.(fault, hosts);
     this.world.mark(`fault:${fault.kind}`, hosts[0] ?? -1);
+    this.onMark(`${STRUCK_MARK}${fault.label}`, hosts[0] ?? -1);
   }
 
   /** Folds a fault's effect (`phase` 0) or end (1) into the trace. */

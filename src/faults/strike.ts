@@ -23,6 +23,7 @@ export interface Hit {
 /** The budget as a strike needs it. */
 interface Budget {
   admitsHit(hit: Hit): Verdict;
+  admitsVoters(fault: FaultPlan, voters: readonly number[]): Verdict;
   happened(fault: FaultPlan, host: number): void;
 }
 

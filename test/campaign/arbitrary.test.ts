@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { drawnPlan, planArbitrary } from '../../src/campaign/plan-arbitrary.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { uniformPlan } from '../../src/cluster/kimberlite/drawn/uniform.ts';
 import { fitPlan } from '../../src/faults/fit.ts';
 import { faultKind, validateFault } from '../../src/faults/kinds.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
-import { uniformPlan } from '../../src/faults/uniform.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { bucket, Coverage } from '../../src/cluster/kimberlite/subject/coverage.ts';
 import type { Replica } from '../../src/cluster/vsr/replica.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 

@@ -4,7 +4,7 @@ import type { GateEvidence, GateRun } from '../../src/campaign/gate/evidence.ts'
 import type { GatePolicy } from '../../src/campaign/gate/policy.ts';
 import { readPolicy } from '../../src/campaign/gate/read-policy.ts';
 import { baselineOf, GATE_RULES, gateReasons } from '../../src/campaign/gate/rules.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
+import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 
 const NAMES = {

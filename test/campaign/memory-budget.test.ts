@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { healthyPlan, swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
 import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
 import { runDrawn } from '../../src/engine/drawn-run.ts';
-import { healthyPlan, swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { healthyPlan, swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { faultKind, validateFault } from '../../src/faults/kinds.ts';
-import { healthyPlan, swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { checkLinkOptions } from '../../src/sim/network/link.ts';

@@ -1,6 +1,6 @@
 import { traceHostName } from '../../src/cli/recording/host-names.ts';
 import { traceLine } from '../../src/cli/recording/trace-lines.ts';
-import { healthyPlan } from '../../src/faults/swarm.ts';
+import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { traceTable } from '../../src/report/trace-table.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

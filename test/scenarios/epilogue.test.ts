@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
 import { coldRestart } from '../../src/engine/cold-restart.ts';
 import { heal } from '../../src/engine/liveness.ts';
-import { healthyPlan } from '../../src/faults/swarm.ts';
 import type { Machine } from '../../src/sim/host/machine.ts';
 import { clearSectors } from '../support/clear-sectors.ts';
 import { honestSimulation } from '../support/simulation.ts';

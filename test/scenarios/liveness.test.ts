@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { heal } from '../../src/engine/liveness.ts';
-import { healthyPlan } from '../../src/faults/swarm.ts';
 import { honestSimulation } from '../support/simulation.ts';
 
 describe('the healed world', () => {

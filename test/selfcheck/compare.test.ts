@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
 import { MUTANT_FIRED } from '../../src/engine/marks.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { painter } from '../../src/report/paint.ts';

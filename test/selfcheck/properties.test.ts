@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
 import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 
 /** Properties that no decision of the protocol can break, with what shows instead that they can fail. */
 const REASONS: ReadonlyMap<string, string> = new Map([

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { checksOf } from '../../src/cluster/kimberlite/subject/properties.ts';
 import { simulate } from '../../src/cluster/kimberlite/subject/subject.ts';
 import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
 import { runDrawn } from '../../src/engine/drawn-run.ts';
-import { swarmPlan } from '../../src/faults/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { RECORD, type TraceRecord } from '../../src/sim/trace.ts';
 import { compare, type Decisions, follow, listen, type Steps } from './decisions.ts';

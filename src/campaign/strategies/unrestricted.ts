@@ -1,5 +1,5 @@
 import { unrestrictedPlan } from '../../faults/unrestricted.ts';
-import type { FoldedRun, PlannedRun, Strategy } from '../strategy.ts';
+import type { FoldedRun, PlannedRun, Strategy } from './source.ts';
 
 /** Another strategy's plans with faults outside the budget (`--unrestricted`). */
 export class UnrestrictedStrategy implements Strategy {

@@ -1,6 +1,6 @@
 import { productRefusals, readConfig, withConfig } from '../../campaign/gate/config.ts';
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
-import { swarmPlan } from '../../faults/swarm.ts';
+import { swarmPlan } from '../../cluster/kimberlite/drawn/swarm.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { Attestation } from './attestation.ts';

@@ -4,7 +4,7 @@ import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import type { GateWaiver } from '../../campaign/gate/policy.ts';
 import { baselineOf } from '../../campaign/gate/rules.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
-import { swarmPlan } from '../../faults/swarm.ts';
+import { swarmPlan } from '../../cluster/kimberlite/drawn/swarm.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isUserError } from '../../plan/user-error.ts';

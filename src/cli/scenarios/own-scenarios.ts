@@ -1,4 +1,4 @@
-import { swarmPlan } from '../../faults/swarm.ts';
+import { swarmPlan } from '../../cluster/kimberlite/drawn/swarm.ts';
 import type { Variant } from '../../plan/plan.ts';
 import { toPlan } from '../../scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../../scenarios/format/files.ts';

@@ -1,8 +1,9 @@
 import { MUTANT_FIRED } from '../../engine/marks.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
-import { swarmPlan } from '../../faults/swarm.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { HONEST_RULES } from '../vsr/rules.ts';
+import { GENERATORS } from './drawn/generators.ts';
+import { swarmPlan } from './drawn/swarm.ts';
 import { COMMAND_GUARDS } from './guards.ts';
 import { STANDBY_ID_MIN, serverCount } from './hosts.ts';
 import { MEANINGS } from './meanings.ts';
@@ -19,6 +20,7 @@ export const KIMBERLITE: System = {
     `firedrill's model of Kimberlite, ${profiles}, anchored at 221c1b3; not the shipped binary (docs/fidelity.md)`,
   hosts: hostsOf,
   draw: (seed) => swarmPlan(seed),
+  generators: GENERATORS,
   guards: [...GUARDS.keys(), ...COMMAND_GUARDS.map(({ name }) => name)],
   mutants: MUTANTS,
   meanings: MEANINGS,

@@ -288,6 +288,7 @@ export function onLossPersisted(r: Replica): void {
 
 /** How the incarnation begins, once the disk has been read. */
 function decide(r: Replica): void {
+  r.host.reached('disk-read');
   r.opened = true;
   r.status = 'recovering';
   if (r.commit < r.checkpointOp) r.dirty = true;

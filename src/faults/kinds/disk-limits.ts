@@ -81,12 +81,14 @@ export const DISK_FULL = defineKind({
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
-  params: [number('percent', 1, 100, 100)],
+  // `greedy`: whoever fills it takes what is freed, too.
+  params: [number('percent', 1, 100, 100), number('greedy', 0, 1, 0)],
   drawn: [{ weight: 1, outOfAction: SOON, durationUsMax: 5 * SECOND }],
   strike(strike) {
     const { label } = strike.fault;
     for (const host of strike.hosts) {
       strike.disk(host).setFull(label, strike.layers.push('full', host, label, strike.number('percent')));
+      if (strike.number('greedy') === 1) strike.disk(host).setFill(strike.disk(host).capacityBytes);
     }
     return fired(() => {
       for (const host of strike.hosts) {

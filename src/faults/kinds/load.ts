@@ -143,7 +143,7 @@ export const LOAD_WRITE = defineKind({
   lasts: 'lasting',
   targets: 'clients',
   params: [number('thinkUs', 1, HOUR_US, 10_000)],
-  drawn: { never: 'changes the load, which drawn plans settle for a whole run' },
+  drawn: [],
   strike(strike) {
     const { load } = strike.surface;
     if (load === undefined) return refused('this system has no clients that could be paced');

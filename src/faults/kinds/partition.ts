@@ -4,6 +4,7 @@ import { SECOND } from '../../sim/time.ts';
 import { choice, defineKind } from '../kind.ts';
 import { SOON } from '../recipe.ts';
 import { fired, refused, type Strike } from '../strike.ts';
+import { possibleVoters } from '../surface.ts';
 import { DIRECTION, DIRECTIONS, type Direction } from './link.ts';
 
 export const NET_PARTITION = defineKind({
@@ -62,7 +63,7 @@ export const NET_PARTITION = defineKind({
 /** The links that a partition of this shape around these hosts cuts, in the present view of the system. */
 function partitionLinks(strike: Strike): DirectedLink[] {
   const { surface, hosts } = strike;
-  const replicas = surface.replicaHosts;
+  const replicas = possibleVoters(surface);
   const inside = hosts.filter((host) => !surface.clientHosts.includes(host));
   const rest = replicas.filter((host) => !hosts.includes(host));
   const direction = strike.choice('direction') as Direction;

@@ -33,6 +33,25 @@ export const HOST_DOWN = defineKind({
   strike: (strike) => losePower(strike, strike.hosts),
 });
 
+export const HOST_DEAD = defineKind({
+  kind: 'host.dead',
+  words: 'the host dies for good',
+  faultClass: 'A',
+  lasts: 'instant',
+  targets: 'replicas',
+  params: [],
+  forGood: true,
+  drawn: [],
+  strike(strike) {
+    if (strike.hosts.some((host) => !strike.machine(host).powered)) return later('the power is off already');
+    for (const host of strike.hosts) {
+      strike.machine(host).resume(true);
+      strike.machine(host).powerLoss(strike.fault.label, 'mix');
+    }
+    return fired();
+  },
+});
+
 /** A rack or a zone loses its power: every replica that stands there with the first of the targets. */
 export const HOST_SITE_DOWN = defineKind({
   kind: 'host.site-down',

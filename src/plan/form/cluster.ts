@@ -31,6 +31,8 @@ export const cluster = z.strictObject({
   /** Slots of the journal ring; checkpoints every `checkpointOps`. */
   journalSlots: z.int().min(1).max(384),
   slotBytes: bytes.max(SLOT_BYTES_MAX),
+  /** The journal is not allocated beforehand: it grows as it is written, and a full disk refuses that. */
+  sparseJournal: z.boolean().exactOptional(),
   checkpointOps: z.int().min(1),
   pipelineMax: z.int().min(1),
   /** Sessions in the client table; one more client evicts the oldest (R13). */
@@ -43,7 +45,7 @@ export const cluster = z.strictObject({
   /** How the supervisor treats a dead process: `no` leaves it down (the operator restarts it). */
   restart: z.enum(['no', 'on-failure', 'always']),
   restartDelayUs: us,
-  /** Given in clusters with standbys, never in drawn plans. */
+  /** Given in clusters with standbys. */
   standbys: standbys.exactOptional(),
 });
 

@@ -9,6 +9,8 @@ const onState = z.strictObject({
   nth: z.int().min(1),
   host: z.int().min(-1),
   delayUs: us,
+  /** Label of a fault: the mark counts only once that one has taken effect. */
+  after: z.string().min(1).exactOptional(),
 });
 
 /** When a fault strikes: at a time, or a delay after the n-th time that a mark was reached (R17: by state). */
@@ -19,7 +21,7 @@ const target = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('hosts'), hosts: z.array(count) }),
   z.strictObject({
     kind: z.literal('role'),
-    role: z.enum(['primary', 'backup', 'any-replica', 'all-replicas']),
+    role: z.enum(['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'reacher']),
     index: count,
   }),
 ]);

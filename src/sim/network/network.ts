@@ -7,6 +7,7 @@ import type { Scheduling } from '../scheduling.ts';
 import { TIME_US_MAX, type Us } from '../time.ts';
 import { RECORD } from '../trace.ts';
 import { checkLinkOptions, type DirectedLink, Link, type LinkOptions } from './link.ts';
+import type { Tape } from './tape.ts';
 
 /** Latency of a message that a host sends to itself; it meets no fault and no rule. */
 export const LOOPBACK_US: Us = 5;
@@ -65,6 +66,7 @@ export class Network {
   alter: Alter | null;
   /** Readable text of a message for recorded traces; its `kind` when null. */
   describe: ((message: Message) => string) | null;
+  tape: Tape | null = null;
   readonly hostCount: number;
   protected readonly core: WorldCore;
   private readonly decisions: Decisions | null;
@@ -263,9 +265,18 @@ export class Network {
     return true;
   }
 
+  /** A packet of the tape arrives once more; a cut link stops it as any other. */
+  again(from: number, to: number, message: Message, delayUs: Us): void {
+    const link = this.link(from, to);
+    link.duplicated++;
+    link.inFlight++;
+    this.core.schedule(this.core.nowUs + delayUs, EVENT.message, to, from, 0, message);
+  }
+
   /** The part of `send` behind rules, cuts and queue bound: bandwidth, draws, scheduling. */
   private carry(link: Link, message: Message, attempt: number, extraUs: Us): void {
     const core = this.core;
+    if (this.tape !== null) this.tape.note(link.from, link.to, message);
     link.sentBytes += message.sizeBytes;
     const leftUs = link.transmit(Math.max(core.nowUs, link.clogUntilUs), message.sizeBytes) + extraUs;
     let lost = link.lossPer65536 > 0 && chance(this.draw(DOMAIN.packetLoss, link, message, attempt), link.lossPer65536);

@@ -90,6 +90,12 @@ function clientLoad(cluster: KimberliteCluster): Required<FaultSurface>['load'] 
   };
 }
 
+/** Who leads the newest view that any server has been in. */
+function firstInLine({ nodes }: KimberliteCluster): number {
+  const [newest] = nodes.flatMap((node) => node?.vsr.replica ?? []).sort((left, right) => right.view - left.view);
+  return newest?.leaderOf(newest.view) ?? 0;
+}
+
 /** Where a server stands in its work, as it would print it. */
 function activityOf(cluster: KimberliteCluster, host: number): string {
   const node = cluster.nodes[host];
@@ -134,6 +140,8 @@ export function faultSurface(simulation: Simulation): FaultSurface {
     ...(cluster.standbyHosts.length === 0 ? {} : { standbyHosts: cluster.standbyHosts }),
     quorum: Math.floor(firstVoterCount(plan.cluster) / 2) + 1,
     primaryHost: () => cluster.primaryHost(),
+    firstInLine: () => firstInLine(cluster),
+    ...(simulation.maintenance === null ? {} : { maintenance: simulation.maintenance }),
     zones: zonesOf(simulation),
     corruptMemory: (host) => {
       const replica = cluster.nodes[host]?.vsr.replica;

@@ -20,6 +20,7 @@ import type { GroundTruth, Property, Report } from '../../vsr/properties/propert
 import { PropertySet } from '../../vsr/properties/set.ts';
 import type { Rules } from '../../vsr/rules.ts';
 import { KimberliteCluster } from '../cluster.ts';
+import { KimberliteMaintenance } from '../drawn/maintenance.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { firstVoterCount } from '../hosts.ts';
 import { Coverage } from './coverage.ts';
@@ -64,6 +65,8 @@ export abstract class Simulation {
   readonly assertionsDue: Set<number>;
   /** The fleet as operators meet it, for faults of what stands around the servers; null in drawn runs. */
   fleet: KimberliteFleet | null;
+  /** The operator of a drawn plan; null in rehearsals. */
+  readonly maintenance: KimberliteMaintenance | null;
   private readonly samples: Float64Array;
 
   constructor(engine: Engine, options: SimulationOptions) {
@@ -79,6 +82,7 @@ export abstract class Simulation {
     const world = this.cluster.world;
     this.world = world;
     this.members = this.cluster.replicaHosts.slice(0, firstVoterCount(plan.cluster));
+    this.maintenance = plan.variant === 'swarm' ? new KimberliteMaintenance(this.cluster, () => this.members) : null;
     this.truth = groundTruth(this.cluster);
     this.checks = options.checks(this.truth, (property, site, args) => this.report(property, site, args), this);
     this.heard = new PropertySet([

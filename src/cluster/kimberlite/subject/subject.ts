@@ -14,6 +14,7 @@ import { operationsOf } from './operations.ts';
 import { certificatesOf, isRecoverable, type Surveys } from './recoverable.ts';
 import { lookOf, screenOf } from './screen.ts';
 import { Simulation, type SimulationOptions } from './simulation.ts';
+import { stuckAt } from './stuck.ts';
 
 /** A cluster with an engine of its own, ready to start. */
 export function simulate(plan: RunPlan, options: SimulationOptions & EngineOptions): KimberliteSubject {
@@ -54,7 +55,11 @@ export class KimberliteSubject extends Simulation implements Subject {
   }
 
   isSpare(server: number): boolean {
-    return this.cluster.isSpare(server);
+    return this.maintenance?.isIdle(server) ?? this.cluster.isSpare(server);
+  }
+
+  stuckAt(servers: readonly number[]): string {
+    return stuckAt(this.cluster, servers);
   }
 
   calmUs(): Us {

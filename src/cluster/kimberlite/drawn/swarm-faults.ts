@@ -1,8 +1,8 @@
-import type { FaultPlan, Target, Trigger } from '../plan/plan.ts';
-import { type Stream, stream } from '../sim/random.ts';
-import { MS, SECOND, type Us } from '../sim/time.ts';
-import type { FaultKindName } from './kind-table.ts';
-import { drawDuration, drawParams, type KindRecipe, RECIPES } from './swarm-recipes.ts';
+import type { FaultKindName } from '../../../faults/kind-table.ts';
+import { drawDuration, drawParams, type KindRecipe, RECIPES } from '../../../faults/swarm-recipes.ts';
+import type { FaultPlan, Target, Trigger } from '../../../plan/plan.ts';
+import { type Stream, stream } from '../../../sim/random.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
 
 /** What the faults of a plan must fit to. */
 export interface SwarmFrame {

@@ -1,6 +1,6 @@
-import type { ClusterPlan, FaultPlan } from '../plan/plan.ts';
-import type { Stream } from '../sim/random.ts';
-import { MS, SECOND, type Us } from '../sim/time.ts';
+import type { ClusterPlan, FaultPlan } from '../../../plan/plan.ts';
+import type { Stream } from '../../../sim/random.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
 
 /** A storm: faults that belong together, and what they need of the cluster. */
 export interface Storm {

@@ -1,9 +1,9 @@
-import type { FaultPlan, RunPlan, Target } from '../plan/plan.ts';
-import { type Stream, stream } from '../sim/random.ts';
-import { MS, SECOND, type Us } from '../sim/time.ts';
-import { FAULT_KINDS } from './kind-table.ts';
+import { FAULT_KINDS } from '../../../faults/kind-table.ts';
+import { drawDuration, drawParams, type KindRecipe, RECIPES } from '../../../faults/swarm-recipes.ts';
+import type { FaultPlan, RunPlan, Target } from '../../../plan/plan.ts';
+import { type Stream, stream } from '../../../sim/random.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { swarmPlan } from './swarm.ts';
-import { drawDuration, drawParams, type KindRecipe, RECIPES } from './swarm-recipes.ts';
 
 const FROM_US: Us = 2 * SECOND;
 

@@ -1,6 +1,6 @@
-import type { RunPlan, SchedulingPlan } from '../plan/plan.ts';
-import { type Stream, stream } from '../sim/random.ts';
-import { MS, type Us } from '../sim/time.ts';
+import type { RunPlan, SchedulingPlan } from '../../../plan/plan.ts';
+import { type Stream, stream } from '../../../sim/random.ts';
+import { MS, type Us } from '../../../sim/time.ts';
 import { swarmPlan } from './swarm.ts';
 
 /** Few faults: what is searched for here is an order of messages. */

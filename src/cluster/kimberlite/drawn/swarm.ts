@@ -1,3 +1,4 @@
+import type { FaultKindName } from '../../../faults/kind-table.ts';
 import {
   type ClockPlan,
   type ClusterPlan,
@@ -7,12 +8,11 @@ import {
   type RunPlan,
   START_WALL_MS,
   type WorkloadPlan,
-} from '../plan/plan.ts';
-import { PERFECT_CLOCK } from '../sim/clock.ts';
-import { DISK_DEFAULT } from '../sim/disk/options.ts';
-import { type Stream, stream } from '../sim/random.ts';
-import { MS, SECOND, type Us } from '../sim/time.ts';
-import type { FaultKindName } from './kind-table.ts';
+} from '../../../plan/plan.ts';
+import { PERFECT_CLOCK } from '../../../sim/clock.ts';
+import { DISK_DEFAULT } from '../../../sim/disk/options.ts';
+import { type Stream, stream } from '../../../sim/random.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { swarmFaults } from './swarm-faults.ts';
 import { drawStorm } from './swarm-storms.ts';
 

@@ -1,6 +1,6 @@
-import type { ClusterPlan, FaultPlan, RunPlan, Trigger } from '../plan/plan.ts';
-import { type Stream, stream } from '../sim/random.ts';
-import { MS, SECOND, type Us } from '../sim/time.ts';
+import type { ClusterPlan, FaultPlan, RunPlan, Trigger } from '../../../plan/plan.ts';
+import { type Stream, stream } from '../../../sim/random.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { swarmPlan } from './swarm.ts';
 import { drawStorm, type Storm } from './swarm-storms.ts';
 

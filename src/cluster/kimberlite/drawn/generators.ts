@@ -1,0 +1,15 @@
+import type { Generator } from '../../../engine/system.ts';
+import { ordealPlan } from './ordeals.ts';
+import { pctPlan } from './pct.ts';
+import { stormPlan } from './storms.ts';
+import { swarmPlan } from './swarm.ts';
+import { uniformPlan } from './uniform.ts';
+
+/** What each is worth, and so its share, is measured in docs/campaigns.md. */
+export const GENERATORS: readonly Generator[] = [
+  { name: 'ordeal', share: 11, draw: ordealPlan },
+  { name: 'swarm', share: 6, draw: (seed) => swarmPlan(seed) },
+  { name: 'storm', share: 2, draw: stormPlan },
+  { name: 'pct', share: 1, draw: pctPlan },
+  { name: 'uniform', share: 0, draw: uniformPlan },
+];

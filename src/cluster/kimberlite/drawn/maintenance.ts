@@ -1,0 +1,185 @@
+import type { Maintenance } from '../../../faults/surface.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
+import type { Us } from '../../../sim/time.ts';
+import { FILE } from '../../vsr/config.ts';
+import { cancelChange, changeMembership } from '../../vsr/reconfiguration.ts';
+import type { Replica } from '../../vsr/replica.ts';
+import type { SuperblockState } from '../../vsr/superblock.ts';
+import type { KimberliteCluster } from '../cluster.ts';
+import { format } from '../layout.ts';
+import { diskSource, scanDataDirectory, writeSuperblock, ZONES } from '../storage/data-directory.ts';
+
+/** What a rolling upgrade of a drawn plan goes from and to: the second brings new forms of entries. */
+export const OLD_RELEASE = 'v0.3.0';
+export const NEW_RELEASE = 'v0.4.0';
+
+const EVEN = 'cluster size must be odd (2f+1)';
+
+interface Backup {
+  readonly superblock: SuperblockState;
+  readonly files: ReadonlyMap<string, Uint8Array>;
+}
+
+/** The operator of a drawn plan: does what the product's commands do, without a shell. */
+export class KimberliteMaintenance implements Maintenance {
+  readonly voters: () => readonly number[];
+  private readonly cluster: KimberliteCluster;
+  /** Hosts that have voted or were asked to: none of them is asked again. */
+  private readonly used: Set<number>;
+  private readonly off: Set<number> = new Set();
+  /** Voters before and after each change that is not known to be over, and the view that took the last of them. */
+  private open: (readonly number[])[] = [];
+  private askedView = 0;
+  private backup: Backup | null = null;
+
+  constructor(cluster: KimberliteCluster, voters: () => readonly number[]) {
+    this.cluster = cluster;
+    this.voters = voters;
+    this.used = new Set(voters());
+  }
+
+  electorates(): readonly (readonly number[])[] {
+    if (this.open.length > 0 && this.isOver()) this.open = [];
+    return this.open.length > 0 ? this.open : [this.voters()];
+  }
+
+  /** A quorum is in a view whose log ends with a committed, stable membership: no older log can bring a change back. */
+  private isOver(): boolean {
+    const primary = this.primary();
+    if (primary === null || primary.view < this.askedView) return false;
+    const { phase, op, voters } = primary.membership;
+    if (phase !== 'stable' || primary.commit < op) return false;
+    const joined = voters.filter((host) => this.cluster.nodes[host]?.vsr.replica.durableLogView === primary.view);
+    return joined.length * 2 > voters.length;
+  }
+
+  /** Whether nobody starts the server of a host: it is still blank, or has been switched off. */
+  isIdle(host: number): boolean {
+    return this.off.has(host) || (this.cluster.isSpare(host) && this.machine(host).startedUs < 0);
+  }
+
+  unused(standbys: boolean): readonly number[] {
+    const { standbyHosts, replicaHosts } = this.cluster;
+    return (standbys ? standbyHosts : replicaHosts).filter((host) => !this.used.has(host));
+  }
+
+  change(wanted: readonly number[]): string {
+    if (wanted.length % 2 === 0) return EVEN;
+    const before = this.electorates();
+    const voters = this.voters();
+    const coming = wanted.filter((host) => !voters.includes(host));
+    for (const host of coming) this.rack(host);
+    if (coming.some((host) => this.cluster.observation(host) === null)) return 'a newcomer does not answer';
+    const problem = this.ask((primary) =>
+      `${primary.membership.voters}` === `${voters}`
+        ? changeMembership(primary, wanted, primary.membership.standbys)
+        : 'the primary knows other members',
+    );
+    if (problem !== '') return problem;
+    this.open = [...before, wanted];
+    this.askedView = Math.max(this.askedView, this.primary()?.view ?? 0);
+    for (const host of coming) this.used.add(host);
+    const { cluster } = this;
+    const promoted = coming.filter((host) => cluster.standbyHosts.includes(host));
+    cluster.serviceHosts = [...cluster.serviceHosts, ...promoted];
+    if (promoted.length > 0) cluster.world.mark('standby-promotion-asked', -1);
+    if (wanted.length > voters.length) cluster.world.mark('growth-asked', -1);
+    else if (wanted.length < voters.length) cluster.world.mark('shrinkage-asked', -1);
+    else if (coming.length > 0) cluster.world.mark('replacement-asked', -1);
+    return '';
+  }
+
+  /** Formats a blank machine and starts its server, without a vote. */
+  private rack(host: number): void {
+    const machine = this.machine(host);
+    if (!this.isIdle(host) || !machine.powered) return;
+    format(machine, this.cluster.config, host, { members: this.voters(), epoch: 0, mustRecover: true });
+    machine.enabled = true;
+    machine.start();
+  }
+
+  cancel(): string {
+    return this.voters().length % 2 === 0 ? EVEN : this.ask(cancelChange);
+  }
+
+  switchOff(): string {
+    if (this.electorates().length > 1) return 'the change is not through';
+    const removed = [...this.used].filter((host) => !this.voters().includes(host) && !this.off.has(host));
+    for (const host of removed) {
+      this.off.add(host);
+      this.machine(host).enabled = false;
+      this.machine(host).stop('stop');
+    }
+    return removed.length > 0 ? '' : 'nobody has been removed';
+  }
+
+  upgrade(host: number, downUs: Us): string {
+    const { releases, plan } = this.cluster;
+    if (plan.deployment === undefined) return 'the servers of this plan have no releases';
+    return this.restart(host, downUs, () => {
+      const installed = releases.toStart;
+      releases.toStart = (each) => (each === host ? NEW_RELEASE : installed(each));
+    });
+  }
+
+  backUp(host: number): string {
+    if (!this.machine(host).powered) return 'the host is off';
+    const source = diskSource(this.machine(host).disk);
+    const { superblock, damage, brokenOp } = scanDataDirectory(source, this.cluster.config);
+    if (superblock === null || damage.length > 0 || brokenOp >= 0) return 'the copy does not verify';
+    const files = new Map<string, Uint8Array>();
+    for (const file of ZONES) {
+      if (file === FILE.superblock || source.sizeBytes(file) < 0) continue;
+      const bytes = source.read(file, 0, source.sizeBytes(file));
+      if (bytes === null) return `${file} cannot be read`;
+      files.set(file, bytes);
+    }
+    this.backup = { superblock, files };
+    return '';
+  }
+
+  restore(host: number, downUs: Us, loseDisk: () => void): string {
+    const { backup } = this;
+    const { disk } = this.machine(host);
+    if (backup === null) return 'there is no backup';
+    if (disk.fillBytes > 0) return 'the volume is full';
+    return this.restart(host, downUs, () => {
+      loseDisk();
+      for (const [file, bytes] of backup.files) {
+        disk.createFile(file, bytes.length);
+        disk.poke(file, 0, bytes, true);
+      }
+      const superblock = { ...backup.superblock, replica: host, mustRecover: true, retired: false };
+      writeSuperblock(disk, superblock, { kind: 'lost', reason: 'a new disk' }, 1);
+      disk.syncAll();
+    });
+  }
+
+  private restart(host: number, downUs: Us, meanwhile: () => void): string {
+    const machine = this.machine(host);
+    if (!machine.isUp || machine.paused) return 'the server does not answer';
+    machine.stop('stop');
+    meanwhile();
+    machine.scheduleStart(downUs);
+    return '';
+  }
+
+  private ask(command: (primary: Replica) => string): string {
+    const primary = this.primary();
+    let answer = 'no primary answers';
+    if (primary === null || this.machine(primary.replica).paused) return answer;
+    this.machine(primary.replica).act(() => {
+      primary.assertInvariants();
+      answer = command(primary);
+    });
+    return answer;
+  }
+
+  private primary(): Replica | null {
+    return this.cluster.nodes[this.cluster.primaryHost()]?.vsr.replica ?? null;
+  }
+
+  private machine(host: number): Machine {
+    return this.cluster.world.machines[host] as Machine;
+  }
+}

@@ -1,0 +1,109 @@
+import type { ClockPlan, ClusterPlan, DeploymentPlan, RunPlan } from '../../../plan/plan.ts';
+import { type Stream, stream } from '../../../sim/random.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { serverCount } from '../hosts.ts';
+import { type Episode, fullDisks, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
+import { NEW_RELEASE, OLD_RELEASE } from './maintenance.ts';
+import { automation, changeMembers, restore, rollingUpgrade } from './operator-episodes.ts';
+import { type Moment, Script } from './script.ts';
+import { swarmPlan } from './swarm.ts';
+
+/** Each with its weight, and the voters that it needs. */
+const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin: number])[] = [
+  [lastWitness, 4, 3],
+  [handingOn, 4, 3],
+  [outages, 1, 1],
+  [midWrite, 2, 1],
+  [fullDisks, 1, 1],
+  [changeMembers, 4, 1],
+  [automation, 2, 3],
+  [rollingUpgrade, 1, 1],
+  [restore, 1, 3],
+];
+
+const VOTERS = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7] as const;
+/** Acknowledged at full speed before anything strikes: what a run needs to prove something (R17). */
+const WARM_UP_OPS = 50;
+
+/**
+ * An ordeal: one to three episodes, in each of which victims, blows and moments of the protocol are drawn. The load is
+ * slow and checkpoints are close, so that logs rest and differ by little: a busy log always shows something newer, and
+ * hides what goes wrong at its ends. Network and disks are those of the swarm.
+ */
+export function ordealPlan(seed: number): RunPlan {
+  const draw = stream(seed, 'ordeal/setting');
+  const standbys = draw.chance(1, 6) ? draw.int(1, 3) : 0;
+  const script = new Script(stream(seed, 'ordeal/faults'), draw.pick(VOTERS), standbys);
+  const warm: Moment = { kind: 'on', mark: 'ack', nth: WARM_UP_OPS + draw.int(0, 7), host: -1, delayUs: 0 };
+  const episodesUs = drawEpisodes(script, warm);
+  const clientCount = draw.pick([1, 1, 2, 3]);
+  const base = swarmPlan(seed, { replicaCount: 3, clientCount, faultsMax: 0 });
+  const cluster = clusterOf(base.cluster, script, standbys, draw);
+  const servers = serverCount(cluster);
+  const clients = Array.from({ length: clientCount }, (_none, index) => servers + index);
+  const thinkUs = clientCount * draw.int(40, 300) * MS;
+  script.add('load.write', warm, { kind: 'hosts', hosts: clients }, { thinkUs });
+  const bodyBytesMax = cluster.sparseJournal === true ? 6_000 : draw.pick([64, 64, 1_024]);
+  return {
+    ...base,
+    cluster,
+    clock: clocksOf(servers + clientCount, draw),
+    workload: { ...base.workload, thinkUsMin: 0, thinkUsMax: MS, bodyBytesMax, retryUs: draw.int(100, 200) * MS },
+    faults: script.faults,
+    faultPhaseUs: warmUpUs(base) + episodesUs,
+    ...(script.upgrades ? { deployment: deploymentOf(script.firstVoters, servers) } : {}),
+  };
+}
+
+/** Returns the time that they take. */
+function drawEpisodes(script: Script, warm: Moment): Us {
+  const { draw } = script;
+  let delayUs = draw.int(0, 300) * MS;
+  for (let left = draw.int(1, 3); left > 0; left--) {
+    const possible = EPISODES.flatMap(([episode, weight, votersMin]) =>
+      new Array<Episode>(script.voters < votersMin ? 0 : weight).fill(episode),
+    );
+    draw.pick(possible)(script, { ...warm, delayUs }, left === 1);
+    delayUs += draw.int(3_500, 5_500) * MS;
+  }
+  return delayUs;
+}
+
+/** The first view and the first agreement on the time, then the operations at a cautious estimate of each. */
+function warmUpUs({ network, disk, cluster }: RunPlan): Us {
+  const retriesUs = ((network.lossPer65536 + network.corruptPer65536) * SECOND) / 65_536;
+  const eachUs = 4 * network.latencyUsMean + 4 * disk.fsyncLatencyUsMean + network.reorderUsMax / 8 + retriesUs;
+  return 3 * SECOND + Math.floor((WARM_UP_OPS * eachUs) / cluster.clientCount);
+}
+
+function clusterOf(base: ClusterPlan, { firstVoters, spares }: Script, count: number, draw: Stream): ClusterPlan {
+  const standbys = { count, spare: 0, latencyUsMin: 2 * MS, latencyUsMean: draw.int(2, 10) * MS, dnsTtlUs: SECOND };
+  return {
+    ...base,
+    replicaCount: firstVoters + spares,
+    journalSlots: draw.pick([16, 32]),
+    slotBytes: 4096,
+    checkpointOps: draw.pick([3, 4, 4, 8]),
+    pipelineMax: 4,
+    electionTimeoutUs: draw.int(5, 7) * 100 * MS,
+    restartDelayUs: draw.pick([20, 20, 100, 500]) * MS,
+    ...(spares > 0 ? { spares } : {}),
+    ...(count > 0 ? { standbys } : {}),
+    ...(draw.chance(1, 10) ? { sparseJournal: true, slotBytes: 8192 } : {}),
+  };
+}
+
+/** Ordinary clocks, or nearly as far apart as the cluster tolerates (R6). */
+function clocksOf(length: number, draw: Stream): ClockPlan {
+  const offsetUsMax = draw.pick([20 * MS, 200 * MS]);
+  return {
+    wallOffsetUs: Array.from({ length }, () => draw.int(-offsetUsMax, offsetUsMax)),
+    driftPpm: Array.from({ length }, () => draw.int(-100, 100)),
+  };
+}
+
+/** Standbys and new machines have the new release already: nobody waits for them before new forms are written. */
+function deploymentOf(voters: number, servers: number): DeploymentPlan {
+  const releases = Array.from({ length: servers }, (_none, host) => (host < voters ? OLD_RELEASE : NEW_RELEASE));
+  return { platform: 'systemd', releases, volume: 'claim', joining: -1 };
+}

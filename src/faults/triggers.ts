@@ -1,0 +1,54 @@
+import type { FaultPlan } from '../plan/plan.ts';
+
+/** Begins the name of a trigger's mark that counts writes to a zone, as in `write:journal-headers` or `write:any`. */
+export const WRITE_MARK = 'write:';
+/** Begins the name of a trigger's mark that is reached when the fault of that label takes effect: `struck:cut`. */
+export const STRUCK_MARK = 'struck:';
+
+type OnState = NonNullable<FaultPlan['endsOn']>;
+
+interface Waiting {
+  readonly on: OnState;
+  readonly met: (host: number) => void;
+  count: number;
+}
+
+/** Triggers that wait for their marks. */
+export class Triggers {
+  private readonly waiting: Map<string, readonly Waiting[]> = new Map();
+  private readonly isToCome: (label: string) => boolean;
+
+  /**
+   * `isToCome`: whether the plan has a fault of that label which has not taken effect yet. A trigger after a fault that
+   * was taken out of the plan counts from the start, so that shrinking can take out a link of a chain.
+   */
+  constructor(isToCome: (label: string) => boolean) {
+    this.isToCome = isToCome;
+  }
+
+  /** `met` is told once, with the host that reached the mark for the `nth` time. */
+  await(on: OnState, met: (host: number) => void): void {
+    this.waiting.set(on.mark, [...(this.waiting.get(on.mark) ?? []), { on, met, count: 0 }]);
+  }
+
+  onMark(mark: string, host: number): void {
+    const list = this.waiting.get(mark);
+    if (list === undefined) return;
+    for (const waiting of list) {
+      const { on } = waiting;
+      if ((on.host >= 0 && on.host !== host) || (on.after !== undefined && this.isToCome(on.after))) continue;
+      if (++waiting.count === on.nth) waiting.met(host);
+    }
+    if (list.every(({ count, on }) => count >= on.nth)) this.waiting.delete(mark);
+  }
+
+  clear(): void {
+    this.waiting.clear();
+  }
+}
+
+/** Label of the fault without which a trigger never comes; '' for none. */
+export function awaitedLabel(trigger: FaultPlan['trigger']): string {
+  if (trigger.kind === 'at') return '';
+  return trigger.mark.startsWith(STRUCK_MARK) ? trigger.mark.slice(STRUCK_MARK.length) : (trigger.after ?? '');
+}
