@@ -15,7 +15,6 @@ import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
 import { runPlan } from '../src/scenarios/run.ts';
-import { LAYERS } from './tidy/layers.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
@@ -110,14 +109,6 @@ describe('the pages', () => {
     const missing = COMMANDS.filter(({ name }) => !typed.some((line) => line.startsWith(`npx firedrill ${name}`)));
     expect(missing.map(({ name }) => name)).toEqual([]);
     expect(COMMANDS.filter(({ name }) => !readme.includes(`| \`${name}\` |`)).map(({ name }) => name)).toEqual([]);
-  });
-
-  it('the layer table of ARCHITECTURE.md is the one that is executed', () => {
-    const written = [...pageText('ARCHITECTURE.md').matchAll(/^\| `([^`|]+)` \|([^|]*)\|([^|]*)\|$/gm)];
-    const names = (cell = ''): string[] => [...cell.matchAll(/`([^`]+)`/g)].map(([, name]) => name ?? '');
-    expect(written.map(([, layer, values, types]) => ({ layer, values: names(values), types: names(types) }))).toEqual(
-      LAYERS.map(({ layer, values, types = [] }) => ({ layer, values: [...values], types: [...types] })),
-    );
   });
 });
 

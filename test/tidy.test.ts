@@ -9,7 +9,7 @@ import { importsOf } from './tidy/imports.ts';
 import { LAYERS, layerFindings } from './tidy/layers.ts';
 import { RATCHETS } from './tidy/ratchet.ts';
 import { reachedFindings } from './tidy/reached.ts';
-import { citingTexts, REFERENCES, unexplained } from './tidy/references.ts';
+import { citingTexts, missingFiles, REFERENCES, unexplained } from './tidy/references.ts';
 import { fileLengths, functionLengths, leftovers, namesAndExports } from './tidy/shape.ts';
 import { type Finding, filesUnder, parse, ROOT, type Source, show, sourcesUnder } from './tidy/source.ts';
 
@@ -24,6 +24,7 @@ describe('layers', () => {
     const edges = LAYERS.flatMap(({ layer, values, types = [] }) =>
       [...values, ...types].map((to) => [layer, to] as const),
     );
+    expect(rows).toEqual(expect.arrayContaining(['sim', 'engine', 'cli']));
     expect(cycles(edges)).toEqual([]);
     expect(edges.map(([, to]) => to).filter((to) => !rows.includes(to))).toEqual([]);
   });
@@ -95,6 +96,11 @@ describe('shape', () => {
 describe('references', () => {
   it.each(REFERENCES)('$page explains each name that is cited', (reference) => {
     expect(unexplained(citingTexts(), reference, readFileSync(join(ROOT, reference.page), 'utf8'))).toEqual([]);
+  });
+
+  it('every file that the source cites is there', () => {
+    expect(missingFiles(citingTexts())).toEqual([]);
+    expect(missingFiles(new Map([['src/a.ts', 'docs/rules.md, notes/b.md']]))).toEqual(['src/a.ts cites notes/b.md']);
   });
 
   it('a name without its heading is found', () => {

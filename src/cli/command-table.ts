@@ -18,7 +18,7 @@ import { GATE } from './gate/row.ts';
 import type { ListOptions } from './list/list.ts';
 import type { MutantsOptions } from './mutants/mutants.ts';
 import type { ReplayOptions } from './replay/replay.ts';
-import type { ReportOptions } from './report/report.ts';
+import type { ReportOptions } from './report/options.ts';
 import { REPORT } from './report/row.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, text, value } from './row.ts';
 import type { RunCommandOptions } from './run/run.ts';

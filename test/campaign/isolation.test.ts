@@ -53,17 +53,16 @@ describe('a run that runs away costs that run only (R28)', () => {
   });
 
   it('a worker that dies between two runs is replaced at once', async () => {
-    const pool = new Pool({ ...limits, watchdogMs: 20_000, jobs: 1, onRun: () => {} });
+    // A pool that waited for its watchdog would not let this test end.
+    const pool = new Pool({ ...limits, watchdogMs: 3_600_000, jobs: 1, onRun: () => {} });
     const pidOf = ([each]: readonly PoolRun[]): number => Number(each?.result.traceHash);
     const first = pidOf(await pool.run(plansOf('fake-drifts')));
     process.kill(first, 'SIGKILL');
-    const startedMs = performance.now();
     const second = pidOf(await pool.run(plansOf('fake-drifts')));
     await expect.poll(() => residentBytes(first)).toBe(0);
     pool.close();
     expect(second).toBeGreaterThan(0);
     expect(second).not.toBe(first);
-    expect(performance.now() - startedMs).toBeLessThan(10_000);
   });
 });
 

@@ -1,92 +1,30 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Import } from './imports.ts';
-import type { Finding } from './source.ts';
+import { type Finding, ROOT } from './source.ts';
 
-/**
- * The layer table of ARCHITECTURE.md as data: a layer imports itself and what stands in its row. A row for
- * `cluster/<system>` stands for each folder under src/cluster that has no row of its own; two systems never import each
- * other. `types` may be imported with `import type` only.
- */
+/** A layer imports itself and what stands in its row; `types` with `import type` only. */
 interface Row {
   readonly layer: string;
   readonly values: readonly string[];
-  readonly types?: readonly string[];
+  readonly types: readonly string[];
 }
 
-const PROTOCOLS = [
-  'cluster/host',
-  'cluster/storage',
-  'cluster/vsr',
-  'cluster/raft',
-  'cluster/services',
-  'cluster',
-] as const;
-const CLUSTER = [...PROTOCOLS, 'cluster/<system>'] as const;
-const ABOVE_SCENARIOS = [
-  'sim',
-  'plan',
-  'shell',
-  ...CLUSTER,
-  'faults',
-  'histories',
-  'cluster/<protocol>/properties',
-  'input',
-  'alerts',
-] as const;
+const PAGE = readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8');
 
-export const LAYERS: readonly Row[] = [
-  { layer: 'sim', values: [] },
-  { layer: 'plan', values: [], types: ['sim'] },
-  // Bash and the tools of a Debian in virtual time: it knows no system and no scenario.
-  { layer: 'shell', values: ['sim'] },
-  { layer: 'cluster/host', values: ['sim'] },
-  { layer: 'cluster/storage', values: ['sim'] },
-  { layer: 'cluster/vsr', values: ['sim', 'cluster/host', 'cluster/storage'] },
-  { layer: 'cluster/raft', values: ['sim', 'cluster/host', 'cluster/storage'] },
-  { layer: 'cluster/services', values: ['sim'] },
-  // Files directly under src/cluster: the contract that every system implements.
-  { layer: 'cluster', values: ['sim', 'cluster/host', 'cluster/storage'] },
-  {
-    layer: 'cluster/<system>',
-    values: ['sim', 'plan', ...PROTOCOLS, 'faults', 'histories', 'cluster/<protocol>/properties', 'engine'],
+const namesIn = (text = ''): string[] => [...text.matchAll(/`([^`]+)`/g)].map(([, name]) => name ?? '');
+
+/** Folders that share the row `cluster/<protocol>`. Those that share a row never import each other. */
+const PROTOCOLS = namesIn(/`<protocol>` is ([^;]*);/.exec(PAGE)?.[1]).map((name) => `cluster/${name}`);
+
+/** The layer table of ARCHITECTURE.md. */
+export const LAYERS: readonly Row[] = [...PAGE.matchAll(/^\| `([^`|]+)` \|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm)].map(
+  ([, layer = '', values = '', types], index, all) => {
+    const named = namesIn(values);
+    const others = all.slice(0, index).flatMap(([, name = '']) => (named.includes(name) ? [] : [name]));
+    return { layer, values: values.includes('all above') ? others : named, types: namesIn(types) };
   },
-  { layer: 'faults', values: ['sim', 'plan'] },
-  // What clients were answered, and whether an order explains it: the judge of recorded files and of runs alike.
-  { layer: 'histories', values: [] },
-  { layer: 'cluster/<protocol>/properties', values: ['sim', 'plan', 'histories'], types: [...PROTOCOLS, 'engine'] },
-  // Files of people: their text, YAML and JSON with places, and how a mistake is told.
-  { layer: 'input', values: ['plan'] },
-  { layer: 'alerts', values: ['sim', 'plan', 'input'] },
-  { layer: 'engine', values: ['sim', 'plan', 'faults'], types: ['cluster/host'] },
-  // Steps of a runbook in shells on the hosts of any system.
-  { layer: 'operator', values: ['sim', 'plan', 'shell', 'cluster/host'], types: ['engine'] },
-  { layer: 'systems', values: ['cluster/<system>'], types: ['engine'] },
-  { layer: 'scenarios', values: [...ABOVE_SCENARIOS, 'engine', 'operator', 'systems'] },
-  { layer: 'store', values: ['plan'] },
-  { layer: 'report', values: ['plan', 'engine', 'systems'] },
-  // Browser code: scripts/build.mjs bundles it, nothing in node imports it.
-  { layer: 'page', values: [], types: ['report'] },
-  {
-    layer: 'selfcheck',
-    values: ['sim', 'plan', ...CLUSTER, 'faults', 'histories', 'cluster/<protocol>/properties', 'engine', 'scenarios'],
-  },
-  { layer: 'campaign', values: ['sim', 'plan', 'input', 'faults', 'systems', 'scenarios', 'store'] },
-  { layer: 'tui', values: ['plan', 'report'], types: ['engine'] },
-  {
-    layer: 'cli',
-    values: [
-      ...ABOVE_SCENARIOS,
-      'engine',
-      'operator',
-      'systems',
-      'scenarios',
-      'store',
-      'report',
-      'selfcheck',
-      'campaign',
-      'tui',
-    ],
-  },
-];
+);
 
 /** Observation types that checkers may also import as values (their constants and guards). */
 const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;
@@ -121,13 +59,14 @@ const rows = new Map(LAYERS.map((row) => [row.layer, row]));
 export function layerOf(path: string): string | undefined {
   const [, first, second, third] = path.split('/');
   if (first !== 'cluster') return second !== undefined && rows.has(first ?? '') ? first : undefined;
-  if (second === undefined) return undefined;
-  if (third === 'properties' && rows.has(`cluster/${second}`)) return 'cluster/<protocol>/properties';
-  return third === undefined ? 'cluster' : `cluster/${second}`;
+  if (third === undefined) return undefined;
+  if (third === 'properties' && PROTOCOLS.includes(`cluster/${second}`)) return 'cluster/<protocol>/properties';
+  return `cluster/${second}`;
 }
 
-/** The row that speaks for a layer: systems share one. */
+/** The row that speaks for a layer: protocols share one, and so do systems. */
 export function rowOf(layer: string): string {
+  if (PROTOCOLS.includes(layer)) return 'cluster/<protocol>';
   return rows.has(layer) ? layer : 'cluster/<system>';
 }
 

@@ -1,14 +1,15 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesUnder, ROOT } from './source.ts';
 
 /**
  * Names that text cites, and the heading that explains each. A rule is `R`, a number and perhaps a letter; an
- * ambiguity is `AMB-` and words. The page's headings begin with the name.
+ * ambiguity is `AMB-` and words, a note on a product's code `AN-` and words. The page's headings begin with the name.
  */
 export const REFERENCES = [
   { cites: /\bR[1-9]\d?[a-z]?\b/g, page: 'docs/rules.md' },
   { cites: /\bAMB-[A-Z0-9]+(?:-[A-Z0-9]+)*/g, page: 'docs/kimberlite-ambiguities.md' },
+  { cites: /(?<![\w-])AN-[A-Z]+(?:-[A-Z]+)*/g, page: 'docs/kimberlite-ambiguities.md' },
 ] as const;
 
 const CITING = ['src', 'test', 'docs', 'scenarios', 'scripts', 'examples'];
@@ -30,5 +31,14 @@ export function unexplained(
   return [...texts].flatMap(([path, text]) => {
     const names = new Set([...text.matchAll(cites)].map(([name]) => name).filter((name) => !known.has(name)));
     return [...names].map((name) => `${path} cites ${name}, which ${page} does not explain`);
+  });
+}
+
+/** Pages and sources that comments and strings of `src` name by a path, and that are not in the repository. */
+export function missingFiles(texts: ReadonlyMap<string, string>): string[] {
+  const cites = /(?<![\w./$}-])(?:(?:src|test|scripts)\/[\w./-]+\.(?:tsx?|mjs)|(?!kept\/)\w+\/[\w./-]+\.md)\b/g;
+  return [...texts].flatMap(([path, text]) => {
+    const cited = path.startsWith('src/') ? (text.match(cites) ?? []) : [];
+    return cited.filter((file) => !existsSync(join(ROOT, file))).map((file) => `${path} cites ${file}`);
   });
 }

@@ -47,7 +47,7 @@ const WARM_UP_PASSES = 10;
 const HEALTHY_SECONDS = 8;
 const SWARM_SEEDS = 50;
 
-/** Pop and push of the earliest of 1,000 pending events, as `reference/speed.md` measures the bound. */
+/** Pop and push of the earliest of 1,000 pending events. */
 function rawQueue(): number {
   const queue = new EventQueue(2_048);
   let state = 1;

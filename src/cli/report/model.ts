@@ -5,8 +5,8 @@ import { ReportAssembly } from './assemble.ts';
 import { bundleModel } from './bundle.ts';
 import { campaignModel } from './campaign.ts';
 import type { ReportContext } from './context.ts';
+import type { ReportOptions } from './options.ts';
 import { readMutants, readReportSource } from './read.ts';
-import type { ReportOptions } from './report.ts';
 import { runOfDocument } from './run.ts';
 
 /** Reads what is to be reported, whatever it is. */

@@ -12,23 +12,8 @@ import { type ReportContext, reportContext } from './context.ts';
 import { detailOfTrace } from './detail.ts';
 import { isDatabase, reportModel } from './model.ts';
 import { openFile } from './open-file.ts';
+import type { ReportFormat, ReportOptions } from './options.ts';
 import { readReportSource } from './read.ts';
-
-export type ReportFormat = 'html' | 'junit' | 'markdown' | 'github' | 'json' | 'perfetto' | 'shiviz';
-
-export interface ReportOptions {
-  readonly what: string;
-  readonly format: ReportFormat;
-  /** Null: stdout, or a file where that is a terminal; `-`: stdout in any case. */
-  readonly out: string | null;
-  /** Shows the file that was written. */
-  readonly open?: boolean;
-  /** Of a database; null: the newest. */
-  readonly campaign: number | null;
-  /** File with a kill table to show beside; null: none. */
-  readonly mutants: string | null;
-  readonly reports: string;
-}
 
 /** Writes a report. Returns 0 for one that was written, whatever it says; throws a `UserError` for a source it cannot read. */
 export async function report(

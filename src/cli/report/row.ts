@@ -1,7 +1,7 @@
 import { UserError } from '../../plan/user-error.ts';
 import { readInteger } from '../argument-values.ts';
 import { flag, isSet, type Row, text, value } from '../row.ts';
-import type { ReportFormat, ReportOptions } from './report.ts';
+import type { ReportFormat, ReportOptions } from './options.ts';
 
 /** Formats of a report; those that draw a single run need a bundle. */
 export const REPORT_FORMATS = [

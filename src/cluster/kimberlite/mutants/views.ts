@@ -33,7 +33,7 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
   {
     id: 'view-headers-not-kept',
     what: 'the superblock does not keep the headers of the log with which the view began',
-    source: 'R7; reference/tigerbeetle-vopr.md (view headers)',
+    source: 'R7; TigerBeetle (view headers)',
     property: 'INV-SUPERBLOCK',
     why: 'the acknowledgement that is taken back is the bug; only some of them take an op along',
     needs: ['process.crash'],

@@ -1,0 +1,15 @@
+export type ReportFormat = 'html' | 'junit' | 'markdown' | 'github' | 'json' | 'perfetto' | 'shiviz';
+
+export interface ReportOptions {
+  readonly what: string;
+  readonly format: ReportFormat;
+  /** Null: stdout, or a file where that is a terminal; `-`: stdout in any case. */
+  readonly out: string | null;
+  /** Shows the file that was written. */
+  readonly open?: boolean;
+  /** Of a database; null: the newest. */
+  readonly campaign: number | null;
+  /** File with a kill table to show beside; null: none. */
+  readonly mutants: string | null;
+  readonly reports: string;
+}
