@@ -55,7 +55,7 @@ export const DETAIL_EVENTS_MAX = 2_000;
 export interface ReportOrigin {
   readonly firedrill: string;
   readonly node: string;
-  /** Commit of the working directory; `unknown` without git. */
+  /** Commit of firedrill's own checkout; `unknown` for an installed package. */
   readonly commit: string;
   readonly dirty: boolean;
   /** File or database that was read. */

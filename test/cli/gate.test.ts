@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse } from 'junit2json';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { ownCommit } from '../../src/cli/commit.ts';
 import { type Attestation, attestationText, readAttestation } from '../../src/cli/gate/attestation.ts';
 import { readGateConfig } from '../../src/cli/gate/config.ts';
 import { type GateOptions, type GateSurroundings, gate } from '../../src/cli/gate/gate.ts';
@@ -66,8 +67,7 @@ describe('firedrill gate', () => {
     const from = gateSeed('c0ffee', 1_000_000);
     expect(attestation).toMatchObject({
       verdict: 'passed',
-      commit: 'c0ffee',
-      dirty: true,
+      ...ownCommit(),
       budget: 'restricted',
       profiles: ['intended'],
       seeds: { from, rehearsals: 2, drawn: 0 },
@@ -185,8 +185,18 @@ describe('a configuration fails by what happens', () => {
     return '';
   }
 
-  it('two replicas do not survive one', async () => {
-    expect(await probed('cluster-size: 2\n')).toBe('config-minus-one: failed INV-AVAILABLE-MINUS-ONE');
+  it.each([1, 2])(
+    '%i replicas do not survive one',
+    async (size) => {
+      expect(await probed(`cluster-size: ${size}\n`)).toBe('config-minus-one: failed INV-AVAILABLE-MINUS-ONE');
+    },
+    60_000,
+  );
+
+  it('a probe whose fault did not strike proves nothing, however many were answered', async () => {
+    const [, minusOne] = readGateConfig('cluster-size: 3\n', 'c.yaml').probes(1);
+    const { run } = await minusOne!(async (plan, options) => runPlan({ ...plan, faults: [] }, options));
+    expect(run).toMatchObject({ verdict: 'inconclusive', reason: 'vacuous' });
   }, 60_000);
 
   it('an election timeout below the round trip leaves no primary alone', async () => {

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Build } from './job.ts';
 
-/** Folders beside `campaign` whose code decides what a run does, and those that make plans of seeds. */
-const FOLDERS = ['sim', 'plan', 'cluster', 'faults', 'engine', 'alerts', 'scenarios', 'campaign'] as const;
+/** Folders beside `campaign` that only show or keep results. Any other may decide what a run does. */
+const ASIDE: readonly string[] = ['cli', 'page', 'report', 'store', 'tui'];
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const DATA = ['package.json', 'scenarios/'] as const;
 
@@ -13,7 +13,7 @@ const known = new Map<string, Build>();
 /**
  * What tells this installation from another: the version, and a digest of the engine's own files, of the scenarios and
  * of `package.json`, which names the libraries. Two machines with the same checkout, built the same way, have the same.
- * Reads about two hundred files, once.
+ * Reads some hundred files, once.
  */
 export function ownBuild(firedrill: string): Build {
   let build = known.get(firedrill);
@@ -23,13 +23,14 @@ export function ownBuild(firedrill: string): Build {
 
 function digestOfSources(): string {
   const hash = createHash('sha256');
-  for (const folder of FOLDERS) digest(hash, ROOT, `${folder}/`, /\.[jt]s$/);
+  digest(hash, ROOT, '', /\.[jt]s$/);
   for (const path of DATA) digest(hash, fileURLToPath(new URL('../../../', import.meta.url)), path, /\.(ya?ml|json)$/);
   return hash.digest('hex').slice(0, 16);
 }
 
 function digest(hash: ReturnType<typeof createHash>, root: string, path: string, wanted: RegExp): void {
-  if (!path.endsWith('/')) {
+  if (ASIDE.includes(path.slice(0, -1))) return;
+  if (path !== '' && !path.endsWith('/')) {
     if (!wanted.test(path) || path.endsWith('.d.ts')) return;
     hash
       .update(`${path}\0`)

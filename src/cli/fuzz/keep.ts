@@ -1,30 +1,10 @@
-import { execFileSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
+import type { Commit } from '../commit.ts';
 import { makeFolder, writeWhole } from '../write-file.ts';
 import type { FuzzReport } from './report.ts';
 import { fuzzText, percent } from './text.ts';
-
-/** Which sources a report is about: the commit, and whether files differed from it. */
-export interface Commit {
-  readonly commit: string;
-  readonly dirty: boolean;
-}
-
-/** In the place of a commit where there is none to name. */
-export const UNKNOWN_COMMIT = 'unknown';
-
-/** The commit of the working directory; unknown where git or its repository is missing. */
-export function ownCommit(): Commit {
-  try {
-    const git = (...words: string[]): string =>
-      execFileSync('git', words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
-    return { commit: git('rev-parse', 'HEAD'), dirty: git('status', '--porcelain', '--untracked-files=no') !== '' };
-  } catch {
-    return { commit: UNKNOWN_COMMIT, dirty: false };
-  }
-}
 
 /**
  * Writes the final report of a campaign as JSON and as Markdown, with the command that made it. Returns the paths.

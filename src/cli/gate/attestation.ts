@@ -18,7 +18,7 @@ export interface Attestation {
   readonly verdict: 'passed' | 'failed';
   readonly reasons: readonly GateReason[];
   readonly exitCode: number;
-  /** The commit under test, and whether tracked files differed from it. */
+  /** What `--commit` named, else the commit of firedrill's own checkout; and whether tracked files differed from it. */
   readonly commit: string;
   readonly dirty: boolean;
   readonly versions: Versions & { readonly build: string };
@@ -28,8 +28,10 @@ export interface Attestation {
   readonly policy: { readonly file: string; readonly name: string; readonly sha256: string };
   /** The user's configuration, where one was tried instead of the default. */
   readonly config: { readonly file: string; readonly sha256: string; readonly refusals: readonly string[] } | null;
-  /** Seeds derive from the commit: the first one, and how many ran of each rehearsal and of each strategy. */
+  /** Seeds derive from a commit: the first one, and how many ran of each rehearsal and of each strategy. */
   readonly seeds: {
+    /** `--commit`, or HEAD of the working directory. Absent in attestations of 0.1.0. */
+    readonly commit?: string;
     readonly from: number;
     readonly rehearsals: number;
     readonly drawn: number;

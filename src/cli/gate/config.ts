@@ -1,4 +1,5 @@
 import { productRefusals, readConfig, withConfig } from '../../campaign/gate/config.ts';
+import type { GateEvidence } from '../../campaign/gate/evidence.ts';
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { swarmPlan } from '../../cluster/kimberlite/drawn/swarm.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
@@ -9,6 +10,8 @@ import { type GatedRun, gatedRun } from './runs.ts';
 
 /** A configuration of the user, ready to be tried. */
 export interface GateConfig {
+  /** Each kind of probe must have been judged: one whose fault did not strike proves nothing, whatever a policy allows. */
+  readonly required: GateEvidence['required'];
   readonly cited: NonNullable<Attestation['config']>;
   /** The drawn plan of a seed under the configuration. */
   readonly planOf: (seed: number) => RunPlan;
@@ -22,6 +25,7 @@ export function readGateConfig(content: string, file: string): GateConfig {
     withConfig(swarmPlan(seed, { replicaCount: config['cluster-size'] ?? 3 }), config);
   return {
     cited: { file, sha256: sha256(content), refusals: productRefusals(config) },
+    required: [STEADY, MINUS_ONE].map((scenario) => ({ scenario, variant: 'swarm', profile: 'intended' })),
     planOf,
     probes: (from) =>
       Array.from({ length: PROBES }, (_, index) => planOf(from + index)).flatMap((drawn) => [
@@ -31,6 +35,8 @@ export function readGateConfig(content: string, file: string): GateConfig {
   };
 }
 
+const STEADY = 'config-steady';
+const MINUS_ONE = 'config-minus-one';
 const SECOND_US = 1_000_000;
 const DOWN_FROM_US = 6 * SECOND_US;
 const DOWN_FOR_US = 30 * SECOND_US;
@@ -51,12 +57,12 @@ function quietPlan(scenario: string, drawn: RunPlan): RunPlan {
 
 /** Nothing happens: the cluster has to keep its primary and to acknowledge, which the properties of every run judge. */
 async function steady(drawn: RunPlan, runPlan: RunPlanFunction): Promise<GatedRun> {
-  const { result } = await runPlan(quietPlan('config-steady', drawn), { recording: false });
+  const { result } = await runPlan(quietPlan(STEADY, drawn), { recording: false });
   return gatedRun({ result, wallMs: 0 }, null);
 }
 
 /**
- * One replica that is no primary stops for half a minute and nothing else happens: a cluster that is there to survive a
+ * One replica, a backup if there is one, stops for half a minute and nothing else happens: a cluster that is there to survive a
  * replica must acknowledge operations meanwhile. Fails INV-AVAILABLE-MINUS-ONE where it acknowledges none from five
  * election timeouts after the stop on.
  */
@@ -65,11 +71,11 @@ async function minusOne(drawn: RunPlan, runPlan: RunPlanFunction): Promise<Gated
     label: 'one-stops',
     kind: 'process.pause',
     trigger: { kind: 'at', atUs: DOWN_FROM_US },
-    target: { kind: 'role', role: 'backup', index: 0 },
+    target: { kind: 'role', role: drawn.cluster.replicaCount === 1 ? 'primary' : 'backup', index: 0 },
     durationUs: DOWN_FOR_US,
     params: {},
   };
-  const plan = { ...quietPlan('config-minus-one', drawn), faults: [stop] };
+  const plan = { ...quietPlan(MINUS_ONE, drawn), faults: [stop] };
   const answersUs: number[] = [];
   const { result } = await runPlan(plan, {
     recording: false,
@@ -82,10 +88,11 @@ async function minusOne(drawn: RunPlan, runPlan: RunPlanFunction): Promise<Gated
 }
 
 function judged(result: RunResult, answered: number, atUs: number): RunResult {
-  if (result.verdict === 'failed' || answered > 0) return result;
+  if (result.verdict === 'failed') return result;
   if (!result.faultsFired.includes('one-stops')) {
     return { ...result, verdict: 'inconclusive', reason: 'vacuous', pending: 'no replica was stopped' };
   }
+  if (answered > 0) return result;
   const property = 'INV-AVAILABLE-MINUS-ONE';
   const finding = {
     property,

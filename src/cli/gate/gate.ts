@@ -5,10 +5,10 @@ import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate
 import { Pool } from '../../campaign/pool.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
+import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
-import { type Commit, ownCommit, UNKNOWN_COMMIT } from '../fuzz/keep.ts';
 import { reportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
@@ -24,7 +24,7 @@ export interface GateOptions {
   /** File of the policy; '' only with `configSchema`. */
   readonly policy: string;
   readonly accepted: string | null;
-  /** The commit under test; null: HEAD of the working directory. */
+  /** What is tried; null: firedrill's own commit, with seeds from HEAD of the working directory. */
   readonly commit: string | null;
   readonly configFrom: string | null;
   readonly configSchema: boolean;
@@ -40,12 +40,13 @@ export interface GateSurroundings {
   /** `YYYY-MM-DD` in UTC. */
   readonly today: string;
   readonly startedAt: string;
+  /** Of the working directory. */
   readonly commit: Commit;
 }
 
 export function ownSurroundings(): GateSurroundings {
   const startedAt = new Date().toISOString();
-  return { today: startedAt.slice(0, 10), startedAt, commit: ownCommit() };
+  return { today: startedAt.slice(0, 10), startedAt, commit: commitAround('.') };
 }
 
 /** Seeds that a gate's number of seeds may reach; the first one leaves room for them. */
@@ -79,7 +80,7 @@ export async function gate(
   const evidence = {
     ...ledger.evidence(),
     today: surroundings.today,
-    required: requiredGroups(inputs.policy, context.source),
+    required: [...requiredGroups(inputs.policy, context.source), ...(inputs.config?.required ?? [])],
     canaries: ran.canaries,
     accepted: accepted?.baseline ?? null,
   };
@@ -92,14 +93,13 @@ export async function gate(
     verdict,
     reasons,
     exitCode,
-    commit,
-    dirty: surroundings.commit.dirty,
+    ...(options.commit === null ? ownCommit() : { commit, dirty: surroundings.commit.dirty }),
     versions: { ...engine.versions, build: ownBuild(engine.versions.firedrill).build },
     profiles: ledger.profiles(),
     budget: 'restricted',
     policy: inputs.cited,
     config: inputs.config?.cited ?? null,
-    seeds: ran.seeds,
+    seeds: { ...ran.seeds, commit },
     ...ledger.attested(),
     totals,
     canaries: ran.canaries.map(({ id, killed, status, killingSeed }) => ({ id, killed, status, seed: killingSeed })),
@@ -202,7 +202,7 @@ function exitOf(reasons: readonly GateReason[]): number {
 }
 
 function gateText(attestation: Attested, written: readonly string[]): string {
-  const { verdict, reasons, totals, subject, policy, seeds, commit, dirty, canaries, config } = attestation;
+  const { verdict, reasons, totals, subject, policy, seeds, versions, canaries, config } = attestation;
   const killed = canaries.filter((canary) => canary.killed).length;
   return [
     subject,
@@ -219,8 +219,9 @@ function gateText(attestation: Attested, written: readonly string[]): string {
             : `configuration ${config.file}: the product itself would refuse it (switched off here): ${config.refusals.join('; ')}`,
         ]),
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
-      `${killed} of ${canaries.length} canaries found; seeds from ${seeds.from}, of commit ${commit}${dirty ? ' with changed files' : ''}`,
-    ...(commit === UNKNOWN_COMMIT
+      `${killed} of ${canaries.length} canaries found; seeds from ${seeds.from}, of commit ${seeds.commit}`,
+    `run by firedrill ${versions.firedrill}, build ${versions.build}`,
+    ...(seeds.commit === UNKNOWN_COMMIT
       ? [
           'the commit is unknown: this is no git repository; say what is tried with --commit NAME, the seeds derive from it',
         ]

@@ -1,9 +1,10 @@
 import type { RunPlan } from '../../plan/plan.ts';
 import type { ReportOrigin, ReportRun, ReportScenario, RunbookFinding } from '../../report/model.ts';
 import { timingOf } from '../../report/report-sums.ts';
+import { builtBy } from '../bundles/built-by.ts';
+import { ownCommit } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
-import { ownCommit } from '../fuzz/keep.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 
 /** What every report needs beside its runs. */
@@ -26,7 +27,7 @@ export async function reportContext(engine: Engine, pages: ScenarioPages, report
     entries: new Map(source.list().map((entry) => [entry.id, entry])),
     pages,
     reports,
-    origin: (from) => ({ ...engine.versions, ...commit, source: from }),
+    origin: (from) => ({ ...engine.versions, firedrill: builtBy(engine.versions), ...commit, source: from }),
   };
 }
 

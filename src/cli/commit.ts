@@ -1,0 +1,31 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** A commit, and whether tracked files differ from it. */
+export interface Commit {
+  readonly commit: string;
+  readonly dirty: boolean;
+}
+
+/** In the place of a commit where there is none to name. */
+export const UNKNOWN_COMMIT = 'unknown';
+
+const NONE: Commit = { commit: UNKNOWN_COMMIT, dirty: false };
+
+/** The commit of the repository that a folder lies in; unknown where git or the repository is missing. */
+export function commitAround(cwd: string): Commit {
+  try {
+    const git = (...words: string[]): string =>
+      execFileSync('git', words, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
+    return { commit: git('rev-parse', 'HEAD'), dirty: git('status', '--porcelain', '--untracked-files=no') !== '' };
+  } catch {
+    return NONE;
+  }
+}
+
+/** The commit of firedrill's own checkout. An installed package has none: the repository around it is somebody else's. */
+export function ownCommit(root: string = fileURLToPath(new URL('../../', import.meta.url))): Commit {
+  return existsSync(join(root, '.git')) ? commitAround(root) : NONE;
+}
