@@ -4,7 +4,8 @@
 //   node scripts/golden.mjs 7                                 the plan with this seed only
 import { readFileSync } from 'node:fs';
 
-const { runPlan } = await import(new URL('../dist/scenarios/run.js', import.meta.url));
+const built = new URL('../dist/', import.meta.url);
+const { runPlan } = await import(`${built}scenarios/run.js`);
 
 const wish = process.argv[2] ?? 'ascending';
 const plans = readFileSync(new URL('../test/golden/plans.jsonl', import.meta.url), 'utf8')

@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { DEFAULT_STRATEGY, strategyOf } from '../src/campaign/strategy.ts';
 import { MUTANTS } from '../src/cluster/kimberlite/mutants/table.ts';
 import { runPlan } from '../src/scenarios/run.ts';
-import { failsAsNamed } from '../src/selfcheck/mutants.ts';
+import { failsAsNamed } from '../src/selfcheck/hunt.ts';
 import { KILLS_FILE, killingPlans } from '../test/support/pinned-plans.ts';
 
 const RESEEDS = 30;
@@ -35,7 +35,8 @@ function* candidates(pinned) {
 }
 
 async function firstKill(mutant, pinned) {
-  const run = async (plan, id) => (await runPlan({ ...plan, mutant: id }, { recording: false })).result;
+  const options = { recording: false, stopAt: { property: mutant.property } };
+  const run = async (plan, id) => (await runPlan({ ...plan, mutant: id }, options)).result;
   for (const plan of candidates(pinned)) {
     if (failsAsNamed(await run(plan, mutant.id), mutant) && (await run(plan, null)).verdict === 'passed') return plan;
   }

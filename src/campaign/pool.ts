@@ -23,6 +23,8 @@ export interface PoolOptions {
   readonly workerArguments?: readonly string[];
   /** Whether results carry coverage features (R25). */
   readonly coverage?: boolean;
+  /** The property at whose failure a plan's run ends although its findings are only recorded. */
+  readonly stopAt?: (plan: RunPlan) => string | undefined;
   /** Heard after each run, in the order in which they end. */
   readonly onRun: (run: PoolRun) => void;
 }
@@ -77,7 +79,12 @@ export class Pool {
    */
   async run(plans: readonly RunPlan[]): Promise<PoolRun[]> {
     const coverage = this.options.coverage ?? false;
-    const requests = plans.map((plan, index) => ({ index, planJson: JSON.stringify(plan), coverage }));
+    const requests = plans.map((plan, index) => ({
+      index,
+      planJson: JSON.stringify(plan),
+      coverage,
+      stopAt: this.options.stopAt?.(plan),
+    }));
     const runs = new Array<PoolRun>(plans.length);
     const again: RunRequest[] = [];
     const finish = (index: number, run: PoolRun): void => {

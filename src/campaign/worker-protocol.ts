@@ -14,6 +14,8 @@ export interface RunRequest {
   readonly planJson: string;
   /** Whether the result is to carry coverage features (R25). */
   readonly coverage?: boolean;
+  /** A property whose failure ends the run in any case. */
+  readonly stopAt?: string | undefined;
   /** Leaves out what a campaign does not store: commands, and the checkpoints of a run that passed. */
   readonly slim?: boolean;
 }
@@ -44,12 +46,13 @@ export function serveRuns(load: () => Promise<RunPlanFunction>): void {
 }
 
 async function answer(loaded: Promise<RunPlanFunction>, request: RunRequest): Promise<RunAnswer> {
-  const { index, planJson, coverage, slim } = request;
+  const { index, planJson, coverage, slim, stopAt } = request;
+  const until = stopAt === undefined ? {} : { stopAt: { property: stopAt } };
   try {
     const runPlan = await loaded;
     const plan = JSON.parse(planJson) as RunPlan;
     const startedMs = performance.now();
-    const { result } = await runPlan(plan, { recording: false, coverage: coverage ?? false });
+    const { result } = await runPlan(plan, { recording: false, coverage: coverage ?? false, ...until });
     const wallMs = Math.round(performance.now() - startedMs);
     return { kind: 'done', index, result: slim === true ? slimmed(result) : planless(result), wallMs };
   } catch (error) {

@@ -21,7 +21,7 @@ export interface EngineOptions {
   /** Mutant campaigns record findings and go on (R27); normal runs end after the event of the first finding (R24b). */
   readonly recordOnly: boolean;
   /** A finding that ends the run in any case: shrinking looks for one and needs nothing after it. */
-  readonly stopAt?: { readonly property: string; readonly site: string } | null;
+  readonly stopAt?: { readonly property: string; readonly site?: string } | null;
 }
 
 /**
@@ -139,7 +139,8 @@ export class Engine {
     const isKnown = (found: Finding): boolean => found.property === property && found.site === site;
     if (this.findings.length >= FINDINGS_MAX && this.findings.some(isKnown)) return;
     this.findings.push({ property, site, atUs: this.world.nowUs, args });
-    if (!this.recordOnly || (this.stopAt?.property === property && this.stopAt.site === site)) this.failed = true;
+    if (!this.recordOnly || (this.stopAt?.property === property && (this.stopAt.site ?? site) === site))
+      this.failed = true;
   }
 
   /**

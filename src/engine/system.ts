@@ -2,6 +2,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
 import type { Engine } from './engine.ts';
+import type { PlantedBug } from './planted-bug.ts';
 import type { Property } from './property.ts';
 import type { Subject } from './subject.ts';
 
@@ -28,7 +29,7 @@ export interface System {
   /** What plans may switch off (`guards_off`). */
   readonly guards: readonly string[];
   /** Bugs that can be planted in it, each with the property that must catch it. */
-  readonly mutants: readonly { readonly id: string; readonly property: string }[];
+  readonly mutants: readonly PlantedBug[];
   /** What it means when one of its properties fails, by id. An id means the same in every system that has it. */
   readonly meanings: Readonly<Record<string, string>>;
   readonly shrinking?: Shrinking;

@@ -16,8 +16,8 @@ export interface RunOptions {
   readonly untilEvent?: number;
   /** Findings are recorded and never end the run (R27). */
   readonly recordOnly?: boolean;
-  /** Ends the run at this finding even where findings are only recorded. */
-  readonly stopAt?: { readonly property: string; readonly site: string };
+  /** Ends the run at this finding even where findings are only recorded; without a site, at any of the property. */
+  readonly stopAt?: { readonly property: string; readonly site?: string };
   /** Collects `RunOutcome.decisions` of a plan that has no list of its own (R26). */
   readonly recordDecisions?: boolean;
   /** Collects coverage (R25): costs a little, changes nothing. */

@@ -1,8 +1,8 @@
-import type { Mutant } from '../cluster/kimberlite/mutants/mutant.ts';
-import { MUTANTS } from '../cluster/kimberlite/mutants/table.ts';
+import type { PlantedBug } from '../engine/planted-bug.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
-import { type Execute, failsAsNamed } from './mutants.ts';
+import { PLANTED_BUGS } from '../systems/registry.ts';
+import { type Execute, failsAsNamed } from './hunt.ts';
 
 /** A run as a source of plans learns from it. */
 export interface LearntRun {
@@ -28,7 +28,7 @@ export interface Contender {
 export interface CompareOptions {
   /** Only these mutants; empty: all. */
   readonly ids: readonly string[];
-  /** R25: 20; issue 3 allows 5. */
+  /** R25: 20. */
   readonly repetitions: number;
   /** Events after which a trial ends without a kill (censored); the same for every strategy. */
   readonly eventsMax: number;
@@ -71,7 +71,7 @@ export async function compareStrategies(
   progress: (duel: Duel) => void,
 ): Promise<Duel[]> {
   const duels: Duel[] = [];
-  for (const mutant of MUTANTS) {
+  for (const mutant of PLANTED_BUGS) {
     if (options.ids.length > 0 && !options.ids.includes(mutant.id)) continue;
     for (const contender of contenders) {
       const trials: Trial[] = [];
@@ -87,7 +87,7 @@ export async function compareStrategies(
 }
 
 async function trial(
-  mutant: Mutant,
+  mutant: PlantedBug,
   source: PlanSource,
   repetition: number,
   { eventsMax, generation, batch }: CompareOptions,
@@ -126,7 +126,7 @@ function learntRun(index: number, plan: RunPlan, { events, coverage, verdict }: 
   return { index, plan, events, coverage: coverage ?? [], verdict };
 }
 
-function duelOf({ id, property }: Mutant, strategy: string, trials: readonly Trial[]): Duel {
+function duelOf({ id, property }: PlantedBug, strategy: string, trials: readonly Trial[]): Duel {
   const order = [...trials].sort(
     (left, right) => Number(right.killed) - Number(left.killed) || left.events - right.events || left.runs - right.runs,
   );

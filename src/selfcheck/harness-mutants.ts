@@ -1,3 +1,4 @@
+import { ANSWER_MUTANTS } from './harness/answer-mutants.ts';
 import { DISK_MUTANTS } from './harness/disk-mutants.ts';
 import { FAULT_MUTANTS } from './harness/fault-mutants.ts';
 import { HISTORY_MUTANTS } from './harness/history-mutants.ts';
@@ -15,6 +16,7 @@ export const HARNESS_MUTANTS: readonly HarnessMutant[] = [
   ...HOST_MUTANTS,
   ...FAULT_MUTANTS,
   ...HISTORY_MUTANTS,
+  ...ANSWER_MUTANTS,
   ...PROPERTY_MUTANTS,
   ...SUPERBLOCK_MUTANTS,
 ];

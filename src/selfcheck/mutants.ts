@@ -1,10 +1,8 @@
-import type { Mutant } from '../cluster/kimberlite/mutants/mutant.ts';
-import { MUTANTS } from '../cluster/kimberlite/mutants/table.ts';
-import { MUTANT_FIRED } from '../engine/marks.ts';
+import type { PlantedBug } from '../engine/planted-bug.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { RunResult } from '../plan/result.ts';
-import type { Us } from '../sim/time.ts';
+import { PLANTED_BUGS } from '../systems/registry.ts';
 import type { HarnessPart } from './harness/row.ts';
+import { type Execute, Ground, Hunt } from './hunt.ts';
 
 /** One row of the kill table (R27). */
 export interface MutantRow {
@@ -40,86 +38,19 @@ export interface MutantOptions {
   readonly seedsMax: number;
   /** Starting seeds: 1, 11, 21, ... */
   readonly starts: number;
-  /** Seeds in one batch of the executor. */
+  /** Plans that keep the executor busy. */
   readonly batch: number;
   /** The plan of a seed: what the campaign layer's strategies give, without a mutant. */
-  readonly planOf: (seed: number) => RunPlan;
+  readonly planOf: (seed: number, system: string) => RunPlan;
   /** The safe plan of a rehearsal, for mutants that only one exercises. */
-  readonly rehearsal?: (scenario: string, seed: number) => RunPlan;
+  readonly rehearsal: (scenario: string, seed: number) => RunPlan;
 }
-
-/** Runs plans, in any order, and gives the results in the order of the plans. */
-export type Execute = (plans: readonly RunPlan[]) => Promise<readonly RunResult[]>;
 
 const START_DISTANCE = 10;
 
-/** Whether the planted decision differed and the property that the mutant names failed. */
-export function failsAsNamed(result: RunResult, mutant: Mutant): boolean {
-  const fired = result.reached.some(([mark]) => mark === MUTANT_FIRED);
-  return fired && result.findings.some((finding) => finding.property === mutant.property);
-}
-
-/** Lets the seeds run in order and remembers which of them kill. */
-class Hunt {
-  readonly kills: number[];
-  /** Virtual time that a seed's mutated run took: until the named property failed, in a kill. */
-  private readonly spentUs: Map<number, Us>;
-  fired: number;
-  next: number;
-  private readonly mutant: Mutant;
-  private readonly execute: Execute;
-  private readonly batch: number;
-  private readonly planOf: (seed: number) => RunPlan;
-
-  constructor(mutant: Mutant, execute: Execute, { batch, planOf }: Pick<MutantOptions, 'batch' | 'planOf'>) {
-    this.kills = [];
-    this.spentUs = new Map();
-    this.fired = 0;
-    this.next = 1;
-    this.mutant = mutant;
-    this.execute = execute;
-    this.batch = batch;
-    this.planOf = planOf;
-  }
-
-  /** First killing seed at or after `from` and below `limit`, or -1; runs as many seeds as that takes. */
-  async killFrom(from: number, limit: number): Promise<number> {
-    for (;;) {
-      const known = this.kills.find((seed) => seed >= from);
-      if (known !== undefined && known < limit) return known;
-      if (this.next >= limit) return -1;
-      if (this.next < from) this.next = from;
-      await this.step(Math.min(this.batch, limit - this.next));
-    }
-  }
-
-  /** Runs the next seeds mutated; those that fail as named count when the unmutated plan passes. */
-  private async step(count: number): Promise<void> {
-    const seeds: number[] = [];
-    for (let index = 0; index < count; index++) seeds.push(this.next + index);
-    this.next += count;
-    const results = await this.execute(seeds.map((seed) => ({ ...this.planOf(seed), mutant: this.mutant.id })));
-    const suspects = seeds.filter((_seed, index) => failsAsNamed(results[index] as RunResult, this.mutant));
-    this.fired += results.filter((result) => result.reached.some(([mark]) => mark === MUTANT_FIRED)).length;
-    const honest = await this.execute(suspects.map((seed) => this.planOf(seed)));
-    for (const [index, seed] of seeds.entries()) this.spentUs.set(seed, (results[index] as RunResult).virtualUs);
-    for (const [index, seed] of suspects.entries()) {
-      if (honest[index]?.verdict !== 'passed') continue;
-      this.kills.push(seed);
-      this.spentUs.set(seed, failedAtUs(results[seeds.indexOf(seed)] as RunResult, this.mutant));
-    }
-  }
-
-  /** Virtual time of the mutated runs from a starting seed up to a kill. */
-  spentUntil(from: number, kill: number): Us {
-    let sumUs = 0;
-    for (let seed = from; seed <= kill; seed++) sumUs += this.spentUs.get(seed) ?? 0;
-    return sumUs;
-  }
-}
-
-function failedAtUs({ findings, virtualUs }: RunResult, { property }: Mutant): Us {
-  return findings.find((finding) => finding.property === property)?.atUs ?? virtualUs;
+/** The property by which the bug planted in a plan is killed: nothing that comes after its failure matters to a hunt. */
+export function killingProperty({ mutant }: RunPlan): string | undefined {
+  return PLANTED_BUGS.find(({ id }) => id === mutant)?.property;
 }
 
 /** Median, 95th percentile and maximum of a sample by nearest rank; all -1 when it is not complete. */
@@ -129,26 +60,14 @@ export function spread(sample: readonly number[], complete: boolean): readonly [
   return [at(0.5), at(0.95), at(1)];
 }
 
-async function row(mutant: Mutant, options: MutantOptions, execute: Execute): Promise<MutantRow> {
-  const { scenario } = mutant;
-  const { rehearsal } = options;
-  const planOf =
-    scenario === undefined || rehearsal === undefined
-      ? options.planOf
-      : (seed: number): RunPlan => rehearsal(scenario, seed);
-  const hunt = new Hunt(mutant, execute, { batch: options.batch, planOf });
-  const counts: number[] = [];
-  const timesUs: Us[] = [];
-  let killingSeed = -1;
-  for (let start = 0; start < options.starts; start++) {
-    const from = 1 + start * START_DISTANCE;
-    const seed = await hunt.killFrom(from, from + options.seedsMax);
-    if (seed < 0) break;
-    if (killingSeed < 0) killingSeed = seed;
-    counts.push(seed - from + 1);
-    timesUs.push(hunt.spentUntil(from, seed));
-  }
-  const killed = counts.length === options.starts;
+async function row(mutant: PlantedBug, options: MutantOptions, ground: Ground): Promise<MutantRow> {
+  const hunt = new Hunt(mutant, ground);
+  const starts = Array.from({ length: options.starts }, (_, index) => 1 + index * START_DISTANCE);
+  const kills = await hunt.killsFrom(starts, options.seedsMax, options.batch);
+  const counts = starts.map((from, index) => (kills[index] as number) - from + 1);
+  const timesUs = starts.map((from, index) => hunt.spentUntil(from, kills[index] as number));
+  const killingSeed = kills[0] ?? -1;
+  const killed = !kills.includes(-1);
   const [medianSeeds, p95Seeds, maxSeeds] = spread(counts, killed);
   const [medianVirtualUs, p95VirtualUs, maxVirtualUs] = spread(timesUs, killed);
   return {
@@ -166,7 +85,7 @@ async function row(mutant: Mutant, options: MutantOptions, execute: Execute): Pr
     medianVirtualUs,
     p95VirtualUs,
     maxVirtualUs,
-    runs: hunt.next - 1,
+    runs: hunt.runs,
     fired: hunt.fired,
     status: killed ? 'killed' : hunt.fired > 0 ? 'survived' : 'not exercised',
   };
@@ -179,14 +98,20 @@ export async function runMutants(
   progress: (row: MutantRow) => void,
 ): Promise<MutantRow[]> {
   for (const id of options.ids) {
-    if (!MUTANTS.some((mutant) => mutant.id === id)) {
-      throw new Error(`no mutant ${id}; known: ${MUTANTS.map((mutant) => mutant.id).join(', ')}`);
+    if (!PLANTED_BUGS.some((mutant) => mutant.id === id)) {
+      throw new Error(`no mutant ${id}; known: ${PLANTED_BUGS.map((mutant) => mutant.id).join(', ')}`);
     }
   }
   const rows: MutantRow[] = [];
-  for (const mutant of MUTANTS) {
+  const grounds = new Map<string, Ground>();
+  for (const mutant of PLANTED_BUGS) {
     if (options.ids.length > 0 && !options.ids.includes(mutant.id)) continue;
-    const found = await row(mutant, options, execute);
+    const { system, scenario } = mutant;
+    const planOf = (seed: number): RunPlan =>
+      scenario === undefined ? options.planOf(seed, system) : options.rehearsal(scenario, seed);
+    const ground = grounds.get(scenario ?? system) ?? new Ground(planOf, execute);
+    grounds.set(scenario ?? system, ground);
+    const found = await row(mutant, options, ground);
     rows.push(found);
     progress(found);
   }

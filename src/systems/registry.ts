@@ -1,3 +1,4 @@
+import type { PlantedBug } from '../engine/planted-bug.ts';
 import type { System } from '../engine/system.ts';
 
 /** Every system that can be simulated: a line each. */
@@ -13,3 +14,8 @@ export function systemOf(id: string): System {
   if (found === undefined) throw new Error(`no system ${id}; src/systems/registry.ts lists all`);
   return found;
 }
+
+/** The bugs that can be planted in any of them; no two share an id. */
+export const PLANTED_BUGS: readonly (PlantedBug & { readonly system: string })[] = SYSTEMS.flatMap(({ id, mutants }) =>
+  mutants.map((mutant) => ({ ...mutant, system: id })),
+);

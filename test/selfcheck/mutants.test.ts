@@ -24,7 +24,7 @@ describe.each([...MUTANTS])('$id', (mutant) => {
     const remedy = scenario === undefined ? `run \`node scripts/kills.mjs ${id}\`` : `see the rehearsal ${scenario}`;
     const plan = scenario === undefined ? KILLS.find((each) => each.mutant === id) : rehearsalPlan(scenario, 1);
     if (plan === undefined) throw new Error(`no plan kills ${id}: ${remedy}`);
-    const planted = await runPlan({ ...plan, mutant: mutant.id }, { recording: false });
+    const planted = await runPlan({ ...plan, mutant: id }, { recording: false, stopAt: { property: mutant.property } });
     const failed = planted.result.findings.map((finding) => finding.property);
     expect(
       planted.result.reached.map(([mark]) => mark),

@@ -1,10 +1,11 @@
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import type { Pool } from '../../campaign/pool.ts';
-import { DEFAULT_STRATEGY, strategyOf } from '../../campaign/strategy.ts';
-import { MUTANTS } from '../../cluster/kimberlite/mutants/table.ts';
+import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
 import { type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
+import { PLANTED_BUGS } from '../../systems/registry.ts';
+import { planOfSeed } from '../mutants/mutants.ts';
 import type { ScenarioSource } from '../scenarios/scenario-source.ts';
 
 /** Seeds that are tried at a time. */
@@ -12,7 +13,7 @@ const BATCH = 8;
 
 /** Every planted bug that a policy may name. */
 export function canaryNames(): string[] {
-  return [...MUTANTS, ...HARNESS_MUTANTS].map(({ id }) => id);
+  return [...PLANTED_BUGS, ...HARNESS_MUTANTS].map(({ id }) => id);
 }
 
 /** Plants the bugs that a policy names and looks for them: the tester must prove that it is awake. */
@@ -23,16 +24,15 @@ export async function huntCanaries(
 ): Promise<readonly MutantRow[]> {
   if (canaries === undefined) return [];
   const { mutants, seeds_max: seedsMax } = canaries;
-  const source = strategyOf(DEFAULT_STRATEGY, 0, { unrestricted: false });
   const rehearsal = (scenario: string, seed: number): RunPlan => scenarios.plan(scenario, 'safe', seed);
   const options = {
     seedsMax,
     starts: 1,
     batch: BATCH,
     rehearsal,
-    planOf: (seed: number) => source.generation(0, [seed])[0]!.plan,
+    planOf: planOfSeed(DEFAULT_STRATEGY),
   };
-  const planted = mutants.filter((id) => MUTANTS.some((mutant) => mutant.id === id));
+  const planted = mutants.filter((id) => PLANTED_BUGS.some((mutant) => mutant.id === id));
   const harness = mutants.filter((id) => !planted.includes(id));
   const rows: MutantRow[] = [];
   if (planted.length > 0) {

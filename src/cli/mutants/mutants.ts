@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Pool } from '../../campaign/pool.ts';
 import { GENERATION, STRATEGIES, strategyOf } from '../../campaign/strategy.ts';
-import { MUTANTS } from '../../cluster/kimberlite/mutants/table.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -10,7 +9,8 @@ import { painter } from '../../report/paint.ts';
 import { strategyTable } from '../../report/strategy-table.ts';
 import { compareStrategies } from '../../selfcheck/compare.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
-import { type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
+import { killingProperty, type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
+import { PLANTED_BUGS, systemOf } from '../../systems/registry.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
@@ -31,9 +31,6 @@ export interface MutantsOptions {
   readonly compareEvents: number | null;
 }
 
-/** Seeds that a worker gets in one batch: enough to keep it busy, few enough to stop soon after a kill. */
-const BATCH_PER_JOB = 8;
-
 /**
  * Looks for every planted bug. Returns 1 when one is not killed by the property that it names, and 70 when a worker was
  * lost: then the table says too little.
@@ -43,18 +40,19 @@ export async function mutants(
   out: CommandOutput,
   engine: Pick<Engine, 'worker' | 'watchdogMs' | 'source'>,
 ): Promise<number> {
-  const { ids, seedsMax, starts, jobs, json, strategy, compareEvents } = options;
-  checkIds(ids, compareEvents === null ? [...MUTANTS, ...HARNESS_MUTANTS] : MUTANTS);
+  const { ids, seedsMax, starts, json, strategy, compareEvents } = options;
+  checkIds(ids, compareEvents === null ? [...PLANTED_BUGS, ...HARNESS_MUTANTS] : PLANTED_BUGS);
   const planOf = planOfSeed(strategy);
   const source = await engine.source();
   const rehearsal = (scenario: string, seed: number): RunPlan => source.plan(scenario, 'safe', seed);
-  const lanes = jobs ?? availableParallelism();
+  const lanes = options.jobs ?? availableParallelism();
   let lost = 0;
   const pool = new Pool({
     jobs: lanes,
     worker: engine.worker,
     watchdogMs: engine.watchdogMs,
     coverage: compareEvents !== null,
+    stopAt: killingProperty,
     onRun: ({ result: { plan, reason, pending } }) => {
       if (reason !== 'crashed' && reason !== 'hung') return;
       lost++;
@@ -62,7 +60,8 @@ export async function mutants(
     },
   });
   const execute = async (plans: readonly RunPlan[]) => (await pool.run(plans)).map(({ result }) => result);
-  const batch = lanes * BATCH_PER_JOB;
+  // Enough that a long run does not leave the other workers idle; a single one runs nothing in vain.
+  const batch = 2 * lanes - 1;
   announce(options, out);
   try {
     if (compareEvents !== null) {
@@ -80,18 +79,15 @@ export async function mutants(
       );
       return lost > 0 ? EXIT.internal : EXIT.expected;
     }
-    const progress = ({ id, status, medianSeeds, runs }: MutantRow): void =>
-      out.stderr(`${id}: ${status}${medianSeeds < 0 ? '' : `, median ${medianSeeds} seeds`}, ${runs} runs\n`);
-    const planted = ids.filter((id) => MUTANTS.some((mutant) => mutant.id === id));
+    const progress = (row: MutantRow): void => out.stderr(progressLine(row));
+    const planted = ids.filter((id) => PLANTED_BUGS.some((mutant) => mutant.id === id));
     const protocol =
       ids.length > 0 && planted.length === 0
         ? []
         : await runMutants({ ids: planted, seedsMax, starts, batch, planOf, rehearsal }, execute, progress);
     const rows = [...runHarnessMutants({ ids, seedsMax, starts }, progress), ...protocol];
-    out.stdout(
-      `${json ? JSON.stringify({ strategy, mutants: rows }, null, 2) : mutantTable(rows, painter(out.colour), columnsOf(out))}\n`,
-      'painted',
-    );
+    const table = mutantTable(rows, painter(out.colour), columnsOf(out));
+    out.stdout(`${json ? JSON.stringify({ strategy, mutants: rows }, null, 2) : table}\n`, 'painted');
     if (lost > 0) return EXIT.internal;
     return rows.every(({ killed }) => killed) ? EXIT.expected : EXIT.unexpected;
   } finally {
@@ -99,9 +95,13 @@ export async function mutants(
   }
 }
 
+function progressLine({ id, status, medianSeeds, runs }: MutantRow): string {
+  return `${id}: ${status}${medianSeeds < 0 ? '' : `, median ${medianSeeds} seeds`}, ${runs} runs\n`;
+}
+
 /** The first bug takes its time. */
 function announce({ ids, starts, compareEvents }: MutantsOptions, out: CommandOutput): void {
-  const all = MUTANTS.length + (compareEvents === null ? HARNESS_MUTANTS.length : 0);
+  const all = PLANTED_BUGS.length + (compareEvents === null ? HARNESS_MUTANTS.length : 0);
   const count = ids.length > 0 ? ids.length : all;
   const bugs = `${count} planted ${count === 1 ? 'bug' : 'bugs'}`;
   out.stderr(`looking for ${bugs}, each from ${starts} starting seeds; each is told when it is through\n`);
@@ -111,9 +111,9 @@ function announce({ ids, starts, compareEvents }: MutantsOptions, out: CommandOu
  * The plan of a seed when nothing has been learnt. The hunts from all starting seeds share their runs, so a seed has one
  * plan; what learning adds is seen in the comparison.
  */
-function planOfSeed(strategy: string): (seed: number) => RunPlan {
-  const source = strategyOf(strategy, 0, { unrestricted: false });
-  return (seed) => {
+export function planOfSeed(strategy: string): (seed: number, system: string) => RunPlan {
+  return (seed, system) => {
+    const source = strategyOf(strategy, 0, { unrestricted: false, system: systemOf(system) });
     const [planned] = source.generation(0, [seed]);
     if (planned === undefined) throw new Error(`strategy ${strategy} gave no plan`);
     return planned.plan;

@@ -121,7 +121,7 @@ function ledgerRow(id: string, what: string, source: string, planted: LedgerMake
 
 /** Bugs planted in the disk and in the ledger of its damage. */
 export const DISK_MUTANTS: readonly HarnessMutant[] = [
-  row('sync-always-works', 'fsync faults are ignored', 'issue 3; R4', FSYNC_FAULT, SyncAlwaysWorks),
+  row('sync-always-works', 'fsync faults are ignored', 'R4', FSYNC_FAULT, SyncAlwaysWorks),
   row(
     'failed-sync-keeps-all',
     'a failing fsync makes everything durable all the same',
@@ -131,7 +131,7 @@ export const DISK_MUTANTS: readonly HarnessMutant[] = [
   ),
   row('sync-covers-later', 'an fsync covers writes that were issued after it', 'R2', FSYNC_COVERS, FailedSyncKeepsAll),
   row('sync-does-nothing', 'an fsync succeeds and makes nothing durable', 'R2', FSYNC_COVERS, SyncDoesNothing),
-  row('crash-keeps-everything', 'a power loss keeps un-synced sectors', 'issue 3; R2', POWER_LOSS, PowerLossKeepsAll),
+  row('crash-keeps-everything', 'a power loss keeps un-synced sectors', 'R2', POWER_LOSS, PowerLossKeepsAll),
   row('power-loss-drops-all', 'a power loss takes every un-synced sector', 'R2', POWER_LOSS, PowerLossDropsAll),
   row('crash-drops-cache', 'a process crash drops the page cache', 'R2', CRASH_CACHE, CrashDropsCache),
   row('crash-syncs', 'a process crash writes the page cache back at once', 'R2', CRASH_CACHE, CrashSyncs),

@@ -79,7 +79,7 @@ function witnessRow(id: string, what: string, check: Check<Witness>, planted: Wi
 
 /** Bugs planted in the judges of histories. */
 export const HISTORY_MUTANTS: readonly HarnessMutant[] = [
-  judgeRow('ignores-reads', 'one read in 50 is not judged', 'issue 3; R14', STALE_READ, withoutSomeReads),
+  judgeRow('ignores-reads', 'one read in 50 is not judged', 'R14', STALE_READ, withoutSomeReads),
   judgeRow('real-time-blurred', 'operations seem to overlap the next ones', 'R14', STALE_READ, blurred),
   judgeRow(
     'unknown-as-failed',

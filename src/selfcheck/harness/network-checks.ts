@@ -1,3 +1,4 @@
+import { draft, seal, type VsrKind } from '../../cluster/vsr/message.ts';
 import type { Message } from '../../sim/api.ts';
 import type { WorldCore } from '../../sim/core.ts';
 import type { DirectedLink, LinkOptions } from '../../sim/network/link.ts';
@@ -27,6 +28,18 @@ const EIGHTH = 8_192;
 const MESSAGES = 800;
 /** More than six standard deviations of a binomial count over {@link MESSAGES} at one in eight. */
 const SLACK = 60;
+
+const ANSWER_KINDS: readonly VsrKind[] = [
+  'reply',
+  'eviction',
+  'prepareOk',
+  'heartbeatAck',
+  'pong',
+  'startView',
+  'recoveryResponse',
+  'repairPrepare',
+  'checkpoint',
+];
 
 function messageOf(id: number): Message {
   return { kind: 'check', tag: 1, id0: id, id1: 0, digest: id * 7, sizeBytes: 128 };
@@ -91,6 +104,26 @@ export const REACH: Check<NetworkMaker> = {
     network.heal('partition');
     broadcast();
     return wrong('after the partition', core.arrivals(network), () => true);
+  },
+};
+
+/** Nothing passes a one-way cut: not what answers a message that just came the other way, and no kind of message. */
+export const ANSWERS: Check<NetworkMaker> = {
+  name: 'answers-are-cut',
+  judge(make, draw) {
+    const core = new QueueCore(draw.int(1, 1_000_000));
+    const network = make(core, 2, CALM);
+    const passes = (from: number, message: Message): boolean => {
+      network.send(from, 1 - from, message);
+      return core.arrivals(network).length > 0;
+    };
+    if (!passes(0, messageOf(0)) || !passes(1, messageOf(0))) return 'an open link loses a message';
+    network.cut('one-way', oneWay([1], [0]));
+    for (const [id, kind] of draw.shuffle(ANSWER_KINDS).entries()) {
+      if (!passes(0, messageOf(id))) return 'the open direction loses a message';
+      if (passes(1, seal(draft(kind, 0, 0), id, 0))) return `${kind} passes the cut as an answer`;
+    }
+    return null;
   },
 };
 

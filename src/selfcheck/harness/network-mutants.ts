@@ -3,7 +3,7 @@ import type { WorldCore } from '../../sim/core.ts';
 import { mix2 } from '../../sim/mix.ts';
 import type { DirectedLink, Link, LinkOptions } from '../../sim/network/link.ts';
 import { Network } from '../../sim/network/network.ts';
-import { CLOG, KEYED_FATES, type NetworkMaker, OVERLAP, RATES, REACH } from './network-checks.ts';
+import { ANSWERS, CLOG, KEYED_FATES, type NetworkMaker, OVERLAP, RATES, REACH } from './network-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 
 class LeakyPartition extends Network {
@@ -29,6 +29,15 @@ class CutSparesFlight extends Network {
     const arrived = super.arrive(from, to, message);
     link.cutCount = cuts;
     return arrived;
+  }
+}
+
+/** As a firewall that tracks connections: what has come in opens the way back. */
+class AnswersPass extends Network {
+  override send(from: number, to: number, message: Message): void {
+    const back = this.link(to, from);
+    if (back.cutCount === 0 && back.delivered > 0) this.link(from, to).cutCount = 0;
+    super.send(from, to, message);
   }
 }
 
@@ -88,6 +97,9 @@ export const NETWORK_MUTANTS: readonly HarnessMutant[] = [
   }),
   row('cut-reversed', 'a one-way cut stops the other direction', `R27; ${PARTITION}`, REACH, (core, count, link) => {
     return new ReversedCut(core, count, link);
+  }),
+  row('answers-pass-cut', 'answers pass a one-way cut', PARTITION, ANSWERS, (core, count, link) => {
+    return new AnswersPass(core, count, link);
   }),
   row('cut-spares-flight', 'what is on its way passes a cut', PARTITION, REACH, (core, count, link) => {
     return new CutSparesFlight(core, count, link);

@@ -1,4 +1,3 @@
-import type { JudgedWorld } from '../../cluster/kimberlite/subject/ground-truth.ts';
 import { OPERATION, type Prepare, ZERO_SUM } from '../../cluster/storage/prepare.ts';
 import { makePrepare } from '../../cluster/storage/record.ts';
 import { draft, seal } from '../../cluster/vsr/message.ts';
@@ -12,6 +11,7 @@ import { CommittedOps } from '../../cluster/vsr/properties/log/committed-ops.ts'
 import { VoterTable } from '../../cluster/vsr/properties/membership/voters.ts';
 import type { GroundTruth, Property, Report } from '../../cluster/vsr/properties/property.ts';
 import type { PropertySet } from '../../cluster/vsr/properties/set.ts';
+import type { Sizes } from '../../cluster/vsr/properties/world-truth.ts';
 import { PERFECT_CLOCK } from '../../sim/clock.ts';
 import { DISK_DEFAULT } from '../../sim/disk/options.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -69,7 +69,7 @@ export const TRANSIENT: Check<SetMaker> = {
 /** What the durability of an acknowledgement is judged by. */
 export interface DurableParts {
   readonly world: WorldParts;
-  truth(judged: JudgedWorld): GroundTruth;
+  truth(world: World, sizes: Sizes): GroundTruth;
 }
 
 const SLOTS = 8;
@@ -102,7 +102,7 @@ class AckBench {
     }
     this.sites = [];
     const cluster = { replicaCount: REPLICAS.length, journalSlots: SLOTS, slotBytes: SLOT_BYTES };
-    const truth = parts.truth({ world: this.world, plan: { cluster, disk: DISK_DEFAULT } });
+    const truth = parts.truth(this.world, { ...cluster, sectorBytes: DISK_DEFAULT.sectorBytes });
     const report: Report = (property, site) => this.sites.push(`${property} ${site}`);
     const committed = new CommittedOps(SLOTS, 4);
     this.agreement = new Agreement(committed, report);

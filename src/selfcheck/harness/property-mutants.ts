@@ -1,6 +1,6 @@
-import { groundTruth } from '../../cluster/kimberlite/subject/ground-truth.ts';
 import type { ReplicaObservation } from '../../cluster/vsr/observe.ts';
 import { PropertySet } from '../../cluster/vsr/properties/set.ts';
+import { worldTruth } from '../../cluster/vsr/properties/world-truth.ts';
 import { HONEST_PARTS } from '../../sim/parts.ts';
 import { LedgerFindsAlways, LedgerNeverCleared, LedgerWithoutTimes } from './disk-mutants.ts';
 import {
@@ -38,13 +38,13 @@ class SamplesStates extends PropertySet {
 }
 
 const set: SetMaker = (properties) => new PropertySet(properties);
-const durable: DurableParts = { world: HONEST_PARTS, truth: groundTruth };
+const durable: DurableParts = { world: HONEST_PARTS, truth: worldTruth };
 
 /** A ground truth that takes what a process would read for what a power loss would leave. */
-const cacheTruth: DurableParts['truth'] = (judged) => ({
-  ...groundTruth(judged),
+const cacheTruth: DurableParts['truth'] = (world, sizes) => ({
+  ...worldTruth(world, sizes),
   peekDurable: (replica, file, offsetBytes, lengthBytes) =>
-    judged.world.machines[replica]?.disk.peekCached(file, offsetBytes, lengthBytes) ?? null,
+    world.machines[replica]?.disk.peekCached(file, offsetBytes, lengthBytes) ?? null,
 });
 
 function setRow(id: string, what: string, source: string, planted: SetMaker): HarnessMutant {
@@ -63,7 +63,7 @@ function durableRow(
 
 /** Bugs planted in the properties of the log and in what they look at. */
 export const PROPERTY_MUTANTS: readonly HarnessMutant[] = [
-  setRow('judged-at-end', 'invariants are tested only at the end', 'issue 3; R10', (list) => new JudgesAtEnd(list)),
+  setRow('judged-at-end', 'invariants are tested only at the end', 'R10', (list) => new JudgesAtEnd(list)),
   setRow('every-other-state', 'every other state is not judged', 'R10', (list) => new SamplesStates(list)),
   setRow('last-property-deaf', 'the last property of the list hears nothing', 'R24', (list) => set(list.slice(0, -1))),
   durableRow('durability-of-the-cache', 'the page cache counts as durable', 'R10', SYNCED_COPIES, {

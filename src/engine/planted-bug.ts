@@ -1,0 +1,12 @@
+/** A bug that a plan can have planted in a system (R27). The system sets `MUTANT_FIRED` when it first makes a difference. */
+export interface PlantedBug {
+  readonly id: string;
+  /** What is planted, in one line. */
+  readonly what: string;
+  /** Where the bug is known from. */
+  readonly source: string;
+  /** The property that must fail. */
+  readonly property: string;
+  /** The rehearsal that exercises it, where drawn plans never do: its safe variant is what is hunted in. */
+  readonly scenario?: string;
+}
