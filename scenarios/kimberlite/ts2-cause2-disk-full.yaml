@@ -1,12 +1,13 @@
 # yaml-language-server: $schema=../scenario.schema.json
 id: ts2-cause2-disk-full
 system: kimberlite
-title: The leader's disk is full and every write hangs; the latency alert of the page stays silent
+title: Two disks of three are full and every write hangs; the latency alert of the page stays silent
 severity: P1
 covers: [ts2-cause2-disk-full]
 why: >-
   The guide files a full disk under high latency. It is none: the leader cannot store its next checkpoint, therefore cannot
-  reuse its journal, and accepts no write at all. Writes that never end leave no duration in the histogram, so its
+  reuse its journal, and accepts no write at all. Alone in that it would give up its view; here a second disk is full too.
+  Writes that never end leave no duration in the histogram, so its
   quantile never rises and the alert on it never fires (AMB-FULL-IS-LATENCY): that is the literal variant. Safe means
   to be paged by the disk itself. Nothing is torn and no process dies, and what was acknowledged stays
   (INV-GRACEFUL-FULL). Compaction frees the room; on a full disk it works only with the segment that the product keeps in
@@ -17,12 +18,13 @@ prepare:
   - id: what-grows
     run: |
       setup-growth --kind log --replica-id 1
+      setup-growth --kind log --replica-id 2
       sleep 20
 inject:
   - label: full
     fault: disk.full
     on: { mark: prepared, after: "{1..60 s}" }
-    target: [0]
+    target: [0, 1]
     params: { percent: 100 }
 signals:
   rules:
@@ -62,7 +64,7 @@ diagnose:
       for node in node1 node2 node3; do
           ssh $node "df -h /var/lib/kimberlite"
       done
-    expect: { match: ['100% /var/lib/kimberlite[\s\S]* \d% /var/lib/kimberlite[\s\S]* \d% /var/lib/kimberlite'] }
+    expect: { match: ['100% /var/lib/kimberlite[\s\S]* 100% /var/lib/kimberlite[\s\S]* \d% /var/lib/kimberlite'] }
   - id: what-is-refused
     on: node1
     run: journalctl -u kimberlite -n 20 --no-pager
@@ -70,7 +72,9 @@ diagnose:
 resolve:
   - { id: route, run: decide scenario 6 and not latency }
   - id: compact
-    run: kimberlite-cli storage compact --replica-id 1 --aggressive
+    run: |
+      kimberlite-cli storage compact --replica-id 1 --aggressive
+      kimberlite-cli storage compact --replica-id 2 --aggressive
     expect: { match: ["freed: 5[0-9]G"] }
   - id: usage-after
     on: node1

@@ -52,6 +52,7 @@ export const ENGINE_MARKS: readonly EngineMark[] = [
   drawn('prepare-retransmitted'),
   elsewhere('prepared', 'set when an operator has prepared the scene of a scenario'),
   drawn('primary-abdicated'),
+  drawn('stalled-primary-abdicated'),
   drawn('primary-abdication-heard'),
   drawn('recovery-complete'),
   drawn('repair-asked'),

@@ -166,6 +166,11 @@ export class Nemesis {
     return deaths.flatMap(({ label }) => this.struckHosts.get(label) ?? []);
   }
 
+  /** Every fault that has struck or is armed and has not ended, with its hosts. */
+  get inForce(): Iterable<Pick<Active, 'fault' | 'hosts'>> {
+    return this.active.values();
+  }
+
   /** Lasting faults in effect now, armed ones included. */
   get activeCount(): number {
     let count = 0;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Prepare } from '../../src/cluster/storage/prepare.ts';
 import { draft, seal } from '../../src/cluster/vsr/message.ts';
+import type { ReplicaObservation } from '../../src/cluster/vsr/observe.ts';
 import { StandbyNoVote } from '../../src/cluster/vsr/properties/membership/standby-no-vote.ts';
 import { VoterTable } from '../../src/cluster/vsr/properties/membership/voters.ts';
 import type { GroundTruth } from '../../src/cluster/vsr/properties/property.ts';
@@ -84,17 +84,26 @@ describe('INV-STANDBY-NO-VOTE of a voter that was removed', () => {
     return { property, sites, speak: () => property.onSend(3, 0, message) };
   }
 
-  it('accuses it once it has applied that entry, or installed what holds it', () => {
-    for (const reach of ['apply', 'install']) {
-      const { property, sites, speak } = removed();
-      property.onApply(3, 1, { op: 8 } as Prepare);
-      speak();
-      expect(sites).toEqual([]);
-      if (reach === 'apply') property.onApply(3, 1, { op: 9 } as Prepare);
-      else property.onInstall(3, 1, 12);
-      speak();
-      expect(sites).toEqual(['non-voter-spoke']);
-    }
+  const at = (commit: number) => ({ replica: 3, commit, mustRecover: false }) as ReplicaObservation;
+
+  it.each([9, 12])('accuses it once it has applied that entry, or installed what holds it: op %i', (commit) => {
+    const { property, sites, speak } = removed();
+    property.onState(at(8));
+    speak();
+    expect(sites).toEqual([]);
+    property.onState(at(commit));
+    speak();
+    expect(sites).toEqual(['non-voter-spoke']);
+  });
+
+  it('does not accuse a new life of what only the one before has known', () => {
+    const { property, sites, speak } = removed();
+    property.onState(at(9));
+    property.onStart(3);
+    speak();
+    property.onState(at(8));
+    speak();
+    expect(sites).toEqual([]);
   });
 
   it('accuses a host that never came, wherever it stands in the log', () => {

@@ -147,6 +147,23 @@ describe('the excuse of a core that is stuck', () => {
     expect(certificatesOf(simulation, [0, 1, 2])).toEqual([]);
   });
 
+  it('is no sync that failed and said so, where a vote or a committed op is lost', () => {
+    for (const file of ['superblock', 'log/prepares']) {
+      const simulation = running();
+      const { machines, ledger, nowUs } = simulation.cluster.world;
+      const sectors = file === 'superblock' ? superblockSectors(simulation) : simulation.plan.cluster.journalSlots;
+      const certificates = (took: boolean): number => {
+        for (const { id, disk } of machines.slice(0, 3)) {
+          clearSectors(disk, file, 0, sectors);
+          for (let sector = 0; sector < sectors; sector++) ledger.damage('sync', 'A', id, file, sector, nowUs, took);
+        }
+        return certificatesOf(simulation, [0, 1, 2]).length;
+      };
+      expect(certificates(false), file).toBe(0);
+      expect(certificates(true), file).toBeGreaterThan(0);
+    }
+  });
+
   it('is what took the votes of lives that are over since', () => {
     const simulation = running();
     for (const host of [1, 2]) loseDisk(simulation, host);

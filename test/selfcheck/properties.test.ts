@@ -17,7 +17,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 function judged(): string[] {
   const options = { recording: false, logging: false, rules: HONEST_RULES, checks: checksOf, recordOnly: false };
   const simulation = simulate(swarmPlan(1), options);
-  return [...simulation.checks.properties.map((property) => property.id), 'INV-RECOVERS'];
+  return [...simulation.checks.properties.map((property) => property.id), 'INV-RECOVERS', 'INV-NO-EXCEPTION'];
 }
 
 it('every property that judges all runs is the named property of a mutant, or there is a reason', () => {

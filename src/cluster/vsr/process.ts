@@ -41,6 +41,7 @@ import { hearRelease, refuseUnreadable } from './releases.ts';
 import { onGetPrepare, onRepairMissing, repairRound, startRepair } from './repair.ts';
 import { Replica, type ReplicaHooks } from './replica.ts';
 import { onPrepareRetry } from './retransmit.ts';
+import { StallWatch } from './stall-watch.ts';
 import { isFromStandby } from './standby.ts';
 import type { StateMachine } from './state-machine.ts';
 import type { SuperblockState } from './superblock.ts';
@@ -56,6 +57,7 @@ export class VsrProcess implements Process {
   private readonly host: Host;
   private readonly config: VsrConfig;
   private readonly reader: ChunkReader;
+  private readonly stallWatch: StallWatch = new StallWatch();
   /** Whether an epoch of cluster time was in force at the last ping. */
   private synchronised: boolean;
 
@@ -232,6 +234,7 @@ export class VsrProcess implements Process {
         onElectionTimeout(r);
         return;
       case TIMER.heartbeat:
+        this.stallWatch.check(r);
         sendHeartbeat(r);
         return;
       case TIMER.prepareRetry:
@@ -323,6 +326,7 @@ export class VsrProcess implements Process {
   private ping(r: Replica): void {
     const failure = this.config.rules.failsAnyway(r.incarnation, r.op);
     if (failure === 'exit') this.host.exit('for no reason');
+    if (failure === 'exception') throw new TypeError('planted');
     if (failure === 'assertion') throw new ProcessAssertion('planted', 'a bug of the replica itself');
     if (!r.isMember(r.replica)) {
       // Cluster time is the members' own: a standby takes it up when it is promoted.

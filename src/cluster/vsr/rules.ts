@@ -51,7 +51,7 @@ export interface Rules {
   /** Whether a replica that was the primary starts a new view after a restart instead of going on in its view (R7). */
   restartedPrimaryYields(): boolean;
   /** How the process of this life ends although nothing is wrong; empty: it does not. */
-  failsAnyway(life: number, op: number): '' | 'exit' | 'assertion';
+  failsAnyway(life: number, op: number): '' | 'exit' | 'assertion' | 'exception';
   /** Whether the replica asserts its invariants before each handler (R15). */
   asserts(): boolean;
   /** Whether a replica without a trusted journal keeps silent until the nonce protocol is through (R7). */
@@ -104,6 +104,10 @@ export interface Rules {
   joins(proposals: number, quorum: number): boolean;
   /** Whether a view that does not begin is followed by a proposal for the next one. */
   goesOnToNextView(): boolean;
+  /** The least wait for a primary or a view, after fruitless ones have raised `backoff`. */
+  electionWaitUs(timeoutUs: number, backoff: number): number;
+  /** Whether a primary that cannot write gives up its view (R12a). */
+  stalledPrimaryYields(): boolean;
 
   // Sessions and the state machine
   /** Whether reads go through the log (R14); otherwise the primary answers from its present state. */
@@ -221,6 +225,8 @@ export const HONEST_RULES: Rules = {
   keptHeaders: (headers) => headers,
   joins: (proposals, quorum) => proposals >= quorum,
   goesOnToNextView: () => true,
+  electionWaitUs: (timeoutUs, backoff) => timeoutUs * backoff,
+  stalledPrimaryYields: () => true,
 
   readsThroughLog: () => true,
   sessionOf: (sessions, client) => sessions.get(client),

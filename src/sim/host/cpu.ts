@@ -27,13 +27,18 @@ export class HostCpu {
     this.host = host;
   }
 
+  /** Whether every event runs at once. */
+  get isPrompt(): boolean {
+    return this.usPerEvent === 0 && this.line.length === 0 && this.model === null;
+  }
+
   /** Whether the event may run now; one that may not has been put in line. */
   admits(kind: number, a: number, b: number, ref: unknown): boolean {
     if (this.turn) {
       this.turn = false;
       return true;
     }
-    if (this.usPerEvent === 0 && this.line.length === 0 && this.model === null) return true;
+    if (this.isPrompt) return true;
     if (this.line.length === 0 && this.busyUntilUs <= this.world.nowUs) {
       const waitUs = this.model === null ? 0 : this.model.wakeUs();
       if (waitUs === 0) {

@@ -148,7 +148,7 @@ describe('the set', () => {
     set.onStart(0, 1);
     set.onStop(0, 1, 'crash');
     set.onSend(0, 1, new Stage().message('ping', 0));
-    set.onDeliver();
+    set.onDeliver(0, 1, new Stage().message('pong', 0));
     set.onEnd();
     expect(calls).toEqual(['A start', 'B start', 'A end']);
   });

@@ -5,7 +5,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'joint-one-quorum',
     what: 'while a membership change is joint, a quorum of the new voters alone decides',
-    source: 'issue 4; Ongaro 2014, section 4.3; catalogue model.reconfig_rule',
+    source: 'Ongaro 2014, section 4.3; catalogue model.reconfig_rule',
     property: 'INV-MEMBERSHIP',
     why: 'the change is what was decided wrongly; whether an acknowledged write goes with it takes a second fault',
     needs: [],
@@ -17,7 +17,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'change-lost-on-repair',
     what: 'a membership change that does not come as a prepare, but by repair, transfer or with a view, is not learnt',
-    source: 'issue 4; Liskov & Cowling 2012, section 7',
+    source: 'Liskov & Cowling 2012, section 7',
     property: 'INV-MEMBERSHIP',
     why: 'a replica that counts old voters does harm only when it leads at the wrong moment',
     needs: [],
@@ -29,7 +29,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'standby-counted',
     what: 'a standby acknowledges prepares, and the primary counts it towards the quorum',
-    source: 'issue 4; catalogue INV-STANDBY-NO-VOTE',
+    source: 'catalogue INV-STANDBY-NO-VOTE',
     property: 'INV-STANDBY-NO-VOTE',
     why: 'what a standby of another region says in time is luck: with few faults the voters acknowledge as well',
     needs: [],
@@ -39,7 +39,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'stale-standby-promoted',
     what: 'failover promotes a standby that is not eligible, although nobody approved its lag',
-    source: 'issue 4; AMB-FAILOVER-LAG',
+    source: 'AMB-FAILOVER-LAG',
     property: 'INV-PROMOTE-CONSISTENT',
     needs: [],
     scenario: 'rca-compaction-region-lost-during',
@@ -50,7 +50,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'restored-under-old-id',
     what: 'a cluster that is restored from a backup keeps the identity of the one that it replaces',
-    source: 'issue 4; AMB-RESTORE-SAME-ID',
+    source: 'AMB-RESTORE-SAME-ID',
     property: 'INV-FENCED',
     needs: [],
     scenario: 'scn2-c-restore-backup',

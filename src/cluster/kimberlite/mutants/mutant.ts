@@ -1,3 +1,4 @@
+import type { PlantedBug } from '../../../engine/planted-bug.ts';
 import type { Rules } from '../../vsr/rules.ts';
 
 /**
@@ -5,18 +6,10 @@ import type { Rules } from '../../vsr/rules.ts';
  * fail; `needs` the kinds of faults that it needs to show; `fired` is the mark that the overridden decision sets the
  * first time its answer differs from the honest one.
  */
-export interface Mutant {
-  readonly id: string;
-  /** What is planted, in one line. */
-  readonly what: string;
-  /** Where the bug is known from. */
-  readonly source: string;
-  readonly property: string;
+export interface Mutant extends PlantedBug {
   /** Why `property` is a structural one, where it is: what an end-to-end property would miss. */
   readonly why?: string;
   readonly needs: readonly string[];
-  /** The rehearsal that exercises it, where drawn plans never do: its safe variant is what is hunted in. */
-  readonly scenario?: string;
   override(honest: Rules, fired: () => void): Partial<Rules>;
 }
 

@@ -15,6 +15,18 @@ export const PROCESS_MUTANTS: readonly Mutant[] = [
     }),
   },
   {
+    id: 'throws-in-handler',
+    what: 'a handler of the first life of each replica throws an error that nothing catches',
+    source: 'R15',
+    property: 'INV-NO-EXCEPTION',
+    why: 'as for a needless exit',
+    needs: [],
+    override: (honest, fired) => ({
+      failsAnyway: (life, op) =>
+        differs(fired, honest.failsAnyway(life, op), life === 1 && op % 16 === 15 ? 'exception' : ''),
+    }),
+  },
+  {
     id: 'asserts-later',
     what: 'a replica that was started again asserts once more, with nothing wrong in its memory',
     source: 'R15',

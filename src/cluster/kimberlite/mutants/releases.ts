@@ -6,7 +6,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   {
     id: 'upgrade-on-majority',
     what: 'the cluster is raised to the release that a majority of its members runs, not to the lowest of all',
-    source: 'issue 4; catalogue model.version_rule',
+    source: 'catalogue model.version_rule',
     property: 'INV-VERSION-GATE',
     why: 'the form that one member cannot read is the bug; that member stops, and no client sees it while the others live',
     needs: [],
@@ -18,7 +18,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   {
     id: 'mixed-form-misread',
     what: 'a binary reads every append in the newest form that it knows, also those that an older release wrote',
-    source: 'issue 4; catalogue model.version_rule',
+    source: 'catalogue model.version_rule',
     property: 'INV-STATE-EQUAL',
     why: 'replicas of two releases make two states of one log; clients see it only from a replica that leads later',
     needs: [],

@@ -5,7 +5,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     id: 'compacted-past-snapshot',
     what: 'a checkpoint lets the log be cut one entry past the state that it holds',
-    source: 'issue 4; catalogue INV-COMPACTION-SAFE',
+    source: 'catalogue INV-COMPACTION-SAFE',
     property: 'INV-STATE-EQUAL',
     needs: ['process.crash'],
     override: (honest, fired) => ({
@@ -15,7 +15,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     id: 'archive-deletes-unverified',
     what: 'archiving removes a log segment before its object was read back from the bucket',
-    source: 'issue 4; catalogue scn6-d-archive, INV-COMPACTION-SAFE',
+    source: 'catalogue scn6-d-archive, INV-COMPACTION-SAFE',
     property: 'INV-COMPACTION-SAFE',
     why: 'the moment in which the segment lies nowhere is the bug; an upload that breaks off then makes it a loss',
     needs: [],

@@ -11,14 +11,15 @@ import { RECOVERY_MUTANTS } from './recovery.ts';
 import { RELEASE_MUTANTS } from './releases.ts';
 import { SESSION_MUTANTS } from './sessions.ts';
 import { STORAGE_MUTANTS } from './storage.ts';
+import { TIMING_MUTANTS } from './timing.ts';
 import { VIEW_MUTANTS } from './views.ts';
 
-/** The planted bugs of issue 2. */
+/** The classic mistakes of a replicated log. */
 const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'ack-before-sync',
     what: 'prepare_ok leaves before the prepare is synced',
-    source: 'issue 2, section 6; R7',
+    source: 'R7',
     property: 'INV-DURABLE-ACK',
     needs: ['host.power-loss'],
     override: (honest, fired) => ({ ackNeedsSync: () => differs(fired, honest.ackNeedsSync(), false) }),
@@ -26,7 +27,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'view-not-durable',
     what: 'DoViewChange and prepare_ok leave before the superblock holds the view',
-    source: 'issue 2, section 6; R7',
+    source: 'R7',
     property: 'INV-VIEW-MONOTONIC',
     needs: ['process.crash', 'net.partition'],
     override: (honest, fired) => ({
@@ -36,7 +37,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'commit-quorum-half',
     what: 'an op counts as committed with n/2 copies instead of n/2 + 1',
-    source: 'issue 2, section 6',
+    source: 'R27',
     property: 'INV-DURABLE-ACK',
     needs: ['net.partition'],
     override: (honest, fired) => ({
@@ -46,7 +47,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'ignore-last-normal-view',
     what: 'a view change weighs logs without their last normal view',
-    source: 'Liskov & Cowling 2012, section 4.2; issue 2, section 6',
+    source: 'Liskov & Cowling 2012, section 4.2',
     property: 'INV-DURABLE-ACK',
     needs: ['net.partition', 'process.crash'],
     override: (honest, fired) => ({ voteLogView: (logView) => differs(fired, honest.voteLogView(logView), 0) }),
@@ -54,7 +55,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'blank-voter',
     what: 'a replica that lost its journal votes at once with an empty log',
-    source: 'Michael et al., DISC 2017; issue 2, section 6',
+    source: 'Michael et al., DISC 2017',
     property: 'INV-DURABLE-ACK',
     needs: ['disk.file-lost'],
     override: (honest, fired) => ({
@@ -64,7 +65,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'torn-head-accepted',
     what: 'a torn record at the head of the journal is believed by its header alone',
-    source: 'issue 2, section 6; R3',
+    source: 'R3',
     property: 'INV-STATE-EQUAL',
     needs: ['host.power-loss'],
     override: (honest, fired) => ({
@@ -74,7 +75,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'repair-accepts-any',
     what: 'repair accepts a prepare whose checksum is not the wanted one',
-    source: 'issue 2, section 6',
+    source: 'R27',
     property: 'INV-AGREEMENT',
     needs: ['net.partition', 'process.crash'],
     override: (honest, fired) => ({
@@ -84,7 +85,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'no-reack',
     what: 'a retransmitted prepare is dropped as a duplicate and never acknowledged again',
-    source: 'issue 2, section 6',
+    source: 'R27',
     property: 'INV-NO-NEEDLESS-VIEW-CHANGE',
     needs: ['net.degrade'],
     override: (honest, fired) => ({ reacksDuplicate: () => differs(fired, honest.reacksDuplicate(), false) }),
@@ -92,7 +93,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'sessions-lost',
     what: 'the client table is lost at a view change',
-    source: 'issue 2, section 6; Liskov & Cowling 2012, section 4',
+    source: 'Liskov & Cowling 2012, section 4',
     property: 'INV-EXACTLY-ONCE',
     needs: ['process.crash'],
     override: (honest, fired) => ({ keepsSessions: () => differs(fired, honest.keepsSessions(), false) }),
@@ -100,7 +101,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'commit-not-clamped',
     what: 'the commit number is taken over without looking at the own log',
-    source: 'catalogue scn5; issue 2, section 6',
+    source: 'catalogue scn5',
     property: 'INV-COMMIT-LE-OP',
     needs: ['net.degrade'],
     override: (honest, fired) => ({
@@ -111,7 +112,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'fsync-error-ignored',
     what: 'a failed fsync counts as a successful one',
-    source: 'Rebello et al., ATC 2020; issue 2, section 6',
+    source: 'Rebello et al., ATC 2020',
     property: 'INV-DURABLE-ACK',
     needs: ['disk.fsync-error'],
     override: (honest, fired) => ({ stopsOnSyncError: () => differs(fired, honest.stopsOnSyncError(), false) }),
@@ -119,7 +120,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'ok-counted-twice',
     what: 'a duplicate prepare_ok counts as another copy',
-    source: 'issue 2, section 6',
+    source: 'R27',
     property: 'INV-DURABLE-ACK',
     needs: ['net.degrade', 'net.partition'],
     override: (honest, fired) => ({
@@ -206,6 +207,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...STORAGE_MUTANTS,
   ...DISK_MUTANTS,
   ...PROCESS_MUTANTS,
+  ...TIMING_MUTANTS,
   ...PROJECTION_MUTANTS,
 ];
 

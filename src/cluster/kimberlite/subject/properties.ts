@@ -1,4 +1,5 @@
 import { chainStep } from '../../../histories/models/append-log.ts';
+import { slowestOf } from '../../../plan/hardware.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { DOMAIN, mix2 } from '../../../sim/mix.ts';
 import { replyDigest } from '../../vsr/commit.ts';
@@ -8,7 +9,9 @@ import type { GroundTruth, Report } from '../../vsr/properties/property.ts';
 import { Fenced } from '../../vsr/properties/views/fenced.ts';
 import { EvidenceFirst } from '../judges/evidence-first.ts';
 import { KIMBERLITE_OPERATION, releaseOfOperation } from '../server/machine.ts';
+import { superblockOn } from './disk-state.ts';
 import type { Simulation } from './simulation.ts';
+import { clocksOf, healthOf, lossyLinksOf, timingOf } from './surroundings.ts';
 
 /** Steps of the linearizability search at the end of a run; beyond them the answer is `unknown` (R21). */
 const SEARCH_STEPS_MAX = 2_000_000;
@@ -16,9 +19,11 @@ const SEARCH_STEPS_MAX = 2_000_000;
 /** The properties that judge a run of Kimberlite, told what they need to know of it. */
 export function checksOf(truth: GroundTruth, report: Report, simulation: Simulation): Checks {
   const { plan } = simulation;
-  const { network, disk, cluster } = plan;
+  const { cluster } = plan;
+  const { network, disk } = slowestOf(plan);
   const roundTripUs = 2 * (network.latencyUsMin + 8 * network.latencyUsMean);
   const diskUs = 8 * (disk.fsyncLatencyUsMean + disk.writeLatencyUsMean) * 2;
+  const pendingUsMax = 4 * (roundTripUs + diskUs) + 2 * cluster.prepareRetryUs + 200_000;
   const checks = alwaysOn(truth, report, {
     sessionsMax: cluster.sessionsMax,
     sectorBytes: disk.sectorBytes,
@@ -34,8 +39,12 @@ export function checksOf(truth: GroundTruth, report: Report, simulation: Simulat
       always: mix2(plan.seed | 0, DOMAIN.may, 14, 50) % 50 === 0 || plan.mutant !== null,
     },
     assertionDue: (replica) => simulation.assertionsDue.has(replica),
+    isUnfit: (replica) => isUnfit(simulation, replica),
     isStable: () => isStable(simulation),
-    pendingUsMax: 4 * (roundTripUs + diskUs) + 2 * cluster.prepareRetryUs + 200_000,
+    pendingUsMax,
+    links: lossyLinksOf(simulation.cluster),
+    clocks: clocksOf(simulation.cluster),
+    service: { health: healthOf(simulation), timing: () => timingOf(simulation.cluster, pendingUsMax) },
     replyDigestOf: replyDigest,
     claimed: (replica, file, offsetBytes, lengthBytes) => claimed(simulation, replica, file, offsetBytes, lengthBytes),
   });
@@ -62,11 +71,22 @@ function versionGate(report: Report, simulation: Simulation): readonly VersionGa
   return [new VersionGate(facts, report)];
 }
 
-/** No fault, start or stop for ten election timeouts, and links that lose nothing. */
+/** A release with a defect at its start, one older than what the cluster has come to write, or another cluster's data. */
+function isUnfit({ cluster: { nodes, releases }, truth }: Simulation, replica: number): boolean {
+  const node = nodes[replica] ?? null;
+  if (node === null) return false;
+  if (node.defects.some(({ kind }) => kind === 'crash-on-start')) return true;
+  const own = releases.of(replica);
+  if (own > 0 && nodes.some((each) => (each?.machine.activeRelease ?? 0) > own)) return true;
+  const superblock = superblockOn(truth, replica);
+  return superblock !== null && superblock.cluster !== node.vsr.replica.config.cluster;
+}
+
+/** No fault, start or stop for ten election timeouts. */
 function isStable(simulation: Simulation): boolean {
   const { plan } = simulation;
   const world = simulation.cluster.world;
-  if (simulation.engine.frozen || plan.network.lossPer65536 > 0 || simulation.nemesis.activeCount > 0) return false;
+  if (simulation.engine.frozen || simulation.nemesis.activeCount > 0) return false;
   return world.nowUs - simulation.engine.disturbedUs > 10 * plan.cluster.electionTimeoutUs;
 }
 

@@ -162,11 +162,15 @@ export function certificatesOf(simulation: Simulation, core: readonly number[]):
     const committed = op <= checks.committed.head;
     // What nobody has committed is dropped where enough deny it: then a slot that cannot stands in nobody's way (R12).
     if (!committed && surveys.filter((found) => denies(found, slot)).length >= voterCount - quorum + 1) continue;
+    let wasTaken = false;
     for (const found of surveys) {
       const entry = slotEntry(simulation, found.host, slot) ?? checkpointEntry(simulation, found, op);
       if (entry !== null) certificates.push(certificate(op, found.host, entry));
       else if (committed) return [];
+      wasTaken ||= entry !== null && entry.tookUs >= 0;
     }
+    // A committed op was synced somewhere: writes that failed and said so cannot be all that happened to it.
+    if (committed && !wasTaken) return [];
   }
   return certificates;
 }
@@ -182,7 +186,8 @@ function certificate(op: number, host: number, entry: LedgerEntry): Certificate 
  */
 function voteEntry(simulation: Simulation, host: number): LedgerEntry | null {
   const sinceUs = simulation.voteLostUs.get(host) ?? -1;
-  const took = ({ file, sector, sinceUs: struckUs, clearedUs }: LedgerEntry): boolean => {
+  const took = ({ file, sector, sinceUs: struckUs, clearedUs, faultClass, tookUs }: LedgerEntry): boolean => {
+    if (faultClass === 'A' && tookUs < 0) return false;
     if (!VOTE_FILES.includes(file)) return false;
     if (sector >= 0 && clearedUs < 0) return true;
     if (sinceUs < 0) return false;

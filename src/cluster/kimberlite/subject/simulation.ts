@@ -101,7 +101,7 @@ export abstract class Simulation {
         }
         this.heard.onSend(from, to, message as VsrMessage);
       },
-      onDeliver: () => {},
+      onDeliver: (from, to, message) => this.heard.onDeliver(from, to, message),
     };
     world.afterEvent = (host) => {
       if (host < 0 || host >= this.cluster.serverHosts.length) return;

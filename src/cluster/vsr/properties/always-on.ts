@@ -1,3 +1,6 @@
+import { Available } from './availability/available.ts';
+import type { Timing } from './availability/bounds.ts';
+import type { Health } from './availability/healthy-majorities.ts';
 import { ExactlyOnce } from './clients/exactly-once.ts';
 import { Linearizable, type SearchOptions, type StreamRules } from './clients/linearizable.ts';
 import { SessionKept } from './clients/session-kept.ts';
@@ -6,6 +9,7 @@ import { type Claimed, DurableCopies } from './durability/durable-copies.ts';
 import { RecoverySafe } from './durability/recovery-safe.ts';
 import { SuperblockKept } from './durability/superblock-kept.ts';
 import { Agreement } from './log/agreement.ts';
+import { type Clocks, ClusterTime } from './log/cluster-time.ts';
 import { CommitLeOp } from './log/commit-le-op.ts';
 import { CommitMonotonic } from './log/commit-monotonic.ts';
 import { CommittedOps } from './log/committed-ops.ts';
@@ -23,6 +27,7 @@ import { NoNeedlessExit } from './processes/needless-exit.ts';
 import { NoAssert } from './processes/no-assert.ts';
 import { SingleInstance } from './processes/single-instance.ts';
 import type { GroundTruth, Property, Report } from './property.ts';
+import type { LossyLinks } from './views/losses.ts';
 import { NoNeedlessViewChange } from './views/no-needless-view-change.ts';
 import { NoSplitBrain } from './views/no-split-brain.ts';
 import { OneLeader } from './views/one-leader.ts';
@@ -46,6 +51,13 @@ export interface CheckOptions {
   readonly replyDigestOf: ((body: Uint8Array) => number) | null;
   /** What an fsync that lied claims to have made durable: it becomes damage only at the power loss. */
   readonly claimed: Claimed;
+  /** Whether the replica's binary or configuration is one that cannot run on its data. */
+  readonly isUnfit?: (replica: number) => boolean;
+  /** Not given: links lose nothing. */
+  readonly links?: LossyLinks;
+  /** Cluster time and availability are judged where the world tells of these. */
+  readonly clocks?: Clocks;
+  readonly service?: { readonly health: Health; readonly timing: () => Timing };
 }
 
 /** The properties of a run, and those of them that the engine talks to by name. */
@@ -69,6 +81,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
   const durableAck = new DurableAck(truth, committed, copies, voters, report);
   const linearizable = new Linearizable(committed, options.streams, options.search, report);
   const promotions = new PromoteConsistent(committed, report);
+  const { clocks, service } = options;
   const properties: Property[] = [
     new Agreement(committed, report),
     new MembershipKept(copies, voters, report),
@@ -81,19 +94,21 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
     new QuorumRefuse(truth, committed, voters, report),
     durableAck,
     new RecoverySafe(truth, report),
-    new SuperblockKept(truth, report),
+    new SuperblockKept(truth, options.sectorBytes, report),
     new HashChain(report),
     new StateEqual(committed, report),
     new ExactlyOnce(truth, committed, report),
     new TimestampMonotonic(committed, report),
     new NoCorruptServe(truth, committed, options.replyDigestOf, report),
     linearizable,
-    new NoNeedlessViewChange(truth, voters, options.isStable, options.pendingUsMax, report),
+    new NoNeedlessViewChange(truth, voters, options, report),
     new Projection(truth, report, (replica, op) => committed.isLost(replica, op)),
     new SingleInstance(truth, report),
     new NoAssert(options.assertionDue, report),
-    new NoNeedlessExit(truth, report),
+    new NoNeedlessExit(truth, options.isUnfit ?? (() => false), report),
     new SessionKept(committed, report),
+    ...(clocks === undefined ? [] : [new ClusterTime(truth.replicaCount, clocks, committed, report)]),
+    ...(service === undefined ? [] : [new Available(truth, service.health, service.timing, report)]),
     ...(truth.voterCount === undefined || truth.voterCount === truth.replicaCount
       ? []
       : [new StandbyNoVote(truth, voters, report), promotions]),

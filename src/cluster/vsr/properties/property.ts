@@ -31,6 +31,8 @@ export interface GroundTruth {
   ): Uint8Array | null;
   /** Op of the checkpoint that a power loss at this moment would leave whole; not given: what replicas announce counts. */
   checkpointOn?(replica: number): number;
+  /** The file of the checkpoint that the superblock on the disk names; null without one. */
+  checkpointFileOn?(replica: number): string | null;
   /** Write version of a sector's durable content, for memoisation. */
   durableVersion(replica: number, file: string, offsetBytes: number): number;
   /** Whether the host's process runs at this moment. */
@@ -48,6 +50,8 @@ export type { Report };
 export interface Property extends RunProperty {
   /** A message left a host (also one that the network then drops). */
   onSend?(from: number, to: number, message: VsrMessage): void;
+  /** The answer to a ping reached its host. */
+  onPong?(from: number, to: number, message: VsrMessage): void;
   /** A replica applied an entry. */
   onApply?(
     replica: number,

@@ -30,6 +30,7 @@ export class PropertySet implements Tap, VsrObserver, ClientObserver, Projection
   private readonly sends: readonly Listener<'onSend'>[];
   /** Those that want a kind of message, by its tag; filled in when the first such message comes. */
   private readonly sendsByTag: (readonly Listener<'onSend'>[] | null)[];
+  private readonly pongs: readonly Hook<'onPong'>[];
   private readonly applies: readonly Listener<'onApply'>[];
   private readonly installs: readonly Hook<'onInstall'>[];
   private readonly checkpoints: readonly Hook<'onCheckpoint'>[];
@@ -47,6 +48,7 @@ export class PropertySet implements Tap, VsrObserver, ClientObserver, Projection
     this.properties = properties;
     this.sends = listeners(properties, 'onSend');
     this.sendsByTag = new Array(TAGS).fill(null);
+    this.pongs = listening(properties, 'onPong');
     this.applies = listeners(properties, 'onApply');
     this.installs = listening(properties, 'onInstall');
     this.checkpoints = listening(properties, 'onCheckpoint');
@@ -80,8 +82,11 @@ export class PropertySet implements Tap, VsrObserver, ClientObserver, Projection
     return wanting;
   }
 
-  /** Properties judge what is sent; what the network does with it is its own business. */
-  onDeliver(): void {}
+  /** Properties judge what is sent. Only of a clock's reading it matters when it arrives. */
+  onDeliver(from: number, to: number, message: Message): void {
+    if (message.kind !== 'pong') return;
+    for (const property of this.pongs) property.onPong(from, to, message as VsrMessage);
+  }
 
   onApply(replica: number, incarnation: number, prepare: Prepare, hash0: number, hash1: number, reply: number): void {
     const { applies } = this;

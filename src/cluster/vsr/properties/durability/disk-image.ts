@@ -10,8 +10,11 @@ import type { Sum } from '../../../storage/prepare.ts';
 
 /** Where an op's record lies. */
 export const PREPARES_FILE = 'log/prepares';
+/** The ring of headers, and what each takes of it. */
+export const HEADERS_FILE = 'log/headers';
+export const HEADER_SLOT_BYTES = 4096;
 /** Without one of these a replica cannot know what it has promised: its next life recovers from its peers. */
-export const VOTE_FILES: readonly string[] = ['superblock', 'log/headers', PREPARES_FILE];
+export const VOTE_FILES: readonly string[] = ['superblock', HEADERS_FILE, PREPARES_FILE];
 /** The two places of a checkpoint, written in turn. */
 export const CHECKPOINT_FILES: readonly string[] = ['checkpoint/0', 'checkpoint/1'];
 const RECORD_MAGIC = 0x76737270;

@@ -3,9 +3,6 @@ import type { ReplicaObservation } from '../../observe.ts';
 import { CHECKPOINT_FILES } from '../durability/disk-image.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
 
-/** What a start takes its position from: the superblock's word and the checkpoint's bytes. */
-const POSITION_FILES: readonly string[] = ['superblock', ...CHECKPOINT_FILES];
-
 /**
  * INV-COMMIT-MONOTONIC: a commit number never goes back within an incarnation. A restart may lower it to the durable
  * checkpoint and no further, unless that or the superblock is known to be damaged (R11) or the disk lost (`mustRecover`),
@@ -64,10 +61,22 @@ export class CommitMonotonic implements Property {
     }
     const floor = this.checkpoints[replica] as number;
     if (commit >= floor || now.status !== 'normal' || this.checkpointIncarnations[replica] === incarnation) return;
-    if (this.truth.ledger.openOf(replica).some(({ file }) => POSITION_FILES.includes(file))) return;
+    if (this.lostCheckpoint(replica)) return;
     if (this.refusedReads(replica) > (this.refusedBefore[replica] as number)) return;
     this.report(this.id, 'restarted-below-checkpoint', { replica, incarnation, commit, checkpoint: floor });
     this.checkpoints[replica] = commit;
+  }
+
+  /** Not the other checkpoint, nor a copy of the superblock that is plainly broken: the rest tell the truth (R5). */
+  private lostCheckpoint(replica: number): boolean {
+    const named = this.truth.checkpointFileOn?.(replica) ?? null;
+    const files = named === null ? CHECKPOINT_FILES : [named];
+    return this.truth.ledger
+      .openOf(replica)
+      .some(
+        ({ file, tookUs, faultClass }) =>
+          tookUs >= 0 && (file === 'superblock' ? faultClass === 'C' : files.includes(file)),
+      );
   }
 
   private refusedReads(replica: number): number {

@@ -1,4 +1,3 @@
-import type { Prepare } from '../../../storage/prepare.ts';
 import type { VsrMessage } from '../../message.ts';
 import type { ReplicaObservation } from '../../observe.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
@@ -16,7 +15,7 @@ export class StandbyNoVote implements Property {
   private readonly truth: GroundTruth;
   private readonly voters: Voters;
   private readonly report: Report;
-  /** Per replica: the last op that it has applied or installed. */
+  /** Per replica: what its present life had applied before this event. Messages leave after the handler that made them. */
   private readonly applied: Float64Array;
 
   constructor(truth: GroundTruth, voters: Voters, report: Report) {
@@ -26,16 +25,13 @@ export class StandbyNoVote implements Property {
     this.applied = new Float64Array(truth.replicaCount);
   }
 
-  onApply(replica: number, _incarnation: number, { op }: Prepare): void {
-    this.applied[replica] = Math.max(op, this.applied[replica] as number);
+  /** What the life before had applied need not have been on its disk. */
+  onStart(replica: number): void {
+    this.applied[replica] = 0;
   }
 
-  onInstall(replica: number, _incarnation: number, op: number): void {
-    this.applied[replica] = Math.max(op, this.applied[replica] as number);
-  }
-
-  onState({ replica, mustRecover }: ReplicaObservation): void {
-    if (mustRecover) this.applied[replica] = 0;
+  onState({ replica, commit, mustRecover }: ReplicaObservation): void {
+    this.applied[replica] = mustRecover ? 0 : commit;
   }
 
   /** Of the lost ops nothing is known in the log that goes on. */

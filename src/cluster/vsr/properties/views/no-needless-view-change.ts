@@ -1,6 +1,13 @@
 import type { ReplicaObservation } from '../../observe.ts';
 import type { Voters } from '../membership/voters.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
+import { Losses, type LossyLinks } from './losses.ts';
+
+interface Calm {
+  readonly isStable: () => boolean;
+  readonly pendingUsMax: number;
+  readonly links?: LossyLinks;
+}
 
 /**
  * INV-NO-NEEDLESS-VIEW-CHANGE (R10): inside a fault-free core a normal primary of the newest view keeps that view, and
@@ -9,7 +16,7 @@ import type { GroundTruth, Property, Report } from '../property.ts';
  * A primary that a change of voters has removed has to go, and is followed by another.
  *
  * `isStable` is the engine's word that all replicas have been up, all links open and no fault at work for at least 10
- * election timeouts.
+ * election timeouts. Links may lose messages all the same: see {@link Losses}.
  */
 export class NoNeedlessViewChange implements Property {
   readonly id = 'INV-NO-NEEDLESS-VIEW-CHANGE';
@@ -19,6 +26,8 @@ export class NoNeedlessViewChange implements Property {
   private readonly isStable: () => boolean;
   private readonly pendingUsMax: number;
   private readonly report: Report;
+  private readonly links: LossyLinks | null;
+  private losses: Losses | null = null;
   private epoch: number;
   private view: number;
   /** Primary of (epoch, view), -1 before one was seen. */
@@ -29,12 +38,13 @@ export class NoNeedlessViewChange implements Property {
   private pendingOp: number;
   private pendingSinceUs: number;
 
-  constructor(truth: GroundTruth, voters: Voters, isStable: () => boolean, pendingUsMax: number, report: Report) {
+  constructor(truth: GroundTruth, voters: Voters, { isStable, pendingUsMax, links }: Calm, report: Report) {
     this.truth = truth;
     this.voters = voters;
     this.isStable = isStable;
     this.pendingUsMax = pendingUsMax;
     this.report = report;
+    this.links = links ?? null;
     this.epoch = 0;
     this.view = -1;
     this.primary = -1;
@@ -44,8 +54,9 @@ export class NoNeedlessViewChange implements Property {
     this.pendingSinceUs = 0;
   }
 
-  onSend(from: number): void {
+  onSend(from: number, to: number): void {
     if (from !== this.primary) return;
+    this.losses?.heartbeat(to, this.truth.nowUs());
     // The primary sends heartbeats, so what lasts is noticed without any change of state.
     if (!this.held && this.isStable()) this.held = true;
     if (this.pendingOp > 0) this.judgePending();
@@ -79,6 +90,7 @@ export class NoNeedlessViewChange implements Property {
 
   private lead(now: ReplicaObservation): void {
     this.primary = now.replica;
+    this.losses = this.links === null ? null : new Losses(this.links, now.replica);
     this.incarnation = now.incarnation;
     this.held = false;
     this.pend(now);
@@ -86,7 +98,7 @@ export class NoNeedlessViewChange implements Property {
 
   private lose(now: ReplicaObservation, site: string): void {
     const isRemoved = !this.voters.of(this.epoch, this.primary).includes(this.primary);
-    if (this.held && !isRemoved && this.isStable()) {
+    if (this.held && !isRemoved && this.isStable() && this.losses?.explainViewChange(this.truth.nowUs()) !== true) {
       const { replica, view, epoch } = now;
       this.report(this.id, site, { replica, epoch, view, primary: this.primary, of: this.view });
     }
@@ -97,15 +109,20 @@ export class NoNeedlessViewChange implements Property {
     const pending = now.op > now.commitMax ? now.commitMax + 1 : 0;
     if (pending !== this.pendingOp) {
       this.pendingOp = pending;
-      this.pendingSinceUs = this.truth.nowUs();
+      this.pendingSinceUs = this.ownTimeUs();
     } else if (pending > 0) this.judgePending();
   }
 
   private judgePending(): void {
-    const waitedUs = this.truth.nowUs() - this.pendingSinceUs;
+    const waitedUs = this.ownTimeUs() - this.pendingSinceUs;
     if (waitedUs <= this.pendingUsMax || !this.isStable()) return;
     this.report(this.id, 'pending-op-stalls', { replica: this.primary, op: this.pendingOp, waitedUs });
-    this.pendingSinceUs = this.truth.nowUs();
+    this.pendingSinceUs = this.ownTimeUs();
+  }
+
+  /** A clock that leaves out what lost messages have cost. */
+  private ownTimeUs(): number {
+    return this.truth.nowUs() - (this.losses?.delayUs ?? 0);
   }
 
   private forget(): void {

@@ -1,0 +1,127 @@
+import type { Us } from '../../../../sim/time.ts';
+import type { VsrMessage } from '../../message.ts';
+import type { GroundTruth, Property, Report } from '../property.ts';
+import { leaderlessUsMax, silenceUsMax, type Timing } from './bounds.ts';
+import { type Health, HealthyMajorities, type Majority } from './healthy-majorities.ts';
+
+/** Least distance between two looks at the world. Pings and requests bring them about: a judge has no timer. */
+const LOOK_US: Us = 200_000;
+
+/** Requests past the bound that must have gone unanswered: fewer may all have been lost on links that count as good. */
+const ASKED_MIN = 4;
+/** The latest requests that are kept of a silence. */
+const ASKED_MAX = 256;
+
+/**
+ * INV-AVAILABLE (R12a): while a majority of healthy replicas can talk to each other, it has a leader within a bound
+ * (`no-leader`), and while clients reach it they are answered within a bound (`no-answer`), whatever the others do.
+ * Unlike INV-RECOVERS it judges while faults are at work. A client's own pauses between retries are not the cluster's.
+ */
+export class Available implements Property {
+  readonly id = 'INV-AVAILABLE';
+  readonly kinds = ['request', 'reply', 'eviction', 'heartbeatAck', 'ping'] as const;
+  private readonly truth: Pick<GroundTruth, 'nowUs' | 'replicaCount'>;
+  private readonly health: Health;
+  private readonly timing: () => Timing;
+  private readonly report: Report;
+  private readonly majorities: HealthyMajorities;
+  /** Per replica: when it last answered a leader's heartbeat, or was answered as one. */
+  private readonly ledUs: Float64Array;
+  private lookedUs: Us = 0;
+  /** The first request since the last answer; -1: there has been none. */
+  private waitingUs: Us = -1;
+  /** One bit for each replica that was led at the last look, and at the last one before `waitingUs`. */
+  private led = 0;
+  private ledBefore = 0;
+  /** Requests of the present silence that went out over a good link. */
+  private readonly asked: { readonly replica: number; readonly atUs: Us }[] = [];
+
+  constructor(truth: Available['truth'], health: Health, timing: () => Timing, report: Report) {
+    this.truth = truth;
+    this.health = health;
+    this.timing = timing;
+    this.report = report;
+    this.majorities = new HealthyMajorities(health, truth.replicaCount);
+    this.ledUs = new Float64Array(truth.replicaCount);
+  }
+
+  onSend(from: number, to: number, { kind }: VsrMessage): void {
+    const nowUs = this.truth.nowUs();
+    if (kind === 'reply' || kind === 'eviction') {
+      this.answered();
+    } else if (kind === 'heartbeatAck') {
+      this.ledUs[from] = nowUs;
+      this.ledUs[to] = nowUs;
+    } else if (kind === 'request' && from >= this.ledUs.length) this.ask(from, to, nowUs);
+    if (nowUs - this.lookedUs >= LOOK_US) this.look(nowUs);
+  }
+
+  onStop(replica: number): void {
+    this.majorities.interrupt(replica);
+  }
+
+  private answered(): void {
+    this.waitingUs = -1;
+    if (this.asked.length > 0) this.asked.length = 0;
+  }
+
+  private ask(client: number, replica: number, atUs: Us): void {
+    if (this.waitingUs < 0) {
+      this.waitingUs = atUs;
+      this.ledBefore = this.led;
+    } else if (atUs - this.waitingUs > LOOK_US && this.health.areInTouch(client, replica)) {
+      if (this.asked.push({ replica, atUs }) > ASKED_MAX) this.asked.shift();
+    }
+  }
+
+  private look(nowUs: Us): void {
+    const timing = this.timing();
+    const dueUs = nowUs - leaderlessUsMax(timing, 0, true);
+    this.lookedUs = nowUs;
+    this.majorities.look(nowUs);
+    this.led = 0;
+    let overdue = 0;
+    for (let replica = 0; replica < this.ledUs.length; replica++) {
+      const ledUs = this.ledUs[replica] as number;
+      if (nowUs - ledUs < timing.electionTimeoutUs) this.led |= 1 << replica;
+      else if (ledUs < dueUs && this.health.isHealthy(replica)) overdue++;
+    }
+    if (overdue < 2 && (this.waitingUs < 0 || this.waitingUs > dueUs)) return;
+    for (const majority of this.majorities.standingSince(dueUs)) {
+      if (this.judgeLeader(majority, timing, nowUs) || this.judgeAnswers(majority, timing, nowUs)) return;
+    }
+  }
+
+  private judgeLeader(majority: Majority, timing: Timing, nowUs: Us): boolean {
+    const { replicas, sinceUs, absent } = majority;
+    // A single voter leads without anybody answering.
+    if (replicas.length === 1) return false;
+    const timesUs = replicas.map((replica) => this.ledUs[replica] as number);
+    const [firstUs, lastUs] = [Math.min(...timesUs), Math.max(...timesUs)];
+    const boundUs = leaderlessUsMax(timing, absent, sinceUs < firstUs && lastUs - firstUs < timing.electionTimeoutUs);
+    const fromUs = Math.max(sinceUs, lastUs);
+    return nowUs - fromUs > boundUs && this.fail('no-leader', majority, fromUs, boundUs);
+  }
+
+  private judgeAnswers(majority: Majority, timing: Timing, nowUs: Us): boolean {
+    const { replicas, sinceUs, absent } = majority;
+    const wasLed = sinceUs < this.waitingUs && replicas.every((replica) => (this.ledBefore & (1 << replica)) !== 0);
+    const boundUs = silenceUsMax(timing, absent, wasLed);
+    const fromUs = Math.max(sinceUs, this.waitingUs);
+    const inVain = this.asked.filter(
+      ({ replica, atUs }) => atUs > fromUs + boundUs && atUs < nowUs - timing.commitUs && replicas.includes(replica),
+    );
+    if (inVain.length < ASKED_MIN || new Set(inVain.map(({ replica }) => replica)).size < replicas.length) return false;
+    return this.fail('no-answer', majority, fromUs, boundUs);
+  }
+
+  /** Disks are looked at last, because that is slow. Either way the time of these replicas begins anew. */
+  private fail(site: string, { replicas }: Majority, fromUs: Us, boundUs: Us): true {
+    const wholeUs = this.health.wholeSinceUs(replicas);
+    if (wholeUs >= 0 && wholeUs <= fromUs) {
+      this.report(this.id, site, { healthy: replicas.join(' '), waitedUs: this.truth.nowUs() - fromUs, boundUs });
+    }
+    for (const replica of replicas) this.majorities.interrupt(replica);
+    return true;
+  }
+}
