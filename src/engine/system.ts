@@ -5,6 +5,7 @@ import type { Engine } from './engine.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import type { Property } from './property.ts';
 import type { Subject } from './subject.ts';
+import type { Workload } from './workload.ts';
 
 /** A host of a run, to those who name and count them. Servers come first, then clients, then the operator and the monitor. */
 export interface HostEntry {
@@ -35,6 +36,7 @@ export interface System {
   readonly shrinking?: Shrinking;
   /** Begins to take down what the clients of one run call and are answered (`--history`). */
   history?(): History;
+  readonly workloads?: readonly Workload[];
   /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
   build(engine: Engine, options: BuildOptions): Subject;
 }

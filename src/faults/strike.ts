@@ -136,8 +136,9 @@ export class Strike {
     return value;
   }
 
+  /** What the system's user, folders and programs are named after. */
   get service(): string {
-    return this.surface.service ?? 'service';
+    return this.world.unit;
   }
 
   /** The zone of that name and the prefix of its files. Throws when the system has no such zone. */

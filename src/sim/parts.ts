@@ -3,11 +3,11 @@ import { Clock, type ClockOptions } from './clock.ts';
 import type { WorldCore } from './core.ts';
 import { Disk, type DiskOptions } from './disk/disk.ts';
 import { EventQueue } from './event-queue.ts';
+import type { HostWorld } from './host/host-world.ts';
 import { Machine } from './host/machine.ts';
 import { Ledger } from './ledger.ts';
 import type { LinkOptions } from './network/link.ts';
 import { Network } from './network/network.ts';
-import type { World } from './world.ts';
 
 /**
  * What a world is built of. Only the self-check hands in other parts: a bug of the simulator is planted as a subclass
@@ -18,7 +18,14 @@ export interface WorldParts {
   queue(): EventQueue;
   disk(core: WorldCore, host: number, options: DiskOptions): Disk;
   clock(core: WorldCore, host: number, options: ClockOptions): Clock;
-  machine(world: World, id: number, name: string, disk: Disk, clock: Clock, factory: ProcessFactory | null): Machine;
+  machine(
+    world: HostWorld<Machine>,
+    id: number,
+    name: string,
+    disk: Disk,
+    clock: Clock,
+    factory: ProcessFactory | null,
+  ): Machine;
   network(core: WorldCore, hostCount: number, defaults: LinkOptions): Network;
 }
 

@@ -69,10 +69,15 @@ class FakeDisk {
       expect(file).toBe('superblock');
       expect(this.queue).toHaveLength(0);
       if (bytes !== null) {
-        // One copy in flight at any time, whole and in place (R5).
+        // One copy in flight at any time, in whole pages and in place (R5).
         expect(this.unsynced).toBeNull();
-        expect([offsetBytes % SUPERBLOCK_COPY_BYTES, bytes.length]).toEqual([0, SUPERBLOCK_COPY_BYTES]);
-        this.unsynced = { copy: offsetBytes / SUPERBLOCK_COPY_BYTES, bytes: bytes.slice() };
+        expect([offsetBytes % SUPERBLOCK_COPY_BYTES, bytes.length % 4096]).toEqual([0, 0]);
+        const copy = offsetBytes / SUPERBLOCK_COPY_BYTES;
+        // What cannot be read must be written as a whole.
+        const after = this.synced[copy]?.slice() ?? new Uint8Array(bytes.length);
+        expect(after).toHaveLength(SUPERBLOCK_COPY_BYTES);
+        after.set(bytes);
+        this.unsynced = { copy, bytes: after };
       }
       const lengthBytes = bytes?.length ?? 0;
       this.queue.push({ kind, file, offsetBytes, lengthBytes, token, tag, bytes, error: '' } as DiskOp);

@@ -2,9 +2,11 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
+import { SYSTEMS } from '../../systems/registry.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
-import { type BenchResult, runWorkload, WORKLOADS, type Workload } from './workloads.ts';
+import { campaignCost } from './campaign.ts';
+import { type BenchResult, runWorkload } from './workloads.ts';
 
 export interface BenchOptions {
   /** Empty: all of them. */
@@ -15,25 +17,31 @@ export interface BenchOptions {
 /** Measures workloads on this machine, those of R29 among them. A figure is no verdict: the exit code is 0. */
 export async function bench({ json, workloads }: BenchOptions, out: CommandOutput): Promise<number> {
   const report = (line: string): void => out.stderr(`${line}\n`);
-  const names = workloads.length === 0 ? WORKLOADS : workloads.map(known);
+  const offered = SYSTEMS.flatMap((system) => system.workloads ?? []);
+  const known = [...offered.map(({ name }) => name), 'campaign'];
+  const unknown = workloads.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new UserError(`there is no workload ${unknown}`, `name some of ${known.join(', ')}`);
+  const names = workloads.length === 0 ? known : workloads;
   const results: BenchResult[] = [];
-  for (const name of names) {
-    results.push(names.length === 1 ? runWorkload(name, report) : await inFreshProcess(name, report));
+  for (const workload of offered.filter(({ name }) => names.includes(name))) {
+    results.push(names.length === 1 ? runWorkload(workload, report) : await inFreshProcess(workload.name, report));
   }
-  out.stdout(`${json ? JSON.stringify({ results }, null, 2) : benchTable(results, columnsOf(out))}\n`);
+  const withCampaign = names.includes('campaign');
+  if (withCampaign) report('campaign: a fresh fuzz ...');
+  const costs = withCampaign ? [await campaignCost([process.execPath, ...ownWords()])] : [];
+  const tables = [results, costs].filter((rows) => rows.length > 0).map((rows) => benchTable(rows, columnsOf(out)));
+  out.stdout(`${json ? JSON.stringify({ results, campaign: costs[0] }, null, 2) : tables.join('\n')}\n`);
   return EXIT.expected;
 }
 
-function known(name: string): Workload {
-  const found = WORKLOADS.find((each) => each === name);
-  if (found === undefined) throw new UserError(`there is no workload ${name}`, `name some of ${WORKLOADS.join(', ')}`);
-  return found;
+/** The arguments of Node that start this program again. */
+function ownWords(): string[] {
+  return [...process.execArgv, process.argv[1] ?? ''];
 }
 
 /** What one workload has compiled and learnt would show in the figures of the next. */
-async function inFreshProcess(name: Workload, report: (line: string) => void): Promise<BenchResult> {
-  const [, main = ''] = process.argv;
-  const words = [...process.execArgv, main, 'bench', name, '--json'];
+async function inFreshProcess(name: string, report: (line: string) => void): Promise<BenchResult> {
+  const words = [...ownWords(), 'bench', name, '--json'];
   const running = promisify(execFile)(process.execPath, words);
   running.child.stderr?.on('data', (text: string) => report(text.trimEnd()));
   const { results } = JSON.parse((await running).stdout) as { results: readonly [BenchResult] };

@@ -2,19 +2,17 @@ import { performance } from 'node:perf_hooks';
 import { cpuUsage, memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { healthyPlan, swarmPlan } from '../../cluster/kimberlite/drawn/swarm.ts';
-import { checksOf } from '../../cluster/kimberlite/subject/properties.ts';
-import type { Simulation } from '../../cluster/kimberlite/subject/simulation.ts';
-import { simulate } from '../../cluster/kimberlite/subject/subject.ts';
-import { HONEST_RULES } from '../../cluster/vsr/rules.ts';
 import { runDrawn } from '../../engine/drawn-run.ts';
+import { Engine } from '../../engine/engine.ts';
+import type { Workload } from '../../engine/workload.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
-import { HOUR, SECOND } from '../../sim/time.ts';
+import { HOUR } from '../../sim/time.ts';
+import { systemOf } from '../../systems/registry.ts';
 
 /** One line of the benchmark. Rates are those of a warm process: the median of its measured passes. */
 export interface BenchResult {
-  readonly name: Workload;
+  readonly name: string;
   /** Per wall second, as all rates here that do not name the CPU. */
   readonly eventsPerSecond: number;
   /** Per second of CPU, which other work on the machine disturbs less. */
@@ -26,7 +24,7 @@ export interface BenchResult {
   /** Share of the event queue's own speed, measured in the same process; both by the second of CPU. */
   readonly ratioToRawQueue: number;
   readonly rssBytes: number;
-  /** `vsr-day` only: resident memory at virtual hours 2 and 24. */
+  /** A day only: resident memory at virtual hours 2 and 24. */
   readonly rssBytesEarly?: number;
   readonly rssBytesLate?: number;
   /** The same moments after a full collection: heap in use and memory outside the heap. A leak shows here first. */
@@ -44,10 +42,8 @@ interface Sample {
 const REPEATS = 5;
 /** Passes before the measured ones. V8 still optimises busy functions in the eighth; after ten the rate is steady. */
 const WARM_UP_PASSES = 10;
-const HEALTHY_SECONDS = 8;
-const SWARM_SEEDS = 50;
 
-/** Pop and push of the earliest of 1,000 pending events. */
+/** Pop and push of the earliest of 1,000 pending events: no simulation can be faster. */
 function rawQueue(): number {
   const queue = new EventQueue(2_048);
   let state = 1;
@@ -65,21 +61,17 @@ function rawQueue(): number {
   return rounds / time().cpuSeconds;
 }
 
-function build(plan: RunPlan): Simulation {
-  return simulate(plan, {
-    recording: false,
-    logging: false,
-    rules: HONEST_RULES,
-    checks: checksOf,
-    recordOnly: false,
-  });
+function build(plan: RunPlan): Engine {
+  const engine = new Engine(plan, { recordOnly: false });
+  const options = { recording: false, logging: false, decisions: null, coverage: false, observer: null };
+  engine.take(systemOf(plan.system).build(engine, options));
+  return engine;
 }
 
-function committedOf(simulation: Simulation): number {
-  return Math.max(
-    0,
-    ...simulation.cluster.replicaHosts.map((host) => simulation.cluster.observation(host)?.commit ?? 0),
-  );
+/** What a run has done. The speed of one that failed would mean nothing. */
+function workOf({ failed, findings, plan, subject, world }: Engine): Pick<Sample, 'events' | 'committed'> {
+  if (failed) throw new Error(`${plan.scenario} failed at seed ${plan.seed}: ${JSON.stringify(findings[0])}`);
+  return { events: world.events, committed: subject.committed() };
 }
 
 /** Starts a watch that tells wall and CPU seconds, the CPU with that of V8's own threads. */
@@ -92,32 +84,24 @@ function watch(): () => Pick<Sample, 'seconds' | 'cpuSeconds'> {
   };
 }
 
-/** R29: closed-loop clients, 128-byte events, all checkers on, no faults. */
-function healthy(replicaCount: number, clientCount: number): Sample {
-  const faultPhaseUs = HEALTHY_SECONDS * SECOND;
-  const simulation = build(
-    healthyPlan({ seed: 1, replicaCount, clientCount, bodyBytes: 128, thinkUs: 0, faultPhaseUs }),
-  );
+function load(plan: RunPlan): Sample {
+  const engine = build(plan);
   const time = watch();
-  simulation.cluster.start();
-  simulation.advance(faultPhaseUs);
-  const taken = time();
-  if (simulation.failed) throw new Error(`a healthy cluster failed: ${JSON.stringify(simulation.findings[0])}`);
-  return { events: simulation.cluster.world.events, committed: committedOf(simulation), ...taken };
+  engine.subject.start();
+  engine.advance(plan.faultPhaseUs);
+  return { ...time(), ...workOf(engine) };
 }
 
-/** R29: the sum over seeds 1..50 of the default swarm, plan generation included. */
-function swarm(): Sample {
+function runs(workload: Workload): Sample {
   let events = 0;
   let committed = 0;
   const time = watch();
-  for (let seed = 1; seed <= SWARM_SEEDS; seed++) {
-    const simulation = build(swarmPlan(seed));
-    runDrawn(simulation.engine);
-    if (simulation.failed)
-      throw new Error(`vsr-swarm failed at seed ${seed}: ${JSON.stringify(simulation.findings[0])}`);
-    events += simulation.cluster.world.events;
-    committed += committedOf(simulation);
+  for (const plan of workload.plans()) {
+    const engine = build(plan);
+    runDrawn(engine);
+    const work = workOf(engine);
+    events += work.events;
+    committed += work.committed;
   }
   return { events, committed, ...time() };
 }
@@ -133,7 +117,7 @@ function median(samples: readonly Sample[]): Sample {
   };
 }
 
-function line(name: BenchResult['name'], sample: Sample, raw: number): BenchResult {
+function line(name: string, sample: Sample, raw: number): BenchResult {
   const eventsPerCpuSecond = sample.events / sample.cpuSeconds;
   return {
     name,
@@ -157,50 +141,36 @@ function liveBytes(): number {
   return heapUsed + external;
 }
 
-/** 24 virtual hours at 20 operations a second: memory must not grow with time (R29). */
-function day(raw: number): BenchResult {
-  const plan = healthyPlan({ seed: 1, clientCount: 4, bodyBytes: 128, thinkUs: 200_000, faultPhaseUs: 24 * HOUR });
-  const simulation = build({ ...plan, limits: { eventsMax: Number.MAX_SAFE_INTEGER, virtualUsMax: 25 * HOUR } });
+/** 24 virtual hours: memory must not grow with time (R29). */
+function day(name: string, plan: RunPlan, raw: number): BenchResult {
+  // On a fresh heap V8 and the allocator still grow to their working size after hour 2.
+  for (let pass = 0; pass < WARM_UP_PASSES; pass++) load(plan);
+  const engine = build({ ...plan, limits: { eventsMax: Number.MAX_SAFE_INTEGER, virtualUsMax: 25 * HOUR } });
   const time = watch();
-  simulation.cluster.start();
-  simulation.advance(2 * HOUR);
+  engine.subject.start();
+  engine.advance(2 * HOUR);
   const rssBytesEarly = memoryUsage().rss;
   const liveBytesEarly = liveBytes();
-  simulation.advance(24 * HOUR);
+  engine.advance(24 * HOUR);
   const rssBytesLate = memoryUsage().rss;
   const liveBytesLate = liveBytes();
-  if (simulation.failed) throw new Error(`vsr-day failed: ${JSON.stringify(simulation.findings[0])}`);
-  const sample = {
-    events: simulation.cluster.world.events,
-    committed: committedOf(simulation),
-    ...time(),
-  };
-  return { ...line('vsr-day', sample, raw), rssBytesEarly, rssBytesLate, liveBytesEarly, liveBytesLate };
+  const sample = { ...time(), ...workOf(engine) };
+  return { ...line(name, sample, raw), rssBytesEarly, rssBytesLate, liveBytesEarly, liveBytesLate };
 }
 
-/** What one pass does; `vsr-day` has a single one, which measures memory. */
-const PASSES = {
-  'vsr-healthy': () => healthy(3, 32),
-  'vsr-swarm': swarm,
-  'vsr-512-clients': () => healthy(3, 512),
-  'vsr-7-replicas': () => healthy(7, 32),
-} as const satisfies Record<string, () => Sample>;
-
-export type Workload = keyof typeof PASSES | 'vsr-day';
-export const WORKLOADS = [...Object.keys(PASSES), 'vsr-day'] as readonly Workload[];
+/** Events a second of CPU that the queue makes by itself. */
+function rawRate(): number {
+  const raws = Array.from({ length: REPEATS }, rawQueue).sort((left, right) => left - right);
+  return raws[Math.floor(REPEATS / 2)]!;
+}
 
 /** Measures a workload in this process, which should be a fresh one: what ran before would be part of its warm-up. */
-export function runWorkload(name: Workload, report: (text: string) => void): BenchResult {
-  const raws = Array.from({ length: REPEATS }, rawQueue).sort((left, right) => left - right);
-  const raw = raws[Math.floor(REPEATS / 2)]!;
+export function runWorkload(workload: Workload, report: (text: string) => void): BenchResult {
+  const { name, measures } = workload;
+  const raw = rawRate();
   report(`${name}: the event queue alone makes ${Math.round(raw)} events a second of CPU; warming up ...`);
-  if (name === 'vsr-day') {
-    // On a fresh heap V8 and the allocator still grow to their working size after hour 2.
-    for (let pass = 0; pass < WARM_UP_PASSES; pass++) healthy(3, 32);
-    report(`${name}: 24 virtual hours ...`);
-    return day(raw);
-  }
-  const pass = PASSES[name];
+  if (measures === 'day') return day(name, workload.plans()[0]!, raw);
+  const pass = (): Sample => (measures === 'load' ? load(workload.plans()[0]!) : runs(workload));
   const cold = Array.from({ length: WARM_UP_PASSES }, pass);
   const steady = median(Array.from({ length: REPEATS }, pass));
   const coldCpuSeconds = cold.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);

@@ -12,6 +12,7 @@ import { SHRINKING } from './shrinking.ts';
 import { history } from './subject/history.ts';
 import { checksOf } from './subject/properties.ts';
 import { KimberliteSubject } from './subject/subject.ts';
+import { WORKLOADS } from './workloads.ts';
 
 /** Kimberlite as the engine knows it. */
 export const KIMBERLITE: System = {
@@ -26,6 +27,7 @@ export const KIMBERLITE: System = {
   meanings: MEANINGS,
   shrinking: SHRINKING,
   history,
+  workloads: WORKLOADS,
   build: (engine, options) => {
     const rules = rulesOf(engine.plan, HONEST_RULES, () => {
       if (!engine.world.marks.has(MUTANT_FIRED)) engine.world.mark(MUTANT_FIRED, -1);

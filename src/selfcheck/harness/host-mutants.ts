@@ -2,11 +2,11 @@ import type { Message, ProcessFactory } from '../../sim/api.ts';
 import { Clock } from '../../sim/clock.ts';
 import type { Disk } from '../../sim/disk/disk.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
+import type { HostWorld } from '../../sim/host/host-world.ts';
 import { Machine } from '../../sim/host/machine.ts';
 import { mix1 } from '../../sim/mix.ts';
 import { HONEST_PARTS, type WorldParts } from '../../sim/parts.ts';
 import type { Us } from '../../sim/time.ts';
-import type { World } from '../../sim/world.ts';
 import { ASSERTION, type ClockMaker, FIFO, IN_FLIGHT, MONOTONIC, PAUSE, STALE_TIMER, TIES } from './host-checks.ts';
 import { type Check, type HarnessMutant, plant } from './row.ts';
 
@@ -38,9 +38,16 @@ class PauseDropsMessages extends Machine {
 
 /** A machine that looks at the world behind the back of its base class. */
 class KnowingMachine extends Machine {
-  protected readonly around: World;
+  protected readonly around: HostWorld<Machine>;
 
-  constructor(world: World, id: number, name: string, disk: Disk, clock: Clock, factory: ProcessFactory | null) {
+  constructor(
+    world: HostWorld<Machine>,
+    id: number,
+    name: string,
+    disk: Disk,
+    clock: Clock,
+    factory: ProcessFactory | null,
+  ) {
     super(world, id, name, disk, clock, factory);
     this.around = world;
   }

@@ -15,10 +15,11 @@ import { mixString } from '../mix.ts';
 import { rarityHappens } from '../rarity.ts';
 import type { Us } from '../time.ts';
 import { RECORD } from '../trace.ts';
-import type { World } from '../world.ts';
 import { HostCpu } from './cpu.ts';
+import type { HostWorld } from './host-world.ts';
 import { HostJobs } from './jobs.ts';
 import { type Deferred, HostJournal, type JournalLine, type StopCause, type Supervisor } from './journal.ts';
+import { Outbox } from './outbox.ts';
 import { HostTimers } from './timers.ts';
 
 /** Messages that a paused host's socket buffers hold; further ones are dropped. */
@@ -52,18 +53,22 @@ export class Machine implements Host {
   stopCause: StopCause | '' = '';
   /** The last boot: when it began, and from when on the host answers. */
   boot: { readonly atUs: Us; readonly answersUs: Us } = { atUs: 0, answersUs: 0 };
-  private readonly world: World;
+  private readonly world: HostWorld<Machine>;
   private readonly factory: ProcessFactory | null;
   private readonly timers: HostTimers;
-  /** What a handler has sent so far: the first `outCount` entries. Emptying arrays by their length would free them. */
-  private readonly outTo: number[];
-  private readonly outMessages: Message[];
-  private outCount = 0;
+  private readonly outbox = new Outbox();
   private deferred: Deferred[];
   private inboxCount: number;
   private pausedAtUs: Us;
 
-  constructor(world: World, id: number, name: string, disk: Disk, clock: Clock, factory: ProcessFactory | null) {
+  constructor(
+    world: HostWorld<Machine>,
+    id: number,
+    name: string,
+    disk: Disk,
+    clock: Clock,
+    factory: ProcessFactory | null,
+  ) {
     this.world = world;
     this.id = id;
     this.name = name;
@@ -80,17 +85,13 @@ export class Machine implements Host {
     this.cpu = new HostCpu(world, id);
     this.assertionFailures = 0;
     this.timers = new HostTimers(world, clock, id);
-    this.outTo = [];
-    this.outMessages = [];
     this.deferred = [];
     this.inboxCount = 0;
     this.pausedAtUs = 0;
   }
 
   send(to: number, message: Message): void {
-    const at = this.outCount++;
-    this.outTo[at] = to;
-    this.outMessages[at] = message;
+    this.outbox.add(to, message);
   }
 
   setTimer(timer: number, delayUsMin: Us, delayUsMax: Us, key: number): void {
@@ -199,7 +200,7 @@ export class Machine implements Host {
       this.failed(error);
       return;
     }
-    this.flush();
+    this.outbox.flush(this.world.network, this.id);
   }
 
   /**
@@ -216,7 +217,7 @@ export class Machine implements Host {
     this.paused = false;
     this.timers.disarmAll();
     this.cpu.clear();
-    this.outCount = 0;
+    this.outbox.clear();
     this.deferred.length = 0;
     this.inboxCount = 0;
     if (cause !== 'power-loss') this.disk.processCrash();
@@ -285,7 +286,7 @@ export class Machine implements Host {
       this.failed(error);
       return;
     }
-    this.flush();
+    this.outbox.flush(this.world.network, this.id);
   }
 
   /** A message arrives. Returns whether a handler ran. */
@@ -305,7 +306,7 @@ export class Machine implements Host {
       this.failed(error);
       return true;
     }
-    if (this.outCount > 0) this.flush();
+    this.outbox.flush(this.world.network, this.id);
     return true;
   }
 
@@ -332,7 +333,7 @@ export class Machine implements Host {
       this.failed(error);
       return true;
     }
-    if (this.outCount > 0) this.flush();
+    this.outbox.flush(this.world.network, this.id);
     return true;
   }
 
@@ -350,7 +351,7 @@ export class Machine implements Host {
       this.failed(error);
       return true;
     }
-    if (this.outCount > 0) this.flush();
+    this.outbox.flush(this.world.network, this.id);
     return true;
   }
 
@@ -372,15 +373,6 @@ export class Machine implements Host {
     // A timer that was cancelled or armed anew while it waited does not fire.
     if (event.b !== this.incarnation || !this.timers.isPast(event.a)) return null;
     return event;
-  }
-
-  /** Sends what a handler left in the outbox: nothing leaves before the handler has ended without an assertion. */
-  private flush(): void {
-    const network = this.world.network;
-    for (let index = 0; index < this.outCount; index++) {
-      network.send(this.id, this.outTo[index] as number, this.outMessages[index] as Message);
-    }
-    this.outCount = 0;
   }
 
   private failed(error: unknown): void {

@@ -134,7 +134,6 @@ export function faultSurface(simulation: Simulation): FaultSurface {
       return true;
     },
     world: cluster.world,
-    service: 'kimberlite',
     replicaHosts: cluster.replicaHosts,
     clientHosts: cluster.clientHosts,
     ...(cluster.standbyHosts.length === 0 ? {} : { standbyHosts: cluster.standbyHosts }),

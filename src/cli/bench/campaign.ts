@@ -1,0 +1,53 @@
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+import { promisify } from 'node:util';
+
+const PLANS = 1_000;
+const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
+
+/** What a short campaign costs as a whole: starting, compiling, drawing, running and storing. */
+export interface CampaignCost {
+  readonly name: 'campaign';
+  readonly plans: number;
+  readonly events: number;
+  readonly cpuSeconds: number;
+  readonly wallSeconds: number;
+}
+
+/** Runs a fresh `fuzz` with its defaults in a folder of its own. `firedrill`: the words that start this program. */
+export async function campaignCost(firedrill: readonly string[]): Promise<CampaignCost> {
+  const folder = await mkdtemp(join(tmpdir(), 'firedrill-bench-'));
+  try {
+    const fuzz = [...firedrill, 'fuzz', '--seeds', `1..${PLANS}`, '--jobs', '2', '--reports', folder, '--json'];
+    const startedMs = performance.now();
+    // Node cannot tell the CPU time of its children; the shell can. Exit codes 1 and 2 are verdicts, not errors.
+    const script = '"$@"; code=$?; times >&2; test "$code" -le 2';
+    const { stdout, stderr } = await promisify(execFile)('sh', ['-c', script, 'sh', ...fuzz], {
+      maxBuffer: OUTPUT_BYTES_MAX,
+    });
+    const wallSeconds = Math.round(performance.now() - startedMs) / 1_000;
+    const { summary } = JSON.parse(stdout) as { summary: { runs: number; events: number } };
+    return {
+      name: 'campaign',
+      plans: summary.runs,
+      events: summary.events,
+      cpuSeconds: childrenSeconds(stderr),
+      wallSeconds,
+    };
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** User and system time of a shell's children: the last two figures that `times` prints. */
+export function childrenSeconds(text: string): number {
+  const figures = [...text.matchAll(/(\d+)m(\d+)[.,](\d+)s/g)].slice(-2);
+  const sum = figures.reduce(
+    (all, [, minutes, whole, part]) => all + Number(minutes) * 60 + Number(`${whole}.${part}`),
+    0,
+  );
+  return Math.round(sum * 1_000) / 1_000;
+}
