@@ -1,35 +1,9 @@
-import {
-  type Document,
-  isAlias,
-  isMap,
-  isScalar,
-  isSeq,
-  LineCounter,
-  type Node,
-  parseDocument,
-  type YAMLMap,
-} from 'yaml';
+import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type YAMLMap } from 'yaml';
+import { collecting, type Diagnostic, InputError, type Located } from '../input/diagnostics.ts';
+import { suggestion } from '../input/issues.ts';
+import { parseYamlNodes } from '../input/yaml.ts';
 
-/** A mistake in a rule file: where it stands (line from 1, path such as `groups[0].rules[2].expr`) and what to do about it. */
-export class RuleFileError extends Error {
-  readonly file: string;
-  readonly line: number;
-  readonly path: string;
-  readonly problem: string;
-  readonly remedy: string;
-
-  constructor(file: string, line: number, path: string, problem: string, remedy: string) {
-    super(`${file}:${line}: ${path === '' ? 'file' : path}: ${problem}; ${remedy}`);
-    this.name = 'RuleFileError';
-    this.file = file;
-    this.line = line;
-    this.path = path;
-    this.problem = problem;
-    this.remedy = remedy;
-  }
-}
-
-/** One mapping of the file with its path; every getter throws `RuleFileError` at the place of the mistake. */
+/** One mapping of the file with its path; every getter throws an `InputError` at the place of the mistake. */
 export class LocatedMap {
   readonly path: string;
   private readonly source: LocatedYaml;
@@ -51,12 +25,21 @@ export class LocatedMap {
     return this.source.fail(this.fields.get(key)?.value ?? this.map, this.at(key), problem, remedy);
   }
 
-  /** Refuses keys that are not in `allowed`; `remedies` says more about some. */
+  /** What `read` gives; where it fails the mistake is noted, and reading goes on. */
+  attempt<T>(read: () => T): T | undefined {
+    return collecting(this.source.mistakes, read);
+  }
+
+  inner(key: string): LocatedMap {
+    return this.source.mapAt(this.node(key) ?? null, this.at(key));
+  }
+
+  /** Notes keys that are not in `allowed`; `remedies` says more about some. */
   onlyKeys(allowed: readonly string[], remedies: ReadonlyMap<string, string>): void {
     for (const [name, { key }] of this.fields) {
       if (allowed.includes(name)) continue;
-      const remedy = remedies.get(name) ?? `use ${allowed.join(', ')}`;
-      this.source.fail(key, this.at(name), `key ${name} is not supported`, remedy);
+      const remedy = remedies.get(name) ?? suggestion(name, allowed);
+      this.attempt(() => this.source.fail(key, this.at(name), `key ${name} is not supported`, remedy));
     }
   }
 
@@ -142,33 +125,26 @@ function fieldsOf(source: LocatedYaml, map: YAMLMap): Map<string, Field> {
 
 /** A YAML text with the means to say where in it a mistake stands. */
 export class LocatedYaml {
-  readonly file: string;
-  private readonly lines: LineCounter;
+  /** What is wrong so far. */
+  readonly mistakes: Diagnostic[];
+  private readonly located: Located;
   private readonly document: Document;
 
-  private constructor(file: string, lines: LineCounter, document: Document) {
-    this.file = file;
-    this.lines = lines;
-    this.document = document;
+  /** @throws InputError on an error of YAML */
+  constructor(file: string, text: string, mistakes: Diagnostic[]) {
+    const { value, located } = parseYamlNodes(text, file);
+    this.mistakes = mistakes;
+    this.located = located;
+    this.document = value;
   }
 
-  /** Parses `text` and returns its top mapping. Throws `RuleFileError` on a YAML error. */
-  static parse(file: string, text: string): LocatedMap {
-    const lines = new LineCounter();
-    const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
-    const source = new LocatedYaml(file, lines, document as Document);
-    const error = document.errors[0];
-    if (error !== undefined) {
-      throw new RuleFileError(file, lines.linePos(error.pos[0]).line, '', error.message, 'mend the YAML there');
-    }
-    return source.mapAt(document.contents, '');
+  top(): LocatedMap {
+    return this.mapAt(this.document.contents, '');
   }
 
   /** What an alias (`*name`) stands for; any other node is itself. */
   resolve(node: Node): Node {
-    if (!isAlias(node)) return node;
-    const found = node.resolve(this.document) as Node | undefined;
-    return found ?? this.fail(node, '', `nothing has the anchor &${node.source}`, 'name it before it is used');
+    return isAlias(node) ? (node.resolve(this.document) as Node) : node;
   }
 
   mapAt(node: Node | null, path: string): LocatedMap {
@@ -178,10 +154,10 @@ export class LocatedYaml {
   }
 
   lineOf(node: Node | null): number {
-    return this.lines.linePos(node?.range?.[0] ?? 0).line;
+    return this.located.atOffset(node?.range?.[0] ?? 0, '', '').line;
   }
 
   fail(node: Node | null, path: string, problem: string, remedy: string): never {
-    throw new RuleFileError(this.file, this.lineOf(node), path, problem, remedy);
+    throw new InputError([{ ...this.located.atOffset(node?.range?.[0] ?? 0, problem, remedy), path }]);
   }
 }

@@ -1,3 +1,4 @@
+import { collecting, type Diagnostic, InputError } from '../input/diagnostics.ts';
 import type { Us } from '../sim/time.ts';
 import { type Labels, labelsOf } from './labels.ts';
 import { type LocatedMap, LocatedYaml } from './located.ts';
@@ -13,15 +14,14 @@ import { compileTemplate, queryTexts, type Template } from './template/template.
 export interface RuleFileText {
   readonly file: string;
   readonly text: string;
+  /** Its alerts take the place of those with their ids in later files that do not say so. */
+  readonly overrides?: boolean;
 }
 
 const GROUP_KEYS = ['name', 'interval', 'limit', 'query_offset', 'labels', 'rules'];
 const ALERT_KEYS = ['alert', 'expr', 'for', 'keep_firing_for', 'labels', 'annotations'];
 const RECORD_KEYS = ['record', 'expr', 'labels'];
-const RESOURCE = 'this is a Kubernetes resource: write what stands under spec into a file of its own';
 const REMEDIES: ReadonlyMap<string, string> = new Map([
-  ['apiVersion', RESOURCE],
-  ['kind', RESOURCE],
   ['partial_response_strategy', 'leave it out: it belongs to Thanos'],
 ]);
 
@@ -30,6 +30,7 @@ interface Reading {
   /** The rule that has each id which stands in a label. */
   readonly ids: Map<string, string>;
   readonly refused: RefusedRule[];
+  readonly overridden: ReadonlySet<string>;
 }
 
 /**
@@ -37,21 +38,32 @@ interface Reading {
  * right but beyond this evaluator goes to `refused`. Then only the alerts whose `id` is in `ids` are kept (all without `ids`),
  * with the rules whose results they read.
  *
- * @throws RuleFileError with file, line, path and remedy, and an Error for an id in `ids` that no rule has
+ * @throws InputError with all mistakes, and an Error for an id in `ids` that no rule has
  */
 export function loadRuleSet(files: readonly RuleFileText[], ids?: ReadonlySet<string>): RuleSet {
   const groups: RuleGroup[] = [];
   const known = new Map<string, string>();
   const refused: RefusedRule[] = [];
-  for (const { file, text } of files) {
-    const top = LocatedYaml.parse(file, text);
-    top.onlyKeys(['groups'], REMEDIES);
-    const names = new Set<string>();
-    for (const map of top.maps('groups', 'write groups: as a list of rule groups')) {
-      groups.push(readGroup({ file, ids: known, refused }, map, names));
-    }
+  const mistakes: Diagnostic[] = [];
+  const overridden = new Set<string>();
+  for (const { file, text, overrides } of files) {
+    const reading = { file, ids: known, refused, overridden: overrides === true ? new Set<string>() : overridden };
+    const own = collecting(mistakes, () => readGroups(reading, new LocatedYaml(file, text, mistakes).top())) ?? [];
+    if (overrides === true) for (const { rules } of own) for (const { id } of rules) overridden.add(id);
+    groups.push(...own);
   }
+  if (mistakes.length > 0) throw new InputError(mistakes);
   return selectRules(groups, refused, ids);
+}
+
+function readGroups(reading: Reading, file: LocatedMap): RuleGroup[] {
+  // A PrometheusRule of Kubernetes has the same under `spec`.
+  const top = file.has('apiVersion') && file.has('spec') ? file.inner('spec') : file;
+  top.onlyKeys(['groups'], REMEDIES);
+  const names = new Set<string>();
+  return top
+    .maps('groups', 'write groups: as a list of rule groups')
+    .flatMap((map) => map.attempt(() => readGroup(reading, map, names)) ?? []);
 }
 
 function readGroup(reading: Reading, map: LocatedMap, names: Set<string>): RuleGroup {
@@ -63,10 +75,11 @@ function readGroup(reading: Reading, map: LocatedMap, names: Set<string>): RuleG
   if (intervalUs <= 0) map.fail('interval', 'interval is 0', 'write a duration such as 15s');
   const limit = map.text('limit') ?? '0';
   if (!/^\d+$/.test(limit)) map.fail('limit', `limit ${limit} is no count`, 'write a number such as 10, or 0 for none');
+  readTemplates(map, 'labels');
   const labels = map.texts('labels').pairs;
   const sequence = map
     .maps('rules', 'write rules: as a list of rules')
-    .map((rule) => (rule.has('record') ? readRecord(reading, rule, labels) : readAlert(reading, rule, labels)))
+    .map((rule) => rule.attempt(() => (rule.has('record') ? readRecord : readAlert)(reading, rule, labels)))
     .filter((rule) => rule !== undefined);
   return {
     name,
@@ -100,8 +113,9 @@ function readAlert(reading: Reading, map: LocatedMap, groupLabels: Pairs): Alert
   const labels = readLabels(map, groupLabels);
   const written = labels.find(([name]) => name === 'id')?.[1];
   const id = written ?? alert;
+  if (reading.overridden.has(id)) return undefined;
   const exprText = map.requiredText('expr', 'give the rule an expression: expr: up == 0');
-  const expr = readExpr(reading, map, alert, id);
+  const expr = map.attempt(() => readExpr(reading, map, alert, id));
   const labelTemplates = readTemplates(map, 'labels');
   const annotations = readTemplates(map, 'annotations');
   const other = written === undefined ? undefined : ids.get(id);
@@ -177,6 +191,6 @@ function readDuration(map: LocatedMap, key: string): Us | undefined {
   if (text === undefined) return undefined;
   const us = text === '0' ? 0 : parseDuration(text);
   if (us === undefined)
-    return map.fail(key, `duration ${JSON.stringify(text)} cannot be read`, 'write it as 30s, 5m or 1h30m');
+    map.attempt(() => map.fail(key, `duration ${JSON.stringify(text)} cannot be read`, 'write it as 30s, 5m or 1h30m'));
   return us;
 }

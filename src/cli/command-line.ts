@@ -2,10 +2,12 @@ import yargs, { type Argv } from 'yargs';
 import { nearest } from '../plan/nearest.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { COMMANDS, type Command, type CommandRow } from './command-table.ts';
+import { list, SCENARIOS_OPTION, text } from './row.ts';
+import type { ScenarioPlaces } from './scenarios/scenario-source.ts';
 
 /** What an argument list asks for. */
 export type CommandLine =
-  | { readonly kind: 'command'; readonly command: Command }
+  | { readonly kind: 'command'; readonly command: Command; readonly places: ScenarioPlaces }
   /** Help or the version: printed on stdout, exit code 0. */
   | { readonly kind: 'text'; readonly text: string }
   /** A mistake: printed on stderr, exit code 64. */
@@ -25,7 +27,7 @@ export async function readCommandLine(argv: readonly string[], version: string):
     const message = `--${valued} takes no value\n  remedy: write --${valued} alone, or leave it out`;
     return { kind: 'usage', message };
   }
-  let command: Command | undefined;
+  let command: CommandLine | undefined;
   const parser = yargs()
     .scriptName('firedrill')
     .usage('$0 <command>: rehearses incidents against a simulated system, the same way every time')
@@ -56,7 +58,7 @@ export async function readCommandLine(argv: readonly string[], version: string):
     const heard = (error: Error | undefined | null, _argv: unknown, output: string): void => {
       if (error) usage(mistakeText(error, argv));
       else if (output !== '') settle({ kind: 'text', text: `${output}\n` });
-      else if (command !== undefined) settle({ kind: 'command', command });
+      else if (command !== undefined) settle(command);
       else usage(mistakeText(new UsageMistake('no command was given'), argv));
     };
     try {
@@ -93,7 +95,7 @@ async function nothingTyped(version: string): Promise<CommandLine> {
 
 class UsageMistake extends Error {}
 
-function addCommand(parser: Argv, row: CommandRow, onRead: (command: Command) => void): void {
+function addCommand(parser: Argv, row: CommandRow, onRead: (line: CommandLine) => void): void {
   parser.command(
     row.usage,
     row.summary,
@@ -110,11 +112,16 @@ function addCommand(parser: Argv, row: CommandRow, onRead: (command: Command) =>
       for (const [line, text] of row.examples) builder.example(line, text);
       return builder.epilogue(row.notes);
     },
-    (values) => onRead(row.read(single(values))),
+    (values) => onRead({ kind: 'command', command: row.read(single(values)), places: placesOf(row, values) }),
   );
 }
 
-const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload'];
+function placesOf({ scenarios }: CommandRow, values: Record<string, unknown>): ScenarioPlaces {
+  const named = scenarios === undefined ? [] : list(values, scenarios.namedBy);
+  return { folder: text(values, SCENARIOS_OPTION.name), named, only: scenarios?.only ?? false };
+}
+
+const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files'];
 
 /** An option that is given twice arrives as a list. Only positionals may be lists. */
 function single(values: Record<string, unknown>): Record<string, unknown> {

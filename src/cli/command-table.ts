@@ -15,12 +15,14 @@ import type { FuzzOptions } from './fuzz/fuzz.ts';
 import { FUZZ } from './fuzz/row.ts';
 import type { GateOptions } from './gate/gate.ts';
 import { GATE } from './gate/row.ts';
+import type { LintOptions } from './lint/lint.ts';
+import { LINT } from './lint/row.ts';
 import type { ListOptions } from './list/list.ts';
 import type { MutantsOptions } from './mutants/mutants.ts';
 import type { ReplayOptions } from './replay/replay.ts';
 import type { ReportOptions } from './report/options.ts';
 import { REPORT } from './report/row.ts';
-import { flag, isSet, JSON_FLAG, list, type Row, text, value } from './row.ts';
+import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from './row.ts';
 import type { RunCommandOptions } from './run/run.ts';
 import { DEFAULT_SEED } from './scenarios/select.ts';
 import { SHRINK } from './shrink/row.ts';
@@ -41,6 +43,7 @@ const COMPARE_EVENTS_MAX = 25_000_000;
 export type Command =
   | { readonly name: 'list'; readonly options: ListOptions }
   | { readonly name: 'explain'; readonly options: ExplainOptions }
+  | { readonly name: 'lint'; readonly options: LintOptions }
   | { readonly name: 'run'; readonly options: RunCommandOptions }
   | { readonly name: 'fuzz'; readonly options: FuzzOptions }
   | { readonly name: 'replay'; readonly options: ReplayOptions }
@@ -63,7 +66,7 @@ const LIST: CommandRow = {
   usage: 'list',
   summary: 'show the scenarios',
   positionals: [],
-  options: [JSON_FLAG],
+  options: [SCENARIOS_OPTION, JSON_FLAG],
   examples: [['$0 list --json', 'id, variants, target and marks of every scenario']],
   notes: '',
   read: (values) => ({ name: 'list', options: { json: isSet(values, 'json') } }),
@@ -73,8 +76,10 @@ const RUN: CommandRow = {
   name: 'run',
   usage: 'run [scenario..]',
   summary: 'run scenarios and judge them',
-  positionals: [['scenario', 'ids as firedrill list shows them; all of them when none is named']],
+  positionals: [['scenario', 'ids as firedrill list shows them, or paths of files; all of them when none is named']],
+  scenarios: { namedBy: 'scenario', only: true },
   options: [
+    SCENARIOS_OPTION,
     value('system', 'only scenarios of this system'),
     value('variant', 'the corrected procedure, or the one that the runbook literally says', ['safe', 'literal']),
     value('profile', 'the product as documented, or with what was read in its code (default: what a scenario says)', [
@@ -254,6 +259,7 @@ const BENCH: CommandRow = {
 export const COMMANDS: readonly CommandRow[] = [
   LIST,
   EXPLAIN,
+  LINT,
   RUN,
   FUZZ,
   REPLAY,

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { isUserError } from '../plan/user-error.ts';
-import type { Versions } from './bundles/bundle.ts';
+import type { Versions } from './bundles/versions.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
-import type { Engine } from './engine.ts';
 import { EXIT } from './exit-codes.ts';
+import { ownEngine } from './own-engine.ts';
 import type { CommandOutput } from './terminal/output.ts';
 
 /** Reads the argument list, runs the command and returns the exit code. Nothing that goes wrong leaves as an exception. */
@@ -20,7 +20,11 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
         out.stderr(`firedrill: ${line.message}\n`);
         return EXIT.usage;
       case 'command':
-        return await runCommand(line.command, out, versions);
+        return await runCommand(
+          line.command,
+          out,
+          ownEngine(versions, line.places, (text) => out.stderr(`firedrill: ${text}\n`)),
+        );
     }
   } catch (error) {
     if (isUserError(error)) {
@@ -41,63 +45,47 @@ const SILENT: ReadonlyMap<Command['name'], string> = new Map([
   ['bench', 'measuring'],
 ]);
 
-async function runCommand(command: Command, out: CommandOutput, versions: Versions): Promise<number> {
+async function runCommand(command: Command, out: CommandOutput, engine: ReturnType<typeof ownEngine>): Promise<number> {
   const doing = SILENT.get(command.name);
   if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
   switch (command.name) {
     case 'list':
-      return (await import('./list/list.ts')).list(command.options, out, await engine(versions));
+      return (await import('./list/list.ts')).list(command.options, out, engine);
     case 'explain':
-      return (await import('./explain/explain.ts')).explain(
-        command.options,
-        out,
-        (await import('./explain/scenario-pages.ts')).ownPages(),
-      );
+      return (await import('./explain/explain.ts')).explain(command.options, out, await engine.pages());
+    case 'lint':
+      return (await import('./lint/lint.ts')).lint(command.options, out, engine);
     case 'run':
-      return (await import('./run/run.ts')).run(command.options, out, await engine(versions));
+      return (await import('./run/run.ts')).run(command.options, out, engine);
     case 'fuzz':
-      return (await import('./fuzz/fuzz.ts')).fuzz(command.options, out, await engine(versions));
+      return (await import('./fuzz/fuzz.ts')).fuzz(command.options, out, engine);
     case 'replay':
-      return (await import('./replay/replay.ts')).replay(command.options, out, await engine(versions));
+      return (await import('./replay/replay.ts')).replay(command.options, out, engine);
     case 'tui':
-      return (await import('./tui/tui.ts')).tui(command.options, out, await engine(versions), {
+      return (await import('./tui/tui.ts')).tui(command.options, out, engine, {
         stdin: process.stdin,
         stdout: process.stdout,
         variables: process.env,
       });
     case 'shrink':
-      return (await import('./shrink/shrink.ts')).shrinkBundle(command.options, out, await engine(versions));
+      return (await import('./shrink/shrink.ts')).shrinkBundle(command.options, out, engine);
     case 'report':
-      return (await import('./report/report.ts')).report(
-        command.options,
-        out,
-        await engine(versions),
-        (await import('./explain/scenario-pages.ts')).ownPages(),
-      );
+      return (await import('./report/report.ts')).report(command.options, out, engine, await engine.pages());
     case 'gate':
-      return (await import('./gate/gate.ts')).gate(
-        command.options,
-        out,
-        await engine(versions),
-        (await import('./explain/scenario-pages.ts')).ownPages(),
-      );
+      return (await import('./gate/gate.ts')).gate(command.options, out, engine, await engine.pages());
     case 'mutants':
-      return (await import('./mutants/mutants.ts')).mutants(command.options, out, await engine(versions));
+      return (await import('./mutants/mutants.ts')).mutants(command.options, out, engine);
     case 'bench':
       return (await import('./bench/bench.ts')).bench(command.options, out);
     case 'check-history':
       return (await import('./check-history/check-history.ts')).checkHistory(command.options, out);
     case 'corpus':
-      return (await import('./corpus/corpus.ts')).corpus(command.options, out, await engine(versions));
+      return (await import('./corpus/corpus.ts')).corpus(command.options, out, engine);
     case 'bisect':
       return (await import('./bisect/bisect.ts')).bisect(command.options, out);
     case 'worker':
-      return (await import('./worker/worker.ts')).worker(command.options, out, await engine(versions));
+      return (await import('./worker/worker.ts')).worker(command.options, out, engine);
   }
-}
-
-async function engine(versions: Versions): Promise<Engine> {
-  return (await import('./own-engine.ts')).ownEngine(versions);
 }
 
 function ownVersions(): Versions {

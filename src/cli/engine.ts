@@ -1,5 +1,5 @@
 import type { RunPlanFunction } from '../campaign/worker-protocol.ts';
-import type { Versions } from './bundles/bundle.ts';
+import type { Versions } from './bundles/versions.ts';
 import type { ScenarioSource } from './scenarios/scenario-source.ts';
 
 /** Everything that a command needs from the layers below; loaded when a command first asks for it. */

@@ -15,6 +15,8 @@ export interface Row<C extends { readonly name: string }> {
   readonly positionals: readonly (readonly [name: string, text: string])[];
   readonly options: readonly OptionRow[];
   readonly examples: readonly (readonly [line: string, text: string])[];
+  /** The argument that names scenarios by id or path, and whether the command needs no others. */
+  readonly scenarios?: { readonly namedBy: string; readonly only: boolean };
   readonly notes: string;
   /** Throws a `UserError` for values that cannot be. */
   readonly read: (values: Record<string, unknown>) => C;
@@ -30,6 +32,10 @@ export function flag(name: string, text: string): OptionRow {
   return { name, text, flag: true };
 }
 
+export const SCENARIOS_OPTION = value(
+  'scenarios',
+  'folder of your own scenarios and alert rules (default: scenarios/SYSTEM)',
+);
 export const JSON_FLAG = flag('json', 'print exactly one JSON document on stdout');
 
 /** The text that was given for an option or positional; undefined: none. */

@@ -1,3 +1,4 @@
+import type { PlanMistake } from '../plan/contradictions.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
@@ -23,6 +24,10 @@ export interface System {
   subject(profiles: string): string;
   /** The hosts of a plan's world, in their order. */
   hosts(plan: Pick<RunPlan, 'cluster'>): readonly HostEntry[];
+  /** Other names by which a step may name its host. */
+  aliases?(plan: RunPlan): readonly string[];
+  /** What keeps it from being built as a well-formed plan says, such as a body larger than a slot. */
+  limits?(plan: RunPlan): readonly PlanMistake[];
   /** The plan that a seed stands for when plans are drawn. */
   draw(seed: number): RunPlan;
   /** What campaigns draw their plans with. Absent: {@link draw} alone. */

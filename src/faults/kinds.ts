@@ -121,7 +121,7 @@ function validateParams(place: string, fault: FaultPlan, kind: FaultKind): strin
   return between === null ? null : `${place}: ${between}`;
 }
 
-function validateParam(place: string, spec: ParamSpec, value: number | string): string | null {
+export function validateParam(place: string, spec: ParamSpec, value: number | string): string | null {
   if (spec.kind === 'choice') {
     return typeof value === 'string' && spec.choices.includes(value)
       ? null

@@ -1,4 +1,5 @@
 import type { FaultPlan } from '../plan/plan.ts';
+import { UserError } from '../plan/user-error.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { mixString } from '../sim/mix.ts';
 import { Tape } from '../sim/network/tape.ts';
@@ -100,7 +101,7 @@ export class Nemesis {
 
   private check(index: number, fault: FaultPlan): void {
     const mistake = validateFault(fault) ?? checkTargets(this.surface, fault) ?? this.checkZones(fault);
-    if (mistake !== null) throw new Error(mistake);
+    if (mistake !== null) throw new UserError(mistake, 'correct the fault in its scenario or plan');
     if (this.faults.findIndex((other) => other.label === fault.label) !== index) {
       throw new Error(`fault ${fault.label}: label is used twice; give each fault a label of its own`);
     }

@@ -2,6 +2,8 @@ import type { z } from 'zod';
 import { nearest } from '../plan/nearest.ts';
 import type { Mistake } from './diagnostics.ts';
 
+const NAMES_MAX = 32;
+
 type Issue = z.core.$ZodIssue;
 
 /** What the form found, as mistakes: unknown keys first, because a mistyped key is missed elsewhere, too. */
@@ -25,7 +27,10 @@ export function formMistakes(issues: readonly Issue[], schema: z.ZodType): Mista
 export function suggestion(typed: string, known: readonly string[]): string {
   const near = nearest(typed, known);
   if (near !== undefined) return `did you mean ${near}?`;
-  return known.length === 0 ? 'leave it out' : `use one of ${[...known].sort(byCodeUnit).join(', ')}`;
+  const names = [...new Set(known)].sort(byCodeUnit);
+  if (names.length > NAMES_MAX)
+    return `use one of ${names.slice(0, NAMES_MAX).join(', ')} and ${names.length - NAMES_MAX} more`;
+  return names.length === 0 ? 'leave it out' : `use one of ${names.join(', ')}`;
 }
 
 function byCodeUnit(one: string, other: string): number {

@@ -14,7 +14,7 @@ import {
   Parser,
 } from 'yaml';
 import type { z } from 'zod';
-import { InputError, Located, MISTAKES_MAX, type Parsed, type Path, wholeFile } from './diagnostics.ts';
+import { InputError, Located, MISTAKES_MAX, type Mistake, type Parsed, type Path, wholeFile } from './diagnostics.ts';
 import { formMistakes } from './issues.ts';
 
 /** The parser takes about a second for each MiB. */
@@ -48,12 +48,41 @@ export function parseYaml(text: string, file: string): Parsed {
   return { value: value.toJS({ maxAliasCount: -1 }), located };
 }
 
-/** The same in the form of `schema`. */
-export function readForm<S extends z.ZodType>(text: string, file: string, schema: S): Parsed<z.output<S>> {
+/**
+ * The same in the form of `schema`, and without what `relations` finds. So that all mistakes are told at once, relations
+ * are also judged of what is left when wrong values are taken out; `standIns` replace those of keys that are required.
+ */
+export function readForm<S extends z.ZodType>(
+  text: string,
+  file: string,
+  schema: S,
+  relations: (value: z.output<S>) => readonly Mistake[] = () => [],
+  standIns: Readonly<Record<string, unknown>> = {},
+): Parsed<z.output<S>> {
   const { value, located } = parseYaml(text, file);
-  const parsed = schema.safeParse(value, { reportInput: true });
-  if (!parsed.success) throw located.error(formMistakes(parsed.error.issues, schema));
-  return { value: parsed.data, located };
+  const whole = schema.safeParse(value, { reportInput: true });
+  const mistakes = whole.success ? [] : formMistakes(whole.error.issues, schema);
+  const wrong = mistakes.map(({ path }) => path);
+  for (const path of wrong) takeOut(value, path, standIns);
+  const rest = whole.success ? whole : schema.safeParse(value);
+  const told = new Set<string>();
+  for (const mistake of rest.success ? relations(rest.data) : []) {
+    // What lacks the value that was taken out is no mistake of its own.
+    const follows = wrong.some((path) => mistake.path.every((part, at) => part === path[at]));
+    const key = JSON.stringify([mistake.path, mistake.remedy]);
+    if (!follows && !told.has(key)) mistakes.push(mistake);
+    told.add(key);
+  }
+  if (!whole.success || mistakes.length > 0) throw located.error(mistakes);
+  return { value: whole.data, located };
+}
+
+function takeOut(value: unknown, path: Path, standIns: Readonly<Record<string, unknown>>): void {
+  const [key, ...below] = path.map(String);
+  if (key === undefined || typeof value !== 'object' || value === null) return;
+  if (Object.hasOwn(standIns, key)) Reflect.set(value, key, standIns[key]);
+  else if (below.length === 0) Reflect.deleteProperty(value, key);
+  else if (Object.hasOwn(value, key)) takeOut(Reflect.get(value, key), below, {});
 }
 
 function* tokens(text: string, located: Located): Generator<CST.Token> {

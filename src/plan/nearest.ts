@@ -9,7 +9,16 @@ export function nearest(typed: string, known: readonly string[]): string | undef
       bestDistance = distance;
     }
   }
-  return best;
+  return best ?? sameBeginning(typed, known);
+}
+
+/** `latencyMs` is far from `latencyUsMin` by edits, and still means it. */
+function sameBeginning(typed: string, known: readonly string[]): string | undefined {
+  for (let length = typed.length; length >= Math.max(4, typed.length * 0.75); length--) {
+    const found = known.find((name) => name.startsWith(typed.slice(0, length)));
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }
 
 /** Insertions, deletions and replacements between two words (Levenshtein). */

@@ -4,12 +4,14 @@
  */
 export class UserError extends Error {
   readonly code: 'bad-input';
+  readonly problem: string;
   readonly remedy: string;
 
   constructor(problem: string, remedy: string) {
     super(`${problem}\n  remedy: ${remedy}`);
     this.name = 'UserError';
     this.code = 'bad-input';
+    this.problem = problem;
     this.remedy = remedy;
   }
 }

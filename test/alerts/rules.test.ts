@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { labelValue } from '../../src/alerts/labels.ts';
-import { RuleFileError } from '../../src/alerts/located.ts';
 import { loadRuleSet } from '../../src/alerts/rule-file.ts';
 import { RuleEngine } from '../../src/alerts/rules.ts';
 import { SeriesStore } from '../../src/alerts/series.ts';
+import { InputError } from '../../src/input/diagnostics.ts';
 import { MINUTE, SECOND } from '../../src/sim/time.ts';
 
 const fileOf = (...rules: string[]) => ({
@@ -326,9 +326,9 @@ describe('rule files', () => {
     } catch (error) {
       caught = error;
     }
-    expect(caught).toBeInstanceOf(RuleFileError);
-    const error = caught as RuleFileError;
-    expect(`${error.message}`).toContain(problem);
+    expect(caught).toBeInstanceOf(InputError);
+    const error = (caught as InputError).diagnostics[0]!;
+    expect(`${error.problem}; ${error.remedy}`).toContain(problem);
     expect([error.file, error.line, error.path]).toEqual(['x.yml', line, path]);
     expect(error.remedy).not.toBe('');
   });

@@ -16,7 +16,7 @@ import { replayCorpus } from '../../src/campaign/corpus-replay.ts';
 import { explained, Triage } from '../../src/campaign/triage.ts';
 import { bundleOf, bundleText } from '../../src/cli/bundles/bundle.ts';
 import { type CorpusOptions, corpus } from '../../src/cli/corpus/corpus.ts';
-import { checkPlanNames } from '../../src/cli/scenarios/known-names.ts';
+import { checkPlanNames } from '../../src/cli/scenarios/plan-files.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { runPlan } from '../../src/scenarios/run.ts';

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { checkPlanNames, knownNames } from '../../src/cli/scenarios/known-names.ts';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
+import { checkPlanNames } from '../../src/cli/scenarios/plan-files.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
+import { FIRST_SYSTEM } from '../../src/systems/registry.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 
 describe('names in a plan file', () => {
@@ -9,17 +11,17 @@ describe('names in a plan file', () => {
 
   it('are all known in a good one', () => {
     expect(check({})).not.toThrow();
-    const { guards, faults, alerts } = knownNames();
-    expect(check({ guardsOff: guards, mutant: 'ack-before-sync' })).not.toThrow();
+    const { faults, alerts } = knownNames();
+    expect(check({ guardsOff: FIRST_SYSTEM.guards, mutant: 'ack-before-sync' })).not.toThrow();
     expect(faults).toContain('host.power-loss');
-    expect(alerts).toContain('ALERT-QUORUM-LOST');
+    expect(alerts?.('kimberlite')).toContain('ALERT-QUORUM-LOST');
   });
 
   it.each<[Partial<RunPlan>, RegExp]>([
     [{ system: 'kimberlit' }, /^p\.json: system: system kimberlit is not known\n {2}remedy: did you mean kimberlite\?/],
     [{ faults: [{ ...fault, kind: 'process.crsh' }] }, /faults\[0\]\.kind: .*\n.*did you mean process\.crash\?/],
-    [{ faults: [{ ...fault, params: { cause: 'boredom' } }] }, /faults\[0\]: .*boredom/],
-    [{ faults: [{ ...fault, target: { kind: 'hosts', hosts: [7] } }] }, /faults\[0\]: there is no host 7, only 0 to 6/],
+    [{ faults: [{ ...fault, params: { cause: 'boredom' } }] }, /faults\[0\]\.params\.cause: .*boredom/],
+    [{ faults: [{ ...fault, target: { kind: 'hosts', hosts: [7] } }] }, /faults\[0\]\.target: there is no host 7/],
     [
       { guardsOff: ['no-such-guard-at-all'] },
       /guardsOff\[0\]: guard no-such-guard-at-all is not known\n {2}remedy: use one of /,

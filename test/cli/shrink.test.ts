@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { bundleOf, readBundle, writeBundle } from '../../src/cli/bundles/bundle.ts';
 import { EXIT } from '../../src/cli/exit-codes.ts';
-import { scenarioPathPlans } from '../../src/cli/scenarios/scenario-path.ts';
+import { readPlanScenario, scenarioPathPlans } from '../../src/cli/scenarios/plan-files.ts';
 import { type ShrinkCommandOptions, shrinkBundle } from '../../src/cli/shrink/shrink.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { readPlanScenario } from '../../src/scenarios/format/plan-scenario.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
+import { scratch } from '../support/scratch.ts';
 import { fakeEngine, listen } from './kit.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'firedrill-shrink-'));
@@ -119,11 +119,11 @@ describe('firedrill shrink', () => {
 describe('a scenario file with a plan', () => {
   it.each([
     ['a: [', 'YAML is broken'],
-    ['id: x', 'there is no plan in it'],
+    ['id: x', 'title: is missing'],
     ['{id: x, system: kimberlite, title: t, plan: {version: 1}}', 'plan.system'],
     ['{id: x, system: kimberlite, title: t, extra: 1, plan: {}}', 'extra'],
   ])('%j is refused', (text, problem) => {
-    expect(() => readPlanScenario(text, 'f.yaml')).toThrow(problem);
+    expect(() => readPlanScenario(`${scratch({ f: text })}/f`)).toThrow(problem);
   });
 
   it('excludes profiles beside it', () => {

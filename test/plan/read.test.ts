@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER_DEFAULT, LIMITS_DEFAULT, LINK_DEFAULT, WORKLOAD_DEFAULT } from '../../src/engine/blank-plan.ts';
 import type { FaultPlan, OperatorStep, RunPlan } from '../../src/plan/plan.ts';
-import { planText, readPlanText } from '../../src/plan/read.ts';
+import { readPlan } from '../../src/plan/plan-file.ts';
+import { planText } from '../../src/plan/read.ts';
 import { DISK_PLAN_DEFAULT } from '../../src/scenarios/format/defaults.ts';
 
 const us = fc.nat(2 ** 31 - 1);
@@ -102,32 +103,11 @@ describe('a plan file', () => {
     fc.assert(
       fc.property(plan, (each) => {
         const text = planText(each);
-        const read = readPlanText(text, 'plan.json');
-        expect(read).toEqual({ ok: true, plan: each });
-        if (read.ok) expect(planText(read.plan)).toBe(text);
+        const read = readPlan(JSON.parse(text));
+        expect(read).toEqual({ kind: 'plan', plan: each });
+        if (read.kind === 'plan') expect(planText(read.plan)).toBe(text);
       }),
       { seed: 11, numRuns: 200 },
     );
-  });
-
-  it('is refused with file, place and remedy when it is bad', () => {
-    const text = planText(fc.sample(plan, { seed: 3, numRuns: 1 })[0]!);
-    const mistake = (changed: string) => readPlanText(changed, 'p.json');
-    expect(mistake(text.slice(0, 100))).toMatchObject({
-      ok: false,
-      mistake: { file: 'p.json', path: 'plan', problem: 'is not JSON' },
-    });
-    expect(mistake(text.replace('"version": 1', '"version": 2'))).toMatchObject({
-      ok: false,
-      mistake: { path: 'version', remedy: expect.stringContaining('reads version 1') },
-    });
-    expect(mistake(text.replace('"rarities"', '"raritys"'))).toMatchObject({
-      ok: false,
-      mistake: { file: 'p.json', problem: expect.any(String) },
-    });
-    expect(mistake(`"${' '.repeat(17 * 1024 * 1024)}"`)).toMatchObject({
-      ok: false,
-      mistake: { problem: 'is larger than 16 MiB' },
-    });
   });
 });

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { InputError } from '../../src/input/diagnostics.ts';
-import { planText, readPlanText } from '../../src/plan/read.ts';
+import { readPlan } from '../../src/plan/plan-file.ts';
+import { planText } from '../../src/plan/read.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
@@ -18,7 +19,7 @@ describe('toPlan', () => {
   it('makes a complete plan that prints and parses losslessly', () => {
     for (const variant of ['safe', 'literal'] as const) {
       const plan = toPlan(scenario(), variant, 7);
-      expect(readPlanText(planText(plan), 'plan.json')).toEqual({ ok: true, plan });
+      expect(readPlan(JSON.parse(planText(plan)))).toEqual({ kind: 'plan', plan });
     }
   });
 

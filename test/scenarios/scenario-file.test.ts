@@ -11,7 +11,7 @@ const EXAMPLE = readFileSync(new URL('./example.yaml.txt', import.meta.url), 'ut
 const KNOWN = {
   systems: ['kimberlite', 'raftkv'],
   faults: ['process.crash', 'disk.slow', 'disk.torn-write'],
-  alerts: ['replica-unhealthy', 'no-quorum'],
+  alerts: () => ['replica-unhealthy', 'no-quorum'],
   properties: ['INV-DURABLE-ACK', 'INV-REDUNDANCY-RESTORED'],
   guards: ['durable-restart'],
 };
@@ -204,12 +204,6 @@ describe('a scenario file', () => {
       [expect.stringContaining('guard durable-restarts is not known; did you mean durable-restart?')],
     ],
     ['target', 'target: backup 1', 'target: leader', [expect.stringContaining('inject[0].target: is neither a role')]],
-    [
-      'unknown step in a mark',
-      'mark: ack, nth: 100',
-      'mark: "operator:restrat"',
-      [expect.stringContaining('inject[0].on.mark: step restrat does not exist; did you mean restart?')],
-    ],
     ['not a mapping', /[\s\S]*/, '- a\n- b\n', ['a.yaml:1:1: is not of the kind object; correct the value']],
     [
       'broken YAML',
@@ -269,7 +263,7 @@ describe('loading', () => {
       loadScenarioFile('/nowhere/a.yaml', KNOWN);
       expect.unreachable();
     } catch (error) {
-      expect(error).toMatchObject({ name: 'InputError', remedy: expect.stringContaining('name a scenario file') });
+      expect(error).toMatchObject({ remedy: 'name a readable scenario file' });
     }
   });
 

@@ -147,7 +147,14 @@ class BullmqEngine implements CampaignEngine {
     this.timer = setInterval(() => this.poll(), this.pollMs);
   }
 
-  run(job: RangeJob): Promise<readonly PoolRun[]> {
+  /** Scenarios travel as plans: a worker has neither the user's files nor their alert rules. */
+  async run(job: RangeJob): Promise<readonly PoolRun[]> {
+    if (job.source.kind === 'plans' || job.source.variant === 'swarm') return this.handOut(job);
+    const plans = await (this.options.expand ?? plansOf)(job.source, job.count);
+    return this.handOut({ ...job, source: { kind: 'plans', plans } });
+  }
+
+  private handOut(job: RangeJob): Promise<readonly PoolRun[]> {
     if (!this.swept.has(job.campaign)) {
       this.swept.add(job.campaign);
       setTimeout(() => void this.sweep(job.campaign).catch(this.offline), INHERITED_POLLS * this.pollMs).unref();

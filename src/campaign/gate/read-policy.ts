@@ -1,6 +1,7 @@
-import { type Diagnostic, InputError, type Located } from '../../input/diagnostics.ts';
+import type { Mistake, Path } from '../../input/diagnostics.ts';
 import { suggestion } from '../../input/issues.ts';
 import { readForm } from '../../input/yaml.ts';
+import { nearest } from '../../plan/nearest.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */
@@ -17,8 +18,22 @@ export interface PolicyNames {
 
 /** Reads a policy. Throws an `InputError` with the place of each mistake. */
 export function readPolicy(content: string, file: string, names: PolicyNames): GatePolicy {
-  const { value: policy, located } = readForm(content, file, policySchema);
-  const mistakes: Diagnostic[] = [];
+  return readForm(content, file, policySchema, (policy) => relationMistakes(policy, names), { version: 1, name: '-' })
+    .value;
+}
+
+function scenarioRemedy(id: string, ids: readonly string[]): string {
+  return nearest(id, ids) === undefined
+    ? 'firedrill list shows all; --scenarios names the folder of your own'
+    : suggestion(id, ids);
+}
+
+function mistake(path: Path, problem: string, remedy: string): Mistake {
+  return { path, problem, remedy };
+}
+
+function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
+  const mistakes: Mistake[] = [];
   const among = (
     path: readonly PropertyKey[],
     what: string,
@@ -27,27 +42,27 @@ export function readPolicy(content: string, file: string, names: PolicyNames): G
   ) => {
     for (const [index, name] of (list ?? []).entries()) {
       if (known.includes(name)) continue;
-      mistakes.push(located.at([...path, index], `there is no ${what} ${name}`, suggestion(name, known)));
+      mistakes.push(mistake([...path, index], `there is no ${what} ${name}`, suggestion(name, known)));
     }
   };
   among(['rehearsals', 'systems'], 'system', policy.rehearsals?.systems, names.systems);
-  mistakes.push(...emptyRehearsals(policy, names, located));
+  mistakes.push(...emptyRehearsals(policy, names));
   among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
   among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
   for (const [index, { scenario }] of policy.waivers.entries()) {
     if (names.scenarios.includes(scenario)) continue;
     mistakes.push(
-      located.at(
+      mistake(
         ['waivers', index, 'scenario'],
         `there is no scenario ${scenario}`,
-        suggestion(scenario, names.scenarios),
+        scenarioRemedy(scenario, names.scenarios),
       ),
     );
   }
   for (const [index, { severity }] of (policy.bounds ?? []).entries()) {
     if (names.severities.includes(severity)) continue;
     mistakes.push(
-      located.at(
+      mistake(
         ['bounds', index, 'severity'],
         `there is no severity ${severity}`,
         suggestion(severity, names.severities),
@@ -55,27 +70,24 @@ export function readPolicy(content: string, file: string, names: PolicyNames): G
     );
   }
   if (policy.rehearsals === undefined && policy.drawn === undefined) {
-    mistakes.push(located.at([], 'requires nothing to run', 'add rehearsals, drawn, or both'));
+    mistakes.push(mistake([], 'requires nothing to run', 'add rehearsals, drawn, or both'));
   }
   if (policy.coverage?.features !== undefined && policy.drawn === undefined) {
-    mistakes.push(
-      located.at(['coverage', 'features'], 'counts features of drawn plans, and there are none', 'add drawn'),
-    );
+    mistakes.push(mistake(['coverage', 'features'], 'counts features of drawn plans, and there are none', 'add drawn'));
   }
-  if (mistakes.length > 0) throw new InputError(mistakes);
-  return policy;
+  return mistakes;
 }
 
 /** Entries that stand for no run at all: a gate must not open on them. Unknown systems are told elsewhere. */
-function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames, located: Located): Diagnostic[] {
+function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
   if (rehearsals === undefined) return [];
   const { systems = [], scenarios = [], variants } = rehearsals;
   const runs = (own: readonly string[]): boolean => variants.some((each) => own.includes(each));
   const wanted = variants.join(' or ');
   const ids = names.rehearsed.map(({ id }) => id);
-  const ofScenarios = scenarios.flatMap((id, index): Diagnostic[] => {
-    const wrong = (problem: string, remedy: string): Diagnostic[] => [
-      located.at(['rehearsals', 'scenarios', index], problem, remedy),
+  const ofScenarios = scenarios.flatMap((id, index): Mistake[] => {
+    const wrong = (problem: string, remedy: string): Mistake[] => [
+      mistake(['rehearsals', 'scenarios', index], problem, remedy),
     ];
     const found = names.rehearsed.find((each) => each.id === id);
     if (found !== undefined) {
@@ -84,13 +96,13 @@ function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames, located
     }
     return names.scenarios.includes(id)
       ? wrong(`${id} stands for drawn plans and is no rehearsal`, 'leave it out and add drawn')
-      : wrong(`there is no scenario ${id}`, suggestion(id, ids));
+      : wrong(`there is no scenario ${id}`, scenarioRemedy(id, ids));
   });
   const ofSystems = systems.flatMap((system, index) => {
     const own = names.rehearsed.filter((each) => each.system === system);
     if (!names.systems.includes(system) || own.some((each) => runs(each.variants))) return [];
     const problem = `no scenario of ${system} has a variant ${wanted}`;
-    return [located.at(['rehearsals', 'systems', index], problem, 'correct variants, or leave the system out')];
+    return [mistake(['rehearsals', 'systems', index], problem, 'correct variants, or leave the system out')];
   });
   return [...ofScenarios, ...ofSystems];
 }

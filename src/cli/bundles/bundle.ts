@@ -1,14 +1,17 @@
 import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
+import { pathOf } from '../../input/diagnostics.ts';
+import { isRecord, parseJson } from '../../input/json.ts';
 import { readText } from '../../input/text.ts';
 import { bundleExpectedForm } from '../../plan/document-form.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { readPlan } from '../../plan/plan-file.ts';
-import { planText, readPlanText } from '../../plan/read.ts';
+import { planText } from '../../plan/read.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { planAt, unknownNames } from '../scenarios/plan-files.ts';
 import { makeFolder, refuseOddPlace, writeWhole } from '../write-file.ts';
 import { builtBy } from './built-by.ts';
+import type { Versions } from './versions.ts';
 
 /** Version of the bundle's own form; the plan in it has its own. */
 export const BUNDLE_VERSION = 1;
@@ -32,12 +35,6 @@ export interface BundleContent {
   readonly expected: BundleExpected;
 }
 
-/** The exact versions of this process. */
-export interface Versions {
-  readonly firedrill: string;
-  readonly node: string;
-}
-
 /** What a bundle says of a run. */
 export function bundleOf(result: RunResult, versions: Versions): BundleContent {
   const { plan, traceHash, verdict, property, events, traceCheckpoints } = result;
@@ -45,13 +42,13 @@ export function bundleOf(result: RunResult, versions: Versions): BundleContent {
   return { version: BUNDLE_VERSION, firedrill: builtBy(versions), node: versions.node, plan, expected };
 }
 
-/**
- * The text of a bundle file. The checksum covers everything else in it, and a bundle has exactly one spelling: a file
- * that reads alike but is written otherwise is not this bundle.
- */
+/** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */
 export function bundleText(content: BundleContent): string {
-  const checksum = createHash('sha256').update(JSON.stringify(content)).digest('hex');
-  return `${JSON.stringify({ ...content, checksum }, null, 1)}\n`;
+  return `${JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 1)}\n`;
+}
+
+function checksumOf(content: object): string {
+  return createHash('sha256').update(JSON.stringify(content)).digest('hex');
 }
 
 /** Where a run's bundle goes: the first eight digits of the hash keep two plans of one seed apart. */
@@ -96,50 +93,28 @@ export function writePlan(path: string, plan: RunPlan): void {
   writeForUser(path, 'plan', planText(plan));
 }
 
-/** Reads a plan file; throws a `UserError` with the place in the file when it is not a complete plan. */
-export function readPlanFile(path: string): RunPlan {
-  const reading = readPlanText(readText(path, 'plan'), path);
-  if (reading.ok) return reading.plan;
-  const { file, path: place, problem, remedy } = reading.mistake;
-  throw new UserError(`${file}: ${place}: ${problem}`, remedy);
-}
-
-function parseBundle(path: string, text: string): Partial<BundleContent> {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw new UserError(`${path} is not JSON`, 'name a bundle that firedrill wrote, whole and unchanged');
-  }
-  return typeof value === 'object' && value !== null ? value : {};
-}
-
-/** Reads a bundle. Throws a `UserError` for another version, a changed byte or a plan that cannot be used. */
+/** Reads a bundle. Throws errors of the user for another version, a changed value or a plan that cannot be used. */
 export function readBundle(path: string): BundleContent {
-  const text = readText(path, 'bundle');
-  const found = parseBundle(path, text);
-  if (found.version !== BUNDLE_VERSION) {
-    throw new UserError(
-      `${path}: this is no bundle of version ${BUNDLE_VERSION} (version: ${JSON.stringify(found.version) ?? 'none'})`,
-      'name a file that `firedrill run` wrote, or replay it with the firedrill that wrote it',
+  const { value, located } = parseJson(readText(path, 'bundle'), path);
+  const wrong = (at: string, problem: string, remedy: string) => located.error([{ path: pathOf(at), problem, remedy }]);
+  const { checksum, ...content } = isRecord(value) ? value : {};
+  const alone = 'save the plan alone and use firedrill run --plan FILE';
+  if (content['version'] !== BUNDLE_VERSION) {
+    const problem = `this is no bundle of version ${BUNDLE_VERSION} (version: ${JSON.stringify(content['version']) ?? 'none'})`;
+    throw wrong('', problem, 'name a file that `firedrill run` wrote, or replay it with the firedrill that wrote it');
+  }
+  if (checksum !== checksumOf(content)) {
+    const problem =
+      'the checksum does not match: a value or the order of keys was changed after the bundle was written';
+    throw wrong('checksum', problem, `fetch the bundle again; to run a changed plan, ${alone}`);
+  }
+  const expected = bundleExpectedForm(content['expected']);
+  if (expected !== null) {
+    throw wrong(
+      `expected.${expected.path}`,
+      expected.problem,
+      `name a bundle that firedrill wrote; to run its plan, ${alone}`,
     );
   }
-  const { version, firedrill, node, plan, expected } = found as BundleContent;
-  const content: BundleContent = { version, firedrill, node, plan, expected };
-  if (bundleText(content) !== text) {
-    throw new UserError(
-      `${path}: the checksum does not match, so the bundle was changed after it was written`,
-      'fetch the bundle again; to run a changed plan, save the plan alone and use firedrill run --plan FILE',
-    );
-  }
-  const wrong = bundleExpectedForm(expected);
-  if (wrong !== null) {
-    throw new UserError(
-      `${path}: expected${wrong.path === '' ? '' : `.${wrong.path}`} ${wrong.problem}`,
-      'name a bundle that firedrill wrote; to run its plan, save the plan alone and use firedrill run --plan FILE',
-    );
-  }
-  const reading = readPlan(plan);
-  if (reading.kind === 'plan') return { ...content, plan: reading.plan };
-  throw new UserError(`${path}: plan.${reading.mistake.path}: ${reading.mistake.problem}`, reading.mistake.remedy);
+  return { ...(content as unknown as BundleContent), plan: planAt(content['plan'], located, ['plan'], unknownNames) };
 }

@@ -24,7 +24,7 @@ export function bundleOrNewest(given: string, reports: string, out: Pick<TextOut
 function writtenBundles(folder: string): { path: string; writtenMs: number }[] {
   try {
     return readdirSync(folder)
-      .filter((name) => name.endsWith('.json'))
+      .filter((name) => name.endsWith('.json') && !name.endsWith('.plan.json'))
       .map((name) => join(folder, name))
       .map((path) => ({ path, writtenMs: statSync(path).mtimeMs }));
   } catch {

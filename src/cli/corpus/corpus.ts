@@ -21,7 +21,7 @@ import { CampaignStore } from '../../store/campaign-store.ts';
 import { type BundleContent, readBundle } from '../bundles/bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
-import { checkPlanNames } from '../scenarios/known-names.ts';
+import { checkPlanNames } from '../scenarios/plan-files.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface CorpusOptions {
@@ -55,7 +55,6 @@ export async function corpus(options: CorpusOptions, out: CommandOutput, engine:
 
 async function add(options: CorpusOptions, out: CommandOutput, engine: Workers): Promise<number> {
   const bundle = readBundle(options.bundle!);
-  checkPlanNames(bundle.plan, `${options.bundle}: plan`);
   const [result] = await execute(options, engine)([bundle.plan]);
   const entry = entryOf(bundle, result!, options);
   if (options.database !== null) markKnown(options.database, entry);

@@ -1,18 +1,17 @@
 import type { AlertRule } from '../../alerts/rule.ts';
-import { loadRuleSet } from '../../alerts/rule-file.ts';
+import { loadRuleSet, type RuleFileText } from '../../alerts/rule-file.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import { durationText } from '../../report/duration.ts';
 import { propertyMeaning } from '../../report/findings.ts';
 import type { PageAlert, PageFault, PageLiteral, PageStep, ScenarioPage } from '../../report/scenario-page.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { clusterOf } from '../../scenarios/format/expand.ts';
-import { readAlertRules, readSections, SCENARIO_ROOT } from '../../scenarios/format/files.ts';
-import { loadScenarios } from '../../scenarios/format/load.ts';
+import { readSections, ruleFiles } from '../../scenarios/format/files.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from '../../scenarios/format/schema.ts';
 import { type Range, unitOfName, type Words } from '../../scenarios/format/units.ts';
 import { systemOf } from '../../systems/registry.ts';
 import { traceHostName } from '../recording/host-names.ts';
-import { knownNames } from '../scenarios/known-names.ts';
+import { readShelf, type Shelf, type Shelved } from '../scenarios/shelf.ts';
 
 /** The pages of `firedrill explain`. */
 export interface ScenarioPages {
@@ -20,19 +19,18 @@ export interface ScenarioPages {
   page(id: string): ScenarioPage | null;
 }
 
-/** The scenario files that come with firedrill. Throws an `InputError` with the mistakes of all files. */
-export function ownPages(): ScenarioPages {
-  const scenarios = loadScenarios(SCENARIO_ROOT, knownNames());
+/** The pages of a shelf's scenarios, by id or path. */
+export function ownPages({ scenarios }: Shelf = readShelf({}, () => {})): ScenarioPages {
   return {
-    ids: scenarios.map(({ id }) => id),
-    page: (id) => {
-      const scenario = scenarios.find((each) => each.id === id);
-      return scenario === undefined ? null : pageOf(scenario);
+    ids: scenarios.map(({ scenario }) => scenario.id),
+    page: (name) => {
+      const shelved = scenarios.find(({ scenario, own }) => scenario.id === name || own?.file === name);
+      return shelved === undefined ? null : pageOf(shelved);
     },
   };
 }
 
-function pageOf(scenario: Scenario): ScenarioPage {
+function pageOf({ scenario, own }: Shelved): ScenarioPage {
   const safe = scenario.variants.safe ?? {};
   const { system, id, title, severity, why } = scenario;
   const signals = safe.signals ?? scenario.signals;
@@ -47,7 +45,7 @@ function pageOf(scenario: Scenario): ScenarioPage {
     why,
     source: readSections(system).get(id) ?? null,
     breaks: (safe.inject ?? scenario.inject).map((fault) => breaking(scenario, fault)),
-    alerts: alertsOf(system, must),
+    alerts: alertsOf(ruleFiles(system, own?.rules), must),
     mayFire: may,
     silentCount: Math.max(0, (signals?.rules.length ?? 0) - must.length - may.length),
     starts: startText(safe.operator ?? scenario.operator),
@@ -129,9 +127,12 @@ function spanText({ min, max }: Range): string {
   return min === max ? durationText(min) : `${durationText(min)} to ${durationText(max)}`;
 }
 
-function alertsOf(system: string, must: readonly { readonly id: string; readonly within: number }[]): PageAlert[] {
+function alertsOf(
+  files: readonly RuleFileText[],
+  must: readonly { readonly id: string; readonly within: number }[],
+): PageAlert[] {
   if (must.length === 0) return [];
-  const groups = loadRuleSet(readAlertRules(system), new Set(must.map(({ id }) => id))).groups;
+  const groups = loadRuleSet(files, new Set(must.map(({ id }) => id))).groups;
   const rules = new Map(groups.flatMap((group) => group.rules.map((rule): [string, AlertRule] => [rule.id, rule])));
   return must.map(({ id, within }) => {
     const rule = rules.get(id);

@@ -4,7 +4,8 @@ import type { PoolRun } from '../../campaign/pool.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import type { RunRow } from '../../store/rows.ts';
-import { bundleOf, bundlePath, planPath, type Versions, writeBundle, writePlan } from '../bundles/bundle.ts';
+import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../bundles/bundle.ts';
+import type { Versions } from '../bundles/versions.ts';
 
 /**
  * A bundle for the first failure of each signature, written as soon as one is seen, so that an interrupted campaign has

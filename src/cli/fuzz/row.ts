@@ -1,7 +1,7 @@
 import type { Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readJobs, readSeeds, readTimeUs } from '../argument-values.ts';
-import { flag, isSet, JSON_FLAG, list, type Row, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { FuzzOptions } from './fuzz.ts';
 
 /** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
@@ -17,7 +17,9 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
   usage: 'fuzz',
   summary: 'run a campaign of many plans and store what they show',
   positionals: [],
+  scenarios: { namedBy: 'scenario', only: false },
   options: [
+    SCENARIOS_OPTION,
     value('system', 'only scenarios of this system'),
     value('scenario', 'a scenario to run over the seeds, may be given several times (default: swarm, the drawn plans)'),
     value('variant', 'only this variant of the scenarios', ['safe', 'literal']),

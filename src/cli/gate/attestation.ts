@@ -4,7 +4,7 @@ import type { GateReason } from '../../campaign/gate/rules.ts';
 import { readText } from '../../input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportTotals } from '../../report/model.ts';
-import type { Versions } from '../bundles/bundle.ts';
+import type { Versions } from '../bundles/versions.ts';
 
 /** Version of the attestation's form. */
 export const ATTESTATION_VERSION = 1;

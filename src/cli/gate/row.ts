@@ -1,6 +1,6 @@
 import { UserError } from '../../plan/user-error.ts';
 import { readJobs } from '../argument-values.ts';
-import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { GateOptions } from './gate.ts';
 
 export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }> = {
@@ -9,6 +9,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
   summary: 'one verdict against a written policy, with an attestation for a deploy to cite',
   positionals: [],
   options: [
+    SCENARIOS_OPTION,
     value('policy', 'the policy, YAML (docs/gates.md)'),
     value('accepted', 'attestation of the last accepted run, to compare with'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),

@@ -10,7 +10,9 @@ export interface ListOptions {
 
 /** Prints the scenarios. Drawn plans are none; the text says how to run them. */
 export async function list({ json }: ListOptions, out: CommandOutput, engine: Pick<Engine, 'source'>): Promise<number> {
-  const entries = (await engine.source()).list().filter(({ variants }) => !variants.includes('swarm'));
+  const entries = (await engine.source())
+    .list()
+    .filter(({ variants, aside }) => !variants.includes('swarm') && aside !== true);
   if (json) {
     const rows = entries.map(({ id, system, title, severity, variants, covers, mttrUs, mustReach }) => ({
       id,

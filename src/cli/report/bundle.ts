@@ -6,7 +6,6 @@ import { changedSince, isOtherBuild } from '../bundles/built-by.ts';
 import { type BundleContent, readBundle } from '../bundles/bundle.ts';
 import { differences, fingerprint } from '../bundles/divergence.ts';
 import { type TracedRun, traceRun } from '../recording/trace-of-run.ts';
-import { checkPlanNames } from '../scenarios/known-names.ts';
 import { shellWord } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
@@ -19,7 +18,6 @@ export async function tracedBundle(
   { engine }: ReportContext,
 ): Promise<{ readonly bundle: BundleContent; readonly traced: TracedRun }> {
   const bundle = readBundle(path);
-  checkPlanNames(bundle.plan, `${path}: plan`);
   return { bundle, traced: await traceRun(bundle.plan, await engine.runPlan()) };
 }
 

@@ -1,6 +1,6 @@
 import { UserError } from '../../plan/user-error.ts';
 import { readInteger } from '../argument-values.ts';
-import { flag, isSet, type Row, text, value } from '../row.ts';
+import { flag, isSet, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { ReportFormat, ReportOptions } from './options.ts';
 
 /** Formats of a report; those that draw a single run need a bundle. */
@@ -22,6 +22,7 @@ export const REPORT: Row<{ readonly name: 'report'; readonly options: ReportOpti
     ['what', 'JSON of firedrill run, a bundle (default: the newest), a report kept as JSON, or a campaign database'],
   ],
   options: [
+    SCENARIOS_OPTION,
     value('format', 'how it is written (default: html)', REPORT_FORMATS),
     value(
       'out',

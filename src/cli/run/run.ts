@@ -7,11 +7,10 @@ import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { painter } from '../../report/paint.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { runTable } from '../../report/run-table.ts';
-import { bundleOf, bundlePath, readPlanFile, writeBundle } from '../bundles/bundle.ts';
+import { bundleOf, bundlePath, writeBundle } from '../bundles/bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
-import { checkPlanNames } from '../scenarios/known-names.ts';
-import { isScenarioPath, scenarioPathPlans } from '../scenarios/scenario-path.ts';
+import { holdsPlan, readPlanFile, scenarioPathPlans } from '../scenarios/plan-files.ts';
 import {
   checkSelection,
   expectationOf,
@@ -82,11 +81,10 @@ async function jobsOf(options: RunCommandOptions, out: CommandOutput, engine: En
   if (options.planFile !== null) {
     refuseOwnInput(options.planFile, options.history ?? null, '--history');
     const read = readPlanFile(options.planFile);
-    checkPlanNames(read, options.planFile);
     const plan = planWithout(read, options.without);
     return [{ plan, expectation: expectationOf(options.without, false) }];
   }
-  if (options.scenarios.some(isScenarioPath)) {
+  if (options.scenarios.some(holdsPlan)) {
     const plans = scenarioPathPlans(options);
     return plans.map((plan) => ({
       plan: planWithout(plan, options.without),
@@ -135,7 +133,7 @@ function keepBundles(
 ): { judged: JudgedRun[]; problem: string | null } {
   let problem: string | null = null;
   const judged = runs.map(({ result, wallMs }, index): JudgedRun => {
-    const { expectation } = jobs[index]!;
+    const { expectation, file } = jobs[index]!;
     const expected = isExpected(result, expectation);
     const observed = expectation.kind === 'observed' ? { observed: true } : {};
     let bundle: string | null = null;
@@ -150,18 +148,23 @@ function keepBundles(
         problem = error.message;
       }
     }
-    return { result, expected, ...observed, wallMs, bundle, again: againText(result.plan, bundle, options) };
+    return { result, expected, ...observed, wallMs, bundle, again: againText(result.plan, file, bundle, options) };
   });
   return { judged, problem };
 }
 
-function againText(plan: Job['plan'], bundle: string | null, { planFile, without }: RunCommandOptions): string {
+function againText(
+  plan: Job['plan'],
+  file: string | undefined,
+  bundle: string | null,
+  { planFile, without }: RunCommandOptions,
+): string {
   if (bundle !== null) return `npx firedrill replay ${shellWord(bundle)}`;
   const taken = without === null ? '' : ` --without ${without}`;
   if (planFile !== null) return `npx firedrill run --plan ${shellWord(planFile)}${taken}`;
   const variant = plan.variant === 'swarm' ? '' : ` --variant ${plan.variant}`;
   const profile = plan.profile === 'intended' ? '' : ` --profile ${plan.profile}`;
-  return `npx firedrill run ${plan.scenario}${variant}${profile} --seed ${plan.seed}${taken}`;
+  return `npx firedrill run ${shellWord(file ?? plan.scenario)}${variant}${profile} --seed ${plan.seed}${taken}`;
 }
 
 function report(

@@ -1,16 +1,15 @@
-import { swarmPlan } from '../../cluster/kimberlite/drawn/swarm.ts';
-import type { Variant } from '../../plan/plan.ts';
+import type { RunPlan, Variant } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { toPlan } from '../../scenarios/format/expand.ts';
-import { SCENARIO_ROOT } from '../../scenarios/format/files.ts';
-import { loadScenarios } from '../../scenarios/format/load.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
-import { knownNames } from './known-names.ts';
+import { FIRST_SYSTEM } from '../../systems/registry.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
+import { readShelf, type Shelf, type Shelved } from './shelf.ts';
 
 /** Drawn plans, which run under this name. They have no file. */
 const SWARM: ScenarioEntry = {
   id: 'swarm',
-  system: 'kimberlite',
+  system: FIRST_SYSTEM.id,
   title: 'a plan drawn from the seed: any faults within the budget',
   severity: '',
   variants: ['swarm'],
@@ -20,18 +19,31 @@ const SWARM: ScenarioEntry = {
   healsAlone: true,
 };
 
-/** The scenario files that come with firedrill, sorted by id. Throws an `InputError` with the mistakes of all files. */
-export function ownScenarios(): ScenarioSource {
-  const scenarios = loadScenarios(SCENARIO_ROOT, knownNames());
+/** The scenarios of a shelf, and drawn plans. `aside`: ours run only when they are named. */
+export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => {}), aside = false): ScenarioSource {
+  const entries = scenarios.map(({ scenario, own }) => ({
+    ...entryOf(scenario),
+    ...(own === undefined ? { aside } : { file: own.file }),
+  }));
   return {
-    list: () => [...scenarios.map(entryOf), SWARM],
+    broken,
+    list: () => [...entries, SWARM],
     plan: (id, variant, seed) => {
-      if (variant === 'swarm') return swarmPlan(seed);
-      const scenario = scenarios.find((each) => each.id === id);
-      if (scenario === undefined) throw new Error(`no scenario ${id} with a variant ${variant}`);
-      return toPlan(scenario, variant, seed);
+      if (variant === 'swarm') return FIRST_SYSTEM.draw(seed);
+      const shelved = scenarios.find(({ scenario }) => scenario.id === id);
+      if (shelved?.scenario.variants[variant] !== undefined) return planOfShelved(shelved, variant, seed);
+      throw new UserError(
+        `there is no scenario ${id} with a variant ${variant}`,
+        'name the folder of its file with --scenarios',
+      );
     },
   };
+}
+
+function planOfShelved({ scenario, own }: Shelved, variant: Variant, seed: number): RunPlan {
+  const plan = toPlan(scenario, variant, seed);
+  if (own === undefined || own.rules.length === 0 || plan.alerts === null) return plan;
+  return { ...plan, alerts: { ...plan.alerts, files: own.rules } };
 }
 
 function entryOf(scenario: Scenario): ScenarioEntry {

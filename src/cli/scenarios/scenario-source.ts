@@ -3,6 +3,10 @@ import type { RunPlan, Variant } from '../../plan/plan.ts';
 /** What `list` shows of a scenario, and what `run` has to know before it makes a plan. */
 export interface ScenarioEntry {
   readonly id: string;
+  /** Path of one of the user's own; it names the scenario as well as the id does. */
+  readonly file?: string;
+  /** Runs only when it is named: one of ours, where the user has given a folder of their own. */
+  readonly aside?: boolean;
   readonly system: string;
   readonly title: string;
   readonly severity: string;
@@ -16,8 +20,20 @@ export interface ScenarioEntry {
   readonly healsAlone: boolean;
 }
 
+/** What a command line says about where scenarios are. */
+export interface ScenarioPlaces {
+  /** `--scenarios`. */
+  readonly folder?: string | undefined;
+  /** Ids and paths. */
+  readonly named?: readonly string[];
+  /** The command needs no other than those. */
+  readonly only?: boolean;
+}
+
 /** The scenarios that the commands can name. */
 export interface ScenarioSource {
+  /** Scenario files that were told to be broken, and are left out. */
+  readonly broken?: readonly string[];
   /** In a fixed order. */
   list(): readonly ScenarioEntry[];
   /** Expands one scenario; throws a user's error when its file is bad. */

@@ -26,6 +26,13 @@ export interface Selection {
 export interface Job {
   readonly plan: RunPlan;
   readonly expectation: Expectation;
+  /** Of one of the user's own scenarios. */
+  readonly file?: string | undefined;
+}
+
+/** Whether a scenario was named by the path of its file. */
+export function isScenarioPath(name: string): boolean {
+  return /\.ya?ml$/i.test(name);
 }
 
 /**
@@ -52,8 +59,8 @@ export function selectJobs(selection: Selection, seeds: Seeds & { kind: 'range' 
         const expectation = expectationOf(selection.without, entry.healsAlone);
         for (const profile of selection.profiles ?? [plan.profile]) {
           // A declaration is about the profile that the scenario names.
-          if (profile === plan.profile) jobs.push({ plan, expectation });
-          else jobs.push({ plan: { ...plan, profile }, expectation: { kind: 'observed' } });
+          if (profile === plan.profile) jobs.push({ plan, expectation, file: entry.file });
+          else jobs.push({ plan: { ...plan, profile }, expectation: { kind: 'observed' }, file: entry.file });
         }
       }
     }
@@ -63,9 +70,19 @@ export function selectJobs(selection: Selection, seeds: Seeds & { kind: 'range' 
 
 /** Throws a `UserError` for names that there are not, and where nothing would run. */
 export function checkSelection(selection: Selection, source: ScenarioSource): void {
+  if (selection.scenarios.length === 0) refuseBroken(source);
   const entries = selectEntries(selection, source.list());
   if (entries.some((entry) => variantsOf(entry, selection).length > 0)) return;
   throw new UserError('no run is left by these options', 'leave out --variant or --system; see firedrill list');
+}
+
+/** For whoever asks for all scenarios: without some of them the answer must not be green. */
+export function refuseBroken({ broken = [] }: ScenarioSource): void {
+  if (broken.length === 0) return;
+  throw new UserError(
+    `all scenarios are asked for, and ${broken.join(', ')} cannot be read`,
+    'mend or remove it, or name those that are to run',
+  );
 }
 
 /** What `--without` has to show; `declared` without it. */
@@ -91,18 +108,21 @@ export function selectEntries(
   }
   const ids = entries.map(({ id }) => id);
   for (const id of scenarios) {
-    if (!ids.includes(id)) throw new UserError(`there is no scenario ${id}`, scenarioRemedy(id, ids));
+    if (!ids.includes(id) && !entries.some(({ file }) => file === id))
+      throw new UserError(`there is no scenario ${id}`, scenarioRemedy(id, ids));
   }
   // Drawn plans belong to campaigns: they run only when they are asked for by name.
   const named = (entry: ScenarioEntry): boolean =>
-    scenarios.length === 0 ? !entry.variants.includes('swarm') : scenarios.includes(entry.id);
+    scenarios.length === 0
+      ? !entry.variants.includes('swarm') && entry.aside !== true
+      : scenarios.some((name) => name === entry.id || name === entry.file);
   return entries.filter((entry) => named(entry) && (system === null || entry.system === system));
 }
 
 function scenarioRemedy(id: string, ids: readonly string[]): string {
   const meant = nearest(id, ids);
   return meant === undefined
-    ? '`firedrill list` shows all scenarios'
+    ? '`firedrill list` shows all scenarios; name your own by its path, or its folder with --scenarios'
     : `did you mean ${meant}? firedrill list shows all`;
 }
 

@@ -22,7 +22,6 @@ import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { traceHostName } from '../recording/host-names.ts';
-import { checkPlanNames } from '../scenarios/known-names.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { shellWord } from '../terminal/shell-word.ts';
@@ -51,7 +50,6 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
   const options = { ...given, bundle: bundleOrNewest(given.bundle, given.reports, out) };
   const bundle = readBundle(options.bundle);
   checkPlaces(options);
-  checkPlanNames(bundle.plan, `${options.bundle}: plan`);
   if (bundle.expected.verdict !== 'failed') {
     throw new UserError(
       `${options.bundle}: its run ${bundle.expected.verdict === 'passed' ? 'passed' : 'was inconclusive'}, so there is nothing to shrink`,

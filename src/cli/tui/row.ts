@@ -1,6 +1,6 @@
 import type { Variant } from '../../plan/plan.ts';
 import { readSeeds } from '../argument-values.ts';
-import { flag, isSet, type Row, text, value } from '../row.ts';
+import { flag, isSet, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { TuiOptions } from './tui.ts';
 
 export const TUI: Row<{ readonly name: 'tui'; readonly options: TuiOptions }> = {
@@ -8,7 +8,9 @@ export const TUI: Row<{ readonly name: 'tui'; readonly options: TuiOptions }> = 
   usage: 'tui [what]',
   summary: 'step through a run on the terminal, forwards and backwards',
   positionals: [['what', 'a bundle (default: the newest), a plan file, or a scenario as firedrill list shows it']],
+  scenarios: { namedBy: 'what', only: true },
   options: [
+    SCENARIOS_OPTION,
     value('variant', 'of a scenario: which of its variants (default: the literal one if there is one)', [
       'safe',
       'literal',

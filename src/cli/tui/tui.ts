@@ -1,16 +1,16 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { kindOfText } from '../../input/file-kind.ts';
 import { readText } from '../../input/text.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Recording } from '../../tui/recording/recording.ts';
 import type { Session } from '../../tui/view.ts';
-import { readBundle, readPlanFile } from '../bundles/bundle.ts';
+import { readBundle } from '../bundles/bundle.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
-import { checkPlanNames } from '../scenarios/known-names.ts';
-import { isScenarioPath, scenarioPathPlans } from '../scenarios/scenario-path.ts';
-import { DEFAULT_SEED, type Seeds, selectEntries } from '../scenarios/select.ts';
+import { holdsPlan, readPlanFile, scenarioPathPlans } from '../scenarios/plan-files.ts';
+import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../scenarios/select.ts';
 import { type CommandOutput, canDraw, wantsColour } from '../terminal/output.ts';
 
 export interface TuiOptions {
@@ -118,11 +118,11 @@ async function otherRun(
 
 async function wantedOf(options: TuiOptions, engine: Engine): Promise<Wanted> {
   const { what, variant, seed } = options;
-  if (isScenarioPath(what)) {
+  if (holdsPlan(what)) {
     const [plan] = scenarioPathPlans({ scenarios: [what], seeds: seed, variant, system: null, without: null });
     if (plan !== undefined) return { plan, expectedHash: null };
   }
-  if (what.endsWith('.json') || what.includes('/')) {
+  if (what.endsWith('.json') || (what.includes('/') && !isScenarioPath(what))) {
     if (variant !== null || seed.kind !== 'unset') {
       throw new UserError('a file says by itself what runs', 'leave out --variant and --seed');
     }
@@ -137,21 +137,19 @@ async function wantedOf(options: TuiOptions, engine: Engine): Promise<Wanted> {
     throw new UserError(`${what} has no variant ${variant ?? ''}`, `it has ${entry.variants.join(' and ')}`);
   }
   const number = seed.kind === 'range' ? seed.from : DEFAULT_SEED;
-  const plan = source.plan(what, chosen, number);
+  const plan = source.plan(entry.id, chosen, number);
   const declared = plan.expectedFailure;
   if (seed.kind === 'range' || declared?.seeds !== 'some') return { plan, expectedHash: null };
-  return { plan: source.plan(what, chosen, declared.pinned), expectedHash: null };
+  return { plan: source.plan(entry.id, chosen, declared.pinned), expectedHash: null };
 }
 
 /** A bundle, or a plan alone: a bundle has an `expected`. */
 function fileWanted(path: string): Wanted {
   const text = readText(path, 'bundle or plan');
-  if (/^\s*\{[^{]*"firedrill"\s*:/.test(text)) {
+  if (kindOfText(text) === 'bundle') {
     const { plan, expected } = readBundle(path);
-    checkPlanNames(plan, `${path}: plan`);
     return { plan, expectedHash: expected.hash };
   }
   const plan = readPlanFile(path);
-  checkPlanNames(plan, path);
   return { plan, expectedHash: null };
 }

@@ -8,6 +8,7 @@ import { COMMAND_GUARDS } from './guards.ts';
 import { STANDBY_ID_MIN, serverCount } from './hosts.ts';
 import { MEANINGS } from './meanings.ts';
 import { GUARDS, MUTANTS, rulesOf } from './mutants/table.ts';
+import { hostAliases, planLimits } from './plan-limits.ts';
 import { SHRINKING } from './shrinking.ts';
 import { history } from './subject/history.ts';
 import { checksOf } from './subject/properties.ts';
@@ -20,6 +21,8 @@ export const KIMBERLITE: System = {
   subject: (profiles) =>
     `firedrill's model of Kimberlite, ${profiles}, anchored at 221c1b3; not the shipped binary (docs/fidelity.md)`,
   hosts: hostsOf,
+  aliases: hostAliases,
+  limits: planLimits,
   draw: (seed) => swarmPlan(seed),
   generators: GENERATORS,
   guards: [...GUARDS.keys(), ...COMMAND_GUARDS.map(({ name }) => name)],

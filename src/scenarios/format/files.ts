@@ -1,17 +1,28 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
+import type { RuleFileText } from '../../alerts/rule-file.ts';
+import { readText } from '../../input/text.ts';
 
 /** Folder of the scenario files, beside `src/` and `dist/`. */
 export const SCENARIO_ROOT = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
 
+export function isRuleFileName(name: string): boolean {
+  return /^alerts.*\.ya?ml$/.test(name);
+}
+
 /** The Prometheus rule files of a system, with their texts. */
-export function readAlertRules(system: string): { file: string; text: string }[] {
+export function readAlertRules(system: string): RuleFileText[] {
   const folder = `${SCENARIO_ROOT}${system}/`;
-  return readdirSync(folder)
-    .filter((name) => /^alerts.*\.ya?ml$/.test(name))
+  return (existsSync(folder) ? readdirSync(folder) : [])
+    .filter(isRuleFileName)
     .sort((left, right) => (left < right ? -1 : 1))
-    .map((name) => ({ file: `scenarios/${system}/${name}`, text: readFileSync(folder + name, 'utf8') }));
+    .map((name) => ({ file: `scenarios/${system}/${name}`, text: readText(folder + name, 'rule') }));
+}
+
+/** The user's own rule files, and those of the system for every alert that they do not have. */
+export function ruleFiles(system: string, own: readonly RuleFileText[] = []): RuleFileText[] {
+  return [...own.map((each) => ({ ...each, overrides: true })), ...readAlertRules(system)];
 }
 
 /** Where the procedure of a catalogue id stands in the operations documents, and what it is worth to the letter. */

@@ -1,22 +1,20 @@
+import type { RefusedRule } from '../../alerts/rule.ts';
+import type { Mistake, Path } from '../../input/diagnostics.ts';
 import { suggestion } from '../../input/issues.ts';
+import { nearest } from '../../plan/nearest.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 
 /** Names that stand elsewhere. What is left out is not checked. */
 export interface Known {
   readonly systems: readonly string[];
   readonly faults: readonly string[];
-  readonly alerts?: readonly string[];
+  readonly alerts?: (system: string) => readonly string[];
+  readonly refused?: (system: string) => readonly RefusedRule[];
+  /** What shows only in its plans. */
+  readonly expanded?: (scenario: Scenario) => readonly Mistake[];
   readonly properties?: readonly string[];
   readonly guards?: readonly string[];
 }
-
-export interface Mistake {
-  readonly path: readonly PropertyKey[];
-  readonly problem: string;
-  readonly remedy: string;
-}
-
-type Path = readonly PropertyKey[];
 
 /** What the scenario and each of its variants may say. */
 type Part = Pick<ScenarioVariant, 'inject' | 'diagnose' | 'resolve' | 'signals' | 'properties' | 'gates'>;
@@ -39,7 +37,7 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
   if (safe !== undefined) parts.push([['variants', 'safe'], safe]);
   if (literal !== undefined) parts.push([['variants', 'literal'], literal]);
   for (const [base, part] of parts) {
-    judgeFaults(base, part.inject ?? [], scenario, known, say);
+    judgeFaults(base, part.inject ?? [], known, say);
     judgeSteps(base, [...(part.diagnose ?? []).map(at('diagnose')), ...(part.resolve ?? []).map(at('resolve'))], say);
     for (const [index, name] of (part.properties ?? []).entries()) {
       among([...base, 'properties', index], 'property', name, known.properties);
@@ -50,7 +48,8 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
         among([...base, 'gates', index, 'after_step'], 'step', after_step, stepIds(scenario));
     }
     for (const [index, name] of (part.signals?.rules ?? []).entries()) {
-      among([...base, 'signals', 'rules', index], 'alert', name, known.alerts);
+      if (known.systems.includes(scenario.system))
+        judgeRule([...base, 'signals', 'rules', index], name, scenario.system, known, say);
     }
   }
   for (const [kind, variant] of [
@@ -68,7 +67,7 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
     }
   }
   if (literal !== undefined) judgeLiteral(scenario, say);
-  return unique(found);
+  return found;
 }
 
 type Say = (path: Path, problem: string, remedy: string) => void;
@@ -77,7 +76,7 @@ const at =
   (list: 'diagnose' | 'resolve') =>
   (step: ScenarioStep, index: number): [Path, ScenarioStep] => [[list, index], step];
 
-function judgeFaults(base: Path, faults: readonly ScenarioFault[], scenario: Scenario, known: Known, say: Say): void {
+function judgeFaults(base: Path, faults: readonly ScenarioFault[], known: Known, say: Say): void {
   const labels = new Set<string>();
   for (const [index, fault] of faults.entries()) {
     const path = [...base, 'inject', index];
@@ -90,15 +89,25 @@ function judgeFaults(base: Path, faults: readonly ScenarioFault[], scenario: Sce
     if ((fault.at === undefined) === (fault.on === undefined)) {
       say(path, 'needs exactly one of at and on', 'write at: 5s, or on: {mark: ...} to strike by state');
     }
-    const hostMax = scenario.cluster.replicas + 64;
-    const far = fault.target.kind === 'hosts' ? fault.target.hosts.find((host) => host >= hostMax) : undefined;
-    if (far !== undefined) say([...path, 'target'], `host ${far} does not exist`, 'replicas come first, then clients');
-    for (const key of ['on', 'until'] as const) {
-      const step = /^operator:(.*)$/.exec(fault[key]?.mark ?? '')?.[1];
-      if (step !== undefined && !stepIds(scenario).includes(step)) {
-        say([...path, key, 'mark'], `step ${step} does not exist`, suggestion(step, stepIds(scenario)));
-      }
-    }
+  }
+}
+
+function judgeRule(path: Path, id: string, system: string, known: Known, say: Say): void {
+  const ids = known.alerts?.(system);
+  const refused = known.refused?.(system).find((rule) => rule.id === id);
+  if (refused !== undefined) {
+    say(
+      path,
+      `alert ${id} (${refused.file}:${refused.line}) cannot be evaluated: ${refused.reason}`,
+      'rewrite the rule, or leave it out',
+    );
+  } else if (ids?.includes(id) === false) {
+    const near = nearest(id, ids);
+    say(
+      path,
+      `alert ${id} is not known`,
+      near === undefined ? 'put a rule file that has it beside the scenario' : `did you mean ${near}?`,
+    );
   }
 }
 
@@ -153,14 +162,4 @@ function judgeLiteral(scenario: Scenario, say: Say): void {
     say([...path, 'pinned'], 'has no meaning when every seed fails', 'leave it out');
   if (seeds === 'some' && pinned === undefined) say(path, 'needs a pinned seed', 'add pinned: N, a seed that fails');
   if (seeds === 'some' && reason === undefined) say(path, 'needs a reason', 'say why timing forbids seeds: every');
-}
-
-function unique(mistakes: readonly Mistake[]): Mistake[] {
-  const seen = new Set<string>();
-  return mistakes.filter(({ path, problem }) => {
-    const key = `${path.map(String).join('/')} ${problem}`;
-    if (seen.has(key)) return false;
-    seen.add(key);
-    return true;
-  });
 }

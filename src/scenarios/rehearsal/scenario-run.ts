@@ -4,6 +4,7 @@ import type { Engine } from '../../engine/engine.ts';
 import { converge, heal } from '../../engine/liveness.ts';
 import type { Lack } from '../../engine/property.ts';
 import type { OperatorPlan, OperatorStep } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
 import type { Watcher } from '../watcher.ts';
 import type { Monitor } from './monitor.ts';
@@ -93,7 +94,7 @@ function awaitRecovery({ engine, operations }: Stage, zeroUs: Us): Us {
 function awaitAlerts({ engine, monitor, paging }: Stage, zeroUs: Us): void {
   const { plan, world, nemesis } = engine;
   for (const failure of monitor.engine.failures()) {
-    throw new Error(`rule ${failure.id} cannot be evaluated: ${failure.message}`);
+    throw new UserError(`rule ${failure.id} cannot be evaluated: ${failure.message}`, 'mend its expression');
   }
   for (const { id, withinUs } of plan.alerts?.mustFire ?? []) {
     const limitUs = nemesis.firstFiredUs + withinUs;

@@ -8,7 +8,7 @@ import { Operator } from '../../operator/operator.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { systemOf } from '../../systems/registry.ts';
-import { readAlertRules } from '../format/files.ts';
+import { ruleFiles } from '../format/files.ts';
 import { type Watcher, watchedCommands } from '../watcher.ts';
 import { alertClears, alertFires, noFalseAlert } from './alert-properties.ts';
 import { Gates } from './gates.ts';
@@ -36,7 +36,7 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   }
   const hosts = systemOf(plan.system).hosts(plan);
   const monitorHost = hosts.findIndex(({ role }) => role === 'monitor');
-  const rules = loadRuleSet(readAlertRules(plan.system), new Set(plan.alerts?.rules));
+  const rules = loadRuleSet(ruleFiles(plan.system, plan.alerts?.files), new Set(plan.alerts?.rules));
   const monitor: Monitor = new Monitor(engine, monitorHost, rules);
   engine.repeat(SCRAPE_INTERVAL_US, () => {
     monitor.tick(operations.targets());

@@ -1,0 +1,120 @@
+/** What a well-formed plan names that there is not. A run would either ignore such a name or break on it. */
+import type { HostEntry, System } from '../../engine/system.ts';
+import { FAULT_KINDS } from '../../faults/kind-table.ts';
+import { faultKind, validateFault, validateParam } from '../../faults/kinds.ts';
+import { suggestion } from '../../input/issues.ts';
+import type { PlanMistake } from '../../plan/contradictions.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { SYSTEMS } from '../../systems/registry.ts';
+
+export function unknownName(path: string, what: string, name: string, names: readonly string[]): PlanMistake[] {
+  return names.includes(name)
+    ? []
+    : [{ path, problem: `${what} ${name} is not known`, remedy: suggestion(name, names) }];
+}
+
+/** All but marks and alerts, which depend on where the plan comes from. */
+export function nameMistakes(plan: RunPlan): PlanMistake[] {
+  const system = SYSTEMS.find(({ id }) => id === plan.system);
+  if (system === undefined)
+    return unknownName(
+      'system',
+      'system',
+      plan.system,
+      SYSTEMS.map(({ id }) => id),
+    );
+  const hosts = system.hosts(plan);
+  return [
+    ...(system.limits?.(plan) ?? []),
+    ...plan.faults.flatMap((fault, index) => faultMistakes(`faults[${index}]`, fault, hosts)),
+    ...(plan.perHost ?? []).flatMap(({ host }, index) => unknownHost(`perHost[${index}].host`, host, hosts)),
+    ...unknownHost('deployment.joining', plan.deployment?.joining ?? -1, hosts, SERVERS),
+    ...stepMistakes(plan, system),
+    ...plan.guardsOff.flatMap((guard, index) => unknownName(`guardsOff[${index}]`, 'guard', guard, system.guards)),
+    ...(plan.mutant === null
+      ? []
+      : unknownName(
+          'mutant',
+          'mutant',
+          plan.mutant,
+          system.mutants.map(({ id }) => id),
+        )),
+  ];
+}
+
+/** The marks that a plan waits for, each with its place. */
+export function marksOf({ faults, mustReach }: RunPlan): { readonly path: string; readonly mark: string }[] {
+  const awaited = faults.flatMap((fault, index) =>
+    (['trigger', 'endsOn'] as const).flatMap((key) => {
+      const on = fault[key];
+      return on?.kind === 'on' ? [{ path: `faults[${index}].${key}.mark`, mark: on.mark }] : [];
+    }),
+  );
+  return [...awaited, ...mustReach.map((mark, index) => ({ path: `mustReach[${index}]`, mark }))];
+}
+
+const SERVERS = ['replica', 'standby'] as const;
+const ROLES = { replicas: SERVERS, clients: ['client'], hosts: undefined } as const;
+
+/** -1 stands for any host, or none. */
+export function unknownHost(
+  path: string,
+  host: number,
+  hosts: readonly HostEntry[],
+  roles?: readonly string[],
+): PlanMistake[] {
+  const fit = hosts.flatMap(({ name, role }, id) =>
+    roles?.includes(role) === false ? [] : [{ id, text: `${id} (${name})` }],
+  );
+  if (host === -1 || fit.some(({ id }) => id === host)) return [];
+  const problem =
+    host >= hosts.length ? `there is no host ${host}` : `host ${host} (${hosts[host]?.name}) is no ${roles?.[0]}`;
+  return [{ path, problem, remedy: fit.length === 0 ? 'add one' : `give ${fit[0]!.text} to ${fit.at(-1)!.text}` }];
+}
+
+function faultMistakes(path: string, fault: FaultPlan, hosts: readonly HostEntry[]): PlanMistake[] {
+  const kind = faultKind(fault.kind);
+  if (kind === null)
+    return unknownName(
+      `${path}.kind`,
+      'fault',
+      fault.kind,
+      FAULT_KINDS.map((each) => each.kind),
+    );
+  const place = `fault ${fault.label}`;
+  /** The layer of faults says `place: problem; remedy`. */
+  const told = (at: string, sentence: string | null): PlanMistake[] => {
+    if (sentence === null) return [];
+    const [problem = '', ...remedy] = sentence.slice(place.length + 2).split('; ');
+    return [{ path: at, problem, remedy: remedy.join('; ') || 'correct the fault' }];
+  };
+  const ofParams = Object.entries(fault.params).flatMap(([name, value]) => {
+    const at = `${path}.params.${name}`;
+    const spec = kind.params.find((each) => each.name === name);
+    return spec === undefined
+      ? unknownName(
+          at,
+          'parameter',
+          name,
+          kind.params.map((each) => each.name),
+        )
+      : told(at, validateParam(place, spec, value));
+  });
+  const { target, trigger, endsOn } = fault;
+  return [
+    ...told(path, ofParams.length === 0 ? validateFault(fault) : null),
+    ...(trigger.kind === 'on' ? unknownHost(`${path}.trigger.host`, trigger.host, hosts) : []),
+    ...unknownHost(`${path}.endsOn.host`, endsOn?.host ?? -1, hosts),
+    ...(target.kind === 'hosts' ? target.hosts : []).flatMap((host) =>
+      unknownHost(`${path}.target`, host, hosts, ROLES[kind.targets]),
+    ),
+    ...ofParams,
+  ];
+}
+
+function stepMistakes(plan: RunPlan, system: System): PlanMistake[] {
+  const names = [...new Set([...system.hosts(plan).map(({ name }) => name), ...(system.aliases?.(plan) ?? [])])];
+  return (plan.operator?.steps ?? []).flatMap(({ on }, index) =>
+    unknownName(`operator.steps[${index}].on`, 'host', on, names),
+  );
+}
