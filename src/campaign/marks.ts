@@ -83,6 +83,7 @@ export const ENGINE_MARKS: readonly EngineMark[] = [
   drawn('view-started'),
   drawn('vote-regained'),
   drawn('disk-read'),
+  drawn('unasked-start-view-refused'),
   drawn('journal-no-space'),
   drawn('growth-asked'),
   drawn('shrinkage-asked'),

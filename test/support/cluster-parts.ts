@@ -166,7 +166,7 @@ export class Relay {
 function marksOfSources(): ReadonlySet<string> {
   const marks = new Set<string>();
   const folder = join(import.meta.dirname, '../../src/cluster/vsr');
-  for (const file of readdirSync(folder)) {
+  for (const file of readdirSync(folder).filter((name) => name.endsWith('.ts'))) {
     const text = readFileSync(join(folder, file), 'utf8');
     for (const found of text.matchAll(/reached\(\s*'([^']+)'/g)) marks.add(found[1] as string);
   }

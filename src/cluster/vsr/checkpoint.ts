@@ -1,36 +1,39 @@
 import type { DiskOp } from '../../sim/api.ts';
 import { hash128 } from '../storage/checksum.ts';
 import { type Header, type Prepare, sameSum, ZERO_SUM } from '../storage/prepare.ts';
-import { FILE, TIMER, TOKEN } from './config.ts';
+import { headBytes } from './checkpoint-head.ts';
+import { FILE, HEADER_BYTES, TIMER, TOKEN } from './config.ts';
 import type { CheckpointBlob, VsrMessage } from './message.ts';
 import { adoptMemberships } from './reconfiguration.ts';
 import { refuseUnreadableState } from './releases.ts';
 import type { Replica } from './replica.ts';
 
-/** Bytes of a checkpoint: the client table, then the state machine. */
-export function encodeState(r: Replica): Uint8Array {
+/** Bytes of a checkpoint: the header of its last entry, the client table, the state machine. */
+export function encodeState(r: Replica, last: Prepare): Uint8Array {
   const sessions = r.sessions.encode();
   const state = r.machine.snapshot();
-  const bytes = new Uint8Array(sessions.length + state.length);
-  bytes.set(sessions, 0);
-  bytes.set(state, sessions.length);
+  const bytes = new Uint8Array(HEADER_BYTES + sessions.length + state.length);
+  bytes.set(headBytes(last), 0);
+  bytes.set(sessions, HEADER_BYTES);
+  bytes.set(state, HEADER_BYTES + sessions.length);
   return bytes;
 }
 
 /** Loads a checkpoint's bytes into the client table and the state machine. */
 export function restoreState(r: Replica, blob: CheckpointBlob): void {
-  const used = r.sessions.decode(blob.bytes);
+  const used = HEADER_BYTES + r.sessions.decode(blob.bytes.subarray(HEADER_BYTES));
   r.machine.restore(blob.bytes.subarray(used));
   refuseUnreadableState(r);
 }
 
 /** Starts a checkpoint of the state right after `prepare` was applied: blob, sync, then one superblock update. */
-export function takeCheckpoint(r: Replica, prepare: Prepare, bytes: Uint8Array = encodeState(r)): void {
+export function takeCheckpoint(r: Replica, prepare: Prepare, bytes: Uint8Array = encodeState(r, prepare)): void {
   const sum = hash128(bytes, 0, bytes.length, ZERO_SUM);
   r.pendingCheckpoint = { op: prepare.op, opSum: prepare.sum, bytes, sum };
   r.pendingCause = 'own';
   r.pendingSynced = false;
-  writePending(r);
+  if (r.host.may('late-checkpoint', prepare.op)) r.host.setTimer(TIMER.checkpointRetry, 1_000, 50_000, prepare.op);
+  else writePending(r);
 }
 
 function writePending(r: Replica): void {

@@ -5,6 +5,8 @@ import type { Rules } from './rules.ts';
 export interface VsrConfig {
   readonly cluster: number;
   readonly replicaCount: number;
+  /** Hosts that may ever vote, standbys included: views go round them. Default: `replicaCount`. */
+  readonly seats?: number;
   /** Hosts that follow from the start without being members; absent in clusters without standbys. */
   readonly standbys?: readonly number[];
   /** The last so many of these hosts are no members as formatted: machines that may become replicas. Default 0. */

@@ -1,4 +1,5 @@
 import type { Header } from '../storage/prepare.ts';
+import { checkpointHead } from './checkpoint-head.ts';
 import type { LogSuffix } from './message.ts';
 import type { Replica } from './replica.ts';
 
@@ -29,10 +30,11 @@ export function describeLog(r: Replica): LogSuffix {
   return { first, headers, present, nack };
 }
 
-/** The log of a normal view, for those who join it. */
+/** The log of a normal view, for those who join it. Never without its head: they may have to name it in the next view. */
 export function logOfView(r: Replica): LogSuffix {
-  const first = r.checkpointOp + 1;
-  const headers: (Header | null)[] = [];
-  for (let op = first; op <= r.op; op++) headers.push(r.journal.header(op));
+  const head = r.op === r.checkpointOp ? checkpointHead(r.checkpointBlob) : null;
+  const first = head?.op ?? r.checkpointOp + 1;
+  const headers: (Header | null)[] = head === null ? [] : [head];
+  for (let op = r.checkpointOp + 1; op <= r.op; op++) headers.push(r.journal.header(op));
   return { first, headers, present: new Uint8Array(0), nack: new Uint8Array(0) };
 }

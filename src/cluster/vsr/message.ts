@@ -71,9 +71,11 @@ export interface VsrMessage extends Message {
   readonly checkpointOp: number;
   /** Op up to which a checkpoint is durable on a replication quorum, as far as the sender knows. */
   readonly checkpointQuorumOp: number;
-  /** Sender's incarnation, so that answers to an earlier life are told apart. */
+  /** Names the sender's process to those who watch; 0 from a client. No replica compares two of them. */
   readonly incarnation: number;
-  /** Recovery nonce or ping time, echoed. */
+  /** The sender's tenure: what it said before it lost its disk is told apart by it. */
+  readonly tenure: number;
+  /** Nonce of a question, or ping time, echoed. */
   readonly nonce: number;
   readonly client: number;
   readonly request: number;
@@ -82,8 +84,8 @@ export interface VsrMessage extends Message {
   readonly timeUs: number;
   readonly sum: Sum;
   readonly prepare: Prepare | null;
-  /** Newest incarnation known of each member, by host (votes and recovery answers). */
-  readonly incarnations: readonly number[] | null;
+  /** Newest tenure known of each member, by host (votes and recovery answers). */
+  readonly tenures: readonly number[] | null;
   readonly suffix: LogSuffix | null;
   readonly blob: CheckpointBlob | null;
   /** Request or reply content. */
@@ -120,6 +122,7 @@ export function draft(kind: VsrKind, epoch: number, view: number): Draft {
     checkpointOp: 0,
     checkpointQuorumOp: 0,
     incarnation: 0,
+    tenure: 0,
     nonce: 0,
     client: 0,
     request: 0,
@@ -127,7 +130,7 @@ export function draft(kind: VsrKind, epoch: number, view: number): Draft {
     timeUs: 0,
     sum: ZERO_SUM,
     prepare: null,
-    incarnations: null,
+    tenures: null,
     suffix: null,
     blob: null,
     body: null,
@@ -150,7 +153,7 @@ export function seal(message: Draft, id0: number, id1: number, release = 0): Vsr
   if (message.memberships !== null) size += MEMBERSHIPS_BYTES;
   message.sizeBytes = size;
   let digest = Math.imul(message.op ^ (message.view << 20), 0x9e3779b1) ^ Math.imul(message.commit, 0x85ebca6b);
-  digest = Math.imul(digest ^ message.logView ^ (message.incarnation << 16) ^ message.nonce, 0xc2b2ae35);
+  digest = Math.imul(digest ^ message.logView ^ (message.tenure << 12) ^ message.nonce, 0xc2b2ae35);
   digest ^= Math.imul(message.request ^ (message.client << 20) ^ message.operation, 0x27d4eb2f);
   digest ^= message.sum.a ^ message.timeUs ^ (message.checkpointOp << 8) ^ message.epoch;
   if (message.release !== 0) digest ^= Math.imul(message.release, 0x165667b1);

@@ -28,6 +28,7 @@ import {
   takeRepaired,
   updateCheckpointQuorum,
 } from './normal.ts';
+import { onLossPersisted, open } from './open.ts';
 import {
   onAbdicateTimer,
   onDoViewChange,
@@ -36,7 +37,7 @@ import {
   onViewChangeTimer,
 } from './proposals.ts';
 import { bidFarewell, hearMemberships, isKnown, onFarewell } from './reconfiguration.ts';
-import { onLossPersisted, onRecovery, onRecoveryResponse, onRecoveryTimer, open, regainVote } from './recovery.ts';
+import { onRecovery, onRecoveryResponse, onRecoveryTimer, regainVote } from './recovery.ts';
 import { hearRelease, refuseUnreadable } from './releases.ts';
 import { onGetPrepare, onRepairMissing, repairRound, startRepair } from './repair.ts';
 import { Replica, type ReplicaHooks } from './replica.ts';
@@ -48,8 +49,11 @@ import type { SuperblockState } from './superblock.ts';
 import { proposeRelease } from './upgrade.ts';
 import { askForView, beginViewIfReady, onGetView, onLogViewDurable, onStartView, sendVote } from './view-change.ts';
 
+/** What a replica says before it knows its tenure again: none of it promises anything. */
+const WITHOUT_TENURE: readonly VsrMessage['kind'][] = ['recovery', 'ping', 'pong'];
+
 /**
- * A replica as a process: one gate for every input (invariants, epoch, incarnation, view), then the function of the
+ * A replica as a process: one gate for every input (invariants, epoch, tenure, view), then the function of the
  * protocol that handles it.
  */
 export class VsrProcess implements Process {
@@ -95,6 +99,7 @@ export class VsrProcess implements Process {
       onRequest(r, message);
       return;
     }
+    if (message.epoch === r.epoch) hearMemberships(r, from, message);
     if (message.epoch !== r.epoch || !(isKnown(r, from) || isFromStandby(r, from, message.kind))) {
       this.host.reached('foreign-message-refused');
       if (message.epoch === r.epoch && message.kind !== 'farewell') bidFarewell(r, from);
@@ -104,12 +109,11 @@ export class VsrProcess implements Process {
       if (message.kind !== 'farewell') bidFarewell(r, from);
       return;
     }
-    hearMemberships(r, message);
-    if (message.incarnation < (r.peerIncarnations[from] as number)) {
+    if (message.tenure >= (r.peerTenures[from] as number)) r.peerTenures[from] = message.tenure;
+    else if (!WITHOUT_TENURE.includes(message.kind)) {
       this.host.reached('stale-incarnation-dropped');
       return;
     }
-    r.peerIncarnations[from] = message.incarnation;
     hearRelease(r, from, message);
     if (message.prepare !== null) refuseUnreadable(r, message.prepare);
     if (message.view > r.viewSeen) r.viewSeen = message.view;
@@ -146,7 +150,7 @@ export class VsrProcess implements Process {
         onStartView(r, from, message);
         return;
       case 'getView':
-        onGetView(r, from);
+        onGetView(r, from, message);
         return;
       case 'recovery':
         onRecovery(r, from, message);
@@ -287,7 +291,7 @@ export class VsrProcess implements Process {
     r.durableView = state.view;
     r.durableLogView = state.logView;
     for (const [index, member] of state.members.entries()) {
-      r.durableIncarnations[member] = state.peerIncarnations[index] ?? 0;
+      r.durableTenures[member] = state.peerTenures[index] ?? 0;
     }
     if (r.journalLost) {
       onLossPersisted(r);

@@ -20,21 +20,17 @@ const CAUGHT_UP_OPS = 8;
 export function setMemberships(r: Replica, former: Membership, latest: Membership): void {
   r.former = former;
   r.membership = latest;
+  // The entry that ends a change proves that all before it is committed: the old voters are never needed again.
+  if (former.phase === 'joint') r.commitMax = Math.max(r.commitMax, latest.op - 1);
   // Until a change is known to be through, those whom it removes lead and ask on, though their voices count no more.
   r.members = votersOf(former.phase === 'joint' && r.commitMax < latest.op ? former : latest);
-  r.seats = r.config.replicaCount;
-  for (const host of r.members) r.seats = Math.max(r.seats, host + 1);
+  // A newcomer says nothing that counts while its invitation may still be cut from the log.
+  if (latest.phase === 'catching-up' && r.commitMax < latest.op) r.members = [...latest.voters];
   // Until a change is known to be through, those whom it removes are told of it, too.
   const others = r.commitMax < latest.op ? [...votersOf(former), ...latest.standbys] : latest.standbys;
   r.peers = [...new Set([...r.members, ...others])].sort((left, right) => left - right);
   r.clock.quorum = Math.floor(latest.voters.length / 2) + 1;
   r.electorates = electoratesOf(latest, r.config.rules);
-}
-
-/** Whose quorums an op needs: what was prepared while a change was joint needs both, also after the entry that ends it. */
-export function electoratesAt(r: Replica, op: number): readonly Electorate[] {
-  if (op >= r.membership.op || r.former.phase !== 'joint') return r.electorates;
-  return electoratesOf(r.former, r.config.rules);
 }
 
 /** As the disk was formatted, or as force-leader wrote it: no entry of the log has changed it. */
@@ -137,12 +133,13 @@ export function reopenMemberships(r: Replica): void {
 }
 
 /**
- * A known peer tells of its log's membership: whoever takes part in a newer one is listened to. A peer whose log is of a
+ * A peer tells of its log's membership: whoever takes part in a newer one is listened to. That goes for a stranger, too,
+ * since all whom this replica knows may have been replaced while it was away. A peer whose log is of a
  * later view and shows none proves that the own one was cut.
  */
-export function hearMemberships(r: Replica, { memberships, logView }: VsrMessage): void {
+export function hearMemberships(r: Replica, from: number, { memberships, logView }: VsrMessage): void {
   const told = memberships === null ? r.former : memberships[1];
-  if (memberships === null && (r.former.op > 0 || r.membership.op === 0)) return;
+  if (memberships === null && (r.former.op > 0 || r.membership.op === 0 || !isKnown(r, from))) return;
   const known = r.heard ?? r.membership;
   if (!isNewer(logView, told, r.heard === null ? r.logView : r.heardView, known)) return;
   r.heard = told;
@@ -154,7 +151,10 @@ export function hearMemberships(r: Replica, { memberships, logView }: VsrMessage
  * where the entry that makes it a voter has not reached it: otherwise the new quorum might never come about.
  */
 export function isAsked(r: Replica): boolean {
-  return r.isMember(r.replica) || (r.heard !== null && votersOf(r.heard).includes(r.replica));
+  return (
+    r.isMember(r.replica) ||
+    (r.heard !== null && r.heard.phase !== 'catching-up' && votersOf(r.heard).includes(r.replica))
+  );
 }
 
 /** Whether `host` takes part in the membership in force, the one before it, or a newer one that a peer told of. */
@@ -177,6 +177,8 @@ export function onCommitted(r: Replica): void {
   r.settledOp = membership.op;
   setMemberships(r, r.former, membership);
   r.host.reached(`membership-${membership.phase}-settled`);
+  // After a restart nobody is to wait for views that those who have gone would lead.
+  if (r.former.phase === 'joint') r.persist();
   part(r);
 }
 
@@ -302,6 +304,9 @@ export function driveChange(r: Replica): void {
     append(r, { ...membership, phase: 'joint' });
     return;
   }
+  // What was prepared meanwhile needs both quorums (R16), so the change ends only when all of it is committed.
+  r.draining = r.commitMax < r.op;
+  if (r.draining) return;
   const { next } = membership;
   const standbys = membership.standbys.filter((host) => !next.includes(host));
   append(r, { ...membership, phase: 'stable', voters: next, next: [], standbys });

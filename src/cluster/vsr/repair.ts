@@ -22,6 +22,7 @@ export function startRepair(r: Replica): void {
  */
 export function repairRound(r: Replica): boolean {
   r.repairAttempt++;
+  const askedMax = r.host.may('slow-repair', r.repairAttempt) ? 1 : ROUND_MAX;
   let asked = 0;
   let missing = false;
   for (let op = r.checkpointOp + 1; op <= r.op; op++) {
@@ -42,11 +43,11 @@ export function repairRound(r: Replica): boolean {
       }
       continue;
     }
-    if (asked++ < ROUND_MAX) ask(r, op, header.sum);
+    if (asked++ < askedMax) ask(r, op, header.sum);
   }
   if (r.status === 'normal' && !r.isLeader() && r.primaryOp > r.op) {
     missing = true;
-    const last = Math.min(r.primaryOp, r.op + ROUND_MAX);
+    const last = Math.min(r.primaryOp, r.op + askedMax);
     for (let op = r.op + 1; op <= last; op++) if (!r.pending.has(op)) askPrimary(r, op);
   }
   if (r.commit < Math.min(r.commitMax, r.op) && r.journal.header(r.commit + 1) === null) missing = true;

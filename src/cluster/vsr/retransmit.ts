@@ -5,7 +5,8 @@ import type { Replica } from './replica.ts';
 
 /** Unacknowledged entries are sent again after a while. */
 export function armRetry(r: Replica): void {
-  r.host.setTimer(TIMER.prepareRetry, r.config.prepareRetryUs, r.config.prepareRetryUs, 0);
+  const delayUs = r.host.may('early-retry', r.op) ? r.config.prepareRetryUs >> 2 : r.config.prepareRetryUs;
+  r.host.setTimer(TIMER.prepareRetry, delayUs, delayUs, 0);
 }
 
 /** An entry as its view's primary sends it. */

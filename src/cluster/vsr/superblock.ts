@@ -24,9 +24,10 @@ export interface SuperblockState {
   readonly viewHeaders: readonly Header[];
   /** The journal was lost: no vote until the nonce protocol is through. */
   readonly mustRecover: boolean;
-  readonly incarnation: number;
-  /** Newest incarnation heard of each member, in the order of `members`: votes of older ones do not count. */
-  readonly peerIncarnations: readonly number[];
+  /** See `Replica.tenure`. */
+  readonly tenure: number;
+  /** Newest tenure heard of each member, in the order of `members`: votes of older ones do not count. */
+  readonly peerTenures: readonly number[];
   readonly isolated: boolean;
   /** Memberships that entries of the log have made; absent or null: `members` are the voters, as formatted. */
   readonly memberships?: Memberships | null;
@@ -84,7 +85,7 @@ function writeFixed(bytes: Uint8Array, state: SuperblockState, size: number, seq
     state.checkpointFile,
     state.checkpointBytes,
     flagsOf(state),
-    state.incarnation,
+    state.tenure,
     state.members.length,
   ];
   let at = CONTENT_FROM;
@@ -124,7 +125,7 @@ export function encodeSuperblock(
     at += 4;
   }
   for (let index = 0; index < state.members.length; index++) {
-    write32(bytes, at, state.peerIncarnations[index] ?? 0);
+    write32(bytes, at, state.peerTenures[index] ?? 0);
     at += 4;
   }
   for (const each of packed) {
@@ -172,10 +173,10 @@ function decodeCopy(bytes: Uint8Array | null): Copy | null {
   const memberCount = word(13);
   const sumsAt = CONTENT_FROM + 14 * 4;
   const members: number[] = [];
-  const peerIncarnations: number[] = [];
+  const peerTenures: number[] = [];
   for (let index = 0; index < memberCount; index++) {
     members.push(read32(bytes, sumsAt + 48 + index * 4));
-    peerIncarnations.push(read32(bytes, sumsAt + 48 + (memberCount + index) * 4));
+    peerTenures.push(read32(bytes, sumsAt + 48 + (memberCount + index) * 4));
   }
   const viewHeaders: Header[] = [];
   const { memberships, endAt } = decodeMemberships(bytes, sumsAt + 48 + memberCount * 8, word(11));
@@ -206,8 +207,8 @@ function decodeCopy(bytes: Uint8Array | null): Copy | null {
       checkpointBytes: word(10),
       viewHeaders,
       mustRecover: (word(11) & 1) !== 0,
-      incarnation: word(12),
-      peerIncarnations,
+      tenure: word(12),
+      peerTenures,
       isolated: (word(11) & 2) !== 0,
       ...(memberships === null ? {} : { memberships }),
       ...((word(11) & 8) === 0 ? {} : { retired: true }),

@@ -1,10 +1,12 @@
 import { type Header, OPERATION, type Sum, sameSum } from '../storage/prepare.ts';
 import { requestTransfer } from './checkpoint.ts';
+import { checkpointHead } from './checkpoint-head.ts';
 import { advanceCommit } from './commit.ts';
 import { TIMER } from './config.ts';
 import { type SelectionConfig, selectLog, type Vote } from './log-selection.ts';
 import { describeLog, logOfView } from './log-suffix.ts';
 import type { LogSuffix, VsrMessage } from './message.ts';
+import { freshNonce } from './nonce.ts';
 import { acknowledge, onDurableAdvance, sendHeartbeat, updateCheckpointQuorum } from './normal.ts';
 import { adoptMemberships, chooseMemberships, electoratesOfVotes, isKnown } from './reconfiguration.ts';
 import { startRepair } from './repair.ts';
@@ -15,6 +17,7 @@ export function leaveNormal(r: Replica): void {
   r.host.cancelTimer(TIMER.heartbeat);
   r.host.cancelTimer(TIMER.prepareRetry);
   r.host.cancelTimer(TIMER.abdicate);
+  r.draining = false;
   r.queue.length = 0;
   r.inPipeline.clear();
   r.pending.clear();
@@ -32,7 +35,7 @@ export function sendVote(r: Replica): void {
   // No entry above names the sum of a head that the checkpoint covers.
   if (r.op === r.checkpointOp) message.sum = r.checkpointOpSum;
   message.suffix = describeLog(r);
-  message.incarnations = r.knownIncarnations();
+  message.tenures = r.knownTenures();
   const sealed = r.sealed(message, r.view, r.logView);
   const leader = r.leaderOf(r.view);
   if (leader === r.replica) takeVote(r, r.replica, sealed);
@@ -41,7 +44,7 @@ export function sendVote(r: Replica): void {
 
 export function takeVote(r: Replica, from: number, message: VsrMessage): void {
   r.votes.set(from, message);
-  r.learnIncarnations(message.incarnations);
+  r.learnTenures(message.tenures);
   if (r.chosen) return;
   if (!r.votes.has(r.replica)) {
     sendVote(r);
@@ -195,7 +198,7 @@ function beginAsPrimary(r: Replica): void {
   r.lastQuorumHeardUs = r.host.monotonicUs();
   r.peerHeardUs.fill(r.host.monotonicUs());
   updateCheckpointQuorum(r);
-  r.lastTimestampUs = 0;
+  r.lastTimestampUs = checkpointHead(r.checkpointBlob)?.timestampUs ?? 0;
   for (let op = r.checkpointOp + 1; op <= r.op; op++) {
     const entry = r.journal.entry(op);
     if (entry === null) continue;
@@ -204,7 +207,6 @@ function beginAsPrimary(r: Replica): void {
       r.inPipeline.set(entry.client, entry.operation === OPERATION.register ? 0 : entry.request);
     if (r.journal.states[r.journal.slotOf(op)] === 0) r.journal.append(entry);
   }
-  for (const session of r.sessions.table.values()) r.lastTimestampUs = Math.max(r.lastTimestampUs, session.timestampUs);
   if (!r.config.rules.newViewResetsOks()) r.commitMax = r.op;
   r.broadcast(startViewMessage(r));
   advanceCommit(r);
@@ -232,8 +234,9 @@ function beginAsBackup(r: Replica): void {
   acknowledge(r);
 }
 
-export function startViewMessage(r: Replica): VsrMessage {
+export function startViewMessage(r: Replica, nonce = 0): VsrMessage {
   const message = r.message('startView');
+  message.nonce = nonce;
   message.op = r.op;
   message.commit = r.commitMax;
   message.sum = r.headSum();
@@ -247,12 +250,18 @@ export function onStartView(r: Replica, from: number, message: VsrMessage): void
   if (suffix === null || from !== r.leaderOf(message.view) || message.view < r.view) return;
   if (r.mustRecover && r.nonce !== 0) return;
   if (message.view === r.view && (r.status === 'normal' || r.installing || r.isLeader())) return;
+  if (message.view === r.logView && message.nonce !== r.viewNonce) {
+    // This replica has been in that view, and may have acknowledged more since the message was sent.
+    r.host.reached('unasked-start-view-refused');
+    return;
+  }
   adoptView(r, message, suffix);
 }
 
 /** Takes over view and log of a StartView (or of the newest primary's recovery answer). */
 export function adoptView(r: Replica, message: VsrMessage, suffix: LogSuffix): void {
   leaveNormal(r);
+  r.viewNonce = freshNonce(r.host);
   r.view = message.view;
   r.logView = message.view;
   r.status = r.status === 'recovering' ? 'recovering' : 'view-change';
@@ -273,12 +282,16 @@ export function adoptView(r: Replica, message: VsrMessage, suffix: LogSuffix): v
 
 /** A message of a newer view came from its primary: ask that primary for the view's log. */
 export function askForView(r: Replica, from: number, view: number): void {
-  const message = r.message('getView');
-  message.nonce = view;
-  r.send(from, r.sealed(message, view, r.incarnation));
+  r.send(from, viewQuestion(r, view));
   r.host.reached('newer-view-seen');
 }
 
-export function onGetView(r: Replica, from: number): void {
-  if (r.isPrimary && (isKnown(r, from) || isStandby(r, from)) && !r.isolated) r.send(from, startViewMessage(r));
+export function viewQuestion(r: Replica, view: number): VsrMessage {
+  const message = r.message('getView');
+  message.nonce = r.viewNonce;
+  return r.sealed(message, view, 0);
+}
+
+export function onGetView(r: Replica, from: number, { nonce }: VsrMessage): void {
+  if (r.isPrimary && (isKnown(r, from) || isStandby(r, from)) && !r.isolated) r.send(from, startViewMessage(r, nonce));
 }

@@ -47,8 +47,8 @@ function stateOf(commit: number): SuperblockState {
     checkpointBytes: 0,
     viewHeaders,
     mustRecover: false,
-    incarnation: 1,
-    peerIncarnations: [0, 0, 0],
+    tenure: 1,
+    peerTenures: [0, 0, 0],
     isolated: false,
   };
 }

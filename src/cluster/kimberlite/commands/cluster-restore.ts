@@ -117,8 +117,8 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const state = {
     ...held,
     epoch,
-    incarnation: held.incarnation + 1,
-    peerIncarnations: [],
+    tenure: held.tenure + 1,
+    peerTenures: [],
     mustRecover: false,
     isolated: false,
   };

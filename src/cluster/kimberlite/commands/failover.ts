@@ -120,7 +120,7 @@ function* promote(fleet: KimberliteFleet, host: number, declared: Us): Generator
     members: [host],
     commit: Math.min(state.commit, scan.chainHead),
     viewHeaders: state.viewHeaders.filter((header) => header.op <= scan.chainHead),
-    peerIncarnations: [],
+    peerTenures: [],
     mustRecover: false,
     isolated: false,
   };

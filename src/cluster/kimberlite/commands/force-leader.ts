@@ -78,7 +78,7 @@ function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Ru
     ...state,
     epoch,
     members: [host],
-    peerIncarnations: [],
+    peerTenures: [],
     mustRecover: false,
     isolated: false,
     memberships: null,

@@ -41,7 +41,7 @@ export const heaptrack: OperatorCommand<KimberliteFleet> = function* (argv, _std
 
 /**
  * A second server on a data directory that is in use. Before it binds its port it opens the directory, as every start
- * does: it reads the superblock and writes it back with an incarnation of its own, under the server that runs.
+ * does: it reads the superblock and writes it back with a sequence of its own, under the server that runs.
  */
 function second(fleet: KimberliteFleet, machine: Machine): CommandResult {
   if (fleet.guard('data-directory-lock')) {
@@ -52,8 +52,8 @@ function second(fleet: KimberliteFleet, machine: Machine): CommandResult {
   }
   const found = readSuperblock(diskSource(machine.disk));
   if (found.kind !== 'open') return failed(1, `${fleet.program}: superblock cannot be read\n`);
-  const incarnation = found.state.incarnation + 1;
-  const problem = writeSuperblock(machine.disk, { ...found.state, incarnation }, found, 0);
+  const incarnation = machine.incarnation + 1;
+  const problem = writeSuperblock(machine.disk, found.state, found, 0);
   fleet.tell({ kind: 'second-server', host: machine.id, incarnation });
   return failed(1, `${fleet.program}: ${problem === '' ? 'bind 0.0.0.0:7001: Address already in use' : problem}\n`);
 }

@@ -80,7 +80,7 @@ function replace(fleet: KimberliteFleet, host: number, snapshot: Snapshot, state
   const restored: SuperblockState = {
     ...state,
     replica: host,
-    incarnation: Math.max(state.incarnation, own?.incarnation ?? 0),
+    tenure: Math.max(state.tenure, own?.tenure ?? 0),
     isolated: own?.isolated ?? fleet.isolations.has(host),
     mustRecover: fleet.guard('restore-clears-vote'),
   };

@@ -1,3 +1,4 @@
+import type { LedgerEntry } from '../../../../sim/ledger.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { CommittedOps } from '../log/committed-ops.ts';
 import type { GroundTruth } from '../property.ts';
@@ -149,10 +150,19 @@ export class DurableCopies {
   private wasTaken(replica: number, offset: number, length: number, life: Life): boolean {
     const { ledger } = this.truth;
     const last = Math.floor((offset + length - 1) / this.sectorBytes);
-    for (let sector = Math.floor(offset / this.sectorBytes); sector <= last; sector++) {
+    const first = Math.floor(offset / this.sectorBytes);
+    for (let sector = first; sector <= last; sector++) {
       const entry = ledger.find(replica, PREPARES_FILE, sector);
       if (entry !== null && entry.tookUs >= life.startedUs) return true;
     }
+    // A backup that is put on the disk in the instant of its loss leaves no damage open.
+    const isRestored = ({ host, file, sector, tookUs, clearedUs }: LedgerEntry): boolean =>
+      host === replica &&
+      file === PREPARES_FILE &&
+      sector === first &&
+      tookUs >= life.startedUs &&
+      clearedUs === tookUs;
+    if (ledger.entries.some(isRestored)) return true;
     const recoveringUs = this.recoveringSinceUs[replica] as number;
     const isPast = life !== (this.lives[replica] as Life[]).at(-1);
     return recoveringUs >= 0 && isPast && ledger.wasDamaged(replica, VOTE_FILES, recoveringUs);
