@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { RunPlan } from '../plan/plan.ts';
+import { systemDrawnAs } from '../systems/drawn.ts';
 import type { RangeSource } from './engine.ts';
 import { strategyOf } from './strategy.ts';
 
-/** Scenario id of drawn plans, and the name of the strategy of campaigns over scenario files, which draw nothing. */
-export const DRAWN = 'swarm';
+/** The name of the strategy of campaigns over scenario files, which draw nothing. */
 export const REHEARSED = 'scenario';
 
 /** Strategies whose plans depend on the coverage of earlier generations; only the coordinator can make them. */
@@ -24,8 +24,9 @@ export function learns(strategy: string): boolean {
 export async function plansOf(source: RangeSource, count: number): Promise<readonly RunPlan[]> {
   if (source.kind === 'plans') return source.plans;
   const seeds = Array.from({ length: count }, (_, i) => source.seedFrom + i);
-  if (source.scenario !== DRAWN) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
-  const strategy = strategyOf(source.strategy, 0, { unrestricted: source.unrestricted });
+  const system = systemDrawnAs(source.scenario);
+  if (system === undefined) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
+  const strategy = strategyOf(source.strategy, 0, { unrestricted: source.unrestricted, system });
   return strategy.generation(0, seeds).map(({ plan }) => plan);
 }
 

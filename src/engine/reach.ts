@@ -22,7 +22,7 @@ export interface Reach<Fleet> {
   readonly table: CommandTable<Fleet>;
   /** Handed to the commands of the table. */
   readonly fleet: Fleet;
-  readonly files: HostFiles;
+  readonly files?: HostFiles;
   /** The host's own name for a name or alias; null when it does not resolve. */
   resolveHost(name: string): string | null;
   /** Whether `ssh` from one host reaches another now (both by their own names). */

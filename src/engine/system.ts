@@ -3,6 +3,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
 import type { Engine } from './engine.ts';
+import type { KnownMark } from './marks.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import type { Property } from './property.ts';
 import type { Subject } from './subject.ts';
@@ -28,10 +29,15 @@ export interface System {
   aliases?(plan: RunPlan): readonly string[];
   /** What keeps it from being built as a well-formed plan says, such as a body larger than a slot. */
   limits?(plan: RunPlan): readonly PlanMistake[];
-  /** The plan that a seed stands for when plans are drawn. */
-  draw(seed: number): RunPlan;
+  /** The plan that a seed stands for when plans are drawn; `replicaCount` where a gate tries a configuration. */
+  draw(seed: number, replicaCount?: number): RunPlan;
   /** What campaigns draw their plans with. Absent: {@link draw} alone. */
   readonly generators?: readonly Generator[];
+  /** Its own settings with their defaults; a name ends in its unit. Scenarios and plans change them under `settings`. */
+  readonly settings?: Settings;
+  /** Marks that a campaign misses where no run reaches them. Given, a scenario may name only these and `otherMarks`. */
+  readonly marks?: readonly KnownMark[];
+  readonly otherMarks?: readonly string[];
   /** What plans may switch off (`guards_off`). */
   readonly guards: readonly string[];
   /** Bugs that can be planted in it, each with the property that must catch it. */
@@ -73,7 +79,11 @@ export interface Generator {
   readonly draw: (seed: number) => RunPlan;
 }
 
+type Settings = Readonly<Record<string, number | string>>;
+
 export interface BuildOptions {
+  /** The system's defaults, with what the plan changes. */
+  readonly settings: Settings;
   /** The trace keeps its texts. */
   readonly recording: boolean;
   /** Hosts keep journals. */

@@ -24,7 +24,7 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
   for (const [name, command] of reach.table.commands) {
     const ordinary = FOR_DATA_DISK.includes(name) ? PROGRAMS.get(name) : undefined;
     programs.set(name, function* (shell, args) {
-      if (ordinary !== undefined && !namesDataDisk(shell, args, reach.files.roots(shell.host.name)[0])) {
+      if (ordinary !== undefined && !namesDataDisk(shell, args, reach.files?.roots(shell.host.name)[0])) {
         const steps = ordinary(shell, args);
         return typeof steps === 'number' ? steps : yield* steps;
       }

@@ -105,7 +105,7 @@ export class Shells<Fleet> {
     let draws = 0;
     const draw32 = (): number => mix2(this.seed, DOMAIN.shell, mixString(0, name), draws++) >>> 0;
     const host = createHost({ name, kernel, programs, memo, draw32, wallMs: () => this.clock.wallMs(name) });
-    mountModel(host, this.reach.files);
+    if (this.reach.files !== undefined) mountModel(host, this.reach.files);
     this.hosts.set(name, host);
     return host;
   }

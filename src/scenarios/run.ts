@@ -37,7 +37,7 @@ export interface RunOutcome {
   readonly invoked?: number;
 }
 
-/** Runs a plan: `run(plan)` is a function. A plan without operator steps runs without one promise that waits. */
+/** Runs a plan: `run(plan)` is a function. Nothing in it waits for a promise. */
 export async function runPlan(plan: RunPlan, options: RunOptions): Promise<RunOutcome> {
   const limited =
     options.untilEvent === undefined ? plan : { ...plan, limits: { ...plan.limits, eventsMax: options.untilEvent } };
@@ -60,7 +60,9 @@ function begin(plan: RunPlan, options: RunOptions, decisions: Decisions | null):
   const { recording, recordOnly = plan.mutant !== null, stopAt = null, coverage = false, observer = null } = options;
   const engine = new Engine(plan, { recordOnly, stopAt });
   const logging = recording || plan.operator !== null;
-  engine.take(systemOf(plan.system).build(engine, { recording, logging, decisions, coverage, observer }));
+  const system = systemOf(plan.system);
+  const settings = { ...system.settings, ...plan.settings };
+  engine.take(system.build(engine, { settings, recording, logging, decisions, coverage, observer }));
   return engine;
 }
 

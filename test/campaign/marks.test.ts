@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { ENGINE_MARKS, rareMarks } from '../../src/campaign/marks.ts';
+import { rareMarks } from '../../src/campaign/rare-marks.ts';
+import { MARKS } from '../../src/cluster/kimberlite/marks.ts';
 import { MUTANT_FIRED } from '../../src/engine/marks.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
 
@@ -37,7 +38,7 @@ describe('the table of marks', () => {
   it('has every mark whose name stands in the source, and no other', () => {
     const inSource = sources().flatMap(({ text }) => [...text.matchAll(LITERAL)].map(([, name]) => name!));
     const faults = FAULT_KINDS.map(({ kind }) => `fault:${kind}`);
-    const listed = ENGINE_MARKS.map(({ mark }) => mark);
+    const listed = MARKS.map(({ mark }) => mark);
     expect(listed.toSorted()).toEqual([...new Set([...inSource, ...faults])].toSorted());
     expect(new Set(listed).size).toBe(listed.length);
   });
@@ -51,17 +52,17 @@ describe('the table of marks', () => {
   });
 
   it('names the rare ones with the scenarios that must reach them', () => {
-    const everything = ENGINE_MARKS.map(({ mark }) => [mark, 5_000] as const);
+    const everything = MARKS.map(({ mark }) => [mark, 5_000] as const);
     const scenarios = [
       { id: 'scn6-a-compact', mustReach: ['checkpoint-no-space', 'ack'] },
       { id: 'other', mustReach: ['checkpoint-no-space'] },
     ];
-    expect(rareMarks(5_000, everything, scenarios)).toEqual([]);
+    expect(rareMarks(MARKS, 5_000, everything, scenarios)).toEqual([]);
     const few = everything.flatMap(([mark, runs]): [string, number][] => {
       if (mark === 'vote-regained') return [];
       return [[mark, mark === 'checkpoint-no-space' ? 4 : mark === 'view-started' ? 5 : runs]];
     });
-    expect(rareMarks(5_000, few, scenarios)).toEqual([
+    expect(rareMarks(MARKS, 5_000, few, scenarios)).toEqual([
       { mark: 'vote-regained', runs: 0, scenarios: [], onlyElsewhere: '' },
       { mark: 'checkpoint-no-space', runs: 4, scenarios: ['scn6-a-compact', 'other'], onlyElsewhere: '' },
     ]);

@@ -46,6 +46,10 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
     }
   };
   among(['rehearsals', 'systems'], 'system', policy.rehearsals?.systems, names.systems);
+  const drawn = policy.drawn?.system;
+  if (drawn !== undefined && !names.systems.includes(drawn)) {
+    mistakes.push(mistake(['drawn', 'system'], `there is no system ${drawn}`, suggestion(drawn, names.systems)));
+  }
   mistakes.push(...emptyRehearsals(policy, names));
   among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
   among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);

@@ -63,7 +63,14 @@ function rawQueue(): number {
 
 function build(plan: RunPlan): Engine {
   const engine = new Engine(plan, { recordOnly: false });
-  const options = { recording: false, logging: false, decisions: null, coverage: false, observer: null };
+  const options = {
+    settings: { ...systemOf(plan.system).settings, ...plan.settings },
+    recording: false,
+    logging: false,
+    decisions: null,
+    coverage: false,
+    observer: null,
+  };
   engine.take(systemOf(plan.system).build(engine, options));
   return engine;
 }

@@ -1,6 +1,7 @@
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { scenarioPageText } from '../../report/scenario-page.ts';
+import { systemDrawnAs } from '../../systems/drawn.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import type { ScenarioPages } from './scenario-pages.ts';
@@ -10,16 +11,13 @@ export interface ExplainOptions {
   readonly json: boolean;
 }
 
-/** What `firedrill list` shows beside the rehearsals. */
-const DRAWN = 'swarm';
-
 /** Prints a rehearsal as a page that somebody on call can read. */
 export function explain({ scenario, json }: ExplainOptions, out: CommandOutput, pages: ScenarioPages): number {
   const page = pages.page(scenario);
-  if (page === null && scenario === DRAWN) {
+  if (page === null && systemDrawnAs(scenario) !== undefined) {
     throw new UserError(
-      `${DRAWN} stands for drawn plans, a new one for each seed: they have no page`,
-      `run one with firedrill run ${DRAWN} --seed 7; docs/campaigns.md says where they come from`,
+      `${scenario} stands for drawn plans, a new one for each seed: they have no page`,
+      `run one with firedrill run ${scenario} --seed 7; docs/campaigns.md says where they come from`,
     );
   }
   if (page === null) {

@@ -1,10 +1,12 @@
-import { DRAWN, learns, REHEARSED } from '../../campaign/expand.ts';
+import { learns, REHEARSED } from '../../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
 import { type Asked, resumable } from '../../campaign/resume.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
+import { drawnId } from '../../systems/drawn.ts';
+import { FIRST_SYSTEM } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
 import { SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
@@ -45,7 +47,7 @@ export async function campaignOf(
 
 function opened(record: CampaignRecord): OpenCampaign {
   const { spec } = record;
-  return { record, order: orderOf(spec), learning: spec.scenarios[0] === DRAWN && learns(spec.strategy) };
+  return { record, order: orderOf(spec), learning: learns(spec.strategy) };
 }
 
 /** The runs of a campaign. An open end reaches to the last seed that there is. */
@@ -87,16 +89,16 @@ async function casesOf(
   { scenarios, system, variant, strategy, unrestricted }: FuzzOptions,
   engine: Engine,
 ): Promise<Chosen> {
-  const named = scenarios.length === 0 ? [DRAWN] : scenarios;
+  const named = scenarios.length === 0 ? [drawnId(system ?? FIRST_SYSTEM.id)] : scenarios;
   const entries = selectEntries({ scenarios: named, system }, (await engine.source()).list());
-  const drawn = entries.filter(({ id }) => id === DRAWN).length;
-  if (drawn > 0 && entries.length > 1) {
+  const drawn = entries.find(({ variants }) => variants.includes('swarm'));
+  if (drawn !== undefined && entries.length > 1) {
     throw new UserError(
-      `drawn plans (${DRAWN}) and scenarios do not share a campaign`,
-      `run one campaign with --scenario ${DRAWN} and another with the rest`,
+      `drawn plans (${drawn.id}) and scenarios do not share a campaign`,
+      `run one campaign with --scenario ${drawn.id} and another with the rest`,
     );
   }
-  if (drawn === 0 && (strategy !== null || unrestricted)) {
+  if (drawn === undefined && (strategy !== null || unrestricted)) {
     const option = strategy === null ? '--unrestricted' : '--strategy';
     throw new UserError(`${option} is for drawn plans, not for scenarios`, `leave out ${option} or --scenario`);
   }
@@ -110,7 +112,7 @@ async function casesOf(
     system: cases[0]!.entry.system,
     scenarios: cases.map(({ entry }) => entry.id),
     variants: cases.map((each) => each.variant),
-    strategy: drawn === 0 ? REHEARSED : (strategy ?? DEFAULT_STRATEGY),
+    strategy: drawn === undefined ? REHEARSED : (strategy ?? DEFAULT_STRATEGY),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { CampaignEngine, RangeSource } from '../../campaign/engine.ts';
 import { type Expand, LocalEngine } from '../../campaign/engine-local.ts';
-import { DRAWN, plansOf } from '../../campaign/expand.ts';
+import { plansOf } from '../../campaign/expand.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Engine } from '../engine.ts';
@@ -42,7 +42,7 @@ export async function engineOf(
 async function expander(engine: Engine): Promise<Expand> {
   const source = await engine.source();
   return async (range: RangeSource, count: number) => {
-    if (range.kind === 'plans' || range.scenario === DRAWN) return plansOf(range, count);
+    if (range.kind === 'plans' || range.variant === 'swarm') return plansOf(range, count);
     const variant = range.variant as RunPlan['variant'];
     return Array.from({ length: count }, (_, i) => source.plan(range.scenario, variant, range.seedFrom + i));
   };

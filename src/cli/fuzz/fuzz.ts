@@ -13,6 +13,7 @@ import type { Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { ownCommit } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import type { Seeds } from '../scenarios/select.ts';
@@ -215,7 +216,10 @@ async function run(
       order,
       engine,
       plans: learning
-        ? { kind: 'learning', strategy: strategyOf(strategy, campaignSeed, { unrestricted }) }
+        ? {
+            kind: 'learning',
+            strategy: strategyOf(strategy, campaignSeed, { unrestricted, system: systemOf(record.spec.system) }),
+          }
         : { kind: 'seeds', strategy, unrestricted },
       isOver: () => performance.now() >= endsMs,
       signal: interrupt.signal,

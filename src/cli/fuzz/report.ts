@@ -1,10 +1,10 @@
-import { DRAWN } from '../../campaign/expand.ts';
-import { type RareMark, rareMarks } from '../../campaign/marks.ts';
+import { type RareMark, rareMarks } from '../../campaign/rare-marks.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { TriagedSignature } from '../../campaign/triage.ts';
 import { subjectOf } from '../../report/subject.ts';
 import type { CampaignRecord } from '../../store/rows.ts';
+import { systemDrawnAs } from '../../systems/drawn.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { ScenarioEntry } from '../scenarios/scenario-source.ts';
 import type { SessionFigures } from './meter.ts';
@@ -74,7 +74,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
   const { record, summary, session, problems } = parts;
   const { campaignSeed: _, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
-  const drawn = spec.scenarios.includes(DRAWN);
+  const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
   return {
     subject: subjectOf([spec]),
     campaign: { id: record.id, db: parts.db, state: parts.state, engine: parts.engine, jobs: parts.jobs, ...spec },
@@ -84,7 +84,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     signatures: parts.signatures,
     lost: parts.lost,
     nondeterministic: parts.nondeterministic,
-    rareMarks: drawn ? rareMarks(summary.runs, summary.marks, parts.scenarios) : [],
+    rareMarks: rareMarks(marks, summary.runs, summary.marks, parts.scenarios),
     session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
     problems,
     exitCode: exitOf(summary, problems),

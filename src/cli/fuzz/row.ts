@@ -20,7 +20,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
   scenarios: { namedBy: 'scenario', only: false },
   options: [
     SCENARIOS_OPTION,
-    value('system', 'only scenarios of this system'),
+    value('system', 'the system whose plans are drawn, or whose scenarios run'),
     value('scenario', 'a scenario to run over the seeds, may be given several times (default: swarm, the drawn plans)'),
     value('variant', 'only this variant of the scenarios', ['safe', 'literal']),
     value('seeds', 'a range of seeds, both included, such as 1..20000 (default: 1000 from a random one)'),

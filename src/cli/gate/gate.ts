@@ -18,7 +18,7 @@ import { huntCanaries } from './canaries.ts';
 import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
 import { gateModel, writeGateReports } from './report.ts';
-import { gateSeed, rehearsalPlans, requiredGroups, runDrawn, runGated } from './runs.ts';
+import { drawnSystem, gateSeed, rehearsalPlans, requiredGroups, runDrawn, runGated } from './runs.ts';
 
 export interface GateOptions {
   /** File of the policy; '' only with `configSchema`. */
@@ -172,7 +172,7 @@ async function tryAll(
     let seeds = 0;
     if (drawn !== undefined) {
       let offset = plans.length;
-      seeds = await runDrawn({ drawn, from, planOf }, async (part) => {
+      seeds = await runDrawn({ drawn, system: drawnSystem(policy), from, planOf }, async (part) => {
         for (const each of await runGated(pool, part, offset)) ledger.add(each);
         offset += part.length;
       });

@@ -1,13 +1,15 @@
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../../campaign/gate/read-policy.ts';
-import { ENGINE_MARKS } from '../../campaign/marks.ts';
 import { readText } from '../../input/text.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 import { refuseBroken } from '../scenarios/select.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import { canaryNames } from './canaries.ts';
 import type { GateConfig } from './config.ts';
+import { drawnSystem } from './runs.ts';
 
 /** What a gate is asked to do, read and checked. */
 export interface GateInputs {
@@ -25,6 +27,12 @@ export async function readGateInputs(
   const text = readText(file, 'policy');
   const policy = readPolicy(text, file, policyNames([...entries.values()]));
   if (policy.rehearsals?.systems !== undefined) refuseBroken(source);
+  if (configFrom !== null && drawnSystem(policy) !== FIRST_SYSTEM) {
+    throw new UserError(
+      `--config-from reads a configuration of ${FIRST_SYSTEM.id}, whose plans ${file} does not draw`,
+      'leave it out',
+    );
+  }
   const config =
     configFrom === null
       ? null
@@ -38,7 +46,12 @@ export function policyNames(all: readonly ScenarioEntry[]): PolicyNames {
     systems: [...new Set(all.map(({ system }) => system))],
     rehearsed: all.filter(({ variants }) => !variants.includes('swarm')),
     scenarios: all.map(({ id }) => id),
-    marks: [...new Set([...ENGINE_MARKS.map(({ mark }) => mark), ...all.flatMap(({ mustReach }) => mustReach)])],
+    marks: [
+      ...new Set([
+        ...SYSTEMS.flatMap(({ marks = [] }) => marks).map(({ mark }) => mark),
+        ...all.flatMap(({ mustReach }) => mustReach),
+      ]),
+    ],
     mutants: canaryNames(),
     severities: [...new Set(all.map(({ severity }) => severity))].filter((severity) => severity !== ''),
   };

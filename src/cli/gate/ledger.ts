@@ -4,11 +4,11 @@ import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import type { GateWaiver } from '../../campaign/gate/policy.ts';
 import { baselineOf } from '../../campaign/gate/rules.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
-import { swarmPlan } from '../../cluster/kimberlite/drawn/swarm.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import type { ReportDetail, ReportRun, ReportTotals } from '../../report/model.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../bundles/bundle.ts';
 import { ReportAssembly } from '../report/assemble.ts';
 import type { ReportContext } from '../report/context.ts';
@@ -26,7 +26,7 @@ const NO_HASH: readonly string[] = ['crashed', 'hung', NONDETERMINISM];
 
 /** Whether `firedrill run` makes a plan from the names in it: `run swarm` draws the plain plan of a seed and no other. */
 function isNamed(plan: RunPlan): boolean {
-  return plan.variant !== 'swarm' || planText(plan) === planText(swarmPlan(plan.seed));
+  return plan.variant !== 'swarm' || planText(plan) === planText(systemOf(plan.system).draw(plan.seed));
 }
 
 /** Adds up what a gate has tried. Of most runs only what is judged is kept. */

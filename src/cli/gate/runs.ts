@@ -7,9 +7,11 @@ import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { runsTwice, sameOutcome, serialisedPlan } from '../../campaign/second-run.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { GENERATION, strategyOf } from '../../campaign/strategy.ts';
+import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { FIRST_SYSTEM, systemOf } from '../../systems/registry.ts';
 import { againOf } from '../report/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/select.ts';
@@ -65,9 +67,15 @@ export function rehearsalPlans(
   });
 }
 
+/** The system whose plans a policy has drawn. */
+export function drawnSystem({ drawn, rehearsals }: GatePolicy): System {
+  return systemOf(drawn?.system ?? rehearsals?.systems?.[0] ?? FIRST_SYSTEM.id);
+}
+
 /** How drawn plans are tried: strategy by strategy, so many seeds of each or for so long. */
 export interface DrawnOptions {
   readonly drawn: NonNullable<GatePolicy['drawn']>;
+  readonly system: System;
   readonly from: number;
   /** The plan of a seed where a configuration is tried; null: the strategies draw. */
   readonly planOf: ((seed: number) => RunPlan) | null;
@@ -78,7 +86,7 @@ const CONFIGURED = ['swarm'] as const;
 
 /** Runs drawn plans, a part at a time; gives them to `onRuns` and returns how many seeds of each strategy ran. */
 export async function runDrawn(
-  { drawn, from, planOf }: DrawnOptions,
+  { drawn, system, from, planOf }: DrawnOptions,
   execute: (plans: readonly RunPlan[]) => Promise<void>,
 ): Promise<number> {
   const { seeds, time, strategies } = drawn;
@@ -89,7 +97,7 @@ export async function runDrawn(
     const count = Math.min(part, (seeds ?? SEED_MAX) - done);
     for (const name of planOf === null ? strategies : CONFIGURED) {
       // Nothing is folded in, so the plans depend on the seeds alone and the attestation can name them.
-      const strategy = strategyOf(name, from, { unrestricted: false });
+      const strategy = strategyOf(name, from, { unrestricted: false, system });
       const own = Array.from({ length: count }, (_, index) => from + done + index);
       await execute(planOf === null ? strategy.generation(0, own).map(({ plan }) => plan) : own.map(planOf));
     }

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
-import { DRAWN } from '../../campaign/expand.ts';
-import { ENGINE_MARKS, RARE_SHARE } from '../../campaign/marks.ts';
+import { RARE_SHARE } from '../../campaign/rare-marks.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -9,6 +8,7 @@ import type { ReportCoverage, ReportDetail, ReportMark, ReportModel, ReportRun }
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../store/rows.ts';
+import { systemDrawnAs } from '../../systems/drawn.ts';
 import { bundleOf, bundlePath, writeBundle } from '../bundles/bundle.ts';
 import { traceRun } from '../recording/trace-of-run.ts';
 import { shellWord } from '../terminal/shell-word.ts';
@@ -104,7 +104,7 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
 
 /** Only plans of the plain generator and of scenario files follow from their seed; others need their bundle. */
 function seedLine({ scenario, origin }: RunRow, named: RunPlan): string {
-  return scenario === DRAWN && origin !== 'swarm' ? '' : againOf(named);
+  return systemDrawnAs(scenario) !== undefined && origin !== 'swarm' ? '' : againOf(named);
 }
 
 function explanationOf({ verdict, property, reason, detail }: RunRow): string {
@@ -157,18 +157,18 @@ function coverageOf(store: CampaignStore, id: number): ReportCoverage | null {
 
 /** Of campaigns over scenarios only what was reached; of drawn plans also what never was. */
 function marksOf(store: CampaignStore, { id, spec }: CampaignRecord, { entries }: ReportContext): ReportMark[] {
-  const drawn = spec.scenarios.includes(DRAWN);
+  const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
   const counts = new Map(store.marks(id));
   const { runs } = store.totals(id);
-  const known = new Map(ENGINE_MARKS.map(({ mark, onlyElsewhere }) => [mark, onlyElsewhere]));
-  const names = [...new Set([...counts.keys(), ...(drawn ? known.keys() : [])])].sort();
+  const known = new Map(marks.map(({ mark, onlyElsewhere }) => [mark, onlyElsewhere]));
+  const names = [...new Set([...counts.keys(), ...known.keys()])].sort();
   return names.map((mark) => {
     const reached = counts.get(mark) ?? 0;
-    const onlyElsewhere = drawn ? (known.get(mark) ?? '') : '';
+    const onlyElsewhere = known.get(mark) ?? '';
     return {
       mark,
       runs: reached,
-      rare: drawn && known.has(mark) && onlyElsewhere === '' && reached < Math.max(1, RARE_SHARE * runs),
+      rare: known.has(mark) && onlyElsewhere === '' && reached < Math.max(1, RARE_SHARE * runs),
       onlyElsewhere,
       scenarios: [...entries.values()].filter(({ mustReach }) => mustReach.includes(mark)).map((entry) => entry.id),
     };

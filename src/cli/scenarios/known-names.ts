@@ -1,11 +1,10 @@
 import type { RuleSet } from '../../alerts/rule.ts';
 import { loadRuleSet } from '../../alerts/rule-file.ts';
-import { ENGINE_MARKS } from '../../campaign/marks.ts';
 import { FAULT_KINDS } from '../../faults/kind-table.ts';
 import { expandedMistakes } from '../../scenarios/format/expanded-mistakes.ts';
 import { readAlertRules } from '../../scenarios/format/files.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
-import { FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
+import { SYSTEMS } from '../../systems/registry.ts';
 
 /** Every name that a scenario may use and that stands elsewhere. `own`: the rule files that lie beside it. */
 export function knownNames(own: readonly RuleSet[] = []): Known {
@@ -29,11 +28,6 @@ export function alertIds({ groups }: RuleSet): string[] {
 
 /** Undefined for a system that does not list its marks. */
 export function knownMarks(system: string): readonly string[] | undefined {
-  if (system !== FIRST_SYSTEM.id) return undefined;
-  const phases = ['stable', 'catching-up', 'joint'].flatMap((phase) => [
-    `membership-${phase}`,
-    `membership-${phase}-settled`,
-  ]);
-  const tokens = ['issued', 'accepted', 'refused', 'revoked'].map((act) => `token-${act}`);
-  return [...ENGINE_MARKS.map(({ mark }) => mark), ...phases, ...tokens, 'reads-routed', 'dns-changed', 'mutant-fired'];
+  const { marks, otherMarks = [] } = SYSTEMS.find(({ id }) => id === system) ?? {};
+  return marks && [...marks.map(({ mark }) => mark), ...otherMarks];
 }

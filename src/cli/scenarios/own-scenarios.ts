@@ -2,14 +2,13 @@ import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { toPlan } from '../../scenarios/format/expand.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
-import { FIRST_SYSTEM } from '../../systems/registry.ts';
+import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
+import { FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
 import { readShelf, type Shelf, type Shelved } from './shelf.ts';
 
-/** Drawn plans, which run under this name. They have no file. */
-const SWARM: ScenarioEntry = {
-  id: 'swarm',
-  system: FIRST_SYSTEM.id,
+/** What the drawn plans of any system are listed as. */
+const DRAWN: Omit<ScenarioEntry, 'id' | 'system'> = {
   title: 'a plan drawn from the seed: any faults within the budget',
   severity: '',
   variants: ['swarm'],
@@ -27,9 +26,9 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
   }));
   return {
     broken,
-    list: () => [...entries, SWARM],
+    list: () => [...entries, ...SYSTEMS.map(({ id }) => ({ id: drawnId(id), system: id, ...DRAWN }))],
     plan: (id, variant, seed) => {
-      if (variant === 'swarm') return FIRST_SYSTEM.draw(seed);
+      if (variant === 'swarm') return (systemDrawnAs(id) ?? FIRST_SYSTEM).draw(seed);
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);
       if (shelved?.scenario.variants[variant] !== undefined) return planOfShelved(shelved, variant, seed);
       throw new UserError(

@@ -6,6 +6,7 @@ import { GENERATORS } from './drawn/generators.ts';
 import { swarmPlan } from './drawn/swarm.ts';
 import { COMMAND_GUARDS } from './guards.ts';
 import { STANDBY_ID_MIN, serverCount } from './hosts.ts';
+import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MEANINGS } from './meanings.ts';
 import { GUARDS, MUTANTS, rulesOf } from './mutants/table.ts';
 import { hostAliases, planLimits } from './plan-limits.ts';
@@ -23,7 +24,9 @@ export const KIMBERLITE: System = {
   hosts: hostsOf,
   aliases: hostAliases,
   limits: planLimits,
-  draw: (seed) => swarmPlan(seed),
+  draw: (seed, replicaCount) => swarmPlan(seed, replicaCount === undefined ? {} : { replicaCount }),
+  marks: MARKS,
+  otherMarks: OTHER_MARKS,
   generators: GENERATORS,
   guards: [...GUARDS.keys(), ...COMMAND_GUARDS.map(({ name }) => name)],
   mutants: MUTANTS,

@@ -20,6 +20,8 @@ export const plan = z.strictObject({
   startWallMs: count,
   profile: z.enum(['intended', 'as_built']),
   cluster,
+  /** What differs from the defaults of the system's own settings. */
+  settings: z.record(z.string(), z.union([z.int(), z.string()])).exactOptional(),
   network,
   disk,
   clock,

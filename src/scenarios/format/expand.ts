@@ -53,6 +53,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     startWallMs: START_WALL_MS,
     profile: scenario.profile ?? 'intended',
     cluster,
+    ...(scenario.settings === undefined ? {} : { settings: drawAll(scenario.settings, seed, 'settings') }),
     ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),
     workload: workloadOf(scenario),
@@ -86,12 +87,17 @@ function drawAny(value: Range | Words, seed: number, label: string): number | st
   return 'words' in value ? stream(seed, label).pick(value.words) : draw(value, seed, label);
 }
 
+function drawAll(values: NonNullable<ScenarioFault['params']>, seed: number, label: string): FaultPlan['params'] {
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [
+      name,
+      typeof value === 'string' ? value : drawAny(value, seed, `${label}/${name}`),
+    ]),
+  );
+}
+
 function faultOf(fault: ScenarioFault, seed: number): FaultPlan {
   const label = (field: string): string => `${fault.label}/${field}`;
-  const params = Object.entries(fault.params ?? {}).map(([name, value]): [string, number | string] => [
-    name,
-    typeof value === 'string' ? value : drawAny(value, seed, label(`params/${name}`)),
-  ]);
   const { until } = fault;
   return {
     label: fault.label,
@@ -100,7 +106,7 @@ function faultOf(fault: ScenarioFault, seed: number): FaultPlan {
     target: fault.target,
     durationUs: fault.for === undefined ? 0 : draw(fault.for, seed, label('for')),
     ...(until === undefined ? {} : { endsOn: stateOf(until, seed, label('until')) }),
-    params: Object.fromEntries(params),
+    params: drawAll(fault.params ?? {}, seed, label('params')),
   };
 }
 

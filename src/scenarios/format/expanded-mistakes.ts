@@ -46,6 +46,7 @@ export function expandedMistakes(scenario: Scenario, marks: readonly string[] | 
       ];
       return found.map(({ path, problem, remedy }) => {
         const own = (text: string): string => {
+          if (path.startsWith('settings')) return text;
           if (path.startsWith('faults'))
             return text.replace(/\bdurationUs\b/, '`for`').replace(/\bendsOn\b/, '`until`');
           return text.replace(/\b[a-z][A-Za-z]*(Us|Bytes)(Min|Max|Mean)?\b/g, keyOf);
@@ -113,7 +114,7 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
 
 function scenarioPath(scenario: Scenario, variant: Variant, plan: RunPlan, ofPlan: Path): Path {
   let path: Path = ofPlan.map((part, at) =>
-    typeof part !== 'string' || ofPlan[at - 1] === 'params' ? part : keyOf(part),
+    typeof part !== 'string' || ofPlan[at - 1] === 'params' || ofPlan[0] === 'settings' ? part : keyOf(part),
   );
   if (path[0] === 'per_host') path = ['per_host', String(plan.perHost![Number(path[1])]!.host), ...path.slice(2)];
   if (path[1] === 'steps') {

@@ -38,7 +38,9 @@ export interface CatalogueSection {
 
 /** The sections of a system's catalogue, by id (`scenarios/<system>/sections.yml`). */
 export function readSections(system: string): ReadonlyMap<string, CatalogueSection> {
-  const { documents, sections } = parse(readFileSync(`${SCENARIO_ROOT}${system}/sections.yml`, 'utf8')) as {
+  const path = `${SCENARIO_ROOT}${system}/sections.yml`;
+  if (!existsSync(path)) return new Map();
+  const { documents, sections } = parse(readFileSync(path, 'utf8')) as {
     documents: Readonly<Record<string, string>>;
     sections: Readonly<Record<string, Omit<CatalogueSection, 'ambiguities'> & { ambiguities?: readonly string[] }>>;
   };

@@ -30,6 +30,7 @@ export function nameMistakes(plan: RunPlan): PlanMistake[] {
     ...(plan.perHost ?? []).flatMap(({ host }, index) => unknownHost(`perHost[${index}].host`, host, hosts)),
     ...unknownHost('deployment.joining', plan.deployment?.joining ?? -1, hosts, SERVERS),
     ...stepMistakes(plan, system),
+    ...settingMistakes(plan, system),
     ...plan.guardsOff.flatMap((guard, index) => unknownName(`guardsOff[${index}]`, 'guard', guard, system.guards)),
     ...(plan.mutant === null
       ? []
@@ -110,6 +111,18 @@ function faultMistakes(path: string, fault: FaultPlan, hosts: readonly HostEntry
     ),
     ...ofParams,
   ];
+}
+
+function settingMistakes(plan: RunPlan, { id, settings }: System): PlanMistake[] {
+  return Object.entries(plan.settings ?? {}).flatMap(([name, value]) => {
+    const path = `settings.${name}`;
+    if (settings === undefined) return [{ path, problem: `system ${id} has no settings`, remedy: 'leave it out' }];
+    if (!Object.hasOwn(settings, name)) return unknownName(path, 'setting', name, Object.keys(settings));
+    const usual = settings[name];
+    return typeof value === typeof usual
+      ? []
+      : [{ path, problem: `is no ${typeof usual}`, remedy: `write it like ${usual}` }];
+  });
 }
 
 function stepMistakes(plan: RunPlan, system: System): PlanMistake[] {

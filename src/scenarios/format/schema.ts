@@ -195,6 +195,7 @@ export const scenarioSchema = z.strictObject({
   deployment: deployment.optional().describe('how servers are installed and started; who joins'),
   network: network.optional(),
   disk: disk.optional(),
+  settings: params.optional().describe("the system's own settings; the unit stands last in a name: lingerUs: 5ms"),
   per_host: perHost.optional(),
   clock: clock.optional(),
   load: load.optional(),

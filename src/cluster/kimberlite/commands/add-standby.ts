@@ -11,8 +11,9 @@ import type { Replica } from '../../vsr/replica.ts';
 import { isStandby } from '../../vsr/standby.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { format } from '../layout.ts';
-import { runningNode, shownId } from '../monitoring/replica-view.ts';
+import { shownId } from '../monitoring/replica-view.ts';
 import { SETTING_STANDBYS } from '../server/machine.ts';
+import { runningNode } from '../server/running-node.ts';
 import { agentAnswers, askAll, type Context, here, type Run, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -6,8 +6,9 @@ import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { DR_REGION, type KimberliteFleet } from '../fleet/fleet.ts';
-import { runningNode, shownId } from '../monitoring/replica-view.ts';
+import { shownId } from '../monitoring/replica-view.ts';
 import { eligibilityProblem, RPO_US } from '../server/eligibility.ts';
+import { runningNode } from '../server/running-node.ts';
 import { diskSource, scanDataDirectory, writeSuperblock } from '../storage/data-directory.ts';
 import { ask, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 

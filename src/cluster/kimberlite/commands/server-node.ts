@@ -3,7 +3,8 @@ import { FILE } from '../../vsr/config.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { format } from '../layout.ts';
-import { runningNode, shownId } from '../monitoring/replica-view.ts';
+import { shownId } from '../monitoring/replica-view.ts';
+import { runningNode } from '../server/running-node.ts';
 import { ask, type Context, here, type Run } from './ask.ts';
 
 /** Files in any of which a node may have kept something. */

@@ -2,7 +2,7 @@ import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
-import { runningNode } from '../monitoring/replica-view.ts';
+import { runningNode } from '../server/running-node.ts';
 import { ask, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

@@ -1,7 +1,8 @@
 import type { Property, RunEvent } from '../../../engine/property.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { isStandby } from '../../vsr/standby.ts';
-import { lagOf, runningNode } from '../monitoring/replica-view.ts';
+import { lagOf } from '../monitoring/replica-view.ts';
+import { runningNode } from '../server/running-node.ts';
 import type { Simulation } from '../subject/simulation.ts';
 
 /** What the runbook calls recovered (catalogue, targets T-LAG), and for how long it must have been so. */

@@ -1,8 +1,9 @@
 import type { Link } from '../../../sim/network/link.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import type { KimberliteCluster } from '../cluster.ts';
-import { runningNode } from '../monitoring/replica-view.ts';
 import type { ReadCost } from '../server/read-service.ts';
+import { type Nodes, runningNode } from '../server/running-node.ts';
+
+type Cluster = Nodes & Readonly<Record<'clientHosts' | 'replicaHosts' | 'standbyHosts', readonly number[]>>;
 
 /** Name that those who only read resolve. */
 export const READ_NAME = 'read.kimberlite.prod';
@@ -27,13 +28,13 @@ const TTL_US: Us = 60 * SECOND;
  * that they take up the way of the log, too; those of a replica take up the links to the clients.
  */
 export class Readers {
-  private readonly cluster: KimberliteCluster;
+  private readonly cluster: Cluster;
   private load: ReadLoad | null;
   private before: readonly number[];
   private hosts: readonly number[];
   private changedUs: Us;
 
-  constructor(cluster: KimberliteCluster) {
+  constructor(cluster: Cluster) {
     this.cluster = cluster;
     this.load = null;
     this.before = [];

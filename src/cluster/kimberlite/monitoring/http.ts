@@ -1,5 +1,5 @@
 import type { HttpAnswer } from '../../host/host-fleet.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { FleetView } from '../fleet/fleet-view.ts';
 import { eligibilityProblem } from '../server/eligibility.ts';
 import type { KimberliteNode } from '../server/node.ts';
 import { metricsText } from './metrics-text.ts';
@@ -8,7 +8,7 @@ import { shownId, viewOf } from './replica-view.ts';
 const JSON_TYPE = 'application/json';
 
 /** The status document of a running replica (catalogue, status_fields), as GET /status and `replica status` show it. */
-export function statusDocument(fleet: KimberliteFleet, host: number): Readonly<Record<string, unknown>> {
+export function statusDocument(fleet: FleetView, host: number): Readonly<Record<string, unknown>> {
   const { cluster } = fleet;
   const view = viewOf(cluster, host, true);
   const { node } = view;
@@ -35,7 +35,7 @@ export function statusDocument(fleet: KimberliteFleet, host: number): Readonly<R
 }
 
 /** What a standby says of how well it follows. */
-function standbyFields(fleet: KimberliteFleet, node: KimberliteNode): Readonly<Record<string, unknown>> {
+function standbyFields(fleet: FleetView, node: KimberliteNode): Readonly<Record<string, unknown>> {
   const { replica } = node.vsr;
   const { following } = replica;
   const lag = following?.lag(replica);
@@ -50,7 +50,7 @@ function standbyFields(fleet: KimberliteFleet, node: KimberliteNode): Readonly<R
 }
 
 /** Reads that a server answers by itself, where there are any. */
-function readFields(fleet: KimberliteFleet, { reads }: KimberliteNode): Readonly<Record<string, unknown>> {
+function readFields(fleet: FleetView, { reads }: KimberliteNode): Readonly<Record<string, unknown>> {
   if (!reads.isBusy(fleet.world.nowUs) && reads.maxPerSecond < 0) return {};
   const busy = reads.isBusy(fleet.world.nowUs);
   return {
@@ -61,7 +61,7 @@ function readFields(fleet: KimberliteFleet, { reads }: KimberliteNode): Readonly
 }
 
 /** What the HTTP server of a running replica answers. A frozen process answers nothing; callers see to that. */
-export function httpPage(fleet: KimberliteFleet, host: number, path: string): HttpAnswer {
+export function httpPage(fleet: FleetView, host: number, path: string): HttpAnswer {
   const view = viewOf(fleet.cluster, host, true);
   switch (path) {
     case '/status':

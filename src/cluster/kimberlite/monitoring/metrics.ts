@@ -2,11 +2,12 @@ import type { MetricSample } from '../../../engine/operations.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Replica } from '../../vsr/replica.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { FleetView } from '../fleet/fleet-view.ts';
 import { eligibilityProblem } from '../server/eligibility.ts';
 import { type KimberliteNode, LATENCY_BUCKETS_US } from '../server/node.ts';
+import { runningNode } from '../server/running-node.ts';
 import { LatencyWindow } from './latency-window.ts';
-import { isHealthy, lagOf, runningNode, shownId, viewOf } from './replica-view.ts';
+import { isHealthy, lagOf, shownId, viewOf } from './replica-view.ts';
 
 /** Disk usage is sampled that often, and at the start of a process (catalogue, monitoring_intervals). */
 const DISK_SAMPLE_US: Us = 300_000_000;
@@ -35,10 +36,10 @@ interface HostMemory {
  * Replicas of another epoch are unreachable to it. An exporter counts itself by its own status. Views of different exporters differ in a partition (AMB-HEALTHY-MEANING).
  */
 export class Metrics {
-  private readonly fleet: KimberliteFleet;
+  private readonly fleet: FleetView;
   private readonly memory: Map<number, HostMemory>;
 
-  constructor(fleet: KimberliteFleet) {
+  constructor(fleet: FleetView) {
     this.fleet = fleet;
     this.memory = new Map();
   }
@@ -267,7 +268,7 @@ function readSamples(out: SampleList, { reads }: KimberliteNode): void {
 }
 
 /** Bytes of the log folder: the journal, and old segments where the disk's accounted bytes are such. */
-export function logBytes(fleet: KimberliteFleet, machine: Machine): number {
+export function logBytes(fleet: FleetView, machine: Machine): number {
   let bytes = fleet.fillName(machine) === 'log/segments' ? machine.disk.fillBytes : 0;
   for (const file of machine.disk.files()) if (file.startsWith('log/')) bytes += machine.disk.fileSizeBytes(file);
   return bytes;

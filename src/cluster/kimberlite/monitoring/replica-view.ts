@@ -1,10 +1,10 @@
-import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import { releaseText } from '../../vsr/releases.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import type { KimberliteCluster } from '../cluster.ts';
 import { STANDBY_ID_MIN } from '../hosts.ts';
 import type { KimberliteNode } from '../server/node.ts';
+import { runningNode } from '../server/running-node.ts';
 
 /** Release of every replica where the plan says nothing of releases (catalogue, cluster-version: the present one). */
 export const RELEASE = 'v0.3.0';
@@ -46,13 +46,6 @@ export function hostOfId(cluster: KimberliteCluster, id: number): number {
   if (id >= STANDBY_ID_MIN) return cluster.standbyHosts[id - STANDBY_ID_MIN] ?? -1;
   const host = cluster.plan.cluster.naming === 'node' ? id - 1 : id;
   return cluster.replicaHosts.includes(host) ? host : -1;
-}
-
-/** The running node of a replica host, or null while its process is down or frozen. */
-export function runningNode(cluster: KimberliteCluster, host: number): KimberliteNode | null {
-  const machine = cluster.world.machines[host] as Machine;
-  if (machine.process === null || machine.paused || !machine.powered) return null;
-  return cluster.nodes[host] ?? null;
 }
 
 /** Status page of a replica as seen over a connection that may not work (`reached` false). */

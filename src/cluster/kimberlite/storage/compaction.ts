@@ -2,7 +2,7 @@ import type { CompactionPlan } from '../../../plan/plan.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { HOUR, type Us } from '../../../sim/time.ts';
 import { countRequest } from '../../host/device-work.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { FleetView } from '../fleet/fleet-view.ts';
 import { logBytes } from '../monitoring/metrics.ts';
 
 /** A segment is this share of the disk: what a round of compaction rewrites and removes at a time. */
@@ -57,10 +57,10 @@ export class Compaction {
   /** No rounds at all on these hosts: somebody has switched the scheduler off. */
   readonly disabled: Set<number>;
   readonly plan: CompactionPlan;
-  private readonly fleet: KimberliteFleet;
+  private readonly fleet: FleetView;
   private readonly hosts: Map<number, HostState>;
 
-  constructor(plan: CompactionPlan, fleet: KimberliteFleet) {
+  constructor(plan: CompactionPlan, fleet: FleetView) {
     this.plan = plan;
     this.fleet = fleet;
     this.offPeakOnly = new Set();

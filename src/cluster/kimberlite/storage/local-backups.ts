@@ -1,5 +1,5 @@
 import type { Machine } from '../../../sim/host/machine.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { FleetView } from '../fleet/fleet-view.ts';
 import { BUCKET, type Snapshot } from './backups.ts';
 
 const DAY_MS = 86_400_000;
@@ -20,11 +20,11 @@ export interface LocalBackup {
  * neither; the bucket drops its objects after a week, and the files on the disk stay until somebody deletes them.
  */
 export class LocalBackups {
-  private readonly fleet: KimberliteFleet;
+  private readonly fleet: FleetView;
   private readonly byHost: Map<number, LocalBackup[]>;
   private readonly failing: Set<number>;
 
-  constructor(fleet: KimberliteFleet) {
+  constructor(fleet: FleetView) {
     this.fleet = fleet;
     this.byHost = new Map();
     this.failing = new Set();

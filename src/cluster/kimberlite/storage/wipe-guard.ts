@@ -1,4 +1,4 @@
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import type { FleetView } from '../fleet/fleet-view.ts';
 import { isCaughtUp, membersSeen } from '../monitoring/replica-view.ts';
 import { diskSource, scanDataDirectory } from './data-directory.ts';
 
@@ -9,7 +9,7 @@ export const CAUGHT_UP_OPS = 64;
  * Why the storage of a replica may not be wiped or replaced now, or '' (guards wipe-needs-clean-quorum and
  * wipe-needs-evidence): its copies may be the only ones, and what is gone cannot be looked at.
  */
-export function refuseWipe(fleet: KimberliteFleet, host: number, what: 'rm' | 'restore'): string {
+export function refuseWipe(fleet: FleetView, host: number, what: 'rm' | 'restore'): string {
   if (fleet.guard('wipe-needs-clean-quorum')) {
     if (fleet.machineOfReplica(host).isUp) return 'the server uses these files: stop it first';
     const { clean, wanted } = cleanOthers(fleet, host);
@@ -23,7 +23,7 @@ export function refuseWipe(fleet: KimberliteFleet, host: number, what: 'rm' | 'r
   return '';
 }
 
-function hasEvidence(fleet: KimberliteFleet, host: number): boolean {
+function hasEvidence(fleet: FleetView, host: number): boolean {
   return fleet.evidence.some(
     ({ host: about, kind }) =>
       about === host && (kind === 'copy' || kind === 'storage-export' || kind === 'state-dump'),
@@ -31,7 +31,7 @@ function hasEvidence(fleet: KimberliteFleet, host: number): boolean {
 }
 
 /** Other replicas that hold everything committed, by their own account and by a look at their disks. */
-function cleanOthers(fleet: KimberliteFleet, host: number): { clean: number; wanted: number } {
+function cleanOthers(fleet: FleetView, host: number): { clean: number; wanted: number } {
   const { cluster } = fleet;
   const desk = fleet.machineOfReplica(cluster.operatorHost);
   const members = membersSeen(fleet.seeAll(desk), cluster.replicaHosts);

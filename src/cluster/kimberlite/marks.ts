@@ -1,20 +1,14 @@
-import { FAULT_KINDS } from '../faults/kind-table.ts';
+import { type KnownMark, MUTANT_FIRED } from '../../engine/marks.ts';
+import { FAULT_KINDS } from '../../faults/kind-table.ts';
 
-/** A mark that the engine may set in a run (`Host.reached`, `World.mark`). */
-export interface EngineMark {
-  readonly mark: string;
-  /** Why no drawn plan can reach it; '' for one that a campaign of drawn plans has to reach. */
-  readonly onlyElsewhere: string;
-}
-
-const drawn = (mark: string): EngineMark => ({ mark, onlyElsewhere: '' });
-const elsewhere = (mark: string, onlyElsewhere: string): EngineMark => ({ mark, onlyElsewhere });
+const drawn = (mark: string): KnownMark => ({ mark, onlyElsewhere: '' });
+const elsewhere = (mark: string, onlyElsewhere: string): KnownMark => ({ mark, onlyElsewhere });
 
 /**
  * Every mark whose name stands in the source, and one for each kind of fault. Marks of operator steps and alerts belong
  * to their scenarios. A test compares this table with the source (test/campaign/marks.test.ts).
  */
-export const ENGINE_MARKS: readonly EngineMark[] = [
+export const MARKS: readonly KnownMark[] = [
   drawn('ack'),
   drawn('assertion-failed'),
   elsewhere('batch-refused-no-space', 'needs background load, which drawn plans never have'),
@@ -106,29 +100,11 @@ export const ENGINE_MARKS: readonly EngineMark[] = [
   ...FAULT_KINDS.map(({ kind, drawn: how }) => elsewhere(`fault:${kind}`, 'never' in how ? how.never : '')),
 ];
 
-/** Share of the runs below which a mark counts as rare. */
-export const RARE_SHARE = 0.001;
-
-/** A mark that a campaign of drawn plans never or rarely reached. */
-export interface RareMark {
-  readonly mark: string;
-  readonly runs: number;
-  /** Scenarios that must reach it. */
-  readonly scenarios: readonly string[];
-  /** Why drawn plans cannot; '' where they could. */
-  readonly onlyElsewhere: string;
-}
-
-/** Marks below `RARE_SHARE` of the runs, the rarest first. `reached`: marks with the number of runs that had them. */
-export function rareMarks(
-  runs: number,
-  reached: readonly (readonly [mark: string, runs: number])[],
-  scenarios: readonly { readonly id: string; readonly mustReach: readonly string[] }[],
-): RareMark[] {
-  const counts = new Map(reached);
-  const rare = ENGINE_MARKS.map(({ mark, onlyElsewhere }): RareMark => {
-    const reaching = scenarios.filter(({ mustReach }) => mustReach.includes(mark)).map(({ id }) => id);
-    return { mark, runs: counts.get(mark) ?? 0, scenarios: reaching, onlyElsewhere };
-  }).filter((each) => each.runs === 0 || each.runs < RARE_SHARE * runs);
-  return rare.sort((one, other) => one.runs - other.runs || (one.mark < other.mark ? -1 : 1));
-}
+/** Marks whose names no call spells out. */
+export const OTHER_MARKS: readonly string[] = [
+  ...['stable', 'catching-up', 'joint'].flatMap((phase) => [`membership-${phase}`, `membership-${phase}-settled`]),
+  ...['issued', 'accepted', 'refused', 'revoked'].map((act) => `token-${act}`),
+  'reads-routed',
+  'dns-changed',
+  MUTANT_FIRED,
+];
