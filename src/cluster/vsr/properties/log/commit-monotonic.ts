@@ -60,8 +60,13 @@ export class CommitMonotonic implements Property {
       return;
     }
     const floor = this.checkpoints[replica] as number;
-    if (commit >= floor || now.status !== 'normal' || this.checkpointIncarnations[replica] === incarnation) return;
-    if (this.lostCheckpoint(replica)) return;
+    if (commit >= floor || this.checkpointIncarnations[replica] === incarnation) return;
+    // For all of this life: the superblock names a transferred checkpoint a moment before its state is taken over.
+    if (this.lostCheckpoint(replica)) {
+      this.checkpointIncarnations[replica] = incarnation;
+      return;
+    }
+    if (now.status !== 'normal') return;
     if (this.refusedReads(replica) > (this.refusedBefore[replica] as number)) return;
     this.report(this.id, 'restarted-below-checkpoint', { replica, incarnation, commit, checkpoint: floor });
     this.checkpoints[replica] = commit;
