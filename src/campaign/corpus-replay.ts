@@ -1,7 +1,7 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
-import { signatureOf } from './signature.ts';
+import { covers, signatureOf } from './signature.ts';
 
 /** Runs plans, in any order, and gives the results in the order of the plans. */
 export type Execute = (plans: readonly RunPlan[]) => Promise<readonly RunResult[]>;
@@ -44,7 +44,9 @@ function insteadOfFailing(
   { property, site }: Pick<KeptEntry['entry'], 'property' | 'site'>,
   [result, honest]: readonly RunResult[],
 ): string {
-  const isFound = result!.findings.some((each) => each.property === property && (site === '' || each.site === site));
+  const isFound = result!.findings.some(
+    (each) => each.property === property && (site === '' || covers(site, each.site)),
+  );
   if (!isFound) return `it ${ending(result!)}`;
   return honest?.verdict === 'failed' ? `without the mutant it ${ending(honest)}` : '';
 }

@@ -11,6 +11,11 @@ export function failureSignature(property: string, site: string): string {
   return `${property} @ ${site}`;
 }
 
+/** Whether a site or signature that somebody wrote down means this one: `not-converged` means `not-converged:no-view`, too. */
+export function covers(written: string, found: string): boolean {
+  return found === written || found.startsWith(`${written}:`);
+}
+
 /** Where the property that `result.property` names was found violated; '' when none was. */
 export function siteOf({ property, findings }: Pick<RunResult, 'property' | 'findings'>): string {
   return findings.find((finding) => finding.property === property)?.site ?? '';

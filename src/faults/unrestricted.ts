@@ -8,13 +8,16 @@ import { MS, SECOND } from '../sim/time.ts';
  */
 export function unrestrictedPlan(plan: RunPlan): RunPlan {
   const draw = stream(plan.seed, 'unrestricted/faults');
-  const { replicaCount } = plan.cluster;
+  const replicaCount = plan.cluster.replicaCount - (plan.cluster.spares ?? 0);
   // A mutated plan may bring some along.
   const faults: FaultPlan[] = plan.faults.filter(({ label }) => !label.startsWith('unmasked-'));
   const count = draw.int(1, 3);
   for (let number = 1; number <= count; number++) {
     const several = draw.shuffle(Array.from({ length: replicaCount }, (_none, index) => index));
-    const target: Target = { kind: 'hosts', hosts: several.slice(0, draw.int((replicaCount + 1) / 2, replicaCount)) };
+    const target: Target = {
+      kind: 'hosts',
+      hosts: several.slice(0, draw.int(Math.floor(replicaCount / 2) + 1, replicaCount)),
+    };
     const atUs = draw.int(3 * SECOND, plan.faultPhaseUs - 2 * SECOND);
     const fault = (name: string, kind: string, laterUs: number, params: FaultPlan['params']): FaultPlan => ({
       label: `unmasked-${number}${name}`,

@@ -2,6 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { bucket, Coverage } from '../../src/cluster/kimberlite/subject/coverage.ts';
 import type { Replica } from '../../src/cluster/vsr/replica.ts';
+import {
+  NextCheckpointState,
+  RecoveryState,
+  RepairState,
+  ViewChangeState,
+} from '../../src/cluster/vsr/replica-state.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 
@@ -60,19 +66,15 @@ function replica(id: number, changes: Partial<Replica> = {}): Replica {
     replica: id,
     status: 'normal',
     view: 0,
-    proposed: 0,
-    voteSent: false,
-    chosen: false,
-    installing: false,
+    viewChange: new ViewChangeState(),
     mustRecover: false,
-    recoveryAnswers: new Map(),
-    transferring: false,
-    pendingCheckpoint: null,
+    recovery: new RecoveryState(),
+    repair: new RepairState(),
+    nextCheckpoint: new NextCheckpointState(),
     commit: 3,
     catchUpTo: 0,
     op: 3,
     checkpointOp: 0,
-    dirty: false,
     isLeader: () => false,
     ...changes,
   };
@@ -100,7 +102,10 @@ describe('features', () => {
     coverage.sees(replica(0, { op: 4, commit: 4 }), true);
     // 3 and 4 ops above the checkpoint are one bucket.
     expect(coverage.features().length).toBe(before);
-    coverage.sees(replica(0, { status: 'view-change', voteSent: true }), false);
+    coverage.sees(
+      replica(0, { status: 'view-change', viewChange: { ...new ViewChangeState(), voteSent: true } }),
+      false,
+    );
     const voted = coverage.features().length;
     expect(voted).toBeGreaterThan(before);
     coverage.sees(replica(0, { mustRecover: true, status: 'recovering' }), false);

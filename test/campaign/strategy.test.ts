@@ -4,6 +4,7 @@ import { drawnPlan } from '../../src/campaign/plan-arbitrary.ts';
 import { choices, mutatedPlan } from '../../src/campaign/strategies/mutate.ts';
 import type { FoldedRun } from '../../src/campaign/strategies/source.ts';
 import { GENERATION, STRATEGIES, strategyOf } from '../../src/campaign/strategy.ts';
+import { GENERATORS } from '../../src/cluster/kimberlite/drawn/generators.ts';
 import { pctPlan } from '../../src/cluster/kimberlite/drawn/pct.ts';
 import { stormPlan } from '../../src/cluster/kimberlite/drawn/storms.ts';
 import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
@@ -73,13 +74,13 @@ describe('strategies', () => {
     expect(() => strategyOf('greedy', 1, restricted)).toThrow(/no strategy greedy.*portfolio/s);
   });
 
-  test('the portfolio mixes all of them', () => {
+  test('the portfolio mixes the generators by their shares', () => {
     const strategy = strategyOf('portfolio', 1, restricted);
     strategy.fold(0, folded(strategy.generation(0, seeds(0, GENERATION))));
     const origins = strategy.generation(1, seeds(1, GENERATION)).map(({ origin }) => origin.split(' ')[0]!);
     const share = (origin: string): number => origins.filter((each) => each === origin).length / GENERATION;
-    expect(share('swarm')).toBeGreaterThan(0.35);
-    for (const origin of ['drawn', 'mutated', 'pct', 'uniform']) expect(share(origin)).toBeGreaterThan(0.02);
+    for (const each of GENERATORS) expect(Math.abs(share(each.name) - each.share / 20)).toBeLessThan(0.08);
+    expect(origins).not.toContain('uniform');
   });
 });
 

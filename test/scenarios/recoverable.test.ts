@@ -120,7 +120,7 @@ describe('the excuse of a core that is stuck', () => {
     expect(certificatesOf(simulation, [0, 1, 2])).toEqual([]);
     judgeStuck(simulation.engine, [0, 1, 2], 'replica 1 is view-change');
     expect(simulation.findings.map(({ property, site }) => `${property} ${site}`)).toEqual([
-      'INV-RECOVERS not-converged',
+      'INV-RECOVERS not-converged:no-calm',
     ]);
   });
 

@@ -210,7 +210,7 @@ export class ClusterCore {
       .map((host) => {
         const r = this.replica(host);
         const state = `${r.status} view ${r.view}/${r.logView} op ${r.op} commit ${r.commit}/${r.commitMax}`;
-        const more = `checkpoint ${r.checkpointOp} durable ${r.durableOp} dirty ${r.dirty} must-recover ${r.mustRecover}`;
+        const more = `checkpoint ${r.checkpointOp} durable ${r.durableOp} dirty ${r.repair.dirty} must-recover ${r.mustRecover}`;
         return `  ${host} ${this.machine(host).isUp ? 'up' : 'down'} ${state} ${more}`;
       })
       .join('\n');

@@ -1,3 +1,4 @@
+import { covers } from '../signature.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import type { GatePolicy, GateWaiver } from './policy.ts';
 
@@ -67,7 +68,7 @@ function lostRuns({ runs }: GateEvidence): GateReason[] {
 
 /** A waiver stands for one signature in one scenario, never for a property alone. */
 function waives({ scenario, signature }: GateWaiver, run: GateRun): boolean {
-  return run.scenario === scenario && run.signature === signature;
+  return run.scenario === scenario && covers(signature, run.signature);
 }
 
 function isWaived({ waivers }: GatePolicy, run: GateRun): boolean {
@@ -216,7 +217,7 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   const now = baselineOf({ features, runs: runs.filter((run) => !isWaived(policy, run)) });
   if (rule.new_failures === 'refused') {
     for (const { scenario, signature } of now.failures) {
-      if (accepted.failures.some((each) => each.scenario === scenario && each.signature === signature)) continue;
+      if (accepted.failures.some((each) => each.scenario === scenario && covers(each.signature, signature))) continue;
       const run = runs.find((each) => each.scenario === scenario && each.signature === signature);
       reasons.push(
         reason('new-failure', `${scenario}: ${signature} was not there in the accepted run`, run?.again ?? null),

@@ -29,15 +29,15 @@ export function restoreState(r: Replica, blob: CheckpointBlob): void {
 /** Starts a checkpoint of the state right after `prepare` was applied: blob, sync, then one superblock update. */
 export function takeCheckpoint(r: Replica, prepare: Prepare, bytes: Uint8Array = encodeState(r, prepare)): void {
   const sum = hash128(bytes, 0, bytes.length, ZERO_SUM);
-  r.pendingCheckpoint = { op: prepare.op, opSum: prepare.sum, bytes, sum };
-  r.pendingCause = 'own';
-  r.pendingSynced = false;
+  r.nextCheckpoint.blob = { op: prepare.op, opSum: prepare.sum, bytes, sum };
+  r.nextCheckpoint.cause = 'own';
+  r.nextCheckpoint.synced = false;
   if (r.host.may('late-checkpoint', prepare.op)) r.host.setTimer(TIMER.checkpointRetry, 1_000, 50_000, prepare.op);
   else writePending(r);
 }
 
 function writePending(r: Replica): void {
-  const blob = r.pendingCheckpoint as CheckpointBlob;
+  const blob = r.nextCheckpoint.blob as CheckpointBlob;
   const file = FILE.checkpoint[r.checkpointFile === 0 ? 1 : 0] as string;
   r.host.removeFile(file);
   if (r.host.createFile(file, Math.max(blob.bytes.length, 1)) !== '') {
@@ -52,7 +52,7 @@ function writePending(r: Replica): void {
 
 /** There was no room for the pending checkpoint: tries again. */
 export function onCheckpointRetry(r: Replica): void {
-  if (r.pendingCheckpoint !== null && !r.pendingSynced) writePending(r);
+  if (r.nextCheckpoint.blob !== null && !r.nextCheckpoint.synced) writePending(r);
 }
 
 /** Completions of the blob's write and sync; false when `op` is not one of them. */
@@ -61,14 +61,14 @@ export function onCheckpointDisk(r: Replica, op: DiskOp): boolean {
   if (op.error !== '') {
     if (r.config.rules.stopsOnSyncError()) r.host.exit(`checkpoint: ${op.kind} of ${op.file}: ${op.error}`);
   }
-  const blob = r.pendingCheckpoint;
+  const blob = r.nextCheckpoint.blob;
   if (blob === null || blob.op !== op.tag) return true;
   if (op.token === TOKEN.checkpointWrite && r.config.rules.syncsCheckpoint()) {
     r.host.fsync(op.file, TOKEN.checkpointSync, op.tag);
     return true;
   }
-  r.pendingSynced = true;
-  if (r.pendingCause === 'transfer') installHeaders(r);
+  r.nextCheckpoint.synced = true;
+  if (r.nextCheckpoint.cause === 'transfer') installHeaders(r);
   r.viewHeaders = r.viewHeaders.filter((header) => header.op > blob.op);
   r.persist();
   return true;
@@ -76,9 +76,9 @@ export function onCheckpointDisk(r: Replica, op: DiskOp): boolean {
 
 /** The superblock holds a state with `checkpointOp`: when that is the pending checkpoint, it is in force from now on. */
 export function onCheckpointPersisted(r: Replica, checkpointOp: number): boolean {
-  const blob = r.pendingCheckpoint;
-  if (blob === null || blob.op !== checkpointOp || !r.pendingSynced) return false;
-  const transferred = r.pendingCause === 'transfer';
+  const blob = r.nextCheckpoint.blob;
+  if (blob === null || blob.op !== checkpointOp || !r.nextCheckpoint.synced) return false;
+  const transferred = r.nextCheckpoint.cause === 'transfer';
   r.checkpointFile = r.checkpointFile === 0 ? 1 : 0;
   r.checkpointOp = blob.op;
   r.checkpointOpSum = blob.opSum;
@@ -86,19 +86,19 @@ export function onCheckpointPersisted(r: Replica, checkpointOp: number): boolean
   r.checkpointBytes = blob.bytes.length;
   r.checkpointBlob = blob;
   r.journal.covered.clear();
-  r.pendingCheckpoint = null;
-  r.pendingCause = '';
-  r.pendingSynced = false;
-  r.peerCheckpoints[r.replica] = blob.op;
+  r.nextCheckpoint.blob = null;
+  r.nextCheckpoint.cause = '';
+  r.nextCheckpoint.synced = false;
+  r.primary.peerCheckpoints[r.replica] = blob.op;
   if (transferred) {
     restoreState(r, blob);
     if (!r.config.rules.keepsSessionsOfTransfer()) r.sessions.clear();
     r.commit = blob.op;
     r.commitMax = Math.max(r.commitMax, blob.op);
-    if (r.logView === r.pendingLogView) r.op = Math.max(r.op, r.pendingHead);
+    if (r.logView === r.nextCheckpoint.logView) r.op = Math.max(r.op, r.nextCheckpoint.head);
     r.op = Math.max(r.op, blob.op);
-    r.transferring = false;
-    r.dirty = true;
+    r.repair.transferring = false;
+    r.repair.dirty = true;
     r.durableOp = blob.op;
     r.hooks.observer.onInstall(r.replica, r.incarnation, blob.op, r.machine.hash0, r.machine.hash1, 'transfer');
     r.host.reached('state-transfer-installed');
@@ -112,16 +112,16 @@ export function onCheckpointPersisted(r: Replica, checkpointOp: number): boolean
 
 /** Takes over the head and the headers that came with a transferred checkpoint. */
 function installHeaders(r: Replica): void {
-  if (r.logView !== r.pendingLogView) return;
-  const blob = r.pendingCheckpoint as CheckpointBlob;
-  const headers = r.pendingSuffix.filter((header): header is Header => header !== null && header.op > blob.op);
+  if (r.logView !== r.nextCheckpoint.logView) return;
+  const blob = r.nextCheckpoint.blob as CheckpointBlob;
+  const headers = r.nextCheckpoint.suffix.filter((header): header is Header => header !== null && header.op > blob.op);
   for (const header of headers) r.journal.expect(header);
   r.viewHeaders = headers;
 }
 
 /** Asks `from` for its newest checkpoint, because the own log no longer reaches what is needed. */
 export function requestTransfer(r: Replica, from: number): void {
-  if (r.pendingCause !== '' || from === r.replica || from < 0) return;
+  if (r.nextCheckpoint.cause !== '' || from === r.replica || from < 0) return;
   const message = r.message('getCheckpoint');
   // Never below the own checkpoint, although its file may be damaged: what it covers was promised.
   message.op = Math.max(r.commit, r.checkpointOp - 1);
@@ -150,25 +150,26 @@ export function onGetCheckpoint(r: Replica, from: number, message: VsrMessage): 
  */
 export function onCheckpoint(r: Replica, from: number, message: VsrMessage): void {
   const blob = message.blob;
-  if (blob === null || r.pendingCause === 'transfer') return;
+  if (blob === null || r.nextCheckpoint.cause === 'transfer') return;
   if (!r.config.rules.transfers(blob.op, r.commit, r.checkpointOp)) return;
   // The log of a replica that is in normal operation in the view is a prefix of its primary's.
   const sameLog = r.view === message.view && r.logView === r.view && message.logView === message.view;
   const asFollower = sameLog && !r.isLeader();
-  const asCandidate = r.status === 'view-change' && r.isLeader() && r.chosen && from === r.transferFrom;
+  const asCandidate =
+    r.status === 'view-change' && r.isLeader() && r.viewChange.chosen && from === r.repair.transferFrom;
   if (!asFollower && !asCandidate) return;
   if (!sameSum(hash128(blob.bytes, 0, blob.bytes.length, ZERO_SUM), blob.sum)) {
     r.checksumFailures++;
     return;
   }
-  if (r.pendingCause === 'own') return;
-  r.pendingCheckpoint = blob;
-  r.pendingCause = 'transfer';
-  r.transferring = true;
-  r.pendingSuffix = asCandidate ? r.viewHeaders : (message.suffix?.headers ?? []);
-  r.pendingHead = asCandidate ? r.op : message.op;
-  r.pendingLogView = r.logView;
-  r.pendingSynced = false;
+  if (r.nextCheckpoint.cause === 'own') return;
+  r.nextCheckpoint.blob = blob;
+  r.nextCheckpoint.cause = 'transfer';
+  r.repair.transferring = true;
+  r.nextCheckpoint.suffix = asCandidate ? r.viewHeaders : (message.suffix?.headers ?? []);
+  r.nextCheckpoint.head = asCandidate ? r.op : message.op;
+  r.nextCheckpoint.logView = r.logView;
+  r.nextCheckpoint.synced = false;
   if (!asCandidate) {
     r.commitMax = Math.max(r.commitMax, message.commit);
     if (message.memberships !== null && message.memberships[1].op > r.membership.op) {

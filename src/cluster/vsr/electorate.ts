@@ -1,11 +1,5 @@
-import type { Membership } from './membership.ts';
+import type { Electorate, Membership } from './membership.ts';
 import { popcount, type Rules } from './rules.ts';
-
-/** Voters of whom a quorum must agree, and their hosts as bits. */
-export interface Electorate {
-  readonly voters: readonly number[];
-  readonly mask: number;
-}
 
 function electorate(voters: readonly number[]): Electorate {
   let mask = 0;

@@ -82,3 +82,9 @@ export function unpackMembership(bytes: Uint8Array, at: number): { membership: M
   const membership = decodeMembership(bytes, at + 24, read32(bytes, at + 4), readSum(bytes, at + 8));
   return { membership, sizeBytes: read32(bytes, at) };
 }
+
+/** Voters of whom a quorum must agree, and their hosts as bits. */
+export interface Electorate {
+  readonly voters: readonly number[];
+  readonly mask: number;
+}

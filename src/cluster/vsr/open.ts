@@ -8,10 +8,10 @@ import { FILE, HEADER_BYTES, HEADER_SECTOR_BYTES, TIMER } from './config.ts';
 import { SLOT } from './journal.ts';
 import { classifySlot } from './journal-table.ts';
 import { propose } from './proposals.ts';
-import { formatMembership, reopenMemberships, setMemberships } from './reconfiguration.ts';
+import { reopenMemberships } from './reconfiguration.ts';
 import { beginRound } from './recovery.ts';
 import { refuseUnreadable } from './releases.ts';
-import type { Replica } from './replica.ts';
+import { formatMembership, type Replica, setMemberships } from './replica.ts';
 import { openSuperblock, SUPERBLOCK_COPIES, SUPERBLOCK_COPY_BYTES, type SuperblockState } from './superblock.ts';
 
 /** Reads the disk, then {@link decide}s how this incarnation begins. Nothing is answered before that. */
@@ -74,14 +74,14 @@ function takeSuperblock(r: Replica, state: SuperblockState): void {
   if (state.memberships) setMemberships(r, state.memberships[0], state.memberships[1]);
   r.retired = state.retired ?? false;
   r.mustRecover = state.mustRecover;
-  r.tenure = state.mustRecover ? 0 : state.tenure;
+  r.recovery.tenure = state.mustRecover ? 0 : state.tenure;
   for (const [index, member] of state.members.entries()) {
     const known = state.peerTenures[index] ?? 0;
-    r.peerTenures[member] = known;
-    r.durableTenures[member] = known;
+    r.recovery.peerTenures[member] = known;
+    r.recovery.durableTenures[member] = known;
   }
   r.isolated = state.isolated;
-  r.peerCheckpoints[r.replica] = state.checkpointOp;
+  r.primary.peerCheckpoints[r.replica] = state.checkpointOp;
 }
 
 function openCheckpoint(r: Replica, reader: ChunkReader, state: SuperblockState): void {
@@ -205,7 +205,7 @@ function rebuildLog(r: Replica): void {
     // Found intact but without its header: the header is written again before anything is promised.
     if (entry !== null && journal.states[journal.slotOf(op)] === SLOT.none) journal.append(entry);
   }
-  r.dirty = true;
+  r.repair.dirty = true;
   r.advanceDurable();
 }
 
@@ -264,14 +264,14 @@ function lostState(r: Replica): void {
   r.logView = 0;
   r.viewHeaders = [];
   r.op = r.checkpointOp;
-  r.dirty = true;
-  r.journalLost = true;
+  r.repair.dirty = true;
+  r.recovery.journalLost = true;
   r.persist();
 }
 
 /** The superblock says that this replica must recover: only now may a journal exist that looks as if nothing was lost. */
 export function onLossPersisted(r: Replica): void {
-  r.journalLost = false;
+  r.recovery.journalLost = false;
   createJournal(r);
   decide(r);
 }
@@ -281,7 +281,7 @@ function decide(r: Replica): void {
   r.host.reached('disk-read');
   r.opened = true;
   r.status = 'recovering';
-  if (r.commit < r.checkpointOp) r.dirty = true;
+  if (r.commit < r.checkpointOp) r.repair.dirty = true;
   if (r.mustRecover) {
     r.host.reached('nonce-protocol-started');
     beginRound(r, 0);
@@ -299,14 +299,14 @@ function decide(r: Replica): void {
     r.persist();
   } else if (r.isLeader() && r.fresh) {
     r.status = 'view-change';
-    r.installing = true;
+    r.viewChange.installing = true;
     r.persist();
   } else if (r.isLeader() && r.config.rules.restartedPrimaryYields()) {
     r.host.reached('restarted-primary-yields');
     propose(r, 'restarted primary');
   } else if (r.isLeader()) {
     r.status = 'view-change';
-    r.installing = true;
+    r.viewChange.installing = true;
     r.persist();
   }
   r.host.setTimer(TIMER.recovery, 0, 1_000, r.view);

@@ -10,6 +10,7 @@ import {
 } from './checkpoint.ts';
 import { advanceCommit } from './commit.ts';
 import { TIMER, TOKEN, type VsrConfig } from './config.ts';
+import { onHeartbeat, onHeartbeatAck, sendHeartbeat } from './heartbeat.ts';
 import type { VsrMessage } from './message.ts';
 import {
   acknowledge,
@@ -18,13 +19,10 @@ import {
   drainQueue,
   learnCommit,
   onDurableAdvance,
-  onHeartbeat,
-  onHeartbeatAck,
   onPrepare,
   onPrepareOk,
   onRequest,
   prepareOwn,
-  sendHeartbeat,
   takeRepaired,
   updateCheckpointQuorum,
 } from './normal.ts';
@@ -109,14 +107,14 @@ export class VsrProcess implements Process {
       if (message.kind !== 'farewell') bidFarewell(r, from);
       return;
     }
-    if (message.tenure >= (r.peerTenures[from] as number)) r.peerTenures[from] = message.tenure;
+    if (message.tenure >= (r.recovery.peerTenures[from] as number)) r.recovery.peerTenures[from] = message.tenure;
     else if (!WITHOUT_TENURE.includes(message.kind)) {
       this.host.reached('stale-incarnation-dropped');
       return;
     }
     hearRelease(r, from, message);
     if (message.prepare !== null) refuseUnreadable(r, message.prepare);
-    if (message.view > r.viewSeen) r.viewSeen = message.view;
+    if (message.view > r.viewChange.viewSeen) r.viewChange.viewSeen = message.view;
     this.dispatch(r, from, message);
   }
 
@@ -193,7 +191,7 @@ export class VsrProcess implements Process {
         this.pong(r, from, message);
         return;
       case 'pong':
-        r.peerPongUs[from] = this.host.monotonicUs();
+        r.viewChange.peerPongUs[from] = this.host.monotonicUs();
         r.clock.learn(from, message.nonce, this.host.monotonicUs(), message.timeUs, this.host.wallUs());
         return;
       default:
@@ -205,8 +203,8 @@ export class VsrProcess implements Process {
   private inView(r: Replica, from: number, message: VsrMessage): boolean {
     if (message.view < r.view) return false;
     if (message.view === r.view && r.status === 'normal') return true;
-    if (r.installing || from !== r.leaderOf(message.view)) return false;
-    if (!(r.mustRecover && r.nonce !== 0) && !r.isolated) askForView(r, from, message.view);
+    if (r.viewChange.installing || from !== r.leaderOf(message.view)) return false;
+    if (!(r.mustRecover && r.recovery.nonce !== 0) && !r.isolated) askForView(r, from, message.view);
     return false;
   }
 
@@ -222,7 +220,7 @@ export class VsrProcess implements Process {
     this.host.reached('entry-repaired');
     if (r.status === 'normal') learnCommit(r, r.commitMax);
     beginViewIfReady(r);
-    if (r.dirty && !this.host.isArmed(TIMER.repair)) startRepair(r);
+    if (r.repair.dirty && !this.host.isArmed(TIMER.repair)) startRepair(r);
   }
 
   onTimer(timer: number): void {
@@ -291,9 +289,9 @@ export class VsrProcess implements Process {
     r.durableView = state.view;
     r.durableLogView = state.logView;
     for (const [index, member] of state.members.entries()) {
-      r.durableTenures[member] = state.peerTenures[index] ?? 0;
+      r.recovery.durableTenures[member] = state.peerTenures[index] ?? 0;
     }
-    if (r.journalLost) {
+    if (r.recovery.journalLost) {
       onLossPersisted(r);
       return;
     }
@@ -305,13 +303,13 @@ export class VsrProcess implements Process {
         onDurableAdvance(r);
         drainQueue(r);
       }
-      if (r.dirty) startRepair(r);
+      if (r.repair.dirty) startRepair(r);
       beginViewIfReady(r);
     }
-    if (r.installing && r.durableView === r.view && r.durableLogView === r.view) {
+    if (r.viewChange.installing && r.durableView === r.view && r.durableLogView === r.view) {
       onLogViewDurable(r);
       regainVote(r);
-    } else if (r.status === 'view-change' && r.durableView === r.view && !r.voteSent) {
+    } else if (r.status === 'view-change' && r.durableView === r.view && !r.viewChange.voteSent) {
       sendVote(r);
     } else if (r.status === 'normal' && !r.isLeader()) {
       acknowledge(r);

@@ -14,21 +14,21 @@ import { leaveNormal, sendVote, startViewMessage, takeVote } from './view-change
  */
 export function propose(r: Replica, reason: string, viewMin = 0): void {
   if (r.mustRecover || r.isolated || !isAsked(r)) return;
-  const target = r.ledView(Math.max(r.view + 1, r.proposed, viewMin));
-  if (r.proposed !== target) {
-    r.proposed = target;
+  const target = r.ledView(Math.max(r.view + 1, r.viewChange.proposed, viewMin));
+  if (r.viewChange.proposed !== target) {
+    r.viewChange.proposed = target;
     r.hooks.onViewChange(target, reason);
     r.host.log('warn', () => `view change to ${target} proposed: ${reason}`);
     r.host.reached('view-change-proposed');
   }
-  if (r.viewChangeRound < 8) r.viewChangeRound++;
+  if (r.viewChange.round < 8) r.viewChange.round++;
   note(r, target, r.replica);
   sendProposal(r, target);
   joinIfQuorum(r, target);
 }
 
 function note(r: Replica, target: number, from: number): void {
-  r.proposals.set(target, (r.proposals.get(target) ?? 0) | (1 << from));
+  r.viewChange.proposals.set(target, (r.viewChange.proposals.get(target) ?? 0) | (1 << from));
 }
 
 /**
@@ -40,7 +40,7 @@ function sendProposal(r: Replica, target: number): void {
   message.nonce = target;
   message.request = r.connected();
   // While copies of the superblock are being repaired, its view is not durable enough to be named.
-  if (r.durableView >= 0) r.broadcast(r.sealed(message, target, r.viewChangeRound));
+  if (r.durableView >= 0) r.broadcast(r.sealed(message, target, r.viewChange.round));
   r.host.setTimer(
     TIMER.viewChange,
     Math.floor(r.electionTimeoutUs() / 3),
@@ -58,19 +58,19 @@ export function onStartViewChange(r: Replica, from: number, message: VsrMessage)
   }
   note(r, target, from);
   const abdicates = r.status === 'normal' && message.view === r.view && from === r.leaderOf(r.view);
-  if (abdicates && r.proposed < target) {
-    r.proposed = target - 1;
+  if (abdicates && r.viewChange.proposed < target) {
+    r.viewChange.proposed = target - 1;
     r.host.reached('primary-abdication-heard');
     propose(r, 'primary gave up its view');
     return;
   }
-  if (r.status === 'normal' && r.proposed === 0 && giveIn(r, from, message)) {
+  if (r.status === 'normal' && r.viewChange.proposed === 0 && giveIn(r, from, message)) {
     r.host.reached('complaint-joined');
     propose(r, `replica ${from} hears a quorum but not the primary`);
     return;
   }
-  if (r.proposed > 0 && target > r.proposed) {
-    r.proposed = target;
+  if (r.viewChange.proposed > 0 && target > r.viewChange.proposed) {
+    r.viewChange.proposed = target;
     note(r, target, r.replica);
     sendProposal(r, target);
   }
@@ -91,17 +91,17 @@ function giveIn(r: Replica, from: number, message: VsrMessage): boolean {
   // A peer that is in a later view already cannot come back to this one, whomever it hears.
   const hearsPrimary = message.view === r.view && (mask & (1 << r.leaderOf(r.view))) !== 0;
   if (!connected || hearsPrimary) {
-    r.complaintUs[from] = 0;
+    r.viewChange.complaintUs[from] = 0;
     return false;
   }
-  const sinceUs = r.complaintUs[from] as number;
+  const sinceUs = r.viewChange.complaintUs[from] as number;
   if (sinceUs === 0) {
-    r.complaintUs[from] = nowUs;
+    r.viewChange.complaintUs[from] = nowUs;
     return false;
   }
-  if (nowUs - sinceUs < timeoutUs * 3 * (1 << Math.min(r.complaintRound, 6))) return false;
-  r.complaintUs[from] = 0;
-  r.complaintRound++;
+  if (nowUs - sinceUs < timeoutUs * 3 * (1 << Math.min(r.viewChange.complaintRound, 6))) return false;
+  r.viewChange.complaintUs[from] = 0;
+  r.viewChange.complaintRound++;
   return true;
 }
 
@@ -114,12 +114,12 @@ function helpToCurrent(r: Replica, from: number): void {
   if (r.status !== 'view-change') return;
   const message = r.message('startViewChange');
   message.nonce = r.view;
-  r.send(from, r.sealed(message, r.view, r.viewChangeRound));
+  r.send(from, r.sealed(message, r.view, r.viewChange.round));
 }
 
 function joinIfQuorum(r: Replica, target: number): void {
   if (target <= r.view) return;
-  const mask = r.proposals.get(target) ?? 0;
+  const mask = r.viewChange.proposals.get(target) ?? 0;
   for (const { voters, mask: own } of electoratesHeard(r)) {
     if (!r.config.rules.joins(popcount(mask & own), r.viewQuorum(voters.length))) return;
   }
@@ -131,13 +131,13 @@ function joinView(r: Replica, view: number): void {
   leaveNormal(r);
   r.view = view;
   r.status = 'view-change';
-  r.proposed = 0;
-  r.voteSent = false;
-  r.chosen = false;
-  r.installing = false;
-  r.transferFrom = -1;
-  if (r.config.rules.forgetsVotes(r.votes.size)) r.votes.clear();
-  for (const target of r.proposals.keys()) if (target <= view) r.proposals.delete(target);
+  r.viewChange.proposed = 0;
+  r.viewChange.voteSent = false;
+  r.viewChange.chosen = false;
+  r.viewChange.installing = false;
+  r.repair.transferFrom = -1;
+  if (r.config.rules.forgetsVotes(r.viewChange.votes.size)) r.viewChange.votes.clear();
+  for (const target of r.viewChange.proposals.keys()) if (target <= view) r.viewChange.proposals.delete(target);
   r.host.reached('view-change-started');
   r.host.log('info', () => `view change to ${view} started`);
   r.persist();
@@ -151,7 +151,7 @@ function sendProposalOf(r: Replica, view: number): void {
   message.nonce = view;
   message.view = r.durableView;
   message.request = r.connected();
-  if (r.durableView >= 0) r.broadcast(r.sealed(message, view, r.viewChangeRound));
+  if (r.durableView >= 0) r.broadcast(r.sealed(message, view, r.viewChange.round));
   r.host.setTimer(TIMER.viewChange, Math.floor(r.electionTimeoutUs() / 3), Math.floor(r.electionTimeoutUs() / 2), view);
 }
 
@@ -160,10 +160,10 @@ export function onViewChangeTimer(r: Replica): void {
   if (r.status === 'view-change') {
     sendProposalOf(r, r.view);
     sendVote(r);
-    if (r.chosen) startRepair(r);
+    if (r.viewChange.chosen) startRepair(r);
     return;
   }
-  if (r.proposed > r.view) sendProposal(r, r.proposed);
+  if (r.viewChange.proposed > r.view) sendProposal(r, r.viewChange.proposed);
 }
 
 export function onDoViewChange(r: Replica, from: number, message: VsrMessage): void {
@@ -204,7 +204,7 @@ export function onElectionTimeout(r: Replica): void {
  */
 function viewWanted(r: Replica): number {
   let best = 0;
-  for (const [target, mask] of r.proposals) {
+  for (const [target, mask] of r.viewChange.proposals) {
     if (target > best && isQuorum(electoratesHeard(r), mask | (1 << r.replica), r.viewQuorum)) best = target;
   }
   return best;
@@ -216,13 +216,15 @@ function viewWanted(r: Replica): number {
  * that is here already, so the next one must lie above. Returns that view, else 0.
  */
 function viewPassedBy(r: Replica): number {
-  return r.proposed > r.view && r.viewSeen >= r.proposed ? r.viewSeen + 1 : 0;
+  return r.viewChange.proposed > r.view && r.viewChange.viewSeen >= r.viewChange.proposed
+    ? r.viewChange.viewSeen + 1
+    : 0;
 }
 
 /** The primary has not heard a quorum for too long: it stops, so that the others elect (one-way cuts, R7). */
 export function onAbdicateTimer(r: Replica): void {
   if (!r.isPrimary) return;
-  const silentUs = r.host.monotonicUs() - r.lastQuorumHeardUs;
+  const silentUs = r.host.monotonicUs() - r.primary.lastQuorumHeardUs;
   if (silentUs < r.config.abdicateUs || r.members.length === 1) {
     r.host.setTimer(TIMER.abdicate, Math.max(1_000, r.config.abdicateUs - silentUs), r.config.abdicateUs, r.view);
     return;
@@ -237,8 +239,8 @@ export function onAbdicateTimer(r: Replica): void {
 export function abdicate(r: Replica, reason: string): void {
   leaveNormal(r);
   r.status = 'view-change';
-  r.chosen = false;
-  r.voteSent = true;
+  r.viewChange.chosen = false;
+  r.viewChange.voteSent = true;
   propose(r, reason);
   r.armElection();
 }

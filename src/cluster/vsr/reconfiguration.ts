@@ -1,48 +1,20 @@
 import { OPERATION, type Prepare, type Sum, sameSum } from '../storage/prepare.ts';
 import { TIMER } from './config.ts';
-import { type Electorate, electoratesOf } from './electorate.ts';
+import { electoratesOf } from './electorate.ts';
+import type { Electorate } from './membership.ts';
 import {
   decodeMembership,
   encodeMembership,
-  formattedMembership,
   type Membership,
   type Memberships,
   takesPart,
   votersOf,
 } from './membership.ts';
 import type { VsrMessage } from './message.ts';
-import type { Replica } from './replica.ts';
+import { type Replica, setMemberships } from './replica.ts';
 
 /** Ops that a newcomer may lack when it becomes a voter: what is in flight. */
 const CAUGHT_UP_OPS = 8;
-
-/** Puts a pair of memberships in force: the newest of the own log, and the one that a cut would bring back. */
-export function setMemberships(r: Replica, former: Membership, latest: Membership): void {
-  r.former = former;
-  r.membership = latest;
-  // The entry that ends a change proves that all before it is committed: the old voters are never needed again.
-  if (former.phase === 'joint') r.commitMax = Math.max(r.commitMax, latest.op - 1);
-  // Until a change is known to be through, those whom it removes lead and ask on, though their voices count no more.
-  r.members = votersOf(former.phase === 'joint' && r.commitMax < latest.op ? former : latest);
-  // A newcomer says nothing that counts while its invitation may still be cut from the log.
-  if (latest.phase === 'catching-up' && r.commitMax < latest.op) r.members = [...latest.voters];
-  // Until a change is known to be through, those whom it removes are told of it, too.
-  const others = r.commitMax < latest.op ? [...votersOf(former), ...latest.standbys] : latest.standbys;
-  r.peers = [...new Set([...r.members, ...others])].sort((left, right) => left - right);
-  r.clock.quorum = Math.floor(latest.voters.length / 2) + 1;
-  r.electorates = electoratesOf(latest, r.config.rules);
-}
-
-/** As the disk was formatted, or as force-leader wrote it: no entry of the log has changed it. */
-export function formatMembership(r: Replica, members: readonly number[]): void {
-  const formatted = formattedMembership([...members]);
-  setMemberships(r, formatted, formatted);
-}
-
-/** What messages and the superblock tell; null while no entry of this log has changed the membership. */
-export function toldMemberships(r: Replica): Memberships | null {
-  return r.membership.op === 0 ? null : [r.former, r.membership];
-}
 
 /** An entry was appended to the own log: a membership in it is in force from there on (Ongaro 2014, section 4.1). */
 export function noteAppended(r: Replica, prepare: Prepare): void {
@@ -50,7 +22,7 @@ export function noteAppended(r: Replica, prepare: Prepare): void {
   const latest = decodeMembership(prepare.body, 0, prepare.op, prepare.sum);
   setMemberships(r, r.membership, latest);
   // What a newcomer held as a follower was no promise: it acknowledges as a voter what is not committed yet.
-  for (const host of latest.next) if (!latest.voters.includes(host)) r.ackedOps[host] = 0;
+  for (const host of latest.next) if (!latest.voters.includes(host)) r.primary.ackedOps[host] = 0;
   r.host.reached(`membership-${latest.phase}`);
   r.host.log('info', () => `membership ${latest.phase} from op ${latest.op}: voters ${latest.voters.join(' ')}`);
 }
@@ -60,7 +32,7 @@ export function adoptMemberships(r: Replica, told: Memberships | null): void {
   if (told !== null && told[1].op > r.membership.op && !r.config.rules.learnsMembership(true)) return;
   if (told !== null) setMemberships(r, told[0], told[1]);
   else if (r.membership.op > 0) setMemberships(r, r.former, r.former);
-  r.heard = null;
+  r.change.heard = null;
 }
 
 /** The newest view whose log a vote brings. */
@@ -88,8 +60,8 @@ export function electoratesOfVotes(r: Replica, votes: readonly VsrMessage[]): re
 
 /** Whose wish for a view is heeded: of the newest membership that is known, for who has gone asks for no view any more. */
 export function electoratesHeard(r: Replica): readonly Electorate[] {
-  return r.heard !== null && isNewer(r.heardView, r.heard, r.logView, r.membership)
-    ? electoratesOf(r.heard, r.config.rules)
+  return r.change.heard !== null && isNewer(r.change.heardView, r.change.heard, r.logView, r.membership)
+    ? electoratesOf(r.change.heard, r.config.rules)
     : r.electorates;
 }
 
@@ -121,7 +93,7 @@ export function chooseMemberships(
   const latest = kept.at(-1) ?? r.former;
   const former = kept.findLast((each) => each.op < latest.op) ?? latest;
   if (latest.op > 0 || r.membership.op > 0) setMemberships(r, former, latest);
-  r.heard = null;
+  r.change.heard = null;
 }
 
 /** A superblock's memberships, and whatever the log on the disk holds beyond them. */
@@ -140,10 +112,10 @@ export function reopenMemberships(r: Replica): void {
 export function hearMemberships(r: Replica, from: number, { memberships, logView }: VsrMessage): void {
   const told = memberships === null ? r.former : memberships[1];
   if (memberships === null && (r.former.op > 0 || r.membership.op === 0 || !isKnown(r, from))) return;
-  const known = r.heard ?? r.membership;
-  if (!isNewer(logView, told, r.heard === null ? r.logView : r.heardView, known)) return;
-  r.heard = told;
-  r.heardView = logView;
+  const known = r.change.heard ?? r.membership;
+  if (!isNewer(logView, told, r.change.heard === null ? r.logView : r.change.heardView, known)) return;
+  r.change.heard = told;
+  r.change.heardView = logView;
 }
 
 /**
@@ -153,28 +125,28 @@ export function hearMemberships(r: Replica, from: number, { memberships, logView
 export function isAsked(r: Replica): boolean {
   return (
     r.isMember(r.replica) ||
-    (r.heard !== null && r.heard.phase !== 'catching-up' && votersOf(r.heard).includes(r.replica))
+    (r.change.heard !== null && r.change.heard.phase !== 'catching-up' && votersOf(r.change.heard).includes(r.replica))
   );
 }
 
 /** Whether `host` takes part in the membership in force, the one before it, or a newer one that a peer told of. */
 export function isKnown(r: Replica, host: number): boolean {
   if (r.peers.includes(host)) return true;
-  return r.heard !== null && takesPart(r.heard, host);
+  return r.change.heard !== null && takesPart(r.change.heard, host);
 }
 
 /** A question to all peers, and to whoever leads or follows by a newer membership that a peer told of. */
 export function askEverybody(r: Replica, message: VsrMessage): void {
   r.broadcast(message);
-  if (r.heard === null) return;
-  for (const host of votersOf(r.heard)) if (host !== r.replica && !r.peers.includes(host)) r.send(host, message);
+  if (r.change.heard === null) return;
+  for (const host of votersOf(r.change.heard)) if (host !== r.replica && !r.peers.includes(host)) r.send(host, message);
 }
 
 /** Called whenever the commit number rises: a membership that is settled now decides alone. */
 export function onCommitted(r: Replica): void {
   const { membership } = r;
-  if (membership.op === 0 || r.commitMax < membership.op || r.settledOp === membership.op) return;
-  r.settledOp = membership.op;
+  if (membership.op === 0 || r.commitMax < membership.op || r.change.settledOp === membership.op) return;
+  r.change.settledOp = membership.op;
   setMemberships(r, r.former, membership);
   r.host.reached(`membership-${membership.phase}-settled`);
   // After a restart nobody is to wait for views that those who have gone would lead.
@@ -189,13 +161,20 @@ export function onCommitted(r: Replica): void {
  */
 function part(r: Replica): void {
   const { membership, former } = r;
-  if (membership.phase !== 'stable' || !r.isPrimary || r.settledOp !== membership.op || r.partedOp === membership.op) {
+  if (
+    membership.phase !== 'stable' ||
+    !r.isPrimary ||
+    r.change.settledOp !== membership.op ||
+    r.change.partedOp === membership.op
+  ) {
     return;
   }
   const { voters } = membership;
-  const knowing = voters.filter((host) => host === r.replica || (r.peerCommits[host] as number) >= membership.op);
+  const knowing = voters.filter(
+    (host) => host === r.replica || (r.primary.peerCommits[host] as number) >= membership.op,
+  );
   if (knowing.length < r.commitQuorum(voters.length)) return;
-  r.partedOp = membership.op;
+  r.change.partedOp = membership.op;
   for (const host of [...votersOf(former), ...former.standbys]) if (host !== r.replica) bidFarewell(r, host);
   if (!takesPart(membership, r.replica)) retire(r);
 }
@@ -232,13 +211,13 @@ function retire(r: Replica): void {
   r.retired = true;
   r.status = 'recovering';
   // A log that it was about to take over, or had chosen, would make it normal again.
-  r.installing = false;
-  r.chosen = false;
+  r.viewChange.installing = false;
+  r.viewChange.chosen = false;
   for (const timer of [TIMER.heartbeat, TIMER.prepareRetry, TIMER.abdicate, TIMER.election, TIMER.viewChange]) {
     r.host.cancelTimer(timer);
   }
-  r.queue.length = 0;
-  r.inPipeline.clear();
+  r.primary.queue.length = 0;
+  r.primary.inPipeline.clear();
   r.host.reached('replica-retired');
   r.host.log('info', () => 'removed from the membership: this replica takes part no more');
   r.persist();
@@ -286,7 +265,7 @@ function append(r: Replica, draft: Membership): boolean {
   const timestampUs = r.clock.nowUs(r.host.monotonicUs());
   if (
     timestampUs < 0 ||
-    !r.prepareOwn(OPERATION.reconfigure, Math.max(timestampUs, r.lastTimestampUs), encodeMembership(draft))
+    !r.prepareOwn(OPERATION.reconfigure, Math.max(timestampUs, r.primary.lastTimestampUs), encodeMembership(draft))
   ) {
     return false;
   }
@@ -305,8 +284,8 @@ export function driveChange(r: Replica): void {
     return;
   }
   // What was prepared meanwhile needs both quorums (R16), so the change ends only when all of it is committed.
-  r.draining = r.commitMax < r.op;
-  if (r.draining) return;
+  r.primary.draining = r.commitMax < r.op;
+  if (r.primary.draining) return;
   const { next } = membership;
   const standbys = membership.standbys.filter((host) => !next.includes(host));
   append(r, { ...membership, phase: 'stable', voters: next, next: [], standbys });
@@ -315,5 +294,5 @@ export function driveChange(r: Replica): void {
 /** Each newcomer holds the entry that made it a follower, whatever the length of the log, and lacks only what is in flight. */
 function caughtUp(r: Replica, { op, voters, next }: Membership): boolean {
   const least = Math.max(op, r.op - CAUGHT_UP_OPS);
-  return next.every((host) => voters.includes(host) || (r.ackedOps[host] as number) >= least);
+  return next.every((host) => voters.includes(host) || (r.primary.ackedOps[host] as number) >= least);
 }

@@ -13,11 +13,11 @@ const TENURES_PER_VIEW = 256;
 
 /** Asks all peers for the present view until one primary answers (intact journal), or for the nonce protocol's answers. */
 export function onRecoveryTimer(r: Replica): void {
-  if (r.isolated || (r.status !== 'recovering' && r.nonce === 0)) return;
-  if (r.nonce !== 0) {
+  if (r.isolated || (r.status !== 'recovering' && r.recovery.nonce === 0)) return;
+  if (r.recovery.nonce !== 0) {
     const message = r.message('recovery');
-    message.nonce = r.nonce;
-    askEverybody(r, r.sealed(message, r.tenure, 0));
+    message.nonce = r.recovery.nonce;
+    askEverybody(r, r.sealed(message, r.recovery.tenure, 0));
   } else if (r.status === 'recovering') {
     askEverybody(r, viewQuestion(r, r.view));
   }
@@ -26,9 +26,9 @@ export function onRecoveryTimer(r: Replica): void {
 
 /** Recovery takes two rounds: the first, with tenure 0, finds the next tenure; the second makes a quorum keep it. */
 export function beginRound(r: Replica, tenure: number): void {
-  r.tenure = tenure;
-  r.nonce = freshNonce(r.host);
-  r.recoveryAnswers.clear();
+  r.recovery.tenure = tenure;
+  r.recovery.nonce = freshNonce(r.host);
+  r.recovery.answers.clear();
   r.host.setTimer(TIMER.recovery, 0, 1_000, r.view);
 }
 
@@ -36,7 +36,7 @@ export function beginRound(r: Replica, tenure: number): void {
 export function onRecovery(r: Replica, from: number, message: VsrMessage): void {
   if (!r.config.rules.answersRecovery(r.status) || r.mustRecover || r.isolated) return;
   if (!isKnown(r, from) || !r.isMember(r.replica)) return;
-  if ((r.durableTenures[from] as number) < message.tenure) {
+  if ((r.recovery.durableTenures[from] as number) < message.tenure) {
     // Whoever answers must never again count a vote of the former life, not even after a restart of its own
     // (crash-consistent quorums: Michael et al., DISC 2017). The asker asks again.
     r.persist();
@@ -57,16 +57,16 @@ export function onRecovery(r: Replica, from: number, message: VsrMessage): void 
  * former incarnation can have left behind (Michael et al., DISC 2017); its log is taken over, still without a vote.
  */
 export function onRecoveryResponse(r: Replica, from: number, message: VsrMessage): void {
-  if (r.nonce === 0 || message.nonce !== r.nonce) return;
+  if (r.recovery.nonce === 0 || message.nonce !== r.recovery.nonce) return;
   r.learnTenures(message.tenures);
-  r.recoveryAnswers.set(from, message);
+  r.recovery.answers.set(from, message);
   let mask = 0;
-  for (const peer of r.recoveryAnswers.keys()) mask |= 1 << peer;
-  const electorates = electoratesOfVotes(r, [...r.recoveryAnswers.values()]);
+  for (const peer of r.recovery.answers.keys()) mask |= 1 << peer;
+  const electorates = electoratesOfVotes(r, [...r.recovery.answers.values()]);
   if (!isQuorum(electorates, mask, (count) => r.config.rules.recoveryQuorum(r.viewQuorum(count)))) return;
   let newest: VsrMessage | null = null;
   let newestFrom = -1;
-  for (const [peer, answer] of r.recoveryAnswers) {
+  for (const [peer, answer] of r.recovery.answers) {
     if (newest === null || answer.view > newest.view || (answer.view === newest.view && answer.suffix !== null)) {
       newest = answer;
       newestFrom = peer;
@@ -74,13 +74,13 @@ export function onRecoveryResponse(r: Replica, from: number, message: VsrMessage
   }
   if (newest === null || newest.suffix === null) return;
   if (!r.config.rules.tellsLog(newestFrom === r.leaderOf(newest.view))) return;
-  const known = Math.max(...[...r.recoveryAnswers.values()].map(({ tenures }) => tenures?.[r.replica] ?? 0));
-  if (r.tenure === 0 || known > r.tenure) {
+  const known = Math.max(...[...r.recovery.answers.values()].map(({ tenures }) => tenures?.[r.replica] ?? 0));
+  if (r.recovery.tenure === 0 || known > r.recovery.tenure) {
     beginRound(r, Math.max(known, nextTenure(r, newest)));
     return;
   }
-  r.nonce = 0;
-  r.recoveryAnswers.clear();
+  r.recovery.nonce = 0;
+  r.recovery.answers.clear();
   r.host.reached('nonce-protocol-answered');
   r.catchUpTo = newest.op;
   adoptView(r, newest, newest.suffix);
@@ -96,7 +96,8 @@ function nextTenure(r: Replica, { view, tenures }: VsrMessage): number {
 
 /** A replica that had lost its log holds everything again: from now on it votes. */
 export function regainVote(r: Replica): void {
-  if (!r.mustRecover || r.nonce !== 0 || r.status !== 'normal' || r.dirty || r.transferring) return;
+  if (!r.mustRecover || r.recovery.nonce !== 0 || r.status !== 'normal' || r.repair.dirty || r.repair.transferring)
+    return;
   if (r.commit < r.catchUpTo || r.durableOp < r.op) return;
   r.mustRecover = false;
   r.host.reached('vote-regained');

@@ -11,7 +11,7 @@ const ROUND_MAX = 8;
 
 /** Begins to look for what is missing; a round follows at once and then every `repairUs` until nothing is. */
 export function startRepair(r: Replica): void {
-  r.dirty = true;
+  r.repair.dirty = true;
   if (!r.host.isArmed(TIMER.repair)) r.host.setTimer(TIMER.repair, 0, 1_000, 0);
 }
 
@@ -21,8 +21,8 @@ export function startRepair(r: Replica): void {
  * never prevents it. Returns whether anything is missing still.
  */
 export function repairRound(r: Replica): boolean {
-  r.repairAttempt++;
-  const askedMax = r.host.may('slow-repair', r.repairAttempt) ? 1 : ROUND_MAX;
+  r.repair.attempt++;
+  const askedMax = r.host.may('slow-repair', r.repair.attempt) ? 1 : ROUND_MAX;
   let asked = 0;
   let missing = false;
   for (let op = r.checkpointOp + 1; op <= r.op; op++) {
@@ -38,17 +38,17 @@ export function repairRound(r: Replica): boolean {
     if (header === null) {
       if (op > r.commit) {
         requestTransfer(r, transferSource(r));
-        if (r.status === 'view-change' && r.chosen) askByParent(r, op);
+        if (r.status === 'view-change' && r.viewChange.chosen) askByParent(r, op);
         break;
       }
       continue;
     }
     if (asked++ < askedMax) ask(r, op, header.sum);
   }
-  if (r.status === 'normal' && !r.isLeader() && r.primaryOp > r.op) {
+  if (r.status === 'normal' && !r.isLeader() && r.repair.primaryOp > r.op) {
     missing = true;
-    const last = Math.min(r.primaryOp, r.op + askedMax);
-    for (let op = r.op + 1; op <= last; op++) if (!r.pending.has(op)) askPrimary(r, op);
+    const last = Math.min(r.repair.primaryOp, r.op + askedMax);
+    for (let op = r.op + 1; op <= last; op++) if (!r.repair.pending.has(op)) askPrimary(r, op);
   }
   if (r.commit < Math.min(r.commitMax, r.op) && r.journal.header(r.commit + 1) === null) missing = true;
   if (r.commit < r.checkpointOp) {
@@ -56,26 +56,26 @@ export function repairRound(r: Replica): boolean {
     missing = true;
     requestTransfer(r, transferSource(r));
   }
-  r.dirty = missing;
+  r.repair.dirty = missing;
   if (missing) r.host.setTimer(TIMER.repair, Math.floor(r.config.repairUs / 2), r.config.repairUs, 0);
   return missing;
 }
 
 /** Whom to ask for a checkpoint, or for ops beyond the own head: the primary, every other time another peer. */
 function transferSource(r: Replica): number {
-  if (r.status === 'view-change' && r.isLeader()) return r.transferFrom;
-  const attempt = r.config.rules.repairTurn(r.repairAttempt);
+  if (r.status === 'view-change' && r.isLeader()) return r.repair.transferFrom;
+  const attempt = r.config.rules.repairTurn(r.repair.attempt);
   if (attempt % 2 === 0) return r.leaderOf(r.view);
   const others = r.members.filter((member) => member !== r.replica);
   return others[(attempt >> 1) % others.length] ?? -1;
 }
 
 function ask(r: Replica, op: number, sum: Sum): void {
-  const sources = r.status === 'view-change' ? (r.chosenSources.get(op) ?? []) : [];
+  const sources = r.status === 'view-change' ? (r.viewChange.chosenSources.get(op) ?? []) : [];
   const peers = sources.filter((peer) => peer !== r.replica);
   const others = peers.length > 0 ? peers : r.members.filter((member) => member !== r.replica);
   if (others.length === 0) return;
-  const attempt = r.config.rules.repairTurn(r.repairAttempt);
+  const attempt = r.config.rules.repairTurn(r.repair.attempt);
   const first = r.status === 'normal' && attempt % 2 === 1 && !r.isLeader();
   // Every other round asks the primary: the rounds between them are counted alone, lest an op meet one peer for ever.
   const to = first ? r.leaderOf(r.view) : (others[((attempt >> 1) + op) % others.length] as number);
@@ -133,6 +133,6 @@ export function onGetPrepare(r: Replica, from: number, message: VsrMessage): voi
 /** A peer does not have the entry: when its checkpoint is past it, only a state transfer helps. */
 export function onRepairMissing(r: Replica, from: number, message: VsrMessage): void {
   if (message.checkpointOp < message.op || message.op <= r.commit || message.op <= r.checkpointOp) return;
-  if (r.status === 'view-change' && r.isLeader()) r.transferFrom = from;
+  if (r.status === 'view-change' && r.isLeader()) r.repair.transferFrom = from;
   requestTransfer(r, transferSource(r));
 }

@@ -28,7 +28,7 @@ export function onPrepareRetry(r: Replica): void {
     if (prepare === null) continue;
     const message = prepareMessage(r, prepare);
     for (const member of r.peers) {
-      if (member !== r.replica && (r.ackedOps[member] as number) < op) r.send(member, message);
+      if (member !== r.replica && (r.primary.ackedOps[member] as number) < op) r.send(member, message);
     }
   }
   r.host.reached('prepare-retransmitted');

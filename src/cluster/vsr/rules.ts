@@ -1,5 +1,5 @@
 import { type Header, type Prepare, type Sum, sameSum } from '../storage/prepare.ts';
-import type { Electorate } from './electorate.ts';
+import type { Electorate } from './membership.ts';
 import type { VsrStatus } from './observe.ts';
 import type { Session, Sessions } from './sessions.ts';
 

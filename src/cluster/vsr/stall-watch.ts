@@ -17,7 +17,7 @@ export class StallWatch {
   check(r: Replica): void {
     if (!r.isPrimary) return;
     const nowUs = r.host.monotonicUs();
-    const hasWork = r.commit < r.op || r.queue.length > 0;
+    const hasWork = r.commit < r.op || r.primary.queue.length > 0;
     if (!hasWork || r.commit !== this.commit || r.view !== this.view) {
       this.view = r.view;
       this.commit = r.commit;
@@ -36,11 +36,11 @@ export class StallWatch {
 function isOvertaken(r: Replica, nowUs: Us): boolean {
   let ahead = 0;
   for (const member of r.members) {
-    if (member === r.replica || nowUs - (r.peerHeardUs[member] as number) >= r.electionTimeoutUs()) continue;
+    if (member === r.replica || nowUs - (r.primary.peerHeardUs[member] as number) >= r.electionTimeoutUs()) continue;
     const isAhead =
-      (r.peerCommits[member] as number) > r.commit ||
-      (r.peerCheckpoints[member] as number) > r.checkpointOp ||
-      (r.ackedOps[member] as number) > r.durableOp;
+      (r.primary.peerCommits[member] as number) > r.commit ||
+      (r.primary.peerCheckpoints[member] as number) > r.checkpointOp ||
+      (r.primary.ackedOps[member] as number) > r.durableOp;
     if (isAhead) ahead |= 1 << member;
   }
   return isQuorum(r.electorates, ahead, r.viewQuorum);

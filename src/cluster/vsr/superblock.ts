@@ -24,7 +24,7 @@ export interface SuperblockState {
   readonly viewHeaders: readonly Header[];
   /** The journal was lost: no vote until the nonce protocol is through. */
   readonly mustRecover: boolean;
-  /** See `Replica.tenure`. */
+  /** See `RecoveryState.tenure`. */
   readonly tenure: number;
   /** Newest tenure heard of each member, in the order of `members`: votes of older ones do not count. */
   readonly peerTenures: readonly number[];

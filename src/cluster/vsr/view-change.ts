@@ -3,11 +3,12 @@ import { requestTransfer } from './checkpoint.ts';
 import { checkpointHead } from './checkpoint-head.ts';
 import { advanceCommit } from './commit.ts';
 import { TIMER } from './config.ts';
+import { sendHeartbeat } from './heartbeat.ts';
 import { type SelectionConfig, selectLog, type Vote } from './log-selection.ts';
 import { describeLog, logOfView } from './log-suffix.ts';
 import type { LogSuffix, VsrMessage } from './message.ts';
 import { freshNonce } from './nonce.ts';
-import { acknowledge, onDurableAdvance, sendHeartbeat, updateCheckpointQuorum } from './normal.ts';
+import { acknowledge, onDurableAdvance, updateCheckpointQuorum } from './normal.ts';
 import { adoptMemberships, chooseMemberships, electoratesOfVotes, isKnown } from './reconfiguration.ts';
 import { startRepair } from './repair.ts';
 import type { Replica } from './replica.ts';
@@ -17,18 +18,18 @@ export function leaveNormal(r: Replica): void {
   r.host.cancelTimer(TIMER.heartbeat);
   r.host.cancelTimer(TIMER.prepareRetry);
   r.host.cancelTimer(TIMER.abdicate);
-  r.draining = false;
-  r.queue.length = 0;
-  r.inPipeline.clear();
-  r.pending.clear();
+  r.primary.draining = false;
+  r.primary.queue.length = 0;
+  r.primary.inPipeline.clear();
+  r.repair.pending.clear();
 }
 
 /** DoViewChange with the log of the last normal view, to the primary of the new one; sent again until it answers. */
 export function sendVote(r: Replica): void {
   if (r.status !== 'view-change' || r.mustRecover || r.isolated) return;
   if (r.config.rules.voteNeedsDurableView() && r.durableView !== r.view) return;
-  if (r.chosen || r.installing || r.logView === r.view) return;
-  r.voteSent = true;
+  if (r.viewChange.chosen || r.viewChange.installing || r.logView === r.view) return;
+  r.viewChange.voteSent = true;
   const message = r.message('doViewChange');
   message.op = r.op;
   message.commit = r.commitMax;
@@ -43,15 +44,15 @@ export function sendVote(r: Replica): void {
 }
 
 export function takeVote(r: Replica, from: number, message: VsrMessage): void {
-  r.votes.set(from, message);
+  r.viewChange.votes.set(from, message);
   r.learnTenures(message.tenures);
-  if (r.chosen) return;
-  if (!r.votes.has(r.replica)) {
+  if (r.viewChange.chosen) return;
+  if (!r.viewChange.votes.has(r.replica)) {
     sendVote(r);
     return;
   }
   const votes: Vote[] = [];
-  for (const [replica, vote] of [...r.votes].sort((left, right) => left[0] - right[0])) {
+  for (const [replica, vote] of [...r.viewChange.votes].sort((left, right) => left[0] - right[0])) {
     votes.push({
       replica,
       logView: r.config.rules.voteLogView(vote.logView),
@@ -62,7 +63,7 @@ export function takeVote(r: Replica, from: number, message: VsrMessage): void {
       suffix: vote.suffix as LogSuffix,
     });
   }
-  const told = [...r.votes.values()];
+  const told = [...r.viewChange.votes.values()];
   const [first, joint] = electoratesOfVotes(r, told).map(({ voters }) => ({
     voters,
     replicaCount: voters.length,
@@ -90,8 +91,8 @@ function choose(
     sources: Map<number, number[]>;
   },
 ): void {
-  r.chosen = true;
-  r.chosenSources = selection.sources;
+  r.viewChange.chosen = true;
+  r.viewChange.chosenSources = selection.sources;
   r.host.reached('view-change-log-chosen');
   if (selection.headOp < r.op) r.host.reached('log-truncated');
   setLog(r, selection.first, selection.headers, selection.headOp, checkpointedSum(votes, selection.headOp));
@@ -99,8 +100,8 @@ function choose(
   r.logView = r.view;
   let ahead: Vote | null = null;
   for (const vote of votes) if (ahead === null || vote.checkpointOp > ahead.checkpointOp) ahead = vote;
-  r.transferFrom = ahead !== null && ahead.replica !== r.replica ? ahead.replica : -1;
-  r.dirty = true;
+  r.repair.transferFrom = ahead !== null && ahead.replica !== r.replica ? ahead.replica : -1;
+  r.repair.dirty = true;
   startRepair(r);
 }
 
@@ -161,27 +162,27 @@ function setLog(
 
 /** Primary of a new view: all entries up to the head are here; the log view becomes durable, then the view begins. */
 export function beginViewIfReady(r: Replica): void {
-  if (r.status !== 'view-change' || !r.chosen || r.installing || r.transferring) return;
+  if (r.status !== 'view-change' || !r.viewChange.chosen || r.viewChange.installing || r.repair.transferring) return;
   for (let op = r.commit + 1; op <= r.op; op++) {
     if (r.journal.entry(op) === null) {
-      if (r.journal.header(op) === null && r.transferFrom >= 0) requestTransfer(r, r.transferFrom);
+      if (r.journal.header(op) === null && r.repair.transferFrom >= 0) requestTransfer(r, r.repair.transferFrom);
       return;
     }
   }
-  r.installing = true;
+  r.viewChange.installing = true;
   r.persist();
   if (!r.config.rules.voteNeedsDurableView()) onLogViewDurable(r);
 }
 
 /** The superblock holds (view, log view): the view begins here, as primary or as backup. */
 export function onLogViewDurable(r: Replica): void {
-  if (!r.installing || r.status === 'normal') return;
-  r.installing = false;
+  if (!r.viewChange.installing || r.status === 'normal') return;
+  r.viewChange.installing = false;
   r.status = 'normal';
-  r.chosen = false;
-  r.viewChangeRound = 0;
-  r.proposed = 0;
-  if (r.config.rules.forgetsVotes(r.votes.size)) r.votes.clear();
+  r.viewChange.chosen = false;
+  r.viewChange.round = 0;
+  r.viewChange.proposed = 0;
+  if (r.config.rules.forgetsVotes(r.viewChange.votes.size)) r.viewChange.votes.clear();
   r.host.cancelTimer(TIMER.viewChange);
   if (!r.config.rules.keepsSessions()) r.sessions.clear();
   if (r.isLeader()) beginAsPrimary(r);
@@ -192,19 +193,19 @@ function beginAsPrimary(r: Replica): void {
   r.host.reached('view-started');
   r.host.log('info', () => `leading view ${r.view} from op ${r.op}, commit ${r.commitMax}`);
   r.host.cancelTimer(TIMER.election);
-  r.ackedOps.fill(0);
-  r.okMasks.fill(0);
-  r.okCounts.fill(0);
-  r.lastQuorumHeardUs = r.host.monotonicUs();
-  r.peerHeardUs.fill(r.host.monotonicUs());
+  r.primary.ackedOps.fill(0);
+  r.primary.okMasks.fill(0);
+  r.primary.okCounts.fill(0);
+  r.primary.lastQuorumHeardUs = r.host.monotonicUs();
+  r.primary.peerHeardUs.fill(r.host.monotonicUs());
   updateCheckpointQuorum(r);
-  r.lastTimestampUs = checkpointHead(r.checkpointBlob)?.timestampUs ?? 0;
+  r.primary.lastTimestampUs = checkpointHead(r.checkpointBlob)?.timestampUs ?? 0;
   for (let op = r.checkpointOp + 1; op <= r.op; op++) {
     const entry = r.journal.entry(op);
     if (entry === null) continue;
-    r.lastTimestampUs = Math.max(r.lastTimestampUs, entry.timestampUs);
+    r.primary.lastTimestampUs = Math.max(r.primary.lastTimestampUs, entry.timestampUs);
     if (op > r.commitMax && entry.client !== 0)
-      r.inPipeline.set(entry.client, entry.operation === OPERATION.register ? 0 : entry.request);
+      r.primary.inPipeline.set(entry.client, entry.operation === OPERATION.register ? 0 : entry.request);
     if (r.journal.states[r.journal.slotOf(op)] === 0) r.journal.append(entry);
   }
   if (!r.config.rules.newViewResetsOks()) r.commitMax = r.op;
@@ -221,7 +222,7 @@ function beginAsPrimary(r: Replica): void {
 function beginAsBackup(r: Replica): void {
   r.host.reached('view-joined');
   r.armElection();
-  r.dirty = true;
+  r.repair.dirty = true;
   if (r.commit < r.commitMax) r.catchUpTo = Math.max(r.catchUpTo, r.commitMax);
   for (let op = r.checkpointOp + 1; op <= r.op; op++) {
     const entry = r.journal.entry(op);
@@ -248,9 +249,9 @@ export function startViewMessage(r: Replica, nonce = 0): VsrMessage {
 export function onStartView(r: Replica, from: number, message: VsrMessage): void {
   const suffix = message.suffix;
   if (suffix === null || from !== r.leaderOf(message.view) || message.view < r.view) return;
-  if (r.mustRecover && r.nonce !== 0) return;
-  if (message.view === r.view && (r.status === 'normal' || r.installing || r.isLeader())) return;
-  if (message.view === r.logView && message.nonce !== r.viewNonce) {
+  if (r.mustRecover && r.recovery.nonce !== 0) return;
+  if (message.view === r.view && (r.status === 'normal' || r.viewChange.installing || r.isLeader())) return;
+  if (message.view === r.logView && message.nonce !== r.recovery.viewNonce) {
     // This replica has been in that view, and may have acknowledged more since the message was sent.
     r.host.reached('unasked-start-view-refused');
     return;
@@ -261,20 +262,20 @@ export function onStartView(r: Replica, from: number, message: VsrMessage): void
 /** Takes over view and log of a StartView (or of the newest primary's recovery answer). */
 export function adoptView(r: Replica, message: VsrMessage, suffix: LogSuffix): void {
   leaveNormal(r);
-  r.viewNonce = freshNonce(r.host);
+  r.recovery.viewNonce = freshNonce(r.host);
   r.view = message.view;
   r.logView = message.view;
   r.status = r.status === 'recovering' ? 'recovering' : 'view-change';
-  r.chosen = false;
-  if (r.config.rules.forgetsVotes(r.votes.size)) r.votes.clear();
-  for (const target of r.proposals.keys()) if (target <= r.view) r.proposals.delete(target);
+  r.viewChange.chosen = false;
+  if (r.config.rules.forgetsVotes(r.viewChange.votes.size)) r.viewChange.votes.clear();
+  for (const target of r.viewChange.proposals.keys()) if (target <= r.view) r.viewChange.proposals.delete(target);
   if (message.op < r.op) r.host.reached('log-truncated');
   const head = r.config.rules.adoptedHead(message.op, r.commit);
   setLog(r, suffix.first, suffix.headers, head, head === message.op ? message.sum : null);
   adoptMemberships(r, message.memberships);
-  r.primaryOp = message.op;
+  r.repair.primaryOp = message.op;
   r.commitMax = Math.max(r.commitMax, message.commit);
-  r.installing = true;
+  r.viewChange.installing = true;
   r.armElection();
   r.persist();
   if (!r.config.rules.voteNeedsDurableView()) onLogViewDurable(r);
@@ -288,7 +289,7 @@ export function askForView(r: Replica, from: number, view: number): void {
 
 export function viewQuestion(r: Replica, view: number): VsrMessage {
   const message = r.message('getView');
-  message.nonce = r.viewNonce;
+  message.nonce = r.recovery.viewNonce;
   return r.sealed(message, view, 0);
 }
 

@@ -194,7 +194,7 @@ describe('a cluster with bad clocks', () => {
       t.machine(host).clock.stepWall(stepS * SECOND);
       t.runUntil('the next window begins', () => clock.windowStartUs !== begun);
       t.write(1);
-      expect(Math.abs(t.replica(host).lastTimestampUs - t.world.nowUs)).toBeLessThan(200 * MS);
+      expect(Math.abs(t.replica(host).primary.lastTimestampUs - t.world.nowUs)).toBeLessThan(200 * MS);
       t.finish();
     },
   );

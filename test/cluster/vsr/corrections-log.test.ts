@@ -50,7 +50,7 @@ describe('nothing is committed in a new view before a quorum has acknowledged it
     t.expect(next, { op: 4, commitMax: 3, status: 'normal' });
     t.heal();
     t.runUntil('acknowledged anew', () => t.replica(next).commitMax === 4);
-    expect(t.replica(next).ackedOps[other]).toBe(4);
+    expect(t.replica(next).primary.ackedOps[other]).toBe(4);
     t.finish();
   });
 });
@@ -122,13 +122,13 @@ describe('prepare_ok only without gaps, for the current view, to its primary (R7
     t.rule((_from, to, message) => (message.kind === 'prepare' && to === host && message.id1 === 3 ? 'drop' : 'pass'));
     t.write(3);
     t.runFor(100_000);
-    expect(t.replica(host).pending.size).toBe(2);
+    expect(t.replica(host).repair.pending.size).toBe(2);
     // Asked once more for what lies below the gap, it still says no more than that.
     t.deliverAgain(earlier);
     expect(t.sent.map(({ message }) => message.op)).toContain(2);
     for (const { message } of t.sent) expect(message.op).toBeLessThan(3);
     t.heal();
-    t.runUntil('acknowledged', () => t.replica(primary).ackedOps[host] === 5);
+    t.runUntil('acknowledged', () => t.replica(primary).primary.ackedOps[host] === 5);
     t.finish();
   });
 

@@ -143,7 +143,7 @@ describe('a vote of a former incarnation is void once its replica has recovered 
       message.kind === 'startViewChange' && to !== leader && to !== lost ? 'drop' : 'pass',
     );
     const deaf = t.split([primary], [leader, lagging, lost], 'out');
-    t.runUntil('the leader of view 1 has two votes', () => t.replica(leader).votes.size === 2);
+    t.runUntil('the leader of view 1 has two votes', () => t.replica(leader).viewChange.votes.size === 2);
     t.isolate(leader, 'both', t.all);
     t.healCut(deaf);
     t.loseDisk(lost);

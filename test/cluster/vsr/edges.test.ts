@@ -89,7 +89,7 @@ describe('the tenure of a replica', () => {
       t.crash(2);
       t.start(2);
       t.runUntil('it is back', () => t.isConverged());
-      expect(t.replica(2).tenure).toBe(losses);
+      expect(t.replica(2).recovery.tenure).toBe(losses);
     }
     t.crash(t.primary);
     expect(answers(t)).toBe(true);

@@ -24,7 +24,7 @@ describe('a backup behind a partition', () => {
     t.isolate(host, 'out');
     t.write(10);
     t.runUntil('it follows', () => t.replica(host).commit === 11);
-    expect(t.replica(t.primary).ackedOps[host]).toBe(0);
+    expect(t.replica(t.primary).primary.ackedOps[host]).toBe(0);
     t.expect(t.all, { view: 0 });
     t.finish();
   });

@@ -34,7 +34,10 @@ function appendAlone(t: ChangingCluster, side: readonly number[], others: readon
 }
 
 const isSettled = (t: ChangingCluster, host: number): boolean => {
-  const { membership, settledOp } = t.replica(host);
+  const {
+    membership,
+    change: { settledOp },
+  } = t.replica(host);
   return membership.phase === 'stable' && membership.op > 0 && settledOp === membership.op;
 };
 

@@ -48,7 +48,7 @@ describe('repair', () => {
     t.crash(lagging);
     t.heal();
     t.runUntil('committed again', () => t.replica(next).commitMax === 4);
-    expect(t.replica(next).ackedOps[former]).toBe(4);
+    expect(t.replica(next).primary.ackedOps[former]).toBe(4);
     expect(t.marks('log-truncated')).toBe(0);
     t.finish();
   });
@@ -81,7 +81,7 @@ describe('repair', () => {
     );
     for (const index of [0, 1, 2, 3]) t.submit(1, index);
     t.runUntil('the pipeline is past the gap', () => t.replica(t.primary).op >= op + 3);
-    t.runUntil('early ones wait', () => t.replica(host).pending.size > 0);
+    t.runUntil('early ones wait', () => t.replica(host).repair.pending.size > 0);
     t.expect(host, { op: op - 1 });
     t.runUntil('the gap closes by repair', () => t.replica(host).op >= op + 3);
     expect(t.marks('entry-repaired', host)).toBeGreaterThan(0);

@@ -3,7 +3,7 @@ import { SECOND } from '../../../src/sim/time.ts';
 import { ChangingCluster } from '../../support/changing-cluster.ts';
 
 function racked(seed: number): ChangingCluster {
-  const t = new ChangingCluster(2, { seed, clients: 3, journalSlots: 256, checkpointOps: 128 }).boot();
+  const t = new ChangingCluster(2, { seed, clients: 3 }).boot();
   t.write(3);
   t.rack(3, 4);
   return t;

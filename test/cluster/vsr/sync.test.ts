@@ -52,7 +52,7 @@ describe('state transfer', () => {
     t.crash(former);
     t.heal();
     const blocked = t.drop(['checkpoint'], { to: lagging });
-    t.runUntil('it is to lead', () => t.replica(lagging).chosen && t.replica(lagging).isLeader());
+    t.runUntil('it is to lead', () => t.replica(lagging).viewChange.chosen && t.replica(lagging).isLeader());
     t.runFor(100_000);
     expect(t.marks('view-started', lagging)).toBe(0);
     blocked();
@@ -106,7 +106,7 @@ describe('state transfer', () => {
     const t = new TestCluster({ clients: 4 }).boot();
     const host = t.backup(1);
     for (const index of [0, 1, 2, 3]) t.submit(12, index);
-    t.runUntil('the checkpoint falls due', () => t.replica(host).pendingCheckpoint !== null);
+    t.runUntil('the checkpoint falls due', () => t.replica(host).nextCheckpoint.blob !== null);
     const stalledUs = t.world.nowUs + 400_000;
     t.machine(host).disk.queue.stallUntilUs = stalledUs;
     t.runUntil('ops beyond it arrive', () => t.replica(host).op > 12, 300_000);
@@ -126,7 +126,7 @@ describe('state transfer', () => {
     t.isolate(host);
     t.write(50);
     t.heal();
-    t.runUntil('the transfer runs', () => t.replica(host).transferring);
+    t.runUntil('the transfer runs', () => t.replica(host).repair.transferring);
     t.powerLoss([host], 'unreadable');
     t.start(host);
     t.runUntil('it has caught up', () => t.isConverged());

@@ -245,10 +245,13 @@ describe('who leads', () => {
     if (late === undefined) throw new Error('no vote was recorded');
     t.drop(['doViewChange'], { to: 1 });
     t.isolate(0);
-    t.runUntil('replica 1 is to lead view 4', () => t.replica(1).view === 4 && t.replica(1).votes.size === 1);
+    t.runUntil(
+      'replica 1 is to lead view 4',
+      () => t.replica(1).view === 4 && t.replica(1).viewChange.votes.size === 1,
+    );
     t.deliverAgain(late);
     t.expect(1, { view: 4, logView: 3, status: 'view-change' });
-    expect(t.replica(1).votes.size).toBe(1);
+    expect(t.replica(1).viewChange.votes.size).toBe(1);
     t.finish();
   });
 });

@@ -153,7 +153,7 @@ export class Metrics {
     const replica = node.vsr.replica;
     if (replica.status !== 'normal') return false;
     if (replica.isPrimary) {
-      const silentUs = replica.host.monotonicUs() - replica.lastQuorumHeardUs;
+      const silentUs = replica.host.monotonicUs() - replica.primary.lastQuorumHeardUs;
       return replica.members.length === 1 || silentUs <= replica.electionTimeoutUs();
     }
     const leader = replica.leaderOf(replica.view);

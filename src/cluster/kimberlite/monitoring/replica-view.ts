@@ -75,7 +75,7 @@ export function isHealthy(view: ReplicaView): boolean {
 /** Healthy, and its commit number within `slackOps` of `commit`. */
 export function isCaughtUp(view: ReplicaView, commit: number, slackOps: number): boolean {
   const replica = view.node?.vsr.replica;
-  return isHealthy(view) && replica !== undefined && !replica.dirty && view.commit + slackOps >= commit;
+  return isHealthy(view) && replica !== undefined && !replica.repair.dirty && view.commit + slackOps >= commit;
 }
 
 /** What the leader knows of how far a backup is behind. */
@@ -90,13 +90,13 @@ export interface Lag {
  * the oldest missing entry where this leader prepared it, else the time since the backup was last heard.
  */
 export function lagOf(leader: Replica, backup: number): Lag {
-  const acked = Math.max(leader.ackedOps[backup] as number, 0);
+  const acked = Math.max(leader.primary.ackedOps[backup] as number, 0);
   const ops = Math.max(0, leader.op - acked);
   if (ops === 0) return { ops: 0, us: 0 };
   const nowUs = leader.host.monotonicUs();
   const oldest = Math.max(acked + 1, leader.op - leader.config.journalSlots + 1);
-  const preparedUs = leader.preparedUs[leader.journal.slotOf(oldest)] as number;
-  const heardUs = leader.peerHeardUs[backup] as number;
+  const preparedUs = leader.primary.preparedUs[leader.journal.slotOf(oldest)] as number;
+  const heardUs = leader.primary.peerHeardUs[backup] as number;
   const sinceUs = preparedUs > 0 ? preparedUs : Math.max(0, heardUs);
   return { ops, us: Math.max(0, nowUs - sinceUs) };
 }

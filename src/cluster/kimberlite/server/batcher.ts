@@ -224,7 +224,7 @@ export class Batcher {
       const op = r.op;
       prepareRequest(r, message);
       // The client's wait for the batch is part of the commit's latency.
-      if (r.op > op) r.preparedUs[r.journal.slotOf(r.op)] = Math.max(1, atUs);
+      if (r.op > op) r.primary.preparedUs[r.journal.slotOf(r.op)] = Math.max(1, atUs);
     }
     this.lastOp = r.op;
     if (batch.background + batch.requests.length > 1) this.host.reached('batch-sent');

@@ -43,6 +43,10 @@ export function pendingReason(simulation: Simulation, core: readonly number[]): 
   // The primary may stand outside the core, as long as it serves it: the clients below show that.
   const primary = simulation.cluster.primaryHost();
   if (primary < 0 || simulation.cluster.observation(primary)?.view !== first?.view) return 'no primary';
+  for (const host of simulation.engine.frozen ? [] : (simulation.maintenance?.unused(true) ?? [])) {
+    if (simulation.cluster.isSpare(host) || !simulation.world.machines[host]?.powered) continue;
+    if (simulation.cluster.observation(host)?.commit !== first?.commit) return `standby ${host} does not follow`;
+  }
   for (const [index, client] of simulation.cluster.clients.entries()) {
     if (client !== null && !client.idle) return `client ${index} waits for an answer`;
   }

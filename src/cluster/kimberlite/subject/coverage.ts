@@ -20,17 +20,17 @@ export function bucket(count: number): number {
 /** Stage of a view change at one replica: the farthest that it has come. */
 function viewChangeStage(r: Replica): number {
   if (r.status === 'view-change') {
-    if (r.installing) return 5;
-    if (r.chosen) return 4;
-    return r.voteSent ? 3 : 2;
+    if (r.viewChange.installing) return 5;
+    if (r.viewChange.chosen) return 4;
+    return r.viewChange.voteSent ? 3 : 2;
   }
-  return r.proposed > r.view ? 1 : 0;
+  return r.viewChange.proposed > r.view ? 1 : 0;
 }
 
 /** Stage of a start or of catching up. */
 function recoveryStage(r: Replica): number {
-  if (r.mustRecover) return 2 + bucket(r.recoveryAnswers.size);
-  if (r.transferring) return r.pendingCheckpoint === null ? 7 : 8;
+  if (r.mustRecover) return 2 + bucket(r.recovery.answers.size);
+  if (r.repair.transferring) return r.nextCheckpoint.blob === null ? 7 : 8;
   return r.commit < r.catchUpTo ? 9 : 0;
 }
 
@@ -39,7 +39,7 @@ function journalState(r: Replica): number {
   const held = Math.max(0, r.op - r.checkpointOp);
   let faulty = 0;
   let missing = 0;
-  if (r.dirty) {
+  if (r.repair.dirty) {
     for (let op = r.checkpointOp + 1; op <= r.op; op++) {
       if (r.journal.isFaulty(op)) faulty++;
       else if (r.journal.entry(op) === null) missing++;
@@ -86,7 +86,7 @@ export class Coverage {
     const host = r.replica;
     const status = r.status === 'normal' ? 1 : r.status === 'view-change' ? 2 : 3;
     const role = r.isLeader() ? 1 : 0;
-    const damage = r.dirty ? 1 : 0;
+    const damage = r.repair.dirty ? 1 : 0;
     const stages = (viewChangeStage(r) * 10 + recoveryStage(r)) * 2 + damage;
     const coarse = 1 + (stages * 2 + role) * 4 + status;
     const changed = coarse !== this.coarse[host];

@@ -7,13 +7,13 @@ export function stuckAt(cluster: KimberliteCluster, core: readonly number[]): st
   const primary = cluster.nodes[cluster.primaryHost()]?.vsr.replica;
   if (primary === undefined) {
     if (replicas.filter(({ mustRecover }) => !mustRecover).length * 2 <= core.length) return 'too-few-votes';
-    if (replicas.some(({ chosen }) => chosen)) return 'log-not-fetched';
+    if (replicas.some(({ viewChange }) => viewChange.chosen)) return 'log-not-fetched';
     return replicas.some(({ view, logView }) => view > logView + 2) ? 'no-log-chosen' : 'no-view';
   }
   if (primary.commitMax < primary.op) return 'no-commit';
   if (replicas.some(({ mustRecover }) => mustRecover)) return 'vote-not-regained';
   if (replicas.some(({ status, view }) => status !== 'normal' || view !== primary.view)) return 'view-not-joined';
-  if (replicas.some(({ commit, dirty }) => dirty || commit < primary.commitMax)) return 'no-repair';
+  if (replicas.some(({ commit, repair }) => repair.dirty || commit < primary.commitMax)) return 'no-repair';
   if (replicas.some(({ settled }) => !settled)) return 'not-settled';
   if (primary.membership.phase !== 'stable') return 'change-not-ended';
   return cluster.clients.some((client) => client !== null && !client.idle) ? 'no-answer' : 'no-calm';
