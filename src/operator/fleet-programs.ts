@@ -2,27 +2,32 @@ import type { CommandContext, CommandResult, OperatorCommand, Wait } from '../cl
 import type { Reach } from '../engine/reach.ts';
 import { absolutePath } from '../shell/kernel/file-tree.ts';
 import type { Steps } from '../shell/kernel/process.ts';
-import type { Command, ShellHost } from '../shell/language/host.ts';
 import { complain, runProgram } from '../shell/language/programs.ts';
-import type { Shell } from '../shell/language/shell.ts';
+import type { Command, Shell, ShellHost } from '../shell/language/shell.ts';
 import { PROGRAMS } from '../shell/programs/table.ts';
 import { runOnHost } from '../shell/run-script.ts';
 import { toBytes, toText } from '../shell/text/bytes.ts';
 import type { Us } from '../sim/time.ts';
+import { rsync, scp } from './remote-copy.ts';
+import { ssh } from './ssh.ts';
 
 /** How long the world runs at least between two looks at what a command waits for. */
 const POLL_US_MIN: Us = 1_000;
 
 /** A system has these for its data disk, whose files are not text; elsewhere the shell's own do the work. */
-const FOR_DATA_DISK: readonly string[] = ['cp', 'du', 'find', 'ls', 'rm', 'tar'];
+const FOR_DATA_DISK: readonly string[] = ['cp', 'du', 'find', 'ls', 'rm', 'rsync', 'tar'];
 
 type HostOf = (name: string) => ShellHost;
 
-/** The commands of a system as programs of the shell. */
+/** The commands of a system as programs of the shell, and those that lead from one of its hosts to another. */
 export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<string, Command> {
-  const programs = new Map<string, Command>();
+  const programs = new Map([
+    ['ssh', ssh(reach, hostOf)],
+    ['scp', scp(reach, hostOf)],
+    ['rsync', rsync(reach, hostOf)],
+  ]);
   for (const [name, command] of reach.table.commands) {
-    const ordinary = FOR_DATA_DISK.includes(name) ? PROGRAMS.get(name) : undefined;
+    const ordinary = FOR_DATA_DISK.includes(name) ? (programs.get(name) ?? PROGRAMS.get(name)) : undefined;
     programs.set(name, function* (shell, args) {
       if (ordinary !== undefined && !namesDataDisk(shell, args, reach.files?.roots(shell.host.name)[0])) {
         const steps = ordinary(shell, args);

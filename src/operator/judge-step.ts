@@ -1,7 +1,7 @@
 import { compilePattern } from '../plan/pattern.ts';
 import type { OperatorStep } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
-import type { Complaint } from '../shell/language/host.ts';
+import type { Complaint } from '../shell/language/shell.ts';
 import type { ScriptResult } from './shells.ts';
 
 /** Characters of a command, or of its output, that a finding holds. */

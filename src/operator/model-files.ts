@@ -1,7 +1,8 @@
 import type { HostFiles } from '../engine/reach.ts';
-import { type FileNode, FileProblem, FolderNode, type TreeNode } from '../shell/kernel/file-nodes.ts';
-import type { ShellHost } from '../shell/language/host.ts';
+import { type FileNode, FolderNode, type TreeNode } from '../shell/kernel/file-nodes.ts';
+import { FileProblem } from '../shell/kernel/file-problem.ts';
 import { notModelled } from '../shell/language/leave.ts';
+import type { ShellHost } from '../shell/language/shell.ts';
 import { compareText, toBytes, toText } from '../shell/text/bytes.ts';
 
 interface Mount {

@@ -3,8 +3,7 @@ import { createHost } from '../shell/create-host.ts';
 import { Kernel } from '../shell/kernel/kernel.ts';
 import type { Process } from '../shell/kernel/process.ts';
 import { SIGKILL, SIGTERM } from '../shell/kernel/signals.ts';
-import type { Command, Complaint, ShellHost } from '../shell/language/host.ts';
-import type { Shell } from '../shell/language/shell.ts';
+import type { Command, Complaint, Shell, ShellHost } from '../shell/language/shell.ts';
 import { loginShell, startScript } from '../shell/run-script.ts';
 import { toText } from '../shell/text/bytes.ts';
 import { Memo } from '../shell/text/memo.ts';
@@ -13,7 +12,6 @@ import type { Us } from '../sim/time.ts';
 import { fleetPrograms } from './fleet-programs.ts';
 import { mountModel } from './model-files.ts';
 import { openSessions } from './sessions.ts';
-import { ssh } from './ssh.ts';
 
 /** The time of the world in which shells run. */
 export interface ShellClock {
@@ -51,7 +49,7 @@ export class Shells<Fleet> {
     this.clock = clock;
     this.seed = seed;
     const hostOf = (name: string): ShellHost => this.hostOf(name);
-    this.programs = new Map([['ssh', ssh(reach, hostOf)], ...fleetPrograms(reach, hostOf)]);
+    this.programs = fleetPrograms(reach, hostOf);
   }
 
   /** A fresh shell of root on a host (its own name). `print` gets bytes. */

@@ -1,8 +1,9 @@
 import { CONNECT_TIMEOUT_US } from '../cluster/host/host-fleet.ts';
 import type { Reach } from '../engine/reach.ts';
 import { Device } from '../shell/kernel/open-file.ts';
-import type { Command, ShellHost } from '../shell/language/host.ts';
+import type { Steps } from '../shell/kernel/process.ts';
 import { Failure, WrongUse } from '../shell/language/leave.ts';
+import type { Command, Shell, ShellHost } from '../shell/language/shell.ts';
 import { readArguments, type ToolSpec, tool } from '../shell/programs/tool.ts';
 import { runOnHost } from '../shell/run-script.ts';
 import { toText } from '../shell/text/bytes.ts';
@@ -13,7 +14,6 @@ const SSH: ToolSpec = {
   name: 'ssh',
   usage: '[OPTION]... [USER@]HOST [COMMAND]',
   letters: '46AaCnqTtvxo:p:i:l:F:J:',
-  lacks: 'BbcDEefGgIKkLMmNOQRSsVWwXYy',
   stops: true,
   wrong: 255,
 };
@@ -28,13 +28,7 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
     // Options may stand on both sides of the host.
     const { options: behind, operands: words } = readArguments(SSH, rest);
     const name = destination.replace(/^[^@]*@/, '');
-    const target = reach.resolveHost(name);
-    if (target === null) throw new Failure(`Could not resolve hostname ${name}: Name or service not known`, 255);
-    if (!reach.canReach(shell.host.name, target)) {
-      const seconds = /^ConnectTimeout[= ](\d{1,6})$/im.exec([...before.all('o'), ...behind.all('o')].join('\n'))?.[1];
-      yield* shell.sleep(Number(seconds ?? 0) * SECOND || CONNECT_TIMEOUT_US);
-      throw new Failure(`connect to host ${name} port 22: Connection timed out`, 255);
-    }
+    const target = yield* connect(reach, shell, name, [...before.all('o'), ...behind.all('o')]);
     const script = words.length > 0 ? words.join(' ') : toText(yield* shell.readAll());
     if (script.trim() === '') {
       const remedy = `write ssh ${name} "COMMAND", or ssh on a line of its own followed by the lines to type there`;
@@ -49,4 +43,19 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
     input?.skip(input.peek()?.length ?? 0);
     return code;
   });
+}
+
+/** Answers the own name of a host once it is reached. `settings` are those of `-o`. @throws Failure as ssh fails */
+export function* connect<Fleet>(
+  reach: Reach<Fleet>,
+  shell: Shell,
+  name: string,
+  settings: readonly string[],
+): Steps<string> {
+  const target = reach.resolveHost(name);
+  if (target === null) throw new Failure(`Could not resolve hostname ${name}: Name or service not known`, 255);
+  if (reach.canReach(shell.host.name, target)) return target;
+  const seconds = /^ConnectTimeout[= ](\d{1,6})$/im.exec(settings.join('\n'))?.[1];
+  yield* shell.sleep(Number(seconds ?? 0) * SECOND || CONNECT_TIMEOUT_US);
+  throw new Failure(`connect to host ${name} port 22: Connection timed out`, 255);
 }

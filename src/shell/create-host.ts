@@ -1,10 +1,11 @@
 import { BUILTINS } from './builtins/table.ts';
-import { SpecialNode } from './kernel/file-nodes.ts';
+import { LinkNode, SpecialNode } from './kernel/file-nodes.ts';
+import { FileProblem } from './kernel/file-problem.ts';
 import { FileTree } from './kernel/file-tree.ts';
 import type { Kernel } from './kernel/kernel.ts';
-import { Device } from './kernel/open-file.ts';
+import { Device, Outlet } from './kernel/open-file.ts';
 import { INTERPRETER } from './language/execute.ts';
-import type { Command, ShellHost } from './language/host.ts';
+import type { Command, ShellHost } from './language/shell.ts';
 import { PROGRAMS } from './programs/table.ts';
 import { Memo } from './text/memo.ts';
 
@@ -28,7 +29,13 @@ const FOLDERS: readonly string[] = [
   '/etc',
   '/home',
   '/opt',
+  '/mnt',
   '/proc',
+  '/run/lock',
+  '/srv',
+  '/usr/local/bin',
+  '/var/backups',
+  '/var/lib',
   '/root',
   '/tmp',
   '/usr/bin',
@@ -52,6 +59,9 @@ export function createHost(options: HostOptions): ShellHost {
   );
   files.put('/dev/urandom', device(random));
   files.put('/dev/random', device(random));
+  files.put('/dev/full', new SpecialNode(wallMs(), () => new Outlet(noSpace)));
+  files.put('/var/run', new LinkNode(wallMs(), '/run'));
+  files.put('/var/lock', new LinkNode(wallMs(), '/run/lock'));
   files.write('/etc/hostname', `${name}\n`);
   return {
     name,
@@ -65,4 +75,8 @@ export function createHost(options: HostOptions): ShellHost {
     wallMs,
     draw32,
   };
+}
+
+function noSpace(): never {
+  throw new FileProblem('No space left on device', 'write error');
 }

@@ -1,11 +1,12 @@
+import { WORK_MAX } from './kernel/kernel.ts';
 import { Device, Outlet } from './kernel/open-file.ts';
 import type { Process, Steps } from './kernel/process.ts';
-import type { ShellHost } from './language/host.ts';
+import { freshShell } from './language/parameters.ts';
 import { ended, spawn } from './language/processes.ts';
-import { Shell } from './language/shell.ts';
+import type { Shell, ShellHost } from './language/shell.ts';
 
 /** The variables of a login as root. */
-const ENVIRONMENT: Readonly<Record<string, string>> = {
+export const LOGIN_ENVIRONMENT: Readonly<Record<string, string>> = {
   HOME: '/root',
   LANG: 'C.UTF-8',
   LOGNAME: 'root',
@@ -17,23 +18,15 @@ const ENVIRONMENT: Readonly<Record<string, string>> = {
 
 /** A shell of root that has just logged in. Its standard input is empty. */
 export function loginShell(host: ShellHost, print: (bytes: string, descriptor: 1 | 2) => void): Shell {
-  const shell = new Shell(host);
-  for (const [name, text] of Object.entries(ENVIRONMENT)) shell.variables.replace(name, { text, exported: true });
-  const known = {
-    BASH_VERSION: '5.2.15(1)-release',
-    EUID: '0',
-    HOSTNAME: host.name,
-    IFS: ' \t\n',
-    OPTIND: '1',
-    UID: '0',
-  };
-  for (const [name, text] of Object.entries(known)) shell.variables.replace(name, { text });
+  const shell = freshShell(host);
+  for (const [name, text] of Object.entries(LOGIN_ENVIRONMENT)) shell.variables.replace(name, { text, exported: true });
   shell.files = [new Device(), new Outlet((bytes) => print(bytes, 1)), new Outlet((bytes) => print(bytes, 2))];
   return shell;
 }
 
 /** Starts a script in a shell. Nothing of it has run before its kernel settles. */
 export function startScript(shell: Shell, text: string): Process {
+  shell.kernel.workLeft = WORK_MAX;
   return spawn(shell, shell.name, shell, (each) => each.host.interpreter.script(each, text));
 }
 

@@ -1,6 +1,6 @@
 import { createHost, type HostOptions } from '../../src/shell/create-host.ts';
 import { Kernel } from '../../src/shell/kernel/kernel.ts';
-import type { Complaint } from '../../src/shell/language/host.ts';
+import type { Complaint } from '../../src/shell/language/shell.ts';
 import { loginShell, startScript } from '../../src/shell/run-script.ts';
 
 /** 2026-02-06T10:00:00Z, as the plan's default. */
@@ -45,6 +45,7 @@ export function run(script: string, options: RunOptions = {}): Ran {
     printed[descriptor] += bytes;
   });
   Object.assign(shell, { directory, fromArgument });
+  shell.variables.replace('PWD', { text: directory, exported: true });
   shell.complain = (complaint) => complaints.push(complaint);
   const process = startScript(shell, script);
   for (let us: number | null = 0; us !== null && us <= limitUs; ) us = kernel.settle(us);

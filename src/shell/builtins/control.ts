@@ -1,9 +1,9 @@
 import type { Steps } from '../kernel/process.ts';
-import { SIGNAL_NAMES, signalName, signalNumber } from '../kernel/signals.ts';
+import { signalName, signalNumber } from '../kernel/signals.ts';
 import { evaluate } from '../language/assign.ts';
-import { ExitShell, Failure, LeaveLoop, ReturnFromFunction } from '../language/leave.ts';
+import { ExitShell, Failure, LeaveLoop, notModelled, ReturnFromFunction } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
-import { runProgram } from '../language/programs.ts';
+import { reportFailure, runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 import { toText } from '../text/bytes.ts';
 import { isZero } from '../text/integers.ts';
@@ -15,15 +15,24 @@ function number(text: string | undefined, otherwise: number): number {
   return Number(text);
 }
 
-export function exit(shell: Shell, [code]: readonly string[]): number {
-  throw new ExitShell(number(code, shell.status));
+export function* exit(shell: Shell, [code]: readonly string[]): Steps<number> {
+  throw new ExitShell(yield* codeOf(shell, 'exit', code));
 }
 
-export function leave(shell: Shell, [code]: readonly string[]): number {
-  if (shell.calls.length === 0 && shell.sources === null) {
-    throw new Failure("can only `return' from a function or sourced script");
+function* codeOf(shell: Shell, name: string, text: string | undefined): Steps<number> {
+  try {
+    return number(text, shell.status);
+  } catch (error) {
+    yield* reportFailure(shell, [name], error);
+    return shell.status;
   }
-  throw new ReturnFromFunction(number(code, shell.status));
+}
+
+export function* leave(shell: Shell, [code]: readonly string[]): Steps<number> {
+  if (shell.calls.length === 0 && shell.sources === null) {
+    throw new Failure("can only `return' from a function or sourced script", 2);
+  }
+  throw new ReturnFromFunction(yield* codeOf(shell, 'return', code));
 }
 
 export function breakLoop(shell: Shell, [levels]: readonly string[]): number {
@@ -43,8 +52,9 @@ export function letValue(shell: Shell, args: readonly string[]): number {
 }
 
 export function* evalText(shell: Shell, args: readonly string[]): Steps<number> {
-  shell.status = 0;
-  yield* shell.host.interpreter.evaluate(shell, args.join(' '));
+  // On a stack of its own, as with `source`: a text may evaluate itself.
+  shell.spend(shell.process?.segments.length ?? 0);
+  yield { call: shell.host.interpreter.evaluate(shell, args.join(' ')) };
   return shell.status;
 }
 
@@ -56,15 +66,16 @@ export function* source(shell: Shell, [path, ...args]: readonly string[]): Steps
   const text = toText(yield* shell.readAll(descriptor));
   shell.files[descriptor] = undefined;
   file.release();
-  const { positional, sources } = shell;
+  const { positional, sources, guarded } = shell;
   if (args.length > 0) shell.positional = args;
   shell.sources = [path, ...(sources ?? [shell.name])];
-  shell.status = 0;
   try {
-    yield* shell.host.interpreter.evaluate(shell, text);
+    shell.spend(shell.sources.length);
+    yield { call: shell.host.interpreter.evaluate(shell, text) };
   } catch (reason) {
     if (!(reason instanceof ReturnFromFunction)) throw reason;
     shell.status = reason.code;
+    shell.guarded = guarded;
   } finally {
     shell.sources = sources;
     if (args.length > 0) shell.positional = positional;
@@ -94,8 +105,7 @@ function trapKey(text: string): number | string {
 export function* trap(shell: Shell, args: readonly string[]): Steps<number> {
   const rest = args[0] === '--' ? args.slice(1) : args;
   if (rest[0] === '-l') {
-    yield* shell.print(`${SIGNAL_NAMES.join(' ')}\n`);
-    return 0;
+    throw notModelled('option -l');
   }
   if (rest.length === 0 || rest[0] === '-p') {
     const wanted = rest.slice(1).map(trapKey);

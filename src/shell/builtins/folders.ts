@@ -15,9 +15,14 @@ function enter(shell: Shell, to: string): void {
 }
 
 export function* cd(shell: Shell, args: readonly string[]): Steps<number> {
-  const [to = parameter(shell, 'HOME') ?? '/'] = args.filter((word) => !/^-[LPe]+$|^--$/.test(word));
+  const [to = parameter(shell, 'HOME') ?? '/', more] = args.filter((word) => !/^-[LPe]+$|^--$/.test(word));
+  if (more !== undefined) throw new Failure('too many arguments');
   if (to !== '-') {
-    enter(shell, to);
+    enter(shell, to || '.');
+    if (args.includes('-P')) {
+      shell.directory = shell.tree.place(shell.directory).path;
+      assign(shell, 'PWD', null, shell.directory, false);
+    }
     return 0;
   }
   const before = parameter(shell, 'OLDPWD');
@@ -27,8 +32,8 @@ export function* cd(shell: Shell, args: readonly string[]): Steps<number> {
   return 0;
 }
 
-export function* pwd(shell: Shell): Steps<number> {
-  yield* shell.print(`${shell.directory}\n`);
+export function* pwd(shell: Shell, args: readonly string[]): Steps<number> {
+  yield* shell.print(`${args.includes('-P') ? shell.tree.place(shell.directory).path : shell.directory}\n`);
   return 0;
 }
 

@@ -1,6 +1,6 @@
 import type { Process, Steps } from '../kernel/process.ts';
-import { SIGNAL_NAMES, SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
-import { Failure } from '../language/leave.ts';
+import { SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 
@@ -24,16 +24,15 @@ function* waitFor(shell: Shell, process: Process): Steps<number> {
 
 export function* wait(shell: Shell, args: readonly string[]): Steps<number> {
   const { jobs } = shell;
+  const option = args.find((word) => word.startsWith('-') && word !== '-n');
+  if (option !== undefined) throw notModelled(`option ${option}`);
   if (args[0] === '-n') {
+    const wanted = args.length === 1 ? [...jobs.values()] : args.slice(1).flatMap((text) => jobOf(shell, text) ?? []);
+    if (wanted.length === 0) return 127;
     for (;;) {
-      if (jobs.size === 0) return 127;
-      const ended = [...jobs.values()].find(({ done }) => done);
-      if (ended === undefined) {
-        yield { on: [...jobs.values()] };
-        continue;
-      }
-      jobs.delete(ended.pid);
-      return ended.status;
+      const ended = wanted.find(({ done }) => done);
+      if (ended !== undefined) return yield* waitFor(shell, ended);
+      yield { on: wanted };
     }
   }
   if (args.length === 0) {
@@ -60,20 +59,29 @@ export function* jobs(shell: Shell, args: readonly string[]): Steps<number> {
   for (const job of known.values()) {
     number++;
     if (job.done) continue;
-    yield* shell.print(args.includes('-p') ? `${job.pid}\n` : `[${number}]+  Running                 ${job.name} &\n`);
+    const mark = ['+', '-'][known.size - number] ?? ' ';
+    yield* shell.print(
+      args.some((word) => /^-\w*p/.test(word))
+        ? `${job.pid}\n`
+        : `[${number}]${mark}  Running                 ${job.name} &\n`,
+    );
   }
   return 0;
 }
 
-export function disown(shell: Shell): number {
-  shell.jobs.clear();
+export function disown(shell: Shell, args: readonly string[]): number {
+  if (args.includes('-a')) shell.jobs.clear();
+  if (args.includes('-h')) return 0;
+  for (const text of args.length === 0 ? ['%%'] : args) shell.jobs.delete(jobOf(shell, text)?.pid ?? 0);
   return 0;
 }
 
 export function* kill(shell: Shell, args: readonly string[]): Steps<number> {
   if (args[0] === '-l') {
     const number = Number(args[1] ?? Number.NaN);
-    yield* shell.print(`${Number.isNaN(number) ? SIGNAL_NAMES.join(' ') : (signalName(number & 127) ?? args[1])}\n`);
+    const named = Number.isNaN(number) ? signalNumber(args[1] ?? '') : signalName(number & 127);
+    if (named === null) throw notModelled('the list of all signals');
+    yield* shell.print(`${named}\n`);
     return 0;
   }
   const { signal, targets } = readKill(args);

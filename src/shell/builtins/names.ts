@@ -1,4 +1,6 @@
 import type { Steps } from '../kernel/process.ts';
+import { Failure } from '../language/leave.ts';
+import { scriptOf } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 
 const KEYWORDS: readonly string[] = ['if', 'for', 'while', 'until', 'case', 'function', 'time', '[[', '{', '!'];
@@ -14,22 +16,24 @@ function kindOf(shell: Shell, name: string): Kind | null {
 
 /** Where a program stands; null when there is none. */
 export function pathOf(shell: Shell, name: string): string | null {
-  const base = name.slice(name.lastIndexOf('/') + 1);
-  if (shell.host.programs.has(base)) return name.includes('/') ? name : `/usr/bin/${name}`;
-  const folders = name.includes('/') ? [''] : shell.text('PATH').split(':');
-  for (const folder of folders) {
-    const path = folder === '' ? name : `${folder}/${name}`;
-    const node = shell.tree.find(shell.path(path));
-    if (node?.kind === 'file' && (node.mode & 0o111) !== 0) return path;
-  }
-  return null;
+  const script = scriptOf(shell, name);
+  if (script !== null) return (shell.tree.get(shell.path(script)).mode & 0o111) === 0 ? null : script;
+  if (!shell.host.programs.has(name.replace(/^(?:\/usr)?\/s?bin\//, ''))) return null;
+  return name.includes('/') ? name : `/usr/bin/${name}`;
+}
+
+/** Nothing is remembered; scripts use it to ask whether there is such a command. */
+export function hash(shell: Shell, args: readonly string[]): number {
+  const missing = args.find((name) => !name.startsWith('-') && kindOf(shell, name) === null);
+  if (missing !== undefined) throw new Failure(`${missing}: not found`);
+  return 0;
 }
 
 export function* type(shell: Shell, args: readonly string[]): Steps<number> {
   const option = args[0]?.startsWith('-') === true ? args[0] : '';
   let status = 0;
   for (const name of option === '' ? args : args.slice(1)) {
-    const kind = kindOf(shell, name);
+    const kind = option === '-P' && pathOf(shell, name) !== null ? 'file' : kindOf(shell, name);
     if (kind === null) {
       status = 1;
       if (option === '') yield* shell.warn(`${shell.name}: line ${shell.line}: type: ${name}: not found`);
@@ -66,6 +70,7 @@ export function* command(shell: Shell, args: readonly string[]): Steps<number> {
 }
 
 export function* builtin(shell: Shell, args: readonly string[]): Steps<number> {
+  if (!shell.host.builtins.has(args[0] ?? '')) throw new Failure(`${args[0]}: not a shell builtin`);
   yield* shell.host.interpreter.words(shell, args, false);
   return shell.status;
 }

@@ -1,15 +1,16 @@
 import type { Steps } from '../kernel/process.ts';
 import { assign, keyOf } from '../language/assign.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, WrongUse } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { unescapeEcho } from '../text/escapes.ts';
 import { formatText } from '../text/printf.ts';
 
 export function* echo(shell: Shell, args: readonly string[]): Steps<number> {
-  let escapes = false;
+  const isDash = shell.options.has('dash');
+  let escapes = isDash || shell.options.has('xpg_echo');
   let end = '\n';
   let at = 0;
-  for (; /^-[neE]+$/.test(args[at] ?? ''); at++) {
+  for (; (isDash ? /^-n$/ : /^-[neE]+$/).test(args[at] ?? ''); at++) {
     for (const letter of (args[at] as string).slice(1)) {
       if (letter === 'n') end = '';
       else escapes = letter === 'e';
@@ -17,7 +18,7 @@ export function* echo(shell: Shell, args: readonly string[]): Steps<number> {
   }
   const text = args.slice(at).join(' ');
   if (escapes) {
-    const printed = unescapeEcho(text);
+    const printed = unescapeEcho(text, isDash);
     yield* shell.print(printed.text + (printed.ended ? '' : end));
   } else yield* shell.print(text + end);
   return 0;
@@ -27,6 +28,8 @@ export function* printf(shell: Shell, args: readonly string[]): Steps<number> {
   const variable = args[0] === '-v' ? args[1] : undefined;
   const rest = variable === undefined ? args : args.slice(2);
   const [format, ...values] = rest[0] === '--' ? rest.slice(1) : rest;
+  if (rest[0] !== '--' && /^-./.test(format ?? ''))
+    throw new WrongUse('unknown-option', `${format?.slice(0, 2)}: invalid option`, 2);
   if (format === undefined) throw new Failure('usage: printf [-v var] format [arguments]', 2);
   const { text, code, complaints } = formatText(format, values, shell.host.wallMs());
   for (const complaint of complaints) yield* shell.warn(`${shell.name}: line ${shell.line}: ${complaint}`);

@@ -1,6 +1,6 @@
 import type { Steps } from '../kernel/process.ts';
 import { assign, keyOf } from '../language/assign.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { parameter } from '../language/parameters.ts';
 import type { Shell } from '../language/shell.ts';
 import { toBytes, toText } from '../text/bytes.ts';
@@ -31,7 +31,7 @@ function readOptions(args: readonly string[], withValue: string, without: string
         values.set(option, rest === '' ? (args[++at] ?? '') : rest);
         break;
       }
-      if (!without.includes(option)) throw new Failure(`-${option}: invalid option`, 2);
+      if (!without.includes(option)) throw new WrongUse('unknown-option', `-${option}: invalid option`, 2);
       raw ||= option === 'r';
       values.set(option, '');
     }
@@ -42,10 +42,13 @@ function readOptions(args: readonly string[], withValue: string, without: string
 export function* read(shell: Shell, args: readonly string[]): Steps<number> {
   const { raw, values, names } = readOptions(args, 'ptdnNaiu', 'resE');
   const seconds = values.get('t');
+  if (!(Number(seconds ?? 0) >= 0)) throw new Failure(`${seconds}: invalid timeout specification`);
+  if (Number(seconds) === 0) return shell.files[Number(values.get('u') ?? 0)]?.peek() === null ? 1 : 0;
   const exactly = values.get('N');
   const limits = {
     descriptor: Number(values.get('u') ?? 0),
-    untilUs: seconds === undefined ? Number.POSITIVE_INFINITY : shell.kernel.nowUs + Number(seconds) * 1_000_000,
+    untilUs:
+      seconds === undefined ? Number.POSITIVE_INFINITY : shell.kernel.nowUs + Math.ceil(Number(seconds) * 1_000_000),
     bytesMax: Number(exactly ?? values.get('n') ?? Number.POSITIVE_INFINITY),
   };
   const delimiter = exactly === undefined ? delimiterOf(values.get('d')) : '';
@@ -126,6 +129,7 @@ function lastPart(text: string, separators: string, raw: boolean): string {
 /** `mapfile` and `readarray` */
 export function* mapfile(shell: Shell, args: readonly string[]): Steps<number> {
   const { values, names } = readOptions(args, 'dnOsuCc', 't');
+  if (values.has('C')) throw notModelled('option -C');
   const delimiter = delimiterOf(values.get('d'));
   const limits = { descriptor: Number(values.get('u') ?? 0) };
   const lines: string[] = [];
@@ -134,7 +138,8 @@ export function* mapfile(shell: Shell, args: readonly string[]): Steps<number> {
   for (let count = 0; lines.length < wanted; count++) {
     const { text, end } = yield* shell.readRecord(delimiter, limits);
     if (end === 'end' && text === '') break;
-    if (count >= skipped) lines.push(toText(text) + (values.has('t') || end === 'end' ? '' : delimiter));
+    if (count >= skipped)
+      lines.push(toText(text) + (values.has('t') || delimiter === '\0' || end === 'end' ? '' : delimiter));
   }
   const name = names[0] ?? 'MAPFILE';
   const first = Number(values.get('O') ?? 0);

@@ -1,14 +1,15 @@
 import type { Steps } from '../kernel/process.ts';
 import { keyOf } from '../language/assign.ts';
 import { declare } from '../language/declare.ts';
-import type { Command } from '../language/host.ts';
-import { Failure } from '../language/leave.ts';
-import type { Shell } from '../language/shell.ts';
+import { Failure, notModelled } from '../language/leave.ts';
+import { parameter } from '../language/parameters.ts';
+import type { Command, Shell } from '../language/shell.ts';
 import { breakLoop, continueLoop, evalText, exec, exit, leave, letValue, source, trap } from './control.ts';
 import { cd, dirs, popd, pushd, pwd } from './folders.ts';
 import { getopts } from './getopts.ts';
 import { disown, jobs, kill, wait } from './jobs.ts';
-import { builtin, command, type } from './names.ts';
+import { ulimit, umask } from './limits.ts';
+import { builtin, command, hash, type } from './names.ts';
 import { echo, printf } from './output.ts';
 import { mapfile, read } from './read.ts';
 import { set, shopt } from './settings.ts';
@@ -28,14 +29,18 @@ function unset(shell: Shell, args: readonly string[]): number {
     const variable = onlyFunctions ? undefined : shell.variables.entry(name);
     if (variable?.readonly === true) throw new Failure(`${name}: cannot unset: readonly variable`);
     if (variable === undefined) shell.functions.delete(name);
-    else if (subscript === undefined) shell.variables.delete(name);
+    else if (variable.reference === true && subscript === undefined && args[0] !== '-n')
+      shell.variables.delete(variable.text ?? name);
+    else if (subscript === undefined || subscript === '@' || subscript === '*') shell.variables.delete(name);
     else unsetElement(shell, name, subscript);
   }
   return 0;
 }
 
 function unsetElement(shell: Shell, name: string, subscript: string): void {
-  const key = keyOf(shell, name, subscript);
+  const variable = /^"?\$\{?(\w+)\}?"?$/.exec(subscript)?.[1];
+  if (variable === undefined && /[$`'"]/.test(subscript)) throw notModelled(`the subscript ${subscript}`);
+  const key = keyOf(shell, name, variable === undefined ? subscript : (parameter(shell, variable) ?? ''));
   const { map, list } = shell.variables.own(name);
   map?.delete(String(key));
   if (list === undefined) return;
@@ -47,23 +52,9 @@ function declares(name: string): Command {
   return (shell, args): Steps<number> => declare(shell, name, args);
 }
 
-function* umask(shell: Shell, [mask]: readonly string[]): Steps<number> {
-  if (mask === undefined) yield* shell.print('0022\n');
-  return 0;
-}
-
-/** Limits of a shell on Debian, in the order of `ulimit`'s letters that runbooks ask for. */
-const LIMITS: Readonly<Record<string, string>> = { '-n': '1024', '-u': '63432', '-c': '0' };
-
-function* ulimit(shell: Shell, args: readonly string[]): Steps<number> {
-  const option = args.find((word) => /^-[a-zA-Z]$/.test(word) && word !== '-S' && word !== '-H') ?? '-f';
-  if (!args.some((word) => !word.startsWith('-'))) yield* shell.print(`${LIMITS[option] ?? 'unlimited'}\n`);
-  return 0;
-}
-
 const nothing: Command = () => 0;
 
-/** What bash does itself. `alias`, `bind` and other helps of a prompt are left out: scripts do not use them. */
+/** What bash does itself. What is left out stands in language/unoffered.ts. */
 export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   [':', nothing],
   ['true', nothing],
@@ -84,7 +75,7 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['exit', exit],
   ['export', declares('export')],
   ['getopts', getopts],
-  ['hash', nothing],
+  ['hash', hash],
   ['jobs', jobs],
   ['kill', kill],
   ['let', letValue],

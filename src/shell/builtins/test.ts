@@ -2,7 +2,7 @@ import { compares, holdsOf } from '../language/condition.ts';
 import { Failure } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 
-const UNARY = /^-[a-zA-Z]$/;
+const UNARY = /^-[a-hknoprstuvwxzGLOS]$/;
 const BINARY = /^(?:=|==|!=|<|>|-(?:eq|ne|lt|le|gt|ge|nt|ot|ef))$/;
 
 /** `test` and `[`: up to four arguments their number decides what they mean (POSIX). */
@@ -74,7 +74,7 @@ class Expression {
     }
     const [first, second = '', third = ''] = this.args.slice(this.at);
     if (first === undefined) throw new Failure('argument expected');
-    if (BINARY.test(second)) {
+    if (BINARY.test(second) && this.at + 2 < this.args.length) {
       this.at += 3;
       return compares(this.shell, first, second, third);
     }

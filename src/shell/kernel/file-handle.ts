@@ -1,4 +1,5 @@
 import type { FileNode } from './file-nodes.ts';
+import { FileProblem } from './file-problem.ts';
 import type { FileTree } from './file-tree.ts';
 import { OpenFile } from './open-file.ts';
 
@@ -8,14 +9,14 @@ export class FileHandle extends OpenFile {
   /** Called when the last holder closes it: locks belong to the open file (flock(2)). */
   onClose: () => void = () => {};
   private readonly tree: FileTree;
-  private readonly appends: boolean;
+  private readonly use: 'read' | 'write' | 'append' | 'both';
   private position = 0;
 
-  constructor(tree: FileTree, node: FileNode, appends: boolean) {
+  constructor(tree: FileTree, node: FileNode, use: FileHandle['use']) {
     super();
     this.tree = tree;
     this.node = node;
-    this.appends = appends;
+    this.use = use;
   }
 
   peek(): string {
@@ -27,8 +28,9 @@ export class FileHandle extends OpenFile {
   }
 
   write(bytes: string): number {
+    if (this.use === 'read') throw new FileProblem('Bad file descriptor', 'write error');
     const before = this.node.read();
-    const at = this.appends ? before.length : this.position;
+    const at = this.use === 'append' ? before.length : this.position;
     const filled = at > before.length ? before.padEnd(at, '\0') : before;
     this.node.replace(
       at === filled.length ? filled + bytes : filled.slice(0, at) + bytes + filled.slice(at + bytes.length),

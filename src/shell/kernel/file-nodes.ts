@@ -1,16 +1,5 @@
 import type { OpenFile, Pipe } from './open-file.ts';
 
-/** What a host says about a path that does not work out. */
-export class FileProblem {
-  readonly reason: string;
-  readonly path: string;
-
-  constructor(reason: string, path: string) {
-    this.reason = reason;
-    this.path = path;
-  }
-}
-
 interface Attributes {
   mode: number;
   modifiedMs: number;
@@ -55,7 +44,8 @@ export class SpecialNode implements Attributes {
   }
 }
 
-export type TreeNode = FileNode | FolderNode | LinkNode | SpecialNode;
+/** Owner and group are root unless `chown` has said otherwise. They are shown, and keep nobody out. */
+export type TreeNode = (FileNode | FolderNode | LinkNode | SpecialNode) & { owner?: string; group?: string };
 
 export class PlainFile implements FileNode {
   readonly kind = 'file';

@@ -1,5 +1,6 @@
 import { notModelled } from '../language/leave.ts';
-import { type FileNode, FileProblem, FolderNode, PlainFile, type TreeNode } from './file-nodes.ts';
+import { type FileNode, FolderNode, PlainFile, type TreeNode } from './file-nodes.ts';
+import { FileProblem } from './file-problem.ts';
 
 /** Links that are followed before a path counts as a circle, as in Linux. */
 const LINKS_MAX = 40;
@@ -27,6 +28,8 @@ export function absolutePath(from: string, path: string): string {
 /** The files of a simulated host. All paths are absolute (see {@link absolutePath}). */
 export class FileTree {
   readonly root: FolderNode;
+  /** Rights that new files and folders do not get. */
+  umask = 0o022;
   private readonly nowMs: () => number;
 
   constructor(nowMs: () => number) {
@@ -36,6 +39,7 @@ export class FileTree {
 
   /** @throws FileProblem when the way there is broken; a missing last part is a place without a node */
   place(path: string, follow = true, links = 0): Place {
+    if (path === '') throw new FileProblem('No such file or directory', path);
     if (links > LINKS_MAX) throw new FileProblem('Too many levels of symbolic links', path);
     const parts = path.split('/').filter((part) => part !== '');
     let node: TreeNode = this.root;
@@ -88,7 +92,7 @@ export class FileTree {
     const place = this.place(path);
     if (place.node?.kind === 'file') return place.node;
     if (place.node !== null) throw new FileProblem('Is a directory', path);
-    return (place.folder as FolderNode).create(place.name, this.nowMs());
+    return Object.assign((place.folder as FolderNode).create(place.name, this.nowMs()), { mode: 0o666 & ~this.umask });
   }
 
   /** Replaces the bytes of a file. @throws FileProblem */
@@ -101,11 +105,13 @@ export class FileTree {
 
   /** Makes a folder and those above it. @throws FileProblem when a file stands in the way */
   makeFolders(path: string): FolderNode {
+    if (path === '') throw new FileProblem('No such file or directory', path);
     let folder = this.root;
+    let here = '';
     for (const name of path.split('/').filter((part) => part !== '')) {
+      here += `/${name}`;
       const at = folder.get(name);
-      const next: TreeNode =
-        at?.kind === 'link' ? this.get(absolutePath('/', at.target)) : (at ?? new FolderNode(this.nowMs()));
+      const next: TreeNode = at?.kind === 'link' ? this.get(here) : (at ?? this.newFolder());
       if (next.kind !== 'folder') throw new FileProblem('File exists', path);
       if (at === undefined) folder.put(name, next);
       folder = next;
@@ -140,7 +146,7 @@ export class FileTree {
   }
 
   newFolder(): FolderNode {
-    return new FolderNode(this.nowMs());
+    return Object.assign(new FolderNode(this.nowMs()), { mode: 0o777 & ~this.umask });
   }
 
   /** A copy with all that is below it, as new as the present. */

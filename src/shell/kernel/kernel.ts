@@ -1,6 +1,9 @@
 import type { Us } from '../../sim/time.ts';
 import { Process, type Steps, type Wait, type Watched } from './process.ts';
-import { SIGKILL, Signalled } from './signals.ts';
+import { HARMLESS, SIGCONT, SIGKILL, SIGSTOP, Signalled, STOPPING } from './signals.ts';
+
+/** What one script may do, in commands: some seconds of a real processor, and a thousand times what a runbook needs. */
+export const WORK_MAX = 1_000_000;
 
 interface Timer {
   readonly atUs: Us;
@@ -21,6 +24,8 @@ export interface Spawn {
  */
 export class Kernel {
   nowUs: Us = 0;
+  /** Filled again whenever somebody from outside starts a script. */
+  workLeft = WORK_MAX;
   /** Those that live, by pid. */
   readonly processes = new Map<number, Process>();
   private readonly ready: Process[] = [];
@@ -66,13 +71,19 @@ export class Kernel {
   /** Sends a signal. @throws Signalled when a process ends itself with it */
   kill(process: Process, signal: number): void {
     if (process.done || signal === 0) return;
-    const trap = signal === SIGKILL ? undefined : process.traps.get(signal);
+    if (signal === SIGCONT && process.isStopped) {
+      process.isStopped = false;
+      this.enqueue(process);
+    }
+    const trap = signal === SIGKILL || signal === SIGSTOP ? undefined : process.traps.get(signal);
     if (trap === '') return;
     if (trap !== undefined) {
       process.pending.push(signal);
       if (process !== this.current) this.enqueue(process);
       return;
     }
+    process.isStopped ||= STOPPING.includes(signal);
+    if (STOPPING.includes(signal) || HARMLESS.includes(signal)) return;
     if (process === this.current) throw new Signalled(signal);
     if (signal === SIGKILL) {
       process.abandon();
@@ -98,7 +109,7 @@ export class Kernel {
     for (let index = 0; index < this.ready.length; index++) {
       const process = this.ready[index] as Process;
       process.isReady = false;
-      if (!process.done) this.advance(process);
+      if (!process.done && !process.isStopped) this.advance(process);
       // A long queue is cut now and then, so that it does not keep everybody who ever ran.
       if (index === 4_096) {
         this.ready.splice(0, index + 1);

@@ -1,3 +1,4 @@
+import { FileProblem } from './file-problem.ts';
 import type { Kernel } from './kernel.ts';
 import { Watched } from './process.ts';
 import { SIGPIPE, Signalled } from './signals.ts';
@@ -69,7 +70,7 @@ export class Pipe {
   }
 }
 
-class PipeEnd extends OpenFile {
+export class PipeEnd extends OpenFile {
   override readonly changed: Watched;
   private readonly pipe: Pipe;
   private readonly side: 'readers' | 'writers';
@@ -131,7 +132,7 @@ export class TextInput extends OpenFile {
   }
 
   write(): number {
-    return 0;
+    throw new FileProblem('Bad file descriptor', 'write error');
   }
 }
 

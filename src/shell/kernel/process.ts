@@ -40,6 +40,7 @@ export class Process extends Watched {
   turn = 0;
   /** Whether it stands in the kernel's queue. */
   isReady = false;
+  isStopped = false;
   /** Steps within steps, the innermost last. */
   readonly segments: Steps<unknown>[] = [];
   /** To be thrown where it waits. */

@@ -23,6 +23,12 @@ export const SIGINT = 2;
 export const SIGKILL = 9;
 export const SIGPIPE = 13;
 export const SIGTERM = 15;
+export const SIGCONT = 18;
+export const SIGSTOP = 19;
+
+/** Without a trap these stop a process until SIGCONT, and those do nothing (signal(7)). */
+export const STOPPING: readonly number[] = [SIGSTOP, 20];
+export const HARMLESS: readonly number[] = [17, SIGCONT, 28];
 
 /** Number of `TERM`, `SIGTERM`, `term` or `15`; null for anything else. */
 export function signalNumber(text: string): number | null {
@@ -34,8 +40,6 @@ export function signalNumber(text: string): number | null {
 export function signalName(number: number): string | null {
   return NUMBERS.find(([, each]) => each === number)?.[0] ?? null;
 }
-
-export const SIGNAL_NAMES: readonly string[] = NUMBERS.map(([name]) => name);
 
 /** Ends the process in which it is thrown, as an unhandled signal does. No Error: it needs no stack. */
 export class Signalled {

@@ -1,12 +1,14 @@
 import { compileExpression } from '../text/arithmetic.ts';
 import { ExpressionProblem, type Integer, readInteger } from '../text/integers.ts';
-import { AbandonLine } from './leave.ts';
+import { AbandonLine, asFailure, notModelled } from './leave.ts';
 import { parameter, parameterElement } from './parameters.ts';
 import type { Shell } from './shell.ts';
 import type { Key, Variable } from './variables.ts';
 
-/** How deep a variable may name a variable that names another, as in bash. */
-const REFERENCES_MAX = 1_024;
+/** How deep a variable may name a variable that names another. */
+const REFERENCES_MAX = 128;
+/** So that a text which doubles again and again ends its script before it ends ours. */
+const CHARACTERS_PER_UNIT = 256;
 
 /** Value of an expression whose substitutions have been made. @throws AbandonLine for a mistake in it */
 export function evaluate(shell: Shell, text: string, depth = 0): Integer {
@@ -25,10 +27,24 @@ export function evaluate(shell: Shell, text: string, depth = 0): Integer {
   }
 }
 
+/** As {@link evaluate}, for a command that fails over a mistake. @throws Failure */
+export function valueOrFailure(shell: Shell, text: string): Integer {
+  try {
+    return evaluate(shell, text);
+  } catch (error) {
+    throw asFailure(error);
+  }
+}
+
 function readNumber(shell: Shell, name: string, subscript: string | null, depth: number): Integer {
   const text =
     subscript === null ? parameter(shell, name) : parameterElement(shell, name, keyOf(shell, name, subscript));
-  if (text === undefined && shell.options.has('nounset')) throw unbound(shell, name);
+  if (
+    text === undefined &&
+    (subscript === null || shell.variables.find(name) === undefined) &&
+    shell.options.has('nounset')
+  )
+    throw unbound(shell, name);
   return text === undefined || text === '' ? 0 : evaluate(shell, text, depth + 1);
 }
 
@@ -39,7 +55,7 @@ export function unbound(shell: Shell, name: string, isElement = false): AbandonL
 
 /** Exit code of a shell that ends over a missing value: `bash -c` has one of its own, its subshells have not. */
 export function codeOfMissing(shell: Shell): number {
-  return shell.fromArgument && shell.depth === 0 ? 127 : 1;
+  return shell.fromArgument && shell.depth === 0 && !shell.options.has('errexit') ? 127 : 1;
 }
 
 /** The key that a subscript means: its text for a map, an index otherwise. */
@@ -49,6 +65,8 @@ export function keyOf(shell: Shell, name: string, subscript: string): Key {
 
 /** Sets a variable or one of its elements. @throws AbandonLine when it may not be written */
 export function assign(shell: Shell, name: string, key: Key | null, value: string, append: boolean): void {
+  if (name === 'RANDOM') throw notModelled('a seed for RANDOM');
+  shell.spend(value.length / CHARACTERS_PER_UNIT);
   const variable = shell.variables.own(name);
   if (variable.readonly === true) throw new AbandonLine(`${name}: readonly variable`);
   if (name === 'SECONDS' && key === null) {

@@ -9,11 +9,11 @@ import type {
   Word,
 } from '../syntax/tree.ts';
 import { isZero } from '../text/integers.ts';
-import { assign } from './assign.ts';
+import { assign, valueOrFailure } from './assign.ts';
 import { holds } from './condition.ts';
-import { expandArithmetic, expandFields, expandPattern, expandText } from './expand.ts';
+import { expandFields, expandPattern, expandText } from './expand.ts';
 import { patternOf } from './globbing.ts';
-import { AbandonLine, LeaveLoop } from './leave.ts';
+import { LeaveLoop } from './leave.ts';
 import { inSubshell, running } from './processes.ts';
 import type { Shell } from './shell.ts';
 
@@ -45,13 +45,11 @@ export function* runCompound(shell: Shell, command: Compound): Steps<void> {
     case 'case':
       return yield* choose(shell, command);
     case 'arithmetic':
-      shell.status = isZero(yield* expandArithmetic(shell, command.expression)) ? 1 : 0;
+      shell.status = isZero(valueOrFailure(shell, yield* expandText(shell, command.expression))) ? 1 : 0;
       return;
     case 'condition':
       shell.status = (yield* holds(shell, command.condition)) ? 0 : 1;
       return;
-    case 'unoffered':
-      throw new AbandonLine(`${command.name}: not offered by firedrill`, 127, true);
   }
 }
 
@@ -97,7 +95,7 @@ function* loopOver(shell: Shell, { variable, words, body }: ForCommand): Steps<v
   const values: string[] = [];
   if (words === null) values.push(...shell.positional);
   else for (const word of words) yield* expandFields(shell, word, values);
-  shell.status = 0;
+  if (values.length === 0) shell.status = 0;
   for (const value of values) {
     assign(shell, variable, null, value, false);
     if (yield* round(shell, statements(shell, body))) return;
@@ -107,14 +105,16 @@ function* loopOver(shell: Shell, { variable, words, body }: ForCommand): Steps<v
 function* count(shell: Shell, { parts, body }: CountingCommand): Steps<void> {
   const [first, condition, step] = parts;
   const value = function* (expression: Word | null): Steps<boolean> {
-    return expression === null || !isZero(yield* expandArithmetic(shell, expression));
+    return expression === null || !isZero(valueOrFailure(shell, yield* expandText(shell, expression)));
   };
   yield* value(first);
-  shell.status = 0;
+  let ran = false;
   while (yield* value(condition)) {
+    ran = true;
     if (yield* round(shell, statements(shell, body))) return;
     yield* value(step);
   }
+  if (!ran) shell.status = 0;
 }
 
 function* loopWhile(shell: Shell, { kind, condition, body }: LoopCommand): Steps<void> {
@@ -139,13 +139,15 @@ function* loopWhile(shell: Shell, { kind, condition, body }: LoopCommand): Steps
 function* choose(shell: Shell, { word, items }: CaseCommand): Steps<void> {
   const subject = yield* expandText(shell, word);
   let falls = false;
-  shell.status = 0;
+  let ran = false;
   for (const { patterns, body, end } of items) {
     if (!falls && !(yield* matchesOne(shell, subject, patterns))) continue;
     yield* statements(shell, body);
-    if (end === ';;') return;
+    ran = body.length > 0;
+    if (end === ';;') break;
     falls = end === ';&';
   }
+  if (!ran) shell.status = 0;
 }
 
 function* matchesOne(shell: Shell, subject: string, patterns: readonly Word[]): Steps<boolean> {

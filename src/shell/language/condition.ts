@@ -1,13 +1,16 @@
 import type { TreeNode } from '../kernel/file-nodes.ts';
+import { PipeEnd } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
 import type { Condition } from '../syntax/tree.ts';
 import { calculate, type Integer } from '../text/integers.ts';
 import { extendedSource } from '../text/patterns.ts';
-import { decimal, evaluate, keyOf } from './assign.ts';
+import { posixRegExp } from '../text/regex.ts';
+import { decimal, keyOf, valueOrFailure } from './assign.ts';
 import { expandPattern, expandText } from './expand.ts';
 import { patternOf } from './globbing.ts';
-import { AbandonLine, Failure } from './leave.ts';
+import { Failure } from './leave.ts';
 import { parameter, parameterElement, parameterList } from './parameters.ts';
+import { reportFailure } from './programs.ts';
 import type { Shell } from './shell.ts';
 
 /** `[[ ... ]]` */
@@ -32,8 +35,12 @@ export function* holds(shell: Shell, condition: Condition): Steps<boolean> {
       const right = yield* expandText(shell, condition.right);
       const numbers = COMPARISONS.get(operator);
       if (numbers === undefined) return compares(shell, left, operator, right);
-      const value = (text: string): Integer => evaluate(shell, text === '' ? '0' : text);
-      return calculate(numbers, value(left), value(right)) === 1;
+      try {
+        return calculate(numbers, valueOrFailure(shell, left || '0'), valueOrFailure(shell, right || '0')) === 1;
+      } catch (error) {
+        yield* reportFailure(shell, ['[['], error);
+        return false;
+      }
     }
   }
 }
@@ -43,9 +50,9 @@ function matches(shell: Shell, text: string, pattern: string): boolean {
   const flags = shell.options.has('nocasematch') ? 'i' : '';
   let expression: RegExp;
   try {
-    expression = shell.host.memo.get(`regex${flags}`, pattern, () => new RegExp(extendedSource(pattern), flags));
+    expression = shell.host.memo.get(`regex${flags}`, pattern, () => posixRegExp(extendedSource(pattern), flags));
   } catch {
-    throw new AbandonLine(`invalid regular expression \`${pattern}'`, 2);
+    throw new Failure(`invalid regular expression \`${pattern}'`, 2);
   }
   const found = expression.exec(text);
   shell.variables.replace('BASH_REMATCH', { list: found === null ? [] : [...found].map((group) => group ?? '') });
@@ -104,6 +111,8 @@ export function holdsOf(shell: Shell, operator: string, text: string): boolean {
       return shell.options.has(text);
   }
   if (text === '') return false;
+  if (text === '/dev/stdin' && operator === '-p') return shell.files[0] instanceof PipeEnd;
+  if (operator === '-x' && shell.host.programs.has(/^(?:\/usr)?\/bin\/(.*)/.exec(text)?.[1] ?? '')) return true;
   if (/^\/dev\/(stdin|stdout|stderr|fd\/\d+)$/.test(text)) return 'ecrw'.includes(operator.charAt(1));
   const follows = operator !== '-L' && operator !== '-h';
   const node = shell.tree.find(shell.path(text), follows);
@@ -124,15 +133,16 @@ function isKind(node: TreeNode, operator: string): boolean {
     case '-c':
       return node.kind === 'special' && node.pipe === null;
     case '-s':
-      return node.kind !== 'file' || node.sizeBytes > 0;
+      return node.kind === 'file' ? node.sizeBytes > 0 : node.kind === 'folder';
     case '-x':
       return (node.mode & 0o111) !== 0;
     case '-b':
     case '-S':
+      return false;
+    case '-k':
     case '-g':
     case '-u':
-    case '-k':
-      return false;
+      return (node.mode & (0o1000 << 'kgu'.indexOf(operator.charAt(1)))) !== 0;
     default:
       // The operator is root: whatever exists can be read and written.
       return true;

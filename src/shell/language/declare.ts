@@ -1,12 +1,13 @@
 import type { Steps } from '../kernel/process.ts';
 import type { ListItem } from '../syntax/tree.ts';
+import { compareText } from '../text/bytes.ts';
 import { doubleQuoted } from '../text/quote.ts';
 import { assign, evaluate, finished, keyOf, toList } from './assign.ts';
 import { expandList } from './expand.ts';
-import { AbandonLine, Failure } from './leave.ts';
+import { AbandonLine, Failure, notModelled, WrongUse } from './leave.ts';
 import { attributeLetters } from './operations.ts';
 import type { Shell } from './shell.ts';
-import type { Variable } from './variables.ts';
+import { keysOf, type Variable } from './variables.ts';
 
 /** An argument of `declare` and its kin that assigns, its value expanded; a list is expanded when it is stored. */
 export interface Declaration {
@@ -56,8 +57,9 @@ export function* declare(shell: Shell, builtin: string, args: readonly (string |
     for (const letter of option.slice(1)) (option.startsWith('-') ? on : off).add(letter);
   }
   const unknown = [...on, ...off].find((letter) => !'aAfFgilnprtuxI'.includes(letter));
-  if (unknown !== undefined) throw new Failure(`-${unknown}: invalid option`, 2);
-  const rest = args.slice(at);
+  if (unknown !== undefined) throw new WrongUse('unknown-option', `-${unknown}: invalid option`, 2);
+  const rest = args.slice(args[at] === '--' ? at + 1 : at);
+  if (rest.includes('-')) throw notModelled('keeping the options with -');
   if (on.has('f') || on.has('F')) return yield* functions(shell, builtin, rest, on.has('F'));
   const local = builtin === 'local' || (builtin !== 'export' && builtin !== 'readonly' && shell.calls.length > 0);
   if (builtin === 'local' && shell.calls.length === 0) throw new Failure('can only be used in a function');
@@ -100,11 +102,17 @@ function* store(
     variables.hide(name);
   }
   if (on.has('n') && !off.has('x')) {
+    if (value.includes('[') || value === name || variables.find(value) !== variables.entry(value)) {
+      throw notModelled('a reference to an element, to itself or to another reference');
+    }
     variables.replace(name, { reference: true, text: value });
     return;
   }
   const variable = variables.own(name);
   setAttributes(variable, on, off);
+  if (on.has('a') || on.has('A')) {
+    if (/^\(.*\)$/s.test(value)) throw notModelled('a list within quotes');
+  }
   const isBare = append && value === '' && list === null;
   if (values !== null) {
     const literal = values.map(({ key, value: each }) => ({
@@ -163,11 +171,14 @@ function valueText({ text, list: values, map }: Variable): string {
     values.forEach((value, index) => void items.push(`[${index}]=${doubleQuoted(value)}`));
     return `=(${items.join(' ')})`;
   }
-  if (map !== undefined) return `=(${[...map].map(([key, value]) => `[${key}]=${doubleQuoted(value)} `).join('')})`;
+  if (map !== undefined)
+    return `=(${keysOf({ map })
+      .map((key) => `[${/^[\w./:-]+$/.test(key) ? key : doubleQuoted(key)}]=${doubleQuoted(map.get(key) as string)} `)
+      .join('')})`;
   return text === undefined ? '' : `=${doubleQuoted(text)}`;
 }
 
-/** `declare -f`, `declare -F` and `export -f`. The text of a function is not kept. */
+/** `declare -f`, `declare -F` and `export -f`. A function is printed as it was written, where bash lays it out anew. */
 function* functions(
   shell: Shell,
   builtin: string,
@@ -175,12 +186,12 @@ function* functions(
   namesOnly: boolean,
 ): Steps<number> {
   let status = 0;
-  for (const name of names) {
+  for (const name of names.length > 0 ? names : [...shell.functions.keys()].sort(compareText)) {
     const known = typeof name === 'string' ? shell.functions.get(name) : undefined;
     if (known === undefined) status = 1;
     else if (builtin === 'export') shell.functions.set(name as string, { ...known, exported: true });
-    else if (namesOnly) yield* shell.print(`${name}\n`);
-    else throw new Failure('-f: the text of a function is not kept; declare -F tells whether it exists', 2);
+    else if (namesOnly) yield* shell.print(`${names.length > 0 ? '' : 'declare -f '}${name}\n`);
+    else yield* shell.print(`${name} () \n${known.command.text}\n`);
   }
   return status;
 }

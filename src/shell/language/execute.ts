@@ -1,21 +1,24 @@
-import { FileProblem } from '../kernel/file-nodes.ts';
 import { Device, type OpenFile, Pipe } from '../kernel/open-file.ts';
 import type { Process, Steps } from '../kernel/process.ts';
-import { parseScript } from '../syntax/parse.ts';
+import { parseScript, type Script } from '../syntax/parse.ts';
 import type { Command, Pipeline, Statement } from '../syntax/tree.ts';
 import { runCompound } from './compound.ts';
 import { callFunction } from './functions.ts';
-import type { Interpreter } from './host.ts';
-import { AbandonLine, ExitShell, Failure, WrongUse } from './leave.ts';
+import { AbandonLine, asFailure, ExitShell, Failure, notModelled, Refused, WrongUse } from './leave.ts';
+import { parameter } from './parameters.ts';
 import { ended, spawn } from './processes.ts';
-import { complain, runProgram } from './programs.ts';
+import { reportFailure, runProgram } from './programs.ts';
 import { withRedirections } from './redirect.ts';
-import type { Shell } from './shell.ts';
+import type { Interpreter, Shell } from './shell.ts';
 import { runSimple } from './simple.ts';
+import { refusalOf } from './unoffered.ts';
 
 /** Time that a command costs on average, charged for many at once: a loop that does nothing else must end some day. */
 const COMMAND_US = 50;
 const COMMANDS_CHARGED = 64;
+
+/** The other commands only pass on the exit code of one within them, which `set -e` has seen there. */
+const WITH_OWN_CODE: readonly Command['kind'][] = ['simple', 'subshell', 'arithmetic', 'condition'];
 
 function* runStatements(shell: Shell, statements: readonly Statement[]): Steps<void> {
   for (const statement of statements) yield* runStatement(shell, statement);
@@ -24,7 +27,7 @@ function* runStatements(shell: Shell, statements: readonly Statement[]): Steps<v
 function* runStatement(shell: Shell, statement: Statement): Steps<void> {
   if (!statement.background) return yield* runList(shell, statement);
   const child = shell.fork();
-  child.replaceFile(0, new Device());
+  if (shell.files[0] === shell.scriptInput) child.replaceFile(0, new Device());
   const [pipeline] = statement.pipelines;
   if (statement.pipelines.length === 1 && pipeline?.commands.length === 1) child.last = pipeline.commands[0] as Command;
   const job = spawn(shell, statement.text, child, (each) => runList(each, statement));
@@ -51,40 +54,49 @@ function* runPipeline(shell: Shell, pipeline: Pipeline): Steps<void> {
   const { commands, negated, timed } = pipeline;
   const startedUs = shell.kernel.nowUs;
   const [first] = commands;
+  // A trap that a function sets does not see that call fail.
+  const wasTrapped = shell.traps.has('ERR');
   let counts = true;
   if (negated) shell.guarded++;
   if (commands.length > 1) yield* runPiped(shell, pipeline);
   else if (first !== undefined) {
     yield* runCommand(shell, first);
-    if (first.kind === 'simple') {
-      if (first.words.length > 0) shell.pipeStatus = null;
-    } else counts = ['subshell', 'arithmetic', 'condition'].includes(first.kind);
+    counts = WITH_OWN_CODE.includes(first.kind) || shell.unopened;
+    shell.unopened = false;
+    if (counts) shell.pipeStatus = [shell.status];
   }
-  if (timed) yield* shell.warn(timesText(shell.kernel.nowUs - startedUs));
+  if (shell.process?.pending.length !== 0) yield* pause(shell);
+  if (timed) yield* shell.warn(timesText(parameter(shell, 'TIMEFORMAT') ?? TIMES, shell.kernel.nowUs - startedUs));
   if (negated) {
     shell.guarded--;
     shell.status = shell.status === 0 ? 1 : 0;
-  } else if (shell.status !== 0 && counts && shell.guarded === 0) yield* takeFailure(shell);
+  } else if (shell.status !== 0 && counts && shell.guarded === 0) yield* takeFailure(shell, wasTrapped);
 }
 
 /** What a failure that nobody looks at leads to: the ERR trap, and the end under `set -e`. */
-function* takeFailure(shell: Shell): Steps<void> {
+function* takeFailure(shell: Shell, wasTrapped: boolean): Steps<void> {
   const trap = shell.traps.get('ERR');
-  const reaches = shell.options.has('errtrace') || shell.calls.length === 0;
-  if (trap !== undefined && reaches && !shell.inTrap.has('ERR')) {
-    const { status } = shell;
+  if (trap !== undefined && wasTrapped && !shell.inTrap.has('ERR')) {
+    const { status, pipeStatus } = shell;
     shell.inTrap.add('ERR');
     yield* evaluateText(shell, trap);
     shell.inTrap.delete('ERR');
-    shell.status = status;
+    Object.assign(shell, { status, pipeStatus });
   }
   if (shell.options.has('errexit')) throw new ExitShell(shell.status);
 }
 
-function timesText(us: number): string {
-  const minutes = Math.floor(us / 60_000_000);
-  const seconds = ((us - minutes * 60_000_000) / 1_000_000).toFixed(3);
-  return `\nreal\t${minutes}m${seconds}s\nuser\t0m0.000s\nsys\t0m0.000s`;
+const TIMES = '\nreal\t%3lR\nuser\t%3lU\nsys\t%3lS';
+
+/** Only waiting takes time here, so the processor's share is none. */
+function timesText(format: string, realUs: number): string {
+  return format.replace(/%(\d?)(l?)([RUSP%])/g, (_, digits: string, long: string, letter: string) => {
+    if (letter === '%' || letter === 'P') return letter === '%' ? '%' : '0.00';
+    const us = letter === 'R' ? realUs : 0;
+    const places = Math.min(3, Number(digits || 3));
+    const seconds = (part: number): string => (Math.floor(part / 10 ** (6 - places)) / 10 ** places).toFixed(places);
+    return long === '' ? seconds(us) : `${Math.floor(us / 60_000_000)}m${seconds(us % 60_000_000)}s`;
+  });
 }
 
 /** Each command of a pipeline is a process, with `lastpipe` all but the last. */
@@ -145,14 +157,19 @@ function commandName(shell: Shell, command: Command): string {
 function* runCommand(shell: Shell, command: Command): Steps<void> {
   if (!shell.linesHeld) shell.line = command.line;
   if (shell.process?.pending.length !== 0 || ++shell.uncharged >= COMMANDS_CHARGED) yield* pause(shell);
-  if (command.kind === 'simple') return yield* runSimple(shell, command);
+  shell.spend(1);
   if (command.kind === 'function') {
     shell.functions.set(command.name, { command, exported: false });
     shell.status = 0;
     return;
   }
-  if (command.redirections.length === 0) return yield* runCompound(shell, command);
-  yield* withRedirections(shell, command.redirections, () => runCompound(shell, command));
+  try {
+    if (command.kind === 'simple') yield* runSimple(shell, command);
+    else if (command.redirections.length === 0) yield* runCompound(shell, command);
+    else yield* withRedirections(shell, command.redirections, () => runCompound(shell, command));
+  } catch (error) {
+    yield* reportFailure(shell, [], error);
+  }
 }
 
 /** Between two commands: signals that a trap waits for, and the time that the last commands took. */
@@ -169,6 +186,9 @@ function* pause(shell: Shell): Steps<void> {
   }
 }
 
+/** Builtins that fail over a bad expression or a readonly variable, where an expansion would give up the line. */
+const OWN_MISTAKES: readonly string[] = ['let', 'read', 'printf', 'unset', 'getopts'];
+
 function* runWords(shell: Shell, words: readonly string[], functions: boolean): Steps<void> {
   const [name = '', ...args] = words;
   const known = functions ? shell.functions.get(name) : undefined;
@@ -182,37 +202,50 @@ function* runWords(shell: Shell, words: readonly string[], functions: boolean): 
     const result = builtin(shell, args);
     shell.status = typeof result === 'number' ? result : yield* result;
   } catch (error) {
-    const failure = error instanceof FileProblem ? new Failure(`write error: ${error.reason}`) : error;
-    if (!(failure instanceof Failure)) throw failure;
-    const printed = `${shell.name}: line ${shell.line}: ${name}: ${failure.message}`;
-    if (failure instanceof WrongUse) complain(shell, failure.kind, words, printed, failure.code);
-    yield* shell.warn(printed);
-    shell.status = failure.code;
+    yield* reportFailure(shell, words, OWN_MISTAKES.includes(name) ? asFailure(error) : error);
   }
 }
 
 function* evaluateText(shell: Shell, text: string): Steps<void> {
   const held = shell.linesHeld;
-  const { statements, problem } = shell.host.memo.get('script', text, () => parseScript(text));
+  const { statements, problem } = yield* readScript(shell, text, shell.line);
+  if (statements.length === 0) shell.status = 0;
   shell.linesHeld = true;
   try {
     yield* runStatements(shell, statements);
   } finally {
     shell.linesHeld = held;
   }
-  if (problem !== null) {
-    yield* shell.warn(`${shell.name}: line ${shell.line}: ${problem.message}`);
-    shell.status = 2;
-  }
+  if (problem !== null) yield* reportFailure(shell, [], new WrongUse('syntax', problem.message, 2));
+}
+
+/** Parses a text, and ends the shell before any of it runs when something in it is not offered. */
+function* readScript(shell: Shell, text: string, heldLine?: number): Steps<Script> {
+  const script = shell.host.memo.get('script', text, () => parseScript(text));
+  const refusal = refusalOf(shell, script);
+  if (refusal === null) return script;
+  pointAt(shell, text, refusal.line);
+  shell.line = heldLine ?? shell.line;
+  yield* reportFailure(shell, [], notModelled(refusal.what));
+  throw new Refused(shell.status);
+}
+
+function pointAt(shell: Shell, text: string, line: number): void {
+  shell.line = line;
+  shell.statement = text.split('\n')[line - 1]?.trim() ?? '';
 }
 
 /** A whole script: a mistake in an expansion gives up its line only. */
 function* runScript(shell: Shell, text: string): Steps<void> {
-  const { statements, problem } = shell.host.memo.get('script', text, () => parseScript(text));
+  const { statements, problem } = yield* readScript(shell, text);
+  shell.scriptInput = shell.files[0];
   let abandoned = -1;
   for (const statement of statements) {
-    if (statement.line === abandoned) continue;
-    abandoned = -1;
+    if (shell.options.has('noexec')) break;
+    if (statement.line === abandoned) {
+      abandoned = lastLineOf(statement);
+      continue;
+    }
     try {
       yield* runStatement(shell, statement);
     } catch (reason) {
@@ -220,14 +253,21 @@ function* runScript(shell: Shell, text: string): Steps<void> {
       yield* shell.warn(`${shell.name}: line ${shell.line}: ${reason.message}`);
       shell.status = reason.code;
       shell.guarded = 0;
-      if (reason.endsScript || shell.options.has('errexit')) throw new ExitShell(reason.code);
-      abandoned = statement.line;
+      if (reason.endsScript && !shell.options.has('interactive')) throw new ExitShell(reason.code);
+      abandoned = lastLineOf(statement);
     }
   }
-  if (problem !== null) {
-    yield* shell.warn(`${shell.name}: line ${problem.line}: ${problem.message}`);
-    shell.status = 2;
-  }
+  if (problem === null) return;
+  pointAt(shell, text, problem.line);
+  // `bash -n` is there to find this.
+  const failure = shell.options.has('noexec')
+    ? new Failure(problem.message, 2)
+    : new WrongUse('syntax', problem.message, 2);
+  yield* reportFailure(shell, [], failure);
+}
+
+function lastLineOf({ line, text }: Statement): number {
+  return line + text.split('\n').length - 1;
 }
 
 export const INTERPRETER: Interpreter = {

@@ -4,7 +4,7 @@ import type { Operation, ParameterPart, Word, WordPart } from '../syntax/tree.ts
 import type { Integer } from '../text/integers.ts';
 import { assign, codeOfMissing, keyOf, unbound } from './assign.ts';
 import type { FieldBuilder } from './fields.ts';
-import { AbandonLine, ExitShell } from './leave.ts';
+import { AbandonLine } from './leave.ts';
 import { changeCase, removePart, replacePart, sliceList, sliceText, transform } from './operations.ts';
 import { parameter, parameterElement, parameterKeys, parameterList } from './parameters.ts';
 import type { Shell } from './shell.ts';
@@ -115,8 +115,7 @@ function* takeOther(
   }
   if (kind === 'demand') {
     const message = (yield* expander.expandText(shell, word)) || 'parameter null or not set';
-    yield* shell.warn(`${shell.name}: line ${shell.line}: ${subject.name}: ${message}`);
-    throw new ExitShell(codeOfMissing(shell));
+    throw new AbandonLine(`${subject.name}: ${message}`, codeOfMissing(shell), true);
   }
   if (kind === 'assign') {
     subject.value = yield* expander.expandText(shell, word);
@@ -139,7 +138,15 @@ function* operate(shell: Shell, subject: Subject, operation: Operation, expander
     else {
       // $0 stands before the positional parameters, but only where it is asked for.
       const positional = subject.name === '@' || subject.name === '*';
-      subject.list = sliceList(positional ? [shell.name, ...subject.list] : subject.list, from, length);
+      const gapped = shell.variables.find(subject.name)?.list;
+      // The offset is an index, the length counts elements.
+      if (gapped !== undefined)
+        subject.list = sliceList(
+          sliceList(gapped, from, null).filter(() => true),
+          0,
+          length,
+        );
+      else subject.list = sliceList(positional ? [shell.name, ...subject.list] : subject.list, from, length);
     }
     return;
   }

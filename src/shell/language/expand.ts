@@ -7,6 +7,7 @@ import { evaluate } from './assign.ts';
 import { expandParameter } from './expand-parameter.ts';
 import { FieldBuilder } from './fields.ts';
 import { pathsMatching } from './globbing.ts';
+import { AbandonLine } from './leave.ts';
 import { parameter } from './parameters.ts';
 import { ended, running, spawn } from './processes.ts';
 import type { Shell } from './shell.ts';
@@ -24,9 +25,11 @@ export function* expandFields(shell: Shell, word: Word, into: string[]): Steps<v
     const builder = new FieldBuilder(parameter(shell, 'IFS') ?? ' \t\n');
     yield* expandParts(shell, parts, builder, false);
     builder.endField();
-    for (const { text, pattern, isPattern } of builder.fields) {
-      const paths = isPattern && !shell.options.has('noglob') ? pathsMatching(shell, pattern) : [];
+    for (const { text, pattern, isPattern: hasWildcard } of builder.fields) {
+      const isPattern = hasWildcard && !shell.options.has('noglob');
+      const paths = isPattern ? pathsMatching(shell, pattern) : [];
       if (paths.length > 0) into.push(...paths);
+      else if (isPattern && shell.options.has('failglob')) throw new AbandonLine(`no match: ${text}`);
       else if (!isPattern || !shell.options.has('nullglob')) into.push(text);
     }
   }
@@ -117,7 +120,7 @@ function addResult(builder: FieldBuilder, text: string, quoted: boolean): void {
 function homeOf(shell: Shell, user: string): string {
   if (user === '+') return shell.directory;
   if (user === '') return parameter(shell, 'HOME') ?? '/root';
-  return user === 'root' ? '/root' : `/home/${user}`;
+  return user === 'root' ? '/root' : `~${user}`;
 }
 
 /** `$(...)`: what a subshell prints, without the ends of lines at its end. */
@@ -136,6 +139,7 @@ function* substitute(shell: Shell, body: readonly Statement[]): Steps<string> {
   child.replaceFile(1, pipe.openWriter());
   if (!shell.options.has('inherit_errexit')) child.options.delete('errexit');
   shell.substituted = yield* ended(spawn(shell, shell.name, child, running(body)));
+  shell.status = shell.substituted;
   while (pipe.writers > 0) yield { on: [pipe.changed] };
   const printed = pipe.buffer;
   reader.release();
@@ -161,7 +165,9 @@ function processFile(shell: Shell, body: readonly Statement[], direction: 'from'
   while (shell.files[descriptor] !== undefined) descriptor--;
   shell.files[descriptor] = ours;
   shell.substitutions.push({ descriptor, file: ours });
-  shell.lastJob = spawn(shell, shell.name, child, running(body)).pid;
+  const job = spawn(shell, shell.name, child, running(body));
+  shell.lastJob = job.pid;
+  shell.pastJobs.set(job.pid, job);
   return `/dev/fd/${descriptor}`;
 }
 

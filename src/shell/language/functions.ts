@@ -1,5 +1,5 @@
 import type { Steps } from '../kernel/process.ts';
-import { ReturnFromFunction } from './leave.ts';
+import { ExitShell, notModelled, ReturnFromFunction } from './leave.ts';
 import { withRedirections } from './redirect.ts';
 import type { Shell, ShellFunction } from './shell.ts';
 
@@ -12,13 +12,34 @@ const CALLS_PER_STACK = 16;
 export function* callFunction(shell: Shell, { command }: ShellFunction, words: readonly string[]): Steps<void> {
   const { positional, calls, guarded, line, loops } = shell;
   if (calls.length > CALLS_MAX) {
-    yield* shell.warn(`${shell.name}: ${command.name}: maximum function nesting level exceeded (${CALLS_MAX})`);
-    throw new ReturnFromFunction(1);
+    throw notModelled(`${command.name}: calling deeper than ${CALLS_MAX}`);
   }
   shell.calls = [...calls, command.name];
   shell.positional = words.slice(1);
   shell.loops = 0;
   shell.variables.beginFunction();
+  const hidden = hideTraps(shell);
+  let keepsLocals = false;
+  try {
+    yield* runBody(shell, command);
+    shell.guarded = guarded;
+    const trap = shell.traps.get('RETURN');
+    if (trap === undefined) return;
+    const { status } = shell;
+    yield* shell.host.interpreter.evaluate(shell, trap);
+    shell.status = status;
+  } catch (reason) {
+    // The EXIT trap of an `exit` within a function still sees that function's variables.
+    keepsLocals = reason instanceof ExitShell;
+    throw reason;
+  } finally {
+    if (!keepsLocals) shell.variables.endFunction();
+    Object.assign(shell, { positional, calls, line, loops });
+    for (const [name, trap] of hidden) if (!shell.traps.has(name)) shell.traps.set(name, trap);
+  }
+}
+
+function* runBody(shell: Shell, command: ShellFunction['command']): Steps<void> {
   try {
     const run = (): Steps<void> => shell.host.interpreter.command(shell, command.body);
     const body = command.redirections.length === 0 ? run() : withRedirections(shell, command.redirections, run);
@@ -27,15 +48,12 @@ export function* callFunction(shell: Shell, { command }: ShellFunction, words: r
   } catch (reason) {
     if (!(reason instanceof ReturnFromFunction)) throw reason;
     shell.status = reason.code;
-    shell.guarded = guarded;
-  } finally {
-    shell.variables.endFunction();
-    Object.assign(shell, { positional, calls, line, loops });
   }
-  const trap = shell.traps.get('RETURN');
-  if (trap !== undefined) {
-    const { status } = shell;
-    yield* shell.host.interpreter.evaluate(shell, trap);
-    shell.status = status;
-  }
+}
+
+/** Takes away the traps that a function does not inherit, and answers them. */
+function hideTraps({ traps, options }: Shell): [number | string, string][] {
+  const hidden = [...traps].filter(([name]) => name === 'RETURN' || (name === 'ERR' && !options.has('errtrace')));
+  for (const [name] of hidden) traps.delete(name);
+  return hidden;
 }

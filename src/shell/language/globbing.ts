@@ -31,7 +31,8 @@ function namesMatching(shell: Shell, folder: string, part: string, isInner: bool
   const node = tree.find(shell.path(folder === '' ? '.' : folder));
   if (node?.kind !== 'folder') return [];
   if (part === '**' && shell.options.has('globstar')) return everythingBelow(folder, node, isInner);
-  const expression = shell.host.memo.get('path', part, () => new RegExp(`^(?:${globSource(part)})$`));
+  const flags = shell.options.has('nocaseglob') ? 'i' : '';
+  const expression = shell.host.memo.get(`glob${flags}`, part, () => new RegExp(`^(?:${globSource(part)})$`, flags));
   const hidden = shell.options.has('dotglob') || /^\\?\./.test(part);
   return node
     .names()

@@ -11,6 +11,9 @@ export class ExitShell {
   }
 }
 
+/** Ends a script in which something is not offered. A prompt goes on after it. */
+export class Refused extends ExitShell {}
+
 /** `return` from a function or a sourced file. */
 export class ReturnFromFunction {
   readonly code: number;
@@ -31,7 +34,7 @@ export class LeaveLoop {
   }
 }
 
-/** A mistake for which bash gives up the whole line, and a script that runs by `bash -c` or `set -e` altogether. */
+/** A mistake for which bash gives up the whole line. */
 export class AbandonLine {
   readonly message: string;
   readonly code: number;
@@ -69,7 +72,32 @@ export class WrongUse extends Failure {
   }
 }
 
+class NotModelled extends WrongUse {
+  readonly what: string;
+
+  constructor(what: string) {
+    super('not-modelled', `${what} is not modelled`, 127);
+    this.what = what;
+  }
+}
+
 /** To be thrown for what a real host does and this one does not. */
 export function notModelled(what: string): WrongUse {
-  return new WrongUse('not-modelled', `${what} is not modelled`, 127);
+  return new NotModelled(what);
+}
+
+/** What a reading of arguments finds not to be modelled; null when it finds nothing, or another mistake. */
+export function lackingIn(read: () => unknown): string | null {
+  try {
+    read();
+    return null;
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    return error instanceof NotModelled ? error.what : null;
+  }
+}
+
+/** Within `((`, `[[` and some builtins a mistake fails that command only. */
+export function asFailure(error: unknown): unknown {
+  return error instanceof AbandonLine && !error.endsScript ? new Failure(error.message, error.code) : error;
 }

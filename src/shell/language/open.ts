@@ -1,7 +1,7 @@
 import { FileHandle } from '../kernel/file-handle.ts';
-import { FileProblem } from '../kernel/file-nodes.ts';
+import { FileProblem } from '../kernel/file-problem.ts';
 import type { OpenFile } from '../kernel/open-file.ts';
-import { Failure } from './leave.ts';
+import { Failure, notModelled } from './leave.ts';
 import type { Shell } from './shell.ts';
 
 const STANDARD: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
@@ -16,23 +16,25 @@ export function openPath(shell: Shell, path: string, use: 'read' | 'write' | 'ap
     if (file === undefined) throw new Failure(`${path}: No such file or directory`);
     return file.hold();
   }
+  if (/^\/dev\/(tcp\/|udp\/|tty$)/.test(path)) throw notModelled(path);
   const { tree } = shell;
   const full = shell.path(path);
   try {
     const node = tree.find(full);
+    if (node === null && /^\/(proc|sys)\//.test(full)) throw notModelled(path);
     if (node?.kind === 'special') return node.open(use !== 'read');
     if (use === 'read') {
       const file = tree.get(full);
-      if (file.kind === 'folder') return new FolderHandle(tree, tree.newFile(), false);
+      if (file.kind === 'folder') return new FolderHandle(tree, tree.newFile(), use);
       if (file.kind !== 'file') throw new FileProblem('No such device or address', full);
-      return new FileHandle(tree, file, false);
+      return new FileHandle(tree, file, use);
     }
     const file = tree.file(full);
     if (use === 'write') {
       file.replace('');
       tree.touch(file);
     }
-    return new FileHandle(tree, file, use === 'append');
+    return new FileHandle(tree, file, use);
   } catch (error) {
     if (error instanceof FileProblem) throw new Failure(`${path}: ${error.reason}`);
     throw error;

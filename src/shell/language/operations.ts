@@ -1,15 +1,23 @@
 import { unescapeAnsi } from '../text/escapes.ts';
 import type { Memo } from '../text/memo.ts';
 import { globSource } from '../text/patterns.ts';
-import { doubleQuoted, singleQuoted } from '../text/quote.ts';
+import { singleQuoted } from '../text/quote.ts';
+import { posixRegExp } from '../text/regex.ts';
 import { AbandonLine } from './leave.ts';
 import type { Shell } from './shell.ts';
-import { keysOf, type Variable, valuesOf } from './variables.ts';
+import type { Variable } from './variables.ts';
 
 type Change = (value: string) => string;
 
 /** `${x#p}`, `${x##p}`, `${x%p}` and `${x%%p}` */
 export function removePart(memo: Memo, pattern: string, side: 'front' | 'back', longest: boolean): Change {
+  if (side === 'front' && /[?*+@!]\(/.test(pattern)) {
+    const whole = memo.get('glob', pattern, () => new RegExp(`^(?:${globSource(pattern)})$`));
+    return (value) => {
+      const ends = Array.from({ length: value.length + 1 }, (_, at) => (longest ? value.length - at : at));
+      return value.slice(ends.find((end) => whole.test(value.slice(0, end))) ?? 0);
+    };
+  }
   if (side === 'front') {
     const front = memo.get(`front${longest}`, pattern, () => new RegExp(`^(?:${globSource(pattern, !longest)})`));
     return (value) => value.replace(front, '');
@@ -35,7 +43,7 @@ export function replacePart(
   const expression = memo.get(`replace-${where}`, pattern, () => {
     const source = `(?:${globSource(pattern)})`;
     const anchored = where === 'front' ? `^${source}` : where === 'back' ? `${source}$` : source;
-    return new RegExp(anchored, where === 'all' ? 'g' : '');
+    return where === 'all' ? posixRegExp(`(?!(?<=.)$)${source}`, 'g') : posixRegExp(anchored);
   });
   const replacement = (match: string): string => by.replace(/\\([\s\S])|&/g, (_, letter?: string) => letter ?? match);
   return (value) => value.replace(expression, replacement);
@@ -83,15 +91,6 @@ export function transform(shell: Shell, name: string, letter: string): Change {
       return () => attributeLetters(variable ?? {});
     case 'A':
       return (value) => `${name}=${singleQuoted(value)}`;
-    case 'K':
-    case 'k': {
-      const values = variable === undefined ? [] : valuesOf(variable);
-      const pairs =
-        variable === undefined
-          ? []
-          : keysOf(variable).map((key, index) => `${key} ${doubleQuoted(values[index] ?? '')}`);
-      return () => pairs.join(' ');
-    }
     case 'E':
       return unescapeAnsi;
     default:

@@ -1,13 +1,40 @@
-import type { Shell } from './shell.ts';
+import { Shell, type ShellHost } from './shell.ts';
 import { elementOf, type Key, keysOf, valuesOf } from './variables.ts';
 
 /** Letters of $-. */
 const LETTERS: readonly (readonly [string, string])[] = [
+  ['allexport', 'a'],
   ['errexit', 'e'],
   ['noglob', 'f'],
+  ['hashall', 'h'],
   ['nounset', 'u'],
   ['xtrace', 'x'],
+  ['braceexpand', 'B'],
+  ['noclobber', 'C'],
+  ['errtrace', 'E'],
 ];
+
+/** A shell with the variables that bash sets itself. */
+export function freshShell(host: ShellHost): Shell {
+  const shell = new Shell(host);
+  const known = {
+    BASH: '/bin/bash',
+    BASH_VERSION: '5.2.15(1)-release',
+    EUID: '0',
+    HOSTNAME: host.name,
+    HOSTTYPE: 'x86_64',
+    IFS: ' \t\n',
+    OPTIND: '1',
+    OSTYPE: 'linux-gnu',
+    PS4: '+ ',
+    SHLVL: '1',
+    UID: '0',
+  };
+  for (const [name, text] of Object.entries(known)) shell.variables.replace(name, { text });
+  shell.variables.replace('BASH_VERSINFO', { list: ['5', '2', '15', '1', 'release', 'x86_64-pc-linux-gnu'] });
+  for (const option of ['braceexpand', 'hashall']) shell.options.add(option);
+  return shell;
+}
 
 /** Value of a parameter: a variable, a positional one or one that the shell computes. */
 export function parameter(shell: Shell, name: string): string | undefined {
@@ -29,7 +56,12 @@ function special(shell: Shell, name: string): string | undefined {
     case '!':
       return shell.lastJob === 0 ? undefined : String(shell.lastJob);
     case '-':
-      return `hB${LETTERS.map(([option, letter]) => (shell.options.has(option) ? letter : '')).join('')}`;
+      return (
+        LETTERS.map(([option, letter]) => (shell.options.has(option) ? letter : '')).join('') +
+        (shell.fromArgument ? 'c' : '')
+      );
+    case '_':
+      return shell.lastWord;
     case 'SECONDS':
       return String(Math.floor((kernel.nowUs - shell.startedUs) / 1_000_000));
     case 'LINENO':

@@ -4,8 +4,12 @@ import type { Statement } from '../syntax/tree.ts';
 import { AbandonLine, ExitShell, LeaveLoop, ReturnFromFunction } from './leave.ts';
 import type { Shell } from './shell.ts';
 
+/** A process is as much work as so many commands, and more among many, so that they cannot fill the memory. */
+const SPAWN_WORK = 4;
+
 /** Starts a process in which a shell does something to its end. Its open files close with it. */
 export function spawn(parent: Shell, name: string, shell: Shell, body: (shell: Shell) => Steps<void>): Process {
+  parent.spend(SPAWN_WORK + parent.kernel.processes.size / 8);
   return parent.kernel.spawn({
     parent: parent.process,
     host: shell.host.name,
@@ -40,8 +44,7 @@ export function* finish(shell: Shell, body: (shell: Shell) => Steps<void>): Step
       yield* shell.host.interpreter.evaluate(shell, trap);
       shell.status = status;
     } catch (reason) {
-      if (!(reason instanceof ExitShell)) throw reason;
-      shell.status = reason.code;
+      shell.status = yield* statusOf(shell, reason);
     }
   }
   process.traps = before;

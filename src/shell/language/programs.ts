@@ -1,11 +1,12 @@
-import { FileProblem, type TreeNode } from '../kernel/file-nodes.ts';
+import { FileProblem } from '../kernel/file-problem.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import { SIGPIPE, Signalled } from '../kernel/signals.ts';
 import { toText } from '../text/bytes.ts';
-import type { Complaint } from './host.ts';
-import { Failure, WrongUse } from './leave.ts';
+import { Failure, notModelled, WrongUse } from './leave.ts';
+import { freshShell } from './parameters.ts';
 import { ended, finish, spawn } from './processes.ts';
-import { Shell } from './shell.ts';
+import type { Complaint, Shell } from './shell.ts';
+import { UNOFFERED_COMMANDS } from './unoffered.ts';
 
 /** Where programs stand; `/usr/bin/env` is `env`. */
 const PROGRAM_PATH = /^(?:\/usr)?(?:\/local)?\/s?bin\/([^/]+)$/;
@@ -16,9 +17,9 @@ export function* runProgram(shell: Shell, words: readonly string[]): Steps<numbe
   const base = PROGRAM_PATH.exec(name)?.[1] ?? name;
   const program = shell.host.programs.get(base);
   const script = scriptOf(shell, name);
-  if (script !== null && (program === undefined || (name.includes('/') && base === name))) {
-    return yield* runScriptFile(shell, script, name, args);
-  }
+  if (script !== null) return yield* runScriptFile(shell, script, args);
+  if (program === undefined && UNOFFERED_COMMANDS.has(base))
+    return yield* failed(shell, shell.name, words, notModelled(base));
   if (program === undefined) return yield* unknownCommand(shell, words);
   const process = shell.process as Process;
   const shown = process.name;
@@ -47,6 +48,17 @@ function* failed(shell: Shell, name: string, words: readonly string[], error: un
   return error.code;
 }
 
+/** Says why a builtin, or without `words` the shell itself, has failed, and sets the exit code. Throws all else on. */
+export function* reportFailure(shell: Shell, words: readonly string[], error: unknown): Steps<void> {
+  const failure = error instanceof FileProblem ? new Failure(`write error: ${error.reason}`) : error;
+  if (!(failure instanceof Failure)) throw failure;
+  const printed = [shell.name, `line ${shell.line}`, ...words.slice(0, 1), failure.message].join(': ');
+  if (failure instanceof WrongUse)
+    complain(shell, failure.kind, words.length > 0 ? words : [shell.statement], printed, failure.code);
+  yield* shell.warn(printed);
+  shell.status = failure.code;
+}
+
 export function complain(
   shell: Shell,
   kind: Complaint['kind'],
@@ -68,22 +80,28 @@ function* unknownCommand(shell: Shell, words: readonly string[]): Steps<number> 
 }
 
 /** An executable file: by its path, or by its name in a folder of PATH. */
-function scriptOf(shell: Shell, name: string): TreeNode | null {
-  if (name.includes('/')) return shell.tree.find(shell.path(name));
+export function scriptOf(shell: Shell, name: string): string | null {
+  if (name.includes('/')) return shell.tree.find(shell.path(name)) === null ? null : name;
   for (const folder of shell.text('PATH').split(':')) {
-    const node = shell.tree.find(shell.path(`${folder === '' ? '.' : folder}/${name}`));
-    if (node?.kind === 'file' && (node.mode & 0o111) !== 0) return node;
+    if (folder === '/usr/bin' && shell.host.programs.has(name)) return null;
+    const path = `${folder === '' ? '.' : folder}/${name}`;
+    const node = shell.tree.find(shell.path(path));
+    if (node?.kind === 'file' && (node.mode & 0o111) !== 0) return path;
   }
   return null;
 }
 
-function* runScriptFile(shell: Shell, node: TreeNode, name: string, args: readonly string[]): Steps<number> {
+function* runScriptFile(shell: Shell, name: string, args: readonly string[]): Steps<number> {
+  const node = shell.tree.get(shell.path(name));
   if (node.kind !== 'file' || (node.mode & 0o111) === 0) {
     const reason = node.kind === 'folder' ? 'Is a directory' : 'Permission denied';
     yield* shell.warn(`${shell.name}: line ${shell.line}: ${name}: ${reason}`);
     return 126;
   }
-  return yield* runShell(shell, { text: toText(node.read()), name, args });
+  const text = toText(node.read());
+  const [, program, option] = /^#![ \t]*([^ \t\n]+)[ \t]*(.*)/.exec(text) ?? [];
+  if (program === undefined) return yield* runShell(shell, { text, name, args });
+  return yield* runProgram(shell, [program, ...(option ? [option.trim()] : []), name, ...args]);
 }
 
 export interface ShellCall {
@@ -98,12 +116,19 @@ export interface ShellCall {
 
 /** A bash of its own, which knows the exported variables only. */
 export function* runShell(shell: Shell, { text, name, args, options, fromArgument = false }: ShellCall): Steps<number> {
-  const child = new Shell(shell.host);
+  const child = freshShell(shell.host);
   for (const [key, value] of shell.variables.exported()) child.variables.replace(key, { text: value, exported: true });
   for (const [key, value] of shell.functions) if (value.exported) child.functions.set(key, value);
   for (const [signal, command] of shell.traps) if (command === '') child.traps.set(signal, command);
+  if (name === 'sh') child.options.add('dash');
   for (const option of options ?? []) child.options.add(option);
-  Object.assign(child, { directory: shell.directory, positional: args, name, fromArgument });
+  Object.assign(child, {
+    directory: shell.directory,
+    inherited: shell.inherited,
+    positional: args,
+    name,
+    fromArgument,
+  });
   child.startedBy(shell);
   const body = (each: Shell): Steps<void> => each.host.interpreter.script(each, text);
   if (!shell.takenOver || shell.calls.length > 0) return yield* ended(spawn(shell, name, child, body));

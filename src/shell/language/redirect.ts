@@ -7,6 +7,7 @@ import { expandFields, expandText } from './expand.ts';
 import { Failure } from './leave.ts';
 import { openPath } from './open.ts';
 import { parameter } from './parameters.ts';
+import { reportFailure } from './programs.ts';
 import type { Shell } from './shell.ts';
 
 /** Descriptors that the shell chooses itself begin here. */
@@ -18,55 +19,53 @@ export function* withRedirections(
   redirections: readonly Redirection[],
   body: () => Steps<void>,
 ): Steps<void> {
-  const before = shell.files;
-  const substitutions = shell.substitutions;
-  const opened: OpenFile[] = [];
-  shell.substitutions = [];
-  shell.files = before.slice();
+  const replaced = yield* redirect(shell, redirections);
+  if (replaced === null) return;
   try {
-    if (yield* openAll(shell, redirections, opened, before)) yield* body();
+    yield* body();
   } finally {
-    for (const file of opened) file.release();
-    for (const { file } of shell.substitutions) file.release();
-    shell.substitutions = substitutions;
-    shell.files = before;
+    // The other descriptors stay as the body has left them: it may have said `exec 3>file`.
+    for (const [descriptor, file] of replaced) {
+      shell.files[descriptor]?.release();
+      shell.files[descriptor] = file;
+    }
   }
 }
 
-/** `exec >file`: the files stay open for the rest of the shell. Answers whether all could be opened. */
-export function* keepRedirections(shell: Shell, redirections: readonly Redirection[]): Steps<boolean> {
-  const before = shell.files;
-  const opened: OpenFile[] = [];
-  shell.files = before.slice();
-  const allOpen = yield* openAll(shell, redirections, opened, before);
-  // The descriptors of process substitutions were only the way to their files.
-  const given = shell.substitutions;
-  shell.substitutions = [];
-  for (const { descriptor, file } of given) if (shell.files[descriptor] === file) shell.files[descriptor] = undefined;
-  if (allOpen) {
-    for (const file of shell.files) file?.hold();
-    for (const file of before) file?.release();
-  } else shell.files = before;
-  for (const file of opened) file.release();
-  for (const { file } of given) file.release();
-  return allOpen;
+/** `exec >file`: the files stay open for the rest of the shell. */
+export function* keepRedirections(shell: Shell, redirections: readonly Redirection[]): Steps<void> {
+  const replaced = yield* redirect(shell, redirections);
+  if (replaced === null) return;
+  for (const file of replaced.values()) file?.release();
+  shell.status = 0;
 }
 
-function* openAll(
+/** Opens all files or none (null); answers what their descriptors stood for before, which is the caller's to release. */
+function* redirect(
   shell: Shell,
   redirections: readonly Redirection[],
-  opened: OpenFile[],
-  before: Shell['files'],
-): Steps<boolean> {
+): Steps<Map<number, OpenFile | undefined> | null> {
+  const { files: before, substitutions } = shell;
+  const opened: OpenFile[] = [];
+  let files = before;
+  shell.files = before.slice();
+  shell.substitutions = [];
   try {
     for (const redirection of redirections) yield* open(shell, redirection, opened);
-    return true;
+    files = shell.files;
+    // The descriptors of process substitutions were only the way to their files.
+    for (const { descriptor } of shell.substitutions) files[descriptor] = undefined;
+    const changed = [...files.keys()].filter((descriptor) => files[descriptor] !== before[descriptor]);
+    for (const descriptor of changed) files[descriptor]?.hold();
+    return new Map(changed.map((descriptor) => [descriptor, before[descriptor]]));
   } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    shell.files = before;
-    yield* shell.warn(`${shell.name}: line ${shell.line}: ${error.message}`);
-    shell.status = 1;
-    return false;
+    yield* reportFailure(shell, [], error);
+    shell.unopened = true;
+    return null;
+  } finally {
+    for (const file of opened) file.release();
+    for (const { file } of shell.substitutions) file.release();
+    Object.assign(shell, { files, substitutions });
   }
 }
 

@@ -1,12 +1,77 @@
+import type { TreeNode } from '../kernel/file-nodes.ts';
+import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath, type FileTree } from '../kernel/file-tree.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { OpenFile } from '../kernel/open-file.ts';
-import type { Process, Steps } from '../kernel/process.ts';
-import type { Command, FunctionCommand } from '../syntax/tree.ts';
+import type { Process, Steps, Watched } from '../kernel/process.ts';
+import { SIGKILL, Signalled } from '../kernel/signals.ts';
+import type { Command as CommandNode, FunctionCommand, Statement } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
-import type { Complaint, ShellHost } from './host.ts';
-import { Failure } from './leave.ts';
+import type { Memo } from '../text/memo.ts';
+import { type ComplaintKind, Failure } from './leave.ts';
 import { Variables } from './variables.ts';
+
+/** Runs in a shell with its arguments and answers its exit code. */
+export interface Command {
+  (shell: Shell, args: readonly string[]): Steps<number> | number;
+  /** Which of these arguments the real command takes and this one does not; asked before a script runs. */
+  readonly lacking?: (args: readonly string[]) => string | null;
+}
+
+/** A command that is wrong whatever its script makes of the exit code. */
+export interface Complaint {
+  readonly kind: ComplaintKind;
+  readonly host: string;
+  /** In the outermost script. */
+  readonly line: number;
+  /** The source of the statement, where it belongs to a script that this line started. */
+  readonly inner?: string;
+  /** The command with its arguments. */
+  readonly command: string;
+  readonly printed: string;
+  readonly code: number;
+}
+
+/** A simulated host as its shells see it. */
+export interface ShellHost {
+  readonly name: string;
+  readonly kernel: Kernel;
+  readonly files: FileTree;
+  /** Programs by name; scripts among the files are found by themselves. */
+  readonly programs: ReadonlyMap<string, Command>;
+  readonly builtins: ReadonlyMap<string, Command>;
+  readonly interpreter: Interpreter;
+  readonly memo: Memo;
+  /** Locks of flock, by the file that is locked. */
+  readonly locks: Map<TreeNode, Watched>;
+  /** Wall clock in ms since 1970. */
+  wallMs(): number;
+  /** A fresh unsigned 32-bit draw. */
+  draw32(): number;
+}
+
+/** What expansions, builtins and programs need of the interpreter that runs them. */
+export interface Interpreter {
+  statements(shell: Shell, statements: readonly Statement[]): Steps<void>;
+  command(shell: Shell, command: CommandNode): Steps<void>;
+  /** Runs a text in this shell, as `eval` does. */
+  evaluate(shell: Shell, text: string): Steps<void>;
+  /** Runs the text of a whole script to its end, as a shell of its own does. */
+  script(shell: Shell, text: string): Steps<void>;
+  /** Runs a command by its words; `functions` says whether a function of that name comes first. */
+  words(shell: Shell, words: readonly string[], functions: boolean): Steps<void>;
+}
+
+/** What a process hands on to the programs that it starts, beside variables and open files. */
+export interface Inherited {
+  readonly user: string;
+  readonly umask: number;
+  /** Soft and hard limits that `ulimit` has changed. */
+  readonly limits: ReadonlyMap<string, readonly [string, string]>;
+}
+
+/** Bytes read or written that count as much work as a command. */
+const BYTES_PER_UNIT = 128;
 
 export interface ShellFunction {
   readonly command: FunctionCommand;
@@ -66,7 +131,7 @@ export class Shell {
   /** Whether it runs the text of `bash -c`, in which a mistake ends the shell. */
   fromArgument = false;
   /** The command with which its process ends: a program there takes the process over. */
-  last: Command | null = null;
+  last: CommandNode | null = null;
   takenOver = false;
   /** Descriptors of process substitutions that belong to the present command. */
   substitutions: { readonly descriptor: number; readonly file: OpenFile }[] = [];
@@ -77,6 +142,13 @@ export class Shell {
   complain: (complaint: Complaint) => void = () => {};
   /** Whether another script has started this one. */
   isInner = false;
+  inherited: Inherited = { user: 'root', umask: 0o022, limits: new Map() };
+  /** The input with which its script began: jobs in the background do not get it. */
+  scriptInput: OpenFile | undefined;
+  /** $_ */
+  lastWord = '';
+  /** Whether the present command did not run because one of its files could not be opened. */
+  unopened = false;
 
   constructor(host: ShellHost) {
     this.host = host;
@@ -88,6 +160,8 @@ export class Shell {
   }
 
   get tree(): FileTree {
+    // Shells take turns, so the tree can make its files by the mask of the one that asks.
+    this.host.files.umask = this.inherited.umask;
     return this.host.files;
   }
 
@@ -101,6 +175,7 @@ export class Shell {
     Object.assign(child, { directory, directories, positional, name, status, guarded, calls, sources, lastJob, line });
     const { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner } = this;
     Object.assign(child, { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner });
+    Object.assign(child, { inherited: this.inherited, scriptInput: this.scriptInput, lastWord: this.lastWord });
     child.depth = this.depth + 1;
     child.parentJobs = this.jobs.size > 0 ? this.jobs : this.parentJobs;
     child.files = this.files.slice();
@@ -137,8 +212,21 @@ export class Shell {
     this.files[descriptor] = file;
   }
 
+  /** A word as a path for the tree. The empty word names nothing, and a file with a slash behind it is no folder. */
   path(path: string): string {
-    return absolutePath(this.directory, path);
+    if (path === '') return '';
+    const full = absolutePath(this.directory, path);
+    return path.endsWith('/') && this.tree.find(full)?.kind === 'file' ? `${full}/.` : full;
+  }
+
+  /** Counts work, in commands. Whoever finds none left is killed: virtual time ends no loop in good time. */
+  spend(units: number): void {
+    this.kernel.workLeft -= units;
+    if (this.kernel.workLeft >= 0) return;
+    const printed = `${this.name}: line ${this.line}: so much work in one script is not modelled; does a loop lack its sleep?`;
+    const { line, statement: command } = this;
+    this.complain({ kind: 'not-modelled', host: this.host.name, line, command, printed, code: 128 + SIGKILL });
+    throw new Signalled(SIGKILL);
   }
 
   /** Value of a variable; '' when it has none. */
@@ -149,6 +237,7 @@ export class Shell {
   *write(descriptor: number, bytes: string): Steps<void> {
     const file = this.files[descriptor];
     if (file === undefined) throw new Failure('write error: Bad file descriptor');
+    this.spend(bytes.length / BYTES_PER_UNIT);
     for (let left = bytes; left !== ''; ) {
       const taken = file.write(left);
       if (taken === left.length) return;
@@ -163,7 +252,13 @@ export class Shell {
 
   /** Prints a line of its own to the errors. */
   *warn(text: string): Steps<void> {
-    if (this.files[2] !== undefined) yield* this.write(2, toBytes(text.endsWith('\n') ? text : `${text}\n`));
+    if (this.files[2] === undefined) return;
+    try {
+      yield* this.write(2, toBytes(text.endsWith('\n') ? text : `${text}\n`));
+    } catch (error) {
+      // A full disk takes no message about itself.
+      if (!(error instanceof FileProblem)) throw error;
+    }
   }
 
   /** What there is to read; '' at the end. */
@@ -173,6 +268,7 @@ export class Shell {
     for (;;) {
       const bytes = file.peek();
       if (bytes !== null) {
+        this.spend(bytes.length / BYTES_PER_UNIT);
         file.skip(bytes.length);
         return bytes;
       }
@@ -211,6 +307,7 @@ export class Shell {
         file.skip(room);
         return { text: text + bytes.slice(0, room), end: 'full' };
       }
+      this.spend((at < 0 ? bytes.length : at + 1) / BYTES_PER_UNIT);
       file.skip(at < 0 ? bytes.length : at + 1);
       text += at < 0 ? bytes : bytes.slice(0, at);
       if (at >= 0) return { text, end: 'delimiter' };

@@ -4,7 +4,8 @@ import { singleQuoted } from '../text/quote.ts';
 import { assign, keyOf } from './assign.ts';
 import { assignList, type Declaration, declare } from './declare.ts';
 import { expandFields, expandText } from './expand.ts';
-import { ExitShell, Failure } from './leave.ts';
+import { asFailure } from './leave.ts';
+import { reportFailure } from './programs.ts';
 import { keepRedirections, withRedirections } from './redirect.ts';
 import type { Shell } from './shell.ts';
 
@@ -12,15 +13,12 @@ import type { Shell } from './shell.ts';
 export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
   const { assignments, redirections } = command;
   yield* debugTrap(shell);
+  shell.substituted = 0;
   const words = yield* expandWords(shell, command);
   const [name] = words;
   if (name === undefined) return yield* assignOnly(shell, command);
-  if (shell.options.has('xtrace')) yield* shell.warn(`+ ${words.map(traced).join(' ')}`);
-  if (name === 'exec' && words.length === 1) {
-    if (!(yield* keepRedirections(shell, redirections))) throw new ExitShell(1);
-    shell.status = 0;
-    return;
-  }
+  if (shell.options.has('xtrace')) yield* shell.warn(`${shell.text('PS4')}${words.map(traced).join(' ')}`);
+  if (name === 'exec' && words.length === 1) return yield* keepRedirections(shell, redirections);
   const saved = assignments.length === 0 ? null : shell.variables.saveAll(assignments.map((each) => each.name));
   for (const assignment of assignments) {
     const value = yield* expandText(shell, assignment.value);
@@ -29,13 +27,18 @@ export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
   }
   // The last program of a process takes its place, so that `kill` reaches it.
   if (shell.last === command && !isOwn(shell, name as string)) shell.takenOver = true;
+  // The commands of a function must not close what its call was given.
+  const substitutions = shell.substitutions.splice(0);
   try {
     const run = (): Steps<void> => runWords(shell, words);
     if (redirections.length === 0) yield* run();
     else yield* withRedirections(shell, redirections, run);
   } finally {
     if (saved !== null) shell.variables.restoreAll(saved);
+    shell.substitutions.push(...substitutions);
     closeSubstitutions(shell);
+    const last = words.at(-1);
+    shell.lastWord = typeof last === 'string' ? last : '';
   }
 }
 
@@ -73,15 +76,12 @@ function* runWords(shell: Shell, words: readonly (string | Declaration)[]): Step
   try {
     shell.status = yield* declare(shell, name, args);
   } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    yield* shell.warn(`${shell.name}: line ${shell.line}: ${name}: ${error.message}`);
-    shell.status = error.code;
+    yield* reportFailure(shell, [name], asFailure(error));
   }
 }
 
 /** A command without words: its exit code is that of the last command substitution in it. */
 function* assignOnly(shell: Shell, { assignments, redirections }: SimpleCommand): Steps<void> {
-  shell.substituted = 0;
   if (redirections.length > 0) {
     shell.status = 0;
     yield* withRedirections(shell, redirections, () => nothing());
@@ -97,7 +97,7 @@ function* nothing(): Steps<void> {}
 function* assignOne(shell: Shell, { name, subscript, append, value, list }: Assignment): Steps<void> {
   if (list !== null) return yield* assignList(shell, name, list, append);
   const text = yield* expandText(shell, value);
-  if (shell.options.has('xtrace')) yield* shell.warn(`+ ${name}=${traced(text)}`);
+  if (shell.options.has('xtrace')) yield* shell.warn(`${shell.text('PS4')}${name}=${traced(text)}`);
   const key = subscript === null ? null : keyOf(shell, name, yield* expandText(shell, subscript));
   assign(shell, name, key, text, append);
 }

@@ -1,3 +1,5 @@
+import { toBytes } from '../text/bytes.ts';
+
 /** A variable as `declare` knows it: text, a list with gaps, or a map. */
 export interface Variable {
   text?: string;
@@ -17,15 +19,23 @@ export type Key = number | string;
 /** Values of a list or map in order, without gaps. */
 export function valuesOf(variable: Variable): string[] {
   if (variable.list !== undefined) return variable.list.filter(() => true);
-  if (variable.map !== undefined) return [...variable.map.values()];
+  if (variable.map !== undefined) return keysOf(variable).map((key) => variable.map?.get(key) as string);
   return variable.text === undefined ? [] : [variable.text];
 }
 
 export function keysOf(variable: Variable): string[] {
   const keys: string[] = [];
   variable.list?.forEach((_, index) => void keys.push(String(index)));
-  if (variable.map !== undefined) return [...variable.map.keys()];
+  if (variable.map !== undefined)
+    return [...variable.map.keys()].reverse().sort((one, other) => bucketOf(one) - bucketOf(other));
   return variable.text === undefined ? keys : ['0'];
+}
+
+/** bash walks a map by the 1,024 buckets of its hash table (FNV-1 over signed bytes), in each the newest key first. */
+function bucketOf(key: string): number {
+  let hash = 2_166_136_261;
+  for (const byte of toBytes(key)) hash = Math.imul(hash, 16_777_619) ^ ((byte.charCodeAt(0) << 24) >> 24);
+  return hash & 1_023;
 }
 
 export function elementOf(variable: Variable, key: Key): string | undefined {
@@ -64,7 +74,7 @@ export class Variables {
   /** For reading; follows a reference. */
   find(name: string): Variable | undefined {
     const entry = this.entries.get(name);
-    return entry?.reference === true && entry.text ? this.entries.get(entry.text) : entry;
+    return entry?.reference === true && entry.text ? this.find(entry.text) : entry;
   }
 
   /** The entry itself, reference or not. */

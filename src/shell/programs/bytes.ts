@@ -54,7 +54,6 @@ export const od = tool(
     usage: '[OPTION]... [FILE]...',
     letters: 'A:t:N:j:vcxob',
     names: { 'address-radix': 'A', format: 't', 'read-bytes': 'N', 'skip-bytes': 'j', 'output-duplicates': 'v' },
-    lacks: 'adfilSsw width strings endian',
   },
   function* (shell, options, paths) {
     let bytes = '';
@@ -96,7 +95,6 @@ export const split = tool(
     usage: '[OPTION]... [FILE [PREFIX]]',
     letters: 'l:b:da:',
     names: { lines: 'l', bytes: 'b', 'numeric-suffixes': 'd', 'suffix-length': 'a' },
-    lacks: 'Centux number filter additional-suffix',
   },
   function* (shell, options, [path = '-', prefix = 'x']) {
     const all = yield* readPath(shell, path);
@@ -119,10 +117,10 @@ export const split = tool(
 );
 
 export const expand = tool(
-  { name: 'expand', usage: '[OPTION]... [FILE]...', letters: 't:i', names: { tabs: 't' } },
+  { name: 'expand', usage: '[OPTION]... [FILE]...', letters: 't:', names: { tabs: 't' } },
   (shell, options, paths) =>
     eachInput(shell, 'expand', paths, function* () {
-      const width = Number(options.text('t') ?? 8);
+      const width = options.count('t', 1) ?? 8;
       const lines = (yield* shell.readAll()).split('\n').map((line) => {
         let text = '';
         for (const letter of line) text += letter === '\t' ? ' '.repeat(width - (text.length % width)) : letter;
@@ -134,7 +132,7 @@ export const expand = tool(
 
 /** Fields of the same first column, one line for each pair. */
 export const join = tool(
-  { name: 'join', usage: '[OPTION]... FILE1 FILE2', letters: 't:1:2:j:a:v:', lacks: 'eiozZ check-order header' },
+  { name: 'join', usage: '[OPTION]... FILE1 FILE2', letters: 't:1:2:j:a:v:' },
   function* (shell, options, [first, second]) {
     if (first === undefined || second === undefined) throw new Failure('missing operand');
     const separator = options.text('t');
@@ -180,11 +178,9 @@ function posixSum(bytes: string): number {
   return ~sum >>> 0;
 }
 
-export const cksum = tool(
-  { name: 'cksum', usage: '[FILE]...', lacks: 'al algorithm length untagged' },
-  (shell, _, paths) =>
-    eachInput(shell, 'cksum', paths, function* (path) {
-      const bytes = yield* shell.readAll();
-      yield* shell.print(`${posixSum(bytes)} ${bytes.length}${path === '-' ? '' : ` ${path}`}\n`);
-    }),
+export const cksum = tool({ name: 'cksum', usage: '[FILE]...' }, (shell, _, paths) =>
+  eachInput(shell, 'cksum', paths, function* (path) {
+    const bytes = yield* shell.readAll();
+    yield* shell.print(`${posixSum(bytes)} ${bytes.length}${path === '-' ? '' : ` ${path}`}\n`);
+  }),
 );

@@ -1,3 +1,4 @@
+import { notModelled } from '../language/leave.ts';
 import { ExpressionProblem } from '../text/integers.ts';
 
 /** A decimal number: digits without their point, and how many of them stand behind it. */
@@ -40,6 +41,8 @@ export class Calculator {
 
   /** Runs one statement; answers what it prints. @throws ExpressionProblem */
   run(text: string): string {
+    const lacking = /\b(?:[io]base|define|for|if|last|print|while|[acejls](?=\())\b|\+\+|--|["[{A-F]/.exec(text);
+    if (lacking !== null) throw notModelled(`\`${lacking[0]}'`);
     this.tokens = this.readTokens(text);
     this.at = 0;
     const [name, equals] = this.tokens;
@@ -162,6 +165,7 @@ export class Calculator {
   }
 
   private power(base: Decimal, exponent: number): Decimal {
+    if (exponent > 10_000) throw notModelled('so high a power');
     if (exponent < 0) return this.divide({ digits: 1n, scale: 0 }, this.power(base, -exponent));
     const value = { digits: base.digits ** BigInt(exponent), scale: base.scale * exponent };
     return cut(value, Math.min(value.scale, Math.max(this.scale, base.scale)));

@@ -1,4 +1,4 @@
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import { linesOf, toBytes, toText } from '../text/bytes.ts';
 import { eachInput, readLine } from './inputs.ts';
 import { tool } from './tool.ts';
@@ -7,7 +7,7 @@ import { tool } from './tool.ts';
 function readRanges(text: string): (place: number) => boolean {
   const ranges = text.split(',').map((range) => {
     const found = /^(\d+)$|^(\d*)-(\d*)$/.exec(range);
-    if (found === null || range === '-') throw new Failure(`invalid field range '${range}'`);
+    if (found === null || range === '-' || /^0+(-|$)/.test(range)) throw new Failure(`invalid field range '${range}'`);
     const [, only, from, to] = found;
     if (only !== undefined) return [Number(only), Number(only)] as const;
     return [Number(from || 1), to === '' ? Number.POSITIVE_INFINITY : Number(to)] as const;
@@ -29,7 +29,6 @@ export const cut = tool(
       complement: 'complement',
       'output-delimiter': 'output:',
     },
-    lacks: 'z zero-terminated',
   },
   function* (shell, options, paths) {
     const list = options.text('f') ?? options.text('c') ?? options.text('b');
@@ -38,6 +37,7 @@ export const cut = tool(
     const keeps = (_: string, index: number): boolean => chosen(index + 1) !== options.has('complement');
     const delimiter = options.text('d') ?? '\t';
     if ([...delimiter].length > 1) throw new Failure('the delimiter must be a single character');
+    if (options.has('output') && !options.has('f')) throw notModelled('--output-delimiter without -f');
     const joint = options.text('output') ?? delimiter;
     return yield* eachInput(shell, 'cut', paths, function* () {
       for (let line = yield* readLine(shell); line !== null; line = yield* readLine(shell)) {
@@ -57,7 +57,6 @@ export const paste = tool(
     usage: '[OPTION]... [FILE]...',
     letters: 'sd:',
     names: { serial: 's', delimiters: 'd' },
-    lacks: 'z',
   },
   function* (shell, options, paths) {
     const between = [
@@ -98,14 +97,9 @@ export const column = tool(
     usage: '[OPTION]... [FILE]...',
     letters: 'ts:o:',
     names: { table: 't', separator: 's', 'output-separator': 'o' },
-    lacks: 'cxNJRTHEWnrpieldL json table-columns table-right table-hide',
   },
   function* (shell, options, paths) {
-    if (!options.has('t')) {
-      return yield* eachInput(shell, 'column', paths, function* () {
-        yield* shell.write(1, yield* shell.readAll());
-      });
-    }
+    if (!options.has('t')) throw notModelled('filling columns (without -t)');
     const separators = options.text('s');
     const rows: string[][] = [];
     const status = yield* eachInput(shell, 'column', paths, function* () {
@@ -125,7 +119,7 @@ export const column = tool(
       return most;
     }, []);
     for (const row of rows) {
-      const cells = row.map((cell, index) => (index === row.length - 1 ? cell : cell.padEnd(widths[index] as number)));
+      const cells = widths.map((width, index) => (row[index] ?? '').padEnd(index === widths.length - 1 ? 0 : width));
       yield* shell.print(`${cells.join(options.text('o') ?? '  ')}\n`);
     }
     return status;
@@ -136,7 +130,7 @@ export const fold = tool(
   { name: 'fold', usage: '[OPTION]... [FILE]...', letters: 'w:sb', names: { width: 'w', spaces: 's', bytes: 'b' } },
   (shell, options, paths) =>
     eachInput(shell, 'fold', paths, function* () {
-      const width = Number(options.text('w') ?? 80);
+      const width = options.count('w', 1) ?? 80;
       for (const line of linesOf(toText(yield* shell.readAll()))) {
         let rest = line.replace(/\n$/, '');
         while (rest.length > width) {
@@ -212,8 +206,11 @@ export const tr = tool(
   function* (shell, options, [first, second]) {
     if (first === undefined) throw new Failure('missing operand');
     if (second === undefined && !options.has('d', 's')) throw new Failure(`missing operand after '${first}'`);
-    const set = readSet(first);
-    const to = second === undefined ? '' : readSet(second);
+    if (second !== undefined && options.has('d') && !options.has('s')) throw new Failure(`extra operand '${second}'`);
+    if (second === '') throw new Failure('when not truncating set1, string2 must be non-empty');
+    // The last character is repeated anyway.
+    const to = readSet(second?.replace(/\[(\\?.)\*\]$/, '$1') ?? '');
+    const set = readSet(first).slice(0, options.has('t') ? to.length : undefined);
     const inverted = options.has('c', 'C');
     const isMember = (letter: string): boolean => set.includes(letter) !== inverted;
     const squeezed = to === '' ? isMember : (letter: string): boolean => to.includes(letter);

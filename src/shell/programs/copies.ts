@@ -1,9 +1,10 @@
 import type { TreeNode } from '../kernel/file-nodes.ts';
-import { absolutePath } from '../kernel/file-tree.ts';
+import { absolutePath, type FileTree } from '../kernel/file-tree.ts';
 import type { Steps } from '../kernel/process.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
-import { baseName } from './files.ts';
+import { baseName, everything } from './files.ts';
+import { readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 
 interface Transfer {
@@ -18,12 +19,12 @@ export const cp = tool(
   {
     name: 'cp',
     usage: '[OPTION]... SOURCE... DEST',
-    letters: 'rRapfvniudTt:LPHS:bl',
+    letters: 'rRapfvnudTt:PS:b',
     names: {
       recursive: 'r',
       archive: 'a',
       backup: 'b',
-      preserve: 'p',
+      preserve: 'p?',
       'no-clobber': 'n',
       force: 'f',
       verbose: 'v',
@@ -31,13 +32,10 @@ export const cp = tool(
       'target-directory': 't',
       'no-target-directory': 'T',
       update: 'u',
-      dereference: 'L',
       'no-dereference': 'P',
-      link: 'l',
-      reflink: 'reflink',
+      reflink: 'reflink?',
       sparse: 'sparse:',
     },
-    lacks: 'sxZ symbolic-link one-file-system parents context strip-trailing-slashes attributes-only',
   },
   (shell, options, operands) => transfer(shell, 'cp', options, operands),
 );
@@ -46,7 +44,7 @@ export const mv = tool(
   {
     name: 'mv',
     usage: '[OPTION]... SOURCE... DEST',
-    letters: 'fvniuTt:S:b',
+    letters: 'fvnuTt:S:b',
     names: {
       backup: 'b',
       'no-clobber': 'n',
@@ -57,7 +55,6 @@ export const mv = tool(
       'no-target-directory': 'T',
       update: 'u',
     },
-    lacks: 'Z context strip-trailing-slashes',
   },
   (shell, options, operands) => transfer(shell, 'mv', options, operands),
 );
@@ -83,13 +80,19 @@ function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer,
   const { tree } = shell;
   const source = shell.path(from);
   const follows = name === 'cp' && !options.has('a', 'd', 'P');
-  const node = tree.find(source, follows);
+  const node =
+    follows && source.startsWith('/dev/') ? tree.newFile(yield* readPath(shell, from)) : tree.find(source, follows);
   if (node === null) return `cannot stat '${from}': No such file or directory`;
   const recursive = name === 'mv' || options.has('r', 'R', 'a');
   if (node.kind === 'folder' && !recursive) return `-r not specified; omitting directory '${from}'`;
-  const target = intoFolder ? absolutePath(shell.path(to), baseName(source)) : shell.path(to);
+  const target = intoFolder ? absolutePath(shell.path(to), baseName(from)) : shell.path(to);
   const shown = intoFolder ? `${to.replace(/\/$/, '')}/${baseName(from)}` : to;
-  const old = tree.find(target, false);
+  const old = tree.place(target, false).node;
+  if (!intoFolder && to.endsWith('/') && node.kind !== 'folder')
+    return `cannot create regular file '${to}': Not a directory`;
+  if (name === 'mv' && old?.kind === 'folder' && old.names().length > 0)
+    return `cannot move '${from}' to '${shown}': Directory not empty`;
+  if (name === 'mv' && node.kind === 'folder' && node.isMounted) throw notModelled(`moving ${from}`);
   if (old !== null && (options.has('n') || (options.has('u') && old.modifiedMs >= node.modifiedMs))) return '';
   if (target === source || old === node) return `'${from}' and '${shown}' are the same file`;
   if (target.startsWith(`${source}/`))
@@ -101,18 +104,20 @@ function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer,
   if (name === 'mv') {
     tree.put(target, node);
     tree.remove(source);
-  } else copy(shell, node, target, options.has('p', 'a'));
-  if (options.has('v')) yield* shell.print(`${name === 'mv' ? 'renamed ' : ''}'${from}' -> '${shown}'\n`);
+  } else copy(tree, node, target, options.has('p', 'a'));
+  if (!options.has('v')) return '';
+  if (name === 'mv') yield* shell.print(`renamed '${from}' -> '${shown}'\n`);
+  else for (const [below] of everything('', node)) yield* shell.print(`'${from}${below}' -> '${shown}${below}'\n`);
   return '';
 }
 
 /** Copies into what is there already: a file keeps its rights, a folder its other files. */
-function copy(shell: Shell, node: TreeNode, target: string, keeps: boolean): void {
-  const { tree } = shell;
+export function copy(tree: FileTree, node: TreeNode, target: string, keeps: boolean): void {
   const old = tree.find(target);
+  if (old?.kind === 'special') return;
   if (node.kind === 'folder') {
     const folder = old?.kind === 'folder' ? old : tree.makeFolders(target);
-    for (const name of node.names()) copy(shell, node.get(name) as TreeNode, `${target}/${name}`, keeps);
+    for (const name of node.names()) copy(tree, node.get(name) as TreeNode, `${target}/${name}`, keeps);
     if (keeps) Object.assign(folder, { modifiedMs: node.modifiedMs, mode: node.mode });
   } else if (node.kind === 'file') {
     const file = tree.write(target, node.read());

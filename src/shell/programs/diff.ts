@@ -1,7 +1,8 @@
+import type { FolderNode } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
-import { toText } from '../text/bytes.ts';
+import { compareText, toText } from '../text/bytes.ts';
 import { formatTime } from '../text/dates.ts';
 import { readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
@@ -113,40 +114,69 @@ export const diff = tool(
   {
     name: 'diff',
     usage: '[OPTION]... FILES',
-    letters: 'uqswbiNrU:B',
+    letters: 'uqswbirU:',
     names: {
+      recursive: 'r',
       brief: 'q',
       'report-identical-files': 's',
       unified: 'u',
       'ignore-all-space': 'w',
       'ignore-space-change': 'b',
       'ignore-case': 'i',
-      color: 'color',
+      color: 'color?',
     },
-    lacks: 'acCdeEfFHIlnpStTxXyZ side-by-side context exclude label',
     wrong: 2,
   },
-  function* (shell, options, [first, second]) {
+  (shell, options, [first, second]) => {
     if (first === undefined || second === undefined) throw new Failure(`missing operand after '${first ?? 'diff'}'`, 2);
-    const [one, other] = [yield* linesOf(shell, first), yield* linesOf(shell, second)];
-    const hunks = hunksOf(one, other, comparison(options));
-    if (hunks.length === 0) {
-      if (options.has('s')) yield* shell.print(`Files ${first} and ${second} are identical\n`);
-      return 0;
-    }
-    if (options.has('q')) yield* shell.print(`Files ${first} and ${second} differ\n`);
-    else if (options.has('u', 'U')) {
-      yield* shell.print(`--- ${first}\t${stamp(shell, first)}\n+++ ${second}\t${stamp(shell, second)}\n`);
-      yield* shell.print(unifiedText(hunks, one, other, Number(options.text('U') ?? 3)));
-    } else yield* shell.print(hunks.map((hunk) => plainText(hunk, one, other)).join(''));
-    return 1;
+    return compare(shell, options, first, second, '');
   },
 );
+
+function* compareFolders(
+  shell: Shell,
+  options: Options,
+  paths: readonly string[],
+  folders: readonly FolderNode[],
+): Steps<number> {
+  let status = 0;
+  for (const name of [...new Set(folders.flatMap((folder) => folder.names()))].sort(compareText)) {
+    const lacking = folders.findIndex((folder) => folder.get(name) === undefined);
+    const [one = '', other = ''] = paths.map((path) => `${path.replace(/\/$/, '')}/${name}`);
+    if (lacking >= 0) yield* shell.print(`Only in ${paths[1 - lacking]}: ${name}\n`);
+    const title = `diff -r${options.has('u') ? 'u' : ''} ${one} ${other}\n`;
+    status = Math.max(status, lacking >= 0 ? 1 : yield* compare(shell, options, one, other, title));
+  }
+  return status;
+}
+
+function* compare(shell: Shell, options: Options, first: string, second: string, title: string): Steps<number> {
+  const folders = [first, second]
+    .map((path) => shell.tree.find(shell.path(path)))
+    .filter((node) => node?.kind === 'folder');
+  if (folders.length === 2 && options.has('r')) return yield* compareFolders(shell, options, [first, second], folders);
+  if (folders.length > 0) throw notModelled('a folder without -r, or against a file,');
+  const [one, other] = [yield* linesOf(shell, first), yield* linesOf(shell, second)];
+  shell.spend((one.length * other.length) / 64);
+  const hunks = hunksOf(one, other, comparison(options));
+  if (hunks.length === 0) {
+    if (options.has('s')) yield* shell.print(`Files ${first} and ${second} are identical\n`);
+    return 0;
+  }
+  if (options.has('q')) yield* shell.print(`Files ${first} and ${second} differ\n`);
+  else if (options.has('u', 'U')) {
+    yield* shell.print(`${title}--- ${first}\t${stamp(shell, first)}\n+++ ${second}\t${stamp(shell, second)}\n`);
+    yield* shell.print(unifiedText(hunks, one, other, Number(options.text('U') ?? 3)));
+  } else yield* shell.print(title + hunks.map((hunk) => plainText(hunk, one, other)).join(''));
+  return 1;
+}
 
 function* linesOf(shell: Shell, path: string): Steps<string[]> {
   try {
     const text = toText(yield* readPath(shell, path));
-    return text === '' ? [] : text.replace(/\n$/, '').split('\n');
+    const lines = text.split('\n');
+    const open = lines.pop();
+    return open === '' ? lines : [...lines, `${open}\n\\ No newline at end of file`];
   } catch (error) {
     if (error instanceof Failure) throw new Failure(error.message, 2);
     throw error;
@@ -163,7 +193,6 @@ export const cmp = tool(
     usage: '[OPTION]... FILE1 FILE2',
     letters: 's',
     names: { quiet: 's', silent: 's' },
-    lacks: 'bilnv',
     wrong: 2,
   },
   function* (shell, options, [first, second = '-']) {

@@ -26,7 +26,6 @@ const sum = (name: string, algorithm: string) =>
         strict: 'strict',
         'ignore-missing': 'missing',
       },
-      lacks: 'z tag zero',
     },
     (shell, options, paths) => {
       if (options.has('c'))

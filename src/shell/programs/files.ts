@@ -1,12 +1,13 @@
-import { FileProblem, LinkNode, SpecialNode, type TreeNode } from '../kernel/file-nodes.ts';
+import { SpecialNode, type TreeNode } from '../kernel/file-nodes.ts';
+import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import { Pipe } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { parseDate } from '../text/dates.ts';
 import { readSize } from './inputs.ts';
-import { changeMode } from './modes.ts';
+import { changeMode, modeText } from './modes.ts';
 import { tool } from './tool.ts';
 
 /** Does something for each path; a path that does not work out is complained of, and the others are done. */
@@ -29,7 +30,7 @@ function* eachPath(
   return status;
 }
 
-function demand(paths: readonly string[]): void {
+export function demand(paths: readonly string[]): void {
   if (paths.length === 0) throw new Failure('missing operand');
 }
 
@@ -39,13 +40,16 @@ export const touch = tool(
   {
     name: 'touch',
     usage: '[OPTION]... FILE...',
-    letters: 'acmd:r:h',
+    letters: 'cmd:r:t:',
     names: { date: 'd', reference: 'r', 'no-create': 'c' },
-    lacks: 't time',
   },
   (shell, options, paths) => {
     demand(paths);
-    const date = options.text('d');
+    const date =
+      options
+        .text('t')
+        ?.replace(/^(\d{8})(\d\d)(\d\d)/, '$1 $2:$3')
+        .replace('.', ':') ?? options.text('d');
     const like = options.text('r');
     const nowMs = shell.host.wallMs();
     const ms =
@@ -64,18 +68,25 @@ export const touch = tool(
   },
 );
 
+/** `a/b/c`, `a/b`, `a` */
+function withParents(path: string): string[] {
+  return [...path.matchAll(/[^/]+/g)].map((part) => path.slice(0, part.index + part[0].length)).reverse();
+}
+
 export const mkdir = tool(
   {
     name: 'mkdir',
     usage: '[OPTION]... DIRECTORY...',
     letters: 'pvm:',
     names: { parents: 'p', verbose: 'v', mode: 'm' },
-    lacks: 'Z context',
   },
   (shell, options, paths) => {
     demand(paths);
     return eachPath(shell, paths, 'mkdir: cannot create directory', function* (path) {
       const full = shell.path(path);
+      const made = withParents(path)
+        .filter((each) => shell.tree.find(shell.path(each)) === null)
+        .reverse();
       if (options.has('p')) shell.tree.makeFolders(full);
       else {
         if (shell.tree.place(full, false).node !== null) throw new FileProblem('File exists', path);
@@ -83,22 +94,27 @@ export const mkdir = tool(
       }
       const mode = options.text('m');
       if (mode !== undefined) changeMode(shell.tree.get(full), mode);
-      if (options.has('v')) yield* shell.print(`mkdir: created directory '${path}'\n`);
+      if (options.has('v')) for (const each of made) yield* shell.print(`mkdir: created directory '${each}'\n`);
     });
   },
 );
 
 export const rmdir = tool(
-  { name: 'rmdir', usage: 'DIRECTORY...', lacks: 'pv parents ignore-fail-on-non-empty verbose' },
-  (shell, _, paths) => {
+  { name: 'rmdir', usage: 'DIRECTORY...', letters: 'pv', names: { parents: 'p', verbose: 'v' } },
+  (shell, options, paths) => {
     demand(paths);
-    // biome-ignore lint/correctness/useYield: takes no time
-    return eachPath(shell, paths, 'rmdir: failed to remove', function* (path) {
-      const node = shell.tree.get(shell.path(path), false);
-      if (node.kind !== 'folder') throw new FileProblem('Not a directory', path);
-      if (node.names().length > 0) throw new FileProblem('Directory not empty', path);
-      shell.tree.remove(shell.path(path));
-    });
+    return eachPath(
+      shell,
+      options.has('p') ? paths.flatMap(withParents) : paths,
+      'rmdir: failed to remove',
+      function* (path) {
+        if (options.has('v')) yield* shell.print(`rmdir: removing directory, '${path}'\n`);
+        const node = shell.tree.get(shell.path(path), false);
+        if (node.kind !== 'folder') throw new FileProblem('Not a directory', path);
+        if (node.names().length > 0) throw new FileProblem('Directory not empty', path);
+        shell.tree.remove(shell.path(path));
+      },
+    );
   },
 );
 
@@ -106,7 +122,7 @@ export const rm = tool(
   {
     name: 'rm',
     usage: '[OPTION]... [FILE]...',
-    letters: 'rRfvidI',
+    letters: 'rRfvd',
     names: {
       recursive: 'r',
       force: 'f',
@@ -126,117 +142,36 @@ export const rm = tool(
         );
       const node = shell.tree.find(full, false);
       if (node === null && options.has('f')) return;
-      if (node?.kind === 'folder' && !options.has('r', 'R')) throw new FileProblem('Is a directory', path);
+      if (/(^|\/)\.\.?\/*$/.test(path)) throw new FileProblem("refusing to remove '.' or '..' directory", path);
+      const mayGo = node?.kind !== 'folder' || options.has('r', 'R') || (options.has('d') && node.names().length === 0);
+      if (!mayGo) throw new FileProblem('Is a directory', path);
       shell.tree.remove(full);
-      if (options.has('v')) yield* shell.print(`removed ${node?.kind === 'folder' ? 'directory ' : ''}'${path}'\n`);
+      if (options.has('v') && node !== null) yield* shell.print(removedText(path, node));
     });
   },
 );
 
-export const ln = tool(
-  {
-    name: 'ln',
-    usage: '[OPTION]... TARGET... LINK_NAME',
-    letters: 'sfnTvr',
-    names: {
-      symbolic: 's',
-      force: 'f',
-      'no-dereference': 'n',
-      'no-target-directory': 'T',
-      verbose: 'v',
-      relative: 'r',
-    },
-    lacks: 'bitLPS backup interactive target-directory',
-  },
-  (shell, options, operands) => {
-    demand(operands);
-    const { tree } = shell;
-    const link = operands.length > 1 ? (operands.pop() as string) : baseName(operands[0] as string);
-    for (const target of operands) {
-      const at = tree.find(shell.path(link), !options.has('n', 'T'));
-      const path = at?.kind === 'folder' ? `${shell.path(link)}/${baseName(target)}` : shell.path(link);
-      if (tree.find(path, false) !== null) {
-        if (!options.has('f'))
-          throw new Failure(`failed to create ${options.has('s') ? 'symbolic' : 'hard'} link '${link}': File exists`);
-        tree.remove(path);
-      }
-      if (options.has('s')) tree.put(path, new LinkNode(shell.host.wallMs(), target));
-      else {
-        const node = tree.get(shell.path(target));
-        node.links++;
-        tree.put(path, node);
-      }
-    }
-    return 0;
-  },
-);
-
-export const readlink = tool(
-  {
-    name: 'readlink',
-    usage: '[OPTION]... FILE...',
-    letters: 'femnqsv',
-    names: { canonicalize: 'f', 'canonicalize-existing': 'e', 'canonicalize-missing': 'm' },
-  },
-  function* (shell, options, paths) {
-    demand(paths);
-    let status = 0;
-    for (const path of paths) {
-      const found = options.has('f', 'e', 'm')
-        ? realPath(shell, path, options.has('e'), options.has('m'))
-        : linkTarget(shell, path);
-      if (found === null) status = 1;
-      else yield* shell.print(found + (options.has('n') ? '' : '\n'));
-    }
-    return status;
-  },
-);
-
-function linkTarget(shell: Shell, path: string): string | null {
-  const node = shell.tree.find(shell.path(path), false);
-  return node?.kind === 'link' ? node.target : null;
+function removedText(path: string, node: TreeNode): string {
+  if (node.kind !== 'folder') return `removed '${path}'\n`;
+  const below = node
+    .names()
+    .map((name) => removedText(`${path.replace(/\/$/, '')}/${name}`, node.get(name) as TreeNode));
+  return `${below.join('')}removed directory '${path}'\n`;
 }
 
-/** The path without links; null when it leads nowhere. `whole`: its last part has to exist, `loose`: no part has to. */
-function realPath(shell: Shell, path: string, whole: boolean, loose: boolean): string | null {
-  try {
-    const place = shell.tree.place(shell.path(path));
-    return place.node === null && whole ? null : place.path;
-  } catch (error) {
-    if (!(error instanceof FileProblem)) throw error;
-    return loose ? shell.path(path) : null;
-  }
+/** A file or folder with all that is below it, each folder before its entries. */
+export function* everything(path: string, node: TreeNode): Generator<readonly [string, TreeNode]> {
+  yield [path, node];
+  if (node.kind !== 'folder') return;
+  for (const name of node.names()) yield* everything(`${path.replace(/\/$/, '')}/${name}`, node.get(name) as TreeNode);
 }
-
-export const realpath = tool(
-  {
-    name: 'realpath',
-    usage: '[OPTION]... FILE...',
-    letters: 'emqsz',
-    lacks: 'LP relative-to relative-base no-symlinks',
-  },
-  function* (shell, options, paths) {
-    demand(paths);
-    let status = 0;
-    for (const path of paths) {
-      const found = realPath(shell, path, options.has('e'), options.has('m'));
-      if (found !== null) yield* shell.print(`${found}\n`);
-      else {
-        yield* shell.warn(`realpath: ${path}: No such file or directory`);
-        status = 1;
-      }
-    }
-    return status;
-  },
-);
 
 export const chmod = tool(
   {
     name: 'chmod',
     usage: '[OPTION]... MODE[,MODE]... FILE...',
-    letters: 'RvfcrwxX',
+    letters: 'RvfrwxX',
     names: { recursive: 'R', verbose: 'v' },
-    lacks: ' reference',
   },
   (shell, options, operands) => {
     // `chmod -x file` takes the right away: what looks like an option is the mode.
@@ -244,27 +179,33 @@ export const chmod = tool(
     const mode = taken === '' ? operands.shift() : `-${taken}`;
     if (mode === undefined || operands.length === 0)
       throw new Failure(`missing operand${mode === undefined ? '' : ` after '${mode}'`}`);
-    const change = (node: TreeNode): void => {
-      changeMode(node, mode);
-      if (options.has('R') && node.kind === 'folder')
-        for (const name of node.names()) change(node.get(name) as TreeNode);
-    };
-    // biome-ignore lint/correctness/useYield: takes no time
+    const shown = (node: TreeNode): string => `${node.mode.toString(8).padStart(4, '0')} (${modeText(node).slice(1)})`;
     return eachPath(shell, operands, 'chmod: cannot access', function* (path) {
-      change(shell.tree.get(shell.path(path)));
+      for (const [name, node] of everything(path, shell.tree.get(shell.path(path)))) {
+        const before = shown(node);
+        changeMode(node, mode);
+        const change = before === shown(node) ? 'retained as' : `changed from ${before} to`;
+        if (options.has('v')) yield* shell.print(`mode of '${name}' ${change} ${shown(node)}\n`);
+        if (!options.has('R')) break;
+      }
     });
   },
 );
 
-/** Everybody is root on a simulated host: an owner is accepted and not kept. */
+/** A simulated host has no list of its users: every name is taken. */
 const owner = (name: string) =>
   tool(
-    { name, usage: '[OPTION]... OWNER FILE...', letters: 'Rvfch', names: { recursive: 'R' }, lacks: ' reference from' },
-    (shell, _, operands) => {
+    { name, usage: '[OPTION]... OWNER FILE...', letters: 'Rfh', names: { recursive: 'R' } },
+    (shell, options, operands) => {
+      const [user, group] = `${name === 'chgrp' ? ':' : ''}${operands[0]}`.split(':');
       if (operands.length < 2) throw new Failure('missing operand');
       // biome-ignore lint/correctness/useYield: takes no time
       return eachPath(shell, operands.slice(1), `${name}: cannot access`, function* (path) {
-        shell.tree.get(shell.path(path));
+        for (const [, node] of everything(path, shell.tree.get(shell.path(path)))) {
+          if (user) node.owner = user;
+          if (group !== undefined) node.group = group || (user ?? 'root');
+          if (!options.has('R')) break;
+        }
       });
     },
   );
@@ -278,14 +219,18 @@ export const mktemp = tool(
     name: 'mktemp',
     usage: '[OPTION]... [TEMPLATE]',
     letters: 'dup:tq',
-    names: { directory: 'd', 'dry-run': 'u', quiet: 'q', suffix: 'suffix:', tmpdir: 'p' },
+    names: { directory: 'd', 'dry-run': 'u', quiet: 'q', suffix: 'suffix:', tmpdir: 'p?' },
   },
   function* (shell, options, [template = 'tmp.XXXXXXXXXX']) {
     if (!/X{3}[^X/]*$/.test(template)) throw new Failure(`too few X's in template '${template}'`);
     const name = template.replace(/X+(?=[^X]*$)/, (places) =>
       places.replace(/X/g, () => LETTERS.charAt(shell.host.draw32() % LETTERS.length)),
     );
-    const folder = options.text('p') || (options.has('p', 't') || template === 'tmp.XXXXXXXXXX' ? '/tmp' : '');
+    const folder =
+      options.text('p') ||
+      (options.has('p', 't') || template === 'tmp.XXXXXXXXXX'
+        ? (shell.variables.exported().get('TMPDIR') ?? '/tmp')
+        : '');
     const path = `${folder === '' ? '' : `${folder}/`}${name}${options.text('suffix') ?? ''}`;
     if (!options.has('u')) {
       const node = options.has('d') ? shell.tree.newFolder() : shell.tree.newFile();
@@ -303,16 +248,17 @@ export const truncate = tool(
     usage: 'OPTION... FILE...',
     letters: 's:c',
     names: { size: 's', 'no-create': 'c' },
-    lacks: 'or reference io-blocks',
   },
   (shell, options, paths) => {
     const text = options.text('s');
     if (text === undefined) throw new Failure("you must specify either '--size' or '--reference'");
     demand(paths);
     for (const path of paths) {
+      if (options.has('c') && shell.tree.find(shell.path(path)) === null) continue;
       const file = shell.tree.file(shell.path(path));
       const bytes = file.read();
       const size = readSize(text) + (/^[-+]/.test(text) ? bytes.length : 0);
+      if (size > 2 ** 26) throw notModelled('a file of more than 64 MiB');
       file.replace(bytes.slice(0, Math.max(0, size)).padEnd(size, '\0'));
     }
     return 0;
@@ -336,15 +282,17 @@ export const install = tool(
   {
     name: 'install',
     usage: '[OPTION]... SOURCE... DIRECTORY',
-    letters: 'dDvm:o:g:t:',
+    letters: 'dDm:o:g:t:',
     names: { mode: 'm', directory: 'd', owner: 'o', group: 'g', 'target-directory': 't' },
-    lacks: 'bCcpsST backup compare preserve-timestamps strip',
   },
   (shell, options, operands) => {
     demand(operands);
-    const mode = options.text('m') ?? '755';
+    const finish = (node: TreeNode): void => {
+      changeMode(node, options.text('m') ?? '755');
+      Object.assign(node, { owner: options.text('o') ?? 'root', group: options.text('g') ?? 'root' });
+    };
     if (options.has('d')) {
-      for (const path of operands) changeMode(shell.tree.makeFolders(shell.path(path)), mode);
+      for (const path of operands) finish(shell.tree.makeFolders(shell.path(path)));
       return 0;
     }
     const target = options.text('t') ?? operands.pop();
@@ -354,7 +302,7 @@ export const install = tool(
     const folder = shell.tree.find(to)?.kind === 'folder';
     for (const path of operands) {
       const bytes = shell.tree.read(shell.path(path));
-      changeMode(shell.tree.write(folder ? `${to}/${baseName(path)}` : to, bytes), mode);
+      finish(shell.tree.write(folder ? `${to}/${baseName(path)}` : to, bytes));
     }
     return 0;
   },

@@ -1,10 +1,9 @@
 import type { TreeNode } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
-import type { Command } from '../language/host.ts';
 import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { runProgram } from '../language/programs.ts';
-import type { Shell } from '../language/shell.ts';
-import { formatTime } from '../text/dates.ts';
+import type { Command, Shell } from '../language/shell.ts';
+import { formatTime, parseDate } from '../text/dates.ts';
 import { extendedSource, globSource } from '../text/patterns.ts';
 import { baseName } from './files.ts';
 import { sizeOf } from './listing.ts';
@@ -121,12 +120,16 @@ class Expression {
         return ({ path }) => pattern.test(baseName(path));
       }
       case '-path':
+      case '-ipath':
       case '-wholename': {
-        const pattern = glob(this.next(option), false);
+        const pattern = glob(this.next(option), option === '-ipath');
         return ({ path }) => pattern.test(path);
       }
+      case '-iregex':
       case '-regex': {
-        const pattern = new RegExp(`^(?:${extendedSource(this.next(option))})$`);
+        // The syntax of Emacs: groups and alternatives have a backslash.
+        const extended = this.next(option).replace(/\\([()|])|([()|{])/g, (_, meant, itself) => meant ?? `\\${itself}`);
+        const pattern = new RegExp(`^(?:${extendedSource(extended)})$`, option === '-iregex' ? 'i' : '');
         return ({ path }) => pattern.test(path);
       }
       case '-type': {
@@ -146,14 +149,19 @@ class Expression {
         const { modifiedMs } = this.shell.tree.get(this.shell.path(this.next(option)));
         return ({ node }) => node.modifiedMs > modifiedMs;
       }
+      case '-newermt': {
+        const ms = parseDate(this.next(option), nowMs);
+        if (ms === null) throw notModelled('this date of -newermt');
+        return ({ node }) => node.modifiedMs > ms;
+      }
       case '-size':
         return sized(this.next(option));
       case '-perm':
         return permitted(this.next(option));
       case '-user':
       case '-group': {
-        const isRoot = ['root', '0'].includes(this.next(option));
-        return () => isRoot;
+        const name = this.next(option).replace(/^0$/, 'root');
+        return ({ node }) => ((option === '-user' ? node.owner : node.group) ?? 'root') === name;
       }
       default:
         return null;
@@ -232,7 +240,7 @@ function* asSteps(result: Steps<boolean> | boolean): Steps<boolean> {
 
 /** Tests of the real `find` that this one does not have. */
 const LACKS =
-  '-amin -anewer -atime -cmin -cnewer -ctime -executable -fls -follow -fprint -fstype -gid -ilname -inum -ipath -iregex -links -lname -newermt -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
+  '-amin -anewer -atime -cmin -cnewer -ctime -executable -fls -follow -fprint -fstype -gid -ilname -inum -daystart -xtype -H -L -P -links -lname -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
 
 function unknown(option: string): never {
   if (LACKS.split(' ').includes(option)) throw notModelled(option);

@@ -1,10 +1,12 @@
 import type { TreeNode } from '../kernel/file-nodes.ts';
+import { TextInput } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
-import type { Command } from '../language/host.ts';
-import { Failure } from '../language/leave.ts';
-import type { Shell } from '../language/shell.ts';
-import { toText } from '../text/bytes.ts';
-import { basicToExtended, escapeForRegExp, extendedSource, globSource } from '../text/patterns.ts';
+import { Failure, notModelled } from '../language/leave.ts';
+import type { Command, Shell } from '../language/shell.ts';
+import { linesOf, toText } from '../text/bytes.ts';
+import { basicToExtended, escapeForRegExp, extendedSource, globSource, withoutClasses } from '../text/patterns.ts';
+import { posixRegExp } from '../text/regex.ts';
+import { plainBytes } from './gzip.ts';
 import { eachInput, readLine, readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 
@@ -20,14 +22,17 @@ function expressionOf(patterns: readonly string[], options: Options): RegExp {
       if (kind !== 'P') return extendedSource(basicToExtended(pattern));
       if (pattern.startsWith('(?i)')) flags = 'i';
       // What stands before \K has to be there and is not part of the match.
-      return pattern.replace(/^\(\?i\)/, '').replace(/^(.*?)\\K/, '(?<=$1)');
+      if (/\\[AhpQRzZ]|\(\?[>Pmsx]|[*+]\+/.test(pattern.replace(/\\[\\*+]/g, '')))
+        throw notModelled(`the expression ${pattern}`);
+      return withoutClasses(pattern.replace(/^\(\?i\)/, '')).replace('\\K', '(?<kept>)');
     });
   const whole = sources.map((source) => {
     if (options.has('x')) return `^(?:${source})$`;
     return options.has('w') ? `(?<!\\w)(?:${source})(?!\\w)` : source;
   });
   try {
-    return new RegExp(whole.join('|'), options.has('o') ? `${flags}g` : flags);
+    const source = whole.length === 0 ? '(?!)' : whole.join('|');
+    return kind === 'P' ? new RegExp(source, `${flags}dgs`) : posixRegExp(source, `${flags}g`);
   } catch {
     throw new Failure(`Invalid regular expression: ${patterns.join(' ')}`, 2);
   }
@@ -38,9 +43,10 @@ function filesBelow(shell: Shell, paths: readonly string[], options: Options): s
   const found: string[] = [];
   const named = (letter: string): RegExp[] =>
     options.all(letter).map((glob) => new RegExp(`^(?:${globSource(glob)})$`));
-  const [only, never] = [named('include'), named('exclude')];
+  const [only, never, skipped] = [named('include'), named('exclude'), named('skip')];
   const visit = (path: string, node: TreeNode | null): void => {
     if (node?.kind === 'folder') {
+      if (path !== '.' && skipped.some((pattern) => pattern.test(path.replace(/^.*\//, '')))) return;
       for (const name of node.names()) visit(`${path.replace(/\/$/, '')}/${name}`, node.get(name) ?? null);
       return;
     }
@@ -64,31 +70,38 @@ class Search {
   private readonly before: number;
   private readonly kept: { readonly number: number; readonly text: string }[] = [];
   private owed = 0;
-  private lastShown = 0;
+  private lastShown: number;
 
-  constructor(shell: Shell, options: Options, expression: RegExp, prefix: string) {
+  constructor(shell: Shell, options: Options, expression: RegExp, prefix: string, follows: boolean) {
+    // Lines of an earlier file are apart from any of this one.
+    this.lastShown = follows ? -1 : 0;
     this.shell = shell;
     this.options = options;
     this.expression = expression;
     this.prefix = prefix;
-    this.after = Number(options.text('A') ?? options.text('C') ?? 0);
-    this.before = Number(options.text('B') ?? options.text('C') ?? 0);
+    this.after = options.count('A', 0, 2) ?? options.count('C', 0, 2) ?? 0;
+    this.before = options.count('B', 0, 2) ?? options.count('C', 0, 2) ?? 0;
   }
 
   *run(): Steps<void> {
     const { shell, options } = this;
-    const most = Number(options.text('m') ?? Number.POSITIVE_INFINITY);
+    const most = options.count('m', 0, 2) ?? Number.POSITIVE_INFINITY;
     const silent = options.has('q', 'l', 'L', 'c');
     const end = options.has('z') ? '\0' : '\n';
     if (most === 0) return;
+    let isBinary = false;
     for (let number = 1; ; number++) {
       const line = yield* readLine(shell, end);
       if (line === null) return;
       const text = toText(line.text);
+      const ahead = number === 1 ? (shell.files[0]?.peek() ?? '') : '';
+      isBinary ||= (text.includes('\0') || ahead.includes('\0')) && !options.has('a', 'z');
+      if (isBinary && options.has('I')) return;
       this.expression.lastIndex = 0;
       if (this.matches < most && this.expression.test(text) !== options.has('v')) {
         this.matches++;
         if (options.has('q', 'l', 'L')) return;
+        if (isBinary && !silent) return yield* shell.warn('grep: binary file matches');
         if (!silent) yield* this.showMatch(number, text);
         if (this.matches >= most && this.owed === 0) return;
       } else if (this.owed > 0 && !silent) {
@@ -105,11 +118,14 @@ class Search {
     if (this.options.has('o')) {
       if (this.options.has('v')) return;
       this.expression.lastIndex = 0;
-      for (const [match] of text.matchAll(this.expression)) if (match !== '') yield* this.show(number, match, ':');
+      for (const found of text.matchAll(this.expression)) {
+        const match = text.slice(found.indices?.groups?.['kept']?.[0] ?? found.index, found.index + found[0].length);
+        if (match !== '') yield* this.show(number, match, ':');
+      }
       return;
     }
     const first = this.kept[0]?.number ?? number;
-    if (this.after + this.before > 0 && this.lastShown > 0 && first > this.lastShown + 1)
+    if (this.after + this.before > 0 && this.lastShown !== 0 && first > this.lastShown + 1)
       yield* this.shell.print('--\n');
     for (const each of this.kept.splice(0)) yield* this.show(each.number, each.text, '-');
     yield* this.show(number, text, ':');
@@ -119,11 +135,13 @@ class Search {
   private *show(number: number, text: string, mark: string): Steps<void> {
     this.lastShown = number;
     const name = this.prefix === '' ? '' : this.prefix + mark;
-    yield* this.shell.print(`${name}${this.options.has('n') ? number + mark : ''}${text}\n`);
+    yield* this.shell.print(
+      `${name}${this.options.has('n') ? number + mark : ''}${text}${this.options.has('z') ? '\0' : '\n'}`,
+    );
   }
 }
 
-const NAMES = {
+export const GREP_NAMES = {
   'extended-regexp': 'E',
   'fixed-strings': 'F',
   'basic-regexp': 'G',
@@ -152,63 +170,68 @@ const NAMES = {
   'with-filename': 'H',
   text: 'a',
   'null-data': 'z',
+  'exclude-dir': 'skip:',
+  null: 'Z',
   include: 'include:',
   exclude: 'exclude:',
-  color: 'color',
-  colour: 'color',
+  color: 'color?',
+  colour: 'color?',
   'line-buffered': 'buffered',
 } as const;
 
-const grepTool = tool(
-  {
-    name: 'grep',
-    usage: '[OPTION]... PATTERNS [FILE]...',
-    letters: 'EFGPivnclLqsoHhwxrRazyIm:e:f:A:B:C:',
-    names: NAMES,
-    lacks: 'bTuUZdD byte-offset initial-tab null binary-files exclude-dir exclude-from label directories',
-    wrong: 2,
-  },
-  function* (shell, options, operands) {
-    const patterns = options.all('e');
-    for (const path of options.all('f')) patterns.push(toText(yield* readPath(shell, path)).replace(/\n$/, ''));
-    if (patterns.length === 0) {
-      const pattern = operands.shift();
-      if (pattern === undefined)
-        throw new Failure("usage: grep [OPTION]... PATTERNS [FILE]...\nTry 'grep --help' for more information.", 2);
-      patterns.push(pattern);
-    }
-    const recursive = options.has('r', 'R');
-    const expression = expressionOf(patterns, options);
-    const paths = recursive ? filesBelow(shell, operands, options) : operands;
-    if (recursive && paths.length === 0) return 1;
-    const isOneFile = operands.length === 1 && shell.tree.find(shell.path(operands[0] as string))?.kind !== 'folder';
-    const named = options.has('H') || (!options.has('h') && (paths.length > 1 || (recursive && !isOneFile)));
-    let found = false;
-    const search = function* (path: string): Steps<void> {
-      const name = path === '-' ? '(standard input)' : path;
-      const each = new Search(shell, options, expression, named ? name : '');
-      yield* each.run();
-      found ||= options.has('L') ? each.matches === 0 : each.matches > 0;
-      if (options.has('q')) return;
-      if (options.has('l') || options.has('L')) {
-        if (options.has('L') === (each.matches === 0)) yield* shell.print(`${name}\n`);
-      } else if (options.has('c')) yield* shell.print(`${named ? `${name}:` : ''}${each.matches}\n`);
-    };
-    const errors = shell.files[2];
-    // With -s nobody hears of files that are missing.
-    if (options.has('s')) shell.files = shell.files.with(2, undefined);
-    const status = yield* eachInput(shell, 'grep', paths, search);
-    if (options.has('s')) shell.files = shell.files.with(2, errors);
-    if (status !== 0 && !(options.has('q') && found)) return 2;
-    return found ? 0 : 1;
-  },
-);
-
-/** `-5` is an old way to write `-C 5`. */
-export const grep: Command = (shell, args) =>
-  grepTool(
-    shell,
-    args.map((word) => (/^-\d+$/.test(word) ? `-C${word.slice(1)}` : word)),
+/** `unpacks`: compressed files are searched by what is in them. */
+const searcher = (unpacks: boolean): Command =>
+  tool(
+    {
+      name: 'grep',
+      usage: '[OPTION]... PATTERNS [FILE]...',
+      letters: 'EFGPivnclLqsoHhwxrRazZyIm:e:f:A:B:C:',
+      names: GREP_NAMES,
+      digits: 'C',
+      wrong: 2,
+    },
+    function* (shell, options, operands) {
+      const patterns = options.all('e');
+      for (const path of options.all('f')) {
+        patterns.push(...linesOf(toText(yield* readPath(shell, path))).map((line) => line.replace(/\n$/, '')));
+      }
+      if (!options.has('e', 'f')) {
+        const pattern = operands.shift();
+        if (pattern === undefined)
+          throw new Failure("usage: grep [OPTION]... PATTERNS [FILE]...\nTry 'grep --help' for more information.", 2);
+        patterns.push(pattern);
+      }
+      const recursive = options.has('r', 'R');
+      const expression = expressionOf(patterns, options);
+      const paths = recursive ? filesBelow(shell, operands, options) : operands;
+      if (recursive && paths.length === 0) return 1;
+      const isOneFile = operands.length === 1 && shell.tree.find(shell.path(operands[0] as string))?.kind !== 'folder';
+      const named = options.has('H') || (!options.has('h') && (paths.length > 1 || (recursive && !isOneFile)));
+      let found = false;
+      const search = function* (path: string): Steps<void> {
+        const name = path === '-' ? '(standard input)' : path;
+        const each = new Search(shell, options, expression, named ? name : '', found);
+        const input = shell.files[0];
+        if (unpacks) shell.files[0] = new TextInput(plainBytes(yield* shell.readAll()));
+        yield* each.run();
+        shell.files[0] = input;
+        found ||= each.matches > 0;
+        if (options.has('q')) return;
+        if (options.has('l') || options.has('L')) {
+          if (options.has('L') === (each.matches === 0)) yield* shell.print(name + (options.has('Z') ? '\0' : '\n'));
+        } else if (options.has('c')) yield* shell.print(`${named ? `${name}:` : ''}${each.matches}\n`);
+      };
+      const errors = shell.files[2];
+      // With -s nobody hears of files that are missing.
+      if (options.has('s')) shell.files = shell.files.with(2, undefined);
+      const status = yield* eachInput(shell, 'grep', paths, search);
+      if (options.has('s')) shell.files = shell.files.with(2, errors);
+      if (status !== 0 && !(options.has('q') && found)) return 2;
+      return found ? 0 : 1;
+    },
   );
+
+export const grep = searcher(false);
+export const zgrep = searcher(true);
 export const egrep: Command = (shell, args) => grep(shell, ['-E', ...args]);
 export const fgrep: Command = (shell, args) => grep(shell, ['-F', ...args]);

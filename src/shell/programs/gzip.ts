@@ -1,9 +1,9 @@
 import { crc32, gunzipSync } from 'node:zlib';
-import type { Command } from '../language/host.ts';
 import { Failure } from '../language/leave.ts';
-import type { Shell } from '../language/shell.ts';
+import type { Command, Shell } from '../language/shell.ts';
+import { everything } from './files.ts';
 import { readPath } from './inputs.ts';
-import { tool } from './tool.ts';
+import { type Options, tool } from './tool.ts';
 
 /** What a stored block of DEFLATE holds at most. */
 const BLOCK_BYTES = 65_535;
@@ -36,9 +36,14 @@ export function expand(bytes: string): string {
   }
 }
 
+/** What is in a file, whether or not it is compressed. */
+export function plainBytes(bytes: string): string {
+  return bytes.startsWith('\x1f\x8b') ? expand(bytes) : bytes;
+}
+
 const SPEC = {
   usage: '[OPTION]... [FILE]...',
-  letters: 'cdfkqvtn123456789',
+  letters: 'cdfkqvtnrS:123456789',
   names: {
     stdout: 'c',
     decompress: 'd',
@@ -46,34 +51,44 @@ const SPEC = {
     keep: 'k',
     quiet: 'q',
     verbose: 'v',
+    suffix: 'S',
+    recursive: 'r',
+    'no-name': 'n',
     test: 't',
     fast: '1',
     best: '9',
   },
-  lacks: 'lNrS list recursive suffix',
 };
 
-function replaceFile(shell: Shell, path: string, expands: boolean, keeps: boolean): void {
+function replaceFile(shell: Shell, path: string, expands: boolean, options: Options): void {
   const full = shell.path(path);
   const bytes = shell.tree.read(full);
-  if (expands && !path.endsWith('.gz')) throw new Failure(`${path}: unknown suffix -- ignored`, 2);
-  const target = expands ? full.slice(0, -3) : `${full}.gz`;
+  const suffix = options.text('S') ?? '.gz';
+  if (!expands && path.endsWith(suffix)) return;
+  if (expands && !path.endsWith(suffix)) throw new Failure(`${path}: unknown suffix -- ignored`, 2);
+  const target = expands ? full.slice(0, -suffix.length) : full + suffix;
+  if (shell.tree.find(target) !== null && !options.has('f'))
+    throw new Failure(`${target} already exists; not overwritten`, 2);
   const { mode, modifiedMs } = shell.tree.get(full);
   Object.assign(shell.tree.write(target, expands ? expand(bytes) : compress(bytes)), { mode, modifiedMs });
-  if (!keeps) shell.tree.remove(full);
+  if (!options.has('k')) shell.tree.remove(full);
 }
 
 const packer = (name: string, always: string): Command =>
   tool({ ...SPEC, name }, function* (shell, options, paths) {
     const expands = always.includes('d') || options.has('d', 't');
     const prints = always.includes('c') || options.has('c') || paths.length === 0;
-    for (const path of paths.length === 0 ? ['-'] : paths) {
+    const below = (path: string): string[] =>
+      [...everything(path, shell.tree.get(shell.path(path)))]
+        .filter(([, node]) => node.kind === 'file')
+        .map(([each]) => each);
+    for (const path of paths.length === 0 ? ['-'] : options.has('r') ? paths.flatMap(below) : paths) {
       if (!prints && !options.has('t')) {
-        replaceFile(shell, path, expands, options.has('k'));
+        replaceFile(shell, path, expands, options);
         continue;
       }
       const bytes = yield* readPath(shell, path);
-      const result = expands ? expand(bytes) : compress(bytes);
+      const result = !expands ? compress(bytes) : options.has('f') ? plainBytes(bytes) : expand(bytes);
       if (!options.has('t')) yield* shell.write(1, result);
     }
     return 0;

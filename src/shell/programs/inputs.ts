@@ -1,6 +1,9 @@
+import { Outlet, TextInput } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, WrongUse } from '../language/leave.ts';
 import { FolderHandle, openPath } from '../language/open.ts';
+import { inSubshell } from '../language/processes.ts';
+import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 
 /**
@@ -75,17 +78,35 @@ export function* readLine(shell: Shell, delimiter = '\n'): Steps<{ text: string;
 
 /** `10`, `5k`, `2M`; a `+` or `-` before it is kept. @throws Failure when it is no number */
 export function readSize(text: string): number {
-  const found = /^([-+]?\d+)(?:(b|[kKMGT])(?:i?B)?)?$/.exec(text);
+  const found = /^\s*([-+]?\d+)(?:(b|[kKMGT])(i?B)?)?$/.exec(text);
   if (found === null) throw new Failure(`invalid number of lines: '${text}'`);
   const power = 'KMGT'.indexOf((found[2] ?? '').toUpperCase()) + 1;
-  return Number(found[1]) * (found[2] === 'b' ? 512 : found[2] === undefined ? 1 : 1_024 ** power);
+  return (
+    Number(found[1]) *
+    (found[2] === 'b' ? 512 : found[2] === undefined ? 1 : (found[3] === 'B' ? 1_000 : 1_024) ** power)
+  );
 }
 
 /** Seconds of `5`, `0.5`, `2m`, `1h`, `1d` or `infinity`, in microseconds. @throws Failure */
 export function readDuration(text: string): number {
   if (text === 'infinity' || text === 'inf') return Number.POSITIVE_INFINITY;
-  const found = /^(\d*\.?\d+|\d+\.)([smhd]?)$/.exec(text);
+  const found = /^((?:\d*\.?\d+|\d+\.)(?:e-?\d+)?)([smhd]?)$/.exec(text);
   if (found === null) throw new Failure(`invalid time interval '${text}'`);
   const seconds = { '': 1, s: 1, m: 60, h: 3_600, d: 86_400 }[found[2] ?? ''] ?? 1;
   return Math.round(Number(found[1]) * seconds * 1_000_000);
+}
+
+/** Runs another program, on `input` where one is given, and answers the bytes that it printed. */
+export function* captured(
+  shell: Shell,
+  words: readonly string[],
+  input?: string,
+): Steps<{ code: number; printed: string }> {
+  const parts: string[] = [];
+  const code = yield* inSubshell(shell, function* (child) {
+    if (input !== undefined) child.replaceFile(0, new TextInput(input));
+    child.replaceFile(1, new Outlet((bytes) => parts.push(bytes)));
+    child.status = yield* runProgram(child, words);
+  });
+  return { code, printed: parts.join('') };
 }

@@ -1,4 +1,6 @@
+import { FileHandle } from '../kernel/file-handle.ts';
 import type { Steps } from '../kernel/process.ts';
+import { notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { linesOf, toText } from '../text/bytes.ts';
 import { eachInput, readLine, readSize } from './inputs.ts';
@@ -15,11 +17,12 @@ export const cat = tool(
       'squeeze-blank': 's',
       'show-ends': 'E',
       'show-tabs': 'T',
+      'show-nonprinting': 'v',
       'show-all': 'A',
     },
   },
   function* (shell, options, paths) {
-    const plain = !options.has('n', 'b', 's', 'E', 'T', 'A', 'e', 't');
+    const plain = !options.has('n', 'b', 's', 'E', 'T', 'A', 'e', 't', 'v');
     const marks = new LineMarks(options);
     return yield* eachInput(shell, 'cat', paths, function* () {
       for (let some = yield* shell.readSome(); some !== ''; some = yield* shell.readSome()) {
@@ -55,16 +58,18 @@ class LineMarks {
     const numbered = this.begins && (options.has('b') ? !blank : options.has('n'));
     const number = numbered ? `${String(++this.count).padStart(6)}\t` : '';
     this.begins = line.endsWith('\n');
-    let text = line;
+    let text = options.has('v', 'A', 'e', 't') ? line.replace(/[^ -~\t\n]/g, visible) : line;
     if (options.has('T', 'A', 't')) text = text.replaceAll('\t', '^I');
     if (options.has('E', 'A', 'e')) text = text.replace(/\n$/, '$\n');
     return number + text;
   }
 }
 
-/** `-5` is an old way to write `-n 5`. */
-function modern(args: readonly string[]): string[] {
-  return args.map((word, index) => (index === 0 && /^-\d+$/.test(word) ? `-n${word.slice(1)}` : word));
+/** `^M`, `M-a` */
+function visible(byte: string): string {
+  const low = byte.charCodeAt(0) & 127;
+  const shown = low < 32 || low === 127 ? `^${String.fromCharCode(low ^ 64)}` : String.fromCharCode(low);
+  return byte > '\x7f' ? `M-${shown}` : shown;
 }
 
 /** `==> file <==` between several files. */
@@ -76,11 +81,14 @@ function* heading(shell: Shell, path: string, paths: readonly string[], options:
   }
 }
 
-const headTool = tool(
+const READ_BYTES = 8_192;
+
+export const head = tool(
   {
     name: 'head',
     usage: '[OPTION]... [FILE]...',
     letters: 'n:c:qvz',
+    digits: 'n',
     names: { lines: 'n', bytes: 'c', quiet: 'q', silent: 'q', verbose: 'v', 'zero-terminated': 'z' },
   },
   (shell, options, paths) =>
@@ -92,6 +100,7 @@ const headTool = tool(
         const { text } = yield* shell.readRecord('', { bytesMax: count });
         return yield* shell.write(1, text);
       }
+      if (Object.is(count, -0)) return yield* shell.write(1, yield* shell.readAll());
       if (count < 0) {
         const all = yield* shell.readAll();
         return yield* shell.write(1, bytes === undefined ? linesOf(all).slice(0, count).join('') : all.slice(0, count));
@@ -102,40 +111,48 @@ const headTool = tool(
         if (line === null) return;
         yield* shell.write(1, line.text + (line.ended ? end : ''));
       }
+      // What it has read too much it gives back to a file, and cannot to a pipe.
+      const [input] = shell.files;
+      if (!(input instanceof FileHandle) && count > 0) input?.skip(Math.min(READ_BYTES, input.peek()?.length ?? 0));
     }),
 );
-export const head: typeof headTool = (shell, args) => headTool(shell, modern(args));
 
 /** How often `tail -f` looks at a file. */
-const FOLLOW_US = 1_000_000;
+const FOLLOW_US = 100_000;
 
 const tailTool = tool(
   {
     name: 'tail',
     usage: '[OPTION]... [FILE]...',
     letters: 'n:c:fFqvs:',
+    digits: 'n',
     names: {
       lines: 'n',
       bytes: 'c',
-      follow: 'f',
+      follow: 'f?',
       retry: 'F',
       quiet: 'q',
       silent: 'q',
       verbose: 'v',
       'sleep-interval': 's',
     },
-    lacks: 'z pid max-unchanged-stats zero-terminated',
   },
   function* (shell, options, paths) {
     const status = yield* eachInput(shell, 'tail', paths, function* (path) {
       yield* heading(shell, path, paths, options);
       yield* shell.write(1, endOf(yield* shell.readAll(), options));
     });
+    if (status !== 0 && paths.length === 1 && !options.has('F')) return status;
     if (options.has('f', 'F') && paths.length > 0) yield* follow(shell, paths);
     return status;
   },
 );
-export const tail: typeof tailTool = (shell, args) => tailTool(shell, modern(args));
+/** `+3` and `-50f` are old ways to write `-n +3` and `-f -n 50`. */
+export const tail: typeof tailTool = (shell, args) =>
+  tailTool(
+    shell,
+    args.map((word, at) => (at === 0 ? word.replace(/^([-+]\d+)(f?)$/, '-$2n$1') : word)),
+  );
 
 function endOf(all: string, options: Options): string {
   const bytes = options.text('c');
@@ -150,31 +167,39 @@ function endOf(all: string, options: Options): string {
   return typeof part === 'string' ? part : part.join('');
 }
 
-/** Prints what comes to files until somebody ends it. */
+/** Prints what comes to files until somebody ends it, or its reader has gone. */
 function* follow(shell: Shell, paths: readonly string[]): Steps<never> {
   const bytesOf = (path: string): string => {
     const node = shell.tree.find(shell.path(path));
     return node?.kind === 'file' ? node.read() : '';
   };
-  const seen = new Map(paths.map((path) => [path, bytesOf(path).length]));
+  const seen = new Map(paths.map((path) => [path, bytesOf(path)]));
   let last = paths.at(-1);
   for (;;) {
     yield { untilUs: shell.kernel.nowUs + FOLLOW_US };
+    shell.files[1]?.write('');
     for (const path of paths) {
       const bytes = bytesOf(path);
-      const before = seen.get(path) as number;
-      seen.set(path, bytes.length);
-      if (bytes.length === before) continue;
+      const before = seen.get(path) as string;
+      seen.set(path, bytes);
+      if (bytes === before) continue;
       if (path !== last) yield* shell.print(`\n==> ${path} <==\n`);
       last = path;
-      yield* shell.write(1, bytes.length < before ? bytes : bytes.slice(before));
+      yield* shell.write(1, newPart(before, bytes));
     }
   }
 }
 
+/** The log of a simulated server loses old lines as it gets new ones; a file that was emptied is new altogether. */
+function newPart(before: string, now: string): string {
+  let kept = before;
+  while (!now.startsWith(kept)) kept = kept.slice(kept.indexOf('\n') + 1 || kept.length);
+  return now.slice(kept.length);
+}
+
 const COUNTS: readonly (readonly [string, (bytes: string) => number])[] = [
   ['l', (bytes) => bytes.split('\n').length - 1],
-  ['w', (bytes) => bytes.match(/[^\s]+/g)?.length ?? 0],
+  ['w', (bytes) => bytes.match(/[^ \t-\r]+/g)?.length ?? 0],
   ['m', (bytes) => [...toText(bytes)].length],
   ['c', (bytes) => bytes.length],
   [
@@ -195,14 +220,17 @@ export const wc = tool(
     usage: '[OPTION]... [FILE]...',
     letters: 'lwcmL',
     names: { lines: 'l', words: 'w', bytes: 'c', chars: 'm', 'max-line-length': 'L' },
-    lacks: ' files0-from total',
   },
   function* (shell, options, paths) {
     const asked = COUNTS.filter(([letter]) => options.has(letter));
     const counts = asked.length > 0 ? asked : COUNTS.filter(([letter]) => 'lwc'.includes(letter));
     const rows: { readonly values: number[]; readonly name: string }[] = [];
+    let bytes = 0;
+    let isPiped = false;
     const status = yield* eachInput(shell, 'wc', paths, function* (path) {
       const all = yield* shell.readAll();
+      bytes += all.length;
+      isPiped ||= !(shell.files[0] instanceof FileHandle);
       rows.push({ values: counts.map(([, count]) => count(all)), name: paths.length === 0 ? '' : path });
     });
     if (paths.length > 1) {
@@ -210,8 +238,7 @@ export const wc = tool(
       rows.push({ values: sums, name: 'total' });
     }
     // One number stands alone; those of a pipe, whose size nobody knows before, have seven places.
-    const widest = Math.max(1, ...rows.flatMap(({ values }) => values.map((value) => String(value).length)));
-    const width = counts.length === 1 && rows.length === 1 ? 1 : paths.length === 0 || paths.includes('-') ? 7 : widest;
+    const width = counts.length === 1 && rows.length === 1 ? 1 : isPiped ? 7 : String(bytes).length;
     for (const { values, name } of rows) {
       const text = values.map((value) => String(value).padStart(width)).join(' ');
       yield* shell.print(`${text}${name === '' ? '' : ` ${name}`}\n`);
@@ -220,7 +247,7 @@ export const wc = tool(
   },
 );
 
-export const tac = tool({ name: 'tac', usage: '[FILE]...', lacks: 'brs before regex separator' }, (shell, _, paths) =>
+export const tac = tool({ name: 'tac', usage: '[FILE]...' }, (shell, _, paths) =>
   eachInput(shell, 'tac', paths, function* () {
     yield* shell.write(
       1,
@@ -243,12 +270,12 @@ export const nl = tool(
   {
     name: 'nl',
     usage: '[OPTION]... [FILE]...',
-    letters: 'b:w:s:v:n:',
-    lacks: 'dfhilp body-numbering number-width number-separator',
+    letters: 'b:w:s:v:n:i:',
   },
   function* (shell, options, paths) {
     const width = Number(options.text('w') ?? 6);
     const separator = options.text('s') ?? '\t';
+    if (!/^[at]$/.test(options.text('b') ?? 't')) throw notModelled(`-b ${options.text('b')}`);
     const form = options.text('n') ?? 'rn';
     let number = Number(options.text('v') ?? 1);
     return yield* eachInput(shell, 'nl', paths, function* () {
@@ -257,7 +284,8 @@ export const nl = tool(
           yield* shell.write(1, `${' '.repeat(width + separator.length)}\n`);
           continue;
         }
-        const text = String(number++);
+        const text = String(number);
+        number += options.count('i') ?? 1;
         const shown = form === 'ln' ? text.padEnd(width) : text.padStart(width, form === 'rz' ? '0' : ' ');
         yield* shell.write(1, `${shown}${separator}${line.text}\n`);
       }

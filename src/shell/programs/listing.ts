@@ -1,5 +1,6 @@
 import type { FolderNode, TreeNode } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
+import { notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { compareText } from '../text/bytes.ts';
 import { formatTime } from '../text/dates.ts';
@@ -66,12 +67,15 @@ class Listing {
     const sizes = entries.map(([, node]) => (options.has('h') ? humanSize(sizeOf(node)) : String(sizeOf(node))));
     const width = Math.max(0, ...sizes.map((size) => size.length));
     const links = Math.max(0, ...entries.map(([, node]) => String(node.links).length));
+    const named = (node: TreeNode, key: 'owner' | 'group'): string =>
+      (node[key] ?? 'root').padEnd(Math.max(...entries.map(([, each]) => (each[key] ?? 'root').length)));
     for (const [index, [name, node]] of entries.entries()) {
       this.printed = true;
-      const long = options.has('l', 'n', 'g', 'o');
-      const owner = options.has('n') ? '0 0' : 'root root';
+      const long = options.has('l', 'g', 'o', 'full');
+      const owner =
+        (options.has('g') ? '' : `${named(node, 'owner')} `) + (options.has('o') ? '' : `${named(node, 'group')} `);
       const details = long
-        ? `${modeText(node)} ${String(node.links).padStart(links)} ${owner} ${(sizes[index] as string).padStart(width)} ${this.time(node)} `
+        ? `${modeText(node)} ${String(node.links).padStart(links)} ${owner}${(sizes[index] as string).padStart(width)} ${this.time(node)} `
         : '';
       const arrow = long && node.kind === 'link' ? ` -> ${node.target}` : '';
       yield* shell.print(`${details}${name}${this.mark(node)}${arrow}\n`);
@@ -82,6 +86,8 @@ class Listing {
     const style = this.options.text('style');
     if (this.options.has('full') || style === 'full-iso') return formatTime('%F %T.%N %z', modifiedMs);
     if (style === 'long-iso') return formatTime('%F %H:%M', modifiedMs);
+    if (style?.startsWith('+') === true) return formatTime(style.slice(1), modifiedMs);
+    if (style !== undefined) throw notModelled(`--time-style=${style}`);
     const age = this.shell.host.wallMs() - modifiedMs;
     return formatTime(age >= 0 && age < RECENT_MS ? '%b %e %H:%M' : '%b %e  %Y', modifiedMs);
   }
@@ -101,7 +107,7 @@ class Listing {
     const names = folder.names().filter((each) => options.has('a', 'A') || !each.startsWith('.'));
     const entries = this.sort(names.map((each) => [each, folder.get(each) as TreeNode]));
     if (options.has('a')) entries.unshift(['.', folder], ['..', folder]);
-    if (options.has('l', 'n', 'g', 'o', 's')) {
+    if (options.has('l', 'g', 'o', 'full')) {
       const bytes = entries.reduce((sum, [, node]) => sum + usedBytes(node), 0);
       yield* shell.print(`total ${options.has('h') ? humanSize(bytes) : Math.floor(bytes / 1_024)}\n`);
     }
@@ -118,7 +124,7 @@ export const ls = tool(
   {
     name: 'ls',
     usage: '[OPTION]... [FILE]...',
-    letters: 'laAh1tSrRdFpnUgo',
+    letters: 'laAh1tSrRdFpUgo',
     names: {
       all: 'a',
       'almost-all': 'A',
@@ -129,9 +135,8 @@ export const ls = tool(
       classify: 'F',
       'time-style': 'style:',
       'full-time': 'full',
-      color: 'color',
+      color: 'color?',
     },
-    lacks: 'bBcCDfGHiIkLmNqQsTuvwxXZ inode size sort time width hide ignore group-directories-first',
     wrong: 2,
   },
   function* (shell, options, paths) {
@@ -176,13 +181,12 @@ function statField(path: string, node: TreeNode, letter: string): string | null 
     case 'o': return String(BLOCK_BYTES);
     case 'a': return (node.mode & 0o7777).toString(8);
     case 'A': return modeText(node);
-    case 'f': return node.mode.toString(16);
     case 'F': return kind[node.kind];
     case 'h': return String(node.links);
     case 'u':
-    case 'g': return '0';
-    case 'U':
-    case 'G': return 'root';
+    case 'g': return (node.owner ?? node.group ?? 'root') === 'root' ? '0' : null;
+    case 'U': return node.owner ?? 'root';
+    case 'G': return node.group ?? 'root';
     case 'm': return '/';
     case 'x':
     case 'y':
@@ -203,7 +207,6 @@ export const stat = tool(
     usage: '[OPTION]... FILE...',
     letters: 'c:L',
     names: { format: 'c', printf: 'printf:', dereference: 'L' },
-    lacks: 'ft file-system terse cached',
   },
   function* (shell, options, paths) {
     const printf = options.text('printf');
@@ -218,7 +221,7 @@ export const stat = tool(
       }
       const text = format.replace(/%(-?)(0?)(\d*)([a-zA-Z%])/g, (whole, left, zero, width, letter) => {
         const value = statField(path, node, letter);
-        if (value === null) return whole;
+        if (value === null) throw notModelled(`the field ${whole}`);
         return left === '-' ? value.padEnd(Number(width)) : value.padStart(Number(width), zero === '' ? ' ' : '0');
       });
       yield* shell.print(printf === undefined ? `${text}\n` : text.replaceAll('\\n', '\n').replaceAll('\\t', '\t'));
@@ -231,7 +234,7 @@ export const du = tool(
   {
     name: 'du',
     usage: '[OPTION]... [FILE]...',
-    letters: 'shackmbd:xS',
+    letters: 'shackmbd:x',
     names: {
       summarize: 's',
       'human-readable': 'h',
@@ -242,7 +245,6 @@ export const du = tool(
       'max-depth': 'd',
       'one-file-system': 'x',
     },
-    lacks: '0BDHlLPtX exclude time threshold block-size',
   },
   function* (shell, options, paths) {
     const exact = options.has('b', 'apparent');

@@ -1,5 +1,5 @@
-import type { Command } from '../language/host.ts';
 import { Failure } from '../language/leave.ts';
+import type { Command } from '../language/shell.ts';
 import { toText } from '../text/bytes.ts';
 import { calculate, ExpressionProblem, type Integer, isZero } from '../text/integers.ts';
 import { basicToExtended, extendedSource } from '../text/patterns.ts';
@@ -30,18 +30,19 @@ export const seq: Command = function* (shell, args) {
   const first = numbers.length > 1 ? (numbers[0] as number) : 1;
   const step = numbers.length > 2 ? (numbers[1] as number) : 1;
   if (step === 0) throw new Failure(`invalid Zero increment value: '${words[1]}'`);
-  const places = Math.max(...words.map((word) => (word.split('.')[1] ?? '').length));
+  const places = Math.max(0, ...words.slice(0, -1).map((word) => (word.split('.')[1] ?? '').length));
   const count = Math.floor((last - first) / step + 1e-9);
+  shell.spend(Math.max(0, count) / 2);
   const texts: string[] = [];
   for (let index = 0; index <= count; index++) texts.push((first + index * step).toFixed(places));
   if (texts.length === 0) return 0;
   const format = options.text('f');
-  const width = options.has('w') ? Math.max(...texts.map((text) => text.length)) : 0;
+  const width = options.has('w') ? Math.max(...[...words, texts[0], texts.at(-1)].map((text) => text?.length ?? 0)) : 0;
   const shown = texts.map((text) => {
     if (format !== undefined) return formatText(format, [text], 0).text;
     return text.startsWith('-') ? `-${text.slice(1).padStart(width - 1, '0')}` : text.padStart(width, '0');
   });
-  yield* shell.print(`${shown.join(options.text('s')?.replaceAll('\\n', '\n') ?? '\n')}\n`);
+  yield* shell.print(`${shown.join(options.text('s') ?? '\n')}\n`);
   return 0;
 };
 
@@ -52,7 +53,6 @@ export const bc = tool(
     usage: '[-lq] [FILE]...',
     letters: 'lqsw',
     names: { mathlib: 'l', quiet: 'q' },
-    lacks: 'i interactive',
   },
   function* (shell, options, paths) {
     const calculator = new Calculator(options.has('l') ? 20 : 0);

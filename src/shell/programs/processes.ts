@@ -1,8 +1,7 @@
 import type { Process } from '../kernel/process.ts';
 import { SIGTERM, signalNumber } from '../kernel/signals.ts';
-import type { Command } from '../language/host.ts';
 import { Failure } from '../language/leave.ts';
-import type { Shell } from '../language/shell.ts';
+import type { Command, Shell } from '../language/shell.ts';
 import { formatTime } from '../text/dates.ts';
 import { tool } from './tool.ts';
 
@@ -52,7 +51,6 @@ export const pgrep = tool(
     usage: '[options] <pattern>',
     letters: 'flac',
     names: { full: 'f', 'list-name': 'l', 'list-full': 'a', count: 'c' },
-    lacks: 'dvnogGPrstuUxFL',
     wrong: 2,
   },
   function* (shell, options, [pattern]) {
@@ -85,7 +83,6 @@ export const df = tool(
     usage: '[OPTION]... [FILE]...',
     letters: 'hkPTm',
     names: { 'human-readable': 'h', portability: 'P' },
-    lacks: 'aBHilLtvx output total inodes',
   },
   function* (shell, options) {
     yield* shell.print(

@@ -1,21 +1,25 @@
 import { takeOptions } from '../builtins/settings.ts';
 import { FileHandle } from '../kernel/file-handle.ts';
-import { Device } from '../kernel/open-file.ts';
 import { type Steps, Watched } from '../kernel/process.ts';
 import { SIGKILL, SIGTERM, signalNumber } from '../kernel/signals.ts';
-import type { Command } from '../language/host.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
 import { ended, spawn } from '../language/processes.ts';
 import { runProgram, runShell } from '../language/programs.ts';
-import type { Shell } from '../language/shell.ts';
+import type { Command, Shell } from '../language/shell.ts';
+import { LOGIN_ENVIRONMENT } from '../run-script.ts';
 import { toText } from '../text/bytes.ts';
 import { readDuration, readPath } from './inputs.ts';
 import { readArguments, tool } from './tool.ts';
 
 /** `bash -c TEXT`, `bash FILE` and `bash -s`. */
-export const bash: Command = function* (shell, args) {
-  const options = new Set<string>();
+export const bash: Command = (shell, args) => startShell(shell, args, 'bash');
+
+/** The `sh` of Debian is dash: the same interpreter, which refuses what only bash has. */
+export const sh: Command = (shell, args) => startShell(shell, args, 'sh');
+
+function* startShell(shell: Shell, args: readonly string[], program: string): Steps<number> {
+  const options = new Set<string>(program === 'sh' ? ['dash'] : []);
   let asArgument = false;
   let fromInput = false;
   let at = 0;
@@ -25,7 +29,8 @@ export const bash: Command = function* (shell, args) {
       at++;
       break;
     }
-    if (word.startsWith('--')) continue;
+    if (['--login', '--noprofile', '--norc'].includes(word)) continue;
+    if (word.startsWith('--')) throw notModelled(`option '${word}'`);
     asArgument ||= word.includes('c');
     fromInput ||= word.includes('s');
     const rest = word.slice(1).replace(/[csli]/g, '');
@@ -34,12 +39,12 @@ export const bash: Command = function* (shell, args) {
   const [first, ...others] = args.slice(at);
   if (asArgument) {
     if (first === undefined) throw new Failure('-c: option requires an argument', 2);
-    const [name = 'bash', ...rest] = others;
+    const [name = program, ...rest] = others;
     return yield* runShell(shell, { text: first, name, args: rest, options, fromArgument: true });
   }
   if (fromInput || first === undefined) {
     const text = toText(yield* shell.readAll());
-    return yield* runShell(shell, { text, name: 'bash', args: args.slice(at), options });
+    return yield* runShell(shell, { text, name: program, args: args.slice(at), options });
   }
   let text: string;
   try {
@@ -49,7 +54,7 @@ export const bash: Command = function* (shell, args) {
     throw error;
   }
   return yield* runShell(shell, { text, name: first, args: others, options });
-};
+}
 
 /** `env [-i] [-u NAME] [NAME=VALUE]... [COMMAND]` */
 export const env: Command = function* (shell, args) {
@@ -75,7 +80,8 @@ export const env: Command = function* (shell, args) {
     }
     shell.directory = options.has('C') ? shell.path(options.text('C') as string) : directory;
     if (begin >= 0) return yield* runProgram(shell, operands.slice(begin));
-    for (const [name, value] of shell.variables.exported()) yield* shell.print(`${name}=${value}\n`);
+    for (const [name, value] of shell.variables.exported())
+      yield* shell.print(`${name}=${value}${options.has('0') ? '\0' : '\n'}`);
     return 0;
   } finally {
     shell.variables = before;
@@ -98,7 +104,7 @@ export const timeout = tool(
   {
     name: 'timeout',
     usage: '[OPTION] DURATION COMMAND [ARG]...',
-    letters: 'k:s:vf',
+    letters: 'k:s:v',
     names: { 'kill-after': 'k', signal: 's', foreground: 'f', verbose: 'v', 'preserve-status': 'preserve' },
     stops: true,
     wrong: 125,
@@ -150,16 +156,75 @@ function usOf(text: string): number {
 
 /** A program that runs another one, without a difference that a script could see. */
 const before = (name: string, letters: string, names: Readonly<Record<string, string>> = {}): Command =>
-  tool({ name, usage: '[OPTION] COMMAND [ARG]...', letters, names, stops: true, wrong: 125 }, (shell, _, words) => {
-    if (words.length === 0) throw new Failure('missing operand', 125);
-    return runProgram(shell, words);
-  });
+  tool(
+    { name, usage: '[OPTION] COMMAND [ARG]...', letters, names, digits: 'n', stops: true, wrong: 125 },
+    (shell, _, words) => {
+      if (words.length === 0) throw new Failure('missing operand', 125);
+      return runProgram(shell, words);
+    },
+  );
 
 export const nice = before('nice', 'n:', { adjustment: 'n' });
-export const ionice = before('ionice', 'c:n:tp:', { class: 'c', classdata: 'n' });
+export const ionice = before('ionice', 'c:n:t', { class: 'c', classdata: 'n' });
 export const stdbuf = before('stdbuf', 'i:o:e:', { input: 'i', output: 'o', error: 'e' });
-export const setsid = before('setsid', 'cfw', { wait: 'w', fork: 'f' });
-export const sudo = before('sudo', 'u:g:nEHSi', { user: 'u', 'non-interactive': 'n', 'preserve-env': 'E' });
+export const setsid = before('setsid', 'w', { wait: 'w' });
+
+/** `sudo`: the command gets a fresh environment. Another user has a name of its own, and root's rights. */
+export const sudo = tool(
+  {
+    name: 'sudo',
+    usage: '[OPTION]... [NAME=VALUE]... COMMAND',
+    letters: 'u:g:nEH',
+    names: { user: 'u', 'non-interactive': 'n', 'preserve-env': 'E' },
+    stops: true,
+  },
+  (shell, options, words) => {
+    if (words.length === 0) throw new WrongUse('unknown-option', 'a command is missing');
+    const user = options.text('u') ?? 'root';
+    const fresh = {
+      ...LOGIN_ENVIRONMENT,
+      USER: user,
+      LOGNAME: user,
+      SUDO_USER: shell.inherited.user,
+      PWD: shell.directory,
+    };
+    const settings = Object.entries(fresh).map(([name, value]) => `${name}=${value}`);
+    return asUser(shell, user, ['env', ...(options.has('E') ? [] : ['-i']), ...settings, ...words]);
+  },
+);
+
+function* asUser(shell: Shell, user: string, words: readonly string[]): Steps<number> {
+  const { inherited } = shell;
+  shell.inherited = { ...inherited, user };
+  try {
+    return yield* runProgram(shell, words);
+  } finally {
+    shell.inherited = inherited;
+  }
+}
+
+/** `watch`: one screen below the other, since there is no terminal to clear. */
+export const watch = tool(
+  {
+    name: 'watch',
+    usage: '[OPTION]... COMMAND',
+    letters: 'dn:t',
+    names: { differences: 'd', interval: 'n', 'no-title': 't' },
+    stops: true,
+  },
+  function* (shell, options, words) {
+    if (words.length === 0) throw new WrongUse('unknown-option', 'a command is missing');
+    const everyUs = Math.max(100_000, readDuration(options.text('n') ?? '2'));
+    const text = words.join(' ');
+    // It outlives each of its shells.
+    shell.takenOver = false;
+    for (;;) {
+      if (!options.has('t')) yield* shell.print(`Every ${(everyUs / 1_000_000).toFixed(1)}s: ${text}\n\n`);
+      yield* runShell(shell, { text, name: 'sh', args: [], fromArgument: true });
+      yield* shell.sleep(everyUs);
+    }
+  },
+);
 
 /** `nohup COMMAND`: a hang-up does not end it. */
 export const nohup = tool(
@@ -192,12 +257,12 @@ export const flock = tool(
       close: 'o',
       command: 'c',
     },
-    lacks: 's shared no-fork verbose',
     stops: true,
   },
   function* (shell, options, [target, ...words]) {
     if (target === undefined) throw new Failure('requires a file descriptor, file or directory', 64);
     const isNumber = /^\d+$/.test(target) && words.length === 0 && !options.has('c');
+    if (shell.tree.find(shell.path(target))?.kind === 'folder') throw notModelled('a lock on a folder');
     const file = isNumber ? shell.files[Number(target)] : openPath(shell, target, 'append');
     if (!(file instanceof FileHandle)) throw new Failure(`${target}: Bad file descriptor`, 65);
     const lock = lockOf(shell, file);
@@ -233,94 +298,4 @@ function lockOf(shell: Shell, { node }: FileHandle): Lock {
   const known = locks.get(node) ?? new Lock();
   locks.set(node, known);
   return known as Lock;
-}
-
-export const xargs = tool(
-  {
-    name: 'xargs',
-    usage: '[OPTION]... COMMAND [INITIAL-ARGS]...',
-    letters: '0n:I:rtP:L:d:s:a:x',
-    names: {
-      null: '0',
-      'max-args': 'n',
-      'no-run-if-empty': 'r',
-      'max-procs': 'P',
-      replace: 'I',
-      delimiter: 'd',
-      verbose: 't',
-      'max-lines': 'L',
-      'arg-file': 'a',
-      'max-chars': 's',
-    },
-    lacks: 'Eeilpo interactive eof open-tty process-slot-var',
-    stops: true,
-  },
-  function* (shell, options, words) {
-    const command = words.length === 0 ? ['echo'] : words;
-    const path = options.text('a');
-    const text = toText(path === undefined ? yield* shell.readAll() : yield* readPath(shell, path));
-    const items = xargsItems(
-      text,
-      options.has('0') ? '\0' : options.text('d')?.replace('\\n', '\n'),
-      options.has('I', 'L'),
-    );
-    const calls: string[][] = [];
-    const place = options.text('I');
-    if (place !== undefined) for (const item of items) calls.push(command.map((word) => word.replaceAll(place, item)));
-    else if (items.length > 0 || !options.has('r')) {
-      const count = Number(options.text('n') ?? options.text('L') ?? Math.max(1, items.length));
-      for (let at = 0; at < Math.max(1, items.length); at += count)
-        calls.push([...command, ...items.slice(at, at + count)]);
-    }
-    const together = options.has('P') ? Number(options.text('P')) || calls.length : 1;
-    return yield* runCalls(shell, calls, together, options.has('t'));
-  },
-);
-
-function xargsItems(text: string, delimiter: string | undefined, byLine: boolean): string[] {
-  if (delimiter !== undefined) {
-    const items = text.split(delimiter);
-    if (items.at(-1) === '' || items.at(-1) === '\n') items.pop();
-    return items;
-  }
-  if (byLine)
-    return text
-      .split('\n')
-      .map((line) => line.trim())
-      .filter((line) => line !== '');
-  const words = text.match(/(?:"[^"]*"|'[^']*'|\\[\s\S]|[^\s"'\\])+/g) ?? [];
-  return words.map((word) =>
-    word.replace(/"([^"]*)"|'([^']*)'|\\([\s\S])/g, (_, one, two, three) => one ?? two ?? three),
-  );
-}
-
-/** Runs commands, so many at a time; 123 when one failed, and more for what is worse (xargs(1)). */
-function* runCalls(shell: Shell, calls: readonly string[][], together: number, verbose: boolean): Steps<number> {
-  const running = new Set<ReturnType<typeof spawn>>();
-  let status = 0;
-  const reap = function* (left: number): Steps<void> {
-    while (running.size > left) {
-      const done = [...running].find((process) => process.done);
-      if (done === undefined) {
-        yield { on: [...running] };
-        continue;
-      }
-      running.delete(done);
-      if (done.status !== 0) status = done.status === 255 ? 124 : done.status >= 126 ? done.status : 123;
-    }
-  };
-  for (const words of calls) {
-    if (verbose) yield* shell.warn(words.join(' '));
-    yield* reap(together - 1);
-    if (status >= 124) break;
-    const child = shell.fork();
-    child.replaceFile(0, new Device());
-    running.add(
-      spawn(shell, words[0] as string, child, function* (each) {
-        each.status = yield* runProgram(each, words);
-      }),
-    );
-  }
-  yield* reap(0);
-  return status;
 }

@@ -111,6 +111,7 @@ export const sort = tool(
     usage: '[OPTION]... [FILE]...',
     letters: `${ORDERS}ust:k:o:cCzRmT:S:`,
     names: {
+      'dictionary-order': 'd',
       'numeric-sort': 'n',
       'human-numeric-sort': 'h',
       'general-numeric-sort': 'g',
@@ -131,7 +132,6 @@ export const sort = tool(
       'temporary-directory': 'T',
       'buffer-size': 'S',
     },
-    lacks: ' parallel compress-program files0-from debug',
     wrong: 2,
   },
   function* (shell, options, paths) {
@@ -190,7 +190,6 @@ export const uniq = tool(
       'skip-chars': 's',
       'check-chars': 'w',
     },
-    lacks: 'Dz all-repeated group zero-terminated',
   },
   function* (shell, options, [input = '-', output]) {
     const fields = Number(options.text('f') ?? 0);
@@ -220,7 +219,7 @@ export const uniq = tool(
 );
 
 export const comm = tool(
-  { name: 'comm', usage: '[OPTION]... FILE1 FILE2', letters: '123', lacks: 'z check-order output-delimiter total' },
+  { name: 'comm', usage: '[OPTION]... FILE1 FILE2', letters: '123' },
   function* (shell, options, [first, second]) {
     if (first === undefined || second === undefined) throw new Failure('missing operand');
     const lines = (text: string): string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
@@ -246,12 +245,12 @@ export const shuf = tool(
   {
     name: 'shuf',
     usage: '[OPTION]... [FILE]',
-    letters: 'n:ei:r',
-    names: { 'head-count': 'n', echo: 'e', 'input-range': 'i', repeat: 'r' },
-    lacks: 'oz output random-source zero-terminated',
+    letters: 'n:ei:',
+    names: { 'head-count': 'n', echo: 'e', 'input-range': 'i' },
   },
   function* (shell, options, operands) {
     const range = options.text('i')?.split('-').map(Number);
+    shell.spend(Math.max(0, (range?.[1] ?? 0) - (range?.[0] ?? 0)) / 2);
     const lines = options.has('e')
       ? operands
       : range !== undefined

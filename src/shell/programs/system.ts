@@ -1,6 +1,7 @@
 import { pathOf } from '../builtins/names.ts';
-import type { Command } from '../language/host.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
+import type { Command, Shell } from '../language/shell.ts';
+import { toText } from '../text/bytes.ts';
 import { formatTime, parseDate } from '../text/dates.ts';
 import { baseName } from './files.ts';
 import { readDuration } from './inputs.ts';
@@ -8,8 +9,7 @@ import { tool } from './tool.ts';
 
 export const sleep = tool({ name: 'sleep', usage: 'NUMBER[SUFFIX]...' }, function* (shell, _, times) {
   if (times.length === 0) throw new Failure('missing operand');
-  const untilUs = shell.kernel.nowUs + times.reduce((sum, time) => sum + readDuration(time), 0);
-  while (shell.kernel.nowUs < untilUs) yield { untilUs };
+  yield* shell.sleep(times.reduce((sum, time) => sum + readDuration(time), 0));
   return 0;
 });
 
@@ -36,10 +36,12 @@ export const date = tool(
       reference: 'r',
       set: 's',
     },
-    lacks: 'f file debug resolution',
   },
-  function* (shell, options, [format]) {
-    if (options.has('s')) throw new Failure('cannot set date: Operation not permitted');
+  function* (shell, options, [format, extra]) {
+    if (extra !== undefined) throw new Failure(`extra operand '${extra}'`);
+    const zone = shell.variables.exported().get('TZ') ?? '';
+    if (!/^(?:Etc\/)?(?:UTC|GMT|)0?$/.test(zone) && !options.has('u')) throw notModelled(`the time zone ${zone}`);
+    if (options.has('s')) throw notModelled('setting the clock');
     const nowMs = shell.host.wallMs();
     const text = options.text('d');
     const like = options.text('r');
@@ -49,6 +51,8 @@ export const date = tool(
         : like !== undefined
           ? shell.tree.get(shell.path(like)).modifiedMs
           : nowMs;
+    // GNU's grammar of dates is far larger than what is read here: with a digit in it, a text may well be one.
+    if (ms === null && /\d/.test(text ?? '')) throw notModelled(`the date '${text}'`);
     if (ms === null) throw new Failure(`invalid date '${text}'`);
     if (format !== undefined && !format.startsWith('+')) throw new Failure(`invalid date '${format}'`);
     yield* shell.print(`${formatTime(format?.slice(1) ?? patternOf(), ms)}\n`);
@@ -71,7 +75,7 @@ export const uname = tool(
   {
     name: 'uname',
     usage: '[OPTION]...',
-    letters: 'asnrvmpio',
+    letters: 'asnrvmo',
     names: {
       all: 'a',
       'kernel-name': 's',
@@ -101,30 +105,31 @@ export const id = tool(
   {
     name: 'id',
     usage: '[OPTION]... [USER]',
-    letters: 'ugnGrz',
+    letters: 'ugnGr',
     names: { user: 'u', group: 'g', groups: 'G', name: 'n' },
   },
-  function* (shell, options) {
-    const short = options.has('n') ? 'root' : '0';
+  function* (shell, options, [user = shell.inherited.user]) {
+    if (user !== 'root' && !options.has('n')) throw notModelled(`the user ${user}`);
+    const short = options.has('n') ? user : '0';
     yield* shell.print(options.has('u', 'g', 'G') ? `${short}\n` : 'uid=0(root) gid=0(root) groups=0(root)\n');
     return 0;
   },
 );
 
 /** A program that prints one line, whatever it is asked. */
-const says = (name: string, letters: string, text: (host: string) => string): Command =>
+const says = (name: string, letters: string, text: (shell: Shell) => string): Command =>
   tool({ name, usage: '', letters }, function* (shell) {
-    yield* shell.print(`${text(shell.host.name)}\n`);
+    yield* shell.print(`${text(shell)}\n`);
     return 0;
   });
 
-export const whoami = says('whoami', '', () => 'root');
+export const whoami = says('whoami', '', ({ inherited }) => inherited.user);
 export const arch = says('arch', '', () => 'x86_64');
 export const nproc = says('nproc', '', () => '2');
-export const hostname = says('hostname', 'fsd', (host) => host);
+export const hostname = says('hostname', 'fs', ({ host }) => host.name);
 
-export const tty = tool({ name: 'tty', usage: '[OPTION]...', letters: 's' }, function* (shell) {
-  yield* shell.print('not a tty\n');
+export const tty = tool({ name: 'tty', usage: '[OPTION]...', letters: 's' }, function* (shell, options) {
+  if (!options.has('s')) yield* shell.print('not a tty\n');
   return 1;
 });
 
@@ -139,7 +144,7 @@ export const which = tool({ name: 'which', usage: '[-a] NAME...', letters: 'a' }
 });
 
 export const basename = tool(
-  { name: 'basename', usage: 'NAME [SUFFIX]', letters: 'as:z', names: { multiple: 'a', suffix: 's' } },
+  { name: 'basename', usage: 'NAME [SUFFIX]', letters: 'as:', names: { multiple: 'a', suffix: 's' } },
   function* (shell, options, operands) {
     const [first, second] = operands;
     if (first === undefined) throw new Failure('missing operand');
@@ -155,7 +160,7 @@ export const basename = tool(
   },
 );
 
-export const dirname = tool({ name: 'dirname', usage: 'NAME...', letters: 'z' }, function* (shell, _, paths) {
+export const dirname = tool({ name: 'dirname', usage: 'NAME...' }, function* (shell, _, paths) {
   if (paths.length === 0) throw new Failure('missing operand');
   for (const path of paths) {
     const bare = path.replace(/\/+$/, '');
@@ -179,3 +184,18 @@ export const yes = tool({ name: 'yes', usage: '[STRING]...' }, function* (shell,
 
 /** Accepted, and without an effect that could be seen here. */
 export const quiet: Command = () => 0;
+
+/** `logger`: the message goes nowhere but, with `-s`, to the errors. */
+export const logger = tool(
+  {
+    name: 'logger',
+    usage: '[OPTION]... [MESSAGE]',
+    letters: 'ip:st:',
+    names: { priority: 'p', stderr: 's', tag: 't' },
+  },
+  function* (shell, options, words) {
+    const message = words.length > 0 ? words.join(' ') : toText(yield* shell.readAll());
+    if (options.has('s')) yield* shell.warn(`${options.text('t') ?? shell.inherited.user}: ${message}`);
+    return 0;
+  },
+);

@@ -1,36 +1,38 @@
 import { BUILTINS } from '../builtins/table.ts';
-import type { Command } from '../language/host.ts';
+import type { Command } from '../language/shell.ts';
 import { awk } from './awk/awk.ts';
 import { cksum, expand, join, od, split } from './bytes.ts';
 import { column, cut, fold, paste, tr } from './columns.ts';
+import { envsubst, numfmt, strings, unexpand } from './conversions.ts';
 import { cp, mv } from './copies.ts';
 import { cmp, diff } from './diff.ts';
 import { base64, md5sum, sha1sum, sha256sum, sha512sum } from './digests.ts';
-import {
-  chgrp,
-  chmod,
-  chown,
-  install,
-  ln,
-  mkdir,
-  mkfifo,
-  mktemp,
-  readlink,
-  realpath,
-  rm,
-  rmdir,
-  touch,
-  truncate,
-} from './files.ts';
+import { chgrp, chmod, chown, install, mkdir, mkfifo, mktemp, rm, rmdir, touch, truncate } from './files.ts';
 import { find } from './find.ts';
-import { egrep, fgrep, grep } from './grep.ts';
+import { egrep, fgrep, grep, zgrep } from './grep.ts';
 import { gunzip, gzip, zcat } from './gzip.ts';
 import { jq } from './jq/jq.ts';
 import { cat, head, nl, rev, tac, tail, wc } from './lines.ts';
+import { ln, readlink, realpath } from './links.ts';
 import { du, ls, stat } from './listing.ts';
+import { file, rg, tree } from './looking.ts';
 import { bc, expr, seq } from './numbers.ts';
 import { df, pgrep, pkill, ps } from './processes.ts';
-import { bash, env, flock, ionice, nice, nohup, printenv, setsid, stdbuf, sudo, timeout, xargs } from './running.ts';
+import {
+  bash,
+  env,
+  flock,
+  ionice,
+  nice,
+  nohup,
+  printenv,
+  setsid,
+  sh,
+  stdbuf,
+  sudo,
+  timeout,
+  watch,
+} from './running.ts';
 import { sed } from './sed/sed.ts';
 import { comm, shuf, sort, uniq } from './sort.ts';
 import {
@@ -40,6 +42,7 @@ import {
   dirname,
   hostname,
   id,
+  logger,
   nproc,
   quiet,
   sleep,
@@ -51,6 +54,8 @@ import {
 } from './system.ts';
 import { tar } from './tar.ts';
 import { tee } from './tee.ts';
+import { xargs } from './xargs.ts';
+import { yq } from './yq.ts';
 
 /** Builtins that also stand in /usr/bin, for `env`, `xargs` and `timeout`. */
 const ALSO_PROGRAMS = ['[', 'echo', 'false', 'kill', 'printf', 'pwd', 'test', 'true'] as const;
@@ -58,9 +63,9 @@ const ALSO_PROGRAMS = ['[', 'echo', 'false', 'kill', 'printf', 'pwd', 'test', 't
 /**
  * The programs of every simulated host that need nothing but its files, its clock and its processes.
  *
- * To add one: write it in the file of its kin as `tool(spec, body)` (tool.ts). `spec` names the options that it has, and in
- * `lacks` those that the real tool of Debian 12 has and this one has not: they are told as missing here, every other one as
- * the script's mistake. `body` is a generator that reads with `eachInput` or `readPath`, prints with `shell.print`, and
+ * To add one: write it in the file of its kin as `tool(spec, body)` (tool.ts). `spec` names the options that it has;
+ * the others of the real tool (scripts/record-options.mjs) are told as not modelled, any else as the script's mistake.
+ * `body` is a generator that reads with `eachInput` or `readPath`, prints with `shell.print`, and
  * answers the exit code; it throws a `Failure` with the words of the real tool. Then name it here, and record what the real
  * one prints as a case in test/shell/recorded. What needs the simulated system (its service, disks, network) is no program
  * of this table: see src/cluster/host/tools/table.ts.
@@ -78,12 +83,13 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['chmod', chmod],
   ['chown', chown],
   ['cksum', cksum],
+  ['clear', quiet],
   ['cmp', cmp],
   ['column', column],
   ['comm', comm],
   ['cp', cp],
   ['cut', cut],
-  ['dash', bash],
+  ['dash', sh],
   ['date', date],
   ['df', df],
   ['diff', diff],
@@ -91,9 +97,11 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['du', du],
   ['egrep', egrep],
   ['env', env],
+  ['envsubst', envsubst],
   ['expand', expand],
   ['expr', expr],
   ['fgrep', fgrep],
+  ['file', file],
   ['find', find],
   ['flock', flock],
   ['fold', fold],
@@ -107,19 +115,22 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['ionice', ionice],
   ['join', join],
   ['jq', jq],
+  ['less', cat],
   ['ln', ln],
-  ['logger', quiet],
+  ['logger', logger],
   ['ls', ls],
   ['mawk', awk],
   ['md5sum', md5sum],
   ['mkdir', mkdir],
   ['mkfifo', mkfifo],
   ['mktemp', mktemp],
+  ['more', cat],
   ['mv', mv],
   ['nice', nice],
   ['nl', nl],
   ['nohup', nohup],
   ['nproc', nproc],
+  ['numfmt', numfmt],
   ['od', od],
   ['paste', paste],
   ['pgrep', pgrep],
@@ -129,12 +140,13 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['readlink', readlink],
   ['realpath', realpath],
   ['rev', rev],
+  ['rg', rg],
   ['rm', rm],
   ['rmdir', rmdir],
   ['sed', sed],
   ['seq', seq],
   ['setsid', setsid],
-  ['sh', bash],
+  ['sh', sh],
   ['sha1sum', sha1sum],
   ['sha256sum', sha256sum],
   ['sha512sum', sha512sum],
@@ -144,6 +156,7 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['split', split],
   ['stat', stat],
   ['stdbuf', stdbuf],
+  ['strings', strings],
   ['sudo', sudo],
   ['sync', quiet],
   ['tac', tac],
@@ -153,14 +166,19 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['timeout', timeout],
   ['touch', touch],
   ['tr', tr],
+  ['tree', tree],
   ['truncate', truncate],
   ['tty', tty],
   ['uname', uname],
+  ['unexpand', unexpand],
   ['uniq', uniq],
+  ['watch', watch],
   ['wc', wc],
   ['which', which],
   ['whoami', whoami],
   ['xargs', xargs],
   ['yes', yes],
+  ['yq', yq],
   ['zcat', zcat],
+  ['zgrep', zgrep],
 ]);

@@ -1,9 +1,9 @@
-import { FileProblem, LinkNode, type TreeNode } from '../kernel/file-nodes.ts';
+import { LinkNode, type TreeNode } from '../kernel/file-nodes.ts';
+import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import type { Steps } from '../kernel/process.ts';
-import type { Command } from '../language/host.ts';
-import { Failure } from '../language/leave.ts';
-import type { Shell } from '../language/shell.ts';
+import { Failure, notModelled } from '../language/leave.ts';
+import type { Command, Shell } from '../language/shell.ts';
 import { toBytes, toText } from '../text/bytes.ts';
 import { formatTime } from '../text/dates.ts';
 import { globSource } from '../text/patterns.ts';
@@ -31,8 +31,7 @@ const octal = (value: number, width: number): string =>
 function packed({ name, node }: Entry): string {
   const bytes = node.kind === 'file' ? node.read() : '';
   const path = toBytes(name);
-  if (path.length > NAME_BYTES_MAX)
-    throw new Failure(`${name}: file name is too long (max ${NAME_BYTES_MAX}); not dumped`, 2);
+  if (path.length > NAME_BYTES_MAX) throw notModelled(`a name of more than ${NAME_BYTES_MAX} bytes`);
   const type = node.kind === 'folder' ? '5' : node.kind === 'link' ? '2' : '0';
   const link = node.kind === 'link' ? node.target : '';
   const [before, after] = [
@@ -118,6 +117,7 @@ function* create(shell: Shell, options: Options, paths: readonly string[], from:
 function* extract(shell: Shell, options: Options, wanted: readonly string[], to: string): Steps<number> {
   const bytes = yield* readPath(shell, options.text('f') ?? '-');
   const archive = bytes.startsWith('\x1f\x8b') ? expand(bytes) : bytes;
+  if (bytes !== '' && archive.length < RECORD_BYTES) throw new Failure('This does not look like a tar archive', 2);
   const strip = Number(options.text('strip') ?? 0);
   const isWanted = (name: string): boolean =>
     wanted.length === 0 ||
@@ -155,7 +155,7 @@ const tarTool = tool(
   {
     name: 'tar',
     usage: '[OPTION]... [FILE]...',
-    letters: 'cxtzvf:C:kOp',
+    letters: 'cxtzvf:C:OpT:',
     names: {
       create: 'c',
       extract: 'x',
@@ -165,25 +165,37 @@ const tarTool = tool(
       verbose: 'v',
       file: 'f',
       directory: 'C',
+      'files-from': 'T',
       exclude: 'exclude:',
       'strip-components': 'strip:',
       'to-stdout': 'O',
       'preserve-permissions': 'p',
     },
-    lacks: 'AbBdFgGhHiIjJKLlmMnNoPqrRsSTuUVwWXZ append update xz bzip2 zstd wildcards transform owner group',
     wrong: 64,
   },
-  (shell, options, paths) => {
-    const folder = options.text('C');
-    const at = folder === undefined ? shell.directory : shell.path(folder);
-    if (shell.tree.find(at)?.kind !== 'folder')
-      throw new FileProblem('Cannot open: No such file or directory', folder ?? at);
-    if (options.has('c')) return create(shell, options, paths, at);
-    if (options.has('x', 't')) return extract(shell, options, paths, at);
-    throw new Failure("You must specify one of the '-Acdtrux', '--delete' or '--test-label' options", 2);
+  function* (shell, options, paths) {
+    if (options.all('C').length > 1) throw notModelled('a second -C');
+    for (const list of options.all('T')) paths.push(...(toText(yield* readPath(shell, list)).match(/.+/g) ?? []));
+    try {
+      return yield* act(shell, options, paths);
+    } catch (error) {
+      // Whatever keeps tar from its work is 2.
+      if (error instanceof FileProblem) throw new Failure(`${error.path}: ${error.reason}`, 2);
+      throw error instanceof Failure && error.code === 1 ? new Failure(error.message, 2) : error;
+    }
   },
 );
 
+function act(shell: Shell, options: Options, paths: readonly string[]): Steps<number> {
+  const folder = options.text('C');
+  const at = folder === undefined ? shell.directory : shell.path(folder);
+  if (shell.tree.find(at)?.kind !== 'folder')
+    throw new FileProblem('Cannot open: No such file or directory', folder ?? at);
+  if (options.has('c')) return create(shell, options, paths, at);
+  if (options.has('x', 't')) return extract(shell, options, paths, at);
+  throw new Failure("You must specify one of the '-Acdtrux', '--delete' or '--test-label' options", 2);
+}
+
 /** The first word may lack its dash: `tar czf`. */
 export const tar: Command = (shell, [first = '', ...rest]) =>
-  tarTool(shell, [/^[a-zA-Z]/.test(first) ? `-${first}` : first, ...rest]);
+  tarTool(shell, [/^[a-zA-Z]/.test(first) ? `-${first.replace(/f(.+)/, '$1f')}` : first, ...rest]);

@@ -8,7 +8,6 @@ export const tee = tool(
     usage: '[OPTION]... [FILE]...',
     letters: 'aip',
     names: { append: 'a', 'ignore-interrupts': 'i' },
-    lacks: ' output-error',
   },
   function* (shell, options, paths) {
     const before = shell.files;

@@ -1,7 +1,7 @@
 import type { Steps } from '../kernel/process.ts';
-import type { Command } from '../language/host.ts';
-import { notModelled, WrongUse } from '../language/leave.ts';
-import type { Shell } from '../language/shell.ts';
+import { Failure, lackingIn, notModelled, WrongUse } from '../language/leave.ts';
+import type { Command, Shell } from '../language/shell.ts';
+import { REAL_OPTIONS } from './real-options.ts';
 
 /** How a tool is called. */
 export interface ToolSpec {
@@ -10,10 +10,10 @@ export interface ToolSpec {
   readonly usage: string;
   /** Letters as getopt(3) has them: `n:` takes a value, `i?` may have one behind it. */
   readonly letters?: string;
-  /** Long names and the letters that they stand for. `strip:` is a name of its own that takes a value. */
+  /** Long names and the letters that they stand for. `strip:` is a name of its own that takes a value, `color?` one that may. */
   readonly names?: Readonly<Record<string, string>>;
-  /** Letters and long names of the real tool that are not modelled. */
-  readonly lacks?: string;
+  /** The real tool's short form of an option whose value is a number: `-5` is `-n 5` to `head`. */
+  readonly digits?: string;
   /** The first operand ends the options: the rest is a command of its own. */
   readonly stops?: boolean;
   /** Exit code when it is called wrongly, 1 unless told. */
@@ -41,6 +41,14 @@ export class Options {
     return this.given.filter(([each]) => each === letter).map(([, value]) => value);
   }
 
+  /** The last value of an option that counts something. @throws Failure when it is no such number */
+  count(letter: string, least = 0, code = 1): number | undefined {
+    const text = this.text(letter);
+    if (text === undefined) return undefined;
+    if (!/^\s*\+?\d{1,9}$/.test(text) || Number(text) < least) throw new Failure(`invalid number: '${text}'`, code);
+    return Number(text);
+  }
+
   /** Which of these was given last. */
   last(letters: string): string {
     return this.given.findLast(([letter]) => letters.includes(letter))?.[0] ?? '';
@@ -54,7 +62,7 @@ export type ToolBody = (shell: Shell, options: Options, operands: string[]) => S
  * be missing here, so that nobody looks for the mistake in the runbook.
  */
 export function tool(spec: ToolSpec, body: ToolBody): Command {
-  return function* (shell, args): Steps<number> {
+  const command: Command = function* (shell, args): Steps<number> {
     if (spec.stops === true ? args[0] === '--help' : args.includes('--help')) {
       yield* shell.print(`Usage: ${spec.name} ${spec.usage}\n${offered(spec)}`);
       return 0;
@@ -63,6 +71,7 @@ export function tool(spec: ToolSpec, body: ToolBody): Command {
     const result = body(shell, options, operands);
     return typeof result === 'number' ? result : yield* result;
   };
+  return Object.assign(command, { lacking: (args: readonly string[]) => lackingIn(() => readArguments(spec, args)) });
 }
 
 function offered({ letters = '', names = {} }: ToolSpec): string {
@@ -89,6 +98,10 @@ export function readArguments(spec: ToolSpec, args: readonly string[]): { option
       operands.push(...args.slice(at + 1));
       break;
     }
+    if (spec.digits !== undefined && /^-\d+$/.test(word)) {
+      given.push([spec.digits, word.slice(1)]);
+      continue;
+    }
     at += word.startsWith('--')
       ? takeName(spec, given, word, args[at + 1])
       : takeLetters(spec, given, word, args[at + 1]);
@@ -102,16 +115,17 @@ function takeName(spec: ToolSpec, given: [string, string][], word: string, next:
   const names = Object.keys(spec.names ?? {});
   // As with GNU, the beginning of a name is enough when it is clear.
   const close = names.filter((each) => each.startsWith(name));
-  const found = names.includes(name) ? name : close.length === 1 ? close[0] : undefined;
+  const found = names.includes(name) ? name : close.length === 1 && !lacks(spec, name) ? close[0] : undefined;
   if (found === undefined) {
     if (lacks(spec, name)) throw notModelled(`option '--${name}'`);
     throw wrongUse(spec, `unrecognized option '--${name}'`);
   }
   const target = spec.names?.[found] as string;
-  const key = target.replace(':', '');
-  const takesValue = target.endsWith(':') || takes(spec, key) === ':';
+  if (target === 'color?' && value === 'always') throw notModelled('colour');
+  const key = target.replace(/[:?]/, '');
+  const takesValue = target.endsWith(':') || (takes(spec, key) === ':' && !target.endsWith('?'));
   if (value !== undefined || !takesValue) {
-    if (value !== undefined && !takesValue && takes(spec, key) !== '?') {
+    if (value !== undefined && !takesValue && takes(spec, key) !== '?' && !target.endsWith('?')) {
       throw wrongUse(spec, `option '--${found}' doesn't allow an argument`);
     }
     given.push([key, value ?? '']);
@@ -152,9 +166,9 @@ function takes({ letters = '' }: ToolSpec, letter: string): ':' | '?' | '' | nul
   return next === ':' || next === '?' ? next : '';
 }
 
-/** `lacks` holds a word of letters, then long names. */
-function lacks({ lacks: known = '' }: ToolSpec, option: string): boolean {
-  const [letters = '', ...names] = known.split(' ');
+/** Whether the real tool has an option that this one was asked for in vain. */
+function lacks({ name }: ToolSpec, option: string): boolean {
+  const [letters = '', ...names] = `${REAL_OPTIONS.get(name) ?? ''} version`.split(' ');
   return option.length === 1 ? letters.includes(option) : names.includes(option);
 }
 

@@ -48,7 +48,13 @@ export function readStatement(source: Source): Statement {
   }
   const text = source.text.slice(begin, source.at).trimEnd();
   const background = source.match(/&(?![&>])/y) !== null;
-  if (!background && source.match(/;(?![;&])/y) === null && !source.ended && source.look(/[\n)]|;[;&]/y) === null) {
+  if (
+    !background &&
+    source.match(/;(?![;&])/y) === null &&
+    !source.ended &&
+    source.peek() !== '\n' &&
+    source.look(CLOSING) === null
+  ) {
     source.unexpected();
   }
   return { line, text, background, pipelines, operators };
@@ -59,7 +65,8 @@ function readPipeline(source: Source): Pipeline {
   let timed = false;
   for (;;) {
     if (source.match(/!(?=[\s(])/y) !== null) negated = !negated;
-    else if (source.match(/time(?:[ \t]+-p)?(?=[\s;]|$)/y) !== null) timed = true;
+    else if (source.look(/time[ \t]+-p\s/y) !== null) source.refuse('time -p');
+    else if (source.match(/time(?=[\s;]|$)/y) !== null) timed = true;
     else break;
     skipBlanks(source);
   }
@@ -103,9 +110,10 @@ function readFunction(source: Source, line: number): Command | null {
 
 function functionOf(source: Source, line: number, name: string): Command {
   skipLines(source);
+  const begin = source.at;
   const body = readCommand(source);
   if (body.kind === 'simple') source.unexpected();
-  return { kind: 'function', line, redirections: [], name, body };
+  return { kind: 'function', line, redirections: [], name, body, text: source.text.slice(begin, source.at) };
 }
 
 function readSimple(source: Source, line: number): Command {
@@ -169,7 +177,7 @@ function readCompound(source: Source, line: number): Command | null {
     }
     case 'select':
     case 'coproc':
-      return readUnoffered(source, line, keyword);
+      return source.refuse(keyword);
     default:
       source.at -= keyword.length;
       return source.unexpected();
@@ -260,14 +268,4 @@ function readCase(source: Source, line: number): Command {
     items.push({ patterns, body, end });
   }
   return { kind: 'case', line, redirections: [], word: subject, items };
-}
-
-/** What is understood only so far that its name and line can be told. */
-function readUnoffered(source: Source, line: number, name: string): Command {
-  if (name === 'select') readFor(source, line);
-  else {
-    skipBlanks(source);
-    readCommand(source);
-  }
-  return { kind: 'unoffered', line, redirections: [], name };
 }

@@ -28,7 +28,9 @@ export function readParameter(source: Source, quoted: boolean): ParameterPart {
 }
 
 function badSubstitution(source: Source): never {
-  source.fail('bad substitution', source.ended);
+  if (source.ended) source.fail('bad substitution');
+  // bash minds this only when it gets there, and goes on with the next line.
+  source.refuse(`a bad substitution (at \`${source.look(/[^\n}]*\}?/y)?.[0]}')`);
 }
 
 /** `*` is no plain text: it could be a pattern. */
@@ -80,7 +82,7 @@ function readOperation(source: Source, quoted: boolean): Operation {
       return { kind: 'case', to: here === '^' ? 'upper' : 'lower', all: twice, pattern };
     }
     case '@': {
-      const letter = source.match(/@([QUuLaAEPKk])/y)?.[1];
+      const letter = source.match(/@([QUuLaAE])/y)?.[1];
       return letter === undefined ? badSubstitution(source) : { kind: 'transform', letter };
     }
     default:

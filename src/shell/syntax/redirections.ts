@@ -1,4 +1,4 @@
-import { type PendingDocument, type Source, skipBlanks } from './source.ts';
+import { type PendingDocument, type Source, SyntaxProblem, skipBlanks } from './source.ts';
 import { EMPTY_WORD, type Redirection, word } from './tree.ts';
 import { readQuoted, readWord } from './words.ts';
 
@@ -44,7 +44,7 @@ function readDocument(source: Source, { delimiter, quoted, stripTabs }: PendingD
     text += row;
   }
   // bash takes what there is, with a warning; a prompt asks for more.
-  source.fail(`here-document at line ${line} delimited by end-of-file (wanted \`${delimiter}')`, true);
+  throw new SyntaxProblem(`a here-document without its last line \`${delimiter}'`, line - 1, true, true);
 }
 
 function documentWord(source: Source, text: string, quoted: boolean, line: number): Redirection['target'] {

@@ -6,8 +6,11 @@ export class SyntaxProblem {
   readonly line: number;
   /** Whether more text could make it right: a prompt then asks for the next line. */
   readonly incomplete: boolean;
+  /** Whether bash would read on, and `message` names what is not offered here. */
+  readonly unoffered: boolean;
 
-  constructor(message: string, line: number, incomplete: boolean) {
+  constructor(message: string, line: number, incomplete: boolean, unoffered = false) {
+    this.unoffered = unoffered;
     this.message = message;
     this.line = line;
     this.incomplete = incomplete;
@@ -89,6 +92,10 @@ export class Source {
 
   fail(message: string, incomplete = this.ended): never {
     throw new SyntaxProblem(message, this.line, incomplete);
+  }
+
+  refuse(what: string): never {
+    throw new SyntaxProblem(what, this.line, false, true);
   }
 
   /** Fails over what stands here, in bash's words. */

@@ -70,6 +70,8 @@ export interface FunctionCommand extends Base {
   readonly kind: 'function';
   readonly name: string;
   readonly body: Command;
+  /** The source of the body. */
+  readonly text: string;
 }
 
 export type Command =
@@ -82,9 +84,7 @@ export type Command =
   | FunctionCommand
   | (Base & { readonly kind: 'group' | 'subshell'; readonly body: readonly Statement[] })
   | (Base & { readonly kind: 'arithmetic'; readonly expression: Word })
-  | (Base & { readonly kind: 'condition'; readonly condition: Condition })
-  /** Understood and not offered: the name says what it is. */
-  | (Base & { readonly kind: 'unoffered'; readonly name: string });
+  | (Base & { readonly kind: 'condition'; readonly condition: Condition });
 
 export type Condition =
   | { readonly kind: 'and' | 'or'; readonly left: Condition; readonly right: Condition }

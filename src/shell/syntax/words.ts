@@ -37,7 +37,7 @@ export function readParts(source: Source, place: WordPlace): WordPart[] {
   while (!source.ended) {
     const here = source.peek();
     if (mayTilde && here === '~') {
-      const user = source.match(/~([\w.-]*)(?=[/:\s;&|<>()]|$)/y);
+      const user = source.match(/~([\w.-]*)(?=[/:\s;&|<>()}]|$)/y);
       if (user !== null) parts.push({ kind: 'tilde', user: user[1] ?? '' });
     }
     mayTilde = false;
@@ -58,7 +58,9 @@ export function readParts(source: Source, place: WordPlace): WordPart[] {
     }
     const text = readPlain(source, place, depth > 0);
     addText(text);
-    mayTilde = tildes === 'each' && text.endsWith(':');
+    mayTilde =
+      (tildes === 'each' && text.endsWith(':')) ||
+      (place === COMMAND_WORD && parts.length === 1 && /^\w+=$/.test(text));
   }
   return parts;
 }
@@ -87,12 +89,14 @@ function readExtended(source: Source): string {
   do {
     const next = source.peek();
     if (next === '' || next === '\n') source.unexpected();
-    if (next === '$' || next === '`') source.fail('an expansion within an extended pattern is not offered', false);
+    if (next === '$' || next === '`') source.refuse('an expansion within an extended pattern');
     if (next === '\\') source.at++;
     if (next === '(') depth++;
     if (next === ')') depth--;
     source.at++;
   } while (depth > 0);
+  if (source.text[begin - 1] === '!' && source.look(/[^\s;&|<>)/]/y) !== null)
+    source.refuse('!( ) before the end of a pattern');
   return source.text.slice(begin, source.at);
 }
 
@@ -220,6 +224,8 @@ function readEscape(source: Source, quoting: Quoting): string {
 function readDollar(source: Source, quoted: boolean): WordPart {
   const next = source.peek(1);
   if (next === '{') return source.grammar.parameter(source, quoted);
+  const old = source.match(/\$\[((?:[^[\]]|\[[^\]]*\])*)\]/y)?.[1];
+  if (old !== undefined) return { kind: 'arithmetic', expression: word(readQuoted(source.within(old), 'expression')) };
   if (next === '(') {
     const expression = source.peek(2) === '(' ? readExpression(source, 1) : null;
     if (expression !== null) return { kind: 'arithmetic', expression };

@@ -4,16 +4,32 @@
  */
 const BEYOND_ASCII = /[\u0080-\uffff]/;
 
+/** A byte that is no part of a character stands in text as a lone surrogate, and so comes out again as it went in. */
+const LONE_BYTE = 0xdc00;
+const CHARACTER =
+  /[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|\xed[\x80-\x9f]|[\xe1-\xec\xee\xef][\x80-\xbf])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf])[\x80-\xbf]{2}|[\x80-\xff]/g;
+
+/** One byte as text. */
+export function byteText(byte: number): string {
+  return String.fromCharCode(byte < 128 ? byte : LONE_BYTE + byte);
+}
+
 export function toBytes(text: string): string {
   if (!BEYOND_ASCII.test(text)) return text;
-  let bytes = '';
-  for (const byte of new TextEncoder().encode(text)) bytes += String.fromCharCode(byte);
-  return bytes;
+  return text.replace(/\P{ASCII}/gu, (letter) => {
+    const lone = letter.charCodeAt(0) - LONE_BYTE;
+    return String.fromCharCode(...(lone >= 128 && lone < 256 ? [lone] : new TextEncoder().encode(letter)));
+  });
 }
 
 export function toText(bytes: string): string {
   if (!BEYOND_ASCII.test(bytes)) return bytes;
-  return new TextDecoder().decode(Uint8Array.from(bytes, (letter) => letter.charCodeAt(0)));
+  return bytes.replace(CHARACTER, (some) => {
+    if (some.length === 1) return byteText(some.charCodeAt(0));
+    let point = some.charCodeAt(0) & (0x7f >> some.length);
+    for (const byte of some.slice(1)) point = (point << 6) | (byte.charCodeAt(0) & 0x3f);
+    return String.fromCodePoint(point);
+  });
 }
 
 /** Splits after each end of line; the last line may lack one. */

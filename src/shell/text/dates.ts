@@ -71,6 +71,10 @@ function conversion(letter: string, ms: number): string | null {
     case 'j': return pad(Math.floor((ms - unixMsOf(year, 1, 1, 0)) / DAY_MS) + 1, 3);
     case 'u': return String(weekday(ms) || 7);
     case 'w': return String(weekday(ms));
+    case 'U': return pad(Math.floor((Number(conversion('j', ms)) + 6 - weekday(ms)) / 7));
+    case 'W': return pad(Math.floor((Number(conversion('j', ms)) + 7 - (weekday(ms) || 7)) / 7));
+    case 'q': return String(Math.ceil(month / 3));
+    case 'g': return pad(isoWeek(ms)[0] % 100);
     case 'V': return pad(isoWeek(ms)[1]);
     case 'G': return String(isoWeek(ms)[0]);
     case 'Z': return 'UTC';
@@ -125,11 +129,15 @@ class DateText {
   private ms: number;
 
   constructor(text: string, nowMs: number) {
-    this.rest = ` ${text.trim().toLowerCase()} `;
+    // `date` and `openssl` print the year behind the time.
+    this.rest = ` ${text.toLowerCase()} `
+      .replace(/\s+/g, ' ')
+      .replace(/ (\d\d:\d\d:\d\d(?: utc)?) (\d{4}) (?=(?:gmt )?$)/, ' $2 $1 ');
     this.ms = nowMs;
   }
 
   read(): number | null {
+    if (this.rest === ' ') return this.midnight();
     const epoch = this.cut(/ @(-?\d+(?:\.\d+)?)(?= )/);
     if (epoch !== null) this.ms = Number(epoch[1]) * 1_000;
     const dayMs = this.day();
@@ -139,7 +147,6 @@ class DateText {
     this.cut(/ ?(?:utc|gmt|z)(?= )/);
     this.weekday(dayMs !== null);
     for (const [name, days] of NAMED_DAY) if (this.cut(new RegExp(` ${name}(?= )`)) !== null) this.ms += days * DAY_MS;
-    if (this.cut(/ midnight(?= )/) !== null) this.ms = this.midnight();
     while (this.offset());
     return this.rest.trim() === '' && !Number.isNaN(this.ms) ? this.ms : null;
   }
@@ -156,7 +163,7 @@ class DateText {
   }
 
   private day(): number | null {
-    const iso = this.cut(/ (\d{4})-(\d\d?)-(\d\d?)(?:t(?=\d))?/) ?? this.cut(/ (\d{4})(\d\d)(\d\d)(?= )/);
+    const iso = this.cut(/ (\d{4})[-/](\d\d?)[-/](\d\d?)(?:t(?=\d))?/) ?? this.cut(/ (\d{4})(\d\d)(\d\d)(?= )/);
     if (iso !== null) return dayMs(Number(iso[1]), Number(iso[2]), Number(iso[3]));
     const american = this.cut(/ (\d\d?)\/(\d\d?)\/(\d{4})(?= )/);
     if (american !== null) return dayMs(Number(american[3]), Number(american[1]), Number(american[2]));
@@ -172,11 +179,14 @@ class DateText {
   }
 
   private time(): number | null {
-    const found = this.cut(/[ ]?(\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?(?: ?(am|pm))?(?: ?([-+])(\d\d):?(\d\d))?(?=[ z])/);
+    const found = this.cut(
+      /[ ]?(\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?(?: ?(am|pm))?(?: ?([-+]) ?(\d\d?)(?::?(\d\d))?)?(?=[ z])/,
+    );
     if (found === null) return null;
     const [, hour, minute, second = '0', fraction = '0', half, sign, zoneHour = '0', zoneMinute = '0'] = found;
     const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half === 'pm' ? 12 : 0);
-    if (hours > 23 || Number(minute) > 59 || Number(second) > 60) return Number.NaN;
+    // A signed number behind a time is a zone, also in `10:00 +1 hour`.
+    if (Number(zoneHour) > 24 || hours > 23 || Number(minute) > 59 || Number(second) > 60) return Number.NaN;
     const zoneMs = (Number(zoneHour) * 60 + Number(zoneMinute)) * 60_000 * (sign === '-' ? 1 : -1);
     return ((hours * 60 + Number(minute)) * 60 + Number(second) + Number(fraction)) * 1_000 + zoneMs;
   }
@@ -184,16 +194,16 @@ class DateText {
   /** `monday`: the next one, today included; beside a date the name says nothing new. */
   private weekday(dated: boolean): void {
     const names = DAYS.map((name) => name.slice(0, 3).toLowerCase());
-    const found = this.cut(new RegExp(` (?:next )?(${names.join('|')})(?:[a-z]*day)?,?(?= )`));
+    const found = this.cut(new RegExp(` (next |last )?(${names.join('|')})(?:[a-z]*day)?,?(?= )`));
     if (found === null || dated) return;
-    const ahead = (names.indexOf(found[1] as string) - weekday(this.ms) + 7) % 7;
-    this.ms = this.midnight() + ahead * DAY_MS;
+    const ahead = (names.indexOf(found[2] as string) - weekday(this.ms) + 7) % 7;
+    this.ms = this.midnight() + (found[1] === 'last ' ? ahead - 7 : ahead || (found[1] === 'next ' ? 7 : 0)) * DAY_MS;
   }
 
   /** `5 minutes ago`, `+1 day`, `next month` */
   private offset(): boolean {
     const found = this.cut(
-      /([-+]?) ?(\d+|next|last|an?|) ?(sec|second|min|minute|hour|day|week|fortnight|month|year)s?( ago)?(?= )/,
+      /([-+]?) ?(\d+|next|last|) ?(sec|second|min|minute|hour|day|week|fortnight|month|year)s?( ago)?(?= )/,
     );
     if (found === null) return false;
     const [, sign, amount = '', unit = '', ago] = found;

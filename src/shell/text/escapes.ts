@@ -1,3 +1,5 @@
+import { byteText, toBytes, toText } from './bytes.ts';
+
 const LETTERS: ReadonlyMap<string, string> = new Map([
   ['n', '\n'],
   ['t', '\t'],
@@ -11,13 +13,13 @@ const LETTERS: ReadonlyMap<string, string> = new Map([
   ['\\', '\\'],
 ]);
 
-const ESCAPE = /\\(?:x([\da-fA-F]{1,2})|u([\da-fA-F]{1,4})|(0?[0-7]{1,3})|([\s\S]))/g;
+const ESCAPE = /\\(?:x([\da-fA-F]{1,2})|(u[\da-fA-F]{1,4}|U000[\da-fA-F]{5})|(0?[0-7]{1,3})|([\s\S]))/g;
 
-function resolved(text: string, more: string): string {
+function resolved(text: string, more: string, bareOctal = true): string {
   return text.replace(ESCAPE, (whole, hex?: string, unicode?: string, octal?: string, letter?: string) => {
-    if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
-    if (unicode !== undefined) return String.fromCharCode(Number.parseInt(unicode, 16));
-    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
+    if (hex !== undefined) return byteText(Number.parseInt(hex, 16));
+    if (unicode !== undefined) return String.fromCodePoint(Number.parseInt(unicode.slice(1), 16));
+    if (octal !== undefined && (bareOctal || octal.startsWith('0'))) return byteText(Number.parseInt(octal, 8) & 255);
     if (letter === undefined) return whole;
     return more.includes(letter) ? letter : (LETTERS.get(letter) ?? whole);
   });
@@ -25,7 +27,7 @@ function resolved(text: string, more: string): string {
 
 /** The text of `$'...'`. */
 export function unescapeAnsi(text: string): string {
-  return resolved(text, '\'"?');
+  return toText(toBytes(resolved(text, '\'"?'))).split('\0')[0] as string;
 }
 
 /** The escapes of a `printf` format. */
@@ -33,10 +35,10 @@ export function unescapeFormat(text: string): string {
   return resolved(text, '"\'');
 }
 
-/** `echo -e` and `%b`: `\c` ends the output. */
-export function unescapeEcho(text: string): { readonly text: string; readonly ended: boolean } {
+/** `echo -e` and `%b`: `\c` ends the output. Without `bareOctal` a number has to begin with 0. */
+export function unescapeEcho(text: string, bareOctal = true): { readonly text: string; readonly ended: boolean } {
   const end = /^(?:[^\\]|\\[^c])*?\\c/.exec(text);
   return end === null
-    ? { text: resolved(text, ''), ended: false }
-    : { text: resolved(end[0].slice(0, -2), ''), ended: true };
+    ? { text: resolved(text, '', bareOctal), ended: false }
+    : { text: resolved(end[0].slice(0, -2), '', bareOctal), ended: true };
 }

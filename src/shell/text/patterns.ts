@@ -20,11 +20,17 @@ interface Bracket {
   readonly end: number;
 }
 
-/** The bracket expression that begins at `from`; null when it never ends. `escapes`: a backslash quotes, as in the shell. */
-export function readBracket(text: string, from: number, escapes: boolean): Bracket | null {
+/** Who reads a pattern: they differ in what a backslash means. */
+export type Dialect = 'glob' | 'grep' | 'sed' | 'awk';
+
+/** Letters behind a backslash that mean what they mean to JavaScript; any other letter means itself. */
+const ESCAPES: Readonly<Record<Dialect, string>> = { glob: '', grep: 'bBsSwW', sed: 'bBsSwWfnrtvx', awk: 'fnrtvx' };
+
+/** The bracket expression that begins at `from`; null when it never ends. */
+function readBracket(text: string, from: number, dialect: Dialect): Bracket | null {
   let at = from + 1;
   let source = '[';
-  if (text[at] === '!' || text[at] === '^') {
+  if ((text[at] === '!' && dialect === 'glob') || text[at] === '^') {
     source += '^';
     at++;
   }
@@ -36,7 +42,12 @@ export function readBracket(text: string, from: number, escapes: boolean): Brack
     if (named !== null) {
       source += CLASSES.get(named[1] as string) ?? '';
       at += named[0].length - 1;
-    } else if (here === '\\' && escapes && at + 1 < text.length) source += escapeInClass(text[++at] as string);
+    } else if (here === '\\' && (dialect === 'sed' || dialect === 'awk') && /[fnrtvx]/.test(text.charAt(at + 1))) {
+      source += `\\${text[++at]}`;
+    } else if (here === '\\' && (dialect === 'glob' || dialect === 'awk') && at + 1 < text.length)
+      source += escapeInClass(text[++at] as string);
+    // A range that runs backwards is empty.
+    else if (dialect === 'glob' && text[at + 1] === '-' && text[at + 2] !== ']' && text.charAt(at + 2) < here) at += 2;
     else source += here === '-' ? '-' : escapeInClass(here);
   }
   return null;
@@ -56,7 +67,7 @@ export function globSource(pattern: string, lazy = false): string {
   let source = '';
   for (let at = 0; at < pattern.length; at++) {
     const here = pattern[at] as string;
-    if ('?*+@!'.includes(here) && pattern[at + 1] === '(') {
+    if ('?*+@!'.includes(here) && pattern[at + 1] === '(' && pattern.includes(')', at)) {
       open.push(here);
       source += here === '!' ? '(?:(?!(?:' : '(?:';
       at++;
@@ -68,7 +79,7 @@ export function globSource(pattern: string, lazy = false): string {
     else if (here === '?') source += '[^]';
     else if (here === '\\' && at + 1 < pattern.length) source += escapeForRegExp(pattern[++at] as string);
     else {
-      const bracket = here === '[' ? readBracket(pattern, at, true) : null;
+      const bracket = here === '[' ? readBracket(pattern, at, 'glob') : null;
       source += bracket?.source ?? escapeForRegExp(here);
       if (bracket !== null) at = bracket.end - 1;
     }
@@ -77,24 +88,39 @@ export function globSource(pattern: string, lazy = false): string {
 }
 
 /**
- * An extended regular expression of POSIX, with what GNU adds, as a JavaScript one. Without `intervals`, braces are
- * characters, as in the awk of Debian 12.
+ * An extended regular expression of POSIX, with what GNU adds, as a JavaScript one. To the awk of Debian 12 braces
+ * are characters.
  */
-export function extendedSource(expression: string, intervals = true): string {
+export function extendedSource(expression: string, dialect: Dialect = 'grep'): string {
   let source = '';
   for (let at = 0; at < expression.length; at++) {
     const here = expression[at] as string;
     if (here === '[') {
-      const bracket = readBracket(expression, at, false);
+      const bracket = readBracket(expression, at, dialect);
       source += bracket?.source ?? '\\[';
       if (bracket !== null) at = bracket.end - 1;
     } else if (here === '\\') {
-      const next = expression[++at] ?? '\\';
-      source += next === '<' ? '\\b(?=\\w)' : next === '>' ? '\\b(?<=\\w)' : next === '`' ? '^' : `\\${next}`;
-    } else if (here === '{' && !(intervals && /^\{(?:\d+,?\d*|,\d+)\}/.test(expression.slice(at)))) source += '\\{';
-    else source += here;
+      source += escapeSource(expression[++at] ?? '\\', dialect);
+    } else if (here === '{') {
+      const isInterval = dialect !== 'awk' && /^\{(?:\d+,?\d*|,\d+)\}/.test(expression.slice(at));
+      source += !isInterval ? '\\{' : expression[at + 1] === ',' ? '{0' : '{';
+    } else if ('*+?'.includes(here) && /(?<!\\)[*+?]$/.test(source)) {
+      // `.*?` is not lazy here: one repetition of another.
+      source = source.slice(0, -1) + (source.endsWith(here) ? here : '*');
+    } else if (here !== '*' || source !== '') source += here;
   }
   return source;
+}
+
+function escapeSource(letter: string, dialect: Dialect): string {
+  if (/[a-zA-Z]/.test(letter)) return ESCAPES[dialect].includes(letter) ? `\\${letter}` : letter;
+  if (dialect === 'awk') return `\\${letter}`;
+  return letter === '<' ? '\\b(?=\\w)' : letter === '>' ? '\\b(?<=\\w)' : letter === '`' ? '^' : `\\${letter}`;
+}
+
+/** `[:digit:]` and its kin within the brackets of a Perl expression. */
+export function withoutClasses(expression: string): string {
+  return expression.replace(/\[:(\w+):\]/g, (whole, name: string) => CLASSES.get(name) ?? whole);
 }
 
 /** A basic regular expression, in which `\(` groups and `(` is a character, as an extended one. */
@@ -103,7 +129,7 @@ export function basicToExtended(expression: string): string {
   for (let at = 0; at < expression.length; at++) {
     const here = expression[at] as string;
     if (here === '[') {
-      const bracket = readBracket(expression, at, false);
+      const bracket = readBracket(expression, at, 'grep');
       extended += bracket === null ? '\\[' : expression.slice(at, bracket.end);
       if (bracket !== null) at = bracket.end - 1;
     } else if (here === '\\') {

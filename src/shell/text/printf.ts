@@ -12,7 +12,7 @@ export interface Printed {
 }
 
 const PIECE =
-  /%%|%([-+ #0']*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:\(([^)]*)\)T|(?:hh|h|ll|l|L|q(?=[diouxX])|j|z|t)?([a-zA-Z]))|\\(?:x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|[0-7]{1,3}|[\s\S])|[^%\\]+|[%\\]/g;
+  /%%|%([-+ #0']*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:\(([^)]*)\)T|(?:hh|h|ll|l|L|q(?=[diouxX])|j|z|t)?([a-zA-Z]))|\\(?:x[\da-fA-F]{1,2}|u[\da-fA-F]{1,4}|U[\da-fA-F]{8}|[0-7]{1,3}|[\s\S])|[^%\\]+|[%\\]/g;
 
 /** `printf` of bash: the format is used again as long as arguments are left. `nowMs` is the wall clock. */
 export function formatText(format: string, args: readonly string[], nowMs: number): Printed {
@@ -59,6 +59,7 @@ class Printer {
   print(piece: RegExpExecArray): void {
     const [whole, flags = '', width, precision, time, letter] = piece;
     if (whole === '%%') this.text += '%';
+    else if (whole === '%') this.convert('', { flags, width: 0, precision: undefined });
     else if (whole.startsWith('\\')) this.text += unescapeFormat(whole);
     else if (time === undefined && letter === undefined) this.text += whole;
     else {
@@ -136,8 +137,22 @@ class Printer {
     if (text !== '' && Number.isNaN(Number(text)) && !/^[-+]?(inf|nan)/i.test(text)) {
       this.complaints.push(`printf: ${text}: invalid number`);
     }
-    return Number.isNaN(value) ? 0 : value;
+    return Number.isNaN(value) ? 0 : value * (1 + sideOfLongDouble(text) * Number.EPSILON);
   }
+}
+
+/**
+ * bash reads numbers with 64 bits, not 53. That decides how a 5 at the end is rounded: answers whether what it makes of
+ * such a number is greater (1) or smaller (-1) than the number itself.
+ */
+function sideOfLongDouble(text: string): number {
+  const [, whole, fraction] = /^[-+]?(\d{0,9})\.(\d{0,5}5)0*$/.exec(text) ?? [];
+  if (fraction === undefined) return 0;
+  const unit = 10n ** BigInt(fraction.length);
+  let scaled = BigInt(`${whole}${fraction}`);
+  while (scaled / unit < 1n << 63n) scaled <<= 1n;
+  const rest = scaled % unit;
+  return rest === 0n ? 0 : 2n * rest > unit ? 1 : -1;
 }
 
 function signOf(negative: boolean, flags: string): string {
@@ -172,7 +187,7 @@ export function floatText(letter: string, value: number, { flags, width, precisi
       ? 'nan'
       : 'inf';
   if (letter !== lower) text = text.toUpperCase();
-  const sign = signOf(value < 0 || Object.is(value, -0), flags);
+  const sign = signOf(!(value >= 0) || Object.is(value, -0), flags);
   if (flags.includes('0') && !flags.includes('-')) text = text.padStart(width - sign.length, '0');
   return sign + text;
 }
@@ -180,6 +195,7 @@ export function floatText(letter: string, value: number, { flags, width, precisi
 /** As toFixed, which rounds ties up where C takes the even digit. */
 function fixed(value: number, precision: number): string {
   const digits = Math.min(precision, 100);
+  if (value >= 1e21) return `${BigInt(value)}${(0).toFixed(digits).slice(1)}`;
   const text = value.toFixed(digits);
   const exact = value.toFixed(Math.min(100, digits + 30));
   const tie = /^50*$/.test(exact.slice(text.length + (digits === 0 ? 1 : 0)));
@@ -194,7 +210,7 @@ function exponential(value: number, precision: number): string {
 function general(value: number, precision: number, keepZeros: boolean): string {
   const exponent = value === 0 ? 0 : Number(value.toExponential(precision - 1).split('e')[1]);
   const small = exponent < -4 || exponent >= precision;
-  const text = small ? exponential(value, precision - 1) : value.toFixed(Math.max(0, precision - 1 - exponent));
+  const text = small ? exponential(value, precision - 1) : fixed(value, Math.max(0, precision - 1 - exponent));
   if (keepZeros || !text.includes('.')) return text;
-  return text.replace(/\.?0+(?=e|$)/, '');
+  return text.replace(small ? /\.?0+(?=e)/ : /\.?0+$/, '');
 }

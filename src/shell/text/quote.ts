@@ -6,15 +6,16 @@ export function singleQuoted(text: string): string {
 /** `printf %q`: backslashes, or `$'...'` when a character cannot be seen. */
 export function escaped(text: string): string {
   if (text === '') return "''";
-  if (/[\t\n\r]/.test(text)) {
+  if (/[\t\n\r]/.test(text) || text.includes('\u001b')) {
     const inner = text
       .replace(/[\\']/g, '\\$&')
       .replaceAll('\n', '\\n')
+      .replaceAll('\u001b', '\\E')
       .replaceAll('\t', '\\t')
       .replaceAll('\r', '\\r');
     return `$'${inner}'`;
   }
-  return text.replace(/[^\w@%+=:,./\u0080-\uffff-]/g, '\\$&');
+  return text.replace(/^[#~]|[^\w@%+=:#~./\u0080-\uffff-]/g, '\\$&');
 }
 
 /** As `declare -p` prints a value. */

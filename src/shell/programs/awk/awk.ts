@@ -1,8 +1,8 @@
-import type { Command } from '../../language/host.ts';
 import { Failure, WrongUse } from '../../language/leave.ts';
+import type { Command } from '../../language/shell.ts';
 import { toBytes } from '../../text/bytes.ts';
 import { readPath } from '../inputs.ts';
-import { Machine } from './machine.ts';
+import { AwkMachine } from './machine.ts';
 import { compileAwk } from './program.ts';
 import { unescapeAwk } from './tokens.ts';
 import { fromInput } from './values.ts';
@@ -31,7 +31,7 @@ export const awk: Command = function* (shell, args) {
   }
   const program = text ?? args[at++];
   if (program === undefined) throw new Failure(USAGE, 2);
-  const machine = new Machine(
+  const machine = new AwkMachine(
     shell,
     shell.host.memo.get('awk', program, () => compileAwk(toBytes(program))),
     args.slice(at).map(toBytes),

@@ -1,5 +1,5 @@
 import type { Steps } from '../../kernel/process.ts';
-import type { Machine } from './machine.ts';
+import type { AwkRecord } from './record.ts';
 import type { AwkArray, Value } from './values.ts';
 
 /**
@@ -13,6 +13,43 @@ export interface Code {
   readonly target: Target | null;
   /** The text of an expression that stands alone: `/x/` means `$0 ~ /x/` there. */
   readonly regex: string | null;
+}
+
+/** What compiled code asks of the program that runs (machine.ts). */
+export interface Machine {
+  readonly record: AwkRecord;
+  readonly openRanges: Set<number>;
+  code: number;
+  returned: Value;
+  readonly format: string;
+  readonly separator: string;
+  readonly nowMs: number;
+  cell(name: string): Cell;
+  read(name: string): Value;
+  readText(name: string): string;
+  readTarget(target: Target, key: Value): Value;
+  assignNow(target: Target, key: Value, value: Value): void;
+  assign(target: Target, value: Value): Steps<void>;
+  input(text: string): Value;
+  text(value: Value): string;
+  number(value: Value): number;
+  key(values: readonly Value[]): string;
+  calculate(operator: string, one: Value, other: Value): number;
+  regex(source: string, flags?: string): RegExp;
+  divide(text: string, separator: string, isRegex: boolean): string[];
+  match(text: string, pattern: string): number;
+  draw(): number;
+  reseed(seed: number | undefined): number;
+  instant(text: string): number;
+  formatted(values: readonly Value[]): string;
+  printed(values: readonly Value[]): string;
+  print(text: string, operator: string, name: string): Steps<void>;
+  flush(): Steps<void>;
+  readFrom(kind: 'input' | 'file' | 'command', name: string): Steps<string | number>;
+  system(command: string): Steps<number>;
+  close(name: string): Steps<number>;
+  charge(): Steps<void>;
+  call(name: string, args: readonly Code[]): Steps<Value>;
 }
 
 export type Target =

@@ -1,7 +1,7 @@
 import { Failure } from '../../language/leave.ts';
+import type { Machine } from './code.ts';
 import { type Code, chosen, combined, evaluate, plain, type Target, waiting } from './code.ts';
 import { callBuiltin } from './functions.ts';
-import type { Machine } from './machine.ts';
 import type { Token } from './tokens.ts';
 import { compare, isTrue, type Value } from './values.ts';
 

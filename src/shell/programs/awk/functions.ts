@@ -1,8 +1,8 @@
 import { Failure } from '../../language/leave.ts';
 import { formatTime } from '../../text/dates.ts';
 import { floatText, integerText } from '../../text/printf.ts';
+import type { Machine } from './code.ts';
 import { type Code, combined, evaluate, plain, waiting } from './code.ts';
-import type { Machine } from './machine.ts';
 import { Strnum, type Value } from './values.ts';
 
 type Builtin = (machine: Machine, values: readonly Value[]) => Value;
@@ -180,7 +180,10 @@ function convert(machine: Machine, letter: string, value: Value, field: Paramete
     return isNumber ? String.fromCharCode(machine.number(value) & 255) : machine.text(value).slice(0, 1);
   }
   const number = machine.number(value);
-  if ('diuxXo'.includes(letter)) return integerText(letter, Math.trunc(number), field);
+  // This mawk prints integers with 32 bits, and the nearest of those for any other.
+  const [least, most] = 'di'.includes(letter) ? [1 - 2 ** 31, 2 ** 31 - 1] : [0, 2 ** 32 - 1];
+  if ('diuxXo'.includes(letter))
+    return integerText(letter, number > least ? Math.trunc(Math.min(most, number)) : least, field);
   if (!'feEgGF'.includes(letter)) throw new Failure(`run time error: bad conversion %${letter}`, 2);
   return floatText(letter, number, field);
 }

@@ -3,7 +3,8 @@ import { Failure } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
 import { parseDate } from '../../text/dates.ts';
 import { extendedSource } from '../../text/patterns.ts';
-import { Cell, type Code, evaluate, type Target } from './code.ts';
+import { posixRegExp } from '../../text/regex.ts';
+import { Cell, type Code, evaluate, type Machine, type Target } from './code.ts';
 import { formatted } from './functions.ts';
 import type { Program } from './program.ts';
 import { AwkRecord } from './record.ts';
@@ -11,13 +12,13 @@ import { AwkStreams } from './streams.ts';
 import { fromInput, toNumber, toText, type Value } from './values.ts';
 
 /** How deep functions may call each other before it counts as endless. */
-const CALLS_MAX = 2_000;
+const CALLS_MAX = 200;
 /** Rounds of loops that are charged at once, and what they cost: an endless loop must meet its `timeout`. */
 const ROUNDS_CHARGED = 10_000;
 const ROUNDS_US = 1_000;
 
 /** A program of awk that runs: its variables, its record and its streams. */
-export class Machine {
+export class AwkMachine implements Machine {
   readonly record: AwkRecord;
   readonly openRanges = new Set<number>();
   code = 0;
@@ -55,6 +56,9 @@ export class Machine {
       RLENGTH: -1,
     };
     for (const [name, value] of Object.entries(first)) this.cell(name).value = value;
+    this.cell('ARGC').value = operands.length + 1;
+    for (const [at, word] of ['awk', ...operands].entries())
+      this.cell('ARGV').elements.set(String(at), fromInput(word));
     const { elements } = this.cell('ENVIRON');
     for (const [name, value] of shell.variables.exported()) elements.set(name, fromInput(value));
   }
@@ -139,10 +143,8 @@ export class Machine {
       case '*':
         return left * right;
       case '/':
-        if (right === 0) throw new Failure('division by zero', 2);
         return left / right;
       case '%':
-        if (right === 0) throw new Failure('division by zero in %', 2);
         return left % right;
       default:
         return left ** right;
@@ -157,7 +159,7 @@ export class Machine {
       return known;
     }
     try {
-      const expression = new RegExp(extendedSource(source, false), flags);
+      const expression = posixRegExp(extendedSource(source, 'awk'), flags);
       this.expressions.set(flags + source, expression);
       return expression;
     } catch {
@@ -236,6 +238,7 @@ export class Machine {
   }
 
   *charge(): Steps<void> {
+    this.shell.spend(1 / 8);
     if (++this.rounds % ROUNDS_CHARGED === 0) yield { untilUs: this.shell.kernel.nowUs + ROUNDS_US };
   }
 

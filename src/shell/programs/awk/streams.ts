@@ -6,7 +6,7 @@ import { ended, spawn } from '../../language/processes.ts';
 import { runShell } from '../../language/programs.ts';
 import type { Shell } from '../../language/shell.ts';
 import { extendedSource } from '../../text/patterns.ts';
-import type { Machine } from './machine.ts';
+import type { Machine } from './code.ts';
 import { unescapeAwk } from './tokens.ts';
 import { fromInput, toNumber } from './values.ts';
 
@@ -212,7 +212,7 @@ export class AwkStreams {
         const all = yield* shell.readAll();
         const text = separator === '' ? all.replace(/^\n+/, '').replace(/\n+$/, '') : all.replace(/\n$/, '');
         stream.rest =
-          text === '' ? [] : text.split(new RegExp(separator === '' ? '\\n\\n+' : extendedSource(separator, false)));
+          text === '' ? [] : text.split(new RegExp(separator === '' ? '\\n\\n+' : extendedSource(separator, 'awk')));
       }
       return stream.rest.shift() ?? null;
     } finally {

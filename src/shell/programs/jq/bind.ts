@@ -1,6 +1,6 @@
-import type { Evaluator, Scope } from './evaluate.ts';
 import type { Json } from './json.ts';
 import { getKey } from './paths.ts';
+import type { Evaluator, Scope } from './scope.ts';
 import type { Filter, Pattern } from './syntax.ts';
 
 interface Part {

@@ -1,33 +1,14 @@
+import { notModelled } from '../../language/leave.ts';
 import { bindPattern } from './bind.ts';
-import { isObject, JqError, type Json, type JsonObject, jsonText, typeOf } from './json.ts';
+import { isObject, JqError, type Json, jsonText, typeOf } from './json.ts';
 import { makeObject, makeText } from './make.ts';
 import { NATIVE } from './native.ts';
 import { operate } from './operators.ts';
 import { deletePaths, getKey, getPath, keysOf, type Path, setPath } from './paths.ts';
 import { isTruth, type Place, plain } from './place.ts';
+import type { Evaluator, Scope, Surroundings } from './scope.ts';
 import { CompileProblem, type Definition, type Filter } from './syntax.ts';
 import { formatted } from './text.ts';
-
-interface Known {
-  /** `name/arity` of a filter, `$name` of a value. */
-  readonly name: string;
-  readonly value: Json;
-  readonly filter: Filter | null;
-  readonly parameters: readonly string[];
-  /** Where the filter was written; null: here, so that it can call itself. */
-  readonly scope: Scope | null;
-  readonly next: Scope | null;
-}
-export type Scope = Known;
-
-/** What a program may ask of its surroundings. */
-export interface Surroundings {
-  /** The next input; undefined when there is none. */
-  input(): Json | undefined;
-  debug(value: Json): void;
-  readonly nowMs: number;
-  readonly environment: JsonObject;
-}
 
 /** `break $label` */
 class Break {
@@ -39,9 +20,13 @@ class Break {
 }
 
 /** Deeper recursion than this counts as endless. */
-const DEPTH_MAX = 2_000;
+const DEPTH_MAX = 300;
 
-export class Evaluator {
+/** Functions of jq 1.6 that are not offered. */
+const LACKING =
+  /^(?:JOIN|a?(?:cos|sin|tan)[h2]?|bsearch|builtins|cbrt|combinations|f(?:max|min|mod|ormat|romstream|inites)|hypot|isfinite|nearbyint|normals|pow10|recurse_down|rint|scalars_or_empty|stderr|trunc|truncate_stream)$/;
+
+export class FilterEvaluator implements Evaluator {
   readonly surroundings: Surroundings;
   private depth = 0;
 
@@ -74,6 +59,7 @@ export class Evaluator {
   }
 
   *run(filter: Filter, scope: Scope | null, input: Place): Generator<Place> {
+    this.surroundings.works();
     switch (filter.kind) {
       case 'identity':
         yield input;
@@ -308,7 +294,7 @@ export class Evaluator {
     }
   }
 
-  private find(name: string, scope: Scope | null): Known | null {
+  private find(name: string, scope: Scope | null): Scope | null {
     for (let known = scope; known !== null; known = known.next) if (known.name === name) return known;
     return null;
   }
@@ -329,12 +315,16 @@ export class Evaluator {
     const known = this.find(`${name}/${args.length}`, scope);
     if (known?.filter == null) {
       const native = NATIVE.get(`${name}/${args.length}`);
+      if (native === undefined && LACKING.test(name)) throw notModelled(`${name}/${args.length}`);
       if (native === undefined)
         throw new CompileProblem(`${name}/${args.length} is not defined at <top-level>, line 1:\n${name}`);
-      yield* native(this, args, scope, input);
+      for (const place of native(this, args, scope, input)) {
+        this.surroundings.works();
+        yield place;
+      }
       return;
     }
-    if (++this.depth > DEPTH_MAX) throw new JqError(`${name} calls itself without end`);
+    if (++this.depth > DEPTH_MAX) throw notModelled(`${name}: calling deeper than ${DEPTH_MAX}`);
     try {
       for (const inner of this.withArguments(known, args, scope, input.value))
         yield* this.run(known.filter, inner, input);
@@ -345,7 +335,7 @@ export class Evaluator {
 
   /** Scopes in which the parameters of a filter are known: one for each combination of values. */
   private *withArguments(
-    known: Known,
+    known: Scope,
     args: readonly Filter[],
     scope: Scope | null,
     input: Json,

@@ -1,16 +1,16 @@
 import type { Steps } from '../../kernel/process.ts';
-import type { Command } from '../../language/host.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
-import type { Shell } from '../../language/shell.ts';
+import type { Command, Shell } from '../../language/shell.ts';
 import { toBytes, toText } from '../../text/bytes.ts';
 import { readPath } from '../inputs.ts';
-import { Evaluator, type Scope } from './evaluate.ts';
+import { FilterEvaluator } from './evaluate.ts';
 import { JqError, type Json, type JsonObject, jsonText, type Style } from './json.ts';
 import { JsonProblem, JsonReader } from './json-reader.ts';
 import { Halt } from './native.ts';
 import { parseDefinitions, parseJq } from './parser.ts';
 import { isTruth } from './place.ts';
 import { PRELUDE } from './prelude.ts';
+import type { Scope } from './scope.ts';
 
 /** Exit code for input that is no JSON, and for a filter that failed. */
 const BAD_INPUT = 4;
@@ -67,7 +67,8 @@ function takeFlags(flags: Set<string>, word: string): void {
   const letters = word.startsWith('--') ? [LONG[word.slice(2)] ?? ''] : [...word.slice(1)];
   for (const letter of letters) {
     if (letter === '' || (letter.length === 1 && !'rRncejaSMCs'.includes(letter))) {
-      if (['--seq', '--stream', '--jsonargs'].includes(word) || letter === 'L') throw notModelled(`option ${word}`);
+      if (['--seq', '--stream', '--jsonargs', '--version', '--help'].includes(word) || letter === 'L')
+        throw notModelled(`option ${word}`);
       throw new WrongUse(
         'unknown-option',
         `Unknown option ${word}\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq`,
@@ -118,9 +119,10 @@ function inputsOf(text: string, flags: ReadonlySet<string>): () => Json | undefi
 export const jq: Command = function* (shell, args) {
   const call = yield* readCall(shell, args);
   const { flags, operands } = call;
-  const text = call.program ?? operands.shift();
-  if (text === undefined) throw new Failure('usage: jq [OPTIONS] FILTER [FILES...]', 2);
+  const text = call.program ?? operands.shift() ?? '.';
   const program = shell.host.memo.get('jq', text, () => parseJq(text));
+  const whole = flags.has('n') || flags.has('s') || flags.has('e') || /\b(?:inputs?|halt\w*)\b/.test(text);
+  if (operands.length === 0 && !whole) return yield* follow(shell, call, program);
   let input = '';
   let status = 0;
   if (!flags.has('n') || /\binputs?\b/.test(text)) {
@@ -137,10 +139,32 @@ export const jq: Command = function* (shell, args) {
   return (yield* new JqRun(shell, call, inputsOf(input, flags)).run(program)) || status;
 };
 
+/** Works on what has come so far whenever that is complete: the input may be that of `tail -f`. */
+function* follow(shell: Shell, call: Call, program: ReturnType<typeof parseJq>): Steps<number> {
+  let status = 0;
+  for (let bytes = ''; ; ) {
+    const some = yield* shell.readSome();
+    bytes += some;
+    if (some !== '' && !(some.endsWith('\n') && (call.flags.has('R') || isComplete(bytes)))) continue;
+    if (bytes !== '') status = yield* new JqRun(shell, call, inputsOf(toText(bytes), call.flags)).run(program);
+    if (some === '') return status;
+    bytes = '';
+  }
+}
+
+function isComplete(text: string): boolean {
+  try {
+    return allValues(text).length > 0;
+  } catch (error) {
+    if (!(error instanceof JsonProblem)) throw error;
+    return false;
+  }
+}
+
 class JqRun {
   private readonly shell: Shell;
   private readonly call: Call;
-  private readonly evaluator: Evaluator;
+  private readonly evaluator: FilterEvaluator;
   private readonly next: () => Json | undefined;
   private readonly style: Style;
   private errors = '';
@@ -159,18 +183,19 @@ class JqRun {
       ascii: flags.has('a'),
     };
     const environment: JsonObject = new Map(shell.variables.exported());
-    this.evaluator = new Evaluator({
+    this.evaluator = new FilterEvaluator({
       input: next,
       debug: (value) => {
         this.errors += `["DEBUG:",${jsonText(value)}]\n`;
       },
+      works: () => shell.spend(1 / 8),
       nowMs: shell.host.wallMs(),
       environment,
     });
   }
 
   private scope(): Scope | null {
-    const { values } = this.call;
+    const values = new Map(this.call.values);
     const positional = (values.get('__positional') ?? []) as Json[];
     values.delete('__positional');
     const definitions = this.shell.host.memo.get('jq-prelude', '', () => parseDefinitions(PRELUDE));

@@ -1,5 +1,5 @@
-import type { Evaluator, Scope } from './evaluate.ts';
 import { JqError, type Json, type JsonObject } from './json.ts';
+import type { Evaluator, Scope } from './scope.ts';
 import type { Filter } from './syntax.ts';
 import { formatted, textOf } from './text.ts';
 

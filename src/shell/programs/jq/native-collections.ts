@@ -1,8 +1,8 @@
 import { compareJson, isObject, JqError, type Json, type JsonObject, jsonText, sortedKeys, typeOf } from './json.ts';
-import type { Pure } from './native.ts';
 import { operate } from './operators.ts';
 import { shown } from './paths.ts';
 import { isTruth } from './place.ts';
+import type { Pure } from './scope.ts';
 
 /** Items of an array. @throws JqError in the words of what was asked */
 function items(value: Json, action: string): Json[] {

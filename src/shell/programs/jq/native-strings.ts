@@ -1,9 +1,9 @@
 import { toBytes } from '../../text/bytes.ts';
 import { isObject, JqError, type Json, type JsonObject, jsonText } from './json.ts';
 import { JsonProblem, JsonReader } from './json-reader.ts';
-import type { Pure } from './native.ts';
 import { splitText } from './operators.ts';
 import { indicesOf, shown } from './paths.ts';
+import type { Pure } from './scope.ts';
 import { textOf } from './text.ts';
 
 function string(value: Json, action: string): string {

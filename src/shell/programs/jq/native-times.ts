@@ -1,7 +1,7 @@
 import { unixMsOf, wallParts } from '../../../sim/calendar.ts';
 import { formatTime, parseDate } from '../../text/dates.ts';
 import { JqError, type Json } from './json.ts';
-import type { Pure } from './native.ts';
+import type { Pure } from './scope.ts';
 
 const DAY_S = 86_400;
 

@@ -1,10 +1,10 @@
-import type { Evaluator, Scope } from './evaluate.ts';
 import { JqError, type Json, jsonText } from './json.ts';
 import { COLLECTIONS } from './native-collections.ts';
 import { STRINGS } from './native-strings.ts';
 import { TIMES } from './native-times.ts';
 import { deletePaths, getPath, setPath } from './paths.ts';
 import { isTruth, type Place, plain } from './place.ts';
+import type { Evaluator, Pure, Scope } from './scope.ts';
 import type { Filter } from './syntax.ts';
 
 /** A function that is not written in jq itself, by `name/arity`. */
@@ -14,9 +14,6 @@ export type Native = (
   scope: Scope | null,
   input: Place,
 ) => Iterable<Place>;
-
-/** A function of values alone: it is called for each combination of its arguments. */
-export type Pure = (input: Json, ...args: readonly Json[]) => Json;
 
 function pure(compute: Pure): Native {
   return function* (evaluator, args, scope, input) {

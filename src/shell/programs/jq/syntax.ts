@@ -1,4 +1,4 @@
-import { Failure } from '../../language/leave.ts';
+import { WrongUse } from '../../language/leave.ts';
 import type { Json } from './json.ts';
 
 /** A program of jq as a tree. */
@@ -60,9 +60,9 @@ export interface Definition {
 }
 
 /** A program that jq does not compile, in its words. */
-export class CompileProblem extends Failure {
+export class CompileProblem extends WrongUse {
   constructor(message: string) {
-    super(`error: ${message}\njq: 1 compile error`, 3);
+    super('syntax', `error: ${message}\njq: 1 compile error`, 3);
   }
 }
 

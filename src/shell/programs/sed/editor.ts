@@ -2,9 +2,9 @@ import type { Steps } from '../../kernel/process.ts';
 import { Failure } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
 import { toBytes, toText } from '../../text/bytes.ts';
+import type { SedInput } from './input.ts';
 import { substitute } from './replace.ts';
 import type { Address, SedCommand } from './script.ts';
-import type { SedInput } from './sed.ts';
 
 /** How much is collected before it is written. */
 const PORTION = 4_096;
@@ -81,6 +81,7 @@ export class Editor {
   private *cycle(): Steps<Next> {
     this.replaced = false;
     for (let index = 0; index < this.commands.length; index++) {
+      this.shell.spend((1 + this.pattern.length / 1_024) / 8);
       const command = this.commands[index] as SedCommand;
       if ((yield* this.selects(command)) === command.negated) {
         if (command.name === '{') index = command.end - 1;

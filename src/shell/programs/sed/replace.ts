@@ -1,3 +1,4 @@
+import { byteText } from '../../text/bytes.ts';
 import type { Substitution } from './script.ts';
 
 /** Builds the text that replaces a match: `&`, `\1`, and GNU's `\U`, `\L`, `\E`, `\u`, `\l`. */
@@ -22,7 +23,10 @@ function filled(template: string, groups: readonly (string | undefined)[]): stri
       else if (next === 'U' || next === 'L') mode = next;
       else if (next === 'E') mode = '';
       else if (next === 'u' || next === 'l') once = next;
-      else add({ n: '\n', t: '\t' }[next] ?? next);
+      else if (next === 'x' && /^[\da-f]{2}/i.test(template.slice(at + 1))) {
+        add(byteText(Number.parseInt(template.slice(at + 1, at + 3), 16)));
+        at += 2;
+      } else add({ n: '\n', r: '\r', t: '\t' }[next] ?? next);
     }
   }
   return text;
@@ -32,12 +36,16 @@ function filled(template: string, groups: readonly (string | undefined)[]): stri
 export function substitute(text: string, expression: RegExp, { replacement, first, all }: Substitution): string | null {
   let count = 0;
   let replaced = false;
+  let lastEnd = -1;
   expression.lastIndex = 0;
   const result = text.replace(expression, (match: string, ...rest: unknown[]) => {
+    const end = rest.findIndex((each) => typeof each === 'number');
+    // Nothing matches emptily just behind a match.
+    if (match === '' && rest[end] === lastEnd) return match;
+    lastEnd = (rest[end] as number) + match.length;
     count++;
     if (count < first || (count > first && !all)) return match;
     replaced = true;
-    const end = rest.findIndex((each) => typeof each === 'number');
     return filled(replacement, [match, ...(rest.slice(0, end) as (string | undefined)[])]);
   });
   return replaced ? result : null;

@@ -1,5 +1,6 @@
-import { Failure } from '../../language/leave.ts';
+import { Failure, notModelled } from '../../language/leave.ts';
 import { basicToExtended, extendedSource } from '../../text/patterns.ts';
+import { posixRegExp } from '../../text/regex.ts';
 
 /** An expression; null stands for the last one that was used (`//`). */
 export type Expression = RegExp | null;
@@ -148,12 +149,13 @@ class Parser {
       if (here === '\\' && !brackets) {
         const next = this.text.charAt(++this.at);
         if (next === delimiter)
-          text += isExpression && '|+?(){}.*^$'.includes(delimiter) ? `\\${delimiter}` : delimiter;
+          text +=
+            isExpression && (this.extended ? '|+?(){}.*^$' : '.*^$').includes(delimiter) ? `\\${delimiter}` : delimiter;
         else text += `\\${next}`;
         continue;
       }
       if (isExpression && here === '[') brackets = true;
-      else if (brackets && here === ']' && !/\[\^?$/.test(text)) brackets = false;
+      else if (brackets && here === ']' && !/\[\^?$|\[:\w+:$/.test(text)) brackets = false;
       text += here;
     }
     this.at++;
@@ -162,9 +164,9 @@ class Parser {
 
   private expression(source: string, flags: string): Expression {
     if (source === '') return null;
-    const extended = extendedSource(this.extended ? source : basicToExtended(source));
+    const extended = extendedSource(this.extended ? source : basicToExtended(source), 'sed');
     try {
-      return new RegExp(extended, `g${/i/i.test(flags) ? 'i' : ''}${/m/i.test(flags) ? 'm' : ''}`);
+      return posixRegExp(extended, `g${/i/i.test(flags) ? 'i' : ''}${/m/i.test(flags) ? 'm' : ''}`);
     } catch {
       return this.fail('Invalid preceding regular expression');
     }
@@ -176,7 +178,7 @@ class Parser {
     const replacement = this.delimited(delimiter, false);
     const flags = this.match(/[gpiIeMm\d]*/y)?.[0] ?? '';
     const file = this.match(/w *([^\n]*)/y)?.[1] ?? '';
-    if (flags.includes('e')) this.fail("the flag `e' is not modelled");
+    if (flags.includes('e')) throw notModelled("the flag `e'");
     if (this.match(/[ \t]*(?=[\n;}#]|$)/y) === null) this.fail("unknown option to `s'");
     return {
       expression: this.expression(source, flags.replace(/[^iIMm]/g, '')),

@@ -1,0 +1,79 @@
+import { Failure, notModelled } from '../language/leave.ts';
+import { toText } from '../text/bytes.ts';
+import { eachInput } from './inputs.ts';
+import { type Options, tool } from './tool.ts';
+
+export const envsubst = tool({ name: 'envsubst', usage: '[SHELL-FORMAT]' }, function* (shell, _, [only]) {
+  const values = shell.variables.exported();
+  const text = toText(yield* shell.readAll()).replace(
+    /\$\{([A-Za-z_]\w*)\}|\$([A-Za-z_]\w*)/g,
+    (whole, braced, bare) =>
+      only === undefined || only.split(/\W+/).includes(braced ?? bare) ? (values.get(braced ?? bare) ?? '') : whole,
+  );
+  yield* shell.print(text);
+  return 0;
+});
+
+const UNITS = 'KMGTP';
+
+export const numfmt = tool(
+  { name: 'numfmt', usage: '[OPTION]... [NUMBER]...', names: { from: 'from:', to: 'to:', suffix: 'suffix:' } },
+  function* (shell, options, numbers) {
+    for (const line of numbers.length > 0 ? numbers : ((yield* shell.readAll()).match(/.+/g) ?? [])) {
+      if (/\s/.test(line)) throw notModelled('a line of several fields');
+      const suffix = options.text('suffix') ?? '';
+      const bare = line.endsWith(suffix) ? line.slice(0, line.length - suffix.length) : line;
+      yield* shell.print(`${withUnit(withoutUnit(bare, options), options.text('to') ?? 'none')}${suffix}\n`);
+    }
+    return 0;
+  },
+);
+
+function withoutUnit(text: string, options: Options): number {
+  const [, digits, unit, binary] = /^(-?\d+(?:\.\d+)?)(?:([KMGTP])(i)?)?$/.exec(text) ?? [];
+  if (digits === undefined || (unit !== undefined && !options.has('from')))
+    throw new Failure(`invalid number: '${text}'`, 2);
+  if (unit === undefined) return Number(digits);
+  const base = binary !== undefined || options.text('from') === 'iec' ? 1_024 : 1_000;
+  return Math.ceil(Number(digits) * base ** (UNITS.indexOf(unit) + 1));
+}
+
+/** Rounded away from zero, with one digit behind the point below ten. */
+function withUnit(value: number, system: string): string {
+  if (value < 0) return `-${withUnit(-value, system)}`;
+  const base = system === 'si' ? 1_000 : 1_024;
+  if (system === 'none' || value < base) return String(value);
+  let power = 1;
+  while (Math.ceil(value / base ** power) >= base) power++;
+  const tenths = Math.ceil((value * 10) / base ** power) / 10;
+  return `${tenths < 10 ? tenths.toFixed(1) : Math.ceil(tenths)}${UNITS[power - 1]}${system === 'iec-i' ? 'i' : ''}`;
+}
+
+export const strings = tool(
+  { name: 'strings', usage: '[-n LENGTH] [FILE]...', letters: 'an:', digits: 'n' },
+  (shell, options, paths) =>
+    eachInput(shell, 'strings', paths, function* () {
+      for (const [run] of (yield* shell.readAll()).matchAll(/[\t -~]+/g)) {
+        if (run.length >= (options.count('n', 1) ?? 4)) yield* shell.write(1, `${run}\n`);
+      }
+    }),
+);
+
+export const unexpand = tool(
+  { name: 'unexpand', usage: '[OPTION]... [FILE]...', letters: 'at:', names: { all: 'a', tabs: 't' } },
+  (shell, options, paths) =>
+    eachInput(shell, 'unexpand', paths, function* () {
+      const width = options.count('t', 1) ?? 8;
+      const tabbed = (blanks: string, at: number): string => {
+        const tabs = Math.floor(((at % width) + blanks.length) / width);
+        return tabs === 0 ? blanks : '\t'.repeat(tabs) + ' '.repeat((at + blanks.length) % width);
+      };
+      const text = yield* shell.readAll();
+      if (/ \t|\t.* {2}/.test(text)) throw notModelled('a line that has both tabs and runs of blanks');
+      const blanks = options.has('a', 't') ? / {2,}/g : /^ +/;
+      yield* shell.write(
+        1,
+        text.replace(/.+/g, (line) => line.replace(blanks, tabbed)),
+      );
+    }),
+);

@@ -1,0 +1,99 @@
+import { pathOf } from '../builtins/names.ts';
+import { Device } from '../kernel/open-file.ts';
+import type { Steps } from '../kernel/process.ts';
+import { Failure } from '../language/leave.ts';
+import { spawn } from '../language/processes.ts';
+import { runProgram } from '../language/programs.ts';
+import type { Shell } from '../language/shell.ts';
+import { toText } from '../text/bytes.ts';
+import { unescapeFormat } from '../text/escapes.ts';
+import { readPath } from './inputs.ts';
+import { tool } from './tool.ts';
+
+export const xargs = tool(
+  {
+    name: 'xargs',
+    usage: '[OPTION]... COMMAND [INITIAL-ARGS]...',
+    letters: '0n:I:rtP:L:d:a:i?',
+    names: {
+      null: '0',
+      'max-args': 'n',
+      'no-run-if-empty': 'r',
+      'max-procs': 'P',
+      replace: 'i',
+      delimiter: 'd',
+      verbose: 't',
+      'max-lines': 'L',
+      'arg-file': 'a',
+    },
+    stops: true,
+  },
+  function* (shell, options, words) {
+    const command = words.length === 0 ? ['echo'] : words;
+    const path = options.text('a');
+    const text = toText(path === undefined ? yield* shell.readAll() : yield* readPath(shell, path));
+    const place = options.has('i') ? options.text('i') || '{}' : options.text('I');
+    const delimiter = options.has('0') ? '\0' : options.text('d');
+    const rows = rowsOf(text, delimiter === undefined ? null : unescapeFormat(delimiter), place !== undefined);
+    const items = options.has('L') ? rows : rows.flat().map((item) => [item]);
+    const calls: string[][] = [];
+    if (place !== undefined)
+      for (const item of rows.flat()) calls.push(command.map((word) => word.split(place).join(item)));
+    else if (items.length > 0 || !options.has('r')) {
+      const count = options.count('n', 1) ?? options.count('L', 1) ?? Math.max(1, items.length);
+      for (let at = 0; at < Math.max(1, items.length); at += count)
+        calls.push([...command, ...items.slice(at, at + count).flat()]);
+    }
+    const together = options.has('P') ? Number(options.text('P')) || calls.length : 1;
+    return yield* runCalls(shell, calls, together, options.has('t'));
+  },
+);
+
+const QUOTED = /"([^"]*)"|'([^']*)'|\\(.)/g;
+
+/** The items of each line; with `whole` a line is one item. */
+function rowsOf(text: string, delimiter: string | null, whole: boolean): string[][] {
+  const lines = text.split(delimiter ?? '\n');
+  if (lines.at(-1) === '') lines.pop();
+  if (delimiter !== null) return lines.map((line) => [line]);
+  return lines
+    .filter((line) => line.trim() !== '')
+    .map((line) => {
+      if (/["']/.test(line.replace(QUOTED, '')))
+        throw new Failure('unmatched quote; quotes are special unless -0 is given');
+      const words = whole ? [line.trimStart()] : (line.match(/(?:"[^"]*"|'[^']*'|\\.|[^ \t"'\\])+/g) ?? []);
+      return words.map((word) => word.replace(QUOTED, '$1$2$3'));
+    });
+}
+
+/** Runs commands, so many at a time; 123 when one failed, and more for what is worse (xargs(1)). */
+function* runCalls(shell: Shell, calls: readonly string[][], together: number, verbose: boolean): Steps<number> {
+  const running = new Set<ReturnType<typeof spawn>>();
+  let status = 0;
+  const reap = function* (left: number): Steps<void> {
+    while (running.size > left) {
+      const done = [...running].find((process) => process.done);
+      if (done === undefined) {
+        yield { on: [...running] };
+        continue;
+      }
+      running.delete(done);
+      if (done.status !== 0)
+        status = done.status === 255 ? 124 : pathOf(shell, calls[0]?.[0] ?? '') === null ? done.status : 123;
+    }
+  };
+  for (const words of calls) {
+    if (verbose) yield* shell.warn(words.join(' '));
+    yield* reap(together - 1);
+    if (status >= 124) break;
+    const child = shell.fork();
+    child.replaceFile(0, new Device());
+    running.add(
+      spawn(shell, words[0] as string, child, function* (each) {
+        each.status = yield* runProgram(each, words);
+      }),
+    );
+  }
+  yield* reap(0);
+  return status;
+}
