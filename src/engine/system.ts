@@ -1,3 +1,4 @@
+import type { ZoneName } from '../faults/surface.ts';
 import type { PlanMistake } from '../plan/contradictions.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Decisions } from '../sim/decisions.ts';
@@ -13,6 +14,8 @@ import type { Workload } from './workload.ts';
 export interface HostEntry {
   readonly name: string;
   readonly role: 'replica' | 'standby' | 'client' | 'operator' | 'monitor';
+  /** Hosts that stand for one another, as a scenario names them (`all standby`). Absent: its role. */
+  readonly group?: string;
 }
 
 /**
@@ -47,6 +50,8 @@ export interface System {
   readonly shrinking?: Shrinking;
   /** Begins to take down what the clients of one run call and are answered (`--history`). */
   history?(): History;
+  /** The parts of its disks that faults can name; `FaultSurface.zones` says where they lie. */
+  readonly zones?: readonly ZoneName[];
   readonly workloads?: readonly Workload[];
   /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
   build(engine: Engine, options: BuildOptions): Subject;

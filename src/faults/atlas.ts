@@ -1,11 +1,11 @@
 import type { Machine } from '../sim/host/machine.ts';
 import type { FaultClass, LedgerEntry } from '../sim/ledger.ts';
-import { type FaultSurface, votersOf, type Zone, type ZoneName } from './surface.ts';
+import { type FaultSurface, votersOf, type Zone } from './surface.ts';
 
 /** One unit of a zone that is damaged, or that an fsync lied about and a power loss would damage. */
 export interface OpenDamage {
   readonly host: number;
-  readonly zone: ZoneName;
+  readonly zone: Zone;
   readonly unit: number;
   readonly faultClass: FaultClass;
   readonly label: string;
@@ -40,12 +40,12 @@ export class Atlas {
     const zones = this.surface.zones;
     const exact = zones.find((zone) => zone.file === file);
     if (exact !== undefined) return exact;
-    return zones.find((zone) => zone.name === 'checkpoint' && file.startsWith(folder(zone.file))) ?? null;
+    return zones.find((zone) => zone.holds === 'files' && file.startsWith(folder(zone.file))) ?? null;
   }
 
   /** The unit of a zone in which a sector lies; a checkpoint is one unit. */
   unitOf(zone: Zone, host: number, sector: number): number {
-    if (zone.name === 'checkpoint') return 0;
+    if (zone.holds === 'files') return 0;
     const { sectorBytes } = this.machine(host).disk.options;
     return Math.floor((sector * sectorBytes) / zone.unitBytes);
   }
@@ -105,7 +105,7 @@ export class Atlas {
   ): void {
     const zone = this.zoneOf(file);
     if (zone === null) return;
-    found.push({ host, zone: zone.name, unit: this.unitOf(zone, host, sector), faultClass, label });
+    found.push({ host, zone, unit: this.unitOf(zone, host, sector), faultClass, label });
   }
 
   /** Replicas other than `host` for which some open damage satisfies `matches`, or which lost a file or disk. */
@@ -126,9 +126,4 @@ export class Atlas {
 /** The folder of a file with its slash; the empty string for a file without one. */
 export function folder(file: string): string {
   return file.slice(0, file.lastIndexOf('/') + 1);
-}
-
-/** Whether a zone is one of the two witnesses of a journal slot. */
-export function isJournal(zone: ZoneName): boolean {
-  return zone === 'journal-headers' || zone === 'journal-prepares';
 }

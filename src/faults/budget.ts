@@ -1,7 +1,7 @@
 import type { BudgetMode, FaultPlan } from '../plan/plan.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import type { Us } from '../sim/time.ts';
-import { Atlas, isJournal, type OpenDamage } from './atlas.ts';
+import { Atlas, type OpenDamage } from './atlas.ts';
 import type { FaultKind } from './kind.ts';
 import { choiceParam, faultKind, numberParam } from './kinds.ts';
 import type { Hit, Verdict } from './strike.ts';
@@ -111,7 +111,7 @@ export class Budget {
     let damaged = 0;
     for (const host of votersOf(this.surface)) {
       if (targets.includes(host)) continue;
-      const journal = (damage: OpenDamage): boolean => damage.zone !== 'superblock';
+      const journal = (damage: OpenDamage): boolean => damage.zone.holds !== 'copies';
       if (this.atlas.isLost(host) || this.atlas.damageOf(host).some(journal)) damaged++;
     }
     if (damaged + targets.length <= this.spare) return OK;
@@ -131,10 +131,10 @@ export class Budget {
     const { host } = hit;
     const own = this.atlas.damageOf(host);
     const unit = hit.sector < 0 ? -1 : this.atlas.unitOf(zone, host, hit.sector);
-    if (zone.name === 'superblock') return this.superblock(own, unit, tear ? 1 : 0);
-    if (zone.name === 'checkpoint') {
+    if (zone.holds === 'copies') return this.superblock(own, unit, tear ? 1 : 0);
+    if (zone.holds === 'files') {
       if (tear) return OK;
-      return this.copies(host, (damage) => damage.zone === 'checkpoint', 'a checkpoint');
+      return this.copies(host, (damage) => damage.zone === zone, 'a checkpoint');
     }
     if (own.some((damage) => damage.faultClass === 'C' && sameSlot(damage, unit))) {
       return refuse(`slot ${unit} of replica ${host} holds class C damage in a witness (R1 iii)`);
@@ -154,8 +154,8 @@ export class Budget {
     }
     const own = this.atlas.damageOf(host);
     const unit = hit.sector < 0 ? -1 : this.atlas.unitOf(zone, host, hit.sector);
-    if (zone.name === 'superblock') return this.superblock(own, unit, 0);
-    if (zone.name === 'checkpoint') return refuse('class C damage to a checkpoint would roll a replica back (R1 ii)');
+    if (zone.holds === 'copies') return this.superblock(own, unit, 0);
+    if (zone.holds === 'files') return refuse('class C damage to a checkpoint would roll a replica back (R1 ii)');
     const witness = this.witness(own, hit, zone, unit);
     if (!witness.ok) return witness;
     if (fault !== null && chargeOf(fault) === 'misdirection') {
@@ -169,7 +169,7 @@ export class Budget {
   /** Of header and record of one slot at most one may be damaged (R1 iii); the same write may damage several sectors. */
   private witness(own: readonly OpenDamage[], hit: Hit, zone: Zone, unit: number): Verdict {
     const other = own.find(
-      (damage) => sameSlot(damage, unit) && (damage.zone !== zone.name || (unit >= 0 && damage.label !== hit.label)),
+      (damage) => sameSlot(damage, unit) && (damage.zone !== zone || (unit >= 0 && damage.label !== hit.label)),
     );
     return other === undefined
       ? OK
@@ -179,7 +179,7 @@ export class Budget {
   /** At most `others` other copies of the superblock may be damaged (R5). */
   private superblock(own: readonly OpenDamage[], unit: number, others: number): Verdict {
     const copies = new Set<number>();
-    for (const damage of own) if (damage.zone === 'superblock' && damage.unit !== unit) copies.add(damage.unit);
+    for (const damage of own) if (damage.zone.holds === 'copies' && damage.unit !== unit) copies.add(damage.unit);
     return copies.size <= others ? OK : refuse(`${copies.size} other superblock copies are damaged already (R5)`);
   }
 
@@ -206,7 +206,7 @@ function spareOf(voters: readonly number[]): number {
 }
 
 function sameSlot(damage: OpenDamage, unit: number): boolean {
-  return isJournal(damage.zone) && (unit < 0 || damage.unit === unit);
+  return damage.zone.holds === 'slots' && (unit < 0 || damage.unit === unit);
 }
 
 function refuse(reason: string): Verdict {

@@ -2,6 +2,7 @@ import type { FaultPlan } from '../plan/plan.ts';
 import type { FaultClass } from '../sim/ledger.ts';
 import type { Recipe } from './recipe.ts';
 import type { Outcome, Strike } from './strike.ts';
+import type { ZoneName } from './surface.ts';
 
 export const HOUR_US = 3_600_000_000;
 
@@ -16,7 +17,14 @@ export type ParamSpec =
       /** Words that may stand in the place of a number. */
       readonly words: readonly string[];
     }
-  | { readonly kind: 'choice'; readonly name: string; readonly choices: readonly string[]; readonly default: string };
+  | { readonly kind: 'choice'; readonly name: string; readonly choices: readonly string[]; readonly default: string }
+  | {
+      readonly kind: 'zone';
+      readonly name: 'zone';
+      readonly holds: readonly ZoneName['holds'][];
+      readonly default: string;
+      readonly takesWholes: boolean;
+    };
 
 /** All that there is to know about a kind of fault. The kinds stand in `kinds/`, and `kind-table.ts` lists them. */
 export interface FaultKind<Name extends string = string> {
@@ -71,7 +79,15 @@ export function choice(name: string, choices: readonly string[], byDefault: stri
   return { kind: 'choice', name, choices, default: byDefault };
 }
 
-/** The part of the disk that a fault strikes. */
-export function zone(choices: readonly string[], byDefault: string): ParamSpec {
-  return choice('zone', choices, byDefault);
+/**
+ * The part of the disk that a fault strikes: one of the system's zones that hold such units; `any` where that is the
+ * default. With `takesWholes` the parts of a whole are named together.
+ */
+export function zone(holds: readonly ZoneName['holds'][], byDefault: string, takesWholes = false): ParamSpec {
+  return { kind: 'zone', name: 'zone', holds, default: byDefault, takesWholes };
+}
+
+/** `journal` for `journal-headers`. */
+export function wholeOf({ name }: ZoneName): string {
+  return name.split('-')[0] as string;
 }

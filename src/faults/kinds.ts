@@ -1,6 +1,7 @@
 import type { FaultPlan } from '../plan/plan.ts';
-import type { FaultKind, ParamSpec } from './kind.ts';
+import { type FaultKind, type ParamSpec, wholeOf } from './kind.ts';
 import { FAULT_KINDS } from './kind-table.ts';
+import type { ZoneName } from './surface.ts';
 
 /** The kind's description, or null for a name that is no kind. */
 export function faultKind(name: string): FaultKind | null {
@@ -30,7 +31,9 @@ export function choiceParam(fault: FaultPlan, name: string): string {
 }
 
 function param(fault: FaultPlan, name: string, kind: ParamSpec['kind']): number | string {
-  const spec = faultKind(fault.kind)?.params.find((known) => known.name === name && known.kind === kind);
+  const spec = faultKind(fault.kind)?.params.find(
+    (known) => known.name === name && (known.kind === 'number') === (kind === 'number'),
+  );
   if (spec === undefined) throw new Error(`fault ${fault.label}: ${fault.kind} has no ${kind} parameter ${name}`);
   return fault.params[name] ?? spec.default;
 }
@@ -122,6 +125,8 @@ function validateParams(place: string, fault: FaultPlan, kind: FaultKind): strin
 }
 
 export function validateParam(place: string, spec: ParamSpec, value: number | string): string | null {
+  // Which zones there are is the system's to say: see `validateZone`.
+  if (spec.kind === 'zone') return null;
   if (spec.kind === 'choice') {
     return typeof value === 'string' && spec.choices.includes(value)
       ? null
@@ -132,6 +137,18 @@ export function validateParam(place: string, spec: ParamSpec, value: number | st
   return typeof value === 'number' && Number.isInteger(value) && value >= spec.min && value <= spec.max
     ? null
     : `${place}: ${spec.name} is ${value}; give an integer from ${spec.min} to ${spec.max}${words}`;
+}
+
+/** What is wrong with the zone that a fault strikes, given or by default, in a system that has these. */
+export function validateZone(fault: FaultPlan, zones: readonly ZoneName[]): string | null {
+  const spec = faultKind(fault.kind)?.params.find((known) => known.kind === 'zone');
+  if (spec === undefined) return null;
+  const fit = zones.filter(({ holds }) => spec.holds.includes(holds));
+  const names = fit.map((zone) => (spec.takesWholes ? wholeOf(zone) : zone.name));
+  const choices = [...new Set(spec.default === 'any' ? ['any', ...names] : names)];
+  const place = `fault ${fault.label}`;
+  if (choices.length === 0) return `${place}: this system's disks have no zone for ${fault.kind}; take another fault`;
+  return validateParam(place, { ...spec, kind: 'choice', choices }, choiceParam(fault, 'zone'));
 }
 
 function isCount(value: number): boolean {

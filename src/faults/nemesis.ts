@@ -8,7 +8,7 @@ import { RECORD } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
 import type { Budget } from './budget.ts';
 import type { FaultKind } from './kind.ts';
-import { faultKind, faultKindIndex, validateFault, withDefaults } from './kinds.ts';
+import { faultKind, faultKindIndex, validateFault, validateZone, withDefaults } from './kinds.ts';
 import { Layers, labelKey, type Outcome, Strike } from './strike.ts';
 import { type FaultSurface, possibleVoters } from './surface.ts';
 import { checkTargets, resolveTargets } from './targets.ts';
@@ -100,7 +100,11 @@ export class Nemesis {
   }
 
   private check(index: number, fault: FaultPlan): void {
-    const mistake = validateFault(fault) ?? checkTargets(this.surface, fault) ?? this.checkZones(fault);
+    const mistake =
+      validateFault(fault) ??
+      validateZone(fault, this.surface.zones) ??
+      checkTargets(this.surface, fault) ??
+      this.checkZones(fault);
     if (mistake !== null) throw new UserError(mistake, 'correct the fault in its scenario or plan');
     if (this.faults.findIndex((other) => other.label === fault.label) !== index) {
       throw new Error(`fault ${fault.label}: label is used twice; give each fault a label of its own`);

@@ -6,7 +6,7 @@ import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
 import { folder } from './atlas.ts';
-import type { FaultSurface, Zone, ZoneName } from './surface.ts';
+import type { FaultSurface, Zone } from './surface.ts';
 
 /** What the budget says to a fault; `reason` names the assumption that it would break. */
 export type Verdict = { readonly ok: true } | { readonly ok: false; readonly reason: string };
@@ -142,10 +142,10 @@ export class Strike {
   }
 
   /** The zone of that name and the prefix of its files. Throws when the system has no such zone. */
-  zoneFiles(name: ZoneName): { readonly zone: Zone; readonly prefix: string } {
+  zoneFiles(name: string): { readonly zone: Zone; readonly prefix: string } {
     const zone = this.surface.zones.find((known) => known.name === name);
     if (zone === undefined) throw new Error(`fault ${this.fault.label}: the system has no zone ${name}`);
-    return { zone, prefix: name === 'checkpoint' ? folder(zone.file) : zone.file };
+    return { zone, prefix: zone.holds === 'files' ? folder(zone.file) : zone.file };
   }
 
   /** A draw keyed by the fault's label and what it is for: the same whatever else the plan holds (R20). */

@@ -119,10 +119,10 @@ function smallSurface(world: World): FaultBench['surface'] {
     unhealthy: new Set<number>(),
     primaryHost: () => surface.primary,
     zones: [
-      { name: 'superblock', file: 'superblock', unitBytes: 8192, units: 4 },
-      { name: 'journal-headers', file: 'log/headers', unitBytes: 4096, units: SLOTS },
-      { name: 'journal-prepares', file: 'log/prepares', unitBytes: 4096, units: SLOTS },
-      { name: 'checkpoint', file: 'checkpoint/0', unitBytes: 4096, units: 1 },
+      { name: 'superblock', holds: 'copies', file: 'superblock', unitBytes: 8192, units: 4 },
+      { name: 'journal-headers', holds: 'slots', file: 'log/headers', unitBytes: 4096, units: SLOTS },
+      { name: 'journal-prepares', holds: 'slots', file: 'log/prepares', unitBytes: 4096, units: SLOTS },
+      { name: 'checkpoint', holds: 'files', file: 'checkpoint/0', unitBytes: 4096, units: 1 },
     ] as const,
     corruptMemory: (host: number) => {
       surface.corrupted.push(host);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { ZONE_NAMES } from '../../src/cluster/kimberlite/subject/fault-surface.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
-import { choiceParam, faultKind, numberParam, validateFault } from '../../src/faults/kinds.ts';
+import { choiceParam, faultKind, numberParam, validateFault, validateZone } from '../../src/faults/kinds.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
 import { fault } from './bench.ts';
 
@@ -13,9 +14,21 @@ describe('the table of kinds', () => {
       expect(new Set(specs.map((spec) => spec.name)).size).toBe(specs.length);
       for (const spec of specs) {
         if (spec.kind === 'choice') expect(spec.choices).toContain(spec.default);
+        else if (spec.kind === 'zone') expect(validateZone(fault(known.kind), ZONE_NAMES)).toBeNull();
         else expect(spec.default >= spec.min && spec.default <= spec.max).toBe(true);
       }
     }
+  });
+
+  test('zones are those of the system that suit the kind', () => {
+    const zones = [
+      { name: 'wal', holds: 'slots' },
+      { name: 'snapshots', holds: 'files' },
+    ] as const;
+    const params = { zone: 'snapshots' };
+    expect(validateZone(fault('disk.bit-rot', { params }), zones)).toBeNull();
+    expect(validateZone(fault('disk.lost-write', { params }), zones)).toMatch(/zone is snapshots; use one of wal$/);
+    expect(validateZone(fault('disk.bit-rot'), [])).toContain('have no zone for disk.bit-rot');
   });
 
   test('defaults stand in for what a plan leaves out', () => {

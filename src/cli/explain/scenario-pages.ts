@@ -91,6 +91,7 @@ function markText(mark: string): string {
 
 /** Hosts by the names that the commands on the page use. */
 function targetText(scenario: Scenario, target: ScenarioFault['target']): string {
+  if (target.kind === 'group') return `${target.which === 'all' ? 'every' : 'one'} ${target.group}`;
   if (target.kind === 'role') return `${target.role}${target.index > 0 ? ` ${target.index}` : ''}`;
   const cluster = clusterOf(scenario);
   const name = (host: number): string =>

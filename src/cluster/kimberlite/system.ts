@@ -11,6 +11,7 @@ import { MEANINGS } from './meanings.ts';
 import { GUARDS, MUTANTS, rulesOf } from './mutants/table.ts';
 import { hostAliases, planLimits } from './plan-limits.ts';
 import { SHRINKING } from './shrinking.ts';
+import { ZONE_NAMES } from './subject/fault-surface.ts';
 import { history } from './subject/history.ts';
 import { checksOf } from './subject/properties.ts';
 import { KimberliteSubject } from './subject/subject.ts';
@@ -33,6 +34,7 @@ export const KIMBERLITE: System = {
   meanings: MEANINGS,
   shrinking: SHRINKING,
   history,
+  zones: ZONE_NAMES,
   workloads: WORKLOADS,
   build: (engine, options) => {
     const rules = rulesOf(engine.plan, HONEST_RULES, () => {

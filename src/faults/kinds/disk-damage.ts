@@ -1,11 +1,10 @@
 import { defineKind, number, zone } from '../kind.ts';
 import { between, REVEALED } from '../recipe.ts';
 import { fired, later, type Outcome, refused, type Strike } from '../strike.ts';
-import type { ZoneName } from '../surface.ts';
 import { disarm, IO_ERROR } from './disk-request.ts';
 import { JOURNAL, WITNESS_ZONE, WITNESSES } from './zones.ts';
 
-const ROT_ZONE = zone(['superblock', 'journal-headers', 'journal-prepares', 'checkpoint'], 'journal-prepares');
+const ROT_ZONE = zone(['copies', 'slots', 'files'], 'journal-prepares');
 /** -1: any unit that holds something, chosen by key; `newest`: the one of the newest entry. */
 const SLOT = number('slot', -1, 1_048_575, -1, ['newest']);
 const UNITS = number('units', 1, 4096, 1);
@@ -71,7 +70,7 @@ export const DISK_STALE_READ = defineKind({
   needsHistory: true,
   drawn: [{ ...REVEALED, weight: 1, sure: false, params: { zone: WITNESSES } }],
   strike(strike) {
-    const name = strike.choice('zone') as ZoneName;
+    const name = strike.choice('zone');
     for (const host of strike.hosts) {
       for (const place of places(strike, host, name)) {
         if (strike.disk(host).faults.staleRead(strike.fault.label, place.file, place.sector)) {
@@ -95,7 +94,7 @@ interface Place {
  * a draw by label chooses among the units that hold something and that the budget allows.
  */
 function damageUnits(strike: Strike, damage: (host: number, place: Place) => boolean): Outcome {
-  const name = strike.choice('zone') as ZoneName;
+  const name = strike.choice('zone');
   const wanted = strike.number('units');
   let total = 0;
   let reason = '';
@@ -120,7 +119,7 @@ function damageUnits(strike: Strike, damage: (host: number, place: Place) => boo
 }
 
 /** Places with content, one for each unit, in an order that starts at a keyed unit. */
-function places(strike: Strike, host: number, name: ZoneName): Place[] {
+function places(strike: Strike, host: number, name: string): Place[] {
   const disk = strike.disk(host);
   const { zone, prefix } = strike.zoneFiles(name);
   const { sectorBytes } = disk.options;
@@ -128,8 +127,8 @@ function places(strike: Strike, host: number, name: ZoneName): Place[] {
   if (slot === null) return [];
   const found: Place[] = [];
   for (const file of disk.files().filter((known) => known.startsWith(prefix))) {
-    const unitBytes = name === 'checkpoint' ? disk.fileSizeBytes(file) : zone.unitBytes;
-    const units = name === 'checkpoint' ? 1 : zone.units;
+    const unitBytes = zone.holds === 'files' ? disk.fileSizeBytes(file) : zone.unitBytes;
+    const units = zone.holds === 'files' ? 1 : zone.units;
     const perUnit = Math.max(1, Math.ceil(unitBytes / sectorBytes));
     const first = strike.draw(3, host) % units;
     for (let step = 0; step < units; step++) {
@@ -140,7 +139,7 @@ function places(strike: Strike, host: number, name: ZoneName): Place[] {
     }
   }
   // Of two checkpoint files either may be hit; of the other zones there is one file.
-  return found.length === 2 && name === 'checkpoint' && strike.draw(4, host) % 2 === 1 ? found.reverse() : found;
+  return found.length === 2 && zone.holds === 'files' && strike.draw(4, host) % 2 === 1 ? found.reverse() : found;
 }
 
 /** A keyed sector of a unit among those that hold something; null when none does. */

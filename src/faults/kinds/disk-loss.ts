@@ -1,9 +1,8 @@
 import type { FileImage } from '../../sim/disk/damage.ts';
 import { MS, SECOND } from '../../sim/time.ts';
-import { defineKind, zone } from '../kind.ts';
+import { defineKind, wholeOf, zone } from '../kind.ts';
 import { between, REBUILD, RESTART } from '../recipe.ts';
 import { fired, later, type Strike } from '../strike.ts';
-import type { ZoneName } from '../surface.ts';
 import { endProcess } from './process.ts';
 import { JOURNAL, zonePrefix } from './zones.ts';
 
@@ -28,12 +27,6 @@ export const DISK_LOST = defineKind({
   },
 });
 
-const LOST_ZONES: Readonly<Record<string, readonly ZoneName[]>> = {
-  journal: ['journal-headers', 'journal-prepares'],
-  superblock: ['superblock'],
-  checkpoint: ['checkpoint'],
-};
-
 /**
  * The files of a zone are gone. The process ends first: a request in flight to a file that vanishes would else be lost
  * without any entry in the ledger. Its supervisor restarts it.
@@ -44,15 +37,15 @@ export const DISK_FILE_LOST = defineKind({
   faultClass: 'B',
   lasts: 'instant',
   targets: 'replicas',
-  params: [zone(['journal', 'superblock', 'checkpoint'], 'journal')],
+  params: [zone(['copies', 'slots', 'files'], 'journal', true)],
   charged: 'loss',
   drawn: [{ weight: 2, params: { zone: ['journal', 'journal', 'superblock', 'checkpoint'] }, outOfAction: REBUILD }],
   strike(strike) {
-    const zones = LOST_ZONES[strike.choice('zone')] ?? [];
+    const zones = strike.surface.zones.filter((each) => wholeOf(each) === strike.choice('zone'));
     let struck = 0;
     for (const host of strike.hosts) {
       const disk = strike.disk(host);
-      const prefixes = zones.map((name) => strike.zoneFiles(name).prefix);
+      const prefixes = zones.map(({ name }) => strike.zoneFiles(name).prefix);
       const files = disk.files().filter((file) => prefixes.some((prefix) => file.startsWith(prefix)));
       if (files.length === 0) continue;
       strike.budget.happened(strike.fault, host);
@@ -74,7 +67,7 @@ export const DISK_ROLLED_BACK = defineKind({
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',
-  params: [zone(['any', 'journal-headers', 'journal-prepares'], 'any')],
+  params: [zone(['slots'], 'any')],
   needsDuration: true,
   charged: 'roll-back',
   drawn: [

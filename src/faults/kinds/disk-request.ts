@@ -9,7 +9,7 @@ import { ANY_ZONE, JOURNAL, WITNESS_ZONE, WITNESSES, zonePrefix } from './zones.
 const COUNT = number('count', 1, 1000, 1);
 const OFFSET = number('offsetSectors', 1, 1_048_575, 1);
 /** A misdirected request would hit two superblock copies, which R5 never allows. */
-const JOURNAL_ZONE = zone(JOURNAL, 'journal-prepares');
+const JOURNAL_ZONE = zone(['slots'], 'journal-prepares');
 
 export const IO_ERROR = (): string => 'blk_update_request: I/O error, dev nvme0n1';
 

@@ -1,10 +1,9 @@
 import { zone } from '../kind.ts';
 import type { Strike } from '../strike.ts';
-import type { ZoneName } from '../surface.ts';
 
-export const ANY_ZONE = zone(['any', 'superblock', 'journal-headers', 'journal-prepares', 'checkpoint'], 'any');
+export const ANY_ZONE = zone(['copies', 'slots', 'files'], 'any');
 /** Zones with redundant witnesses or copies: class C may strike there within the budget. */
-export const WITNESS_ZONE = zone(['superblock', 'journal-headers', 'journal-prepares'], 'journal-prepares');
+export const WITNESS_ZONE = zone(['copies', 'slots'], 'journal-prepares');
 
 /** Zones as they are drawn: records twice as often as the others. */
 export const WITNESSES = ['journal-headers', 'journal-prepares', 'journal-prepares', 'superblock'];
@@ -13,5 +12,5 @@ export const JOURNAL = ['journal-headers', 'journal-prepares'];
 /** What the names of the files in the fault's zone begin with; empty for `any`. */
 export function zonePrefix(strike: Strike): string {
   const name = strike.choice('zone');
-  return name === 'any' ? '' : strike.zoneFiles(name as ZoneName).prefix;
+  return name === 'any' ? '' : strike.zoneFiles(name).prefix;
 }

@@ -17,6 +17,7 @@ import type {
 } from '../../plan/plan.ts';
 import { PLAN_VERSION, START_WALL_MS } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
+import { SYSTEMS } from '../../systems/registry.ts';
 import {
   BATCHING_DEFAULT,
   COMPACTION_DEFAULT,
@@ -57,7 +58,7 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),
     workload: workloadOf(scenario),
-    faults: (chosen.inject ?? scenario.inject).map((fault) => faultOf(fault, seed)),
+    faults: (chosen.inject ?? scenario.inject).map((fault) => faultOf(fault, seed, scenario)),
     operator: operatorOf(scenario, chosen),
     alerts: alertsOf(chosen.signals ?? scenario.signals),
     mustReach: chosen.must_reach ?? scenario.must_reach,
@@ -96,14 +97,28 @@ function drawAll(values: NonNullable<ScenarioFault['params']>, seed: number, lab
   );
 }
 
-function faultOf(fault: ScenarioFault, seed: number): FaultPlan {
+/** The group of each host of a scenario, by its number. */
+export function groupsOf(scenario: Scenario): string[] {
+  const hosts = SYSTEMS.find(({ id }) => id === scenario.system)?.hosts({ cluster: clusterOf(scenario) }) ?? [];
+  return hosts.map(({ group, role }) => group ?? role);
+}
+
+/** A plan lists the hosts of a group, so that shrinking can take them out one by one. */
+function targetOf({ target, label }: ScenarioFault, seed: number, scenario: Scenario): FaultPlan['target'] {
+  if (target.kind !== 'group') return target;
+  const hosts = groupsOf(scenario).flatMap((group, host) => (group === target.group ? [host] : []));
+  const isDrawn = target.which === 'any' && hosts.length > 1;
+  return { kind: 'hosts', hosts: isDrawn ? [stream(seed, `${label}/target`).pick(hosts)] : hosts };
+}
+
+function faultOf(fault: ScenarioFault, seed: number, scenario: Scenario): FaultPlan {
   const label = (field: string): string => `${fault.label}/${field}`;
   const { until } = fault;
   return {
     label: fault.label,
     kind: fault.fault,
     trigger: triggerOf(fault, seed),
-    target: fault.target,
+    target: targetOf(fault, seed, scenario),
     durationUs: fault.for === undefined ? 0 : draw(fault.for, seed, label('for')),
     ...(until === undefined ? {} : { endsOn: stateOf(until, seed, label('until')) }),
     params: drawAll(fault.params ?? {}, seed, label('params')),

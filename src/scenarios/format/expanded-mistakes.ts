@@ -9,7 +9,7 @@ import { DISK_OPTIONS, LINK_OPTIONS } from '../../plan/form/hardware.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
-import { toPlan } from './expand.ts';
+import { groupsOf, toPlan } from './expand.ts';
 import { marksOf, nameMistakes, unknownHost, unknownName } from './plan-names.ts';
 import type { Scenario, ScenarioFault } from './schema.ts';
 
@@ -37,6 +37,8 @@ const KEYS: ReadonlyMap<string, string> = new Map([
 export function expandedMistakes(scenario: Scenario, marks: readonly string[] | undefined): Mistake[] {
   return (['safe', 'literal'] as const).flatMap((variant) => {
     if (scenario.variants[variant] === undefined) return [];
+    const groups = groupMistakes(scenario, variant);
+    if (groups.length > 0) return groups;
     return extremePlans(scenario, variant).flatMap((plan) => {
       const reading = readPlan(plan);
       const found = [
@@ -58,6 +60,17 @@ export function expandedMistakes(scenario: Scenario, marks: readonly string[] | 
         };
       });
     });
+  });
+}
+
+/** A plan has hosts in the place of a group, so its name is looked up before. */
+function groupMistakes(scenario: Scenario, variant: Variant): Mistake[] {
+  const own = scenario.variants[variant]?.inject;
+  const within = own === undefined ? [] : ['variants', variant];
+  return (own ?? scenario.inject).flatMap(({ target }, index) => {
+    if (target.kind !== 'group') return [];
+    const found = unknownName('', 'group', target.group, [...new Set(groupsOf(scenario))]);
+    return found.map((mistake) => ({ ...mistake, path: [...within, 'inject', index, 'target'] }));
   });
 }
 
@@ -85,9 +98,11 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
   const parts = [scenario, scenario.variants.safe ?? {}, scenario.variants.literal ?? {}];
   const steps = parts.flatMap(({ prepare = [], diagnose = [], resolve = [] }) => [...prepare, ...diagnose, ...resolve]);
   const labels = parts.flatMap(({ inject = [] }) => inject.map(({ label }) => label));
+  const system = SYSTEMS.find(({ id }) => id === plan.system);
   const families = new Map([
     ['operator', { what: 'step', names: steps.map(({ id }) => id) }],
     ['alert', { what: 'alert', names: parts.flatMap(({ signals }) => signals?.rules ?? []) }],
+    ['write', { what: 'zone', names: ['any', ...(system?.zones ?? []).map(({ name }) => name)] }],
     ['struck', { what: 'label', names: labels }],
     ['fault', { what: 'fault', names: FAULT_KINDS.map(({ kind }) => kind) }],
   ]);
@@ -95,15 +110,14 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
     const [head = '', ...rest] = mark.split(':');
     const family = families.get(head);
     if (family !== undefined) return unknownName(path, family.what, rest.join(':'), family.names);
-    // Zones are known to a system that is built.
-    return marks === undefined || head === 'write' ? [] : unknownName(path, 'mark', mark, marks);
+    return marks === undefined ? [] : unknownName(path, 'mark', mark, marks);
   });
   const mended = (plan.operator?.steps ?? []).flatMap(({ script }, index) =>
     [...script.matchAll(/^\s*mend ([\w][\w-]*)(?=\s|$)/gm)].flatMap(([, label]) =>
       unknownName(`operator.steps[${index}].script`, 'label', label!, labels),
     ),
   );
-  const hosts = SYSTEMS.find(({ id }) => id === plan.system)?.hosts(plan);
+  const hosts = system?.hosts(plan);
   const clocks = Object.entries(scenario.clock ?? {}).flatMap(([key, byHost = {}]) =>
     Object.keys(byHost).flatMap((host) =>
       hosts === undefined ? [] : unknownHost(`clock.${key}.${host}`, Number(host), hosts),

@@ -1,7 +1,7 @@
 /** What a well-formed plan names that there is not. A run would either ignore such a name or break on it. */
 import type { HostEntry, System } from '../../engine/system.ts';
 import { FAULT_KINDS } from '../../faults/kind-table.ts';
-import { faultKind, validateFault, validateParam } from '../../faults/kinds.ts';
+import { faultKind, validateFault, validateParam, validateZone } from '../../faults/kinds.ts';
 import { suggestion } from '../../input/issues.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
@@ -26,7 +26,7 @@ export function nameMistakes(plan: RunPlan): PlanMistake[] {
   const hosts = system.hosts(plan);
   return [
     ...(system.limits?.(plan) ?? []),
-    ...plan.faults.flatMap((fault, index) => faultMistakes(`faults[${index}]`, fault, hosts)),
+    ...plan.faults.flatMap((fault, index) => faultMistakes(`faults[${index}]`, fault, hosts, system)),
     ...(plan.perHost ?? []).flatMap(({ host }, index) => unknownHost(`perHost[${index}].host`, host, hosts)),
     ...unknownHost('deployment.joining', plan.deployment?.joining ?? -1, hosts, SERVERS),
     ...stepMistakes(plan, system),
@@ -73,7 +73,12 @@ export function unknownHost(
   return [{ path, problem, remedy: fit.length === 0 ? 'add one' : `give ${fit[0]!.text} to ${fit.at(-1)!.text}` }];
 }
 
-function faultMistakes(path: string, fault: FaultPlan, hosts: readonly HostEntry[]): PlanMistake[] {
+function faultMistakes(
+  path: string,
+  fault: FaultPlan,
+  hosts: readonly HostEntry[],
+  { zones = [] }: System,
+): PlanMistake[] {
   const kind = faultKind(fault.kind);
   if (kind === null)
     return unknownName(
@@ -109,6 +114,7 @@ function faultMistakes(path: string, fault: FaultPlan, hosts: readonly HostEntry
     ...(target.kind === 'hosts' ? target.hosts : []).flatMap((host) =>
       unknownHost(`${path}.target`, host, hosts, ROLES[kind.targets]),
     ),
+    ...told(`${path}.params.zone`, validateZone(fault, zones)),
     ...ofParams,
   ];
 }

@@ -74,6 +74,7 @@ const NO_TARGET =
   'is neither a role (primary, backup, backup 1, any-replica, all-replicas) nor a list of host numbers such as [0, 2]';
 
 export type TargetValue =
+  | { readonly kind: 'group'; readonly group: string; readonly which: 'all' | 'any' }
   | { readonly kind: 'hosts'; readonly hosts: readonly number[] }
   | { readonly kind: 'role'; readonly role: (typeof ROLES)[number]; readonly index: number };
 
@@ -81,14 +82,17 @@ export type TargetValue =
 export const target = z
   .union(
     [
-      z.string().regex(/^(primary|any-replica|all-replicas|backup( \d)?)$/, NO_TARGET),
+      z.string().regex(/^(primary|any-replica|all-replicas|backup( \d)?|(all|any) [a-z][a-z0-9-]*)$/, NO_TARGET),
       z.array(z.int().min(0)).min(1).max(64),
     ],
     { error: NO_TARGET },
   )
-  .describe('primary, backup, backup 1, any-replica, all-replicas, or host numbers such as [0, 2]')
+  .describe(
+    'primary, backup, backup 1, any-replica, all-replicas, a group (all standby, any client), or host numbers such as [0, 2]',
+  )
   .transform((value): TargetValue => {
     if (typeof value !== 'string') return { kind: 'hosts', hosts: value };
     const [role, index] = value.split(' ');
+    if (role === 'all' || role === 'any') return { kind: 'group', group: index ?? '', which: role };
     return { kind: 'role', role: ROLES.find((each) => each === role) ?? 'any-replica', index: Number(index ?? 0) };
   });

@@ -74,8 +74,8 @@ function surfaceOf(world: World): FaultSurface {
     quorum: 2,
     primaryHost: () => 0,
     zones: [
-      { name: 'journal-headers', file: 'log/headers', unitBytes: SLOT_BYTES, units: SLOTS },
-      { name: 'journal-prepares', file: 'log/prepares', unitBytes: SLOT_BYTES, units: SLOTS },
+      { name: 'journal-headers', holds: 'slots', file: 'log/headers', unitBytes: SLOT_BYTES, units: SLOTS },
+      { name: 'journal-prepares', holds: 'slots', file: 'log/prepares', unitBytes: SLOT_BYTES, units: SLOTS },
     ],
     corruptMemory: () => true,
     crashClient: () => {},

@@ -104,17 +104,25 @@ function activityOf(cluster: KimberliteCluster, host: number): string {
   return `${node.status}, view ${view}, op ${op}, commit ${commit}`;
 }
 
+export const ZONE_NAMES = [
+  { name: 'superblock', holds: 'copies' },
+  { name: 'journal-headers', holds: 'slots' },
+  { name: 'journal-prepares', holds: 'slots' },
+  { name: 'checkpoint', holds: 'files' },
+] as const;
+
 function zonesOf({ cluster, plan }: Simulation): Zone[] {
   const { journalSlots: units, slotBytes } = plan.cluster;
+  const [superblock, headers, prepares, checkpoint] = ZONE_NAMES;
   const newestUnit = (host: number): number | null => {
     const replica = cluster.nodes[host]?.vsr.replica;
     return replica === undefined ? null : replica.journal.slotOf(replica.op);
   };
   return [
-    { name: 'superblock', file: FILE.superblock, unitBytes: SUPERBLOCK_COPY_BYTES, units: SUPERBLOCK_COPIES },
-    { name: 'journal-headers', file: FILE.headers, unitBytes: HEADER_SECTOR_BYTES, units, newestUnit },
-    { name: 'journal-prepares', file: FILE.prepares, unitBytes: slotBytes, units, newestUnit },
-    { name: 'checkpoint', file: FILE.checkpoint[0], unitBytes: 4096, units: 1 },
+    { ...superblock, file: FILE.superblock, unitBytes: SUPERBLOCK_COPY_BYTES, units: SUPERBLOCK_COPIES },
+    { ...headers, file: FILE.headers, unitBytes: HEADER_SECTOR_BYTES, units, newestUnit },
+    { ...prepares, file: FILE.prepares, unitBytes: slotBytes, units, newestUnit },
+    { ...checkpoint, file: FILE.checkpoint[0], unitBytes: 4096, units: 1 },
   ];
 }
 
