@@ -34,8 +34,8 @@ it('a group stands for all its hosts, or for one by seed', () => {
 it('one host can have a slower disk and slower links than the others', () => {
   const own = { disk: { fsync_mean: '20ms' }, network: { bytes_per_ms: 900 } };
   const plan = toPlan(scenario('primary', { per_host: { 1: own } }), 'safe', 1);
-  const engine = new Engine(plan, { recordOnly: false });
-  const options = { recording: false, logging: false, decisions: null, coverage: false, observer: null };
+  const engine = new Engine({ ...plan, faults: [] }, { recordOnly: false });
+  const options = { recording: false, logging: false, decisions: null, coverage: false, observer: null, settings: {} };
   engine.take(systemOf(plan.system).build(engine, options));
   const { machines, network } = engine.world;
   expect([0, 1].map((host) => machines[host]?.disk.options.fsyncLatencyUsMean)).toEqual([

@@ -6,6 +6,7 @@ import type { JournalLine, StopCause } from './journal.ts';
 
 /** The world as one of its machines sees it; `World` says what each member means. */
 export interface HostWorld<Machine> extends WorldCore {
+  readonly machines: readonly Machine[];
   readonly network: Network;
   readonly decisions: Decisions | null;
   readonly unit: string;
