@@ -1,7 +1,7 @@
 import { TIMER } from './config.ts';
 import { isQuorum } from './electorate.ts';
 import type { VsrMessage } from './message.ts';
-import { electoratesHeard, isAsked, isKnown } from './reconfiguration.ts';
+import { askEverybody, electoratesHeard, isAsked, isKnown } from './reconfiguration.ts';
 import { startRepair } from './repair.ts';
 import type { Replica } from './replica.ts';
 import { popcount } from './rules.ts';
@@ -14,7 +14,7 @@ import { leaveNormal, sendVote, startViewMessage, takeVote } from './view-change
  */
 export function propose(r: Replica, reason: string, viewMin = 0): void {
   if (r.mustRecover || r.isolated || !isAsked(r)) return;
-  const target = r.ledView(Math.max(r.view + 1, r.viewChange.proposed, viewMin));
+  const target = ledView(r, Math.max(r.view + 1, r.viewChange.proposed, viewMin));
   if (r.viewChange.proposed !== target) {
     r.viewChange.proposed = target;
     r.hooks.onViewChange(target, reason);
@@ -25,6 +25,14 @@ export function propose(r: Replica, reason: string, viewMin = 0): void {
   note(r, target, r.replica);
   sendProposal(r, target);
   joinIfQuorum(r, target);
+}
+
+/** The next view from `view` on whose leader has a voice: who is about to go, or still catches up, is not waited for. */
+function ledView(r: Replica, view: number): number {
+  const electorates = electoratesHeard(r);
+  let led = view;
+  while (!electorates.some(({ voters }) => voters.includes(r.leaderOf(led)))) led++;
+  return led;
 }
 
 function note(r: Replica, target: number, from: number): void {
@@ -40,7 +48,7 @@ function sendProposal(r: Replica, target: number): void {
   message.nonce = target;
   message.request = r.connected();
   // While copies of the superblock are being repaired, its view is not durable enough to be named.
-  if (r.durableView >= 0) r.broadcast(r.sealed(message, target, r.viewChange.round));
+  if (r.durableView >= 0) askEverybody(r, r.sealed(message, target, r.viewChange.round));
   r.host.setTimer(
     TIMER.viewChange,
     Math.floor(r.electionTimeoutUs() / 3),
@@ -151,7 +159,7 @@ function sendProposalOf(r: Replica, view: number): void {
   message.nonce = view;
   message.view = r.durableView;
   message.request = r.connected();
-  if (r.durableView >= 0) r.broadcast(r.sealed(message, view, r.viewChange.round));
+  if (r.durableView >= 0) askEverybody(r, r.sealed(message, view, r.viewChange.round));
   r.host.setTimer(TIMER.viewChange, Math.floor(r.electionTimeoutUs() / 3), Math.floor(r.electionTimeoutUs() / 2), view);
 }
 

@@ -154,29 +154,12 @@ export function onCommitted(r: Replica): void {
   part(r);
 }
 
-/**
- * The primary lets those go who take part no more, itself included, once a quorum of those who stay knows that the change
- * is through. Before, one of these might have to finish a view, and would ask the old voters for what was prepared while
- * the change was joint.
- */
+/** The primary lets those go who take part no more. If it is one of them, its last word tells the others of the commit. */
 function part(r: Replica): void {
   const { membership, former } = r;
-  if (
-    membership.phase !== 'stable' ||
-    !r.isPrimary ||
-    r.change.settledOp !== membership.op ||
-    r.change.partedOp === membership.op
-  ) {
-    return;
-  }
-  const { voters } = membership;
-  const knowing = voters.filter(
-    (host) => host === r.replica || (r.primary.peerCommits[host] as number) >= membership.op,
-  );
-  if (knowing.length < r.commitQuorum(voters.length)) return;
-  r.change.partedOp = membership.op;
-  for (const host of [...votersOf(former), ...former.standbys]) if (host !== r.replica) bidFarewell(r, host);
+  if (membership.phase !== 'stable' || r.status !== 'normal' || r.leaderOf(r.view) !== r.replica) return;
   if (!takesPart(membership, r.replica)) retire(r);
+  for (const host of new Set([...votersOf(former), ...former.standbys])) if (host !== r.replica) bidFarewell(r, host);
 }
 
 /**
@@ -276,7 +259,6 @@ function append(r: Replica, draft: Membership): boolean {
 /** The primary takes a change that is under way to its next step, once the last one is settled. */
 export function driveChange(r: Replica): void {
   const { membership } = r;
-  part(r);
   if (membership.phase === 'stable' || !r.isPrimary || r.commitMax < membership.op) return;
   if (membership.phase === 'catching-up') {
     if (!caughtUp(r, membership)) return;

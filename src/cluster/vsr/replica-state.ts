@@ -98,5 +98,4 @@ export class ChangeState {
   heard: Membership | null = null;
   heardView: number = 0;
   settledOp: number = 0;
-  partedOp: number = 0;
 }

@@ -30,6 +30,14 @@ describe('voters that have replaced a majority', () => {
     },
   );
 
+  it('elect at once when the primary has removed itself', () => {
+    const t = racked(1);
+    expect(t.ask([3])).toBe('');
+    t.runUntil('it has retired', () => t.replica(0).retired);
+    t.runUntil('the new voter leads', () => t.replica(3).isPrimary);
+    expect(t.marks('view-change-started', 3)).toBe(1);
+  });
+
   it('are heard by the one that stays, although it was away and knows none of them', () => {
     const t = racked(1);
     t.crash(2);

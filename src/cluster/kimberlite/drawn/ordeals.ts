@@ -50,7 +50,7 @@ export function ordealPlan(seed: number): RunPlan {
     clock: clocksOf(servers + clientCount, draw),
     workload: { ...base.workload, thinkUsMin: 0, thinkUsMax: MS, bodyBytesMax, retryUs: draw.int(100, 200) * MS },
     faults: script.faults,
-    faultPhaseUs: warmUpUs(base) + episodesUs,
+    faultPhaseUs: warmUpUs({ ...base, cluster }) + episodesUs,
     ...(script.upgrades ? { deployment: deploymentOf(script.firstVoters, servers) } : {}),
   };
 }
@@ -73,7 +73,8 @@ function drawEpisodes(script: Script, warm: Moment): Us {
 function warmUpUs({ network, disk, cluster }: RunPlan): Us {
   const retriesUs = ((network.lossPer65536 + network.corruptPer65536) * SECOND) / 65_536;
   const eachUs = 4 * network.latencyUsMean + 4 * disk.fsyncLatencyUsMean + network.reorderUsMax / 8 + retriesUs;
-  return 3 * SECOND + Math.floor((WARM_UP_OPS * eachUs) / cluster.clientCount);
+  // Clients that wait for the first agreement try the blank machines, too.
+  return (3 + (cluster.spares ?? 0)) * SECOND + Math.floor((WARM_UP_OPS * eachUs) / cluster.clientCount);
 }
 
 function clusterOf(base: ClusterPlan, { firstVoters, spares }: Script, count: number, draw: Stream): ClusterPlan {
