@@ -89,12 +89,13 @@ export const SEARCH_BUDGET: Check<Judge> = {
   name: 'search-budget',
   judge(verdictOn, draw) {
     const width = draw.int(6, 9);
-    const writes = Array.from({ length: width }, (_, index) => write(1 + index, 100 + index, index + 1));
-    const operations = [...writes, read(300, 301, 77)];
+    const writes = Array.from({ length: width }, (_, index) => write(1 + index, 100 + index, 1 + (index >> 1)));
+    // Each value is written twice, so that no read names its write and only a search can tell.
+    const operations = [...writes, read(300, 301, 1), read(302, 303, 2)];
     const hurried = verdictOn(operations, 4);
     if (hurried !== 'unknown') return `a search of 4 steps among ${width} concurrent writes says ${hurried}`;
     const patient = verdictOn(operations, STEPS);
-    return patient === 'illegal' ? null : `a read of a value that nobody wrote is judged ${patient}`;
+    return patient === 'illegal' ? null : `two values after the last write are judged ${patient}`;
   },
 };
 

@@ -84,7 +84,11 @@ class CopyFile {
     const op = this.queue.shift();
     if (op === undefined) return false;
     if (op.kind === 'fsync') {
-      for (const [copy, bytes] of this.unsynced) this.synced[copy] = bytes;
+      for (const [copy, bytes] of this.unsynced) {
+        const whole = this.synced[copy] ?? new Uint8Array(SUPERBLOCK_COPY_BYTES);
+        whole.set(bytes);
+        this.synced[copy] = whole;
+      }
       this.unsynced.clear();
     }
     writer.onDisk(op);
