@@ -2,6 +2,7 @@ import type { ClockPlan, ClusterPlan, DeploymentPlan, RunPlan } from '../../../p
 import { type Stream, stream } from '../../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { serverCount } from '../hosts.ts';
+import { ailingPrimary, badAppends, deposed } from './ailments.ts';
 import { type Episode, fullDisks, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
 import { NEW_RELEASE, OLD_RELEASE } from './maintenance.ts';
 import { automation, changeMembers, restore, rollingUpgrade } from './operator-episodes.ts';
@@ -15,6 +16,9 @@ const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin:
   [outages, 1, 1],
   [midWrite, 2, 1],
   [fullDisks, 1, 1],
+  [deposed, 2, 3],
+  [ailingPrimary, 2, 3],
+  [badAppends, 1, 3],
   [changeMembers, 4, 1],
   [automation, 2, 3],
   [rollingUpgrade, 1, 1],
@@ -36,19 +40,33 @@ export function ordealPlan(seed: number): RunPlan {
   const script = new Script(stream(seed, 'ordeal/faults'), draw.pick(VOTERS), standbys);
   const warm: Moment = { kind: 'on', mark: 'ack', nth: WARM_UP_OPS + draw.int(0, 7), host: -1, delayUs: 0 };
   const episodesUs = drawEpisodes(script, warm);
-  const clientCount = draw.pick([1, 1, 2, 3]);
+  const clientCount = script.stragglers ? 5 : draw.pick([1, 1, 2, 3]);
   const base = swarmPlan(seed, { replicaCount: 3, clientCount, faultsMax: 0 });
   const cluster = clusterOf(base.cluster, script, standbys, draw);
   const servers = serverCount(cluster);
   const clients = Array.from({ length: clientCount }, (_none, index) => servers + index);
   const thinkUs = clientCount * draw.int(40, 300) * MS;
-  script.add('load.write', warm, { kind: 'hosts', hosts: clients }, { thinkUs });
-  const bodyBytesMax = cluster.sparseJournal === true ? 6_000 : draw.pick([64, 64, 1_024]);
+  if (script.stragglers) {
+    // One stays busy; the others sleep through a view change, and then ask the primary that they knew.
+    for (const host of clients) {
+      const ownUs = (host === servers ? 100 : draw.int(1_500, 3_000)) * MS;
+      script.add('load.write', warm, { kind: 'hosts', hosts: [host] }, { thinkUs: ownUs });
+    }
+  } else script.add('load.write', warm, { kind: 'hosts', hosts: clients }, { thinkUs });
+  const { bodyBytesMin } = script;
+  const bodyBytesMax = cluster.sparseJournal === true ? 6_000 : Math.max(bodyBytesMin, draw.pick([64, 64, 1_024]));
   return {
     ...base,
     cluster,
     clock: clocksOf(servers + clientCount, draw),
-    workload: { ...base.workload, thinkUsMin: 0, thinkUsMax: MS, bodyBytesMax, retryUs: draw.int(100, 200) * MS },
+    workload: {
+      ...base.workload,
+      thinkUsMin: 0,
+      thinkUsMax: MS,
+      bodyBytesMin,
+      bodyBytesMax,
+      retryUs: draw.int(100, 200) * MS,
+    },
     faults: script.faults,
     faultPhaseUs: warmUpUs({ ...base, cluster }) + episodesUs,
     ...(script.upgrades ? { deployment: deploymentOf(script.firstVoters, servers) } : {}),
@@ -66,7 +84,7 @@ function drawEpisodes(script: Script, warm: Moment): Us {
     draw.pick(possible)(script, { ...warm, delayUs }, left === 1);
     delayUs += draw.int(3_500, 5_500) * MS;
   }
-  return delayUs;
+  return delayUs + script.lingersUs;
 }
 
 /** The first view and the first agreement on the time, then the operations at a cautious estimate of each. */
@@ -77,7 +95,12 @@ function warmUpUs({ network, disk, cluster }: RunPlan): Us {
   return (3 + (cluster.spares ?? 0)) * SECOND + Math.floor((WARM_UP_OPS * eachUs) / cluster.clientCount);
 }
 
-function clusterOf(base: ClusterPlan, { firstVoters, spares }: Script, count: number, draw: Stream): ClusterPlan {
+function clusterOf(
+  base: ClusterPlan,
+  { firstVoters, spares, stragglers }: Script,
+  count: number,
+  draw: Stream,
+): ClusterPlan {
   const standbys = { count, spare: 0, latencyUsMin: 2 * MS, latencyUsMean: draw.int(2, 10) * MS, dnsTtlUs: SECOND };
   return {
     ...base,
@@ -86,7 +109,7 @@ function clusterOf(base: ClusterPlan, { firstVoters, spares }: Script, count: nu
     slotBytes: 4096,
     checkpointOps: draw.pick([3, 4, 4, 8]),
     pipelineMax: 4,
-    electionTimeoutUs: draw.int(5, 7) * 100 * MS,
+    electionTimeoutUs: (stragglers ? 10 : draw.int(5, 7)) * 100 * MS,
     restartDelayUs: draw.pick([20, 20, 100, 500]) * MS,
     ...(spares > 0 ? { spares } : {}),
     ...(count > 0 ? { standbys } : {}),

@@ -34,6 +34,10 @@ export class Script {
   /** Blank machines that the steps take. */
   spares = 0;
   upgrades = false;
+  /** What episodes need of the load, and how long the last one goes on beyond the usual. */
+  stragglers = false;
+  bodyBytesMin = 16;
+  lingersUs: Us = 0;
 
   constructor(draw: Stream, voters: number, standbys: number) {
     this.draw = draw;

@@ -1,0 +1,36 @@
+import { MS, SECOND } from '../../../sim/time.ts';
+import type { Episode } from './episodes.ts';
+import { EVERYBODY, following, inLine, next } from './script.ts';
+
+/* Episodes of hosts that go on talking while something is wrong with them. */
+
+/** Longer than a cluster of three may be silent (R12a), with the timeouts of an ordeal. */
+const LINGERING_US = 26 * SECOND;
+/** Records of several units, so that a tear can leave a part. */
+const LARGE_BODY_BYTES = 3_000;
+
+/** The primary is cut off from its peers, but not from the clients: some stay with it while others find its successor. */
+export const deposed: Episode = (script, start) => {
+  script.stragglers = true;
+  script.cut(start, inLine(0), script.draw.int(3_000, 4_000) * MS, script.draw.pick(['both', 'out']));
+};
+
+/** The primary's disk hangs or its clock is wrong, and nobody comes to help. */
+export const ailingPrimary: Episode = (script, start, isLast) => {
+  const { draw } = script;
+  if (isLast) {
+    script.add('disk.stall', start, inLine(0), {}, LINGERING_US);
+    script.lingersUs = LINGERING_US;
+  } else script.add('clock.skew', start, inLine(0), { ms: draw.pick([-1, 1]) * draw.int(1_000, 20_000) }, 5 * SECOND);
+};
+
+/** Appends go wrong, one after the other: a sync fails, or the power does while records are on their way to the disks. */
+export const badAppends: Episode = (script, start) => {
+  const { draw } = script;
+  script.bodyBytesMin = LARGE_BODY_BYTES;
+  const failure = { zone: 'journal-prepares', semantics: draw.pick(['ext4', 'xfs', 'btrfs']) };
+  const failed = script.add('disk.fsync-error', start, script.anybody(), failure);
+  const slow = script.add('disk.slow', following(failed, SECOND), EVERYBODY, { factorPermille: 20_000 }, SECOND);
+  const outage = { mode: 'mix', outageUs: draw.int(10, 300) * MS, bootUs: 50 * MS };
+  script.add('host.power-loss', next('write:journal-prepares', slow, draw.int(2 * MS, 8 * MS), 2), EVERYBODY, outage);
+};
