@@ -136,6 +136,7 @@ function stateOf(on: NonNullable<ScenarioFault['on']>, seed: number, label: stri
     kind: 'on',
     mark: on.mark,
     nth: on.nth ?? 1,
+    ...(on.after_fault === undefined ? {} : { after: on.after_fault }),
     host: on.host ?? -1,
     delayUs: on.after === undefined ? 0 : draw(on.after, seed, label),
   };

@@ -117,13 +117,20 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
       unknownName(`operator.steps[${index}].script`, 'label', label!, labels),
     ),
   );
+  const awaited = plan.faults.flatMap((fault, index) =>
+    (['trigger', 'endsOn'] as const).flatMap((key) => {
+      const on = fault[key];
+      if (on?.kind !== 'on' || on.after === undefined) return [];
+      return unknownName(`faults[${index}].${key}`, 'label', on.after, labels);
+    }),
+  );
   const hosts = system?.hosts(plan);
   const clocks = Object.entries(scenario.clock ?? {}).flatMap(([key, byHost = {}]) =>
     Object.keys(byHost).flatMap((host) =>
       hosts === undefined ? [] : unknownHost(`clock.${key}.${host}`, Number(host), hosts),
     ),
   );
-  return [...ofMarks, ...mended, ...clocks];
+  return [...ofMarks, ...mended, ...awaited, ...clocks];
 }
 
 function scenarioPath(scenario: Scenario, variant: Variant, plan: RunPlan, ofPlan: Path): Path {

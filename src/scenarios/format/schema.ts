@@ -106,6 +106,7 @@ const onState = z.strictObject({
   nth: positive.optional(),
   host: count.optional(),
   after: drawnDuration.optional(),
+  after_fault: id.optional().describe('the mark counts only once the fault of this label has taken effect'),
 });
 
 const fault = z.strictObject({
