@@ -1,9 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import { join } from 'node:path';
+import { createServer as createTlsServer } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Queue } from 'bullmq';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ownBuild } from '../../src/campaign/bullmq/build.ts';
 import { bullmqEngine } from '../../src/campaign/bullmq/engine-bullmq.ts';
 import { answerOf, jobData, jobId, readAnswer, readJob } from '../../src/campaign/bullmq/job.ts';
@@ -19,6 +21,13 @@ import { HAS_REDIS, OWN_BUILD, PrivateRedis } from './redis-kit.ts';
 if (!HAS_REDIS) process.stderr.write('bullmq.test.ts: skipped in part: there is no redis-server on this machine\n');
 
 const RANGE_RUNS = 4;
+
+/** The port of a server that lives as long as the test. */
+async function listening(server: Server, host = '127.0.0.1'): Promise<number> {
+  await new Promise<void>((settle) => server.listen(0, host, settle));
+  onTestFinished(() => void server.close());
+  return (server.address() as AddressInfo).port;
+}
 
 function plansJob(index: number, scenario = 'fake-fine', priority: RangeJob['priority'] = 'rest'): RangeJob {
   const firstIndex = index * RANGE_RUNS;
@@ -80,10 +89,23 @@ describe('what lies in the queue', () => {
 
   it('an address without Redis, and no address, are told at once', async () => {
     const report = (): void => {};
-    const asked = bullmqEngine({ redis: 'redis://127.0.0.1:1', version: '1', report });
-    await expect(asked).rejects.toThrow(/^no Redis at redis:\/\/127.0.0.1:1: .*ECONNREFUSED/);
+    const redis = `redis://127.0.0.1:${await listening(createServer((socket) => socket.destroy()))}`;
+    await expect(bullmqEngine({ redis, version: '1', report })).rejects.toThrow(`no Redis at ${redis}: `);
     await expect(bullmqEngine({ redis: 'http://127.0.0.1', version: '1', report })).rejects.toThrow('address of http:');
     await expect(bullmqEngine({ redis: 'here', version: '1', report })).rejects.toThrow('--redis here is no address');
+  });
+
+  it('sends the server name over TLS', async () => {
+    const names: string[] = [];
+    const server = createTlsServer({
+      SNICallback: (name, answer) => {
+        names.push(name);
+        answer(new Error('no certificate'));
+      },
+    });
+    const redis = `rediss://localhost:${await listening(server, 'localhost')}`;
+    await expect(bullmqEngine({ redis, version: '1', report: () => {} })).rejects.toThrow('no Redis');
+    expect(names).toEqual(['localhost']);
   });
 });
 
@@ -123,6 +145,29 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     await local.close();
     return runs;
   }
+
+  it.each([
+    ['out of memory', 'config set maxmemory 1', 'config set maxmemory 0'],
+    ['read-only', 'replicaof 127.0.0.1 PORT', 'replicaof no one'],
+  ])('says once that Redis is %s, and goes on when that is over', async (reason, begin, end) => {
+    const queue = reason.replaceAll(' ', '-');
+    const engine = await coordinator(queue);
+    redis.command(begin.replace('PORT', String(await listening(createServer((socket) => socket.destroy())))));
+    const jobs = [plansJob(0), plansJob(1)];
+    const running = Promise.all(jobs.map((job) => engine.run(job)));
+    await expect.poll(() => said.join('\n'), { timeout: 60_000 }).toContain('no worker has come');
+    redis.command(end);
+    workerProcess(queue);
+    expect(results(await running).map(({ plan }) => plan.seed)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+    expect(said.filter((line) => line.includes(reason))).toHaveLength(1);
+  });
+
+  it('refuses a node of Redis Cluster', async () => {
+    const node = await PrivateRedis.start({ cluster: true });
+    onTestFinished(() => node.end());
+    await expect(bullmqEngine({ redis: node.url, version: '1', report })).rejects.toThrow('a node of Redis Cluster');
+    expect(said).toEqual([]);
+  });
 
   it('gives the verdicts of the local engine', async () => {
     const jobs = [seedsJob(1, 2), seedsJob(3, 1), { ...seedsJob(2, 1), priority: 'retest' as const }];

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -23,9 +23,9 @@ export class PrivateRedis {
     this.server = null;
   }
 
-  static async start(): Promise<PrivateRedis> {
+  static async start({ cluster = false } = {}): Promise<PrivateRedis> {
     const redis = new PrivateRedis(await freePort());
-    await redis.start();
+    await redis.start(cluster ? ['--cluster-enabled', 'yes', '--cluster-port', String(await freePort())] : []);
     return redis;
   }
 
@@ -33,10 +33,14 @@ export class PrivateRedis {
     return `redis://127.0.0.1:${this.port}`;
   }
 
-  async start(): Promise<void> {
+  command(line: string): void {
+    execFileSync('redis-cli', ['-p', String(this.port), ...line.split(' ')]);
+  }
+
+  async start(more: readonly string[] = []): Promise<void> {
     const place = ['--port', String(this.port), '--bind', '127.0.0.1', '--dir', this.folder];
     const keep = ['--appendonly', 'yes', '--appendfsync', 'everysec', '--save', ''];
-    const server = spawn('redis-server', [...place, ...keep], { stdio: ['ignore', 'pipe', 'inherit'] });
+    const server = spawn('redis-server', [...place, ...keep, ...more], { stdio: ['ignore', 'pipe', 'inherit'] });
     this.server = server;
     await new Promise<void>((settle, fail) => {
       let said = '';

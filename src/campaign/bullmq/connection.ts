@@ -1,3 +1,5 @@
+import { isIP } from 'node:net';
+import { unescape as percentDecoded } from 'node:querystring';
 import { Redis } from 'ioredis';
 import { UserError } from '../../plan/user-error.ts';
 
@@ -13,7 +15,7 @@ export interface RedisAddress {
   readonly db: number;
   readonly username?: string;
   readonly password?: string;
-  readonly tls?: Record<string, never>;
+  readonly tls?: { readonly servername?: string };
   readonly connectTimeout: number;
   /** Commands wait for a connection that comes back; BullMQ wants it so. */
   readonly maxRetriesPerRequest: null;
@@ -26,7 +28,7 @@ export interface RedisAddress {
  */
 export function readRedisUrl(text: string): RedisAddress {
   const remedy = 'write --redis redis://host:6379 (or rediss:// for TLS)';
-  if (!URL.canParse(text)) throw new UserError(`--redis ${text} is no address`, remedy);
+  if (!URL.canParse(text)) throw new UserError(`--redis ${text.replace(/\/\/.*@/s, '//...@')} is no address`, remedy);
   const url = new URL(text);
   if (url.protocol !== 'redis:' && url.protocol !== 'rediss:') {
     throw new UserError(`--redis ${withoutPassword(url)} is an address of ${url.protocol}`, remedy);
@@ -34,13 +36,16 @@ export function readRedisUrl(text: string): RedisAddress {
   const database = url.pathname.slice(1);
   if (!/^\d*$/.test(database))
     throw new UserError(`--redis names the database "${database}"`, `${remedy}, /1 at its end`);
+  const host = url.hostname.replace(/^\[|\]$/g, '') || '127.0.0.1';
+  // Hosted services find the database by the server name, which Node does not send by itself; an address is none.
+  const tls = isIP(host) === 0 ? { servername: host } : {};
   return {
-    host: url.hostname.replace(/^\[|\]$/g, '') || '127.0.0.1',
+    host,
     port: url.port === '' ? 6_379 : Number(url.port),
     db: Number(database),
-    ...(url.username === '' ? {} : { username: decodeURIComponent(url.username) }),
-    ...(url.password === '' ? {} : { password: decodeURIComponent(url.password) }),
-    ...(url.protocol === 'rediss:' ? { tls: {} } : {}),
+    ...(url.username === '' ? {} : { username: percentDecoded(url.username) }),
+    ...(url.password === '' ? {} : { password: percentDecoded(url.password) }),
+    ...(url.protocol === 'rediss:' ? { tls } : {}),
     connectTimeout: CONNECT_MS_MAX,
     maxRetriesPerRequest: null,
   };
@@ -49,18 +54,25 @@ export function readRedisUrl(text: string): RedisAddress {
 /**
  * Connects once, without trying again, so that a wrong address is told at once.
  *
- * @throws UserError when nothing answers there, or not as Redis
+ * @throws UserError when nothing answers there, not as Redis, or as a node of Redis Cluster
  */
 export async function checkRedis(address: RedisAddress, place: string): Promise<void> {
-  const client = new Redis({ ...address, lazyConnect: true, retryStrategy: () => null, maxRetriesPerRequest: 0 });
+  const client = new Redis({
+    ...address,
+    lazyConnect: true,
+    retryStrategy: () => null,
+    maxRetriesPerRequest: 0,
+    commandTimeout: CONNECT_MS_MAX,
+  });
   // Errors come as rejections below; without a listener they would be printed as well.
   let last: Error | null = null;
   client.on('error', (error: Error) => {
     last = error;
   });
+  let info: string;
   try {
     await client.connect();
-    await client.ping();
+    info = await client.info();
   } catch (error) {
     const said = last ?? (error as Error);
     throw new UserError(
@@ -69,6 +81,12 @@ export async function checkRedis(address: RedisAddress, place: string): Promise<
     );
   } finally {
     client.disconnect();
+  }
+  if (/^cluster_enabled:1/m.test(info)) {
+    throw new UserError(
+      `${place} is a node of Redis Cluster, which firedrill does not use`,
+      'name a single Redis or Valkey',
+    );
   }
 }
 
@@ -79,12 +97,26 @@ export function withoutPassword(url: URL): string {
   return shown.href;
 }
 
+const REFUSALS = [
+  [/\bOOM\b/, 'it is out of memory'],
+  [/\b(READONLY|UNBLOCKED)\b/, 'it is a read-only replica'],
+  [/\bMISCONF\b/, 'it cannot write to its disk'],
+  [/\bNOREPLICAS\b/, 'it has too few replicas'],
+] as const;
+
+/** Why Redis takes no writes for the time being, if that is what an error says. */
+export function refusalOf(message: string): string | undefined {
+  return REFUSALS.find(([sign]) => sign.test(message))?.[1];
+}
+
 /** Speaks of a lost connection once, then now and then, and when it is back: retrying for ever must not be silent. */
 export class ConnectionNews {
   private readonly place: string;
   private readonly report: (text: string) => void;
   private lostMs: number;
   private toldMs: number;
+  /** When each kind of error was last told. */
+  private readonly errorsMs = new Map<string, number>();
 
   constructor(place: string, report: (text: string) => void) {
     this.place = place;
@@ -113,7 +145,7 @@ export class ConnectionNews {
     this.report(`the connection to Redis at ${this.place} is back`);
   }
 
-  /** Errors of a broken connection are told above; all others are worth a line of their own. */
+  /** Errors of a broken connection are told above; each other kind is worth a line now and then. */
   readonly onError = (error: Error): void => {
     const code = 'code' in error ? String(error.code) : '';
     if (
@@ -127,6 +159,13 @@ export class ConnectionNews {
       this.report('a range that was run here is no longer ours; whoever wants it gets it again');
       return;
     }
-    this.report(`Redis at ${this.place}: ${error.message}`);
+    const refusal = refusalOf(error.message);
+    const text =
+      refusal === undefined ? `: ${error.message}` : ` takes no writes (${refusal}); trying again until it does`;
+    const nowMs = performance.now();
+    for (const [each, toldMs] of this.errorsMs) if (nowMs - toldMs >= REMIND_MS) this.errorsMs.delete(each);
+    if (this.errorsMs.has(text)) return;
+    this.errorsMs.set(text, nowMs);
+    this.report(`Redis at ${this.place}${text}`);
   };
 }

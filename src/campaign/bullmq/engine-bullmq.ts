@@ -6,7 +6,7 @@ import type { Expand } from '../engine-local.ts';
 import { plansOf } from '../expand.ts';
 import type { PoolRun } from '../pool.ts';
 import { ownBuild } from './build.ts';
-import { ConnectionNews, checkRedis, readRedisUrl, withoutPassword } from './connection.ts';
+import { ConnectionNews, checkRedis, readRedisUrl, refusalOf, withoutPassword } from './connection.ts';
 import {
   type AnswerContent,
   type Build,
@@ -66,8 +66,8 @@ interface Outstanding {
   readonly data: JobData;
   readonly settle: (runs: readonly PoolRun[]) => void;
   readonly fail: (error: Error) => void;
-  /** False until Redis has taken it. */
-  added: boolean;
+  /** What Redis has said to it. One that is refused is offered again at the next look. */
+  state: 'offered' | 'taken' | 'refused';
   /** Somebody looks at it just now, and has heard that there is more to see. */
   looking: boolean;
   lookAgain: boolean;
@@ -96,7 +96,7 @@ export async function bullmqEngine(options: BullmqOptions): Promise<CampaignEngi
   events.on('error', () => {});
   queue.getBackend().on('ready', () => news.back());
   await Promise.all([queue.waitUntilReady(), events.waitUntilReady()]);
-  return new BullmqEngine(options, queue, events);
+  return new BullmqEngine(options, queue, events, news);
 }
 
 function retryQuietly(times: number): number {
@@ -115,6 +115,7 @@ class BullmqEngine implements CampaignEngine {
   private readonly build: Build;
   private readonly queue: Queue;
   private readonly events: QueueEvents;
+  private readonly news: ConnectionNews;
   private readonly outstanding: Map<string, Outstanding>;
   private readonly pollMs: number;
   private readonly timer: NodeJS.Timeout;
@@ -127,7 +128,8 @@ class BullmqEngine implements CampaignEngine {
   private missing: number;
   private closed: boolean;
 
-  constructor(options: BullmqOptions, queue: Queue, events: QueueEvents) {
+  constructor(options: BullmqOptions, queue: Queue, events: QueueEvents, news: ConnectionNews) {
+    this.news = news;
     this.options = options;
     this.build = options.build ?? ownBuild(options.version);
     this.rangesMax = RANGES_MIN;
@@ -164,9 +166,9 @@ class BullmqEngine implements CampaignEngine {
     // The same range twice at once is two ranges, else the second run would get the first one's result.
     while (this.outstanding.has(id)) id = `${id}-again`;
     return new Promise((settle, fail) => {
-      const entry = { id, job, data, settle, fail, added: false, looking: false, lookAgain: false };
+      const entry: Outstanding = { id, job, data, settle, fail, state: 'offered', looking: false, lookAgain: false };
       this.outstanding.set(id, entry);
-      void this.add(entry).catch(this.offline);
+      void this.add(entry);
     });
   }
 
@@ -184,14 +186,19 @@ class BullmqEngine implements CampaignEngine {
   /** Puts a range into the queue. One of that id may be there, left by an earlier life; then `duplicated` is heard. */
   private async add(entry: Outstanding): Promise<void> {
     const { id, job, data } = entry;
-    entry.added = false;
-    await this.queue.add(job.campaign, data, {
-      jobId: id,
-      priority: PRIORITY[job.priority],
-      attempts: ATTEMPTS,
-      backoff: { type: 'fixed', delay: RETRY_MS },
-    });
-    entry.added = true;
+    entry.state = 'offered';
+    try {
+      await this.queue.add(job.campaign, data, {
+        jobId: id,
+        priority: PRIORITY[job.priority],
+        attempts: ATTEMPTS,
+        backoff: { type: 'fixed', delay: RETRY_MS },
+      });
+      entry.state = 'taken';
+    } catch (error) {
+      entry.state = 'refused';
+      if (!this.closed) this.news.onError(error as Error);
+    }
   }
 
   private look(id: string): void {
@@ -201,7 +208,8 @@ class BullmqEngine implements CampaignEngine {
 
   /** Asks Redis how a range stands, and ends it or hands it out again when that is due. */
   private async lookAt(entry: Outstanding): Promise<void> {
-    if (this.closed || !entry.added) return;
+    if (this.closed || entry.state === 'offered') return;
+    if (entry.state === 'refused') return this.add(entry);
     if (entry.looking) {
       entry.lookAgain = true;
       return;
@@ -211,7 +219,7 @@ class BullmqEngine implements CampaignEngine {
       do {
         entry.lookAgain = false;
         await this.judge(entry, (await this.queue.getJob(entry.id)) as Job<JobData, unknown> | undefined);
-      } while (entry.lookAgain && !this.closed && this.outstanding.has(entry.id));
+      } while (entry.lookAgain && entry.state === 'taken' && !this.closed && this.outstanding.has(entry.id));
     } finally {
       entry.looking = false;
     }
@@ -227,7 +235,7 @@ class BullmqEngine implements CampaignEngine {
     this.heardRefusal(job.progress);
     if (job.finishedOn === undefined) return;
     await job.remove();
-    if (job.returnvalue === null) {
+    if (job.returnvalue === null && refusalOf(job.failedReason ?? '') === undefined) {
       const { firstIndex, count } = entry.job;
       this.end(entry);
       entry.fail(new Error(`runs ${firstIndex}..${firstIndex + count - 1} failed on a worker: ${job.failedReason}`));
