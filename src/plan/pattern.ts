@@ -1,5 +1,8 @@
+import { runInNewContext } from 'node:vm';
 import { RE2JS, RE2JSException } from 're2js';
+import { UserError } from './user-error.ts';
 
+const LIMIT_MS = 5_000;
 /** Escapes and classes that mean something else in RE2 than in JavaScript, or nothing there. */
 const OTHERWISE = /\\[pPQEAzC]|\[\[:|\[\^?\]/;
 /** JavaScript's class of every character. */
@@ -18,14 +21,23 @@ export function isPattern(source: string): boolean {
 /**
  * Says of a text whether the pattern is found in it; `^` and `$` stand for the borders of a line. The time is linear in the text
  * whatever the pattern, so that none can hold a run up. Only look-around and back references, which no such engine has, go back to
- * JavaScript's: there the watchdog of the worker is the limit.
+ * JavaScript's: one that takes seconds there is the user's mistake (a `UserError`), and never a verdict (R21).
  */
-export function compilePattern(source: string): (text: string) => boolean {
+export function compilePattern(source: string, limitMs = LIMIT_MS): (text: string) => boolean {
   const spelt = source.replace(ANYTHING, '[\\s\\S]');
   const compiled = OTHERWISE.test(spelt) ? null : linear(spelt);
   if (compiled !== null) return (text) => compiled.test(text);
   const regex = new RegExp(source, 'm');
-  return (text) => regex.test(text);
+  return (text) => {
+    try {
+      return runInNewContext('regex.test(text)', { regex, text }, { timeout: limitMs }) === true;
+    } catch {
+      throw new UserError(
+        `the pattern ${source} takes more than ${limitMs / 1_000} s for ${text.length} characters of output`,
+        'write it without look-around and back references: then its time is linear',
+      );
+    }
+  };
 }
 
 function linear(source: string): RE2JS | null {

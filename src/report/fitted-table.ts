@@ -6,6 +6,8 @@ type Cell = string | number;
 const FRAME_PER_COLUMN = 3;
 /** A column of words is not made narrower than this: the rows would become towers. */
 const WORDS_MIN = 16;
+const NAME_MIN = 10;
+const FEW_ROWS = 8;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with one
 const PAINTED = /^(\u001b\[\d+m)([\s\S]*?)(\u001b\[\d+m)$/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with one
@@ -13,8 +15,8 @@ const COLOUR = /\u001b\[\d+m/g;
 const WIDE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{Emoji_Presentation}]/gu;
 
 /**
- * A table that fits into `columns`: as it is, else with its words wrapped, else as one paragraph for each row, which names its
- * figures and leaves out those that say `-`.
+ * A table that fits into `columns`: as it is, else with its words wrapped, else without a frame, else as one paragraph for
+ * each row, which names its figures and leaves out those that say `-`.
  */
 export function fittedTable(head: readonly string[], rows: readonly (readonly Cell[])[], columns: number): string {
   const texts = rows.map((row) => row.map(String));
@@ -26,7 +28,7 @@ export function fittedTable(head: readonly string[], rows: readonly (readonly Ce
   while (excess > 0) {
     const slack = widths.map((width, index) => (width > least[index]! ? width : 0));
     const widest = slack.indexOf(Math.max(...slack));
-    if (slack[widest] === 0) return paragraphs(head, texts, columns);
+    if (slack[widest] === 0) return frameless(head, texts, columns) ?? paragraphs(head, texts, columns);
     widths[widest]!--;
     excess--;
   }
@@ -80,6 +82,35 @@ function wrappedLine(text: string, width: number): string[] {
     }
   }
   return [...lines, line];
+}
+
+/**
+ * Columns without a frame. The last one stands below its row, a name that is too long above it, and what is the same in
+ * many rows is said once. Undefined where the rest is still too wide.
+ */
+function frameless(head: readonly string[], rows: readonly (readonly string[])[], columns: number): string | undefined {
+  const lines = [head, ...rows].map((row) => row.map((cell) => cell.replaceAll('\n', ' ')));
+  const width = (index: number): number => Math.max(...lines.map((row) => widthOf(row[index]!)));
+  const middle = head.map((_, index) => index).slice(1, -1);
+  const same = middle.filter((index) => rows.length > FEW_ROWS && rows.every((row) => row[index] === rows[0]![index]));
+  const shown = middle.filter((index) => !same.includes(index)).map((index) => ({ index, width: width(index) }));
+  const nameWidth = Math.min(
+    width(0),
+    shown.reduce((left, each) => left - each.width - 2, columns),
+  );
+  if (nameWidth < Math.min(width(0), NAME_MIN)) return undefined;
+  const padded = (cell: string, to: number): string => cell + ' '.repeat(to - widthOf(cell));
+  const body = lines.flatMap((row) => {
+    const above = widthOf(row[0]!) > nameWidth ? wrappedLine(row[0]!, columns) : [];
+    const cells = [
+      padded(above.length > 0 ? '' : row[0]!, nameWidth),
+      ...shown.map((each) => padded(row[each.index]!, each.width)),
+    ];
+    const below = row.at(-1) === '' ? [] : wrappedCell(row.at(-1)!, columns - 4).split('\n');
+    return [...above, cells.join('  ').trimEnd(), ...below.map((line) => `    ${line}`)];
+  });
+  const once = same.map((index) => `${head[index]} ${lines[1]![index]}`).join('; ');
+  return [...body, ...(once === '' ? [] : wrappedLine(`in all rows: ${once}`, columns))].join('\n');
 }
 
 function paragraphs(head: readonly string[], rows: readonly (readonly string[])[], columns: number): string {

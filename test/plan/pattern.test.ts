@@ -35,3 +35,7 @@ describe('what a step must print', () => {
     expect([isPattern('a{2}'), isPattern('(a')]).toEqual([true, false]);
   });
 });
+
+it('gives up a pattern that backtracks without end', () => {
+  expect(() => compilePattern('^(?=a)(a+)+$', 20)(`${'a'.repeat(80)}b`)).toThrow(/the pattern .* takes more than/);
+});

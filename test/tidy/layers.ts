@@ -39,6 +39,8 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   // Checksums and gzip are pure functions of their bytes.
   { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|gzip)/] },
   { name: /^yaml$/, from: [/^src\/shell\/programs\/yq/] },
+  // Nothing else can interrupt a regular expression.
+  { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^@noble\/hashes$/, from: [/^src\/(sim|cluster\/storage)\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },
