@@ -70,7 +70,7 @@ export function samplePlan(changes: Partial<RunPlan> = {}): RunPlan {
     cluster: CLUSTER,
     network: NETWORK,
     disk: DISK,
-    clock: { wallOffsetUs: [0, -3, 2, 0, 0], driftPpm: [0, 1.5, -2, 0, 0] },
+    clock: { wallOffsetUs: [0, -3, 2, 0, 0], driftPpm: [0, 1, -2, 0, 0] },
     workload: WORKLOAD,
     faults: [
       {
