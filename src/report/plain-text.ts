@@ -32,7 +32,10 @@ export function plainPainted(text: string): string {
     .join('');
 }
 
-/** CI services take a line that begins with `::` for an order, blanks before it or not; a space parts the colons. */
+/**
+ * CI services take a line that begins with `::` for an order, blanks before it or not; a space parts the colons. `##[` is
+ * one anywhere in a line, so also within JSON: it gets an escape that JSON reads as the same text.
+ */
 export function withoutOrders(text: string): string {
-  return text.replace(/^([^\S\n]*):(?=:)/gm, '$1: ');
+  return text.replace(/^([^\S\n]*):(?=:)/gm, '$1: ').replace(/##(?=(vso)?\[)/g, '#\\u0023');
 }

@@ -1,13 +1,10 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { readAttestation } from '../../src/cli/gate/attestation.ts';
-import { readGateInputs } from '../../src/cli/gate/inputs.ts';
-import type { ReportContext } from '../../src/cli/report/context.ts';
-import { ownScenarios } from '../../src/cli/scenarios/own-scenarios.ts';
 import { ROOT } from '../tidy/source.ts';
 
 interface Step {
@@ -29,24 +26,25 @@ drawn: {seeds: 2}
 inconclusive_max: 100%
 `;
 
-describe('examples/ci in a clean clone', () => {
-  let clone = '';
+describe('examples/ci in a project that only depends on firedrill', () => {
+  let project = '';
 
   beforeAll(() => {
-    clone = join(mkdtempSync(join(tmpdir(), 'firedrill-ci-')), 'clone');
-    execFileSync('git', ['clone', '-q', '--depth', '1', `file://${ROOT}`, clone]);
-    // npm ci would download what is here already; its own step, the build, runs.
-    symlinkSync(join(ROOT, 'node_modules'), join(clone, 'node_modules'));
-    execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: clone });
-    writeFileSync(join(clone, 'small.yaml'), SMALL);
+    project = join(mkdtempSync(join(tmpdir(), 'firedrill-ci-')), 'project');
+    // What npm would install: the files that package.json lists, as they are built, and the dependencies.
+    const installed = join(project, 'node_modules/firedrill');
+    const { files } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { files: string[] };
+    for (const name of ['package.json', ...files]) cpSync(join(ROOT, name), join(installed, name), { recursive: true });
+    symlinkSync(join(ROOT, 'node_modules'), join(installed, 'node_modules'));
+    writeFileSync(join(project, 'small.yaml'), SMALL);
   }, 900_000);
 
-  afterAll(() => rmSync(dirname(clone), { recursive: true, force: true }));
+  afterAll(() => rmSync(dirname(project), { recursive: true, force: true }));
 
-  /** Runs a script as CI does, with `npx firedrill` being the clone's own; returns what it printed. */
+  /** Runs a script as CI does, with `npx firedrill` being the installed one; returns what it printed. */
   function run(script: string, env: Readonly<Record<string, string>>): string {
-    const own = `npx() { shift; "${process.execPath}" dist/cli/main.js "$@"; }\n`;
-    const options = { cwd: clone, encoding: 'utf8', env: { ...process.env, ...env } } as const;
+    const own = `npx() { shift; "${process.execPath}" node_modules/firedrill/dist/cli/main.js "$@"; }\n`;
+    const options = { cwd: project, encoding: 'utf8', env: { ...process.env, ...env } } as const;
     const { status, stdout, stderr } = spawnSync('bash', ['-e', '-c', own + script], options);
     // Of the few runs of some seconds one may prove nothing, which a campaign answers with 2.
     expect(script.includes(' fuzz ') ? [0, 2] : [0], `${script}\n${stdout}\n${stderr}`).toContain(status);
@@ -58,23 +56,28 @@ describe('examples/ci in a clean clone', () => {
       steps.flatMap(({ run: script }) => (script === undefined || script === 'npm ci' ? [] : [script])),
     );
 
+  it('has the policy that the workflows name', () => {
+    const { env } = yaml('github-gate.yml') as { env: Record<string, string> };
+    expect(run('npx firedrill lint "$POLICY"', env)).toContain('no mistake (policy)');
+  }, 900_000);
+
   it('the nightly workflow of GitHub', () => {
-    const summary = join(clone, 'step-summary.md');
+    const summary = join(project, 'step-summary.md');
     const env = { FIREDRILL_FOR: '2s', GITHUB_STEP_SUMMARY: summary };
     const wanted = scripts(yaml('github-nightly.yml') as Workflow);
     expect(wanted).toHaveLength(4);
     for (const script of wanted) run(script, env);
     expect(readFileSync(summary, 'utf8')).toContain('campaign 1 of reports/campaigns.db');
-    for (const file of ['junit.xml', 'report.json']) expect(existsSync(join(clone, 'reports', file))).toBe(true);
+    for (const file of ['junit.xml', 'report.json']) expect(existsSync(join(project, 'reports', file))).toBe(true);
   }, 900_000);
 
   it('the gate of GitHub', () => {
-    const summary = join(clone, 'gate-summary.md');
-    const sha = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: clone, encoding: 'utf8' }).trim();
+    const summary = join(project, 'gate-summary.md');
+    const sha = '0123abcd'.repeat(5);
     const env = { POLICY: 'small.yaml', ACCEPTED: '', GITHUB_SHA: sha, GITHUB_STEP_SUMMARY: summary };
     for (const script of scripts(yaml('github-gate.yml') as Workflow)) run(script, env);
     expect(readFileSync(summary, 'utf8')).toContain('## Gate: passed');
-    expect(readAttestation(join(clone, 'reports/gate/attestation.json'))).toMatchObject({
+    expect(readAttestation(join(project, 'reports/gate/attestation.json'))).toMatchObject({
       verdict: 'passed',
       commit: sha,
     });
@@ -83,7 +86,7 @@ describe('examples/ci in a clean clone', () => {
   it('both jobs of GitLab', () => {
     type Job = { readonly script?: readonly string[]; readonly after_script?: readonly string[] };
     const jobs = yaml('gitlab.yml') as Readonly<Record<string, Job>>;
-    const sha = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: clone, encoding: 'utf8' }).trim();
+    const sha = '0123abcd'.repeat(5);
     const env = { FIREDRILL_FOR: '2s', POLICY: 'small.yaml', CI_COMMIT_SHA: sha };
     for (const name of ['firedrill-nightly', 'firedrill-gate']) {
       const { script = [], after_script: after = [] } = jobs[name] ?? {};
@@ -91,17 +94,4 @@ describe('examples/ci in a clean clone', () => {
       for (const line of [...script, ...after]) run(line, env);
     }
   }, 900_000);
-});
-
-describe('examples/ci/gate.yaml', () => {
-  it('names only what there is', async () => {
-    const source = ownScenarios();
-    const entries = new Map(source.list().map((entry) => [entry.id, entry]));
-    const policy = join(ROOT, 'examples/ci/gate.yaml');
-    const { policy: read } = await readGateInputs({ policy, configFrom: null }, {
-      source,
-      entries,
-    } as unknown as ReportContext);
-    expect(read.name).toBe('before a deploy');
-  });
 });

@@ -11,7 +11,7 @@ import type { ReportDetail, ReportRun, ReportTotals } from '../../report/model.t
 import { systemOf } from '../../systems/registry.ts';
 import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../bundles/bundle.ts';
 import { ReportAssembly } from '../report/assemble.ts';
-import type { ReportContext } from '../report/context.ts';
+import { againOf, type ReportContext } from '../report/context.ts';
 import { detailOfPlan } from '../report/detail.ts';
 import { runOfResult } from '../report/run.ts';
 import { shellWord } from '../terminal/shell-word.ts';
@@ -90,7 +90,7 @@ export class GateLedger {
   private keep({ result, replayed, run }: GatedRun): { readonly bundle: string | null; readonly again: string } {
     const failed = run.verdict === 'failed' && !run.expected;
     const named = isNamed(result.plan);
-    const without = { bundle: null, again: named ? run.again : '' };
+    const without = { bundle: null, again: named ? againOf(result.plan, this.context.entries) : '' };
     const key = failed
       ? `${run.scenario} ${run.signature}`
       : `${run.scenario} ${run.variant} ${run.profile} ${run.verdict} ${run.reason}`;

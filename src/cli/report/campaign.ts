@@ -98,13 +98,13 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
     wallMs: row.wallMs,
     alertToRecoveryUs: row.recoveryUs ?? -1,
     bundle: there ? bundle : null,
-    replay: there ? `npx firedrill replay ${shellWord(bundle)}` : seedLine(row, named),
+    replay: there ? `npx firedrill replay ${shellWord(bundle)}` : seedLine(row, named, context),
   };
 }
 
 /** Only plans of the plain generator and of scenario files follow from their seed; others need their bundle. */
-function seedLine({ scenario, origin }: RunRow, named: RunPlan): string {
-  return systemDrawnAs(scenario) !== undefined && origin !== 'swarm' ? '' : againOf(named);
+function seedLine({ scenario, origin }: RunRow, named: RunPlan, { entries }: ReportContext): string {
+  return systemDrawnAs(scenario) !== undefined && origin !== 'swarm' ? '' : againOf(named, entries);
 }
 
 function explanationOf({ verdict, property, reason, detail }: RunRow): string {

@@ -6,6 +6,7 @@ import { ownCommit } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
+import { shellWord } from '../terminal/shell-word.ts';
 
 /** What every report needs beside its runs. */
 export interface ReportContext {
@@ -89,14 +90,12 @@ export class ScenarioSums {
   }
 }
 
-/** The line that makes a run of a scenario again. */
-export function againOf({
-  scenario,
-  variant,
-  profile,
-  seed,
-}: Pick<RunPlan, 'scenario' | 'variant' | 'profile' | 'seed'>): string {
+/** The line that makes a run of a scenario again; one of the user's own among `entries` goes by its path. */
+export function againOf(
+  { scenario, variant, profile, seed }: Pick<RunPlan, 'scenario' | 'variant' | 'profile' | 'seed'>,
+  entries?: ReportContext['entries'],
+): string {
   const named = variant === 'swarm' ? '' : ` --variant ${variant}`;
   const other = profile === 'intended' ? '' : ` --profile ${profile}`;
-  return `npx firedrill run ${scenario}${named}${other} --seed ${seed}`;
+  return `npx firedrill run ${shellWord(entries?.get(scenario)?.file ?? scenario)}${named}${other} --seed ${seed}`;
 }

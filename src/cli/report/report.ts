@@ -28,7 +28,9 @@ export async function report(
   const context = await reportContext(engine, pages, options.reports);
   const drawn = options.format === 'perfetto' || options.format === 'shiviz';
   const written = drawn ? await traceText(options, context) : await modelText(options, context);
-  if (path === null) out.stdout(written, 'document');
+  // What a log may show stays text; annotations are meant as orders, and a page must keep the hashes of its scripts.
+  if (path === null)
+    out.stdout(written, options.format === 'github' || options.format === 'html' ? 'document' : 'plain');
   else {
     writeReport(path, written);
     out.stderr(`report: ${path}\n`);
