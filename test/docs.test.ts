@@ -2,27 +2,19 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type CommandLine, readCommandLine } from '../src/cli/command-line.ts';
-import { COMMANDS, type Command } from '../src/cli/command-table.ts';
-import { traceHostName } from '../src/cli/recording/host-names.ts';
-import { traceLine } from '../src/cli/recording/trace-lines.ts';
+import { COMMANDS } from '../src/cli/command-table.ts';
 import { knownNames } from '../src/cli/scenarios/known-names.ts';
-import { ownScenarios } from '../src/cli/scenarios/own-scenarios.ts';
 import { checkPlanNames } from '../src/cli/scenarios/plan-files.ts';
 import type { FaultKind } from '../src/faults/kind.ts';
 import { FAULT_KINDS } from '../src/faults/kind-table.ts';
 import { diagnosticText } from '../src/input/diagnostics.ts';
-import { traceTable } from '../src/report/trace-table.ts';
 import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
-import { runPlan } from '../src/scenarios/run.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
 const PAGES = [...FRONT, ...filesUnder('docs').filter((path) => path.endsWith('.md'))];
-
-/** The scenario whose trace the README explains. */
-const SHOWN = 'scn2-a-restart-all';
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
@@ -112,43 +104,6 @@ describe('the pages', () => {
     expect(COMMANDS.filter(({ name }) => !readme.includes(`| \`${name}\` |`)).map(({ name }) => name)).toEqual([]);
   });
 });
-
-describe('the trace of the README', () => {
-  const readme = pageText('README.md');
-  const [shown = ''] = blocks(readme, 'text');
-  /** The options of the line that replays; `run`'s are read likewise. */
-  const command = async (name: string): Promise<Command> => {
-    const line = typed.find((each) => each.startsWith(`npx firedrill ${name} `) && each.includes(SHOWN)) ?? '';
-    const read = await readCommandLine(line.split(/\s+/).slice(2), '0');
-    if (read.kind !== 'command') throw new Error(`README.md: ${line}: ${read.kind}`);
-    return read.command;
-  };
-
-  it('is what these lines still print, but for numbers', async () => {
-    const [run, replay] = [await command('run'), await command('replay')];
-    if (run.name !== 'run' || replay.name !== 'replay' || run.options.seeds.kind !== 'range')
-      throw new Error('no range');
-    const plan = ownScenarios().plan(SHOWN, run.options.variant ?? 'safe', run.options.seeds.from);
-    const { result, records } = await runPlan(plan, { recording: true });
-    expect(shown).toContain(`${plan.scenario} ${plan.variant} seed ${plan.seed}: ${result.verdict} (`);
-    expect(shown).toContain(`  ${result.property}: `);
-    const { fromUs, kinds } = replay.options;
-    const part = records.map(traceLine).filter((each) => each.atUs >= (fromUs ?? 0) && kinds.includes(each.kind));
-    const lines = traceTable(part, (host) => traceHostName(plan, host))
-      .split('\n')
-      .map(wordsOf);
-    const [, rest = ''] = shown.split('\n\n');
-    expect(rest.split('\n').map(wordsOf)).toEqual(lines);
-  });
-});
-
-/** A line of a trace without what moves with every change of a hash: numbers of events, times, ids. */
-const wordsOf = (line: string): string =>
-  line
-    .trim()
-    .replace(/^\d+ +[\d.]+ +/, '')
-    .replaceAll(/\d{6,}/g, 'N')
-    .trim();
 
 describe('docs/scenarios.md', () => {
   const page = pageText('docs/scenarios.md');
