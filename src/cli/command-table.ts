@@ -11,7 +11,7 @@ import type { CorpusOptions } from './corpus/corpus.ts';
 import { CORPUS } from './corpus/row.ts';
 import type { ExplainOptions } from './explain/explain.ts';
 import { EXPLAIN } from './explain/row.ts';
-import type { FuzzOptions } from './fuzz/fuzz.ts';
+import type { FuzzOptions } from './fuzz/options.ts';
 import { FUZZ } from './fuzz/row.ts';
 import type { GateOptions } from './gate/gate.ts';
 import { GATE } from './gate/row.ts';

@@ -10,7 +10,7 @@ import { FIRST_SYSTEM } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
 import { SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
-import type { FuzzOptions } from './fuzz.ts';
+import type { FuzzOptions } from './options.ts';
 
 /** Seeds of a campaign that was given neither a range nor a time: half a minute on two cores. */
 const SEEDS_DEFAULT = 1_000;

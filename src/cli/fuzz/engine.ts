@@ -5,7 +5,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Engine } from '../engine.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import type { FuzzOptions } from './fuzz.ts';
+import type { FuzzOptions } from './options.ts';
 
 /**
  * Wall time after which a run of a campaign is killed, to be repeated alone with ten times as much. Its limit of events

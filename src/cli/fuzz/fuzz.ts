@@ -9,14 +9,12 @@ import { campaignName } from '../../campaign/resume.ts';
 import { strategyOf } from '../../campaign/strategy.ts';
 import { summarise } from '../../campaign/summary.ts';
 import { Triage } from '../../campaign/triage.ts';
-import type { Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
 import { systemOf } from '../../systems/registry.ts';
 import { ownCommit } from '../commit.ts';
 import type { Engine } from '../engine.ts';
-import type { Seeds } from '../scenarios/select.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { makeFolder } from '../write-file.ts';
 import { FuzzBundles } from './bundles.ts';
@@ -26,34 +24,10 @@ import { oddRuns, reportedSignatures } from './failures.ts';
 import { type Interrupt, interruptOfProcess } from './interrupt.ts';
 import { keepReport } from './keep.ts';
 import { FuzzMeter } from './meter.ts';
+import type { FuzzOptions } from './options.ts';
 import { type FuzzProgress, fuzzProgressOn } from './progress.ts';
 import { type FuzzReport, fuzzReport } from './report.ts';
 import { fuzzText } from './text.ts';
-
-export interface FuzzOptions {
-  readonly system: string | null;
-  /** Empty: drawn plans. */
-  readonly scenarios: readonly string[];
-  readonly variant: Variant | null;
-  readonly seeds: Seeds;
-  /** Wall time of this session; null: up to the last seed. */
-  readonly forMs: number | null;
-  /** Worker processes; null: as many as there are cores. */
-  readonly jobs: number | null;
-  readonly db: string;
-  readonly resume: boolean;
-  /** Null: the default, or what the resumed campaign has. */
-  readonly strategy: string | null;
-  readonly unrestricted: boolean;
-  readonly engine: 'local' | 'bullmq';
-  readonly redis: string | null;
-  readonly json: boolean;
-  readonly reports: string;
-  /** Folder of the corpus that triage reads; null: `corpus`, where there is one. */
-  readonly corpus: string | null;
-  /** Name of the report that is kept; null: none. */
-  readonly keep: string | null;
-}
 
 /** Runs a campaign to its end, its time or Ctrl-C, reports what it shows, and returns the exit code. */
 export async function fuzz(

@@ -2,7 +2,7 @@ import type { Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { readJobs, readSeeds, readTimeUs } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
-import type { FuzzOptions } from './fuzz.ts';
+import type { FuzzOptions } from './options.ts';
 
 /** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
 export const STRATEGY_NAMES = ['portfolio', 'swarm', 'storm', 'ordeal', 'guided', 'pct', 'uniform'] as const;

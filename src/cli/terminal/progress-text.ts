@@ -1,5 +1,13 @@
 import { plainText } from '../../report/plain-text.ts';
-import type { ProgressState } from './progress.ts';
+
+/** What has happened so far in a long command. */
+export interface ProgressState {
+  readonly label: string;
+  readonly total: number;
+  readonly done: number;
+  /** The latest run, in a few words. */
+  readonly latest: string;
+}
 
 const BAR_CELLS = 30;
 

@@ -1,14 +1,5 @@
 import type { CommandOutput } from './output.ts';
-import { runLines } from './progress-text.ts';
-
-/** What has happened so far in a long command. */
-export interface ProgressState {
-  readonly label: string;
-  readonly total: number;
-  readonly done: number;
-  /** The latest run, in a few words. */
-  readonly latest: string;
-}
+import { type ProgressState, runLines } from './progress-text.ts';
 
 /** Where progress is shown. */
 export interface Progress {
