@@ -6,7 +6,7 @@ import { REAL_OPTIONS } from '../src/shell/programs/real-options.ts';
 import { PROGRAMS } from '../src/shell/programs/table.ts';
 
 /** They read their options as the others do, behind a wrapper or in src/operator. */
-const FURTHER = ['env', 'rsync', 'scp', 'seq', 'ssh', 'tail', 'tar'];
+const FURTHER = ['crontab', 'env', 'rsync', 'scp', 'seq', 'ssh', 'tail', 'tar'];
 const names = [...PROGRAMS].filter(([, program]) => program.lacking !== undefined).map(([name]) => name);
 const rows = new Map(REAL_OPTIONS);
 for (const name of [...names, ...FURTHER].filter((each) => !['less', 'more', 'zgrep'].includes(each))) {

@@ -35,8 +35,8 @@ diagnose:
   - id: before
     run: |
       kimberlite-cli cluster status
-      ssh node1 "top -b -n 2" | tail -2
-    expect: {match: ['leader: replica 1, view 0', ' (8|9)\.\d +\d+\.\d kimberlite-server', 'agent']}
+      ssh node1 "top -bn2 -w 120" | grep -A2 PID | tail -2
+    expect: {match: ['leader: replica 1, view 0', ' (8|9)\.\d +\d+\.\d +\S+ kimberlite-serv', 'agent']}
   - id: install
     on: node1
     run: apt install linux-tools-generic
@@ -47,11 +47,11 @@ diagnose:
       perf report | head -3
       perf script | stackcollapse-perf.pl | flamegraph.pl > flame.svg
       grep -c rect flame.svg
-    expect: {match: ['^ +[7-9]\d\.\d%  kimberlite_storage::checksum_bytewise$', '^[1-9]\d*$']}
+    expect: {match: ['^ +[7-9]\d\.\d%  storage::checksum_bytewise$', '^[1-9]\d*$']}
   - id: flame-graph
     on: node1
     run: grep checksum_bytewise flame.svg
-    expect: {match: ['kimberlite-serv;kimberlite_storage;checksum_bytewise [7-9]\d\.\d%']}
+    expect: {match: ['kimberlite-serv;storage;checksum_bytewise [7-9]\d\.\d%']}
   - id: after
     run: kimberlite-cli cluster status
     expect: {match: ['leader: replica 1, view 0', 'quorum: available \(3 of 3']}

@@ -7,8 +7,9 @@ covers: [dbg-memory-heaptrack]
 why: >-
   The guide's command starts a server under the profiler, with the configuration that the service uses, and does not say that
   the service has to be stopped (AMB-HEAPTRACK). On a product without a lock on its data directory the second server opens it
-  under the first: it reads the superblock and writes it back with an incarnation of its own. The literal variant does that. The
-  correction stops the service of one backup first, profiles for a while, and starts it again.
+  under the first: it reads the superblock and writes it back with an incarnation of its own. The literal variant does that, and needs
+  no fault to fail: the leak is only why somebody types the command. The correction stops the service of one backup first,
+  profiles for a while, and starts it again; the profile must account for the growth that ps showed.
 cluster: {replicas: 3, clients: 3, naming: node, restart: 'no'}
 hosts: {cores: 2}
 load: {think_min: 500ms, think_max: 1500ms}
@@ -30,10 +31,11 @@ diagnose:
   - id: growth
     on: node2
     run: |
-      first=$(ps aux | grep kimberlite-server | awk '{print $5}')
+      first=$(ps aux | grep '[k]imberlite-server' | awk '{print $6}')
       sleep 60
-      second=$(ps aux | grep kimberlite-server | awk '{print $5}')
+      second=$(ps aux | grep '[k]imberlite-server' | awk '{print $6}')
       echo "RSS grew by $(((second - first) / 1024)) MiB"
+      echo $(((second - first) / 60)) > /tmp/kib-per-second
     expect: {match: ['RSS grew by [1-9]\d+ MiB']}
 resolve:
   - id: others-are-well
@@ -47,13 +49,19 @@ resolve:
       timeout 120 heaptrack kimberlite-server --config /etc/kimberlite/config.toml || true
       cat heaptrack.kimberlite-server.txt
     expect: {match: ['grown while profiled: [1-9]\d+ MiB, \d{4} KiB/s']}
-    not_load_bearing: the profile is what is wanted, and it mends nothing
   - id: service-again
     on: node2
     run: |
       systemctl start kimberlite
       timeout 120 kimberlite-cli replica status --replica-id 2 --wait-healthy
     expect: {match: ['"status": *"normal"']}
+  - id: the-same-leak
+    on: node2
+    run: |
+      profiled=$(awk '/^grown/ {print $(NF - 1)}' heaptrack.kimberlite-server.txt)
+      echo "the profile explains $((100 * profiled / $(cat /tmp/kib-per-second))) % of the growth"
+      open-ticket --title "kimberlite-server on node2 leaks $profiled KiB/s" heaptrack.kimberlite-server.txt
+    expect: {match: ['explains (9\d|10\d) % of the growth']}
 recovered: {within: 600s}
 must_reach: ['fault:load.memory', 'operator:growth']
 properties: [INV-QUORUM-KEPT]
@@ -71,4 +79,4 @@ variants:
         run: heaptrack kimberlite-server --config /etc/kimberlite/config.toml
         expect: {code: 1}
     must_reach: ['fault:load.memory']
-    fails: {property: INV-SINGLE-INSTANCE, adversary: [leak], seeds: every}
+    fails: {property: INV-SINGLE-INSTANCE, adversary: [], seeds: every}

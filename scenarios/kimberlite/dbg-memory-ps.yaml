@@ -26,20 +26,21 @@ diagnose:
   - id: growth
     run: |
       for node in node1 node2 node3; do
-        first=$(ssh $node "ps aux | grep kimberlite-server" | awk '{print $5}')
+        first=$(ssh $node "ps aux | grep '[k]imberlite-server'" | awk '{print $6}')
         sleep 120
-        second=$(ssh $node "ps aux | grep kimberlite-server" | awk '{print $5}')
+        second=$(ssh $node "ps aux | grep '[k]imberlite-server'" | awk '{print $6}')
         echo "$node: RSS grew by $(((second - first) / 1024)) MiB"
-      done
+      done | tee /tmp/readings
     timeout: 10m
     expect: {match: ['node1: RSS grew by (3[4-9]\d|[4-6]\d\d|7[0-3]\d) MiB\nnode2: RSS grew by 0 MiB\nnode3: RSS grew by 0 MiB']}
   - id: which-process
     on: node1
     run: ps aux
-    expect: {match: ['kimberlite +\d+ +\d+\.\d +[1-4]\d\.\d +\d+ kimberlite-server']}
+    expect: {match: ['^kimberl\+ +\d+ +\d+\.\d +[1-4]\d\.\d +\d+ +\d+ .* kimberlite-server']}
 resolve:
   - id: ticket
-    run: open-ticket --title "kimberlite-server on node1 grows" readings of ps
+    run: |
+      grows=$(grep -v 'by 0 MiB' /tmp/readings) && open-ticket --title "kimberlite-server on $grows" /tmp/readings
 recovered: {within: 600s}
 must_reach: ['fault:load.memory', 'operator:growth']
 heals_alone: a reading mends nothing, and the leak fills no memory while it is read

@@ -40,11 +40,11 @@ diagnose:
     run: |
       nc -zv node2 7001
       nc -zv node3 7001
-    expect: { match: ['node2 7001 .* succeeded![\s\S]*node3 7001 .* succeeded!'] }
+    expect: { match: ['node2 .* 7001 .* succeeded![\s\S]*node3 .* 7001 .* succeeded!'] }
   - id: capture
     on: node1
     run: tcpdump -i eth0 -s 96 -c 4000 -w /tmp/cluster-traffic.pcap port 7001
-    expect: { match: ['^4000 packets captured, \d{5,6} bytes$'] }
+    expect: { match: ['^4000 packets captured$'] }
   - id: read
     on: node1
     run: wireshark /tmp/cluster-traffic.pcap

@@ -41,9 +41,9 @@ diagnose:
   - id: disks
     run: |
       for id in 0 1 2; do
-        echo "replica $id await: $(ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print $7}') ms"
+        echo "replica $id w_await: $(ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print $12}') ms"
       done
-    expect: {match: ['replica 0 await: \d\.\d+ ms\nreplica 1 await: \d\.\d+ ms\nreplica 2 await: \d\.\d+ ms']}
+    expect: {match: ['replica 0 w_await: \d\.\d+ ms\nreplica 1 w_await: \d\.\d+ ms\nreplica 2 w_await: \d\.\d+ ms']}
   - id: packets
     on: replica-0.kimberlite.prod
     run: |
@@ -54,22 +54,22 @@ diagnose:
   - id: memory
     run: |
       for id in 0 1 2; do
-        ssh replica-$id.kimberlite.prod "free -m" | tail -1
+        ssh replica-$id.kimberlite.prod "free -m" | grep Mem:
       done
-    expect: {match: ['(Mem: +8192 +\d{3} +7\d{3}\n){3}']}
+    expect: {match: ['(Mem: +8192 +\d{3} .* 7\d{3}\n){3}']}
   - id: load-average
     run: |
       for id in 0 1 2; do
-        ssh replica-$id.kimberlite.prod "top -n 1" | head -1
+        ssh replica-$id.kimberlite.prod "top -bn1" | head -1
       done
-    expect: {match: ['load average: [1-9]\d\.\d .*\n.*load average: 0\.\d .*\n.*load average: 0\.\d ']}
+    expect: {match: ['load average: [1-9]\d\.\d\d, .*\n.*load average: 0\.\d\d, .*\n.*load average: 0\.\d\d, ']}
   - id: processors
     run: |
       for id in 0 1 2; do
-        echo "replica $id busy: $(ssh replica-$id.kimberlite.prod "mpstat 5 1" | tail -1 | awk '{print $2}') %"
+        echo "replica $id busy: $(ssh replica-$id.kimberlite.prod "mpstat 5 1" | tail -1 | awk '{printf "%.1f", 100 - $12}') %"
       done
-      ssh replica-0.kimberlite.prod "top -b -n 2" | tail -2
-    expect: {match: ['replica 0 busy: ([89]\d|100)\.\d %\nreplica 1 busy: \d\.\d %\nreplica 2 busy: \d\.\d %', ' (3[5-9]\d|400)\.\d +0\.0 agent']}
+      ssh replica-0.kimberlite.prod "top -bn2 -w 120" | grep -A2 PID | tail -2
+    expect: {match: ['replica 0 busy: ([89]\d|100)\.\d %\nreplica 1 busy: \d\.\d %\nreplica 2 busy: \d\.\d %', ' (3[5-9]\d|400)\.\d +0\.0 +\S+ agent']}
 resolve:
   - id: hand-over
     not_load_bearing: it only looks; the process has to be stopped all the same

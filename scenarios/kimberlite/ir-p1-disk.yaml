@@ -41,9 +41,9 @@ diagnose:
   - id: disks
     run: |
       for id in 0 1 2; do
-        echo "replica $id await: $(ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print $7}') ms"
+        echo "replica $id w_await: $(ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print $12}') ms"
       done
-    expect: {match: ['replica 0 await: \d\.\d+ ms\nreplica 1 await: \d\d+\.\d+ ms\nreplica 2 await: \d\d+\.\d+ ms']}
+    expect: {match: ['replica 0 w_await: \d\.\d+ ms\nreplica 1 w_await: \d\d+\.\d+ ms\nreplica 2 w_await: \d\d+\.\d+ ms']}
   - id: packets
     on: replica-0.kimberlite.prod
     run: |
@@ -54,21 +54,21 @@ diagnose:
   - id: processors
     run: |
       for id in 0 1 2; do
-        echo "replica $id CPU: $(ssh replica-$id.kimberlite.prod "top -n 1" | grep kimberlite-server | awk '{print $3}')"
+        echo "replica $id CPU: $(ssh replica-$id.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1 | awk '{print $9}')"
       done
     expect: {match: ['replica 0 CPU: \d\.\d\nreplica 1 CPU: \d\.\d\nreplica 2 CPU: \d\.\d']}
   - id: memory
     run: |
       for id in 0 1 2; do
-        ssh replica-$id.kimberlite.prod "free -m" | tail -1
+        ssh replica-$id.kimberlite.prod "free -m" | grep Mem:
       done
-    expect: {match: ['(Mem: +8192 +\d{3} +7\d{3}\n){3}']}
+    expect: {match: ['(Mem: +8192 +\d{3} .* 7\d{3}\n){3}']}
   - id: load-average
     run: |
       for id in 0 1 2; do
-        ssh replica-$id.kimberlite.prod "top -n 1" | head -1
+        ssh replica-$id.kimberlite.prod "top -bn1" | head -1
       done
-    expect: {match: ['(.*load average: 0\.\d .*\n){3}']}
+    expect: {match: ['(.*load average: 0\.\d\d, .*\n){3}']}
 resolve:
   - id: hand-over
     run: |

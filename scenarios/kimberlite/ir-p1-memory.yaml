@@ -33,9 +33,9 @@ diagnose:
   - id: disks
     run: |
       for id in 0 1 2; do
-        echo "replica $id await: $(ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print $7}') ms"
+        echo "replica $id w_await: $(ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print $12}') ms"
       done
-    expect: {match: ['replica 0 await: \d\.\d+ ms\nreplica 1 await: \d\.\d+ ms\nreplica 2 await: \d\.\d+ ms']}
+    expect: {match: ['replica 0 w_await: \d\.\d+ ms\nreplica 1 w_await: \d\.\d+ ms\nreplica 2 w_await: \d\.\d+ ms']}
   - id: packets
     on: replica-0.kimberlite.prod
     run: |
@@ -46,21 +46,21 @@ diagnose:
   - id: memory
     run: |
       for id in 0 1 2; do
-        ssh replica-$id.kimberlite.prod "free -m" | tail -1
+        ssh replica-$id.kimberlite.prod "free -m" | grep Mem:
       done
-    expect: {match: ['(Mem: +8192 +7\d{3} +[1-4]\d\d\n){3}']}
+    expect: {match: ['(Mem: +8192 +7\d{3} .* [1-4]\d\d\n){3}']}
   - id: load-average
     run: |
       for id in 0 1 2; do
-        ssh replica-$id.kimberlite.prod "top -n 1" | head -1
+        ssh replica-$id.kimberlite.prod "top -bn1" | head -1
       done
-    expect: {match: ['(.*load average: 0\.\d .*\n){3}']}
+    expect: {match: ['(.*load average: 0\.\d\d, .*\n){3}']}
 resolve:
   - id: escalate
     run: escalate --to "Database SRE Lead" memory is short on all three hosts and the runbook names no remedy
   - id: lead-looks
     run: ssh replica-0.kimberlite.prod "ps aux"
-    expect: {match: ['8[67]\.\d +\d+ log-shipper']}
+    expect: {match: ['8[67]\.\d +\d+ +\d+ .* log-shipper']}
   - {id: lead-stops-it, run: mend log-shipper}
   - id: recheck
     run: |
@@ -89,8 +89,8 @@ variants:
       - id: recheck
         run: |
           sleep 600
-          ssh replica-0.kimberlite.prod "free -m" | tail -1
+          ssh replica-0.kimberlite.prod "free -m" | grep Mem:
         timeout: 15m
-        expect: {match: ['Mem: +8192 +7\d{3} +[1-4]\d\d']}
+        expect: {match: ['Mem: +8192 +7\d{3} .* [1-4]\d\d']}
       - {id: again, run: sleep 1200, timeout: 25m}
     fails: {property: INV-GATES-MET, adversary: [log-shipper], seeds: every}

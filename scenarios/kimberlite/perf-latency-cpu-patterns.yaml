@@ -27,8 +27,8 @@ operator: {after_alert: [ALERT-LATENCY], reaction: 30s}
 diagnose:
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " ms"}'
-    expect: {match: ['await \d\.\d+ ms']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await \d\.\d+ ms']}
   - id: network
     on: replica-0.kimberlite.prod
     run: ping -c 20 -i 0.2 replica-1 | tail -2
@@ -37,8 +37,8 @@ diagnose:
     run: kimberlite-cli cluster status
     expect: {match: ['leader: replica 0', 'quorum: available \(3 of 3']}
   - id: processor
-    run: ssh replica-0.kimberlite.prod "top -b -n 2" | grep kimberlite-server | tail -1
-    expect: {match: ['(1[6-9]\d|200)\.\d +\d+\.\d kimberlite-server']}
+    run: ssh replica-0.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1
+    expect: {match: ['(1[6-9]\d|200)\.\d +\d+\.\d +\S+ kimberlite-serv']}
   - id: pattern
     run: kimberlite-cli query slow-queries --top 20
     expect: {match: ['(q-0-\d+ +0 +\d{3,} +[34]\d{5} .*FROM search_events .*\n){15}']}
@@ -51,8 +51,8 @@ resolve:
       sleep 90
       kimberlite-cli query slow-queries --threshold-ms 100
       curl -s http://replica-0.kimberlite.prod:9090/metrics | grep 'latency_seconds{quantile="0.99"}'
-      ssh replica-0.kimberlite.prod "top -b -n 2" | grep kimberlite-server | tail -1
-    expect: {match: ['quantile="0.99"} 0\.0[0-4]', ' [1-7]?\d\.\d +\d+\.\d kimberlite-server'], no_match: ['^q-']}
+      ssh replica-0.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1
+    expect: {match: ['quantile="0.99"} 0\.0[0-4]', ' [1-7]?\d\.\d +\d+\.\d +\S+ kimberlite-serv'], no_match: ['^q-']}
   - id: still-asked
     on: replica-0.kimberlite.prod
     run: |

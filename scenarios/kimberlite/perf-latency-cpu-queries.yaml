@@ -28,8 +28,8 @@ operator: {after_alert: [ALERT-LATENCY], reaction: 30s}
 diagnose:
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " ms"}'
-    expect: {match: ['await \d\.\d+ ms']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await \d\.\d+ ms']}
   - id: network
     on: replica-0.kimberlite.prod
     run: ping -c 20 -i 0.2 replica-1 | tail -2
@@ -40,9 +40,9 @@ diagnose:
   - id: processor
     run: |
       for id in 0 1 2; do
-        echo "replica $id: $(ssh replica-$id.kimberlite.prod "top -b -n 2" | grep kimberlite-server | tail -1)"
+        echo "replica $id: $(ssh replica-$id.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1)"
       done
-    expect: {match: ['replica 0: .* [12]\d\d\.\d +\d+\.\d kimberlite-server\nreplica 1: .* \d\.\d +\d+\.\d kimberlite-server\nreplica 2: .* \d\.\d +\d+\.\d kimberlite-server'], no_match: ['other-work']}
+    expect: {match: ['replica 0: .* [12]\d\d\.\d +\d+\.\d +\S+ kimberlite-serv\nreplica 1: .* \d\.\d +\d+\.\d +\S+ kimberlite-serv\nreplica 2: .* \d\.\d +\d+\.\d +\S+ kimberlite-serv'], no_match: ['other-work']}
 resolve:
   - id: slow-queries
     run: kimberlite-cli query slow-queries --threshold-ms 100 --top 30
@@ -59,8 +59,8 @@ resolve:
     run: |
       sleep 90
       curl -s http://replica-0.kimberlite.prod:9090/metrics | grep 'latency_seconds{quantile="0.99"}'
-      ssh replica-0.kimberlite.prod "top -b -n 2" | grep kimberlite-server | tail -1
-    expect: {match: ['quantile="0.99"} 0\.0[0-4]', ' \d\.\d +\d+\.\d kimberlite-server']}
+      ssh replica-0.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1
+    expect: {match: ['quantile="0.99"} 0\.0[0-4]', ' \d\.\d +\d+\.\d +\S+ kimberlite-serv']}
 recovered: {within: 300s}
 must_reach: ['fault:load.query', 'operator:processor', query-killed]
 variants:

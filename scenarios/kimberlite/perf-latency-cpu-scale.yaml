@@ -36,8 +36,8 @@ operator: {after_alert: [ALERT-LATENCY], reaction: 30s}
 diagnose:
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " ms"}'
-    expect: {match: ['await \d\.\d+ ms']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await \d\.\d+ ms']}
   - id: network
     on: replica-0.kimberlite.prod
     run: ping -c 20 -i 0.2 replica-1 | tail -2
@@ -49,33 +49,37 @@ diagnose:
     run: |
       for id in 0 1 2; do
         ssh replica-$id.kimberlite.prod "mpstat 5 1" | tail -1
-        ssh replica-$id.kimberlite.prod "top -b -n 2" | grep agent | tail -1
+        ssh replica-$id.kimberlite.prod "top -bn2 -w 120" | grep agent | tail -1
       done
       kimberlite-cli query slow-queries --threshold-ms 100
-    expect: {match: ['(.*all +(9\d|100)\.\d +\d\.\d\n.*[12]\d\d\.\d +0\.0 agent\n){3}'], no_match: ['^q-']}
+    expect: {match: ['(.*all +(9\d|100)\.\d.* \d\.\d\d\n.*[12]\d\d\.\d +0\.0 +\S+ agent\n){3}'], no_match: ['^q-']}
   - id: instances
-    run: aws ec2 describe-instances
-    expect: {match: ['i-0001 replica-0.kimberlite.prod m6i.large running']}
+    run: aws ec2 describe-instances --query 'Reservations[].Instances[].[InstanceId, Tags[0].Value, InstanceType, State.Name]' --output text
+    expect: {match: ['i-0001\treplica-0.kimberlite.prod\tm6i.large\trunning']}
 resolve:
   - id: backups
     run: |
       for id in 1 2; do
-        instance=$(aws ec2 describe-instances | grep replica-$id | awk '{print $1}')
+        instance=$(aws ec2 describe-instances --filters "Name=tag:Name,Values=replica-$id.*" --query 'Reservations[].Instances[].InstanceId' --output text)
         aws ec2 stop-instances --instance-ids $instance
+        aws ec2 wait instance-stopped --instance-ids $instance
         aws ec2 modify-instance-attribute --instance-id $instance --instance-type m6i.4xlarge
+        aws ec2 describe-instances --instance-ids $instance --query 'Reservations[].Instances[].[InstanceId, InstanceType]' --output text
         aws ec2 start-instances --instance-ids $instance
         timeout 600 kimberlite-cli replica status --replica-id $id --wait-healthy
       done
     timeout: 30m
-    expect: {match: ['i-0002: 16 cores', 'i-0003: 16 cores', '"status": *"normal"[\s\S]*"status": *"normal"']}
+    expect: {match: ['i-0002\tm6i.4xlarge', 'i-0003\tm6i.4xlarge', '"status": *"normal"[\s\S]*"status": *"normal"']}
   - id: leader
     run: |
       aws ec2 stop-instances --instance-ids i-0001
+      aws ec2 wait instance-stopped --instance-ids i-0001
       aws ec2 modify-instance-attribute --instance-id i-0001 --instance-type m6i.4xlarge
+      aws ec2 describe-instances --instance-ids i-0001 --query 'Reservations[].Instances[].[InstanceId, InstanceType]' --output text
       aws ec2 start-instances --instance-ids i-0001
       timeout 600 kimberlite-cli replica status --replica-id 0 --wait-healthy
     timeout: 15m
-    expect: {match: ['i-0001: 16 cores', '"status": *"normal"']}
+    expect: {match: ['i-0001\tm6i.4xlarge', '"status": *"normal"']}
   - id: measured
     run: |
       sleep 150
@@ -96,7 +100,8 @@ variants:
     resolve:
       - id: all
         run: |
-          for instance in i-0001 i-0002 i-0003; do aws ec2 stop-instances --instance-ids $instance; done
+          aws ec2 stop-instances --instance-ids i-0001 i-0002 i-0003
+          aws ec2 wait instance-stopped --instance-ids i-0001 i-0002 i-0003
           for instance in i-0001 i-0002 i-0003; do
             aws ec2 modify-instance-attribute --instance-id $instance --instance-type m6i.4xlarge
             aws ec2 start-instances --instance-ids $instance

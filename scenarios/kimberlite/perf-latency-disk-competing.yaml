@@ -7,7 +7,7 @@ covers: [perf-latency-disk-competing]
 why: >-
   A commit needs the syncs of two replicas, each behind whatever else stands in the device's queue. One busy disk is hidden by
   the other backup, so the job runs on the leader and on one backup: it keeps dozens of large reads in the queue, and a
-  request waits fifty milliseconds and more for a service of one. The device itself is not slow (svctm), and the queue is as
+  request waits fifty milliseconds and more for a service of one. The device itself is not slow (busy time per request), and the queue is as
   deep as it should be: raising nr_requests would let the job ask for more. What tells this leaf from its neighbours is that
   iotop names a process that is not the server. The tree ends with "check for competing I/O"
   (AMB-TREE-NO-ACTION): a procedure that only looks leaves the job running, so the literal variant, which looks and waits,
@@ -40,16 +40,16 @@ diagnose:
   - id: io
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 3" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": await " $7 " util " $8 " svctm " $10}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 3" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": w_await " $12 " %util " $23 " ms/request " sprintf("%.2f", 10 * $23 / ($2 + $8))}'
       done
     expect:
-      { match: ['^replica 0: await \d\d+\.\d+ util (100\.0|9\d\.\d) svctm \d\.\d+\nreplica 1: await \d\d+\.\d+ util (100\.0|9\d\.\d) svctm \d\.\d+\nreplica 2: await \d\.\d+ '] }
+      { match: ['^replica 0: w_await \d\d+\.\d+ %util (100|9\d)\.\d+ ms/request \d\.\d+\nreplica 1: w_await \d\d+\.\d+ %util (100|9\d)\.\d+ ms/request \d\.\d+\nreplica 2: w_await \d\.\d+ '] }
   - id: who-reads
     run: |
       for id in 0 1; do
-          ssh replica-$id.kimberlite.prod "iotop -b -o -n 1 -d 5" | sed -n 2p
+          ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 5" | grep -A1 PID | tail -1
       done
-    expect: { match: ['^ *70\d\d backup +\d{5,7}\.\d .*nightly-backup.*\n *70\d\d backup +\d{5,7}\.\d .*nightly-backup'], no_match: ["kimberlite-server"] }
+    expect: { match: ['^ *70\d\d be/4 backup +\d{5,7}\.\d\d K/s .*nightly-backup.*\n *70\d\d be/4 backup +\d{5,7}\.\d\d K/s .*nightly-backup'], no_match: ["kimberlite-server"] }
   - id: not-the-queue
     run: |
       for id in 0 1; do
@@ -64,22 +64,22 @@ diagnose:
     expect: { match: ['(= [\d.]+/[0-4]\.\d+/[\s\S]*){2}'] }
   - id: not-the-cpu
     on: replica-0.kimberlite.prod
-    run: top -n 1
+    run: top -bn1 -w 120
     expect: { no_match: ["other-work"] }
 resolve:
   - id: stop-the-jobs
     run: |
       for id in 0 1; do
-          pid=$(ssh replica-$id.kimberlite.prod "iotop -b -o -n 1 -d 2" | awk '$2 == "backup" {print $1}')
+          pid=$(ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 2" | awk '$3 == "backup" {print $1}' | sort -u)
           decide competing I/O on replica $id: process $pid
           ssh replica-$id.kimberlite.prod "kill $pid"
       done
   - id: await-again
     run: |
       for id in 0 1; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "await " $7}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "w_await " $12}'
       done
-    expect: { match: ['^await [0-9]\.\d+\nawait [0-9]\.\d+$'] }
+    expect: { match: ['^w_await [0-9]\.\d+\nw_await [0-9]\.\d+$'] }
   - id: fast-again
     run: |
       sleep 90
@@ -95,7 +95,7 @@ variants:
       - id: look-again
         run: |
           for id in 0 1; do
-              ssh replica-$id.kimberlite.prod "iotop -b -o -n 1 -d 5"
+              ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 5"
           done
           sleep 200
     must_reach: ["fault:disk.competing-io", "operator:look-again"]

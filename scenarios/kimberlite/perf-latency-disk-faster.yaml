@@ -6,7 +6,7 @@ severity: P1
 covers: [perf-latency-disk-faster]
 why: >-
   Every sync takes sixty milliseconds on every replica, with an idle CPU, nobody else on the disk, a queue of normal depth and
-  next to nothing in it: what is slow is the device (svctm), and only another one helps. New storage means an empty disk: each
+  next to nothing in it: what is slow is the device (busy time per request), and only another one helps. New storage means an empty disk: each
   replica is stopped, its state kept, its disk exchanged, and it comes back by a transfer of state. The text says neither in
   what order nor what to wait for. The literal variant goes on to the next machine as soon as the last one is started, while
   that one is still without a vote: stopping the second leaves one voter of three (INV-QUORUM-KEPT). The smallest correction is to wait for each replica to be healthy and for the lag to be
@@ -50,13 +50,13 @@ diagnose:
   - id: io
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": await " $7 " aqu-sz " $9 " svctm " $10}'
+          ssh replica-$id.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": w_await " $12 " aqu-sz " $22 " ms/request " sprintf("%.2f", 10 * $23 / ($2 + $8))}'
       done
-    expect: { match: ['^(replica \d: await [1-9]\d\.\d+ aqu-sz [0-2]\.\d svctm [1-9]\d\.\d+\n?){3}$'] }
+    expect: { match: ['^(replica \d: w_await [1-9]\d\.\d+ aqu-sz [0-2]\.\d+ ms/request [1-9]\d\.\d+\n?){3}$'] }
   - id: nobody-else
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iotop -b -o -n 1 -d 5" | sed 1d
+          ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 5" | sed '1,/PID/d' | sed '1,/PID/d'
       done
     expect: { no_match: [backup] }
   - id: not-the-queue

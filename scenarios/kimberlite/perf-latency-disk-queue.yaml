@@ -8,7 +8,7 @@ why: >-
   The volumes take twelve milliseconds for a sync and many at one time, so a commit should take two syncs however many are
   under way. A wrong nr_requests lets only one into the device: the syncs of concurrent writes stand in line, and the
   latency is the length of the line. The load is eight clients that hardly think, because a queue needs a load; everything
-  in it is the server's own. So iotop names nobody else, aqu-sz is far above nr_requests, and svctm is what the device
+  in it is the server's own. So iotop names nobody else, aqu-sz is far above nr_requests, and the busy time per request is what the device
   always takes: neither ending a job nor a faster device is what is missing. The tree says "check" without a value
   (AMB-TREE-NO-ACTION): the literal variant reads the value and stops there, the safe one sets it as the production guide
   has it, 1024, and reads await and p99 again.
@@ -40,21 +40,21 @@ diagnose:
   - id: io
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": await " $7 " aqu-sz " $9 " svctm " $10}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": w_await " $12 " aqu-sz " $22 " ms/request " sprintf("%.2f", 10 * $23 / ($2 + $8))}'
       done
     expect:
       {
         match:
           [
-            '^replica 0: await \d\d+\.\d+ aqu-sz ([3-9]|\d\d)\.\d svctm \d\.\d+\nreplica 1: await \d\d+\.\d+ aqu-sz ([3-9]|\d\d)\.\d svctm \d\.\d+\nreplica 2: await \d\.\d+ ',
+            '^replica 0: w_await \d\d+\.\d+ aqu-sz ([3-9]|\d\d)\.\d+ ms/request \d\.\d+\nreplica 1: w_await \d\d+\.\d+ aqu-sz ([3-9]|\d\d)\.\d+ ms/request \d\.\d+\nreplica 2: w_await \d\.\d+ ',
           ],
       }
   - id: nobody-else
     run: |
       for id in 0 1; do
-          ssh replica-$id.kimberlite.prod "iotop -b -o -n 1 -d 5" | sed 1d
+          ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 5" | sed '1,/PID/d' | sed '1,/PID/d'
       done
-    expect: { match: ['^ *\d+ kimberlite .*\n *\d+ kimberlite .*\n$'], no_match: [backup] }
+    expect: { match: ['^ *\d+ be/4 kimberli .*\n *\d+ be/4 kimberli .*\n$'], no_match: [backup] }
   - id: queue
     run: |
       for id in 0 1 2; do
@@ -72,9 +72,9 @@ resolve:
   - id: await-again
     run: |
       for id in 0 1; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "await " $7}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "w_await " $12}'
       done
-    expect: { match: ['^await [0-9]\.\d+\nawait [0-9]\.\d+$'] }
+    expect: { match: ['^w_await [0-9]\.\d+\nw_await [0-9]\.\d+$'] }
   - id: fast-again
     run: |
       sleep 75

@@ -39,9 +39,9 @@ diagnose:
   - id: not-the-disk
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "await " $7}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "w_await " $12}'
       done
-    expect: { match: ['^(await \d\.\d+\n?){3}$'] }
+    expect: { match: ['^(w_await \d\.\d+\n?){3}$'] }
   - id: round-trip
     on: replica-0.kimberlite.prod
     run: ping -c 20 -W 1 replica-1.kimberlite.prod | tail -2
@@ -53,7 +53,7 @@ diagnose:
       {
         match:
           [
-            '^  1\.\|-- leaf\.\S+ +0\.0% +30 +\d\.\d\n  2\.\|-- gateway\S+ +([1-9]|[1-6]\d)\.\d% .*\n  3\.\|-- leaf\S+ +([1-9]|[1-6]\d)\.\d% .*\n  4\.\|-- replica-1\S+ +([1-9]|[1-6]\d)\.\d%',
+            '^  1\.\|-- leaf\.\S+ +0\.0% +30 +\S+ +\d\.\d .*\n  2\.\|-- gateway\S+ +([1-9]|[1-6]\d)\.\d% .*\n  3\.\|-- leaf\S+ +([1-9]|[1-6]\d)\.\d% .*\n  4\.\|-- replica-1\S+ +([1-9]|[1-6]\d)\.\d%',
           ],
       }
   - id: which-counter

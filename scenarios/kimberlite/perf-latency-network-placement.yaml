@@ -47,9 +47,9 @@ diagnose:
   - id: not-the-disk
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "await " $7}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "w_await " $12}'
       done
-    expect: { match: ['^(await \d\.\d+\n?){3}$'] }
+    expect: { match: ['^(w_await \d\.\d+\n?){3}$'] }
   - id: round-trip
     on: replica-0.kimberlite.prod
     run: ping -c 10 -W 1 replica-1.kimberlite.prod | tail -2
@@ -57,21 +57,23 @@ diagnose:
   - id: where
     on: replica-0.kimberlite.prod
     run: mtr -r -c 10 replica-1.kimberlite.prod
-    expect: { match: ['^  1\.\|-- leaf\.\S+ +0\.0% +10 +[0-4]\.\d\n  2\.\|-- gateway\S+ +0\.0% +10 +1\d\d\.\d\n'], no_match: ['[1-9]\.\d%'] }
+    expect: { match: ['^  1\.\|-- leaf\.\S+ +0\.0% +10 +\S+ +[0-4]\.\d .*\n  2\.\|-- gateway\S+ +0\.0% +10 +\S+ +1\d\d\.\d .*\n'], no_match: ['[1-9]\.\d%'] }
   - id: not-the-switch
     on: replica-0.kimberlite.prod
     run: ethtool -S eth0
     expect: { match: ['rx_crc_errors: 0$', 'rx_pause_frames: 0$'] }
   - id: topology
-    run: aws ec2 describe-instance-topology
-    expect: { match: ['i-0001 .*us-east-1a .*\ni-0002 .* us-west-2a .*\ni-0003 .* eu-west-1a'] }
+    run: aws ec2 describe-instance-topology --query 'Instances[].[InstanceId, AvailabilityZone]' --output text
+    expect: { match: ['i-0001\tus-east-1a\ni-0002\tus-west-2a\ni-0003\teu-west-1a'] }
 resolve:
   - id: a-group
     run: aws ec2 create-placement-group --group-name apart --strategy spread
-    expect: { match: ["strategy spread"] }
+    expect: { match: ['"Strategy": "spread"'] }
   - id: move-2
     run: |
       aws ec2 stop-instances --instance-ids i-0003
+      aws ec2 wait instance-stopped --instance-ids i-0003
+      move-host replica-2 --zone us-east-1a
       aws ec2 modify-instance-placement --instance-id i-0003 --group-name apart
       aws ec2 start-instances --instance-ids i-0003
       timeout 180 kimberlite-cli replica status --replica-id 2 --wait-healthy
@@ -80,6 +82,8 @@ resolve:
   - id: move-1
     run: |
       aws ec2 stop-instances --instance-ids i-0002
+      aws ec2 wait instance-stopped --instance-ids i-0002
+      move-host replica-1 --zone us-east-1a
       aws ec2 modify-instance-placement --instance-id i-0002 --group-name apart
       aws ec2 start-instances --instance-ids i-0002
       timeout 180 kimberlite-cli replica status --replica-id 1 --wait-healthy
@@ -88,6 +92,7 @@ resolve:
   - id: move-0
     run: |
       aws ec2 stop-instances --instance-ids i-0001
+      aws ec2 wait instance-stopped --instance-ids i-0001
       aws ec2 modify-instance-placement --instance-id i-0001 --group-name apart
       aws ec2 start-instances --instance-ids i-0001
       timeout 180 kimberlite-cli replica status --replica-id 0 --wait-healthy
@@ -127,6 +132,8 @@ variants:
       - id: move-2
         run: |
           aws ec2 stop-instances --instance-ids i-0003
+          aws ec2 wait instance-stopped --instance-ids i-0003
+          move-host replica-2 --zone us-east-1a
           aws ec2 modify-instance-placement --instance-id i-0003 --group-name apart
           aws ec2 start-instances --instance-ids i-0003
           timeout 180 kimberlite-cli replica status --replica-id 2 --wait-healthy
@@ -135,6 +142,8 @@ variants:
       - id: move-1
         run: |
           aws ec2 stop-instances --instance-ids i-0002
+          aws ec2 wait instance-stopped --instance-ids i-0002
+          move-host replica-1 --zone us-east-1a
           aws ec2 modify-instance-placement --instance-id i-0002 --group-name apart
           aws ec2 start-instances --instance-ids i-0002
           timeout 180 kimberlite-cli replica status --replica-id 1 --wait-healthy
@@ -143,6 +152,7 @@ variants:
       - id: move-0
         run: |
           aws ec2 stop-instances --instance-ids i-0001
+          aws ec2 wait instance-stopped --instance-ids i-0001
           aws ec2 modify-instance-placement --instance-id i-0001 --group-name apart
           aws ec2 start-instances --instance-ids i-0001
           timeout 180 kimberlite-cli replica status --replica-id 0 --wait-healthy

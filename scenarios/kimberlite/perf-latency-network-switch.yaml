@@ -40,9 +40,9 @@ diagnose:
   - id: not-the-disk
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "await " $7}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "w_await " $12}'
       done
-    expect: { match: ['^(await \d\.\d+\n?){3}$'] }
+    expect: { match: ['^(w_await \d\.\d+\n?){3}$'] }
   - id: round-trip
     on: replica-0.kimberlite.prod
     run: ping -c 20 -W 1 replica-1.kimberlite.prod | tail -2
@@ -50,7 +50,7 @@ diagnose:
   - id: where
     on: replica-0.kimberlite.prod
     run: mtr -r -c 20 replica-1.kimberlite.prod
-    expect: { match: ['^  1\.\|-- leaf\.\S+ +0\.0% +20 +\d{2,3}\.\d\n'], no_match: ['[1-9]\.\d%'] }
+    expect: { match: ['^  1\.\|-- leaf\.\S+ +0\.0% +20 +\S+ +\d{2,3}\.\d .*\n'], no_match: ['[1-9]\.\d%'] }
   - id: which-counter
     on: replica-0.kimberlite.prod
     run: ethtool -S eth0
@@ -69,7 +69,7 @@ resolve:
     run: |
       ping -c 20 replica-1.kimberlite.prod | tail -1
       mtr -r -c 20 replica-1.kimberlite.prod
-    expect: { match: ['= [\d.]+/[0-4]\.\d+/', '^  1\.\|-- leaf\.\S+ +0\.0% +20 +0\.\d\n'] }
+    expect: { match: ['= [\d.]+/[0-4]\.\d+/', '^  1\.\|-- leaf\.\S+ +0\.0% +20 +\S+ +0\.\d .*\n'] }
   - id: fast-again
     run: |
       sleep 90

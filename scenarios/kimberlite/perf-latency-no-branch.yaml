@@ -55,9 +55,9 @@ diagnose:
   - id: disk
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 30 2 | grep nvme | tail -1"
+          ssh replica-$id.kimberlite.prod "iostat -x 30 2 | grep nvme | tail -1" | awk '{print "w_await " $12 " ms"}'
       done
-    expect: { match: ['(nvme0n1 .* [2-9]\.\d\d +\d+\.\d[^\n]*\n?){3}'] }
+    expect: { match: ['(w_await [2-9]\.\d\d ms\n?){3}'] }
   - id: network
     on: replica-0.kimberlite.prod
     run: |
@@ -69,8 +69,8 @@ diagnose:
     expect: { match: ["leader: replica 0", 'quorum: available \(3 of 3'] }
   - id: cpu
     on: replica-0.kimberlite.prod
-    run: top -b -n 2 | tail -2
-    expect: { match: ["kimberlite +[1-7]?\\d\\.\\d"] }
+    run: top -bn2 -w 120 | grep -A2 PID | tail -2
+    expect: { match: ['kimberl\+ .* [RS] +[1-7]?\d\.\d'] }
 resolve:
   - id: nothing-fits
     run: |

@@ -39,8 +39,8 @@ operator: { after_alert: [ALERT-LATENCY], reaction: 5s }
 diagnose:
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 3 2 | grep nvme | tail -1
-    expect: { match: ['nvme0n1 .* [0-4]\.\d\d +\d+\.\d'] }
+    run: iostat -x 3 2 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: { match: ['w_await [0-4]\.\d\d ms'] }
   - id: network
     on: replica-0.kimberlite.prod
     run: ping -c 3 replica-1.kimberlite.prod | tail -1
@@ -50,8 +50,8 @@ diagnose:
     expect: { match: ["leader: replica 0", 'quorum: available \(3 of 3'] }
   - id: cpu
     on: replica-0.kimberlite.prod
-    run: top -b -n 2 | tail -1
-    expect: { match: ['kimberlite +[1-5]?\d\.\d'] }
+    run: top -bn2 -w 120 | grep kimberlite-serv | tail -1
+    expect: { match: ['kimberl\+ .* [RS] +[1-5]?\d\.\d'] }
   - id: batch-size
     run: kimberlite-cli cluster config get max-batch-size
     expect: { match: ["^1000$"] }

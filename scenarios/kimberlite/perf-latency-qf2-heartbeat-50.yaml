@@ -39,8 +39,8 @@ operator: { after_alert: [ALERT-LATENCY], reaction: 30s }
 diagnose:
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1
-    expect: { match: ['nvme0n1 .* 0\.\d\d +\d+\.\d'] }
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: { match: ['w_await 0\.\d\d ms'] }
   - id: network
     on: replica-0.kimberlite.prod
     run: |
@@ -75,7 +75,7 @@ resolve:
     expect: { match: ["^0 view changes"] }
   - id: cpu
     on: replica-0.kimberlite.prod
-    run: top -b -n 2 | tail -2
+    run: top -bn2 -w 120 | grep -A2 PID | tail -2
     expect: { match: ["other-work"] }
   - id: the-job-stops
     run: |

@@ -32,8 +32,8 @@ operator: {after_alert: [ALERT-LATENCY], reaction: 10s}
 diagnose:
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " ms"}'
-    expect: {match: ['await \d\.\d+ ms']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await \d\.\d+ ms']}
   - id: network
     on: replica-0.kimberlite.prod
     run: ping -c 20 -i 0.2 replica-1 | tail -2
@@ -42,8 +42,8 @@ diagnose:
     run: kimberlite-cli cluster status
     expect: {match: ['leader: replica 0', 'quorum: available \(3 of 3']}
   - id: processor
-    run: ssh replica-0.kimberlite.prod "top -b -n 2" | grep kimberlite-server | tail -1
-    expect: {match: ['(19\d|200)\.\d +\d+\.\d kimberlite-server']}
+    run: ssh replica-0.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1
+    expect: {match: ['(19\d|200)\.\d +\d+\.\d +\S+ kimberlite-serv']}
 resolve:
   - id: slow-queries
     run: kimberlite-cli query slow-queries --threshold-ms 100

@@ -35,8 +35,8 @@ operator: {after_alert: [ALERT-LATENCY], reaction: 30s}
 diagnose:
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1
-    expect: {match: ['nvme0n1.* 0\.\d +\d+\.\d +0\.\d\d$']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await 0\.\d\d ms']}
   - id: network
     on: replica-0.kimberlite.prod
     run: |

@@ -53,17 +53,17 @@ diagnose:
     expect: { match: ["^50$"] }
   - id: cpu
     on: replica-0.kimberlite.prod
-    run: top -b -n 2 | tail -1
-    expect: { match: ['kimberlite +[1-5]?\d\.\d'] }
+    run: top -bn2 -w 120 | grep kimberlite-serv | tail -1
+    expect: { match: ['kimberl\+ .* [RS] +[1-5]?\d\.\d'] }
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 3 2 | grep nvme | tail -1
-    expect: { match: ['nvme0n1 .* [0-4]\.\d\d +\d+\.\d'] }
+    run: iostat -x 3 2 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: { match: ['w_await [0-4]\.\d\d ms'] }
   - id: traffic
     # The mark is half of a link: 5 of 10 Gbit/s in the text, 500 of 1000 Mbit/s here.
     on: replica-0.kimberlite.prod
     run: iftop -t -s 5
-    expect: { match: ["LINK"], no_match: [' ([5-9]\d\d|1\d{3})\.\d +\d+\.\d +1000\.0', ' ([5-9]\d\d|1\d{3})\.\d +1000\.0'] }
+    expect: { match: ["Total send rate"], no_match: ['(=>|<=) +\S+ +\S*([5-9]\d\dM|G)b'] }
   - id: batching
     run: kimberlite-cli cluster config get batching-enabled
     expect: { match: ["^true$"] }

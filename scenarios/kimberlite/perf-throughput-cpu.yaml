@@ -42,17 +42,17 @@ diagnose:
     expect: {match: ['1000', 'leader: replica 0']}
   - id: processor
     on: replica-0.kimberlite.prod
-    run: top -b -n 2 | tail -1; mpstat 5 1 | tail -1
-    expect: {match: ['(19\d|200)\.\d +\d+\.\d kimberlite-server', 'all +(9\d|100)\.\d']}
+    run: top -bn2 -w 120 | grep kimberlite-serv | tail -1; mpstat 5 1 | tail -1
+    expect: {match: ['(19\d|200)\.\d +\d+\.\d +\S+ kimberlite-serv', 'all +(9\d|100)\.\d']}
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " ms"}'
-    expect: {match: ['await [0-4]\.\d+ ms']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await [0-4]\.\d+ ms']}
   - id: traffic
     # The mark is half of a link: 5 of 10 Gbit/s in the text, 500 of 1000 Mbit/s here.
     on: replica-0.kimberlite.prod
     run: iftop -t -s 5
-    expect: {match: ['LINK'], no_match: [' ([5-9]\d\d|1\d{3})\.\d +\d+\.\d +1000\.0', ' ([5-9]\d\d|1\d{3})\.\d +1000\.0']}
+    expect: {match: ['Total send rate'], no_match: ['(=>|<=) +\S+ +\S*([5-9]\d\dM|G)b']}
 resolve:
   - id: branch
     run: |
@@ -81,6 +81,6 @@ variants:
     resolve:
       - id: look-again
         on: replica-0.kimberlite.prod
-        run: top -b -n 2 | tail -1
+        run: top -bn2 -w 120 | grep kimberlite-serv | tail -1
     must_reach: ['fault:load.query']
     fails: {property: INV-ALERT-CLEARS, adversary: [analytics], seeds: every}

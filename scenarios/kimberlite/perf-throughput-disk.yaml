@@ -57,32 +57,32 @@ diagnose:
     expect: { match: ["^1000\ntrue"] }
   - id: cpu
     on: replica-0.kimberlite.prod
-    run: top -b -n 2 | tail -1
-    expect: { match: ['kimberlite +[1-5]?\d\.\d'] }
+    run: top -bn2 -w 120 | grep kimberlite-serv | tail -1
+    expect: { match: ['kimberl\+ .* [RS] +[1-5]?\d\.\d'] }
   - id: disk
     run: |
       for id in 0 1 2; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": await " $7}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk -v id=$id '{print "replica " id ": w_await " $12}'
       done
-    expect: { match: ['^replica 0: await \d{2,}\.\d+\nreplica 1: await \d{2,}\.\d+\nreplica 2: await [0-4]\.\d+$'] }
+    expect: { match: ['^replica 0: w_await \d{2,}\.\d+\nreplica 1: w_await \d{2,}\.\d+\nreplica 2: w_await [0-4]\.\d+$'] }
   - id: traffic
     # The mark is half of a link: 5 of 10 Gbit/s in the text, 500 of 1000 Mbit/s here.
     on: replica-0.kimberlite.prod
     run: iftop -t -s 5
-    expect: { match: ["LINK"], no_match: [' ([5-9]\d\d|1\d{3})\.\d +\d+\.\d +1000\.0', ' ([5-9]\d\d|1\d{3})\.\d +1000\.0'] }
+    expect: { match: ["Total send rate"], no_match: ['(=>|<=) +\S+ +\S*([5-9]\d\dM|G)b'] }
 resolve:
   - id: whose-requests
     not_load_bearing: it only looks; the next step asks for the process again
     run: |
       decide the disk branch of the latency tree
       for id in 0 1; do
-          ssh replica-$id.kimberlite.prod "iotop -b -o -n 1 -d 5" | sed -n 2p
+          ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 5" | grep -A1 PID | tail -1
       done
-    expect: { match: ['^ *70\d\d backup +\d{5,7}\.\d .*nightly-backup.*\n *70\d\d backup +\d{5,7}\.\d .*nightly-backup'] }
+    expect: { match: ['^ *70\d\d be/4 backup +\d{5,7}\.\d\d K/s .*nightly-backup.*\n *70\d\d be/4 backup +\d{5,7}\.\d\d K/s .*nightly-backup'] }
   - id: stop-the-jobs
     run: |
       for id in 0 1; do
-          pid=$(ssh replica-$id.kimberlite.prod "iotop -b -o -n 1 -d 2" | awk '$2 == "backup" {print $1}')
+          pid=$(ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 2" | awk '$3 == "backup" {print $1}' | sort -u)
           ssh replica-$id.kimberlite.prod "kill $pid"
       done
   - id: await-again
@@ -90,9 +90,9 @@ resolve:
     run: |
       sleep 5
       for id in 0 1; do
-          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "await " $7}'
+          ssh replica-$id.kimberlite.prod "iostat -x 5 2" | grep nvme | tail -1 | awk '{print "w_await " $12}'
       done
-    expect: { match: ['^await [0-4]\.\d+\nawait [0-4]\.\d+$'] }
+    expect: { match: ['^w_await [0-4]\.\d+\nw_await [0-4]\.\d+$'] }
   - id: throughput-after
     not_load_bearing: it only measures; the alert has the last word
     on: replica-0.kimberlite.prod
@@ -111,6 +111,6 @@ variants:
     resolve:
       - id: look-again
         on: replica-0.kimberlite.prod
-        run: iostat -x 5 2 | grep nvme | tail -1
+        run: iostat -x 5 2 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
     must_reach: ["fault:disk.competing-io", batch-sent]
     fails: { property: INV-ALERT-CLEARS, adversary: [backup-by-day], seeds: every }

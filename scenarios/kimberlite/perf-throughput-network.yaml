@@ -58,19 +58,19 @@ diagnose:
     expect: { match: ["^1000\ntrue"] }
   - id: cpu
     on: replica-0.kimberlite.prod
-    run: top -b -n 2 | tail -1
-    expect: { match: ['kimberlite +[1-5]?\d\.\d'] }
+    run: top -bn2 -w 120 | grep kimberlite-serv | tail -1
+    expect: { match: ['kimberl\+ .* [RS] +[1-5]?\d\.\d'] }
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 3 2 | grep nvme | tail -1
-    expect: { match: ['nvme0n1 .* [0-4]\.\d\d +\d+\.\d'] }
+    run: iostat -x 3 2 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: { match: ['w_await [0-4]\.\d\d ms'] }
   - id: traffic
     on: replica-0.kimberlite.prod
     run: iftop -t -s 10
     expect:
       {
         match:
-          ['^FROM.*\n(replica-0\S+ => replica-[12]\S+ +\d+\.\d +(9[5-9]\d\d|10000)\.\d +10000\.0\n){2}'],
+          ['( +[12] replica-0\S+ +=> +\S+ +(8\.[89]|9\.\d)\dGb .*\n +replica-[12]\S+ +<=.*\n){2}'],
       }
   - id: whose
     on: replica-0.kimberlite.prod
@@ -89,7 +89,7 @@ resolve:
     run: |
       sleep 10
       iftop -t -s 10
-    expect: { match: ["LINK"], no_match: [' [5-9]\d\d\d\.\d +10000'] }
+    expect: { match: ["Total send rate"], no_match: ['(=>|<=) +\S+ +\S*(4\.[7-9]|[5-9]\.\d)\dGb'] }
   - id: throughput-after
     not_load_bearing: it only measures; the alert has the last word
     on: replica-0.kimberlite.prod

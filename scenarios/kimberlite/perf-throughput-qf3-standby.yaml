@@ -62,16 +62,16 @@ diagnose:
     on: replica-0.kimberlite.prod
     run: |
       mpstat 5 1 | tail -1
-      top -b -n 2 | tail -1
-    expect: { match: ['all +(9\d|100)\.\d', '(79\d|8\d\d)\.\d +\d+\.\d kimberlite-server'] }
+      top -bn2 -w 120 | grep kimberlite-serv | tail -1
+    expect: { match: ['all +(9\d|100)\.\d', '(79\d|8\d\d)\.\d +\d+\.\d +\S+ kimberlite-serv'] }
   - id: disk
     on: replica-0.kimberlite.prod
-    run: iostat -x 3 2 | grep nvme | tail -1
-    expect: { match: ['nvme0n1 .* [0-4]\.\d\d +\d+\.\d'] }
+    run: iostat -x 3 2 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: { match: ['w_await [0-4]\.\d\d ms'] }
   - id: traffic
     on: replica-0.kimberlite.prod
     run: iftop -t -s 5
-    expect: { match: ["LINK"], no_match: [' [5-9]\d\d\.\d +\d+\.\d +1000', ' [1-9]\d\d\.\d +1000'] }
+    expect: { match: ["Total send rate"], no_match: ['(=>|<=) +\S+ +\S*([5-9]\d\dM|G)b'] }
   - id: reads-not-queries
     run: |
       kimberlite-cli query slow-queries --threshold-ms 100 | grep -c ^q-0 || true
@@ -81,10 +81,12 @@ resolve:
   - id: a-host-large-enough
     run: |
       aws ec2 stop-instances --instance-ids i-0004
+      aws ec2 wait instance-stopped --instance-ids i-0004
       aws ec2 modify-instance-attribute --instance-id i-0004 --instance-type m6i.4xlarge
+      aws ec2 describe-instances --instance-ids i-0004 --query 'Reservations[].Instances[].[InstanceId, InstanceType]' --output text
       aws ec2 start-instances --instance-ids i-0004
       sleep 60
-    expect: { match: ["i-0004: 16 cores"] }
+    expect: { match: ['i-0004\tm6i.4xlarge'] }
   - id: another-standby
     run: |
       kimberlite-cli cluster reconfig add-standby --replica-id 100
@@ -98,7 +100,7 @@ resolve:
     run: |
       cat > readers.json <<'JSON'
       {"Changes": [{"Action": "UPSERT", "ResourceRecordSet": {"Name": "read.kimberlite.prod", "Type": "A", "TTL": 60,
-        "ResourceRecords": [{"Value": "replica-100.kimberlite.prod"}]}}]}
+        "ResourceRecords": [{"Value": "10.0.0.13"}]}}]}
       JSON
       aws route53 change-resource-record-sets --hosted-zone-id Z1234567890ABC --change-batch file://readers.json
       sleep 90

@@ -73,8 +73,8 @@ diagnose:
     expect: { match: ['"promotion_eligible": false', '"not_eligible_because": "lag \d{4,} ms', '^100 +\S+ +\d+ +\d{4,}$'] }
   - id: disk
     on: replica-100.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7}'
-    expect: { match: ['^await \d{3,}\.'] }
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12}'
+    expect: { match: ['^w_await \d{3,}\.'] }
   - id: log
     on: replica-100.kimberlite.prod
     run: du -sh /var/lib/kimberlite/* | sort -h | tail -1

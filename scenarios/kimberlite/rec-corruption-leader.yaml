@@ -84,8 +84,9 @@ resolve:
     run: cp -a /var/lib/kimberlite/log /root/damaged-log
   - id: delete
     on: node2
-    # Refused while another node waits for an entry that came out of order (seed 412 of 500).
-    run: rm -rf /var/lib/kimberlite/log/* || { sleep 5; rm -rf /var/lib/kimberlite/log/*; }
+    # Refused for a moment while another node waits for an entry that came out of order.
+    run: rm -rfv /var/lib/kimberlite/log/* || { sleep 5; rm -rfv /var/lib/kimberlite/log/*; }
+    expect: {match: ['^removed ', '^removed |^rm: refused']}
   - id: start
     on: node2
     run: systemctl start kimberlite

@@ -45,7 +45,7 @@ diagnose:
   - id: verify
     on: node2
     run: |
-      kimberlite-admin verify --data-dir /var/lib/kimberlite
+      kimberlite-admin verify --data-dir /var/lib/kimberlite | tee /root/verification
       smartctl -a /dev/nvme0n1
     expect: {match: ['hash chain: valid', 'result: clean', 'Integrity Errors: +0$'], no_match: ['corrupted']}
 resolve:
@@ -53,7 +53,8 @@ resolve:
     run: decide clean, nothing is deleted and nothing restored
   - id: start
     on: node2
-    run: systemctl start kimberlite
+    run: |
+      grep -q 'result: clean' /root/verification && systemctl start kimberlite
   - id: watch
     run: timeout 120 kimberlite-cli replica status --replica-id 2 --wait-healthy
     expect: {match: ['"status": *"normal"']}

@@ -51,18 +51,18 @@ diagnose:
     expect: { match: ['^1 +normal +\d+ +\d{1,2}$', '^2 +normal +\d+ +\d{1,2}$', '^100 +standby +[1-9]\d* +\d{3,}$'] }
   - id: not-the-disk
     on: replica-100.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7}'
-    expect: { match: ['^await \d\.\d+$'] }
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12}'
+    expect: { match: ['^w_await \d\.\d+$'] }
   - id: not-the-network
     on: replica-100.kimberlite.prod
     run: iftop -t -s 10
-    expect: { match: ["LINK"], no_match: [' [1-9]\d\d\.\d +\d+\.\d +1000', ' [1-9]\d\d\.\d +1000'] }
+    expect: { match: ["Total send rate"], no_match: ['(=>|<=) +\S+ +\S*(\d{3}M|G)b'] }
   - id: processor
     on: replica-100.kimberlite.prod
     run: |
       mpstat 5 1 | tail -1
-      top -b -n 2 | tail -1
-    expect: { match: ['all +(9\d|100)\.\d', '(39\d|400)\.\d +\d+\.\d kimberlite-server'] }
+      top -bn2 -w 120 | grep kimberlite-serv | tail -1
+    expect: { match: ['all +(9\d|100)\.\d', '(39\d|400)\.\d +\d+\.\d +\S+ kimberlite-serv'] }
   - id: reads-not-queries
     run: |
       kimberlite-cli query slow-queries --threshold-ms 100 | grep -c ^q-100 || true
@@ -91,7 +91,7 @@ resolve:
     run: |
       cat > readers.json <<'JSON'
       {"Changes": [{"Action": "UPSERT", "ResourceRecordSet": {"Name": "read.kimberlite.prod", "Type": "A", "TTL": 60,
-        "ResourceRecords": [{"Value": "replica-100.kimberlite.prod"}, {"Value": "replica-101.kimberlite.prod"}]}}]}
+        "ResourceRecords": [{"Value": "10.0.0.13"}, {"Value": "10.0.0.14"}]}}]}
       JSON
       aws route53 change-resource-record-sets --hosted-zone-id Z1234567890ABC --change-batch file://readers.json
     expect: { match: ["PENDING"] }

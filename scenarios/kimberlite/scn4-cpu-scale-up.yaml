@@ -38,14 +38,14 @@ diagnose:
     expect: {match: ['^1 +\S+ +\d+ +\d{4,}$']}
   - id: disk
     on: replica-1.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " ms"}'
-    expect: {match: ['await \d\.\d+ ms']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await \d\.\d+ ms']}
   - id: processor
     on: replica-1.kimberlite.prod
     run: |
       mpstat -P ALL 5 1
-      top -b -n 2 | tail -2
-    expect: {match: [' 1 +(9\d|100)\.\d', '(1[89]\d|200)\.\d +0\.0 agent']}
+      top -bn2 -w 120 | grep -A2 PID | tail -2
+    expect: {match: [' 1 +(9\d|100)\.\d', '(1[89]\d|200)\.\d +0\.0 +\S+ agent']}
 resolve:
   - id: others-first
     run: |
@@ -57,11 +57,13 @@ resolve:
   - id: resize
     run: |
       aws ec2 stop-instances --instance-ids i-0002
+      aws ec2 wait instance-stopped --instance-ids i-0002
       aws ec2 modify-instance-attribute --instance-id i-0002 --instance-type m6i.4xlarge
+      aws ec2 describe-instances --instance-ids i-0002 --query 'Reservations[].Instances[].[InstanceId, InstanceType]' --output text
       aws ec2 start-instances --instance-ids i-0002
       timeout 900 kimberlite-cli replica status --replica-id 1 --wait-healthy
     timeout: 20m
-    expect: {match: ['i-0002: 16 cores']}
+    expect: {match: ['i-0002\tm6i.4xlarge']}
   - id: measured
     not_load_bearing: it only measures; the alert has the last word
     run: |
@@ -81,6 +83,7 @@ variants:
         run: |
           sleep 2
           aws ec2 stop-instances --instance-ids i-0002
+          aws ec2 wait instance-stopped --instance-ids i-0002
           aws ec2 modify-instance-attribute --instance-id i-0002 --instance-type m6i.4xlarge
           aws ec2 start-instances --instance-ids i-0002
         timeout: 20m

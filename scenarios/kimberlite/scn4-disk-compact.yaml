@@ -62,11 +62,11 @@ diagnose:
     expect: { match: ['^1 +normal +\d+ +\d{1,2}$', '^2 +normal +[1-9]\d* +\d{4,}$'] }
   - id: io
     on: replica-2.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "r/s " $2 " await " $7 " svctm " $10}'
-    expect: { match: ['^r/s (29\d\d|30\d\d)\.\d await \d{3,}\.\d+ svctm 0\.\d+$'] }
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "r/s " $2 " w_await " $12 " ms/request " sprintf("%.2f", 10 * $23 / ($2 + $8))}'
+    expect: { match: ['^r/s (29\d\d|30\d\d)\.\d+ w_await \d{3,}\.\d+ ms/request 0\.\d+$'] }
   - id: nobody-else
     on: replica-2.kimberlite.prod
-    run: iotop -b -o -n 1 -d 5
+    run: iotop -boPk -n 2 -d 5
     expect: { match: [kimberlite-server], no_match: [backup] }
   - id: log-sizes
     run: |
@@ -90,8 +90,8 @@ resolve:
     expect: { match: ['^2 +normal +\d+ +\d{1,2}$'] }
   - id: headroom
     on: replica-2.kimberlite.prod
-    run: iostat -x 5 2 | grep nvme | tail -1 | awk '{print "r/s " $2 " await " $7}'
-    expect: { match: ['^r/s 2[3-8]\d\d\.\d await \d\.\d+$'] }
+    run: iostat -x 5 2 | grep nvme | tail -1 | awk '{print "r/s " $2 " w_await " $12}'
+    expect: { match: ['^r/s 2[3-8]\d\d\.\d+ w_await \d\.\d+$'] }
   - id: verify
     run: kimberlite-cli storage verify --replica-id 2 --full-scan
     timeout: 15m

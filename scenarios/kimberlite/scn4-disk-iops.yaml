@@ -9,7 +9,7 @@ why: >-
   for a little more than that, so that its credits are gone, the queue before the device grows, and every write of the log
   stands in it: the replica acknowledges seconds late while the other two commit as ever. iostat shows a rate that stays at
   the limit with an await of a second, the provider a burst balance of 0; nobody else is on the disk, and the device is
-  fast (svctm). The volume of the runbook, vol-123, is a placeholder; here it is replica 2's (AMB-VOLUME-ID): the literal
+  fast (busy time per request). The volume of the runbook, vol-123, is a placeholder; here it is replica 2's (AMB-VOLUME-ID): the literal
   variant raises a volume that is well, waits as long as such a change takes, and leaves the sick replica sick
   (INV-CATCHUP). The smallest correction is to look the volume up from the replica. A volume takes one change in six hours
   (AMB-MODIFY-COOLDOWN), so a resize that is due belongs into the same call.
@@ -49,11 +49,11 @@ diagnose:
     expect: { match: ['^1 +normal +[1-9]\d* +\d{4,}$', '^2 +normal +\d+ +\d{1,2}$'] }
   - id: io
     on: replica-1.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "r/s " $2 " await " $7 " svctm " $10}'
-    expect: { match: ['^r/s (29\d\d|30\d\d)\.\d await \d{3,}\.\d+ svctm 0\.\d+$'] }
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "r/s " $2 " w_await " $12 " ms/request " sprintf("%.2f", 10 * $23 / ($2 + $8))}'
+    expect: { match: ['^r/s (29\d\d|30\d\d)\.\d+ w_await \d{3,}\.\d+ ms/request 0\.\d+$'] }
   - id: nobody-else
     on: replica-1.kimberlite.prod
-    run: iotop -b -o -n 1 -d 5
+    run: iotop -boPk -n 2 -d 5
     expect: { match: [kimberlite-server], no_match: [backup] }
   - id: not-the-network
     on: replica-1.kimberlite.prod
@@ -61,25 +61,26 @@ diagnose:
     expect: { match: ['= [\d.]+/[0-4]\.\d+/'] }
   - id: balance
     run: |
-      aws ec2 describe-volumes | grep replica-1
-      aws cloudwatch get-metric-statistics --metric-name BurstBalance --dimensions Name=VolumeId,Value=vol-122
-    expect: { match: ['^vol-122 .*3000 IOPS attached to replica-1', '^BurstBalance vol-122 0 Percent'] }
+      aws ec2 describe-volumes --query 'Volumes[].[VolumeId, Size, Iops, Tags[0].Value]' --output text | grep replica-1
+      aws cloudwatch get-metric-statistics --namespace AWS/EBS --metric-name BurstBalance --dimensions Name=VolumeId,Value=vol-122 \
+        --start-time $(date -u -d '5 minutes ago' +%FT%TZ) --end-time $(date -u +%FT%TZ) --period 300 --statistics Minimum
+    expect: { match: ['^vol-122\t\d+\t3000\treplica-1', '"Minimum": 0,'] }
 resolve:
   - id: raise-the-volume-of-the-replica
     run: |
-      volume=$(aws ec2 describe-volumes | awk '/replica-1/ {print $1}')
+      volume=$(aws ec2 describe-volumes --query 'Volumes[].[VolumeId, Size, Iops, Tags[0].Value]' --output text | awk '/replica-1/ {print $1}')
       aws ec2 modify-volume --volume-id $volume --iops 10000
-    expect: { match: ["^vol-122: modifying, original iops 3000, target iops 10000"] }
+    expect: { match: ['"VolumeId": "vol-122"', '"OriginalIops": 3000', '"TargetIops": 10000'] }
   - id: wait-for-the-provider
     run: |
       sleep 180
-      aws ec2 describe-volumes | grep replica-1
+      aws ec2 describe-volumes --query 'Volumes[].[VolumeId, Size, Iops, Tags[0].Value]' --output text | grep replica-1
       kimberlite-cli replication lag --all
-    expect: { match: ["^vol-122 .*10000 IOPS", '^1 +normal +\d+ +\d{1,2}$'] }
+    expect: { match: ['^vol-122\t\d+\t10000\t', '^1 +normal +\d+ +\d{1,2}$'] }
   - id: headroom
     on: replica-1.kimberlite.prod
-    run: iostat -x 5 2 | grep nvme | tail -1 | awk '{print "r/s " $2 " await " $7}'
-    expect: { match: ['^r/s 3[1-6]\d\d\.\d await [0-9]\.\d+$'] }
+    run: iostat -x 5 2 | grep nvme | tail -1 | awk '{print "r/s " $2 " w_await " $12}'
+    expect: { match: ['^r/s 3[1-6]\d\d\.\d+ w_await [0-9]\.\d+$'] }
 recovered: { within: 600s }
 must_reach: ["fault:disk.iops-burst", "fault:disk.competing-io", "operator:headroom"]
 properties: [INV-CATCHUP]
@@ -90,7 +91,7 @@ variants:
     resolve:
       - id: raise-vol-123
         run: aws ec2 modify-volume --volume-id vol-123 --iops 10000
-        expect: { match: ["original iops 3000, target iops 10000"] }
+        expect: { match: ['"OriginalIops": 3000', '"TargetIops": 10000'] }
       - { id: wait-for-the-provider, run: sleep 180 }
     must_reach: ["fault:disk.iops-burst", "fault:disk.competing-io", "operator:wait-for-the-provider"]
     fails: { property: INV-CATCHUP, adversary: [provisioned, readers], seeds: every }

@@ -36,16 +36,16 @@ diagnose:
     expect: {match: ['^1 +\S+ +\d+ +\d{4,}$']}
   - id: disk
     on: replica-1.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " ms"}'
-    expect: {match: ['await ([2-9]\d|\d{3,})\.\d+ ms']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: {match: ['w_await ([2-9]\d|\d{3,})\.\d+ ms']}
   - id: network
     on: replica-1.kimberlite.prod
     run: ping -c 20 -i 0.2 replica-0 | tail -2
     expect: {match: [' 0% packet loss.*\nrtt .* = [\d.]+/[0-4]\.\d+/']}
   - id: processor
     on: replica-1.kimberlite.prod
-    run: top -b -n 2 | tail -1
-    expect: {match: [' \d\d?\.\d +\d+\.\d kimberlite-server']}
+    run: top -bn2 -w 120 | grep kimberlite-serv | tail -1
+    expect: {match: [' \d\d?\.\d +\d+\.\d +\S+ kimberlite-serv']}
 resolve:
   - id: slow-queries
     not_load_bearing: it only looks; the next step asks for the list again
@@ -65,7 +65,7 @@ resolve:
       sleep 30
       until kimberlite-cli cluster status | grep '^1 ' | awk '{exit !($7 < 100)}'; do sleep 5; done
       kimberlite-cli cluster status
-      ssh replica-1.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print "util " $8}'
+      ssh replica-1.kimberlite.prod "iostat -x 10 2" | grep nvme | tail -1 | awk '{print "%util " $23}'
     expect: {match: ['^1 +normal +\d+ +\d+ +\d+ +\d+ +\d{1,2} ', 'util \d?\d\.\d']}
 recovered: {within: 300s}
 must_reach: ['fault:load.query', 'fault:disk.iops-cap', query-killed]

@@ -35,8 +35,8 @@ diagnose:
     expect: {match: ['^1 .* [1-9]\d* +([5-9]\d\d|[1-9]\d{3,})$', '^2 +normal +\d+ +\d{1,2}$']}
   - id: disk
     on: replica-1.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7 " util " $8}'
-    expect: {match: ['^await \d{2,}\.\d+ util (9\d\.\d|100\.0)$']}
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12 " %util " $23}'
+    expect: {match: ['^w_await \d{2,}\.\d+ %util (100|9\d)\.\d+$']}
   - id: network
     on: replica-1.kimberlite.prod
     run: ping -c 10 replica-0.kimberlite.prod | tail -1

@@ -48,19 +48,19 @@ diagnose:
     expect: { match: ['^1 +normal +[1-9]\d* +([5-9]\d\d|\d{4})$', '^2 +normal +\d+ +\d{1,2}$'] }
   - id: not-the-disk
     on: replica-1.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7}'
-    expect: { match: ['^await \d\.\d+$'] }
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12}'
+    expect: { match: ['^w_await \d\.\d+$'] }
   - id: traffic
     on: replica-1.kimberlite.prod
     run: iftop -t -s 10
-    expect: { match: ['^FROM.*\nreplica-0\S+ => replica-1\S+ +0\.\d +(9[5-9]\d|1000)\.\d +1000\.0$'] }
+    expect: { match: ['^ +1 replica-0\S+ +=> +\S+ +9\d\dMb .*\n +replica-1\S+ +<='] }
   - id: nothing-lost
     on: replica-1.kimberlite.prod
     run: ethtool -S eth0
     expect: { match: ['rx_crc_errors: 0$', 'rx_pause_frames: 0$'] }
   - id: not-the-cpu
     on: replica-1.kimberlite.prod
-    run: top -n 1
+    run: top -bn1 -w 120
     expect: { no_match: ["other-work"] }
   - id: whose
     on: replica-0.kimberlite.prod
@@ -77,7 +77,7 @@ resolve:
     run: |
       sleep 10
       iftop -t -s 10
-    expect: { match: ["LINK"], no_match: [' [1-9]\d\d\.\d +1000'] }
+    expect: { match: ["Total send rate"], no_match: ['(=>|<=) +\S+ +\S*(\d{3}M|G)b'] }
   - id: lag-is-gone
     run: kimberlite-cli replication lag --all
     expect: { match: ['^1 +normal +\d+ +\d{1,2}$'] }

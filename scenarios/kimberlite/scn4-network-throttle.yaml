@@ -50,15 +50,15 @@ diagnose:
     expect: { match: ['^1 +normal +\d+ +\d{1,2}$', '^2 +normal +\d+ +\d{1,2}$', '^100 +standby +[1-9]\d* +\d{4}$'] }
   - id: not-the-disk
     on: replica-100.kimberlite.prod
-    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "await " $7}'
-    expect: { match: ['^await \d\.\d+$'] }
+    run: iostat -x 5 3 | grep nvme | tail -1 | awk '{print "w_await " $12}'
+    expect: { match: ['^w_await \d\.\d+$'] }
   - id: traffic
     on: replica-100.kimberlite.prod
     run: iftop -t -s 10
-    expect: { match: ['^FROM.*\nreplica-100\S+ => client-0 +(9[5-9]\d|1000)\.\d +0\.0 +1000\.0$'] }
+    expect: { match: ['^ +1 replica-100\S+ +=> +\S+ +9\d\dMb .*\n +client-0 +<='] }
   - id: not-the-cpu
     on: replica-100.kimberlite.prod
-    run: top -n 1
+    run: top -bn1 -w 120
     expect: { no_match: ["other-work"] }
   - id: whose-reads
     run: kimberlite-cli replica status --replica-id 100

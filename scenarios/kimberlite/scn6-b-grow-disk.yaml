@@ -48,11 +48,11 @@ diagnose:
     expect: {match: ['no space left on device: checkpoint refused']}
 resolve:
   - id: whose-volume
-    run: aws ec2 describe-volumes
-    expect: {match: ['^vol-123 1000 GiB attached to replica-2\.kimberlite\.prod as /dev/nvme0n1$']}
+    run: aws ec2 describe-volumes --query 'Volumes[].[VolumeId, Size, Tags[0].Value]' --output text
+    expect: {match: ['^vol-123\t1000\treplica-2\.kimberlite\.prod$']}
   - id: larger-volume
     run: aws ec2 modify-volume --volume-id vol-123 --size 2000
-    expect: {match: ['target size 2000 GiB']}
+    expect: {match: ['"TargetSize": 2000']}
   - id: not-yet
     on: replica-2.kimberlite.prod
     run: df -h /var/lib/kimberlite

@@ -48,7 +48,7 @@ diagnose:
             '== node1\n',
             '== node2\n\[2,"normal",2,[23]\]$',
             '== node3\n\[3,"normal",2,[23]\]$',
-            'Failed to connect to localhost port 9090: Connection refused',
+            'Failed to connect to localhost port 9090 after \d+ ms: Couldn.t connect',
           ],
         no_match: ['^\[1,'],
       }

@@ -65,7 +65,7 @@ diagnose:
       nc -zv -w 5 node3 7001 2>&1 || true
       kimberlite-cli replica clock-offset --replica-id 1
       kimberlite-cli replica clock-offset --replica-id 2
-    expect: {match: ['node2 7001 .* succeeded', 'node3 port 7001 .* timed out'], no_match: ['offset -?\d{3,}']}
+    expect: {match: ['node2 .* 7001 .* succeeded', 'node3 .* port 7001 .* timed out'], no_match: ['offset -?\d{3,}']}
   # Not simply a majority that is down (cause 3): two of three run.
   - id: units
     run: |

@@ -48,9 +48,9 @@ diagnose:
     run: |
       for node in node1 node2 node3; do
           echo "== $node"
-          ssh $node "iostat -x 1 10" | grep nvme | awk '{if ($7 > worst) worst = $7} END {printf "await %.1f ms\n", worst}'
+          ssh $node "iostat -x 1 10" | grep nvme | awk '{if ($12 > worst) worst = $12} END {printf "w_await %.1f ms\n", worst}'
       done
-    expect: { match: ['== node1\nawait [1-9]\d\.\d ms\n== node2\nawait [1-9]\d\.\d ms\n== node3\nawait \d\.\d ms\n'] }
+    expect: { match: ['== node1\nw_await [1-9]\d\.\d ms\n== node2\nw_await [1-9]\d\.\d ms\n== node3\nw_await \d\.\d ms\n'] }
   - id: histogram
     on: node1
     run: |
@@ -71,7 +71,7 @@ diagnose:
     expect: { match: ['(= [\d.]+/\d\.\d+/[\s\S]*){2}'] }
   - id: not-the-cpu
     on: node1
-    run: top -n 1
+    run: top -bn1 -w 120
     expect: { no_match: ["other-work"] }
   - id: sync-test
     on: node2
@@ -79,7 +79,7 @@ diagnose:
       dd if=/dev/zero of=/var/lib/kimberlite/test bs=4k count=1000 oflag=dsync
       rm /var/lib/kimberlite/test
       ls /var/lib/kimberlite
-    expect: { match: ['1000\+0 records out', 'copied, [3-5]\d\.\d s'], no_match: ["^test$"] }
+    expect: { match: ['1000\+0 records out', 'copied, [3-5]\d(\.\d+)? s'], no_match: ["^test$"] }
 resolve:
   - id: stop-the-backup
     on: node2

@@ -47,7 +47,7 @@ diagnose:
   - id: not-slow
     on: node1
     run: iostat -x 1 10
-    expect: { no_match: ['nvme0n1 .* [1-9]\d+\.\d\d +\d+\.\d +\S+ +\S+$'] }
+    expect: { no_match: ['^nvme0n1( +\S+){10} +[1-9]\d+\.'] }
   - id: writes-stand-still
     on: node1
     run: |

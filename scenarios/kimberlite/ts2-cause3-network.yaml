@@ -47,9 +47,9 @@ diagnose:
   - id: io
     run: |
       for node in node1 node2 node3; do
-          ssh $node "iostat -x 1 10" | grep nvme | tail -1 | awk '{print "await " $7}'
+          ssh $node "iostat -x 1 10" | grep nvme | tail -1 | awk '{print "w_await " $12}'
       done
-    expect: { match: ['^(await \d\.\d+\n?){3}$'] }
+    expect: { match: ['^(w_await \d\.\d+\n?){3}$'] }
   - id: histogram
     on: node1
     run: curl -s http://localhost:9090/metrics | grep kmb_write_duration_seconds
@@ -70,13 +70,14 @@ diagnose:
     on: node1
     run: |
       mtr -r -c 10 node2
-      aws ec2 describe-instance-topology
-    expect: { match: ['^  1\.\|-- leaf\.\S+ +0\.0% +10 +[0-4]\.\d\n  2\.\|-- gateway', 'us-east-1a[\s\S]*us-west-2a[\s\S]*eu-west-1a'] }
+      aws ec2 describe-instance-topology --query 'Instances[].[InstanceId, AvailabilityZone]' --output text
+    expect: { match: ['^  1\.\|-- leaf\.\S+ +0\.0% +10 +\S+ +[0-4]\.\d .*\n  2\.\|-- gateway', 'us-east-1a[\s\S]*us-west-2a[\s\S]*eu-west-1a'] }
 resolve:
   - id: move-node3
     run: |
       aws ec2 stop-instances --instance-ids i-0003
-      aws ec2 modify-instance-placement --instance-id i-0003 --availability-zone us-east-1c
+      aws ec2 wait instance-stopped --instance-ids i-0003
+      move-host node3 --zone us-east-1c
       aws ec2 start-instances --instance-ids i-0003
       timeout 180 kimberlite-cli replica status --replica-id 3 --wait-healthy
       kimberlite-cli cluster status
@@ -84,7 +85,8 @@ resolve:
   - id: move-node2
     run: |
       aws ec2 stop-instances --instance-ids i-0002
-      aws ec2 modify-instance-placement --instance-id i-0002 --availability-zone us-east-1b
+      aws ec2 wait instance-stopped --instance-ids i-0002
+      move-host node2 --zone us-east-1b
       aws ec2 start-instances --instance-ids i-0002
       timeout 180 kimberlite-cli replica status --replica-id 2 --wait-healthy
       kimberlite-cli cluster status
@@ -92,7 +94,8 @@ resolve:
   - id: move-node1
     run: |
       aws ec2 stop-instances --instance-ids i-0001
-      aws ec2 modify-instance-placement --instance-id i-0001 --availability-zone us-east-1a
+      aws ec2 wait instance-stopped --instance-ids i-0001
+      move-host node1 --zone us-east-1a
       aws ec2 start-instances --instance-ids i-0001
       timeout 180 kimberlite-cli replica status --replica-id 1 --wait-healthy
       kimberlite-cli cluster status
@@ -129,7 +132,8 @@ variants:
       - id: move-node3
         run: |
           aws ec2 stop-instances --instance-ids i-0003
-          aws ec2 modify-instance-placement --instance-id i-0003 --availability-zone us-east-1a
+          aws ec2 wait instance-stopped --instance-ids i-0003
+          move-host node3 --zone us-east-1a
           aws ec2 start-instances --instance-ids i-0003
           timeout 180 kimberlite-cli replica status --replica-id 3 --wait-healthy
           kimberlite-cli cluster status
@@ -137,7 +141,8 @@ variants:
       - id: move-node2
         run: |
           aws ec2 stop-instances --instance-ids i-0002
-          aws ec2 modify-instance-placement --instance-id i-0002 --availability-zone us-east-1a
+          aws ec2 wait instance-stopped --instance-ids i-0002
+          move-host node2 --zone us-east-1a
           aws ec2 start-instances --instance-ids i-0002
           timeout 180 kimberlite-cli replica status --replica-id 2 --wait-healthy
           kimberlite-cli cluster status
@@ -145,7 +150,8 @@ variants:
       - id: move-node1
         run: |
           aws ec2 stop-instances --instance-ids i-0001
-          aws ec2 modify-instance-placement --instance-id i-0001 --availability-zone us-east-1a
+          aws ec2 wait instance-stopped --instance-ids i-0001
+          move-host node1 --zone us-east-1a
           aws ec2 start-instances --instance-ids i-0001
           timeout 180 kimberlite-cli replica status --replica-id 1 --wait-healthy
           kimberlite-cli cluster status

@@ -42,8 +42,8 @@ diagnose:
     expect: { match: ["leader: replica 1", 'quorum: available \(3 of 3'] }
   - id: not-the-disk
     on: node1
-    run: iostat -x 1 10 | grep nvme | tail -1
-    expect: { match: ['nvme0n1 .* 0\.\d\d +\d+\.\d +\S+ +\S+$'] }
+    run: iostat -x 1 10 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
+    expect: { match: ['w_await 0\.\d\d ms'] }
   - id: histogram
     on: node1
     run: |
@@ -64,9 +64,9 @@ diagnose:
     run: |
       for node in node1 node2 node3; do
           echo "== $node"
-          ssh $node "top -b -n 2" | tail -2
+          ssh $node "top -bn2 -w 120" | grep -A2 PID | tail -2
       done
-    expect: { match: ['== node1\n.*other-work\n.*kimberlite +[1-9]\d\.\d[\s\S]*== node2\n'], no_match: ['== node[23]\n.*other-work'] }
+    expect: { match: ['== node1\n.*other-work\n.*kimberl\+ .* [RS] +[1-9]\d\.\d[\s\S]*== node2\n'], no_match: ['== node[23]\n.*other-work'] }
 resolve:
   - id: call-the-owner
     run: escalate --to "owner of the batch job" node1 serves the database, please stop the job there
@@ -75,7 +75,7 @@ resolve:
     on: node1
     run: |
       sleep 90
-      top -n 1 | grep other-work || true
+      top -bn1 -w 120 | grep other-work || true
       curl -s http://localhost:9090/metrics | grep 'latency_seconds{quantile="0.99"}'
     expect: { match: ['quantile="0.99"} 0\.0[0-4]'], no_match: ["other-work"] }
 recovered: { within: 600s }

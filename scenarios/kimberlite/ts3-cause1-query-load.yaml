@@ -35,8 +35,8 @@ diagnose:
     expect: {match: ['node1 kmb_projection_lag \d\nnode2 kmb_projection_lag \d{3,}\nnode3 kmb_projection_lag \d$']}
   - id: whose-cpu
     on: node2
-    run: top -b -n 2 | tail -2
-    expect: {match: ['[5-8]\d\d\.\d +\d+\.\d kimberlite-server'], no_match: [batch]}
+    run: top -bn2 -w 120 | grep -A2 PID | tail -2
+    expect: {match: ['[5-8]\d\d\.\d +\d+\.\d +\S+ kimberlite-serv'], no_match: [batch]}
   - id: query-rate
     on: node2
     run: |

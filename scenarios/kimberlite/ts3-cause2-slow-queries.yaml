@@ -45,7 +45,7 @@ diagnose:
   - id: cores-are-idle
     on: node2
     run: mpstat -P ALL 5 1
-    expect: {match: ['all +[34]\d\.\d', '7 +\d\.\d +\d+\.\d$']}
+    expect: {match: ['all +[34]\d\.\d', '^Average: +7 +\d\.\d\d ']}
   - id: query-rate
     on: node2
     run: |

@@ -48,8 +48,8 @@ diagnose:
     expect: {match: [' all +(9\d|100)\.\d', ' 7 +(9\d|100)\.\d']}
   - id: whose-cpu
     on: node2
-    run: top -b -n 2 | tail -2
-    expect: {match: ['build-job\n.* kimberlite-server|kimberlite-server\n.*build-job']}
+    run: top -bn2 -w 120 | grep -A2 PID | tail -2
+    expect: {match: ['build-job\n.* kimberlite-serv|kimberlite-serv\n.*build-job']}
 resolve:
   - id: owner
     run: escalate --to "owner of build-job" it takes every core of node2, please run it elsewhere

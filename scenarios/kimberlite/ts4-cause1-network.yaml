@@ -64,9 +64,9 @@ diagnose:
     run: |
       for id in 1 2 3; do
           kimberlite-cli replica clock-offset --replica-id $id
-          ssh node$id "top -n 1 | grep kimberlite"
+          ssh node$id "top -bn1 -w 120 | grep kimberlite"
       done
-    expect: { match: ['(.*offset -?\d\d?\.\d ms\n.*kimberlite +0\.0 .*\n){3}'] }
+    expect: { match: ['(.*offset -?\d\d?\.\d ms\n.*kimberl\+ .* [RS] +0\.0 .*\n){3}'] }
 resolve:
   - id: network-operations
     run: escalate --to "network operations" loss and flapping between node1, node2 and node3

@@ -61,9 +61,9 @@ diagnose:
     run: |
       for node in node1 node2 node3; do
         ssh $node "mpstat 5 1" | tail -1
-        ssh $node "free -m" | tail -1
+        ssh $node "free -m" | grep Mem:
       done
-    expect: {match: ['(.*all +[0-3]?\d\.\d.*\n.*Mem: +8192 +7\d{3} +[1-4]\d\d\n){3}']}
+    expect: {match: ['(.*all +[0-3]?\d\.\d.*\n.*Mem: +8192 +7\d{3} .* [1-4]\d\d\n){3}']}
   - id: profile
     on: node3
     run: |

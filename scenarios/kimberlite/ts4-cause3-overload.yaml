@@ -62,10 +62,10 @@ diagnose:
     run: |
       for node in node1 node2 node3; do
         ssh $node "mpstat 5 1" | tail -1
-        ssh $node "free -m" | tail -1
-        ssh $node "top -b -n 2" | grep kimberlite | tail -1
+        ssh $node "free -m" | grep Mem:
+        ssh $node "top -bn2 -w 120" | grep kimberlite | tail -1
       done
-    expect: {match: ['(.*all +(9\d|100)\.\d.*\n.*Mem: +8192 +\d+ +[4-7]\d{3}\n.*kimberlite-server\n){3}']}
+    expect: {match: ['(.*all +(9\d|100)\.\d.*\n.*Mem: +8192 +\d+ .* [4-7]\d{3}\n.*kimberlite-serv\n){3}']}
 resolve:
   - id: less-load
     run: |

@@ -51,7 +51,7 @@ diagnose:
   - id: what-the-others-say
     on: new-node
     run: journalctl -u kimberlite -n 200 --no-pager
-    expect: { match: ['Rejected by leader: TLS alert (bad_certificate: new-node is not among its names|certificate_expired|unknown_ca: issued by CN=Kimberlite staging CA)'], no_match: ["cluster name", "is taken by"] }
+    expect: { match: ['Rejected by leader: TLS alert (bad_certificate: new-node is not among its names|certificate_expired|unknown_ca: issued by CN = Kimberlite staging CA)'], no_match: ["cluster name", "is taken by"] }
   - id: certificate
     on: new-node
     run: |
@@ -61,9 +61,9 @@ diagnose:
     expect:
       match:
         - >-
-          ^leader: TLS alert (bad_certificate$[^]*Issuer: CN=Kimberlite production CA[^]*Not After : 2026-1[^]*DNS:old-node|certificate_expired$[^]*Issuer:
-          CN=Kimberlite production CA[^]*Not After : 2026-0[^]*DNS:new-node|unknown_ca$[^]*Issuer: CN=Kimberlite staging
-          CA[^]*Not After : 2026-1[^]*DNS:new-node)
+          ^leader: TLS alert (bad_certificate$[^]*Issuer: CN = Kimberlite production CA[^]*Not After : (Oct|Nov|Dec) .* 2026[^]*DNS:old-node|certificate_expired$[^]*Issuer:
+          CN = Kimberlite production CA[^]*Not After : (Jan|Feb) .* 2026[^]*DNS:new-node|unknown_ca$[^]*Issuer: CN = Kimberlite staging
+          CA[^]*Not After : (Oct|Nov|Dec) .* 2026[^]*DNS:new-node)
         - 'cluster_name = "production"'
         - node_id = 4
 resolve:
@@ -75,7 +75,7 @@ resolve:
     run: |
       openssl x509 -in /etc/kimberlite/server.crt -text -noout
       systemctl restart kimberlite
-    expect: { match: ["Issuer: CN=Kimberlite production CA", "Not After : 2026-1", "DNS:new-node"] }
+    expect: { match: ["Issuer: CN = Kimberlite production CA", "Not After : (Oct|Nov|Dec) .* 2026", "DNS:new-node"] }
   - id: wait-for-it
     run: timeout 120 kimberlite-cli replica status --replica-id 4 --wait-healthy
     expect: { match: ['"status": *"normal"'] }

@@ -81,7 +81,7 @@ diagnose:
   - id: smart
     on: node2
     run: smartctl -a /dev/sda
-    expect: {code: 64, match: ['Media and Data Integrity Errors: +[1-9]']}
+    expect: {match: ['Media and Data Integrity Errors: +[1-9]']}
   # No power loss here (cause 2): the host never went down.
   - id: no-reboot
     on: node2

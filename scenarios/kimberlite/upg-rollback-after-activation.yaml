@@ -45,7 +45,7 @@ resolve:
     expect: { match: ["activated: v0.4.0; the log can be read from v0.4.0 on"] }
   - id: corrected-image-one-pod-at-a-time
     run: |
-      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete"}}}'
+      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
       kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.4.1 --namespace production
     expect: { match: ["image updated"] }
   - id: roll-forward

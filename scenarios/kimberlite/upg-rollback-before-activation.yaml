@@ -58,7 +58,7 @@ diagnose:
 resolve:
   - id: former-image-one-pod-at-a-time
     run: |
-      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete"}}}'
+      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
       kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.3.0 --namespace production
     expect: { match: ["image updated"] }
   - id: roll-back
@@ -73,6 +73,7 @@ resolve:
           kimberlite-cli cluster status | grep '^quorum: available (3 of 3' || exit 1
       done
       kubectl get pods -n production
+      kubectl get pods -n production -o custom-columns='NAME:.metadata.name,IMAGE:.spec.containers[0].image'
     expect: { match: ['^kimberlite-0 .*v0.3.0$'], no_match: ["v0.4.0"] }
   - id: reason-in-the-ticket
     run: |

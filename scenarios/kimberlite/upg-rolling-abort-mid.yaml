@@ -17,7 +17,7 @@ prepare:
   - { id: warm-up, run: sleep 20 }
   - id: pods-change-only-when-deleted
     run: |
-      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete"}}}'
+      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
       kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.4.0 --namespace production
     expect: { match: ["image updated"] }
   - id: upgrade-the-first
@@ -46,12 +46,14 @@ diagnose:
     run: timeout 600 kimberlite-cli replica status --replica-id 2 --wait-healthy
     expect: { code: 124 }
   - id: which-pod-and-which-image
-    run: kubectl get pods -n production
+    run: |
+      kubectl get pods -n production
+      kubectl get pods -n production -o custom-columns='NAME:.metadata.name,IMAGE:.spec.containers[0].image'
     expect:
       match:
-        - '^kimberlite-0 +1/1 +Running +0 .*v0.3.0$'
-        - '^kimberlite-1 +1/1 +Running +0 .*v0.3.0$'
-        - '^kimberlite-2 +0/1 +CrashLoopBackOff +[1-9].*v0.4.0$'
+        - '^kimberlite-0 +1/1 +Running +0 [^]*^kimberlite-0 .*v0.3.0$'
+        - '^kimberlite-1 +1/1 +Running +0 [^]*^kimberlite-1 .*v0.3.0$'
+        - '^kimberlite-2 +0/1 +CrashLoopBackOff +[1-9][^]*^kimberlite-2 .*v0.4.0$'
   - id: why-it-dies
     run: kubectl logs kimberlite-2 -n production --tail 5
     expect: { match: ["ERROR panic: v0.4.0 cannot start"], no_match: ["assertion failed", "Checksum mismatch", "disk error"] }
@@ -72,6 +74,7 @@ resolve:
   - id: nobody-else-was-touched
     run: |
       kubectl get pods -n production
+      kubectl get pods -n production -o custom-columns='NAME:.metadata.name,IMAGE:.spec.containers[0].image'
       kimberlite-cli cluster version
     expect:
       match: ['^kimberlite-0 +1/1 +Running +0 ', '^kimberlite-1 +1/1 +Running +0 ', "cluster_version: v0.3.0"]

@@ -62,7 +62,7 @@ diagnose:
       docker ps
       docker images
       grep KIMBERLITE_TAG /etc/kimberlite/environment
-    expect: { match: ["kimberlite/server:v0.3.0 +Up", "^KIMBERLITE_TAG=v0.3.0$"] }
+    expect: { match: ["kimberlite/server:v0.3.0 .* Up ", "^KIMBERLITE_TAG=v0.3.0$"] }
 resolve:
   - id: one-at-a-time
     timeout: 60m

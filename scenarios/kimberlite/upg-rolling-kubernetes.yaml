@@ -61,7 +61,7 @@ diagnose:
 resolve:
   - id: pods-change-only-when-deleted
     run: |
-      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete"}}}'
+      kubectl patch statefulset kimberlite -n production -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
       kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.4.0 --namespace production
     expect: { match: ["image updated"] }
   - id: one-at-a-time

@@ -54,20 +54,29 @@ diagnose:
           sleep 1
       done
       kimberlite-cli replication lag --all
-      if [ "$worst" -ge 100 ]; then echo "lag $worst ms: do not start"; else echo "no lag"; fi
+      if [ "$worst" -ge 100 ]; then echo "lag $worst ms: do not start" | tee -a /tmp/objections; else echo "no lag"; fi
     expect: { match: ['lag \d+ ms: do not start'] }
   - id: age-of-the-backups
     run: |
-      for id in 0 1 2; do kimberlite-cli backup list --replica-id $id; done
-    expect: { match: ["on the disk +2026-02-0[1-4] .*intact"], no_match: ["on the disk +2026-02-0[56]"] }
+      for id in 0 1 2; do kimberlite-cli backup list --replica-id $id; done | tee /tmp/backups
+      newest=$(grep intact /tmp/backups | grep -oE '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]+' | sort | tail -1)
+      hours=$((($(date +%s) - $(date -d "$newest" +%s)) / 3600))
+      if [ "$hours" -ge 24 ]; then echo "backup $hours hours old: do not start" | tee -a /tmp/objections; fi
+    expect: { match: ["on the disk +2026-02-0[1-4] .*intact", "hours old: do not start"], no_match: ["on the disk +2026-02-0[56]"] }
 resolve:
   - id: put-it-off
     run: |
-      open-ticket --title "upgrade to v0.4.0 not begun: replica 1 lags above 100 ms, newest backup older than 24 hours"
-      post-update --channel "#kimberlite-incidents" "upgrade to v0.4.0 put off, disk of replica 1 and backup job first"
+      if [ -s /tmp/objections ]; then
+          open-ticket --title "upgrade to v0.4.0 not begun" "$(cat /tmp/objections)"
+          post-update --channel "#kimberlite-incidents" "upgrade to v0.4.0 put off, disk of replica 1 and backup job first"
+      else
+          kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.4.0 -n production
+      fi
+      sleep 10
   - id: nothing-was-touched
     run: |
       kubectl get pods -n production
+      kubectl get pods -n production -o custom-columns='NAME:.metadata.name,IMAGE:.spec.containers[0].image'
       kimberlite-cli cluster version
     expect:
       match: ["^kimberlite-0 +1/1 +Running +0 ", "^kimberlite-1 +1/1 +Running +0 ", "^kimberlite-2 +1/1 +Running +0 ", "cluster_version: v0.3.0"]

@@ -23,7 +23,7 @@ export function heal(engine: Engine, dead: readonly number[] = []): void {
     if (subject.isSpare?.(host) === true || dead.includes(host)) continue;
     const machine = world.machines[host] as Machine;
     // The time daemon of a healed host steps its clock to the server's: clocks within tolerance are part of the core.
-    machine.clock.restartNtp();
+    machine.clock.stepToServer();
     machine.enabled = true;
     machine.supervisor.policy = 'on-failure';
     machine.supervisor.delayUs = Math.max(machine.supervisor.delayUs, 100_000);

@@ -8,6 +8,7 @@ import { PROGRAMS } from '../shell/programs/table.ts';
 import { runOnHost } from '../shell/run-script.ts';
 import { toBytes, toText } from '../shell/text/bytes.ts';
 import type { Us } from '../sim/time.ts';
+import { crontab } from './crontab.ts';
 import { rsync, scp } from './remote-copy.ts';
 import { ssh } from './ssh.ts';
 
@@ -23,6 +24,7 @@ type HostOf = (name: string) => ShellHost;
 export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<string, Command> {
   const programs = new Map([
     ['ssh', ssh(reach, hostOf)],
+    ['crontab', crontab((host) => reach.canReach(host, host))],
     ['scp', scp(reach, hostOf)],
     ['rsync', rsync(reach, hostOf)],
   ]);
@@ -68,6 +70,7 @@ function contextOf<Fleet>(shell: Shell, fleet: Fleet, hostOf: HostOf): Context<F
     onHost: host.name,
     env: shell.variables.exported(),
     nowMs: () => host.wallMs(),
+    exists: (path) => Boolean(host.files.find(shell.path(path))),
     resolvePath: (path) => shell.path(path),
     readFile: (path, name = host.name) => {
       const node = hostOf(name).files.find(pathOn(name, path));

@@ -37,6 +37,9 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
     const input = before.has('n') || behind.has('n') ? undefined : shell.files[0];
     const code = yield* runOnHost(shell, hostOf(target), (there) => {
       if (input === undefined) there.replaceFile(0, new Device());
+      there.variables.replace('SSH_CONNECTION', { text: `${shell.host.name} 50000 ${target} 22`, exported: true });
+      if (words.length === 0 || before.has('t') || behind.has('t'))
+        there.variables.replace('SSH_TTY', { text: '/dev/pts/0', exported: true });
       return there.host.interpreter.script(there, openSessions(script));
     });
     // ssh sends its input whether or not anybody reads it there, which ends `while read host; do ssh ...` early.

@@ -146,7 +146,7 @@ function wrongLines(wrong: PageLiteral | null, wrapped: Wrap): string[] {
   const { title, property, meaning, seeds, adversary, guardsOff, steps } = wrong;
   return [
     ...wrapped(`To the letter: ${title}.`, '  '),
-    ...wrapped(`It fails ${property}: ${meaning}; ${seeds}, under ${adversary.join(', ')}.`, '  '),
+    ...wrapped(`It fails ${property}: ${meaning}; ${seeds}, under ${adversary.join(', ') || 'no fault at all'}.`, '  '),
     ...(guardsOff.length === 0
       ? []
       : wrapped(`With these protections of the product switched off: ${guardsOff.join(', ')}.`, '  ')),

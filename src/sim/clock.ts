@@ -16,7 +16,7 @@ export interface NtpOptions {
   readonly pollUs: Us;
   /** How fast the daemon slews. */
   readonly slewPpm: number;
-  /** A restarted daemon steps an error of at least this much and slews a smaller one. 0: it always steps. */
+  /** chrony's `makestep`: an error of at least this much is stepped, but only at the first answers after a start. */
   readonly stepThresholdUs: Us;
 }
 
@@ -28,11 +28,11 @@ export interface ClockOptions {
   readonly ntp: NtpOptions;
 }
 
-/** A host whose clock is right and whose time server is too: 64 s polls, and slews at the 500 ppm of adjtime(3). */
+/** A host whose clock is right and whose time server is too: chrony as Debian 12 sets it up (`makestep 1 3`). */
 export const PERFECT_CLOCK: ClockOptions = {
   driftPpm: 0,
   wallOffsetUs: 0,
-  ntp: { reachable: true, serverErrorUs: 0, pollUs: 64 * SECOND, slewPpm: 500, stepThresholdUs: 0 },
+  ntp: { reachable: true, serverErrorUs: 0, pollUs: 64 * SECOND, slewPpm: 83_333, stepThresholdUs: SECOND },
 };
 
 /**
@@ -48,8 +48,10 @@ export class Clock {
   /** True time of the last poll that reached the server, -1 before; and the error (server minus wall) it found. */
   ntpPolledUs: Us;
   ntpErrorUs: Us;
-  /** Whether the time daemon runs; {@link restartNtp} starts it. */
-  ntpRunning: boolean;
+  /** Whether the time daemon runs, was stopped, or has died. */
+  ntpState: 'active' | 'inactive' | 'failed';
+  /** The daemon has had no answer since it was started. */
+  private mayStep: boolean;
   private readonly core: WorldCore;
   private driftPpm: number;
   /** The running monotonic clock showed `anchorUs` plus `anchorFraction` / 10^6 µs at true time `anchorTrueUs`. */
@@ -75,7 +77,8 @@ export class Clock {
     this.ntp = options.ntp;
     this.ntpPolledUs = -1;
     this.ntpErrorUs = 0;
-    this.ntpRunning = true;
+    this.ntpState = 'active';
+    this.mayStep = false;
     this.core = core;
     this.driftPpm = options.driftPpm;
     this.anchorTrueUs = core.nowUs;
@@ -203,31 +206,44 @@ export class Clock {
   }
 
   /** The time daemon ends; a slew in progress goes on, because the kernel does it. */
-  stopNtp(): void {
-    this.ntpRunning = false;
+  stopNtp(state: 'inactive' | 'failed'): void {
+    this.ntpState = state;
   }
 
-  /** A routine poll: the daemon slews towards the server's time. False when it is dead or the server does not answer. */
+  /** The daemon starts and polls at once. Its three updates that may step come in one burst, and count as one here. */
+  startNtp(): boolean {
+    this.ntpState = 'active';
+    this.mayStep = true;
+    return this.pollNtp();
+  }
+
+  /** A poll: the daemon slews towards the server's time. False when it is dead or the server does not answer. */
   pollNtp(): boolean {
-    if (!this.ntpRunning || !this.askServer()) return false;
-    this.slewWall(this.ntpErrorUs, this.ntp.slewPpm);
+    if (this.ntpState !== 'active' || !this.askServer()) return false;
+    if (this.mayStep && Math.abs(this.ntpErrorUs) >= this.ntp.stepThresholdUs) this.stepToServer();
+    else this.slewWall(this.ntpErrorUs, this.ntp.slewPpm);
+    this.mayStep = false;
     return true;
   }
 
-  /**
-   * The daemon has been restarted: it steps the wall clock to the server's time, wrong as that may be, when the error
-   * reaches the threshold, else slews. False when the server does not answer; then nothing changes.
-   */
-  restartNtp(): boolean {
-    this.ntpRunning = true;
+  /** The daemon runs, and the wall clock is set to its server's time, wrong as that may be. False without an answer. */
+  stepToServer(): boolean {
+    this.ntpState = 'active';
     if (!this.askServer()) return false;
-    if (Math.abs(this.ntpErrorUs) < this.ntp.stepThresholdUs) {
-      this.slewWall(this.ntpErrorUs, this.ntp.slewPpm);
-      return true;
-    }
     this.settleSlew();
     this.stepWall(this.ntpErrorUs);
     return true;
+  }
+
+  /** What the slew in progress has still to move the wall clock by. */
+  slewLeftUs(): Us {
+    return this.slewTotalUs === 0 ? 0 : this.slewTotalUs - this.slewedUs(this.monotonicUs());
+  }
+
+  /** Does the rest of the slew in one step. */
+  finishSlew(): void {
+    this.offset += this.slewTotalUs;
+    this.slewTotalUs = 0;
   }
 
   private askServer(): boolean {

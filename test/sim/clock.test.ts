@@ -55,7 +55,7 @@ function apply(core: FakeCore, clock: Clock, act: Act): void {
       clock.pollNtp();
       return;
     case 'restart':
-      clock.restartNtp();
+      clock.stepToServer();
       return;
     case 'ntp':
       clock.setNtp({ serverErrorUs: act.errorUs, reachable: act.reachable });
@@ -257,19 +257,19 @@ describe('the time daemon', () => {
     const { core, clock } = make({ wallOffsetUs: 600_000 });
     core.nowUs = 5 * SECOND;
     clock.setNtp({ reachable: false });
-    expect([clock.restartNtp(), clock.pollNtp(), clock.offsetUs(), clock.ntpPolledUs]).toEqual([
+    expect([clock.stepToServer(), clock.pollNtp(), clock.offsetUs(), clock.ntpPolledUs]).toEqual([
       false,
       false,
       600_000,
       -1,
     ]);
     clock.setNtp({ reachable: true });
-    expect([clock.restartNtp(), clock.offsetUs(), clock.ntpErrorUs]).toEqual([true, 0, -600_000]);
+    expect([clock.stepToServer(), clock.offsetUs(), clock.ntpErrorUs]).toEqual([true, 0, -600_000]);
     clock.setNtp({ serverErrorUs: -40_000 });
-    clock.restartNtp();
+    clock.stepToServer();
     expect(clock.offsetUs()).toBe(-40_000);
     clock.setNtp({ serverErrorUs: 0, stepThresholdUs: SECOND, slewPpm: 10_000 });
-    clock.restartNtp();
+    clock.startNtp();
     expect(clock.offsetUs()).toBe(-40_000);
     core.nowUs += 2 * SECOND;
     expect(clock.offsetUs()).toBe(-20_000);
@@ -277,12 +277,29 @@ describe('the time daemon', () => {
     expect(clock.offsetUs()).toBe(0);
   });
 
+  test('a live daemon slews 700 ms away in seconds, and only one that has just started steps', () => {
+    const { core, clock } = make({ wallOffsetUs: 700_000 });
+    clock.pollNtp();
+    core.nowUs = 9 * SECOND;
+    expect(clock.offsetUs()).toBe(0);
+    clock.stepWall(5 * SECOND);
+    clock.pollNtp();
+    expect([clock.offsetUs(), clock.slewLeftUs()]).toEqual([5 * SECOND, -5 * SECOND]);
+    clock.startNtp();
+    expect(clock.offsetUs()).toBe(0);
+    clock.stepWall(5 * SECOND);
+    clock.pollNtp();
+    expect(clock.offsetUs()).toBe(5 * SECOND);
+    clock.finishSlew();
+    expect(clock.offsetUs()).toBe(0);
+  });
+
   test('a step during a slew lands exactly on the server time', () => {
     const { core, clock } = make({ wallOffsetUs: 600_000 });
     clock.pollNtp();
-    core.nowUs = 100 * SECOND;
-    expect(clock.offsetUs()).toBe(550_000);
-    clock.restartNtp();
+    core.nowUs = SECOND;
+    expect(clock.offsetUs()).toBe(516_667);
+    clock.stepToServer();
     expect(clock.offsetUs()).toBe(0);
     core.nowUs = 1_000 * SECOND;
     expect(clock.offsetUs()).toBe(0);

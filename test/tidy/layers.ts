@@ -41,6 +41,7 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   { name: /^yaml$/, from: [/^src\/shell\/programs\/yq/] },
   // Nothing else can interrupt a regular expression.
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
+  { name: /^jmespath$/, from: [/^src\/cluster\/host\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^@noble\/hashes$/, from: [/^src\/(sim|cluster\/storage)\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },

@@ -19,6 +19,7 @@ export function countRequest(disk: Disk, kind: 'read' | 'write', bytes: number, 
     counters.bytesRead += bytes;
   } else {
     counters.writes++;
+    counters.writeAwaitUs += awaitUs;
     counters.bytesWritten += bytes;
   }
   counters.awaitUs += awaitUs;

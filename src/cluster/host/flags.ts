@@ -1,4 +1,4 @@
-import { type CommandResult, failed, ok } from './command.ts';
+import { type CommandResult, ok, wrongUse } from './command.ts';
 
 /** One flag of a command. `integer` accepts a decimal integer and nothing else. */
 export interface Flag {
@@ -11,7 +11,7 @@ export interface Flag {
 }
 
 export interface CommandUsage {
-  /** As typed, with its subcommands: `kimberlite-cli replica status`. */
+  /** As typed, with its subcommands: `PROGRAM replica status`. */
   readonly command: string;
   /** One sentence for `--help`. */
   readonly about: string;
@@ -174,7 +174,7 @@ function setFlag(
 
 function wrong(usage: CommandUsage, problem: string): Parsed {
   const hint = `${usageLine(usage)}\ntry '${usage.command} --help'\n`;
-  return { ok: false, result: failed(2, `${usage.command}: ${problem}\n${hint}`) };
+  return { ok: false, result: wrongUse(2, `${usage.command}: ${problem}\n${hint}`) };
 }
 
 function usageLine(usage: CommandUsage): string {

@@ -1,6 +1,21 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
+import type { StatefulSet } from './stateful-set.ts';
+import type { Volumes } from './volumes.ts';
+
+export const DATA_DEVICE = '/dev/nvme0n1';
+export const NETWORK_DEVICE = 'eth0';
+export const SSH_PORT = 22;
+
+export interface HttpRequest {
+  readonly method: string;
+  readonly path: string;
+  readonly query: string;
+  /** As they were written: `Name: value`. */
+  readonly headers: readonly string[];
+  readonly body: string;
+}
 
 /** What an HTTP server of a host answers; null: nothing listens there. */
 export interface HttpAnswer {
@@ -25,6 +40,27 @@ export interface Evidence {
   readonly path: string;
 }
 
+/** What the provider of the hosts keeps, for `aws`. */
+export interface Cloud {
+  readonly volumes: Volumes;
+  /** By host: until when its instance is `stopping` or `pending`. */
+  readonly changingUntilUs: Map<number, Us>;
+  readonly hostedZone: string;
+  /** The names of that zone, each with what leads its users to other hosts. */
+  readonly names: ReadonlyMap<string, (hosts: number[]) => void>;
+  bucket(name: string): readonly BucketObject[] | null;
+}
+
+/** Where the unit runs the server in a container. */
+export interface Docker {
+  readonly image: string;
+  /** By host that has Docker: the tags of the image that lie there. */
+  readonly tags: ReadonlyMap<number, Set<string>>;
+  runningTag(host: number): string;
+  /** The one that the unit would start now. */
+  nextTag(host: number): string;
+}
+
 /** What the ordinary tools of a host see of a simulated fleet, whatever system it runs. */
 export interface HostFleet {
   readonly world: World;
@@ -35,6 +71,14 @@ export interface HostFleet {
   readonly program: string;
   /** Folder that stands for the simulated disk. */
   readonly dataDirectory: string;
+  /** Folders in it that stay when their files are removed. */
+  readonly dataFolders: readonly string[];
+  /** Where the service listens while it runs. */
+  readonly ports: readonly number[];
+  readonly cloud: Cloud | null;
+  readonly docker: Docker | null;
+  /** Where Kubernetes runs the servers. */
+  readonly statefulSet: StatefulSet | null;
   /** The machine that a name means on `onHost`; null when it does not resolve. */
   machineOf(name: string, onHost: string): Machine | null;
   /** Whether a connection between the two hosts works now: power, both directions of the link, and not frozen. */
@@ -42,9 +86,9 @@ export interface HostFleet {
   /** Whether the host is one that runs the system (and so has the unit and the data disk). */
   hasService(machine: Machine): boolean;
   /** Variables that units inherit which start from now on (`systemctl set-environment`). */
-  managerEnvironment?(machine: Machine): Map<string, string>;
+  managerEnvironment(machine: Machine): Map<string, string>;
   listens(machine: Machine, port: number): boolean;
-  httpGet(machine: Machine, port: number, path: string): HttpAnswer | null;
+  http(machine: Machine, port: number, request: HttpRequest): HttpAnswer | null;
   /** Files whose bytes the disk only accounts, with their sizes: old log segments, or local backups. */
   accounted(machine: Machine): ReadonlyMap<string, number>;
   /** Removes files that are among the accounted ones. */
@@ -56,7 +100,6 @@ export interface HostFleet {
   stopping?(machine: Machine, command: string): void;
   /** A command is about to change files of the data directory of a host. */
   changing(machine: Machine, command: string): void;
-  bucketObjects(bucket: string): readonly BucketObject[] | null;
 }
 
 /** Time for a connection to a host that does not answer: as long as Linux retries a SYN (tcp(7)). */
@@ -65,6 +108,11 @@ export const CONNECT_TIMEOUT_US: Us = 127_000_000;
 /** Wall clock of a machine in ms since 1970. */
 export function wallMsOf(fleet: HostFleet, machine: Machine): number {
   return fleet.startWallMs + Math.floor(machine.clock.wallUs() / 1_000);
+}
+
+/** The address of a machine, when it is asked for by `name`. */
+export function addressOf(machine: Machine, name = ''): string {
+  return name === 'localhost' || name === '127.0.0.1' ? '127.0.0.1' : `10.0.0.${10 + machine.id}`;
 }
 
 /** The machine whose shell runs a command. Shells run on known hosts only. */

@@ -1,6 +1,6 @@
-import { type CommandResult, failed, type OperatorCommand, ok } from './command.ts';
+import { type CommandResult, type OperatorCommand, ok, wrongUse } from './command.ts';
 
-/** One subcommand of a program: `replica status` of kimberlite-cli. */
+/** One subcommand of a program, such as `replica status`. */
 export interface Subcommand<Fleet> {
   readonly words: readonly string[];
   /** One sentence for the program's help. */
@@ -38,7 +38,7 @@ function unknown<Fleet>(
 ): CommandResult {
   const words = argv.filter((word) => !word.startsWith('-')).slice(0, 3);
   const problem = words.length === 0 ? 'a subcommand is missing' : `unknown subcommand ${words.join(' ')}`;
-  return failed(2, `${name}: ${problem}\n${listText(name, about, table)}`);
+  return wrongUse(2, `${name}: ${problem}\n${listText(name, about, table)}`);
 }
 
 function listText<Fleet>(name: string, about: string, table: readonly Subcommand<Fleet>[]): string {

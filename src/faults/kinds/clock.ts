@@ -117,7 +117,7 @@ export const CLOCK_NTP_WRONG = defineKind({
     for (const host of strike.hosts) {
       const { clock } = strike.machine(host);
       clock.setNtp({ serverErrorUs: strike.layers.push('ntp', host, label, errorUs) });
-      clock.restartNtp();
+      clock.stepToServer();
     }
     return fired(() => {
       for (const host of strike.hosts) {
@@ -143,7 +143,7 @@ export const CLOCK_NTP_DOWN = defineKind({
     for (const host of strike.hosts) {
       const { clock } = strike.machine(host);
       if (server) clock.setNtp({ reachable: strike.layers.push('ntp-server', host, label, 0) === 1 });
-      else clock.stopNtp();
+      else clock.stopNtp('failed');
     }
     return fired(() => {
       for (const host of strike.hosts) {
@@ -157,5 +157,5 @@ export const CLOCK_NTP_DOWN = defineKind({
 
 /** Sets the hosts' wall clocks by their time servers, as a restarted daemon does. */
 function synchronise(strike: Strike): void {
-  for (const host of strike.hosts) strike.machine(host).clock.restartNtp();
+  for (const host of strike.hosts) strike.machine(host).clock.stepToServer();
 }

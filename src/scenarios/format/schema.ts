@@ -178,7 +178,7 @@ const replaceable = {
 
 const fails = z.strictObject({
   property,
-  adversary: z.array(id).min(1, 'is empty').describe('labels of the smallest faults under which it fails'),
+  adversary: z.array(id).describe('labels of the smallest faults under which it fails'),
   seeds: z.enum(['every', 'some']),
   pinned: count.optional(),
   reason: text.optional().describe('why only some seeds fail'),

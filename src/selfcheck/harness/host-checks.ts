@@ -153,7 +153,7 @@ function disturb(clock: Clock, draw: Stream): string {
       break;
     case 'wrong server':
       clock.setNtp({ serverErrorUs: 3_000_000 });
-      clock.restartNtp();
+      clock.stepToServer();
       break;
   }
   return what;

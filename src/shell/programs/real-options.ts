@@ -13,6 +13,7 @@ export const REAL_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['column', 'EHJLNORTVWcdehilnoprstx fillrows json keep-empty-lines output-separator output-width separator table table-columns table-columns-limit table-header-repeat table-hide table-name table-noextreme table-noheadings table-order table-right table-truncate table-wrap tree tree-id tree-parent'],
   ['comm', '123z check-order nocheck-order output-delimiter total zero-terminated'],
   ['cp', 'HLPRSTZabdfilnprstuvx archive attributes-only backup context copy-contents dereference force interactive link no-clobber no-dereference no-preserve no-target-directory one-file-system parents preserve recursive reflink remove-destination sparse strip-trailing-slashes suffix symbolic-link target-directory update verbose'],
+  ['crontab', 'ehilnru'],
   ['cut', 'Mbcdfnsz bytes characters complement delimiter fields only-delimited output-delimiter zero-terminated'],
   ['date', 'IRdfrsu date debug file iso-8601 reference resolution rfc-3339 rfc-email set universal utc'],
   ['df', 'BHPTahikltvx all block-size exclude-type human-readable inodes local no-sync output portability print-type si sync total type'],

@@ -23,7 +23,21 @@ export interface DiskCounters {
   bytesWritten: number;
   /** Sum of the times from issue to completion. */
   awaitUs: Us;
+  /** The parts of it that are not of reads. */
+  writeAwaitUs: Us;
+  fsyncAwaitUs: Us;
 }
+
+export const NO_REQUESTS: Readonly<DiskCounters> = {
+  reads: 0,
+  writes: 0,
+  fsyncs: 0,
+  bytesRead: 0,
+  bytesWritten: 0,
+  awaitUs: 0,
+  writeAwaitUs: 0,
+  fsyncAwaitUs: 0,
+};
 
 /**
  * The disk of one host: files of sectors under a page cache (R2, R3). Requests are issued by the host, take time in the
@@ -43,7 +57,7 @@ export class Disk extends DiskVolume {
   constructor(core: WorldCore, host: number, options: DiskOptions) {
     super(core, host, options);
     this.queue = new DiskQueue(options.queueDepth, options.bytesPerMs);
-    this.counters = { reads: 0, writes: 0, fsyncs: 0, bytesRead: 0, bytesWritten: 0, awaitUs: 0 };
+    this.counters = { ...NO_REQUESTS };
     this.refusedTo = 0;
     this.epoch = 1;
     this.onWrite = null;
@@ -151,10 +165,12 @@ export class Disk extends DiskVolume {
     }
     if (request.target?.lost === true) request.error = 'EIO';
     const counters = this.counters;
-    counters.awaitUs += core.nowUs - request.issuedUs;
+    const awaitUs = core.nowUs - request.issuedUs;
+    counters.awaitUs += awaitUs;
     switch (request.kind) {
       case 'write':
         counters.writes++;
+        counters.writeAwaitUs += awaitUs;
         counters.bytesWritten += request.lengthBytes;
         break;
       case 'read':
@@ -164,6 +180,7 @@ export class Disk extends DiskVolume {
         break;
       case 'fsync':
         counters.fsyncs++;
+        counters.fsyncAwaitUs += awaitUs;
         this.completeSync(request);
         break;
     }

@@ -111,10 +111,10 @@ export class CpuModel {
 }
 
 /** Where a hot function and the reclaiming of memory show in a profile. */
-export const HOT_SYMBOL = 'kimberlite_storage::checksum_bytewise';
-export const RECLAIM_SYMBOL = 'alloc_pages_direct_reclaim';
+const HOT_SYMBOL = 'storage::checksum_bytewise';
+const RECLAIM_SYMBOL = 'alloc_pages_direct_reclaim';
 
 function symbolOf(kind: number, ref: unknown): string {
-  if (kind === EVENT.message) return `kimberlite_vsr::on_message::${(ref as Message).kind}`;
-  return kind === EVENT.disk ? 'kimberlite_vsr::on_disk' : 'kimberlite_vsr::on_timer';
+  if (kind === EVENT.message) return `event_loop::on_message::${(ref as Message).kind}`;
+  return kind === EVENT.disk ? 'event_loop::on_disk' : 'event_loop::on_timer';
 }

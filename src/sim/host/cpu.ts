@@ -18,6 +18,8 @@ export class HostCpu {
   private readonly host: number;
   private line: Deferred[] = [];
   private busyUntilUs: Us = 0;
+  /** CPU time of the former lives of the process. */
+  private formerUs: Us = 0;
   private woken = false;
   /** True while the event at the head of the line has its turn. */
   private turn = false;
@@ -77,8 +79,17 @@ export class HostCpu {
     this.turn = false;
   }
 
+  /** CPU time of the process in this life, with its threads. */
+  processUs(): Us {
+    this.model?.threads.settle();
+    let us = this.busyUs - this.formerUs;
+    for (const each of this.model?.threads.bySymbol.values() ?? []) us += each;
+    return us;
+  }
+
   /** The process ended: nobody waits any more. */
   clear(): void {
+    this.formerUs += this.processUs();
     this.line = [];
     this.turn = false;
     this.busyUntilUs = this.world.nowUs;

@@ -8,6 +8,8 @@ const JOURNAL_LINES = 4_000;
 export interface JournalLine {
   readonly atUs: Us;
   readonly atWallUs: Us;
+  /** Which life of the host's process it was written in. */
+  readonly incarnation: number;
   readonly unit: string;
   readonly level: LogLevel;
   readonly text: string;
@@ -20,6 +22,12 @@ export interface Supervisor {
 }
 
 export type StopCause = 'exit' | 'crash' | 'assertion' | 'oom-kill' | 'power-loss' | 'stop';
+
+/** Whether a supervisor starts a process again that ended so. */
+export function restarts({ policy }: Supervisor, cause: StopCause | ''): boolean {
+  if (cause === '' || cause === 'stop' || cause === 'power-loss') return false;
+  return policy === 'always' || (policy === 'on-failure' && cause !== 'exit');
+}
 
 /** An event that waits on a paused host, as the queue will get it again. */
 export interface Deferred {

@@ -18,7 +18,7 @@ import { RECORD } from '../trace.ts';
 import { HostCpu } from './cpu.ts';
 import type { HostWorld } from './host-world.ts';
 import { HostJobs } from './jobs.ts';
-import { type Deferred, HostJournal, type JournalLine, type StopCause, type Supervisor } from './journal.ts';
+import { type Deferred, HostJournal, type JournalLine, restarts, type StopCause, type Supervisor } from './journal.ts';
 import { Outbox } from './outbox.ts';
 import { HostTimers } from './timers.ts';
 
@@ -175,7 +175,8 @@ export class Machine implements Host {
 
   /** Adds a line to the host's journal under a unit's name (`kernel` for what dmesg shows). */
   logLine(unit: string, level: LogLevel, text: string): void {
-    const line = { atUs: this.world.nowUs, atWallUs: this.clock.wallUs(), unit, level, text };
+    const { incarnation } = this;
+    const line = { atUs: this.world.nowUs, atWallUs: this.clock.wallUs(), incarnation, unit, level, text };
     this.lines.add(line);
     this.world.onLog?.(this, line);
     if (this.world.trace.recording)
@@ -222,10 +223,7 @@ export class Machine implements Host {
     this.inboxCount = 0;
     if (cause !== 'power-loss') this.disk.processCrash();
     this.world.onStop?.(this, cause, isOwn);
-    const restarts =
-      this.supervisor.policy === 'always' || (this.supervisor.policy === 'on-failure' && cause !== 'exit');
-    if (this.enabled && restarts && cause !== 'stop' && cause !== 'power-loss')
-      this.scheduleStart(this.supervisor.delayUs);
+    if (this.enabled && restarts(this.supervisor, cause)) this.scheduleStart(this.supervisor.delayUs);
   }
 
   /** Puts a start of the process into the queue, `delayUs` from now. */

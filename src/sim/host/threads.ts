@@ -22,9 +22,9 @@ export interface Thread extends ThreadSpec {
 
 /** Spare that keeps the fractions of a µs from asking for a turn without end. */
 const EPSILON_US = 0.001;
-/** The load average looks back this far, in steps of a second. */
-const LOAD_MARKS = 60;
-const MARK_US: Us = 1_000_000;
+/** Linux counts its runnable threads every 5 s; of the averages of 1, 5 and 15 minutes this much stays each time. */
+const LOAD_EVERY_US: Us = 5_000_000;
+const LOAD_KEPT = [1_884 / 2_048, 2_014 / 2_048, 2_037 / 2_048] as const;
 
 /**
  * The threads of a host that want its cores beside the server's event loop, shared as a fair scheduler does: with more
@@ -33,7 +33,7 @@ const MARK_US: Us = 1_000_000;
  */
 export class HostThreads {
   cores: number;
-  /** CPU time by symbol, of threads that have ended, too. */
+  /** CPU time of the server's threads by symbol, of those that have ended, too. */
   readonly bySymbol: Map<string, number>;
   /** CPU time of threads by the command of their process. */
   readonly byCommand: Map<string, number>;
@@ -43,9 +43,7 @@ export class HostThreads {
   private settledUs: Us;
   private generation: number;
   private frozen: boolean;
-  /** Integral of the number of threads over time, and its value at each of the last seconds. */
-  private area: number;
-  private marks: { readonly atUs: Us; readonly area: number }[];
+  private loads: readonly number[];
 
   constructor(world: WorldCore, host: number, cores: number) {
     this.world = world;
@@ -57,8 +55,7 @@ export class HostThreads {
     this.settledUs = 0;
     this.generation = 0;
     this.frozen = false;
-    this.area = 0;
-    this.marks = [];
+    this.loads = [0, 0, 0];
   }
 
   get running(): readonly Thread[] {
@@ -124,12 +121,10 @@ export class HostThreads {
     for (const thread of done) thread.done();
   }
 
-  /** Mean number of threads that wanted a core over the last minute. */
-  loadAverage(): number {
+  /** Threads that wanted a core, averaged over 1, 5 and 15 minutes. */
+  loadAverages(): readonly number[] {
     this.settle();
-    const { nowUs } = this.world;
-    const from = this.marks.find((mark) => mark.atUs >= nowUs - LOAD_MARKS * MARK_US) ?? { atUs: 0, area: 0 };
-    return nowUs === from.atUs ? this.threads.length : (this.area - from.area) / (nowUs - from.atUs);
+    return this.loads;
   }
 
   /** Books the CPU time since the last change. */
@@ -138,23 +133,18 @@ export class HostThreads {
     const passedUs = nowUs - this.settledUs;
     this.settledUs = nowUs;
     if (passedUs <= 0) return;
-    this.area += passedUs * this.threads.length;
-    this.note(nowUs);
+    const counts = Math.floor(nowUs / LOAD_EVERY_US) - Math.floor((nowUs - passedUs) / LOAD_EVERY_US);
+    for (let count = 0; count < counts; count++) {
+      this.loads = LOAD_KEPT.map((kept, at) => (this.loads[at] as number) * kept + this.threads.length * (1 - kept));
+    }
     if (this.frozen || this.threads.length === 0) return;
     const gotUs = passedUs * Math.min(1, this.cores / this.threads.length);
     for (const thread of this.threads) {
       thread.leftUs -= gotUs;
       thread.usedUs += gotUs;
-      this.bySymbol.set(thread.symbol, (this.bySymbol.get(thread.symbol) ?? 0) + gotUs);
+      if (thread.owner === 'server') this.bySymbol.set(thread.symbol, (this.bySymbol.get(thread.symbol) ?? 0) + gotUs);
       this.byCommand.set(thread.command, (this.byCommand.get(thread.command) ?? 0) + gotUs);
     }
-  }
-
-  private note(nowUs: Us): void {
-    const last = this.marks.at(-1);
-    if (last !== undefined && nowUs - last.atUs < MARK_US) return;
-    this.marks.push({ atUs: nowUs, area: this.area });
-    if (this.marks.length > 2 * LOAD_MARKS) this.marks = this.marks.slice(LOAD_MARKS);
   }
 
   /** Asks for a turn when the thread with the least work left will be done. */

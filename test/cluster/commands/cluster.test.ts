@@ -95,6 +95,7 @@ it('measures a clock against the clocks of the others', () => {
   expect(rig.run('kimberlite-cli replica clock-offset --replica-id 1').stdout).toBe('replica 1: offset 600.0 ms\n');
   expect(rig.run('kimberlite-cli replica clock-offset --replica-id 0').stdout).toBe('replica 0: offset 0.0 ms\n');
   rig.run('systemctl restart chronyd', 'replica-1');
+  rig.pass(8 * SECOND);
   expect(rig.run('kimberlite-cli replica clock-offset --replica-id 1').stdout).toBe('replica 1: offset 0.0 ms\n');
 });
 
@@ -107,12 +108,13 @@ it('measures by the own clock where no quorum of clocks agrees, and says so', ()
 
 it('shows a dead time daemon until it is restarted', () => {
   const rig = new Rig({ wallOffsetUs: [0, 600_000, 0] });
-  rig.machine(1).clock.stopNtp();
+  rig.machine(1).clock.stopNtp('failed');
   expect(rig.run('systemctl is-active chronyd', 'replica-1')).toMatchObject({ stdout: 'failed\n', code: 3 });
-  expect(rig.run('chronyc tracking', 'replica-1').stderr).toContain('Cannot talk to daemon');
+  expect(rig.run('chronyc tracking', 'replica-1').stdout).toContain('Cannot talk to daemon');
   expect(rig.machine(1).clock.pollNtp()).toBe(false);
   rig.run('systemctl restart chronyd', 'replica-1');
   expect(rig.run('systemctl is-active chronyd', 'replica-1')).toMatchObject({ stdout: 'active\n', code: 0 });
+  rig.pass(8 * SECOND);
   expect(rig.machine(1).clock.offsetUs()).toBe(0);
 });
 

@@ -37,15 +37,16 @@ describe('kubectl', () => {
   it('looks in the namespace that it is told, and changes a pod that is deleted', () => {
     const rig = new Rig({ deployment: deployed('kubernetes') });
     expect(rig.run('kubectl rollout status statefulset/kimberlite').stderr).toContain('not found');
-    expect(rig.run('kubectl patch statefulset kimberlite -n production -p {}').stderr).toContain('updateStrategy');
+    expect(rig.run('kubectl patch statefulset kimberlite -n production -p {}').stdout).toContain('no change');
     rig.fleet.statefulSet!.strategy = 'OnDelete';
     const image = 'kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.4.0 -n production';
     expect(rig.run(image).stdout).toContain('image updated');
     expect(rig.run(image).stdout).toBe('');
-    expect(rig.run('kubectl get pods -n production').stdout).not.toContain('v0.4.0');
+    expect(rig.run('kubectl get pods -n production -o json').stdout).not.toContain('v0.4.0');
     expect(rig.run('kubectl delete pod kimberlite-2 -n production').stdout).toContain('deleted');
     rig.pass(30 * SECOND);
-    expect(rig.run('kubectl get pods -n production').stdout).toMatch(/^kimberlite-2 +1\/1 +Running +0 .*v0\.4\.0$/m);
+    expect(rig.run('kubectl get pods -n production').stdout).toMatch(/^kimberlite-2 +1\/1 +Running +0 /m);
+    expect(rig.run('kubectl get pod kimberlite-2 -n production -o json').stdout).toContain('v0.4.0');
     expect(rig.run('kimberlite-cli cluster version').stdout).toContain('cluster_version: v0.3.0');
     expect(rig.cluster.nodes.every((node) => node?.machine.activeRelease === 0)).toBe(true);
   });
@@ -91,7 +92,7 @@ describe('openssl and issue-certificate', () => {
     restart(rig, 2);
     copyOut();
     const command = `openssl x509 -in ${CERTIFICATE} -text -noout`;
-    expect(rig.run(command, 'new-node').stdout).toContain('Not After : 2026-02-03');
+    expect(rig.run(command, 'new-node').stdout).toContain('Not After : Feb  3');
     const log = rig.machine(2).journal.map(({ text }) => text);
     expect(log).toContain('Rejected by leader: TLS alert certificate_expired');
     const commit = rig.cluster.nodes[2]!.vsr.replica.commit;
@@ -99,10 +100,10 @@ describe('openssl and issue-certificate', () => {
       const { code, stdout, stderr } = rig.run(`openssl x509 -in ${CERTIFICATE} ${options}`, 'new-node');
       return [code, stdout + stderr];
     };
-    expect(asked('-noout -enddate')).toEqual([0, expect.stringMatching(/^notAfter=2026-02-03 \S+\n$/)]);
+    expect(asked('-noout -enddate')).toEqual([0, expect.stringMatching(/^notAfter=Feb {2}3 \S+ 2026 GMT\n$/)]);
     expect(asked('-noout -dates')[1]).toMatch(/^notBefore=.*\nnotAfter=.*\n$/);
     expect(asked('-noout -checkend 86400')).toEqual([1, 'Certificate will expire\n']);
-    expect(asked('-noout -foo')).toEqual([1, 'x509: Unknown option or argument: -foo\n']);
+    expect(asked('-noout -foo')).toEqual([1, expect.stringContaining('-foo')]);
     expect(asked('-checkend soon')[0]).toBe(1);
     expect(rig.run('issue-certificate new-node').stdout).toContain('signed for new-node');
     copyOut();

@@ -11,7 +11,7 @@ describe('processes beside the service', () => {
     const rig = new Rig();
     const job = rig.machine(0).jobs.start('backup', 'nightly-backup --full', false, 0);
     const before = rig.run('iotop -b -n 1', REPLICA).stdout;
-    expect(before).toMatch(/backup +0\.0 +0\.0 nightly-backup/);
+    expect(before).toMatch(/backup +0\.00 B\/s +0\.00 B\/s .* nightly-backup/);
     expect(rig.run('iotop -b -o -n 1', REPLICA).stdout).not.toContain('nightly-backup');
     expect(rig.run('pgrep -f nightly', REPLICA).stdout).toBe(`${job.pid}\n`);
     expect(rig.run(`kill ${job.pid}`, 'replica-1').code).toBe(1);
@@ -72,7 +72,7 @@ describe('what tools do on a disk', () => {
     expect(files.write(host, path, '')).toBe('');
     expect(files.write(host, path, 'grün\n')).toBe('');
     expect(files.read(host, path)).toBe('grün\n');
-    expect(rig.run(`ls -l ${FOLDER}`, REPLICA).stdout).toMatch(/^ +6 note$/m);
+    expect(rig.run(`ls -l ${FOLDER}`, REPLICA).stdout).toMatch(/^-rw-r--r-- 1 \w+ \w+ +6 Feb {2}6 10:00 note$/m);
     expect(rig.run(`du ${path}`, REPLICA).stdout).toBe(`4\t${path}\n`);
     expect(files.write(host, `${FOLDER}/log`, 'x')).toBe('Is a directory');
     expect(rig.run(`rm ${path}`, REPLICA).code).toBe(0);
@@ -111,13 +111,14 @@ describe('the queue of a disk', () => {
     const { queue } = rig.machine(1).disk;
     expect(rig.run('aws ec2 modify-volume --volume-id vol-122 --iops 10000').code).toBe(254);
     queue.burst = new DiskBurst(3_000, 3_000, 0, 0, rig.cluster.world.nowUs);
-    expect(rig.run('aws ec2 modify-volume --volume-id vol-122 --iops 10000').stdout).toContain('target iops 10000');
+    expect(rig.run('aws ec2 modify-volume --volume-id vol-122 --iops 10000').stdout).toContain('"TargetIops": 10000');
     expect(queue.burst.iopsAt(rig.cluster.world.nowUs)).toBe(3_000);
     rig.pass(3 * MINUTE);
-    expect(rig.run('aws ec2 describe-volumes').stdout).toMatch(/^vol-122 .* 10000 IOPS attached to replica-1/m);
+    expect(rig.run('aws ec2 describe-volumes --volume-ids vol-122 --query Volumes[0].Iops').stdout).toBe('10000\n');
     expect(rig.run('aws ec2 modify-volume --volume-id vol-122 --iops 20000').code).toBe(254);
-    const balance = 'aws cloudwatch get-metric-statistics --metric-name BurstBalance --dimensions';
-    expect(rig.run(`${balance} Name=VolumeId,Value=vol-122`).stdout).toBe('BurstBalance vol-122 0 Percent\n');
+    const balance =
+      'aws cloudwatch get-metric-statistics --metric-name BurstBalance --namespace AWS/EBS --period 60 --statistics Minimum --start-time 2026-02-06 --end-time 2026-02-07 --dimensions';
+    expect(rig.run(`${balance} Name=VolumeId,Value=vol-122`).stdout).toContain('"Minimum": 0,');
   });
 });
 
@@ -125,8 +126,9 @@ describe('the way between hosts', () => {
   it('shows its trouble from the hop on at which it is', () => {
     const rig = new Rig();
     const { topology, network } = rig.cluster.world;
-    const hop = (line: number): string => rig.run('mtr -r -c 20 replica-1', REPLICA).stdout.split('\n')[line] as string;
-    expect(hop(4)).toMatch(/replica-1\S+ +0\.0% +20 +[01]\.\d/);
+    const hop = (line: number): string =>
+      rig.run('mtr -r -c 20 replica-1', REPLICA).stdout.split('\n')[line + 1] as string;
+    expect(hop(4)).toMatch(/replica-1\S+ +0\.0% +20 +\S+ +[01]\.\d/);
     for (const { from, to } of between([0], [1])) topology.trouble('cable', 'cable', from, to);
     network.degrade('cable', between([0], [1]), { lossPer65536: 30_000 });
     expect(hop(1)).toMatch(/ 0\.0% /);
@@ -155,26 +157,27 @@ describe('the way between hosts', () => {
     rig.run('aws ec2 create-placement-group --group-name g --strategy cluster');
     expect(rig.run(move).stderr).toContain('stopped');
     rig.machine(1).powerLoss('test', 'mix');
-    expect(rig.run(move).stdout).toContain('rack us-east-1a-g');
+    expect([rig.run(move).code, network.link(0, 1).latencyUsMin]).toEqual([0, 60_000]);
+    rig.run('move-host replica-1 --zone us-east-1a');
+    rig.run(move);
     expect(network.link(0, 1).latencyUsMin).toBe(120);
-    expect(rig.run('aws ec2 describe-instance-topology').stdout).toContain('zone us-east-1a rack us-east-1a-g');
+    expect(rig.run('aws ec2 describe-instance-topology').stdout).toContain('nn-us-east-1a-g');
     topology.clearSites();
     expect(network.link(0, 2).latencyUsMin).toBe(200);
   });
 });
 
 describe('traffic', () => {
-  it('of other processes is told from that of the service', () => {
+  it('is shown by peer', () => {
     const rig = new Rig();
-    rig.cluster.world.network.link(0, 1).otherBytes += 0;
-    expect(rig.run('iftop -t -s 2', REPLICA).stdout).toMatch(/replica-0\S+ => replica-1\S+ +0\.\d +0\.0/);
+    expect(rig.run('iftop -t -s 2', REPLICA).stdout).toMatch(/replica-0\S+ +=> +[\d.]+Kb.*\n +replica-1\S+ +<=/);
   });
 
   it('is captured on the port of the service, up to a count, and read again', () => {
     const rig = new Rig();
     expect(rig.run('tcpdump -i eth0 -c 100 -w /tmp/t.pcap port 7001', REPLICA).stderr).toMatch(/^100 packets/);
     expect(rig.run('wireshark /tmp/t.pcap', REPLICA).stdout).toMatch(/^100 packets\nreplica-\S+: \d+ prepares/);
-    expect(rig.run('tcpdump -i eth0 -G 2 -w /tmp/u.pcap port 7000', REPLICA).stderr).toMatch(/^0 packets/);
+    expect(rig.run('tcpdump -i eth0 -G 2 -W 1 -w /tmp/u.pcap port 7000', REPLICA).stderr).toMatch(/^0 packets/);
     expect(rig.run('tcpdump -i eth0 -w /tmp/v.pcap port 7001', REPLICA, 5 * SECOND).code).toBe(143);
     expect(rig.run('wireshark /tmp/none', REPLICA).code).toBe(2);
   });

@@ -18,8 +18,12 @@ describe('systemctl', () => {
 
   it('says when the service started by the clock of its host, as the journal does', () => {
     const rig = new Rig({ wallOffsetUs: [3_600 * SECOND] });
-    expect(rig.run('systemctl status kimberlite', 'replica-0').stdout).toMatch(/since Feb 06 11:00:00$/m);
-    expect(rig.run('systemctl status kimberlite', 'replica-1').stdout).toMatch(/since Feb 06 10:00:00$/m);
+    expect(rig.run('systemctl status kimberlite', 'replica-0').stdout).toMatch(
+      /since Fri 2026-02-06 11:00:00 UTC; 8s ago$/m,
+    );
+    expect(rig.run('systemctl status kimberlite', 'replica-1').stdout).toMatch(
+      /since Fri 2026-02-06 10:00:00 UTC; 8s ago$/m,
+    );
   });
 
   it('shows why a dead service is dead', () => {
@@ -33,7 +37,7 @@ describe('ping', () => {
   it('prints what Linux prints, and the same again for the same instant', () => {
     const [one, other] = [new Rig(), new Rig()];
     const first = one.run('ping -c 3 replica-1.kimberlite.prod');
-    expect(first.stdout).toMatch(/icmp_seq=3 ttl=64 time=\d+\.\d{3} ms/);
+    expect(first.stdout).toMatch(/icmp_seq=3 ttl=64 time=\d\.\d{2,3} ms/);
     expect(first.stdout).toMatch(
       /3 packets transmitted, 3 received, 0% packet loss, time 2000ms\nrtt min\/avg\/max\/mdev = /,
     );
@@ -48,7 +52,7 @@ describe('ping', () => {
     const average = /= [\d.]+\/([\d.]+)\//.exec(rig.run('ping -c 10 replica-1').stdout)?.[1];
     expect(Number(average)).toBeGreaterThan(120);
     network.degrade('lossy', between([desk], [2]), { lossPer65536: 20_000 });
-    const lost = Number(/(\d+)% packet loss/.exec(rig.run('ping -c 200 -i 0.01 -q replica-2').stdout)?.[1]);
+    const lost = Number(/([\d.]+)% packet loss/.exec(rig.run('ping -c 200 -i 0.01 -q replica-2').stdout)?.[1]);
     expect(lost).toBeGreaterThan(35);
     expect(lost).toBeLessThan(70);
     network.cut('back', [{ from: 0, to: desk }]);
@@ -96,15 +100,14 @@ describe('curl and nc', () => {
   });
 });
 
-it('knows no time server before the first poll, and no type of a host without modelled cores', () => {
+it('shows whether the time server answers', () => {
   const rig = new Rig();
   const sources = (): string => rig.run('chronyc sources', 'replica-0').stdout;
   const { clock } = rig.machine(0);
-  clock.ntpPolledUs = -1;
-  expect(sources()).toMatch(/\n\^\? \S+ +0\n$/);
-  clock.restartNtp();
-  expect(sources()).toMatch(/\n\^\* \S+ +377\n$/);
-  expect(rig.run('aws ec2 describe-instances').stdout).toContain('replica-0.kimberlite.prod unmodelled cores running');
+  clock.setNtp({ reachable: false });
+  expect(sources()).toMatch(/\n\^\? \S+ +2 +6 +0 /);
+  clock.setNtp({ reachable: true });
+  expect(sources()).toMatch(/\n\^\* \S+ +2 +6 +377 /);
 });
 
 it('gives up on a slow link when its time is over', () => {
@@ -131,10 +134,10 @@ it('reports what the hardware knows, and says what is not modelled', () => {
   const rig = new Rig();
   expect(rig.run('smartctl -a /dev/nvme0n1', 'replica-2').stdout).toContain('Integrity Errors:    0');
   expect(rig.run('memtester 1G 1', 'replica-2').stdout).toContain('Done.');
-  expect(rig.run('top -n 1', 'replica-2').stdout).toMatch(/kimberlite +0\.0 +n\/a kimberlite-server/);
+  expect(rig.run('top -n 1', 'replica-2').stdout).toMatch(/1001 kimberl\+ .* S +0\.0 /);
   expect(rig.run('iostat -x 1 2', 'replica-2').stdout.match(/^nvme0n1/gm)?.length).toBe(2);
-  expect(rig.run('df -h', 'operator').stderr).toContain('no modelled disk');
-  expect(rig.run('aws ec2 modify-volume').code).toBe(2);
+  expect(rig.run('df -h', 'operator').stdout).not.toContain('nvme');
+  expect(rig.run('aws ec2 modify-volume').code).toBe(252);
   rig.cluster.world.kernelLog(2, 'error', 'blk_update_request: I/O error, dev nvme0n1');
   expect(rig.run('dmesg', 'replica-2').stdout).toMatch(/^\[ {3,4}\d+\.\d{6}\] blk_update_request/);
 });

@@ -116,7 +116,7 @@ export class Rig {
     const { world } = this.cluster;
     const endUs = world.nowUs + us;
     const { statefulSet } = this.fleet;
-    while (statefulSet !== null && world.nowUs + SECOND < endUs) {
+    while (statefulSet !== null && world.nowUs + SECOND <= endUs) {
       world.runUntil(world.nowUs + SECOND);
       statefulSet.tick();
     }

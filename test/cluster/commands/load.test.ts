@@ -50,10 +50,8 @@ describe('query slow-queries and query kill', () => {
 describe('top, mpstat, ps, free and perf', () => {
   it('show who has the cores and the memory of this host', () => {
     const rig = loaded();
-    expect(rig.run('top -b -n 2', 'replica-0').stdout).toMatch(/ \d\d\.\d +\d+\.\d kimberlite-server/);
-    expect(rig.run('mpstat -P ALL 1 1', 'replica-1').stdout).toMatch(/all +\d\.\d +9\d\.\d/);
-    const second = rig.run('mpstat -P 1 1 1', 'replica-1').stdout;
-    expect(second).toMatch(/^ CPU +%usr +%idle\n +1 +\d+\.\d +\d+\.\d\n$/);
+    expect(rig.run('top -b -n 2', 'replica-0').stdout).toMatch(/ \d\d\.\d +\d+\.\d +\S+ kimberl\+/);
+    expect(rig.run('mpstat -P ALL 1 1', 'replica-1').stdout).toMatch(/all +\d\.\d\d .* 9\d\.\d\d$/m);
     for (const none of ['BOGUS', '2', '0-2', '1-0']) expect(rig.run(`mpstat -P ${none} 1 1`, 'replica-1').code).toBe(1);
     expect(rig.run('ps aux', 'replica-1').stdout).toContain('kimberlite-server');
     expect(rig.run('free -m', 'replica-1').stdout).toMatch(/Mem: +8192 +768 +7424/);
@@ -86,7 +84,10 @@ describe('aws ec2 for instances', () => {
     expect(rig.run(modify).stderr).toContain('IncorrectInstanceState');
     rig.run('aws ec2 stop-instances --instance-ids i-0002');
     expect(rig.machine(1).isUp).toBe(false);
-    expect(rig.run(modify).stdout).toContain('8 cores');
+    expect(rig.run(modify).stderr).toContain('IncorrectInstanceState');
+    expect(rig.run('aws ec2 start-instances --instance-ids i-0002').code).toBe(254);
+    rig.run('aws ec2 wait instance-stopped --instance-ids i-0002');
+    expect(rig.run(modify).code).toBe(0);
     rig.run('aws ec2 start-instances --instance-ids i-0002');
     rig.pass(60 * SECOND);
     expect([rig.machine(1).isUp, rig.machine(1).cpu.model?.threads.cores]).toEqual([true, 8]);

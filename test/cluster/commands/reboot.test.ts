@@ -16,7 +16,7 @@ describe('a boot', () => {
     rig.run('systemctl set-environment RUST_LOG=debug', 'replica-1');
     expect(files.write('replica-1', depth, '2')).toBe('');
     rig.pass(180 * SECOND);
-    expect(rig.run('uptime', 'replica-1').stdout).toContain('up 0:03');
+    expect(rig.run('uptime', 'replica-1').stdout).toContain('up 3 min');
     rig.run('reboot', 'replica-1');
     expect([job.stopped, readers.stopped]).toEqual([true, false]);
     expect(rig.run('ping -c 1 -W 1 replica-1').code).toBe(1);
@@ -24,7 +24,7 @@ describe('a boot', () => {
     rig.pass(60 * SECOND);
     expect(rig.run('ping -c 1 replica-1').code).toBe(0);
     expect(machine.isUp).toBe(true);
-    expect(rig.run('uptime', 'replica-1').stdout).toContain('up 0:01');
+    expect(rig.run('uptime', 'replica-1').stdout).toContain('up 1 min');
     machine.logLine('kernel', 'info', 'after it');
     expect(rig.run('dmesg', 'replica-1').stdout).toMatch(/^\[ {3}\d\d\.\d{6}\] after it\n$/);
     expect(rig.fleet.managerEnvironment(machine).size).toBe(0);
@@ -34,7 +34,7 @@ describe('a boot', () => {
   it('starts an enabled unit that somebody had stopped', () => {
     const rig = new Rig();
     rig.run('systemctl stop kimberlite', 'replica-1');
-    expect(rig.run('systemctl status kimberlite', 'replica-1').stdout).toContain('; enabled)');
+    expect(rig.run('systemctl status kimberlite', 'replica-1').stdout).toContain('; enabled;');
     rig.run('reboot', 'replica-1');
     rig.pass(60 * SECOND);
     expect(rig.run('systemctl is-active kimberlite', 'replica-1').stdout).toBe('active\n');

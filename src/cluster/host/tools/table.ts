@@ -1,22 +1,33 @@
 import { type OperatorCommand, readingInput } from '../command.ts';
 import type { HostFleet } from '../host-fleet.ts';
-import { aws } from './aws.ts';
-import { chronyc } from './chronyc.ts';
-import { curl } from './curl.ts';
-import { dd } from './dd.ts';
-import { cp, rm, tar } from './disk-remove.ts';
-import { df, du, ls } from './disk-space.ts';
-import { iostat, memtester, smartctl, top, uptime } from './hardware.ts';
-import { iotop, kill, pgrep } from './host-jobs.ts';
-import { iftop } from './iftop.ts';
-import { dmesg, journalctl } from './journal.ts';
-import { ethtool, mtr } from './mtr.ts';
-import { flamegraph, perf, stackcollapse } from './perf.ts';
-import { nc, ping } from './ping.ts';
-import { free, mpstat, pidof, ps } from './processes.ts';
-import { apt, reboot } from './reboot.ts';
-import { systemctl } from './systemctl.ts';
-import { tcpdump, wireshark } from './tcpdump.ts';
+import { aws } from './aws/aws.ts';
+import { docker } from './containers/docker.ts';
+import { kubectl } from './containers/kubectl.ts';
+import { dd } from './disks/dd.ts';
+import { df } from './disks/df.ts';
+import { iostat } from './disks/iostat.ts';
+import { iotop } from './disks/iotop.ts';
+import { du, ls } from './disks/listing.ts';
+import { cp, rm, tar } from './disks/remove-and-copy.ts';
+import { resize2fs } from './disks/resize2fs.ts';
+import { smartctl } from './disks/smartctl.ts';
+import { curl } from './network/curl.ts';
+import { iftop } from './network/iftop.ts';
+import { ethtool, mtr } from './network/mtr.ts';
+import { openssl } from './network/openssl.ts';
+import { ping } from './network/ping.ts';
+import { nc, ss } from './network/sockets.ts';
+import { tcpdump, wireshark } from './network/tcpdump.ts';
+import { free, memtester } from './processes/memory.ts';
+import { mpstat } from './processes/mpstat.ts';
+import { flamegraph, perf, stackcollapse } from './processes/perf.ts';
+import { ps } from './processes/ps.ts';
+import { kill, pgrep, pidof, pkill } from './processes/signals.ts';
+import { top, uptime } from './processes/top.ts';
+import { chronyc } from './services/chronyc.ts';
+import { dmesg, journalctl } from './services/journal.ts';
+import { apt, reboot } from './services/reboot.ts';
+import { systemctl } from './services/systemctl.ts';
 import { uuidgen } from './uuidgen.ts';
 
 /**
@@ -32,6 +43,7 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['dd', dd],
   ['df', df],
   ['dmesg', dmesg],
+  ['docker', docker],
   ['du', du],
   ['ethtool', ethtool],
   ['flamegraph.pl', readingInput(flamegraph)],
@@ -41,19 +53,24 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['iotop', iotop],
   ['journalctl', journalctl],
   ['kill', kill],
+  ['kubectl', kubectl],
   ['ls', ls],
   ['memtester', memtester],
   ['mpstat', mpstat],
   ['mtr', mtr],
   ['nc', nc],
+  ['openssl', openssl],
   ['perf', perf],
   ['pgrep', pgrep],
   ['pidof', pidof],
   ['ping', ping],
+  ['pkill', pkill],
   ['ps', ps],
   ['reboot', reboot],
+  ['resize2fs', resize2fs],
   ['rm', rm],
   ['smartctl', smartctl],
+  ['ss', ss],
   ['stackcollapse-perf.pl', readingInput(stackcollapse)],
   ['systemctl', systemctl],
   ['tar', tar],

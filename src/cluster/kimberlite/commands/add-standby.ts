@@ -1,5 +1,5 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { failed, ok, type Wait } from '../../host/command.ts';
+import { failed, ok, refused, type Wait } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { OPERATION } from '../../storage/prepare.ts';
@@ -79,7 +79,7 @@ function* addStandby(argv: readonly string[], _stdin: string, ctx: Context): Run
   const { fleet } = ctx;
   const id = parsed.flags.integer('replica-id') as number;
   const host = fleet.hostOfReplica(id);
-  const refuse = (text: string) => failed(1, `${USAGE.command}: refused: ${text}\n`);
+  const refuse = (text: string) => refused(1, `${USAGE.command}: refused: ${text}\n`);
   if (host < 0) return refuse(`there is no host for replica ${id}`);
   yield* askAll(ctx);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);

@@ -1,5 +1,5 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { failed, ok, type Wait } from '../../host/command.ts';
+import { failed, ok, refused, type Wait } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { OPERATION } from '../../storage/prepare.ts';
@@ -157,10 +157,10 @@ function* configSet(argv: readonly string[], _stdin: string, ctx: Context): Run 
   const healthy = views.filter((view) => isHealthy(view)).length;
   const view = newest(views);
   if (view === null || healthy < quorum) {
-    return failed(1, `${SET.command}: refused: no quorum (${healthy} healthy, ${quorum} needed)\n`);
+    return refused(1, `${SET.command}: refused: no quorum (${healthy} healthy, ${quorum} needed)\n`);
   }
   const problem = fleet.guard('config-sane') ? insane(fleet, view, name, value) : '';
-  if (problem !== '') return failed(1, `${SET.command}: refused: ${problem}\n`);
+  if (problem !== '') return refused(1, `${SET.command}: refused: ${problem}\n`);
   const before = valueOn(fleet, view, name);
   const op = yield* commitSetting(ctx, SETTING[name], value);
   if (op === null) {

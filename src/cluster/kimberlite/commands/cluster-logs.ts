@@ -3,7 +3,7 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import { journalText } from '../../host/tools/journal.ts';
+import { journalText } from '../../host/tools/services/journal.ts';
 import { isoText, parseDurationUs } from '../../host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { askAll, type Context, here, type Run } from './ask.ts';

@@ -1,5 +1,5 @@
 import type { Machine } from '../../../sim/host/machine.ts';
-import { failed, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
@@ -104,13 +104,13 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (snapshot === null) return failed(1, `${USAGE.command}: ${source}: no such object\n`);
   const scan = scanDataDirectory(snapshotSource(snapshot.zones), fleet.cluster.config);
   const held = scan.superblock;
-  if (held === null) return failed(1, `${USAGE.command}: refused: the snapshot has no superblock\n`);
+  if (held === null) return refused(1, `${USAGE.command}: refused: the snapshot has no superblock\n`);
   const { members } = held;
   for (const host of members) if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);
   const age = Math.floor((fleet.wallMs(here(ctx)) - snapshot.atWallMs) / 1_000);
   const loss = `snapshot ${snapshot.name}: op ${snapshot.op}, ${isoText(snapshot.atWallMs)}; lost: everything of the last ${age} s`;
   const refusal = refusalOf(ctx, snapshot, scan, members);
-  if (refusal !== '') return failed(1, `${loss}\n${USAGE.command}: refused: ${refusal}\n`);
+  if (refusal !== '') return refused(1, `${loss}\n${USAGE.command}: refused: ${refusal}\n`);
   // First everything is fetched to everywhere, then all switch: nobody stops half way between two clusters (AMB-RESTORE-PARTIAL).
   for (const host of members) yield* moveBytes(fleet, fleet.machineOfReplica(host), snapshot.sizeBytes, 'write');
   const epoch = fleet.guard('restore-new-identity') ? held.epoch + 1 : held.epoch;

@@ -1,7 +1,7 @@
 import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
-import { journalText } from '../../host/tools/journal.ts';
+import { journalText } from '../../host/tools/services/journal.ts';
 import { isoText } from '../../host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { statusDocument } from '../monitoring/http.ts';
@@ -71,7 +71,7 @@ function systemText(ctx: Context): string {
     `host ${machine.name}, release ${releaseOn(ctx.fleet.cluster, machine.id)}`,
     `local time ${isoText(ctx.nowMs())}`,
     `data disk ${disk.usedBytes()} of ${disk.capacityBytes} bytes used`,
-    `time daemon ${machine.clock.ntpRunning ? 'runs' : 'does not run'}`,
+    `time daemon ${machine.clock.ntpState === 'active' ? 'runs' : 'does not run'}`,
     `server ${machine.isUp ? `runs, incarnation ${machine.incarnation}` : 'does not run'}`,
     '',
   ].join('\n');

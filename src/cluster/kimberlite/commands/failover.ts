@@ -1,6 +1,6 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { failed, ok, type Wait } from '../../host/command.ts';
+import { failed, ok, refused, type Wait } from '../../host/command.ts';
 import { syncDisk } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
@@ -68,7 +68,7 @@ function* failover(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const { fleet } = ctx;
   const host = replicaFlag(ctx, flags, USAGE.command, 'promote-standby');
   if (typeof host !== 'number') return host;
-  const refuse = (text: string) => failed(1, `${USAGE.command}: refused: ${text}\n`);
+  const refuse = (text: string) => refused(1, `${USAGE.command}: refused: ${text}\n`);
   if (!flags.has('approve-data-loss-risk')) return refuse('no approval of the loss: --approve-data-loss-risk');
   if (flags.text('target-region') !== DR_REGION || !fleet.cluster.standbyHosts.includes(host)) {
     return refuse(`no standby ${shownId(fleet.cluster, host)} in region ${flags.text('target-region')}`);
@@ -80,7 +80,7 @@ function* failover(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const loss = lossText(fleet, replica);
   const acceptedUs = (flags.integer('accept-loss-ms') ?? 0) * 1_000;
   const refusal = refusalOf(fleet, replica, acceptedUs);
-  if (refusal !== '') return failed(1, `${loss}\n${USAGE.command}: refused: ${refusal}\n`);
+  if (refusal !== '') return refused(1, `${loss}\n${USAGE.command}: refused: ${refusal}\n`);
   const declared = Math.max(declaredUs(fleet, replica), acceptedUs);
   yield { kind: 'sleep', us: STOP_US };
   const problem = yield* promote(fleet, host, declared);

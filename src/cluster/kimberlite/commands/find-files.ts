@@ -1,6 +1,6 @@
-import { failed, ok } from '../../host/command.ts';
+import { notModelled, ok } from '../../host/command.ts';
 import { ownMachine } from '../../host/host-fleet.ts';
-import { diskName } from '../../host/tools/disk-space.ts';
+import { diskName } from '../../host/tools/disks/data-files.ts';
 import type { LocalBackup } from '../storage/local-backups.ts';
 import type { Context, Run } from './ask.ts';
 
@@ -17,7 +17,7 @@ interface Wanted {
   readonly removes: boolean;
 }
 
-/** What the arguments ask for, or what is wrong with them. */
+/** What the arguments ask for, or the first that is not modelled. */
 function wantedOf(argv: readonly string[]): Wanted | string {
   const [path = '', ...rest] = argv;
   let pattern = /^.*$/;
@@ -40,7 +40,7 @@ function wantedOf(argv: readonly string[]): Wanted | string {
       const days = Number(value.replace(/^[+-]/, ''));
       age = (is) => (value.startsWith('+') ? is > days : value.startsWith('-') ? is < days : is === days);
       at++;
-    } else return `find: ${word}: not offered here\n${HELP}`;
+    } else return word;
   }
   return { path, pattern, age, removes };
 }
@@ -49,11 +49,11 @@ function wantedOf(argv: readonly string[]): Wanted | string {
 export function* find(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (argv.includes('--help')) return ok(HELP);
   const wanted = wantedOf(argv);
-  if (typeof wanted === 'string') return failed(1, wanted);
+  if (typeof wanted === 'string') return notModelled('find', `${wanted} on the data disk`);
   const { fleet } = ctx;
   const machine = ownMachine(fleet, ctx.onHost);
   if (!fleet.hasService(machine) || diskName(fleet, wanted.path) !== 'backup') {
-    return failed(1, `find: ${wanted.path}: only ${fleet.dataDirectory}/backup has files with ages\n`);
+    return notModelled('find', `a search of the data disk outside ${fleet.dataDirectory}/backup`);
   }
   yield { kind: 'sleep', us: 50_000 };
   const nowMs = fleet.wallMs(machine);

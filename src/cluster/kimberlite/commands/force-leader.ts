@@ -1,4 +1,4 @@
-import { failed, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { syncDisk } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
@@ -64,14 +64,14 @@ function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Ru
     return failed(1, `${USAGE.command}: this data directory belongs to node ${shownId(fleet.cluster, host)}\n`);
   }
   const machine = fleet.machineOfReplica(host);
-  if (machine.isUp) return failed(1, `${USAGE.command}: refused: the server runs: stop it first\n`);
+  if (machine.isUp) return refused(1, `${USAGE.command}: refused: the server runs: stop it first\n`);
   // What the dead server had written is in the page cache (R2), and its next start reads it.
   yield* syncDisk(fleet, machine);
   const scan = yield* scanInTime(fleet, host);
   const state = scan.superblock;
   if (state === null) return failed(1, `${USAGE.command}: superblock unreadable: nothing to lead from\n`);
   const refusal = refusalOf(fleet, ctx, host, scan);
-  if (refusal !== '') return failed(1, `${USAGE.command}: refused: ${refusal}\n`);
+  if (refusal !== '') return refused(1, `${USAGE.command}: refused: ${refusal}\n`);
   const epoch = fleet.guard('force-new-epoch') ? state.epoch + 1 : state.epoch;
   const dropped = state.members.filter((member) => member !== host).map((member) => shownId(fleet.cluster, member));
   const next = {

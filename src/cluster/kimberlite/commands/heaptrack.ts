@@ -1,7 +1,7 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { type CommandResult, failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { serverPid } from '../../host/tools/processes.ts';
+import { type CommandResult, failed, type OperatorCommand, ok, refused } from '../../host/command.ts';
+import { serverPid } from '../../host/tools/processes/process-table.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { diskSource, readSuperblock, writeSuperblock } from '../storage/data-directory.ts';
 import { here } from './ask.ts';
@@ -45,7 +45,7 @@ export const heaptrack: OperatorCommand<KimberliteFleet> = function* (argv, _std
  */
 function second(fleet: KimberliteFleet, machine: Machine): CommandResult {
   if (fleet.guard('data-directory-lock')) {
-    return failed(
+    return refused(
       1,
       `${fleet.program}: refused: data directory ${fleet.dataDirectory} is in use by process ${serverPid(machine)}\n`,
     );

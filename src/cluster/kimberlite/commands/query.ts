@@ -1,5 +1,5 @@
 import { MS } from '../../../sim/time.ts';
-import { failed, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
@@ -93,7 +93,7 @@ const kill: Run = function* (argv, _stdin, ctx): ReturnType<Run> {
   const id = parsed.flags.positionals[0] as string;
   yield { kind: 'sleep', us: LIST_US };
   if (/^(repl|rec)-/.test(id))
-    return failed(1, `${KILL.command}: refused: ${id} is a task of replication or recovery\n`);
+    return refused(1, `${KILL.command}: refused: ${id} is a task of replication or recovery\n`);
   const asked = askable(ctx);
   if (asked.some((each) => fleet.cluster.queries[each]?.kill(id) === true)) return ok(`killed: ${id}\n`);
   const silent = fleet.cluster.replicaHosts.filter((each) => !asked.includes(each));

@@ -1,5 +1,5 @@
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { type CommandResult, failed, ok } from '../../host/command.ts';
+import { type CommandResult, failed, ok, refused } from '../../host/command.ts';
 import { type CommandUsage, type Flags, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import type { Membership } from '../../vsr/membership.ts';
@@ -94,12 +94,12 @@ function* change(ctx: Context, command: string, remove: readonly number[], add: 
   const leader = newestLeader(views);
   if (leader === null || leader.node === null) return failed(1, `${command}: no leader: a quorum is needed\n`);
   const { replica } = leader.node.vsr;
-  const refused = refusal(ctx, replica.membership, views, remove, add);
-  if (refused !== '') {
+  const objection = refusal(ctx, replica.membership, views, remove, add);
+  if (objection !== '') {
     fleet.machineOfReplica(leader.host).act(() => {
-      replica.host.log('warn', () => `membership change refused: ${refused}`);
+      replica.host.log('warn', () => `membership change refused: ${objection}`);
     });
-    return failed(1, `${command}: rejected: ${refused}\n`);
+    return refused(1, `${command}: rejected: ${objection}\n`);
   }
   const gone = remove.map((id) => fleet.hostOfReplica(id));
   const voters = replica.membership.voters.filter((host) => !gone.includes(host));
@@ -109,7 +109,7 @@ function* change(ctx: Context, command: string, remove: readonly number[], add: 
   fleet.machineOfReplica(leader.host).act(() => {
     problem = changeMembership(replica, voters, replica.membership.standbys);
   });
-  if (problem !== '') return failed(1, `${command}: rejected: ${problem}\n`);
+  if (problem !== '') return refused(1, `${command}: rejected: ${problem}\n`);
   return yield* watch(ctx, command, voters, replica.membership.op);
 }
 
@@ -124,7 +124,7 @@ function* cancel(ctx: Context, command: string): Run {
   fleet.machineOfReplica(leader.host).act(() => {
     problem = cancelChange(replica);
   });
-  if (problem !== '') return failed(1, `${command}: rejected: ${problem}\n`);
+  if (problem !== '') return refused(1, `${command}: rejected: ${problem}\n`);
   return yield* watch(ctx, command, voters, op + 1);
 }
 

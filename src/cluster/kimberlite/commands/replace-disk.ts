@@ -1,7 +1,7 @@
 import { MINUTE } from '../../../sim/time.ts';
-import { failed, type OperatorCommand, ok } from '../../host/command.ts';
+import { failed, type OperatorCommand, ok, refused } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import { unreadableSectors } from '../../host/tools/hardware.ts';
+import { unreadableSectors } from '../../host/tools/disks/smartctl.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
 
@@ -29,7 +29,7 @@ export const replaceDisk: OperatorCommand<KimberliteFleet> = function* (argv, _s
   }
   if (machine.isUp) return failed(1, `${USAGE.command}: the server runs on ${machine.name}: stop it first\n`);
   const refusal = refuseWipe(fleet, machine.id, 'rm');
-  if (refusal !== '') return failed(1, `${USAGE.command}: refused: ${refusal}\n`);
+  if (refusal !== '') return refused(1, `${USAGE.command}: refused: ${refusal}\n`);
   yield { kind: 'sleep', us: WORK_US };
   if (machine.isUp) return failed(1, `${USAGE.command}: the server on ${machine.name} was started meanwhile\n`);
   const unreadable = unreadableSectors(machine);

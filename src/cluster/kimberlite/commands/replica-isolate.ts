@@ -1,5 +1,5 @@
 import { SECOND } from '../../../sim/time.ts';
-import { failed, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
@@ -60,7 +60,7 @@ function* isolate(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const { voters, quorum } = votersWithout(fleet, ctx, host);
   if (voters.length < quorum && fleet.guard('isolate-keeps-quorum')) {
     const left = `only ${voters.length} caught-up voters would remain, ${quorum} are needed`;
-    return failed(1, `${ISOLATE.command}: refused: ${left}\n`);
+    return refused(1, `${ISOLATE.command}: refused: ${left}\n`);
   }
   const node = fleet.see(here(ctx), host).node;
   if (node === null) {
@@ -92,7 +92,7 @@ function* rejoin(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const id = parsed.flags.integer('replica-id') as number;
   const needed = fleet.isolations.get(host) === 'assertion-failure' && fleet.guard('rejoin-needs-approval');
   if (needed && !fleet.people.approved('rejoin')) {
-    return failed(1, `${REJOIN.command}: refused: no approval is recorded (approve --what rejoin --by NAME)\n`);
+    return refused(1, `${REJOIN.command}: refused: no approval is recorded (approve --what rejoin --by NAME)\n`);
   }
   const node = fleet.see(here(ctx), host).node;
   if (node === null) {

@@ -1,22 +1,17 @@
 import type { Machine } from '../../../sim/host/machine.ts';
-import { failed, type OperatorCommand, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { gap, type ToolSpec, tool } from '../../host/tool.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { type Snapshot, snapshotSource } from '../storage/backups.ts';
 import { diskSource, scanDataDirectory, ZONES } from '../storage/data-directory.ts';
-import { here } from './ask.ts';
 
-const USAGE: CommandUsage = {
-  command: 'rsync',
+const SPEC: ToolSpec = {
+  name: 'rsync',
   about:
     "rsync -av backup/ /var/lib/kimberlite/: copies the files of this host's own nightly backup over the data directory; what the backup does not have stays. Nothing else is modelled. Refused by the product's guard while the server runs, or over a log that is newer than the backup.",
-  flags: [
-    { name: 'archive', short: 'a', kind: 'switch', help: 'folders, with all attributes', required: true },
-    { name: 'verbose', short: 'v', kind: 'switch', help: 'names what was copied' },
-  ],
-  positionals: ['FROM', 'TO'],
-  positionalsMin: 2,
+  options: '-a,--archive! -v,--verbose -z,--compress',
+  operands: 'FROM TO',
 };
 
 /** Why the guard does not let a backup be copied over what is there, or ''. */
@@ -33,19 +28,15 @@ function refusalOf(fleet: KimberliteFleet, machine: Machine, snapshot: Snapshot)
 }
 
 /** `rsync -av backup/ /var/lib/kimberlite/` on the host of the shell. */
-export const rsync: OperatorCommand<KimberliteFleet> = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const [from, to] = parsed.flags.positionals as [string, string];
-  const { fleet } = ctx;
-  const machine = here(ctx);
+export const rsync = tool<KimberliteFleet>(SPEC, function* ({ args, fleet, machine }) {
+  const [from, to] = args.operands as [string, string];
   if (to.replace(/\/+$/, '') !== fleet.dataDirectory || !fleet.hasService(machine)) {
-    return failed(1, `rsync: ${to}: only the data directory of a replica's host is modelled as a target\n`);
+    gap(args, `a copy from the data directory to ${to}`);
   }
   const snapshot = from === 'backup/' ? fleet.backups.newestOf(machine.id) : null;
   if (snapshot === null) return failed(23, `rsync: change_dir "${from}" failed: No such file or directory (2)\n`);
   const refusal = refusalOf(fleet, machine, snapshot);
-  if (refusal !== '') return failed(1, `rsync: refused: ${refusal}\n`);
+  if (refusal !== '') return refused(1, `rsync: refused: ${refusal}\n`);
   yield* moveBytes(fleet, machine, snapshot.sizeBytes, 'write');
   fleet.changing(machine, 'rsync');
   let listing = '';
@@ -60,5 +51,5 @@ export const rsync: OperatorCommand<KimberliteFleet> = function* (argv, _stdin, 
   }
   machine.disk.syncAll();
   fleet.tell({ kind: 'changed', host: machine.id, command: 'rsync' });
-  return ok(parsed.flags.has('verbose') ? `${listing}total size is ${snapshot.sizeBytes}\n` : '');
-};
+  return ok(args.has('-v') ? `${listing}total size is ${snapshot.sizeBytes}\n` : '');
+});

@@ -1,4 +1,4 @@
-import { failed, ok, type Wait } from '../../host/command.ts';
+import { failed, ok, refused, type Wait } from '../../host/command.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
@@ -38,7 +38,7 @@ export function* startNode(ctx: Context, command: string, id: number, peers: str
   const { fleet } = ctx;
   const machine = here(ctx);
   const host = fleet.hostOfReplica(id);
-  const refuse = (text: string) => failed(1, `${command}: refused: ${text}\n`);
+  const refuse = (text: string) => refused(1, `${command}: refused: ${text}\n`);
   if (host < 0 || host !== machine.id) return refuse(`${ctx.onHost} is not the host of node ${id}`);
   if (machine.isUp) return refuse('a server runs on this host');
   if (KEPT.some((file) => machine.disk.fileExists(file))) return refuse(`the data directory of node ${id} holds data`);

@@ -1,4 +1,4 @@
-import { failed, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { humanBytes } from '../../host/sizes.ts';
@@ -83,7 +83,7 @@ function* archive(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (count === 0) return ok('nothing to archive: no segment is older than that day\n');
   const limit = view.checkpointOp - fleet.cluster.config.checkpointOps;
   const needed = fleet.guard('compact-keeps-needed') ? neededBy(fleet, ctx, host, limit) : '';
-  if (needed !== '') return failed(1, `${USAGE.command}: refused: ${needed}\n`);
+  if (needed !== '') return refused(1, `${USAGE.command}: refused: ${needed}\n`);
   const before = logBytes(fleet, machine);
   const { rules } = fleet.cluster.config;
   for (let done = 0; done < count; done++) {

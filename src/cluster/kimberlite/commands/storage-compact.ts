@@ -1,4 +1,4 @@
-import { failed, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import { humanBytes } from '../../host/sizes.ts';
@@ -59,7 +59,7 @@ function* compact(argv: readonly string[], _stdin: string, ctx: Context): Run {
   // Entries between the last two checkpoints may still be on their way to a peer that is only busy.
   const limit = view.checkpointOp - fleet.cluster.config.checkpointOps;
   const needed = fleet.guard('compact-keeps-needed') ? neededBy(fleet, ctx, host, limit) : '';
-  if (needed !== '') return failed(1, `${USAGE.command}: refused: ${needed}\n`);
+  if (needed !== '') return refused(1, `${USAGE.command}: refused: ${needed}\n`);
   const segment = segmentBytes(disk.capacityBytes);
   // The reserve is one of the accounted segments: it is overwritten, and nothing has to be free.
   const extra = fleet.guard('compact-reserved-space') && old >= segment ? 0 : segment;

@@ -1,4 +1,4 @@
-import { failed, ok } from '../../host/command.ts';
+import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
@@ -31,7 +31,7 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (typeof host !== 'number') return host;
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);
   const { fleet } = ctx;
-  const refuse = (text: string) => failed(1, `${USAGE.command}: refused: ${text}\n`);
+  const refuse = (text: string) => refused(1, `${USAGE.command}: refused: ${text}\n`);
   if (fleet.machineOfReplica(host).isUp) return refuse('the server runs: stop it first (systemctl stop kimberlite)');
   const source = parsed.flags.text('backup-source') as string;
   const snapshot = fleet.backups.find(source);

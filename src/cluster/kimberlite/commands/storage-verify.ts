@@ -1,4 +1,4 @@
-import { failed, type Wait } from '../../host/command.ts';
+import { failed, refused, type Wait } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
@@ -79,7 +79,7 @@ function* adminVerify(argv: readonly string[], _stdin: string, ctx: Context): Ru
   if (typeof host !== 'number') return failed(1, `${ADMIN_VERIFY.command}: ${host.problem}\n`);
   const { fleet } = ctx;
   if (fleet.machineOfReplica(host).isUp && fleet.guard('verify-needs-stopped')) {
-    return failed(1, `${ADMIN_VERIFY.command}: refused: a server uses ${fleet.dataDirectory}: stop it first\n`);
+    return refused(1, `${ADMIN_VERIFY.command}: refused: a server uses ${fleet.dataDirectory}: stop it first\n`);
   }
   const scan = yield* scanInTime(fleet, host);
   if (scan.damage.length > 0) fleet.tell({ kind: 'found-corrupt', host });

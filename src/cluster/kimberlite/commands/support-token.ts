@@ -1,4 +1,4 @@
-import { type CommandResult, failed, ok, type Wait } from '../../host/command.ts';
+import { type CommandResult, failed, ok, refused, type Wait } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { isoText } from '../../host/wall-time.ts';
@@ -88,7 +88,7 @@ function useHere(ctx: Context, token: string, expiresS: number): CommandResult {
   const late = ctx.nowMs() >= expiresS * 1_000;
   if (late || used.split('\n').includes(token)) {
     record(ctx, token, 'refused', -1);
-    return failed(1, `${USAGE.command}: refused: ${late ? 'expired' : 'already used'}\n`);
+    return refused(1, `${USAGE.command}: refused: ${late ? 'expired' : 'already used'}\n`);
   }
   ctx.writeFile(USED_HERE, `${used}${token}\n`);
   record(ctx, token, 'accepted', -1);
@@ -100,7 +100,7 @@ function* spend(ctx: Context, token: string, revokes: boolean): Run {
   if (parsed === null) return failed(2, `${USAGE.command}: ${token} is no token\n`);
   if (!ctx.fleet.guard('token-in-log')) {
     return revokes
-      ? failed(1, `${USAGE.command}: refused: nodes that keep tokens by themselves cannot revoke\n`)
+      ? refused(1, `${USAGE.command}: refused: nodes that keep tokens by themselves cannot revoke\n`)
       : useHere(ctx, token, parsed.expiresS);
   }
   const done = yield* commitToken(ctx, parsed.key, TOKEN_SPEND);
@@ -111,7 +111,7 @@ function* spend(ctx: Context, token: string, revokes: boolean): Run {
   }
   record(ctx, token, done.accepted ? 'accepted' : 'refused', done.op);
   if (done.accepted) return ok(`accepted, op ${done.op}\n`);
-  return failed(
+  return refused(
     1,
     `${USAGE.command}: refused: ${done.expiresS === 0 ? 'used, revoked or unknown' : 'expired'}, op ${done.op}\n`,
   );

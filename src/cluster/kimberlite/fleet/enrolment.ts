@@ -1,12 +1,7 @@
 import type { RunPlan } from '../../../plan/plan.ts';
+import { type Certificate, certificateText, parseCertificate } from '../../host/certificate.ts';
 import type { VsrConfig } from '../../vsr/config.ts';
-import {
-  type Certificate,
-  certificateText,
-  type Identity,
-  parseCertificate,
-  TRUSTED_ISSUER,
-} from '../server/identity.ts';
+import { type Identity, TRUSTED_ISSUER } from '../server/identity.ts';
 import { CLUSTER_NAME } from './config-text.ts';
 
 const DAY_MS = 86_400_000;

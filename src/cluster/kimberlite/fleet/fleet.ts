@@ -1,12 +1,23 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
-import type { World } from '../../../sim/world.ts';
-import { type BucketObject, type Evidence, type HostFleet, type HttpAnswer, wallMsOf } from '../../host/host-fleet.ts';
+import {
+  type BucketObject,
+  type Cloud,
+  type Evidence,
+  type HttpAnswer,
+  type HttpRequest,
+  wallMsOf,
+} from '../../host/host-fleet.ts';
+import { PlainFleet } from '../../host/plain-fleet.ts';
+import { StatefulSet } from '../../host/stateful-set.ts';
+import { Volumes } from '../../host/volumes.ts';
+import { releaseText } from '../../vsr/releases.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { isStandby } from '../../vsr/standby.ts';
 import type { KimberliteCluster } from '../cluster.ts';
 import { type CommandGuard, guardIsOn } from '../guards.ts';
 import { STANDBY_ID_MIN } from '../hosts.ts';
+import { READ_NAME } from '../load/readers.ts';
 import { httpPage } from '../monitoring/http.ts';
 import { Metrics } from '../monitoring/metrics.ts';
 import { hostOfId, type ReplicaView, viewOf } from '../monitoring/replica-view.ts';
@@ -15,17 +26,15 @@ import type { TokenRecord } from '../server/support-tokens.ts';
 import { ARCHIVE_BUCKET, BackupStore, BUCKET, type Snapshot } from '../storage/backups.ts';
 import { Compaction } from '../storage/compaction.ts';
 import { LocalBackups } from '../storage/local-backups.ts';
-import { Volumes } from '../storage/volumes.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
 import type { FleetEvent } from './events.ts';
 import type { IncidentFacts, IncidentReport } from './incident.ts';
 import { PeopleLog } from './people-log.ts';
-import { StatefulSet } from './stateful-set.ts';
 
 /** Ports of a replica's host (catalogue, ports_and_paths). */
 export const CLUSTER_PORT = 7001;
 export const HTTP_PORT = 9090;
-export const SSH_PORT = 22;
+const IMAGE = 'kimberlite/server';
 /** Region of the standbys (catalogue, topologies T3S). */
 export const DR_REGION = 'us-west-2';
 
@@ -33,13 +42,8 @@ export const DR_REGION = 'us-west-2';
  * A Kimberlite cluster as its operators meet it: hosts by name, who reaches whom, the backup store, and what people
  * said and kept. Commands act through it; it never decides by itself.
  */
-export class KimberliteFleet implements HostFleet {
+export class KimberliteFleet extends PlainFleet {
   readonly cluster: KimberliteCluster;
-  readonly world: World;
-  readonly startWallMs: number;
-  readonly unit: string;
-  readonly program: string;
-  readonly dataDirectory: string;
   readonly backups: BackupStore;
   readonly people: PeopleLog;
   readonly metrics: Metrics;
@@ -57,21 +61,14 @@ export class KimberliteFleet implements HostFleet {
   readonly coldPercents: Map<number, number>;
   /** Segments that lie in the archive bucket. */
   readonly archived: BucketObject[];
-  readonly volumes: Volumes;
   /** Snapshots on the replicas' own disks, and the job that writes them. */
   readonly localBackups: LocalBackups;
   /** What servers compact by themselves; null where the plan has no such thing. */
   readonly compaction: Compaction | null;
   /** Hosts of standbys that were promoted: they belong to the replicas from then on. */
   readonly promoted: Set<number>;
-  /** Where Kubernetes runs the replicas: their stateful set; null elsewhere. */
-  readonly statefulSet: StatefulSet | null;
-  /** Where Docker runs them: tags of the images on each host. */
-  readonly images: Map<number, Set<string>>;
   /** Text of /etc/kimberlite/environment, by host: the unit reads it when it starts the server (EnvironmentFile=). */
   readonly environmentFiles: Map<number, string>;
-  /** Variables of `systemctl set-environment`, by host: every unit that starts later inherits them. */
-  private readonly managerEnvironments: Map<number, { readonly bootedUs: Us; readonly variables: Map<string, string> }>;
   /** Documents about the incident that operators had written. */
   readonly reports: IncidentReport[];
   /** What became of support tokens. */
@@ -88,12 +85,16 @@ export class KimberliteFleet implements HostFleet {
 
   /** `guardsOff` names the guards that the plan switches off (see guards.ts). */
   constructor(cluster: KimberliteCluster, guardsOff: ReadonlySet<string>) {
+    super(cluster.world, {
+      startWallMs: cluster.plan.startWallMs,
+      unit: 'kimberlite',
+      program: 'kimberlite-server',
+      dataDirectory: '/var/lib/kimberlite',
+      dataFolders: ['log', 'checkpoint'],
+      ports: [CLUSTER_PORT, HTTP_PORT],
+      servers: cluster.serverHosts,
+    });
     this.cluster = cluster;
-    this.world = cluster.world;
-    this.startWallMs = cluster.plan.startWallMs;
-    this.unit = 'kimberlite';
-    this.program = 'kimberlite-server';
-    this.dataDirectory = '/var/lib/kimberlite';
     this.backups = new BackupStore();
     this.people = new PeopleLog(this.world);
     this.evidence = [];
@@ -103,13 +104,11 @@ export class KimberliteFleet implements HostFleet {
     this.fillKinds = new Map();
     this.coldPercents = new Map();
     this.archived = [];
-    this.volumes = new Volumes(cluster);
+    this.cloud = this.rent();
     this.localBackups = new LocalBackups(this);
     this.promoted = new Set();
     this.environmentFiles = new Map();
-    this.images = new Map();
     this.statefulSet = this.deploy();
-    this.managerEnvironments = new Map();
     cluster.logsDebug = (host) => logsDebug(this.serverEnvironment(host));
     this.reports = [];
     this.tokens = [];
@@ -123,6 +122,29 @@ export class KimberliteFleet implements HostFleet {
     this.compaction = compaction === undefined ? null : new Compaction(compaction, this);
   }
 
+  /** What the cluster has at its provider, under the names that the runbook writes. */
+  private rent(): Cloud {
+    const { cluster, world } = this;
+    const serve = (hosts: number[]): void => {
+      cluster.serviceHosts = hosts;
+      world.mark('dns-changed', -1);
+    };
+    const read = (hosts: number[]): void => {
+      cluster.readers.route(hosts);
+      world.mark('reads-routed', -1);
+    };
+    return {
+      volumes: new Volumes(world.machines, cluster.replicaHosts, cluster.plan.disk.capacityBytes),
+      changingUntilUs: new Map(),
+      hostedZone: 'Z1234567890ABC',
+      names: new Map([
+        ['db.kimberlite.prod', serve],
+        [READ_NAME, read],
+      ]),
+      bucket: (name) => (name === ARCHIVE_BUCKET ? this.archived : name === BUCKET ? this.backups.list() : null),
+    };
+  }
+
   /** Sets up what the plan says of how servers are installed: the fleet decides which release starts on a host. */
   private deploy(): StatefulSet | null {
     const { cluster } = this;
@@ -131,13 +153,19 @@ export class KimberliteFleet implements HostFleet {
     const { releases } = deployment;
     if (deployment.platform === 'docker') {
       for (const host of cluster.replicaHosts) {
-        this.images.set(host, new Set([releases[host] as string]));
         this.environmentFiles.set(host, `KIMBERLITE_TAG=${releases[host]}\n`);
       }
-      cluster.releases.toStart = (host) => this.variableInFile(host, 'KIMBERLITE_TAG') ?? (releases[host] as string);
+      const nextTag = (host: number): string =>
+        this.variableInFile(host, 'KIMBERLITE_TAG') ?? (releases[host] as string);
+      const tags = new Map(cluster.replicaHosts.map((host) => [host, new Set([releases[host] as string])]));
+      this.docker = { image: IMAGE, tags, runningTag: (host) => releaseText(cluster.releases.of(host)), nextTag };
+      cluster.releases.toStart = nextTag;
       return null;
     }
     const hosts = {
+      name: this.unit,
+      namespace: 'production',
+      image: IMAGE,
       machineOfReplica: (host: number) => this.machineOfReplica(host),
       isReady: (host: number) => httpPage(this, host, '/ready').code === 200,
       stopping: (machine: Machine, command: string) => this.stopping(machine, command),
@@ -154,9 +182,9 @@ export class KimberliteFleet implements HostFleet {
 
   // ---- Hosts ----
 
-  machineOf(name: string, onHost: string): Machine | null {
+  override machineOf(name: string, onHost: string): Machine | null {
     const wanted = name === 'localhost' || name === '127.0.0.1' ? onHost : name;
-    const own = this.world.machine(wanted);
+    const own = super.machineOf(name, onHost);
     if (own !== null) return own;
     const match = /^(replica-|node)(\d{1,3})(\.kimberlite\.prod)?$/.exec(wanted);
     if (match !== null) {
@@ -170,45 +198,11 @@ export class KimberliteFleet implements HostFleet {
     return wanted === 'bastion' ? (this.world.machines[this.cluster.operatorHost] as Machine) : null;
   }
 
-  /** The host's own name for a name or alias, for the shell; null when it does not resolve. */
-  resolve(name: string): string | null {
-    return this.machineOf(name, name)?.name ?? null;
-  }
-
-  /** {@link reaches} by name, for the shell. */
-  canReach(from: string, to: string): boolean {
-    const [here, there] = [this.machineOf(from, from), this.machineOf(to, from)];
-    return here !== null && there !== null && this.reaches(here, there);
-  }
-
-  reaches(from: Machine, to: Machine): boolean {
-    if (!to.powered || to.paused) return false;
-    if (from.id === to.id) return true;
-    if (this.world.nowUs < to.boot.answersUs) return false;
-    const { network } = this.world;
-    return !network.isCut(from.id, to.id) && !network.isCut(to.id, from.id);
-  }
-
-  hasService(machine: Machine): boolean {
-    return this.cluster.serverHosts.includes(machine.id);
-  }
-
-  listens(machine: Machine, port: number): boolean {
-    if (port === SSH_PORT) return machine.powered && this.world.nowUs >= machine.boot.answersUs;
-    return this.hasService(machine) && machine.isUp && (port === CLUSTER_PORT || port === HTTP_PORT);
-  }
-
-  httpGet(machine: Machine, port: number, path: string): HttpAnswer | null {
+  override http(machine: Machine, port: number, { method, path }: HttpRequest): HttpAnswer | null {
     if (port !== HTTP_PORT || !this.listens(machine, port)) return null;
-    return httpPage(this, machine.id, path);
-  }
-
-  managerEnvironment(machine: Machine): Map<string, string> {
-    const known = this.managerEnvironments.get(machine.id);
-    if (known !== undefined && known.bootedUs === machine.boot.atUs) return known.variables;
-    const variables = new Map<string, string>();
-    this.managerEnvironments.set(machine.id, { bootedUs: machine.boot.atUs, variables });
-    return variables;
+    const page = httpPage(this, machine.id, path);
+    if (method === 'GET' || method === 'HEAD' || page.code === 404) return page;
+    return { code: 405, contentType: 'text/plain', body: 'method not allowed\n' };
   }
 
   /** RUST_LOG as the server on a host would get it if it started now: the file stands before the manager. */
@@ -276,7 +270,7 @@ export class KimberliteFleet implements HostFleet {
     return this.fillKinds.get(machine.id) ?? 'log/segments';
   }
 
-  accounted(machine: Machine): ReadonlyMap<string, number> {
+  override accounted(machine: Machine): ReadonlyMap<string, number> {
     const { fillBytes } = machine.disk;
     const files = this.localBackups.filesOf(machine);
     const name = this.fillName(machine);
@@ -284,14 +278,14 @@ export class KimberliteFleet implements HostFleet {
     return files;
   }
 
-  removeAccounted(machine: Machine, files: readonly string[]): void {
+  override removeAccounted(machine: Machine, files: readonly string[]): void {
     if (files.includes(this.fillName(machine))) machine.disk.setFill(0);
     const backups = new Set(files.map((file) => file.replace(/^backup\//, '')));
     if (this.localBackups.of(machine.id).some(({ name }) => backups.has(name)))
       this.localBackups.remove(machine, backups);
   }
 
-  refuseRemoval(machine: Machine, files: readonly string[]): string {
+  override refuseRemoval(machine: Machine, files: readonly string[]): string {
     if (!this.hasService(machine) || !files.some((file) => file.startsWith('log/') || file === 'superblock')) return '';
     return refuseWipe(this, machine.id, 'rm');
   }
@@ -303,7 +297,7 @@ export class KimberliteFleet implements HostFleet {
     return this.backups.take(name, machine.disk, this.cluster.config, replicaHost, this.world.nowUs, wallMs);
   }
 
-  keepEvidence(kind: Evidence['kind'], host: number, path: string): void {
+  override keepEvidence(kind: Evidence['kind'], host: number, path: string): void {
     this.evidence.push({ atUs: this.world.nowUs, kind, host, path });
     this.tell({ kind: 'evidence-kept', host, evidence: kind });
   }
@@ -312,13 +306,8 @@ export class KimberliteFleet implements HostFleet {
     if (machine.isUp) this.tell({ kind: 'stopping', host: machine.id, command });
   }
 
-  changing(machine: Machine, command: string): void {
+  override changing(machine: Machine, command: string): void {
     this.tell({ kind: 'changing', host: machine.id, command });
-  }
-
-  bucketObjects(bucket: string): readonly BucketObject[] | null {
-    if (bucket === ARCHIVE_BUCKET) return this.archived;
-    return bucket === BUCKET ? this.backups.list() : null;
   }
 
   /** Wall clock of a host in ms since 1970. */

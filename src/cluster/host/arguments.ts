@@ -1,0 +1,121 @@
+import { Ending, missing, misused, unknownOption } from './misuse.ts';
+
+/** How a tool that exists outside the simulation is called. */
+export interface Syntax {
+  /** With its subcommands, as in real-options.ts: `kubectl get`. */
+  readonly name: string;
+  /**
+   * The options that are modelled, such as `-q,--quiet -n,--lines= --ids=*!`: the spellings of each; then `=` for a value,
+   * `=?` for one that may be left out, `=*` for several words; then `!` when it is required.
+   */
+  readonly options?: string;
+  /** As in a usage line: `HOST [PORT...]`. */
+  readonly operands?: string;
+  /** The first operand ends the options: a command of its own follows. */
+  readonly stops?: boolean;
+}
+
+interface Option {
+  readonly spellings: readonly string[];
+  readonly takes: string;
+  readonly required: boolean;
+}
+
+export function optionsOf(text = ''): Option[] {
+  return [...text.matchAll(/([^\s=!]+)(=[?*]?)?(!)?/g)].map(([, names = '', takes = '', required]) => ({
+    spellings: names.split(','),
+    takes,
+    required: required !== undefined,
+  }));
+}
+
+/** The arguments of one call. An option is asked for by any of its spellings. Throws an {@link Ending} when they are wrong. */
+export class Arguments {
+  readonly name: string;
+  readonly operands: string[] = [];
+  private readonly known: readonly Option[];
+  private readonly given: { readonly option: Option; readonly value: string }[] = [];
+
+  constructor(syntax: Syntax, argv: readonly string[]) {
+    this.name = syntax.name;
+    this.known = optionsOf(syntax.options);
+    const rest = [...argv];
+    for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+      if (word === '--') this.operands.push(...rest.splice(0));
+      else if (/^-./.test(word)) this.take(word, rest);
+      else this.operands.push(word, ...(syntax.stops === true ? rest.splice(0) : []));
+    }
+    this.check(syntax.operands?.split(' ') ?? []);
+  }
+
+  has(...spellings: readonly string[]): boolean {
+    return spellings.some((spelling) => this.all(spelling).length > 0);
+  }
+
+  all(spelling: string): string[] {
+    return this.given.filter(({ option }) => option.spellings.includes(spelling)).map(({ value }) => value);
+  }
+
+  /** All values, each cut at its commas. */
+  list(spelling: string): string[] {
+    return this.all(spelling).flatMap((value) => value.split(','));
+  }
+
+  /** The first spelling of each option that was given. */
+  inOrder(): string[] {
+    return this.given.map(({ option }) => option.spellings[0] as string);
+  }
+
+  text(spelling: string): string | undefined {
+    return this.all(spelling).at(-1);
+  }
+
+  number(spelling: string): number | undefined {
+    const text = this.text(spelling);
+    if (text === undefined) return undefined;
+    if (/^(\d{1,12}|\d{0,12}\.\d+)$/.test(text)) return Number(text);
+    throw new Ending(misused(this.name, `${this.name}: invalid argument for ${spelling}: '${text}'`));
+  }
+
+  private find(spelling: string): Option | undefined {
+    return this.known.find(({ spellings }) => spellings.includes(spelling));
+  }
+
+  private take(word: string, rest: string[]): void {
+    // Whole words behind one dash are openssl's way.
+    const long = word.startsWith('--') || this.known.some(({ spellings }) => /^-\w\w/.test(spellings[0] ?? ''));
+    const spelling = long ? (word.split('=')[0] as string) : word.slice(0, 2);
+    const behind = word.slice(spelling.length);
+    const option = this.find(spelling);
+    if (option === undefined) throw new Ending(unknownOption(this.name, spelling));
+    if (option.takes === '') {
+      // Programs written in Go let a switch be set either way.
+      if (behind !== '=false') this.given.push({ option, value: '' });
+      if (/^(=true|=false)?$/.test(behind)) return;
+      if (long) throw new Ending(misused(this.name, `${this.name}: option '${spelling}' doesn't allow an argument`));
+      this.take(`-${behind}`, rest);
+      return;
+    }
+    const absent = option.takes === '=?' && !/^(-?\d+|all)$/.test(rest[0] ?? '');
+    const value = behind !== '' || absent ? behind.replace(/^=/, '') : rest.shift();
+    if (value === undefined)
+      throw new Ending(misused(this.name, `${this.name}: option '${spelling}' requires an argument`));
+    this.given.push({ option, value });
+    while (option.takes === '=*' && rest[0]?.startsWith('-') === false)
+      this.given.push({ option, value: rest.shift() as string });
+  }
+
+  private check(operands: readonly string[]): void {
+    const absent = [
+      ...this.known
+        .filter(({ required, spellings }) => required && !this.has(...spellings))
+        .map(({ spellings }) => spellings[0]),
+      ...operands.slice(this.operands.length).filter((name) => !name.startsWith('[')),
+    ];
+    if (absent.length > 0) throw new Ending(missing(this.name, absent.join(', ')));
+    const extra = this.operands[operands.length];
+    if (extra !== undefined && !operands.some((name) => name.includes('...'))) {
+      throw new Ending(misused(this.name, `${this.name}: extra operand '${extra}'`));
+    }
+  }
+}

@@ -1,0 +1,119 @@
+import type { Machine } from '../../sim/host/machine.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
+import { Arguments, optionsOf, type Syntax } from './arguments.ts';
+import {
+  type CommandContext,
+  type CommandResult,
+  failed,
+  notModelled,
+  type OperatorCommand,
+  ok,
+  type Wait,
+} from './command.ts';
+import { type HostFleet, ownMachine } from './host-fleet.ts';
+import { Ending, missing, unknownOption, unknownVerb } from './misuse.ts';
+
+export type Tool = OperatorCommand<HostFleet>;
+export type Steps<Result = CommandResult> = Generator<Wait, Result, boolean>;
+
+export interface ToolSpec extends Syntax {
+  /** For `--help`: what it shows of the model. */
+  readonly about: string;
+}
+
+/** One call of a tool on a host. */
+export interface Call<Fleet extends HostFleet = HostFleet> extends CommandContext<Fleet> {
+  readonly args: Arguments;
+  readonly machine: Machine;
+  readonly stdin: string;
+}
+
+/** A tool that real hosts have. Commands of a simulated product, which have no original, use flags.ts. */
+export function tool<Fleet extends HostFleet = HostFleet>(
+  spec: ToolSpec,
+  body: (call: Call<Fleet>) => Steps | CommandResult,
+): OperatorCommand<Fleet> {
+  return function* (argv, stdin, ctx) {
+    if (argv[0] === '--help') return ok(helpText(spec));
+    try {
+      const result = body({
+        ...ctx,
+        stdin,
+        args: new Arguments(spec, argv),
+        machine: ownMachine(ctx.fleet, ctx.onHost),
+      });
+      return 'code' in result ? result : yield* result;
+    } catch (error) {
+      if (error instanceof Ending) return error.result;
+      throw error;
+    }
+  };
+}
+
+function helpText({ name, about, options, operands = '' }: ToolSpec): string {
+  const rows = optionsOf(options).map(
+    ({ spellings, takes }) => `  ${spellings.join(', ')}${takes === '' ? '' : ' VALUE'}`,
+  );
+  return lines([about, `usage: ${name} [OPTIONS] ${operands}`.trimEnd(), ...rows]);
+}
+
+/** A tool made of subcommands. The `shared` options may stand before the subcommand, and are handed on to it. */
+export function suite(name: string, shared: string, verbs: readonly (readonly [string, Tool])[]): Tool {
+  return function* (argv, stdin, ctx) {
+    if (argv[0] === '--help' || argv[0] === 'help') {
+      return ok(lines([`usage: ${name} SUBCOMMAND [OPTIONS]`, ...verbs.map(([verb]) => `  ${verb}`)]));
+    }
+    let at = 0;
+    for (let word = argv[at]; word?.startsWith('-') === true; word = argv[at]) {
+      const spelling = word.startsWith('--') ? (word.split('=')[0] as string) : word.slice(0, 2);
+      const option = optionsOf(shared).find(({ spellings }) => spellings.includes(spelling));
+      if (option === undefined) return unknownOption(name, spelling);
+      at += option.takes !== '' && spelling === word ? 2 : 1;
+    }
+    const word = argv[at];
+    if (word === undefined) return missing(name, 'SUBCOMMAND');
+    const run = verbs.find(([verb]) => verb === word)?.[1];
+    return run === undefined
+      ? unknownVerb(name, word)
+      : yield* run(
+          argv.filter((_, index) => index !== at),
+          stdin,
+          ctx,
+        );
+  };
+}
+
+/** Ends a tool from anywhere within it, as the real one would. */
+export function fail(code: number, text: string): never {
+  throw new Ending(failed(code, `${text}\n`));
+}
+
+/** Ends a tool that was asked for more than the model has. */
+export function gap({ name }: { readonly name: string }, what: string): never {
+  throw new Ending(notModelled(name, what));
+}
+
+export function lines(texts: readonly string[]): string {
+  return texts.map((text) => `${text}\n`).join('');
+}
+
+export function sleep(us: Us): Wait {
+  return { kind: 'sleep', us: Math.max(1, Math.floor(us)) };
+}
+
+/** Longer than any run. */
+export const FOREVER_US: Us = 3_650 * 86_400 * SECOND;
+
+export function until(poll: () => boolean, timeoutUs: Us = FOREVER_US, everyUs: Us = SECOND): Wait {
+  return { kind: 'until', poll, everyUs, timeoutUs };
+}
+
+/** A pattern that was given as an argument, as far as POSIX, PCRE and JavaScript read it alike. */
+export function patternOf(args: Arguments, source: string, ignoresCase = false): RegExp {
+  if (/\[:\w+:\]|\\[<>]|\(\?\w/.test(source)) gap(args, `the pattern ${source}`);
+  try {
+    return new RegExp(source, ignoresCase ? 'i' : '');
+  } catch {
+    return fail(2, `${args.name}: invalid pattern: ${source}`);
+  }
+}

@@ -1,0 +1,36 @@
+import type { JournalLine } from '../../../../sim/host/journal.ts';
+import type { Machine } from '../../../../sim/host/machine.ts';
+import { ok } from '../../command.ts';
+import { type Call, gap, type Steps } from '../../tool.ts';
+import { isoText, parseDurationUs } from '../../wall-time.ts';
+import { follow, lineMs, messageOf } from '../services/journal.ts';
+
+/** `kubectl logs` and `docker logs`: what the server wrote in the lives that `isShown` chooses. */
+export function* containerLogs(
+  { args, fleet, print }: Call,
+  machine: Machine,
+  isShown: (incarnation: number) => boolean,
+): Steps {
+  const since = args.text('--since');
+  const sinceUs =
+    since === undefined ? 0 : fleet.world.nowUs - (parseDurationUs(since) ?? gap(args, `--since ${since}`));
+  const wanted = (line: JournalLine): boolean =>
+    line.unit === fleet.unit && line.atUs >= sinceUs && isShown(line.incarnation);
+  const text = (line: JournalLine): string =>
+    `${args.has('--timestamps') ? isoText(lineMs(fleet, line)).replace('Z', '000000Z ') : ''}${messageOf(line)}\n`;
+  const all = machine.journal.filter(wanted);
+  const count = /^(all|-1)$/.test(args.text('--tail') ?? 'all') ? all.length : (args.number('--tail') as number);
+  print(
+    all
+      .slice(Math.max(0, all.length - count))
+      .map(text)
+      .join(''),
+  );
+  fleet.keepEvidence('journal-excerpt', machine.id, args.name);
+  if (!args.has('--follow')) return ok('');
+  return yield* follow(
+    machine,
+    (line) => print(wanted(line) ? text(line) : ''),
+    () => machine.isUp && isShown(machine.incarnation),
+  );
+}

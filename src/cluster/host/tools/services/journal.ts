@@ -1,0 +1,148 @@
+import type { JournalLine } from '../../../../sim/host/journal.ts';
+import type { Machine } from '../../../../sim/host/machine.ts';
+import { MS, SECOND } from '../../../../sim/time.ts';
+import { fixed } from '../../columns.ts';
+import { ok } from '../../command.ts';
+import type { HostFleet } from '../../host-fleet.ts';
+import { type Call, FOREVER_US, fail, gap, patternOf, type Steps, sleep, tool, until } from '../../tool.ts';
+import { ctimeText, isoText, journalStamp, parseSinceMs } from '../../wall-time.ts';
+import { serverPid } from '../processes/process-table.ts';
+import { unitName } from './units.ts';
+
+const PRIORITIES: readonly string[] = ['emerg', 'alert', 'crit', 'err', 'warning', 'notice', 'info', 'debug'];
+const PRIORITY = { error: 3, warn: 4, info: 6, debug: 7 } as const;
+const OTHER_FORMATS =
+  /^(verbose|export|with-unit|json-(pretty|sse|seq)|short-(full|monotonic|unix|delta|iso-precise))$/;
+
+export const lineMs = (fleet: HostFleet, line: JournalLine): number =>
+  fleet.startWallMs + Math.floor(line.atWallUs / MS);
+const identifierOf = (fleet: HostFleet, { unit }: JournalLine): string => (unit === fleet.unit ? fleet.program : unit);
+
+/** What the process itself wrote. */
+export function messageOf({ level, unit, text }: JournalLine): string {
+  return level === 'info' || unit === 'kernel' ? text : `${level.toUpperCase()} ${text}`;
+}
+
+/** One line as journalctl prints it. */
+export function journalText(
+  fleet: HostFleet,
+  machine: Machine,
+  line: JournalLine,
+  stamp = journalStamp(lineMs(fleet, line)),
+): string {
+  return `${stamp} ${machine.name} ${identifierOf(fleet, line)}${line.unit === fleet.unit ? `[${serverPid(line)}]` : ''}: ${messageOf(line)}\n`;
+}
+
+/** Shows each line that is logged from now on, for as long as `lasts` holds. */
+export function* follow({ journal }: Machine, show: (line: JournalLine) => void, lasts = (): boolean => true): Steps {
+  while (lasts()) {
+    const last = journal.at(-1);
+    yield until(() => journal.at(-1) !== last || !lasts(), FOREVER_US, 100 * MS);
+    for (const line of journal.slice(last === undefined ? 0 : journal.lastIndexOf(last) + 1)) show(line);
+  }
+  return ok('');
+}
+
+function formatOf({ args, fleet, machine }: Call): (line: JournalLine) => string {
+  const unixUs = (line: JournalLine): string => String(fleet.startWallMs * MS + line.atWallUs);
+  const format = args.text('-o') ?? 'short';
+  switch (format) {
+    case 'short':
+      return (line) => journalText(fleet, machine, line);
+    case 'short-iso':
+      return (line) => journalText(fleet, machine, line, `${isoText(lineMs(fleet, line)).slice(0, 19)}+0000`);
+    case 'short-precise':
+      return (line) =>
+        journalText(fleet, machine, line, `${journalStamp(lineMs(fleet, line))}.${unixUs(line).slice(-6)}`);
+    case 'cat':
+      return (line) => `${messageOf(line)}\n`;
+    case 'json':
+      return (line) =>
+        `${JSON.stringify({
+          __REALTIME_TIMESTAMP: unixUs(line),
+          _HOSTNAME: machine.name,
+          PRIORITY: String(PRIORITY[line.level]),
+          SYSLOG_IDENTIFIER: identifierOf(fleet, line),
+          ...(line.unit === fleet.unit ? { _SYSTEMD_UNIT: `${line.unit}.service`, _PID: String(serverPid(line)) } : {}),
+          MESSAGE: messageOf(line),
+        })}\n`;
+    default:
+      return OTHER_FORMATS.test(format)
+        ? gap(args, `the format ${format}`)
+        : fail(1, `Unknown output format '${format}'.`);
+  }
+}
+
+function priorityOf(word: string): number {
+  const priority = /^[0-7]$/.test(word) ? Number(word) : PRIORITIES.indexOf(word);
+  return priority < 0 ? fail(1, `Unknown log level ${word}`) : priority;
+}
+
+function filterOf({ args, fleet, machine, nowMs }: Call): (line: JournalLine) => boolean {
+  const [sinceMs = 0, untilMs = Number.POSITIVE_INFINITY] = [args.text('-S'), args.text('-U')].map((text) =>
+    text === undefined ? undefined : (parseSinceMs(text, nowMs()) ?? fail(1, `Failed to parse timestamp: ${text}`)),
+  );
+  const [one = 7, other = 0] = args.text('-p')?.split('..').map(priorityOf) ?? [];
+  const source = args.text('-g') ?? '';
+  const pattern = patternOf(args, source, source === source.toLowerCase());
+  const units = args.has('-k') ? ['kernel'] : args.all('-u').map(unitName);
+  if (units.some((unit) => /[*?[]/.test(unit))) gap(args, 'a pattern of units');
+  if (Number(args.text('-b') ?? 0) !== 0) gap(args, 'another boot');
+  return (line) =>
+    (units.length === 0 || units.includes(line.unit)) &&
+    (!args.has('-t') || args.all('-t').includes(identifierOf(fleet, line))) &&
+    (!args.has('-b', '-k') || line.atUs >= machine.boot.atUs) &&
+    PRIORITY[line.level] >= Math.min(one, other) &&
+    PRIORITY[line.level] <= Math.max(one, other) &&
+    lineMs(fleet, line) >= sinceMs &&
+    lineMs(fleet, line) <= untilMs &&
+    pattern.test(messageOf(line));
+}
+
+/** Keeps a note that the lines were looked at. */
+export const journalctl = tool(
+  {
+    name: 'journalctl',
+    about: "What the service and the kernel logged on this host, with the times of the host's own clock.",
+    options: `-u,--unit= -t,--identifier= -k,--dmesg -b,--boot=? -p,--priority= -g,--grep= -S,--since= -U,--until= -n,--lines=?
+      -f,--follow -r,--reverse -o,--output= -q,--quiet -e,--pager-end -x,--catalog -l,--full -a,--all --utc --no-pager`,
+    operands: '[MATCH...]',
+  },
+  function* (call) {
+    const { args, fleet, machine, print } = call;
+    if (args.operands.length > 0) gap(args, `the match ${args.operands[0]}`);
+    yield sleep(20 * MS);
+    const [wanted, format] = [filterOf(call), formatOf(call)];
+    const count = args.text('-n') ?? (args.has('-e') ? '1000' : args.has('-f') && !args.has('-S') ? '' : 'all');
+    if (!/^(\d*|all)$/.test(count)) fail(1, `Failed to parse lines '${count}'`);
+    const all = machine.journal.filter(wanted);
+    const shown = count === 'all' ? all : all.slice(Math.max(0, all.length - Number(count || 10)));
+    if (shown.length > 0) fleet.keepEvidence('journal-excerpt', machine.id, 'journalctl');
+    print((args.has('-r') ? shown.reverse() : shown).map(format).join(''));
+    if (args.has('-f')) return yield* follow(machine, (line) => print(wanted(line) ? format(line) : ''));
+    if (shown.length > 0) return ok('');
+    const quiet = args.has('-q') || args.text('-o')?.startsWith('short') === false;
+    return { ...ok(quiet ? '' : '-- No entries --\n'), code: args.has('-g') ? 1 : 0 };
+  },
+);
+
+export const dmesg = tool(
+  {
+    name: 'dmesg',
+    about: "The kernel's messages of this host since its boot.",
+    options: '-T,--ctime -t,--notime -l,--level= -w,--follow',
+  },
+  function* ({ args, fleet, machine, print }) {
+    const levels = args.list('-l').map((word) => priorityOf(word === 'warn' ? 'warning' : word));
+    yield sleep(5 * MS);
+    const show = (line: JournalLine): void => {
+      const sinceUs = line.atUs - machine.boot.atUs;
+      if (line.unit !== 'kernel' || sinceUs < 0 || (levels.length > 0 && !levels.includes(PRIORITY[line.level])))
+        return;
+      const stamp = args.has('-T') ? ctimeText(lineMs(fleet, line)) : fixed(sinceUs / SECOND, 12, 6);
+      print(`${args.has('-t') ? '' : `[${stamp}] `}${line.text}\n`);
+    };
+    for (const line of machine.journal) show(line);
+    return args.has('-w') ? yield* follow(machine, show) : ok('');
+  },
+);

@@ -1,0 +1,162 @@
+import { MS, SECOND } from '../../../../sim/time.ts';
+import { type CommandResult, ok, wrongUse } from '../../command.ts';
+import { unknownVerb } from '../../misuse.ts';
+import { type Call, fail, gap, lines, type Steps, sleep, tool } from '../../tool.ts';
+import { ctimeText, plainText } from '../../wall-time.ts';
+import { type HostProcess, processTable, shortName } from '../processes/process-table.ts';
+import { sendSignal } from '../processes/signals.ts';
+import { journalText } from './journal.ts';
+import { reboot } from './reboot.ts';
+import { SUB_STATES, type Unit, unitName, unitsOf } from './units.ts';
+
+type Verb = (call: Call, words: readonly string[]) => Steps | CommandResult;
+
+const find = ({ fleet, machine }: Call, word: string): Unit | undefined =>
+  unitsOf(fleet, machine).find(({ name }) => name === unitName(word));
+const mainProcess = (call: Call, { pid }: Unit): HostProcess | undefined =>
+  processTable(call).find((each) => each.pid === pid);
+const fileOf = (word: string): string => `${unitName(word)}.service`;
+const enabledText = ({ enabled }: Unit): string => (enabled ? 'enabled' : 'disabled');
+
+function* control(call: Call, words: readonly string[]): Steps {
+  const { args } = call;
+  const [verb] = args.operands;
+  for (const word of words) {
+    const failure = `Failed to ${verb} ${fileOf(word)}: Unit ${fileOf(word)} not ${verb === 'stop' ? 'loaded' : 'found'}.`;
+    const unit = find(call, word) ?? fail(5, failure);
+    const main = mainProcess(call, unit);
+    if (verb === 'kill' && main !== undefined) sendSignal(args, main);
+    if (verb === 'enable' && !unit.enabled && !args.has('--now')) gap(args, 'enable without --now');
+    const restarts = verb === 'restart' || (verb === 'try-restart' && main !== undefined);
+    if (verb === 'stop' || restarts) yield* unit.stop(`systemctl ${verb}`);
+    if (verb === 'start' || restarts || (verb === 'enable' && args.has('--now'))) unit.start();
+  }
+  return ok('');
+}
+
+/** `is-active` and its kin: 0 when one of the units is as `wanted`. */
+function question(wanted: string, code: number, answer: (unit: Unit | undefined, word: string) => string): Verb {
+  return (call, words) => {
+    const answers = words.map((word) => answer(find(call, word), word));
+    return { ...ok(call.args.has('-q') ? '' : lines(answers)), code: answers.includes(wanted) ? 0 : code };
+  };
+}
+
+function sinceText({ fleet, nowMs }: Call, { startedUs }: HostProcess): readonly [stamp: string, ago: string] {
+  const ageUs = fleet.world.nowUs - startedUs;
+  const [atMs, seconds] = [nowMs() - ageUs / MS, Math.floor(ageUs / SECOND)];
+  const parts = [
+    seconds >= 3_600 ? `${Math.floor(seconds / 3_600)}h ` : '',
+    seconds >= 60 ? `${Math.floor(seconds / 60) % 60}min ` : '',
+    seconds < 300 ? `${seconds % 60}s ` : '',
+  ];
+  return [`${ctimeText(atMs).slice(0, 3)} ${plainText(atMs)} UTC`, `${parts.join('')}ago`];
+}
+
+function statusText(call: Call, unit: Unit): string {
+  const { args, fleet, machine } = call;
+  const { name, state, result } = unit;
+  const main = mainProcess(call, unit);
+  const how = `${state}${state === 'failed' ? '' : ` (${SUB_STATES[state]})`}${result === 'success' ? '' : ` (Result: ${result})`}`;
+  const logged = machine.journal.filter((line) => line.unit === name);
+  const tail = logged.slice(Math.max(0, logged.length - (args.number('-n') ?? 10)));
+  const head = lines([
+    `${state === 'failed' ? '×' : state === 'inactive' ? '○' : '●'} ${name}.service - ${unit.description}`,
+    `     Loaded: loaded (${unit.folder}/${name}.service; ${enabledText(unit)}; preset: enabled)`,
+    `     Active: ${how}${main === undefined ? '' : ` since ${sinceText(call, main).join('; ')}`}`,
+    ...(main === undefined ? [] : [`   Main PID: ${main.pid} (${shortName(main.command)})`]),
+    ...(tail.length === 0 ? [] : ['']),
+  ]);
+  return head + tail.map((line) => journalText(fleet, machine, line)).join('');
+}
+
+const status: Verb = (call, words) => {
+  const units = words.map((word) => find(call, word) ?? fail(4, `Unit ${fileOf(word)} could not be found.`));
+  return {
+    ...ok(units.map((unit) => statusText(call, unit)).join('\n')),
+    code: units.every(({ state }) => state === 'active') ? 0 : 3,
+  };
+};
+
+function propertiesText(call: Call, unit: Unit): string {
+  const { args } = call;
+  const main = mainProcess(call, unit);
+  const all = new Map<string, string | number>([
+    ['Restart', unit.restart],
+    ['MainPID', unit.pid],
+    ['Result', unit.result],
+    ['MemoryCurrent', main?.bytes ?? '[not set]'],
+    ['Id', `${unit.name}.service`],
+    ['Description', unit.description],
+    ['LoadState', 'loaded'],
+    ['ActiveState', unit.state],
+    ['SubState', SUB_STATES[unit.state]],
+    ['UnitFileState', enabledText(unit)],
+    ['ActiveEnterTimestamp', main === undefined ? '' : sinceText(call, main)[0]],
+  ]);
+  const wanted = [...args.list('-p'), ...args.list('-P')];
+  for (const name of wanted) if (!all.has(name)) gap(args, `the property ${name}`);
+  const shown = [...all].filter(([name]) => wanted.length === 0 || wanted.includes(name));
+  return lines(shown.map(([name, value]) => (args.has('--value', '-P') ? `${value}` : `${name}=${value}`)));
+}
+
+const show: Verb = (call, words) =>
+  ok(words.map((word) => propertiesText(call, find(call, word) ?? gap(call.args, `the unit ${word}`))).join('\n'));
+
+/** The manager's own variables. A shell's `export` is not among them: no unit is a child of that shell. */
+const environment: Verb = ({ args, fleet, machine }, words) => {
+  const [verb] = args.operands;
+  const variables = fleet.managerEnvironment(machine);
+  if (verb === 'show-environment') return ok(lines([...variables].map((pair) => pair.join('='))));
+  for (const word of words) {
+    const [, name = '', value] = /^([A-Za-z_]\w*)(?:=(.*))?$/.exec(word) ?? [];
+    if (verb === 'unset-environment') variables.delete(name);
+    else variables.set(name, value ?? fail(1, 'Failed to set environment: Invalid environment assignments'));
+  }
+  return ok('');
+};
+
+const VERBS = new Map<string, Verb>([
+  ...['start', 'stop', 'restart', 'try-restart', 'kill', 'enable'].map((verb) => [verb, control] as const),
+  ...['set-environment', 'unset-environment', 'show-environment'].map((verb) => [verb, environment] as const),
+  ['is-active', question('active', 3, (unit) => unit?.state ?? 'inactive')],
+  ['is-failed', question('failed', 1, (unit) => unit?.state ?? 'inactive')],
+  [
+    'is-enabled',
+    question('enabled', 1, (unit, word) =>
+      enabledText(unit ?? fail(1, `Failed to get unit file state for ${fileOf(word)}: No such file or directory`)),
+    ),
+  ],
+  ['status', status],
+  ['show', show],
+  ['reboot', (call) => reboot([], '', call)],
+  [
+    'daemon-reload',
+    ({ args, fleet, exists }) => {
+      const written = ['', '.d'].some((end) => exists?.(`/etc/systemd/system/${fleet.unit}.service${end}`));
+      return written ? gap(args, 'a changed unit file') : ok('');
+    },
+  ],
+]);
+
+export const systemctl = tool(
+  {
+    name: 'systemctl',
+    about: `Controls the service under test and chrony: ${[...VERBS.keys()].join(', ')}. A unit that hangs is killed 90 s after stop.`,
+    options: '-q,--quiet --no-pager -l,--full -n,--lines= -p,--property= -P= --value --now -s,--signal=',
+    operands: '[VERB] [UNIT...]',
+  },
+  function* (call) {
+    const [verb = 'list-units', ...words] = call.args.operands;
+    const run = VERBS.get(verb);
+    if (run === undefined) return unknownVerb('systemctl', verb);
+    if (words.length === 0 && !['daemon-reload', 'reboot', 'show-environment'].includes(verb)) {
+      return run === status || run === show
+        ? gap(call.args, `${verb} without a unit`)
+        : wrongUse(1, 'Too few arguments.\n');
+    }
+    yield sleep(50 * MS);
+    const result = run(call, words);
+    return 'code' in result ? result : yield* result;
+  },
+);

@@ -1,0 +1,105 @@
+import { restarts } from '../../../../sim/host/journal.ts';
+import type { Machine } from '../../../../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../../../../sim/time.ts';
+import type { HostFleet } from '../../host-fleet.ts';
+import { type Steps, sleep } from '../../tool.ts';
+import { CHRONYD_PID, serverPid } from '../processes/process-table.ts';
+
+const STOP_US: Us = 100 * MS;
+/** systemd's DefaultTimeoutStopSec. */
+const STOP_TIMEOUT_US: Us = 90 * SECOND;
+
+export const SUB_STATES = {
+  active: 'running',
+  activating: 'auto-restart',
+  inactive: 'dead',
+  failed: 'failed',
+} as const;
+const RESULTS = {
+  '': 'success',
+  stop: 'success',
+  exit: 'success',
+  'power-loss': 'success',
+  crash: 'exit-code',
+  assertion: 'exit-code',
+  'oom-kill': 'oom-kill',
+} as const;
+
+/** A service of a host as systemd sees it now. */
+export interface Unit {
+  readonly name: string;
+  readonly description: string;
+  readonly folder: string;
+  readonly state: keyof typeof SUB_STATES;
+  readonly result: string;
+  readonly enabled: boolean;
+  readonly restart: string;
+  /** 0: no process. */
+  readonly pid: number;
+  start(): void;
+  stop(command: string): Steps<void>;
+}
+
+/** A unit's own name for what somebody typed. */
+export function unitName(word: string): string {
+  return word.replace(/\.service$/, '').replace(/^chronyd$/, 'chrony');
+}
+
+function stateOf(machine: Machine): Unit['state'] {
+  if (machine.isUp) return 'active';
+  if (machine.enabled && restarts(machine.supervisor, machine.stopCause)) return 'activating';
+  return RESULTS[machine.stopCause] === 'success' ? 'inactive' : 'failed';
+}
+
+/** The system under test. Once it is stopped, the supervisor leaves it alone until it is started. */
+export function serviceUnit(fleet: HostFleet, machine: Machine, stopTimeoutUs = STOP_TIMEOUT_US): Unit {
+  return {
+    name: fleet.unit,
+    description: fleet.program,
+    folder: '/etc/systemd/system',
+    state: stateOf(machine),
+    result: RESULTS[machine.stopCause],
+    enabled: machine.enabled || machine.stoppedByHand,
+    restart: machine.supervisor.policy,
+    pid: machine.isUp ? serverPid(machine) : 0,
+    start() {
+      machine.enabled = true;
+      machine.stoppedByHand = false;
+      machine.start();
+    },
+    *stop(command) {
+      fleet.stopping?.(machine, command);
+      machine.stoppedByHand ||= machine.enabled;
+      machine.enabled = false;
+      if (!machine.isUp) return;
+      yield sleep(machine.paused ? stopTimeoutUs : STOP_US);
+      if (machine.paused) machine.resume(true);
+      machine.stop('stop');
+    },
+  };
+}
+
+function chronyUnit({ clock }: Machine): Unit {
+  return {
+    name: 'chrony',
+    description: 'chrony, an NTP client/server',
+    folder: '/lib/systemd/system',
+    state: clock.ntpState,
+    result: clock.ntpState === 'failed' ? 'signal' : 'success',
+    enabled: true,
+    restart: 'no',
+    pid: clock.ntpState === 'active' ? CHRONYD_PID : 0,
+    start() {
+      if (clock.ntpState !== 'active') clock.startNtp();
+    },
+    *stop() {
+      if (clock.ntpState !== 'active') return;
+      yield sleep(STOP_US);
+      clock.stopNtp('inactive');
+    },
+  };
+}
+
+export function unitsOf(fleet: HostFleet, machine: Machine): Unit[] {
+  return [chronyUnit(machine), ...(fleet.hasService(machine) ? [serviceUnit(fleet, machine)] : [])];
+}
