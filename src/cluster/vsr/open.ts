@@ -107,7 +107,7 @@ function openCheckpoint(r: Replica, reader: ChunkReader, state: SuperblockState)
 }
 
 function openJournal(r: Replica, reader: ChunkReader): void {
-  if (!r.host.fileExists(FILE.headers) || !r.host.fileExists(FILE.prepares)) {
+  if (r.host.fileSizeBytes(FILE.headers) === 0 || r.host.fileSizeBytes(FILE.prepares) === 0) {
     r.host.log('error', () => 'journal missing: this replica must recover from its peers before it votes');
     r.host.reached('journal-lost');
     if (r.config.rules.lostJournalLosesVote()) {

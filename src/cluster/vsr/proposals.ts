@@ -67,9 +67,8 @@ export function onStartViewChange(r: Replica, from: number, message: VsrMessage)
   note(r, target, from);
   const abdicates = r.status === 'normal' && message.view === r.view && from === r.leaderOf(r.view);
   if (abdicates && r.viewChange.proposed < target) {
-    r.viewChange.proposed = target - 1;
     r.host.reached('primary-abdication-heard');
-    propose(r, 'primary gave up its view');
+    propose(r, 'primary gave up its view', target);
     return;
   }
   if (r.status === 'normal' && r.viewChange.proposed === 0 && giveIn(r, from, message)) {

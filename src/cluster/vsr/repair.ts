@@ -67,7 +67,7 @@ function transferSource(r: Replica): number {
   const attempt = r.config.rules.repairTurn(r.repair.attempt);
   if (attempt % 2 === 0) return r.leaderOf(r.view);
   const others = r.members.filter((member) => member !== r.replica);
-  return others[(attempt >> 1) % others.length] ?? -1;
+  return others[(attempt >> 1) % others.length] ?? r.leaderOf(r.view);
 }
 
 function ask(r: Replica, op: number, sum: Sum): void {
