@@ -41,6 +41,7 @@ function byCodeUnit(one: string, other: string): number {
 function problemOf(issue: Issue): string {
   switch (issue.code) {
     case 'invalid_type':
+      if (issue.input === null) return 'is empty';
       if (issue.input === undefined && !/^is /.test(issue.message)) return 'is missing';
       return /^is /.test(issue.message) ? issue.message : `is not of the kind ${issue.expected}`;
     case 'invalid_value':
@@ -55,6 +56,11 @@ function problemOf(issue: Issue): string {
 }
 
 function remedyOf(issue: Issue): string {
+  const wanted =
+    issue.code === 'invalid_type' ? issue.expected : issue.code === 'invalid_value' ? typeof issue.values[0] : '';
+  if (wanted === 'number' && typeof issue.input === 'string')
+    return 'write digits, without quotes, separators or a unit';
+  if (wanted === 'boolean') return 'write true or false';
   switch (issue.code) {
     case 'invalid_type':
       return issue.input === undefined ? 'add it' : 'correct the value';

@@ -87,6 +87,7 @@ it('begins registers with what it is told, and says what it assumed', () => {
 it.each([
   [/h:1:1: what begins here is never closed/, `[${map([0, 'invoke', 'write', '1'])}`],
   [/h:1:\d+: nested more than/, `{:a ${'['.repeat(20_000)}`],
+  [/h:2:1: not a line of a Jepsen history/, '0\t:invoke\t:read\tnil\n#N/A\t:ok\t:read\t1'],
   [/h:2:1: not a line of a Jepsen history/, '0\t:invoke\t:read\tnil\n0\t:ok\t:re'],
   [
     /h:1:18: "1,000" is not one value.*\n.*h:2:1: unknown operation :add/,

@@ -17,7 +17,7 @@ import { historyOfCalls } from './jepsen-models.ts';
 const EVENT = /(?:^|\s)(\d+|:[\w-]+)\s+(:invoke|:ok|:fail|:info)\s+(:\S+)\s+(\S.*)$/;
 /** What was meant for an event. To pass it over like the other lines of a log would change the verdict in silence. */
 const BROKEN_EVENT =
-  /(?:^|jepsen\.(?:util|print)(?::| -)?)[\s"]*\d[\d.,]*[\s",;]+:|\d[\s",;]+:(?:invoke|ok|fail|info)[\s",;]+:/i;
+  /(?:^|jepsen\.(?:util|print)(?::| -)?)[\s"]*\d[\d.,]*[\s",;]+:|\d[\s",;]+:(?:invoke|ok|fail|info)[\s",;]+:|^\d+\t|\t:(?:invoke|ok|fail|info)\t/i;
 
 /** `history.txt` and `jepsen.log`: `3<TAB>:fail<TAB>:cas<TAB>[1 4]<TAB>an error`. */
 export function jepsenLinesReader(reading: Reading, report: Report): HistoryReader {
