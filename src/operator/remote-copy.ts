@@ -31,7 +31,7 @@ function* endsOf<Fleet>(
     const [, name, far] = /^(?:[^@/:]*@)?([^/:]+):(?:~\/?)?(.*)$/.exec(word) ?? [];
     const shell = name === undefined ? here : new Shell(hostOf(yield* connect(reach, here, name, settings)));
     const path = (far ?? word) || '.';
-    const [dataDisk] = reach.files.roots(shell.host.name);
+    const [dataDisk] = reach.files?.roots(shell.host.name) ?? [];
     if (dataDisk !== undefined && `${shell.path(path)}/`.startsWith(`${dataDisk}/`))
       throw notModelled(`copying ${word}, on the data disk,`);
     const found = far === undefined ? [] : pathsMatching(shell, path);

@@ -66,6 +66,12 @@ describe('lint', () => {
     expect((await mistakes(text)).map((each) => Number(each.split(':')[1]))).toEqual(lines);
   });
 
+  it('refuses steps that would never run', async () => {
+    expect(await mistakes(SCENARIO.replace(/^signals:\n( .*\n)+/m, ''))).toContainEqual(
+      expect.stringContaining('no step runs'),
+    );
+  });
+
   it('names the lines of a plan', async () => {
     const text = PLAN.replace('"version": 1', '"version": 2').replace(/"seed": \d+/, '"seed": 0.5');
     const lineOf = (key: string) => text.split('\n').findIndex((line) => line.includes(`"${key}"`)) + 1;
