@@ -34,3 +34,12 @@ export const badAppends: Episode = (script, start) => {
   const outage = { mode: 'mix', outageUs: draw.int(10, 300) * MS, bootUs: 50 * MS };
   script.add('host.power-loss', next('write:journal-prepares', slow, draw.int(2 * MS, 8 * MS), 2), EVERYBODY, outage);
 };
+
+/** Each primary is cut off soon after it has begun, until the role comes back to one that remembers its former turn. */
+export const roundOfViews: Episode = (script, start) => {
+  let cut = script.cut(start, inLine(0), 3 * SECOND);
+  for (let turn = 0; turn < script.voters; turn++) {
+    script.end([cut], next('view-started', cut));
+    cut = script.cut(next('view-started', cut, script.draw.int(200, 600) * MS), inLine(0), 2 * SECOND);
+  }
+};

@@ -2,7 +2,7 @@ import type { ClockPlan, ClusterPlan, DeploymentPlan, RunPlan } from '../../../p
 import { type Stream, stream } from '../../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { serverCount } from '../hosts.ts';
-import { ailingPrimary, badAppends, deposed } from './ailments.ts';
+import { ailingPrimary, badAppends, deposed, roundOfViews } from './ailments.ts';
 import { type Episode, fullDisks, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
 import { NEW_RELEASE, OLD_RELEASE } from './maintenance.ts';
 import { automation, changeMembers, restore, rollingUpgrade } from './operator-episodes.ts';
@@ -19,6 +19,7 @@ const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin:
   [deposed, 2, 3],
   [ailingPrimary, 2, 3],
   [badAppends, 1, 3],
+  [roundOfViews, 1, 3],
   [changeMembers, 4, 1],
   [automation, 2, 3],
   [rollingUpgrade, 1, 1],
