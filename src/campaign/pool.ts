@@ -85,6 +85,7 @@ export class Pool {
       coverage,
       stopAt: this.options.stopAt?.(plan),
     }));
+    requests.sort((left, right) => guessedLengthUs(plans[right.index]!) - guessedLengthUs(plans[left.index]!));
     const runs = new Array<PoolRun>(plans.length);
     const again: RunRequest[] = [];
     const finish = (index: number, run: PoolRun): void => {
@@ -128,6 +129,14 @@ export class Pool {
         return { result: lostResult(plan, tried.reason, tried.text), wallMs: 0 };
     }
   }
+}
+
+/**
+ * Long rehearsals go first, so that no worker ends alone with one. Their recovery target is the best hint that a plan
+ * gives; under background load a second has some twenty times the events. Drawn plans have none and keep their order.
+ */
+function guessedLengthUs({ mttrUs, batching }: RunPlan): number {
+  return batching === undefined ? mttrUs : 20 * mttrUs;
 }
 
 /** One call of a pool of its own. */
