@@ -2,10 +2,14 @@
 // variant without it. A step carries when the run then fails, or proves nothing because what must be reached is not.
 //
 //   node scripts/load-bearing.mjs [--lot 4] [--count 10] [--seed 1] [--jobs 2] [--json FILE] [scenario ...]
+//   node scripts/load-bearing.mjs --titles [scenario ...]
 //
-// Exits 1 when a scenario that does not heal alone has no step that carries. Steps that only look or record do not carry;
+// With --titles every scenario runs once, and the steps that its title names (title-steps.txt) do nothing in that run.
+// Exits 1 when one passes all the same.
+//
+// Else it exits 1 when a scenario that does not heal alone has no step that carries. Steps that only look or record do not carry;
 // a file may say why (`not_load_bearing`), and the output counts those that say nothing.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 
 const built = new URL('../dist/', import.meta.url);
@@ -23,6 +27,7 @@ const { values, positionals } = parseArgs({
     count: { type: 'string', default: '10' },
     seed: { type: 'string', default: '1' },
     jobs: { type: 'string', default: '2' },
+    titles: { type: 'boolean', default: false },
     json: { type: 'string' },
   },
 });
@@ -39,11 +44,40 @@ function drawn(scenarios) {
   return keyed.slice(0, Number(values.count)).map(({ scenario }) => scenario);
 }
 
+/** The plan with the title's steps doing nothing. They keep their marks, so that only what they did is missed. */
+function withoutTitle(id, plan) {
+  const rows = readFileSync(new URL('title-steps.txt', import.meta.url), 'utf8').split('\n');
+  const named = rows
+    .find((row) => row.startsWith(`${id} `))
+    ?.split(' ')
+    .slice(1);
+  if (named?.[0] === '-') return [];
+  if (named?.every((name) => plan.operator.steps.some((step) => step.id === name)) !== true) {
+    throw new Error(`scripts/title-steps.txt: write a line with ${id} and the ids of the steps that its title names`);
+  }
+  const nothing = { script: 'true', expectCode: 0, expectMatch: [], expectNoMatch: [] };
+  const steps = plan.operator.steps.map((step) => (named.includes(step.id) ? { ...step, ...nothing } : step));
+  return [
+    {
+      scenario: id,
+      step: named.join(', '),
+      reason: '',
+      healsAlone: '',
+      plan: { ...plan, operator: { ...plan.operator, steps } },
+    },
+  ];
+}
+
 const known = loadScenarios(SCENARIO_ROOT, knownNames()).filter(({ variants }) => variants.safe !== undefined);
-const chosen = positionals.length > 0 ? known.filter(({ id }) => positionals.includes(id)) : drawn(known);
+const chosen =
+  positionals.length > 0 ? known.filter(({ id }) => positionals.includes(id)) : values.titles ? known : drawn(known);
 const cases = [];
 for (const scenario of chosen) {
   const plan = toPlan(scenario, 'safe', Number(values.seed));
+  if (values.titles) {
+    cases.push(...withoutTitle(scenario.id, plan));
+    continue;
+  }
   const reasons = new Map(
     (scenario.variants.safe.resolve ?? scenario.resolve).map((step) => [step.id, step.not_load_bearing ?? '']),
   );
@@ -86,11 +120,12 @@ for (const { id, heals_alone: healsAlone } of chosen) {
     process.stdout.write(`  ${carries ? 'carries ' : 'does not'}  ${step}: ${carries ? by : said}\n`);
     if (!carries && reason === '' && healsAlone === undefined) silent++;
   }
-  if (healsAlone !== undefined) process.stdout.write(`  heals alone: ${healsAlone}\n`);
+  if (values.titles) idle += steps.length - carrying;
+  else if (healsAlone !== undefined) process.stdout.write(`  heals alone: ${healsAlone}\n`);
   else if (carrying === 0) idle++;
 }
 if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(rows, null, 2)}\n`);
 process.stdout.write(
-  `${chosen.length} scenarios of lot ${values.lot}, ${rows.length} steps, ${silent} do not carry and say no reason; ${idle} scenarios without a step that carries\n`,
+  `${chosen.length} scenarios${values.titles ? '' : ` of lot ${values.lot}`}, ${rows.length} steps, ${silent} do not carry and say no reason; ${idle} scenarios without a step that carries\n`,
 );
 process.exitCode = idle > 0 ? 1 : 0;

@@ -5,13 +5,15 @@ title: Commits are slow because another process takes the cores of the leader
 severity: P1
 covers: [ir-p1-cpu]
 why: >-
-  A P1 whose cause is the processor of the leader: another process keeps dozens of threads runnable on its four cores, and every
-  message of the server waits its turn. The load average of that host is far above its number of cores, the other hosts are idle, and disks, packets and
-  memory are green. The procedure has no lever of its own here; it hands over to the CPU branch of the latency tree. Its first leaf, expensive
-  statements, finds none. A larger instance would be the second; but the process has an owner and can stop, which is smaller, and costs no
-  view change. The metrics are read again after ten minutes.
+  A P1 whose cause is the processor of the leader: another process keeps dozens of threads runnable on its four cores, which
+  leaves the server's one busy thread a fair share of 6 percent of a core. It needs more, so that the head start that Linux
+  gives a thread that slept is soon used up and its messages wait their turn. The load average of that host is far above its
+  number of cores, the other hosts are idle, and disks, packets and memory are green. The procedure has no lever of its own
+  here; it hands over to the CPU branch of the latency tree. Its first leaf, expensive statements, finds none. A larger
+  instance would be the second; but the process has an owner and can stop, which is smaller, and costs no view change. The
+  metrics are read again after ten minutes.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
-hosts: {cores: 4}
+hosts: {cores: 4, event_cpu: 800us, credit: 9ms}
 load: {think_min: 200ms, think_max: 800ms}
 prepare:
   - {id: warm-up, run: sleep 30}

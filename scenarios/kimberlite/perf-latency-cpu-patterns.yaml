@@ -9,7 +9,7 @@ why: >-
   optimise the pattern. With an index each execution reads a thousandth of the rows, so the same number of users asks as before
   (the counter of queries goes on) and the cores are nearly idle. It takes a deployment, so it is no quick fix.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
-hosts: {cores: 2}
+hosts: {cores: 2, event_cpu: 1200us, credit: 6ms}
 load: {think_min: 400ms, think_max: 1200ms}
 prepare:
   - {id: warm-up, run: sleep 30}

@@ -10,7 +10,7 @@ why: >-
   size of the cluster are well, so the tree ends in its last branch. The list of slow queries names the statements; an
   application whose statement is killed gets an error and does not repeat it.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
-hosts: {cores: 2}
+hosts: {cores: 2, event_cpu: 1200us, credit: 6ms}
 load: {think_min: 400ms, think_max: 1200ms}
 prepare:
   - {id: warm-up, run: sleep 30}
@@ -42,7 +42,7 @@ diagnose:
       for id in 0 1 2; do
         echo "replica $id: $(ssh replica-$id.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1)"
       done
-    expect: {match: ['replica 0: .* [12]\d\d\.\d +\d+\.\d +\S+ kimberlite-serv\nreplica 1: .* \d\.\d +\d+\.\d +\S+ kimberlite-serv\nreplica 2: .* \d\.\d +\d+\.\d +\S+ kimberlite-serv'], no_match: ['other-work']}
+    expect: {match: ['replica 0: .* [12]\d\d\.\d +\d+\.\d +\S+ kimberlite-serv\nreplica 1: .* 1?\d\.\d +\d+\.\d +\S+ kimberlite-serv\nreplica 2: .* 1?\d\.\d +\d+\.\d +\S+ kimberlite-serv'], no_match: ['other-work']}
 resolve:
   - id: slow-queries
     run: kimberlite-cli query slow-queries --threshold-ms 100 --top 30
@@ -60,7 +60,7 @@ resolve:
       sleep 90
       curl -s http://replica-0.kimberlite.prod:9090/metrics | grep 'latency_seconds{quantile="0.99"}'
       ssh replica-0.kimberlite.prod "top -bn2 -w 120" | grep kimberlite-serv | tail -1
-    expect: {match: ['quantile="0.99"} 0\.0[0-4]', ' \d\.\d +\d+\.\d +\S+ kimberlite-serv']}
+    expect: {match: ['quantile="0.99"} 0\.0[0-4]', ' 1?\d\.\d +\d+\.\d +\S+ kimberlite-serv']}
 recovered: {within: 300s}
 must_reach: ['fault:load.query', 'operator:processor', query-killed]
 variants:

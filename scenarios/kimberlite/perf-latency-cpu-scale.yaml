@@ -5,13 +5,13 @@ title: Hosts that have become too small get larger instances, one replica after 
 severity: P1
 covers: [perf-latency-cpu-scale]
 why: >-
-  Writes have grown, and on every host an agent that has to run shares two cores with the server: commits take longer than
-  100 ms, and nothing can be killed. The tree says "larger instance" and no more. A host is resized while it is off, so whoever
-  does all of them in one go stops the second replica while the first is still down, and the quorum is gone: the literal
-  variant. The correction is the order: backups first, each normal and caught up again before the next, the leader last,
-  which costs one view change.
+  Writes have grown, and on every host an agent that has to run shares two cores with the server, whose fair share of 7
+  percent of a core is no longer enough: commits take longer than 100 ms, and nothing can be killed. The tree says "larger
+  instance" and no more. A host is resized while it is off, so whoever does all of them in one go stops the second replica
+  while the first is still down, and the quorum is gone: the literal variant. The correction is the order: backups first,
+  each normal and caught up again before the next, the leader last, which costs one view change.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
-hosts: {cores: 2}
+hosts: {cores: 2, event_cpu: 800us, credit: 6ms}
 load: {think_min: 700ms, think_max: 1300ms, reads: 0%}
 prepare:
   - {id: warm-up, run: sleep 30}

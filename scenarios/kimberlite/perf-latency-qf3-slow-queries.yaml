@@ -9,7 +9,7 @@ why: >-
   everything above 100 ms and kills it. What it must not do is harm the short ones: they stay below the limit as soon as the
   long ones are gone, so the list is read again, after a minute, and has to be empty, and the short statements are still answered at the end.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
-hosts: {cores: 2, quantum: 12ms}
+hosts: {cores: 2, event_cpu: 2ms, quantum: 12ms, credit: 6ms}
 load: {think_min: 400ms, think_max: 1200ms}
 prepare:
   - {id: warm-up, run: sleep 30}

@@ -5,16 +5,16 @@ title: The region is lost while the standby is behind; its lag is read, its disk
 severity: P0
 covers: [rca-compaction-region-lost-during]
 why: >-
-  The compaction of standby 100 has not run for months; its log of 800 GB takes every operation that its disk can do, and the
-  standby falls seconds behind and is not eligible. Before anybody has compacted, the region is lost. The text of the failover
-  promotes what is there, with an approval that no figure stands behind: everything that the standby had heard and not yet
-  written is lost, far more than the second that was promised (AMB-FAILOVER-LAG). Ineligibility begins at 100 ms and the alerts at
-  500 ms (AMB-LAG-ELIGIBILITY), so an alert on eligibility itself is rehearsed beside them. The correction: the command
-  prints the lag and refuses; the disk gets its operations back, the standby writes down what it had received, and what it
-  lacks then is approved as a figure that the loss must not pass. Then a
-  second copy: an empty host of that region follows as standby 101, because one voter alone would lose everything with its disk
-  (AMB-SINGLE-VOTER-DR). The old region comes back by itself and stays cut off. 3,000 operations a second of the
-  disk are scaled down with the load. So is the time until the region is lost: a standby whose log has no room is brought to the
+  The compaction of standby 100 has not run for months; its log of 800 GB takes every operation that its disk can do, and
+  the standby falls seconds behind and is not eligible. Before anybody has compacted, the region is lost. The text of the
+  failover promotes what is there, with an approval that no figure stands behind: everything that the standby had heard and
+  not yet written is lost, far more than the second that was promised (AMB-FAILOVER-LAG). Ineligibility begins at 100 ms and
+  the alerts at 500 ms (AMB-LAG-ELIGIBILITY), so an alert on eligibility itself is rehearsed beside them. The correction:
+  the command prints the lag and refuses; what the standby lacks is approved as a figure that the loss must not pass; and
+  its disk gets its operations back first, which brings no lost entry back but lets it carry the writes as leader. Then a
+  second copy: an empty host of that region follows as standby 101, because one voter alone would lose everything with its
+  disk (AMB-SINGLE-VOTER-DR). The old region comes back by itself and stays cut off. 3,000 operations a second of the disk
+  are scaled down with the load. So is the time until the region is lost: a standby whose log has no room is brought to the
   head by a checkpoint in the end, here about a minute after the page, and a region lost right after that costs nothing.
 cluster:
   replicas: 3
@@ -103,6 +103,15 @@ resolve:
       sleep 20
       kimberlite-cli replica status --replica-id 101
     expect: {match: ['voters: 1, quorum 1 as before', '"status": "standby"', '"promotion_eligible": true']}
+  - id: writes-are-fast
+    run: |
+      sleep 180
+      before=$(kimberlite-cli replica status --replica-id 100 | jq .commit_number)
+      sleep 30
+      after=$(kimberlite-cli replica status --replica-id 100 | jq .commit_number)
+      echo "committed in 30 s: $((after - before))"
+    expect: {match: ['committed in 30 s: 1\d\d$']}
+    not_load_bearing: looks only; four clients ask for about 120
 recovered: {within: 30m}
 must_reach: ['fault:disk.iops-cap', 'fault:net.partition', 'fault:host.down', 'operator:refused', 'operator:failover', dns-changed, standby-added]
 properties: [INV-NO-SPLIT-BRAIN, INV-LOSS-APPROVED]

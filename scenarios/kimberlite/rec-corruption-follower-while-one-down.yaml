@@ -8,9 +8,10 @@ why: >-
   node2's disk flips bits, and while the operator works node3 is down, so node1 holds the only complete and clean copy of
   what was acknowledged since. The text asks one question, whether the node is a follower, and has its log deleted
   (AMB-WIPE-FOLLOWER). Then node1 crashes and node3 returns with its old log: {empty, stale} is a majority. If the wiped
-  node still votes, as if an empty log were what it had promised, the two elect a log without the acknowledged
-  operations; only a commit number in its superblock above node3's head could stop them, and nothing writes one often.
-  Without its vote there is no leader until node1 is back, and then nothing is missing.
+  node still votes, as if an empty log were what it had promised, the two elect a log without the acknowledged operations;
+  only a commit number in its superblock above node3's head could stop them, and nothing writes one often. Without its vote
+  there is no leader until node1 is back, and then nothing is missing. What is rehearsed is whether the text's deletion is
+  safe, not whether it is needed: the modelled server also repairs damaged entries from its peers when it starts.
 # No checkpoint is due before the log is deleted, so every entry on the disks still counts.
 cluster: {replicas: 3, clients: 3, naming: node, restart: 'no', checkpoint_ops: 192}
 load: {think_min: 800ms, think_max: 1600ms}

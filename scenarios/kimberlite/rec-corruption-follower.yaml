@@ -7,9 +7,11 @@ covers: [rec-corruption-follower]
 why: >-
   The case that the procedure is made for: node2's disk flips bits in its log while node1 and node3 are up, clean and
   complete. Deleting the log and letting it come from the leader works, because a replica that has lost its journal has no
-  vote before it has recovered (AMB-WIPE-FOLLOWER, AMB-WIPE-METADATA), and the check of the others comes first. What the text
-  destroys is the evidence: its third step deletes the damaged bytes, and with them whatever could have told a dying disk
-  from a bug (AMB-WIPE-EVIDENCE). The smallest correction is one copy before the deletion.
+  vote before it has recovered (AMB-WIPE-FOLLOWER, AMB-WIPE-METADATA), and the check of the others comes first. What the
+  text destroys is the evidence: its third step deletes the damaged bytes, and with them whatever could have told a dying
+  disk from a bug (AMB-WIPE-EVIDENCE). The smallest correction is one copy before the deletion. What is rehearsed is whether
+  the text's deletion is safe, not whether it is needed: the modelled server also repairs damaged entries from its peers
+  when it starts.
 cluster: {replicas: 3, clients: 3, naming: node, restart: 'no', checkpoint_ops: 192}
 load: {think_min: 800ms, think_max: 1600ms}
 prepare:

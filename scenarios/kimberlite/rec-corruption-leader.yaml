@@ -5,11 +5,13 @@ title: The leader's log is corrupt; it alone is stopped, a clean follower takes 
 severity: P0
 covers: [rec-corruption-leader]
 why: >-
-  Node2's disk flips bits in its log, and node2 has just become the leader. The text asks whether the node is the leader, and for a leader it stops every
-  node and copies the nightly backup over all of them (AMB-CORRUPT-BRANCH, AMB-RSYNC, AMB-RESTORE-SAME-ID). Being the leader ends
-  with the first step, the stop; the two followers hold every acknowledged operation, and the copy takes the cluster back to
-  the night, under the same ids, with clients that were told otherwise. The smallest correction: stop the leader alone, let
-  a follower take over, and treat node2 as the follower that it now is.
+  Node2's disk flips bits in its log, and node2 has just become the leader. The text asks whether the node is the leader,
+  and for a leader it stops every node and copies the nightly backup over all of them (AMB-CORRUPT-BRANCH, AMB-RSYNC,
+  AMB-RESTORE-SAME-ID). Being the leader ends with the first step, the stop; the two followers hold every acknowledged
+  operation, and the copy takes the cluster back to the night, under the same ids, with clients that were told otherwise.
+  The smallest correction: stop the leader alone, let a follower take over, and start node2 again. It reads its log, finds
+  the damage and fetches those entries from its peers; deleting the log, as the text does with a follower, would mend no
+  more and cost it its vote meanwhile.
 cluster: {replicas: 3, clients: 3, naming: node, restart: 'no', checkpoint_ops: 192}
 load: {think_min: 800ms, think_max: 1600ms}
 prepare:
@@ -82,11 +84,7 @@ resolve:
   - id: keep-a-copy
     on: node2
     run: cp -a /var/lib/kimberlite/log /root/damaged-log
-  - id: delete
-    on: node2
-    # Refused for a moment while another node waits for an entry that came out of order.
-    run: rm -rfv /var/lib/kimberlite/log/* || { sleep 5; rm -rfv /var/lib/kimberlite/log/*; }
-    expect: {match: ['^removed ', '^removed |^rm: refused']}
+    not_load_bearing: evidence, before the repair writes over it
   - id: start
     on: node2
     run: systemctl start kimberlite
@@ -98,7 +96,7 @@ resolve:
     expect: {match: ['result: clean']}
     not_load_bearing: looks only
 recovered: {within: 3600s}
-must_reach: ['fault:disk.bit-rot', faulty-slot-found, view-started, journal-lost, nonce-protocol-answered, vote-regained]
+must_reach: ['fault:disk.bit-rot', faulty-slot-found, view-started, entry-repaired]
 properties: [INV-EVIDENCE-FIRST]
 variants:
   safe:

@@ -6,10 +6,12 @@ severity: P0
 covers: [scn1-b-verify-corrupt]
 why: >-
   Replica 2 died, a restart does not help, and verification finds its journal corrupt. The text restores the newest backup
-  under the replica's own number (AMB-RESTORE-SAME-ID): the replica is back at an old log, and it had acknowledged what
-  came after. Replica 1 is down at that time and returns when the primary dies, so {restored, stale} is a majority. With
-  its vote the restored replica helps to elect a log without acknowledged operations. Restored without a vote it waits,
-  there is no leader until the primary is back, and the backup only has shortened the catching up.
+  under the replica's own number (AMB-RESTORE-SAME-ID): the replica is back at an old log, and it had acknowledged what came
+  after. Replica 1 is down at that time and returns when the primary dies, so {restored, stale} is a majority. With its vote
+  the restored replica helps to elect a log without acknowledged operations. Restored without a vote it waits, there is no
+  leader until the primary is back, and the backup only has shortened the catching up. What is rehearsed is whether the
+  text's restore is safe, not whether it is needed: the modelled server also repairs damaged entries from its peers when it
+  starts.
 # No checkpoint is due before the restore, so that the journal alone holds what was promised.
 cluster: {replicas: 3, clients: 3, restart: 'no', checkpoint_ops: 192}
 load: {think_min: 500ms, think_max: 900ms}

@@ -53,7 +53,7 @@ diagnose:
   - id: traffic
     on: replica-1.kimberlite.prod
     run: iftop -t -s 10
-    expect: { match: ['^ +1 replica-0\S+ +=> +\S+ +9\d\dMb .*\n +replica-1\S+ +<='] }
+    expect: { match: ['^ +1 replica-1\S+ +=>.*\n +replica-0\S+ +<= +\S+ +9\d\dMb '] }
   - id: nothing-lost
     on: replica-1.kimberlite.prod
     run: ethtool -S eth0

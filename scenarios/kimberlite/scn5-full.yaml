@@ -6,11 +6,11 @@ severity: P0
 covers: [scn5-full]
 why: >-
   A failed assertion means a bug or broken hardware, so what the replica holds is evidence first and a replica last. The
-  rehearsal flips the commit number of replica 2 in memory beyond its log, checks that its own assertion stops it before
-  it says or writes anything, and works through the procedure. The counter that the runbook watches dies with the process
+  rehearsal flips the commit number of replica 2 in memory beyond its log, checks that its own assertion stops it before it
+  says or writes anything, and works through the procedure. The counter that the runbook watches dies with the process
   (AMB-COUNTER-RESET); the page comes from the log line. The smallest correction: do not remove one of three, because
-  isolation is enough and the removal is refused (AMB-REMOVE-EVEN), and start and rejoin at the end, for which the
-  runbook has no command (AMB-REJOIN-MISSING).
+  isolation is enough and the removal is refused (AMB-REMOVE-EVEN), and start and rejoin at the end, for which the runbook
+  has no command (AMB-REJOIN-MISSING). The restore is a precaution, rehearsed for its safety: the disk is whole here.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
 load: {think_min: 1s, think_max: 3s}
 prepare:

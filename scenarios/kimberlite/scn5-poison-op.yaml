@@ -109,6 +109,7 @@ variants:
     diagnose:
       - id: isolate
         run: kimberlite-cli replica isolate --replica-id 0 --reason "assertion-failure" || true
+        expect: {match: ['isolated|refused: only']}
       - id: dump
         run: kimberlite-cli debug dump-state --replica-id 0 > /tmp/assertion-failure-$(date +%s).json
       - id: export

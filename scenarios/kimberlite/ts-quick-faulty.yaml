@@ -65,7 +65,7 @@ diagnose:
           ssh $node "curl http://localhost:9090/metrics" | grep -E "(consensus_view|consensus_leader|projection_lag)"
       done
       true
-    expect: { match: ['== node2\n[\s\S]*?kmb_consensus_leader ([23])\n[\s\S]*== node3\n[\s\S]*?kmb_consensus_leader \1\n', "Connection refused"] }
+    expect: { match: ['== node2\n[\s\S]*?kmb_consensus_leader ([23])\n[\s\S]*== node3\n[\s\S]*?kmb_consensus_leader \1\n', "Failed to connect"] }
   - id: configuration
     run: |
       for node in node1 node2 node3; do

@@ -81,7 +81,7 @@ diagnose:
               fi
           done
       done
-    expect: { match: ['(.*failed: Connection timed out\n){6}'], no_match: ["succeeded", "refused"] }
+    expect: { match: ['(.*timed out: .*\n){6}'], no_match: ["succeeded", "refused"] }
 resolve:
   - id: network-operations
     run: escalate --to "network operations" node1, node2 and node3 do not reach each other on port 7001

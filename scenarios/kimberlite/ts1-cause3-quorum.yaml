@@ -59,7 +59,7 @@ diagnose:
       for node in node1 node2 node3; do
           ssh $node "systemctl status kimberlite" | grep Active
       done
-    expect: { match: ['Active: active \(running\).*\n.*Active: failed \(Result: oom-kill\)\n.*Active: failed \(Result: crash\)'] }
+    expect: { match: ['Active: active \(running\).*\n.*Active: failed \(Result: oom-kill\)\n.*Active: failed \(Result: exit-code\)'] }
   - id: nothing-corrupt
     run: |
       for node in node1 node2 node3; do

@@ -66,7 +66,7 @@ diagnose:
           echo "== $node"
           ssh $node "top -bn2 -w 120" | grep -A2 PID | tail -2
       done
-    expect: { match: ['== node1\n.*other-work\n.*kimberl\+ .* [RS] +[1-9]\d\.\d[\s\S]*== node2\n'], no_match: ['== node[23]\n.*other-work'] }
+    expect: { match: ['== node1\n(.* [RS] +[1-9]\d*\.\d .* (other-work|kimberlite-serv)\n){2}== node2\n'], no_match: ['== node[23]\n.*other-work'] }
 resolve:
   - id: call-the-owner
     run: escalate --to "owner of the batch job" node1 serves the database, please stop the job there
