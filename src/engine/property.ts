@@ -1,4 +1,4 @@
-import type { FaultPlan } from '../plan/plan.ts';
+import type { FaultPlan, OperatorStep } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
 import type { Us } from '../sim/time.ts';
 import type { AppliedEntry } from './look.ts';
@@ -25,6 +25,8 @@ export type RunEvent =
   | { readonly kind: 'prepared' }
   /** The monitor has scraped its targets and evaluated its rules. */
   | { readonly kind: 'scraped' }
+  /** A step has ended; `deviation` is how it differed from what its scenario expects. */
+  | { readonly kind: 'step'; readonly step: OperatorStep; readonly deviation: Finding['args'] | null }
   /** The wait for recovery is over, so long after the first alert; `lack` is null where it came. */
   | { readonly kind: 'recovery'; readonly afterUs: Us; readonly lack: Lack | null }
   /** The operator is done with the incident. */

@@ -1,4 +1,5 @@
 import type { Engine } from '../engine/engine.ts';
+import type { Property } from '../engine/property.ts';
 import type { Reach } from '../engine/reach.ts';
 import type { OperatorStep } from '../plan/plan.ts';
 import type { CommandRecord } from '../plan/result.ts';
@@ -16,6 +17,7 @@ export class Operator<Fleet> {
 
   constructor(engine: Engine, reach: Reach<Fleet>) {
     this.engine = engine;
+    engine.properties.push(stepAsExpected(engine));
     this.shells = new Shells(reach, clockOf(engine), engine.plan.seed | 0);
   }
 
@@ -58,9 +60,18 @@ export class Operator<Fleet> {
       stderr: result.stderr.slice(0, 4_096),
       asExpected: facts === null,
     });
-    if (facts !== null) engine.report('INV-STEP-AS-EXPECTED', step.phase, facts);
+    engine.tell({ kind: 'step', step, deviation: facts });
     return !engine.failed;
   }
+}
+
+function stepAsExpected(engine: Engine): Property {
+  return {
+    id: 'INV-STEP-AS-EXPECTED',
+    onEvent(event) {
+      if (event.kind === 'step' && event.deviation !== null) engine.report(this.id, event.step.phase, event.deviation);
+    },
+  };
 }
 
 function clockOf(engine: Engine): ShellClock {

@@ -6,7 +6,7 @@ import type { Search } from './search.ts';
 const EARLIEST_US = 200_000;
 
 /** Marks that say nothing more than a time does, or that a plan's own faults set. */
-const TRIVIAL = /^(fault:|mutant-|operator:)/;
+const TRIVIAL = /^(fault:|struck:|mutant-|operator:)/;
 
 /** Faults earlier: all of them together, then each with those behind it, so that less happens before and between them. */
 export async function pullTogether(search: Search): Promise<void> {
