@@ -45,7 +45,7 @@ describe('the table of marks', () => {
 
   it('misses no mark with a computed name', () => {
     const computed = sources()
-      .filter(({ path }) => !/^sim\/(api|world|machine)\.ts$|latency-window\.ts$/.test(path))
+      .filter(({ path }) => !/^sim\/(api|world|host\/machine|host\/host-world)\.ts$|latency-window\.ts$/.test(path))
       .flatMap(({ text }) => [...text.matchAll(COMPUTED)].map(([, argument]) => argument!.trim()));
     expect(MUTANT_FIRED).toBe('mutant-fired');
     expect(computed.filter((each) => !COMPUTED_KNOWN.includes(each))).toEqual([]);

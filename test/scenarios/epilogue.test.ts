@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import { remember } from '../../src/cluster/kimberlite/subject/epilogue.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
 import { coldRestart } from '../../src/engine/cold-restart.ts';
 import { heal } from '../../src/engine/liveness.ts';
@@ -20,12 +21,15 @@ function ended(): Simulation {
 function clearsNewest(simulation: Simulation, hosts: readonly number[]): void {
   const { cluster, checks, plan } = simulation;
   const { slotBytes, journalSlots } = plan.cluster;
-  simulation.engine.appoint(cluster.world.nowUs + 12_000_000, () => {
+  const remembered = remember(simulation);
+  const audit = (): string => {
     const count = slotBytes / plan.disk.sectorBytes;
     const slot = checks.committed.head % journalSlots;
     for (const host of hosts)
       clearSectors((cluster.world.machines[host] as Machine).disk, 'log/prepares', slot * count, count);
-  });
+    return remembered.audit();
+  };
+  simulation.engine.subject.remember = () => ({ ...remembered, audit });
 }
 
 // R10: what is acknowledged is on the disks of a quorum at the end, however well the processes remember it.
