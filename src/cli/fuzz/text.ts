@@ -123,7 +123,7 @@ function markLines({ rareMarks, summary }: FuzzReport, columns: number): string[
     const rows = reachable.map(({ mark, runs, scenarios }) => [mark, runs, scenarios.join(', ') || '-']);
     lines.push(fittedTable(head, rows, columns));
   } else lines.push(`every mark that drawn plans can reach was reached in at least 0.1 % of the ${summary.runs} runs`);
-  // Why each cannot be reached stands in src/cluster/kimberlite/marks.ts and in the JSON; here only what contradicts it.
+  // Why each cannot be reached stands in the system's table of marks and in the JSON; here only what contradicts it.
   if (elsewhere.length > 0)
     lines.push(`${elsewhere.length} marks are for rehearsals: drawn plans cannot reach them (--json has the reasons)`);
   for (const { mark, runs, onlyElsewhere } of elsewhere) {

@@ -167,6 +167,8 @@ export class Recorder implements Watcher {
     const row = { atUs, event, kind, host, peer, op: opOf(text), text: isMessage ? this.named(text, peer) : words };
     if (CAUSES.has(kind)) writer.cause(row);
     else writer.row(row);
+    // The engine also ends processes between two steps, where nothing else would have their hosts looked at.
+    if (kind === RECORD.crash) this.acted = true;
     if (kind === RECORD.fault) this.faultTurns(this.faultIndex.get(c | 0), a % 2 === 0);
     else if (kind === RECORD.note) this.faultRefused(text);
   }
