@@ -14,7 +14,7 @@ import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
-const PAGES = [...FRONT, ...filesUnder('docs').filter((path) => path.endsWith('.md'))];
+const PAGES = [...FRONT, 'examples/counter/README.md', ...filesUnder('docs').filter((path) => path.endsWith('.md'))];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 

@@ -9,7 +9,7 @@ import { importsOf } from './tidy/imports.ts';
 import { LAYERS, layerFindings } from './tidy/layers.ts';
 import { RATCHETS } from './tidy/ratchet.ts';
 import { reachedFindings } from './tidy/reached.ts';
-import { citingTexts, missingFiles, REFERENCES, unexplained } from './tidy/references.ts';
+import { citingTexts, missingFiles, pageText, REFERENCES, unexplained } from './tidy/references.ts';
 import { fileLengths, functionLengths, leftovers, namesAndExports } from './tidy/shape.ts';
 import { type Finding, filesUnder, parse, ROOT, type Source, show, sourcesUnder } from './tidy/source.ts';
 
@@ -37,10 +37,13 @@ describe('layers', () => {
     expect(layerCycles(srcImports)).toEqual([]);
   });
 
-  it('no files load each other', () => {
-    expect(fileCycles(imports)).toEqual([]);
-    const erased = fileCycles(imports, ['value', 'lazy', 'type']);
-    if (erased.length > 0) console.info(`cycles of erased imports only (allowed): ${JSON.stringify(erased)}`);
+  it('no files import each other, types included', () => {
+    expect(fileCycles(imports, ['value', 'lazy', 'type'])).toEqual([]);
+  });
+
+  it('only its own folder and the registry name Kimberlite', () => {
+    const naming = ours.filter(({ path, text }) => !path.includes('/kimberlite/') && /kimberlite/i.test(text));
+    expect(naming.map(({ path }) => path)).toEqual(['src/systems/registry.ts']);
   });
 
   it('every imported file exists', () => {
@@ -95,7 +98,8 @@ describe('shape', () => {
 
 describe('references', () => {
   it.each(REFERENCES)('$page explains each name that is cited', (reference) => {
-    expect(unexplained(citingTexts(), reference, readFileSync(join(ROOT, reference.page), 'utf8'))).toEqual([]);
+    const texts = citingTexts();
+    expect(unexplained(texts, reference, pageText(reference.page, texts))).toEqual([]);
   });
 
   it('every file that the source cites is there', () => {

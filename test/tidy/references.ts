@@ -8,8 +8,8 @@ import { filesUnder, ROOT } from './source.ts';
  */
 export const REFERENCES = [
   { cites: /\bR[1-9]\d?[a-z]?\b/g, page: 'docs/rules.md' },
-  { cites: /\bAMB-[A-Z0-9]+(?:-[A-Z0-9]+)*/g, page: 'docs/kimberlite-ambiguities.md' },
-  { cites: /(?<![\w-])AN-[A-Z]+(?:-[A-Z]+)*/g, page: 'docs/kimberlite-ambiguities.md' },
+  { cites: /\bAMB-[A-Z0-9]+(?:-[A-Z0-9]+)*/g, page: 'docs/<system>-ambiguities.md' },
+  { cites: /(?<![\w-])AN-[A-Z]+(?:-[A-Z]+)*/g, page: 'docs/<system>-ambiguities.md' },
 ] as const;
 
 const CITING = ['src', 'test', 'docs', 'scenarios', 'scripts', 'examples'];
@@ -19,6 +19,12 @@ const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md'];
 export function citingTexts(): ReadonlyMap<string, string> {
   const paths = [...FRONT, ...CITING.flatMap(filesUnder)].filter((path) => /\.(ts|tsx|mjs|md|ya?ml)$/.test(path));
   return new Map(paths.map((path) => [path, readFileSync(join(ROOT, path), 'utf8')]));
+}
+
+/** The text of a page; that of every system's where each has one. */
+export function pageText(page: string, texts: ReadonlyMap<string, string>): string {
+  const paths = new RegExp(`^${page.replace('<system>', '[a-z0-9-]+')}$`);
+  return [...texts].flatMap(([path, text]) => (paths.test(path) ? [text] : [])).join('\n');
 }
 
 /** Citations of names that `explained` has no heading for, one line each. */
