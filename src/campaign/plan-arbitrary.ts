@@ -1,9 +1,9 @@
 import fc from 'fast-check';
-import { swarmPlan } from '../cluster/kimberlite/drawn/swarm.ts';
 import { fitPlan } from '../faults/fit.ts';
 import type { ClockPlan, ClusterPlan, DiskPlan, FaultPlan, LinkPlan, RunPlan, WorkloadPlan } from '../plan/plan.ts';
 import { stream } from '../sim/random.ts';
 import { MS, SECOND, type Us } from '../sim/time.ts';
+import { FIRST_SYSTEM } from '../systems/registry.ts';
 import {
   anyFault,
   DRAWN_KINDS,
@@ -227,7 +227,7 @@ export function planArbitrary(frame: RunPlan): fc.Arbitrary<RunPlan> {
 
 /** The drawn plan of a seed: one sample of {@link planArbitrary}. */
 export function drawnPlan(seed: number): RunPlan {
-  const frame: RunPlan = { ...swarmPlan(seed), faults: [] };
+  const frame: RunPlan = { ...FIRST_SYSTEM.draw(seed), faults: [] };
   // The sampler's generators of neighbouring seeds are alike, so the seed is mixed first.
   const mixed = stream(seed, 'drawn/plan').int(0, 0x7fff_ffff);
   const [plan] = fc.sample(planArbitrary(frame), { seed: mixed, numRuns: 1, unbiased: true });

@@ -3,9 +3,10 @@ import type { Finding, InconclusiveReason, RunResult } from '../plan/result.ts';
 import { SYSTEMS, systemOf } from '../systems/registry.ts';
 import { durationText, instantText } from './duration.ts';
 
-const MEANING: ReadonlyMap<string, string> = new Map(
-  [MEANINGS, ...SYSTEMS.map(({ meanings }) => meanings)].flatMap((table) => Object.entries(table)),
-);
+function meaningOf(property: string): string | undefined {
+  const tables = [MEANINGS, ...SYSTEMS.map(({ meanings }) => meanings)];
+  return tables.find((table) => Object.hasOwn(table, property))?.[property];
+}
 
 const REASON: Readonly<Record<InconclusiveReason, string>> = {
   vacuous: 'what the scenario is about did not happen, so the run proves nothing',
@@ -18,7 +19,7 @@ const REASON: Readonly<Record<InconclusiveReason, string>> = {
 
 /** What a property says when it fails, in a few words; the id itself where nothing is written about it. */
 export function propertyMeaning(property: string): string {
-  return MEANING.get(property) ?? property;
+  return meaningOf(property) ?? property;
 }
 
 export function reasonMeaning(reason: InconclusiveReason): string {
@@ -31,7 +32,7 @@ export function reasonMeaning(reason: InconclusiveReason): string {
  */
 export function findingText({ property, site, atUs, args }: Finding, nameOf?: (host: number) => string): string {
   const facts = Object.entries(args).map(([name, value]) => `${words(name)} ${factText(name, value, nameOf)}`);
-  const meaning = MEANING.get(property);
+  const meaning = meaningOf(property);
   const head = meaning === undefined ? property : `${property}: ${meaning}`;
   return `${head} (${instantText(atUs)} s, ${[site, ...facts].join(', ')})`;
 }

@@ -36,7 +36,7 @@ function clearsNewest(simulation: Simulation, hosts: readonly number[]): void {
 describe('the audit of the disks after the cold restart', () => {
   it.each([
     { hosts: [], sites: [] },
-    { hosts: [1], sites: [] },
+    { hosts: [1], sites: ['INV-DURABLE-ACK no-copy-of-its-own'] },
     { hosts: [1, 2], sites: ['INV-DURABLE-ACK acknowledged-op-lost'] },
   ])('with the newest op cleared on the disks of $hosts', ({ hosts, sites }) => {
     const simulation = ended();
