@@ -71,6 +71,15 @@ describe('determinism', () => {
     expect(overrides[0].linter.rules.style.noRestrictedGlobals.options.deniedGlobals).toEqual(Object.fromEntries(rows));
   });
 
+  it('the example system keeps the rules where it is copied to', () => {
+    const copied = sourcesUnder('examples/counter').map((each) => ({
+      ...each,
+      path: each.path.replace('examples/counter/', ''),
+    }));
+    expect(copied).not.toEqual([]);
+    expect(show([...copied.flatMap(banFindings), ...layerFindings(copied.flatMap(importsOf))])).toEqual([]);
+  });
+
   it('marks are set by a Host only', () => {
     expect(show(ours.flatMap(reachedFindings))).toEqual([]);
   });
@@ -224,7 +233,7 @@ describe('the layer test refuses', () => {
     ['src/cluster/vsr/properties/a.ts', `import { b } from '../observe.ts'`],
     [
       'src/cluster/kimberlite/a.ts',
-      `import '../vsr/b.ts'; import '../storage/b.ts'; import './c.ts'; import '../system.ts'`,
+      `import '../vsr/b.ts'; import '../storage/b.ts'; import './c.ts'; import '../../engine/system.ts'`,
     ],
     ['src/scenarios/a.ts', `import 're2js'; import '../alerts/b.ts'`],
     ['src/cli/a.ts', `import 'node:fs'; const b = await import('../tui/b.ts')`],

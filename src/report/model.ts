@@ -3,7 +3,7 @@ import type { MutantFate } from './mutant-table.ts';
 import type { ScenarioPage } from './scenario-page.ts';
 import type { TraceModel } from './trace-model.ts';
 
-/** Version of {@link ReportModel} as `--format json` prints it (docs/report-format.md). A reader refuses any other. */
+/** Version of {@link ReportModel} as `--format json` prints it (docs/reports.md). A reader refuses any other. */
 export const REPORT_VERSION = 1;
 
 /**

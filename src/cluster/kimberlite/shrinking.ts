@@ -11,7 +11,7 @@ export const SHRINKING: Shrinking = {
 };
 
 /** Rings that are tried instead of a larger one; below 8 slots a pipeline of 2 has no room beside a checkpoint. */
-const RING_SLOTS = [8, 12, 16, 24];
+const RING_SLOTS = [8, 12, 16, 24] as const;
 
 /**
  * A shorter journal with its parts in the proportions that a drawn plan has: a failure that needs an entry to be

@@ -3,7 +3,7 @@ import type { Message } from '../../sim/api.ts';
 /** Hosts of the two servers. Clients follow them. */
 export const PRIMARY = 0;
 export const MIRROR = 1;
-export const SERVERS = [PRIMARY, MIRROR];
+export const SERVERS: readonly number[] = [PRIMARY, MIRROR];
 
 const TAGS = { add: 1, added: 2 } as const;
 

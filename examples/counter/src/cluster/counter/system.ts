@@ -33,7 +33,13 @@ function hostsOf({ cluster }: Pick<RunPlan, 'cluster'>): HostEntry[] {
 }
 
 /** What it claims to survive. It has no checksums, so nothing here damages stored bytes. */
-const SURVIVED = ['process.crash', 'process.pause', 'host.power-loss', 'net.partition', 'net.degrade'];
+const SURVIVED: readonly string[] = [
+  'process.crash',
+  'process.pause',
+  'host.power-loss',
+  'net.partition',
+  'net.degrade',
+];
 
 /** A fault every three seconds, each from a stream of its own (R20). */
 function draw(seed: number): RunPlan {
