@@ -25,6 +25,8 @@ class ModelFile implements FileNode {
   links = 1;
   private readonly mount: Mount;
   private readonly path: string;
+  /** A reader asks again for each line. */
+  private last = { text: '', bytes: '' };
 
   constructor(mount: Mount, path: string) {
     this.mount = mount;
@@ -32,7 +34,9 @@ class ModelFile implements FileNode {
   }
 
   read(): string {
-    return toBytes(this.mount.model.read(this.mount.host.name, this.path) ?? '');
+    const text = this.mount.model.read(this.mount.host.name, this.path) ?? '';
+    if (text !== this.last.text) this.last = { text, bytes: toBytes(text) };
+    return this.last.bytes;
   }
 
   replace(bytes: string): void {

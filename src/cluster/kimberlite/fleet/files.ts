@@ -18,6 +18,8 @@ export class FleetFiles {
   private readonly fleet: KimberliteFleet;
   /** Files that operators wrote beside the zones (`dd of=/var/lib/kimberlite/test`), by host and path. */
   private readonly extra: Map<string, string>;
+  /** The log that was read last, with the newest line that its journal had: a reader asks again for each line. */
+  private log: { readonly newest: unknown; readonly text: string } = { newest: undefined, text: '' };
 
   constructor(fleet: KimberliteFleet) {
     this.fleet = fleet;
@@ -35,7 +37,7 @@ export class FleetFiles {
     if (path === `${QUEUE_DIRECTORY}/nr_requests`) return `${machine.disk.queue.depth}\n`;
     const own = this.besideZones(machine, host, path);
     if (own !== null) return own;
-    if (path === `${LOG_DIRECTORY}/server.log`) return serverLog(this.fleet, machine);
+    if (path === `${LOG_DIRECTORY}/server.log`) return this.logOf(machine);
     const etc = this.readEtc(machine, path);
     if (etc !== null) return etc;
     const file = dataFile(this.fleet, path);
@@ -141,6 +143,12 @@ export class FleetFiles {
     if (disk.fileExists(file) && !known) return 'Operation not permitted (a zone of the server)';
     const error = known ? disk.truncateFile(file, sizeBytes) : disk.createFile(file, sizeBytes);
     return error === '' ? '' : 'No space left on device';
+  }
+
+  private logOf(machine: Machine): string {
+    const newest = machine.journal.at(-1);
+    if (newest !== this.log.newest) this.log = { newest, text: serverLog(this.fleet, machine) };
+    return this.log.text;
   }
 
   private replica(host: string): Machine | null {
