@@ -130,7 +130,18 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
       hosts === undefined ? [] : unknownHost(`clock.${key}.${host}`, Number(host), hosts),
     ),
   );
-  return [...ofMarks, ...mended, ...awaited, ...clocks];
+  const unheard = {
+    path: 'alerts',
+    problem: 'is missing, and without it no step runs',
+    remedy: 'name a rule; must_fire may be []',
+  };
+  return [
+    ...ofMarks,
+    ...mended,
+    ...awaited,
+    ...clocks,
+    ...(plan.operator !== null && plan.alerts === null ? [unheard] : []),
+  ];
 }
 
 function scenarioPath(scenario: Scenario, variant: Variant, plan: RunPlan, ofPlan: Path): Path {
