@@ -51,5 +51,8 @@ export function* syncDisk(fleet: HostFleet, machine: Machine): Generator<Wait, v
   const { disk } = machine;
   const { nowUs } = fleet.world;
   yield { kind: 'sleep', us: disk.queue.admit(nowUs, disk.options.fsyncLatencyUsMean, 0) - nowUs };
+  while (fleet.world.nowUs < disk.queue.stallUntilUs) {
+    yield { kind: 'sleep', us: disk.queue.heldUntilUs(fleet.world.nowUs) - fleet.world.nowUs };
+  }
   disk.syncAll();
 }

@@ -6,6 +6,7 @@ import { freshNonce } from './nonce.ts';
 import { onDurableAdvance } from './normal.ts';
 import { askEverybody, electoratesOfVotes, isKnown } from './reconfiguration.ts';
 import type { Replica } from './replica.ts';
+import { isStandby } from './standby.ts';
 import { adoptView, viewQuestion } from './view-change.ts';
 
 /** More disks than one replica loses within a view. */
@@ -35,8 +36,10 @@ export function beginRound(r: Replica, tenure: number): void {
 /** A peer that lost its log asks. Only a replica in normal operation answers; the primary adds its log. */
 export function onRecovery(r: Replica, from: number, message: VsrMessage): void {
   if (!r.config.rules.answersRecovery(r.status) || r.mustRecover || r.isolated) return;
-  if (!isKnown(r, from) || !r.isMember(r.replica)) return;
-  if ((r.recovery.durableTenures[from] as number) < message.tenure) {
+  // A standby has promised nothing, so nobody need keep its tenure.
+  const takesPart = isKnown(r, from);
+  if (!(takesPart || isStandby(r, from)) || !r.isMember(r.replica)) return;
+  if (takesPart && (r.recovery.durableTenures[from] as number) < message.tenure) {
     // Whoever answers must never again count a vote of the former life, not even after a restart of its own
     // (crash-consistent quorums: Michael et al., DISC 2017). The asker asks again.
     r.persist();

@@ -3,7 +3,7 @@ import type { VsrKind, VsrMessage } from './message.ts';
 import type { Replica } from './replica.ts';
 
 /** What a standby may say to a member: that it is there, and what it lacks. Nothing of it counts towards a quorum. */
-const FROM_STANDBY: readonly VsrKind[] = ['heartbeatAck', 'getView', 'getPrepare', 'getCheckpoint'];
+const FROM_STANDBY: readonly VsrKind[] = ['heartbeatAck', 'getView', 'getPrepare', 'getCheckpoint', 'recovery'];
 
 /**
  * A standby is a replica that is no member: it follows prepares, commits and views through the messages of its primary,

@@ -3,7 +3,7 @@ import type { Episode } from './episodes.ts';
 import { EVERYBODY, following, inLine, next, REACHER } from './script.ts';
 
 /** What a change may lead to: the product refuses even sizes. */
-const SIZES = [1, 3, 3, 5, 7];
+const SIZES: readonly number[] = [1, 3, 3, 5, 7];
 /** Each machine costs events, and clients try them one after another. */
 const SPARES_MAX = 4;
 
