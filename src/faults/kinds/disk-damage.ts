@@ -23,9 +23,9 @@ export const DISK_BIT_ROT = defineKind({
     { ...REVEALED, weight: 1, sure: false, params: { zone: 'checkpoint' } },
   ],
   strike: (strike) =>
-    damageUnits(strike, (host, { file, sector, bytes }) => {
+    damageUnits(strike, (host, { file, sector, bytes, usedBytes }) => {
       const { low, high } = hull(bytes);
-      const bit = low * 8 + (strike.draw(2, host) % ((high - low) * 8));
+      const bit = (low * 8 + (strike.draw(2, host) % ((high - low) * 8))) % (usedBytes * 8);
       return strike.disk(host).faults.rot(strike.fault.label, file, sector, bit);
     }),
 });
@@ -87,6 +87,8 @@ interface Place {
   readonly file: string;
   readonly sector: number;
   readonly bytes: Uint8Array;
+  /** From its beginning; what lies behind is left of an older record, and nobody would notice its damage. */
+  readonly usedBytes: number;
 }
 
 /**
@@ -125,6 +127,7 @@ function places(strike: Strike, host: number, name: string): Place[] {
   const { sectorBytes } = disk.options;
   const slot = strike.choice('slot') === 'newest' ? (zone.newestUnit?.(host) ?? null) : strike.number('slot');
   if (slot === null) return [];
+  const newestBytes = strike.choice('slot') === 'newest' ? zone.newestBytes?.(host) : undefined;
   const found: Place[] = [];
   for (const file of disk.files().filter((known) => known.startsWith(prefix))) {
     const unitBytes = zone.holds === 'files' ? disk.fileSizeBytes(file) : zone.unitBytes;
@@ -134,7 +137,7 @@ function places(strike: Strike, host: number, name: string): Place[] {
     for (let step = 0; step < units; step++) {
       const unit = (first + step) % units;
       if (slot >= 0 && unit !== slot) continue;
-      const place = placeIn(strike, host, file, unit * perUnit, perUnit);
+      const place = placeIn(strike, host, file, unit * perUnit, newestBytes ?? perUnit * sectorBytes);
       if (place !== null) found.push(place);
     }
   }
@@ -143,10 +146,11 @@ function places(strike: Strike, host: number, name: string): Place[] {
 }
 
 /** A keyed sector of a unit among those that hold something; null when none does. */
-function placeIn(strike: Strike, host: number, file: string, firstSector: number, count: number): Place | null {
+function placeIn(strike: Strike, host: number, file: string, firstSector: number, unitBytes: number): Place | null {
   const disk = strike.disk(host);
   const { sectorBytes } = disk.options;
   const sizeBytes = disk.durableSizeBytes(file);
+  const count = Math.ceil(unitBytes / sectorBytes);
   const start = strike.draw(5, host) % count;
   for (let step = 0; step < count; step++) {
     const sector = firstSector + ((start + step) % count);
@@ -154,7 +158,8 @@ function placeIn(strike: Strike, host: number, file: string, firstSector: number
     const lengthBytes = Math.min(sectorBytes, sizeBytes - offsetBytes);
     if (lengthBytes <= 0) continue;
     const bytes = disk.peekDurable(file, offsetBytes, lengthBytes);
-    if (bytes?.some((byte) => byte !== 0)) return { file, sector, bytes };
+    if (bytes?.some((byte) => byte !== 0))
+      return { file, sector, bytes, usedBytes: unitBytes - (sector - firstSector) * sectorBytes };
   }
   return null;
 }

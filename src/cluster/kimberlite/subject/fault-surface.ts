@@ -114,6 +114,10 @@ export const ZONE_NAMES = [
 function zonesOf({ cluster, plan }: Simulation): Zone[] {
   const { journalSlots: units, slotBytes } = plan.cluster;
   const [superblock, headers, prepares, checkpoint] = ZONE_NAMES;
+  const newestBytes = (host: number): number | undefined => {
+    const replica = cluster.nodes[host]?.vsr.replica;
+    return replica?.journal.entry(replica.op)?.record.length;
+  };
   const newestUnit = (host: number): number | null => {
     const replica = cluster.nodes[host]?.vsr.replica;
     return replica === undefined ? null : replica.journal.slotOf(replica.op);
@@ -121,7 +125,7 @@ function zonesOf({ cluster, plan }: Simulation): Zone[] {
   return [
     { ...superblock, file: FILE.superblock, unitBytes: SUPERBLOCK_COPY_BYTES, units: SUPERBLOCK_COPIES },
     { ...headers, file: FILE.headers, unitBytes: HEADER_SECTOR_BYTES, units, newestUnit },
-    { ...prepares, file: FILE.prepares, unitBytes: slotBytes, units, newestUnit },
+    { ...prepares, file: FILE.prepares, unitBytes: slotBytes, units, newestUnit, newestBytes },
     { ...checkpoint, file: FILE.checkpoint[0], unitBytes: 4096, units: 1 },
   ];
 }
