@@ -59,7 +59,7 @@ diagnose:
       for node in node2 node3; do
           ping -c 1000 -i 0.01 -W 1 $node | grep loss
       done
-    expect: { match: ['(.* [1-9]\d% packet loss.*\n){2}'] }
+    expect: { match: ['(.* [1-9]\d(\.\d)?% packet loss.*\n){2}'] }
   - id: no-pauses-no-load
     run: |
       for id in 1 2 3; do

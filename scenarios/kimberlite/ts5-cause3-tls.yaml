@@ -51,7 +51,7 @@ diagnose:
   - id: what-the-others-say
     on: new-node
     run: journalctl -u kimberlite -n 200 --no-pager
-    expect: { match: ['Rejected by leader: TLS alert (bad_certificate: new-node is not among its names|certificate_expired|unknown_ca: issued by CN = Kimberlite staging CA)'], no_match: ["cluster name", "is taken by"] }
+    expect: { match: ['Rejected by leader: TLS alert (bad_certificate: new-node is not among its names|certificate_expired|unknown_ca: issued by CN=Kimberlite staging CA)'], no_match: ["cluster name", "is taken by"] }
   - id: certificate
     on: new-node
     run: |

@@ -59,7 +59,7 @@ diagnose:
   - id: age-of-the-backups
     run: |
       for id in 0 1 2; do kimberlite-cli backup list --replica-id $id; done | tee /tmp/backups
-      newest=$(grep intact /tmp/backups | grep -oE '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]+' | sort | tail -1)
+      newest=$(grep 'on the disk.*intact' /tmp/backups | grep -oE '[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9:]+' | sort | tail -1)
       hours=$((($(date +%s) - $(date -d "$newest" +%s)) / 3600))
       if [ "$hours" -ge 24 ]; then echo "backup $hours hours old: do not start" | tee -a /tmp/objections; fi
     expect: { match: ["on the disk +2026-02-0[1-4] .*intact", "hours old: do not start"], no_match: ["on the disk +2026-02-0[56]"] }

@@ -24,3 +24,8 @@ export function tabbed(rows: readonly (readonly string[])[], widthMin: number): 
 export function clipped(text: string, width: number): string {
   return text.length > width ? `${text.slice(0, Math.max(0, width - 1))}+` : text;
 }
+
+/** Order of numbers, or of texts as in the C locale. */
+export function ascending<Value extends string | number>(left: Value, right: Value): number {
+  return Number(left > right) - Number(left < right);
+}

@@ -1,3 +1,5 @@
+import { ascending } from './columns.ts';
+
 /** What the API of a cloud, of Kubernetes or of Docker answers, and what their clients are given: JSON. */
 export type Document = { readonly [name: string]: unknown };
 
@@ -18,7 +20,7 @@ export function namesOf(document: unknown): string[] {
     if (value !== undefined) names.push(name);
     return undefined;
   });
-  return names.sort();
+  return names.sort(ascending);
 }
 
 /** Undefined when the text is no JSON. */

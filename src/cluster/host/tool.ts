@@ -14,6 +14,8 @@ import { type HostFleet, ownMachine } from './host-fleet.ts';
 import { Ending, missing, unknownOption, unknownVerb } from './misuse.ts';
 
 export type Tool = OperatorCommand<HostFleet>;
+/** The subcommands of a {@link suite}. */
+type Verbs = readonly (readonly [string, Tool])[];
 export type Steps<Result = CommandResult> = Generator<Wait, Result, boolean>;
 
 export interface ToolSpec extends Syntax {
@@ -58,7 +60,7 @@ function helpText({ name, about, options, operands = '' }: ToolSpec): string {
 }
 
 /** A tool made of subcommands. The `shared` options may stand before the subcommand, and are handed on to it. */
-export function suite(name: string, shared: string, verbs: readonly (readonly [string, Tool])[]): Tool {
+export function suite(name: string, shared: string, verbs: Verbs): Tool {
   return function* (argv, stdin, ctx) {
     if (argv[0] === '--help' || argv[0] === 'help') {
       return ok(lines([`usage: ${name} SUBCOMMAND [OPTIONS]`, ...verbs.map(([verb]) => `  ${verb}`)]));

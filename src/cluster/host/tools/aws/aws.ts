@@ -1,5 +1,5 @@
 import { MS } from '../../../../sim/time.ts';
-import { padded } from '../../columns.ts';
+import { ascending, padded } from '../../columns.ts';
 import { ok } from '../../command.ts';
 import { fail, gap, lines, sleep, suite, tool } from '../../tool.ts';
 import { plainText } from '../../wall-time.ts';
@@ -28,9 +28,7 @@ const list = tool(
       name.startsWith(prefix),
     );
     const [folders, files] = [new Set<string>(), [] as string[]];
-    for (const { name, atWallMs, sizeBytes } of objects.sort(
-      (left, right) => Number(left.name > right.name) - Number(left.name < right.name),
-    )) {
+    for (const { name, atWallMs, sizeBytes } of objects.sort((left, right) => ascending(left.name, right.name))) {
       const [first, ...below] = args.has('--recursive') ? [name] : name.slice(prefix.lastIndexOf('/') + 1).split('/');
       if (below.length > 0) folders.add(`${padded('PRE', 30)} ${first}/`);
       else files.push(`${plainText(atWallMs)} ${padded(sizeBytes, 10)} ${first}`);

@@ -62,7 +62,7 @@ export const VOLUMES = [
     '--volume-id=! --size= --iops=',
     modify,
   ),
-];
+] as const;
 
 export const BURST_BALANCE = operation(
   'cloudwatch get-metric-statistics',

@@ -52,4 +52,4 @@ export const PLACEMENT = [
       };
     }),
   })),
-];
+] as const;

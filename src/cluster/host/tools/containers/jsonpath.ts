@@ -2,7 +2,7 @@ import { parseDocument, valueAt } from '../../documents.ts';
 import { gap } from '../../tool.ts';
 
 // kubectl's JSONPath is a template language of its own (`range`, texts, `\.`), which no JSONPath library reads.
-const KUBECTL = { name: 'kubectl' };
+const KUBECTL = { name: 'kubectl' } as const;
 const STEP = /^(?:\.((?:[\w/-]|\\\.)+)|\[(-?\d*|\*)\]|\[\?\(@([\w.]+) ?([=!])= ?["']?([^"')]*)["']?\)\])/;
 
 /** The values that a path leads to: names, `[N]`, `[*]` and `[?(@.name=="text")]`. */

@@ -1,5 +1,5 @@
 import { SECOND } from '../../../../sim/time.ts';
-import { tabbed } from '../../columns.ts';
+import { ascending, tabbed } from '../../columns.ts';
 import { type CommandResult, failed, ok } from '../../command.ts';
 import { documentText } from '../../documents.ts';
 import type { Pod } from '../../stateful-set.ts';
@@ -27,7 +27,7 @@ function get(call: Call): CommandResult {
   const { kind, found, named } = lookUp(call, args.operands);
   for (const path of args.all('--sort-by')) {
     const key = (each: Resource) => valuesAt(each, path)[0] as string | number;
-    found.sort((left, right) => Number(key(left) > key(right)) - Number(key(left) < key(right)));
+    found.sort((left, right) => ascending(key(left), key(right)));
   }
   const items = found.map(({ document }) => document);
   const whole = named === 1 ? items[0] : { apiVersion: 'v1', items, kind: 'List', metadata: { resourceVersion: '' } };
@@ -178,7 +178,7 @@ const TOP = [
     },
     topNodes,
   ),
-];
+] as const;
 
 export const kubectl = suite('kubectl', SHARED, [
   verb(

@@ -1,4 +1,5 @@
 import { MS } from '../../../../sim/time.ts';
+import { ascending } from '../../columns.ts';
 import { humanBytes } from '../../sizes.ts';
 import { type Call, lines, sleep, tool } from '../../tool.ts';
 import { ctimeText } from '../../wall-time.ts';
@@ -19,7 +20,9 @@ function childrenOf(call: Call, { name, files }: DataEntry): Named[] {
   const prefix = name === '' ? '' : `${name}/`;
   const below = [...files.keys(), ...dataFolders].filter((path) => path.startsWith(prefix));
   const names = new Set(below.map((path) => path.slice(prefix.length).split('/')[0] as string));
-  return [...names].sort().map((child) => [child, entryOf(call, `${dataDirectory}/${prefix}${child}`) as DataEntry]);
+  return [...names]
+    .sort(ascending)
+    .map((child) => [child, entryOf(call, `${dataDirectory}/${prefix}${child}`) as DataEntry]);
 }
 
 function operandsOf(call: Call): { readonly found: Named[]; readonly stderr: string } {

@@ -1,6 +1,6 @@
 import { MS, SECOND } from '../../../../sim/time.ts';
 import type { Arguments } from '../../arguments.ts';
-import { clipped } from '../../columns.ts';
+import { ascending, clipped } from '../../columns.ts';
 import { ok } from '../../command.ts';
 import { type Call, gap, lines, sleep, type Tool, tool } from '../../tool.ts';
 import { clockText, two } from '../../wall-time.ts';
@@ -116,8 +116,7 @@ const list = tool(
     const found = selected(call, bsd);
     for (const key of args.list('--sort').reverse()) {
       const { value } = columnOf(args, key.replace(/^[-+]/, ''));
-      const after = (left: HostProcess, right: HostProcess): number => Number(value(left, call) > value(right, call));
-      found.sort((left, right) => (after(left, right) - after(right, left)) * (key.startsWith('-') ? -1 : 1));
+      found.sort((left, right) => ascending(value(left, call), value(right, call)) * (key.startsWith('-') ? -1 : 1));
     }
     const rows = found.map((each) =>
       columns.map(({ value, format }) => {

@@ -13,11 +13,13 @@ const serverName = ({ args }: Call): string => (args.has('-n') ? '10.0.0.1' : 'n
 function tracking(call: Call): CommandResult {
   const { clock } = call.machine;
   const { ntp, ntpErrorUs, ntpPolledUs } = clock;
+  // A daemon that has lost its server goes on saying Normal: only the age of Ref time tells.
+  const synchronised = ntp.reachable || ntpPolledUs >= 0;
   const leftUs = clock.slewLeftUs();
   return ok(
     lines([
-      `Reference ID    : ${ntp.reachable ? `0A000001 (${serverName(call)})` : '00000000 ()'}`,
-      `Stratum         : ${ntp.reachable ? 3 : 0}`,
+      `Reference ID    : ${synchronised ? `0A000001 (${serverName(call)})` : '00000000 ()'}`,
+      `Stratum         : ${synchronised ? 3 : 0}`,
       `Ref time (UTC)  : ${ctimeText(call.fleet.startWallMs + Math.max(0, ntpPolledUs) / MS).replace('  ', ' 0')}`,
       `System time     : ${seconds(leftUs)} ${leftUs > 0 ? 'slow' : 'fast'} of NTP time`,
       `Last offset     : ${sign(-ntpErrorUs)}${seconds(ntpErrorUs)}`,
@@ -28,7 +30,7 @@ function tracking(call: Call): CommandResult {
       `Root delay      : ${seconds(0)}`,
       `Root dispersion : ${seconds(0)}`,
       `Update interval : ${(ntp.pollUs / SECOND).toFixed(1)} seconds`,
-      `Leap status     : ${ntp.reachable ? 'Normal' : 'Not synchronised'}`,
+      `Leap status     : ${synchronised ? 'Normal' : 'Not synchronised'}`,
     ]),
   );
 }
@@ -64,7 +66,7 @@ function makestep({ machine }: Call): CommandResult {
   return ok('200 OK\n');
 }
 
-const VERBS = new Map([
+const VERBS: ReadonlyMap<string, (call: Call) => CommandResult> = new Map([
   ['tracking', tracking],
   ['sources', sources],
   ['makestep', makestep],

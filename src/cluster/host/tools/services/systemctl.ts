@@ -11,8 +11,14 @@ import { SUB_STATES, type Unit, unitName, unitsOf } from './units.ts';
 
 type Verb = (call: Call, words: readonly string[]) => Steps | CommandResult;
 
-const find = ({ fleet, machine }: Call, word: string): Unit | undefined =>
-  unitsOf(fleet, machine).find(({ name }) => name === unitName(word));
+/** Units that a real host has, too, and patterns: to call them absent would be wrong. */
+const UNMODELLED = /^(sshd?|cron|docker|containerd|kubelet|networking|systemd-.*)$|[.*]/;
+
+function find({ args, fleet, machine }: Call, word: string): Unit | undefined {
+  const unit = unitsOf(fleet, machine).find(({ name }) => name === unitName(word));
+  return unit === undefined && UNMODELLED.test(unitName(word)) ? gap(args, `the unit ${word}`) : unit;
+}
+
 const mainProcess = (call: Call, { pid }: Unit): HostProcess | undefined =>
   processTable(call).find((each) => each.pid === pid);
 const fileOf = (word: string): string => `${unitName(word)}.service`;
@@ -116,7 +122,7 @@ const environment: Verb = ({ args, fleet, machine }, words) => {
   return ok('');
 };
 
-const VERBS = new Map<string, Verb>([
+const VERBS: ReadonlyMap<string, Verb> = new Map<string, Verb>([
   ...['start', 'stop', 'restart', 'try-restart', 'kill', 'enable'].map((verb) => [verb, control] as const),
   ...['set-environment', 'unset-environment', 'show-environment'].map((verb) => [verb, environment] as const),
   ['is-active', question('active', 3, (unit) => unit?.state ?? 'inactive')],
