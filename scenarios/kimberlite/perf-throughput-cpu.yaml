@@ -11,7 +11,7 @@ why: >-
   latency tree: find the statements, kill them, read CPU and throughput again. One operation stands for 2000 here, and the alert
   is the runbook's at that scale.
 cluster: {replicas: 3, clients: 2, restart: 'no'}
-hosts: {cores: 2, event_cpu: 300us, credit: 6ms}
+hosts: {cores: 2}
 load: {think_min: 55ms, think_max: 95ms, reads: 0%}
 prepare:
   - {id: warm-up, run: sleep 90}

@@ -10,7 +10,7 @@ why: >-
   only while the two others hold the log. Here replica 2 dies just before, as hosts do; the literal variant resizes replica 1 as
   the text says and leaves one replica of three, where the corrected one looks at the others first and brings replica 2 back.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
-hosts: {cores: 2, event_cpu: 300us, credit: 6ms}
+hosts: {cores: 2}
 load: {think_min: 2500ms, think_max: 5s, reads: 0%}
 prepare:
   - {id: warm-up, run: sleep 30}

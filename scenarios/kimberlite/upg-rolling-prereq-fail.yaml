@@ -71,8 +71,8 @@ resolve:
           post-update --channel "#kimberlite-incidents" "upgrade to v0.4.0 put off, disk of replica 1 and backup job first"
       else
           kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.4.0 -n production
+          kubectl rollout status statefulset/kimberlite -n production
       fi
-      sleep 10
   - id: nothing-was-touched
     run: |
       kubectl get pods -n production
