@@ -26,6 +26,8 @@ export interface System {
   readonly id: string;
   /** What a report is about, in its first sentence; `profiles` in words: "profile intended". */
   subject(profiles: string): string;
+  /** What the properties that judge all of its runs come to, for `explain`. */
+  readonly promise?: string;
   /** The hosts of a plan's world, in their order. */
   hosts(plan: Pick<RunPlan, 'cluster'>): readonly HostEntry[];
   /** Other names by which a step may name its host. */

@@ -49,7 +49,9 @@ const SELECT_EARLIER = `
 SELECT signature.text AS signature, min(failure.campaign) AS campaign FROM failure
 JOIN signature ON signature.id = failure.signature
 JOIN run ON run.campaign = failure.campaign AND run.idx = failure.idx
-WHERE failure.campaign < ? AND run.expected = 0 GROUP BY signature.id ORDER BY signature.text`;
+JOIN campaign AS earlier ON earlier.id = failure.campaign
+JOIN campaign AS present ON present.id = ? AND present.spec ->> 'system' = earlier.spec ->> 'system'
+WHERE earlier.id < present.id AND run.expected = 0 GROUP BY signature.id ORDER BY signature.text`;
 
 /**
  * Results of campaigns in one SQLite file (WAL). One process writes a campaign, any number may read. Every method
@@ -180,7 +182,7 @@ export class CampaignStore {
     return this.all<Stored>(SELECT_SIGNATURES, { id }).map((row) => ({ ...row, known: row.known === 1 }));
   }
 
-  /** The first campaign before `id` with an undeclared failure of each signature, by signature. */
+  /** The first campaign of its system before `id` with an undeclared failure of each signature, by signature. */
   earlierCampaigns(id: number): Map<string, number> {
     const rows = this.all<{ signature: string; campaign: number }>(SELECT_EARLIER, id);
     return new Map(rows.map(({ signature, campaign }) => [signature, campaign]));

@@ -35,6 +35,7 @@ describe('triage', () => {
       passedRow(3),
     ]);
     store.putRuns(store.create(SPEC), [failedRow(0, 'INV-EARLIER', 'here')]);
+    store.putRuns(store.create({ ...SPEC, system: 'another' }), [failedRow(0, 'INV-LATER', 'here')]);
     const present = store.create(SPEC);
     const properties = ['INV-DECLARED', 'INV-EARLIER', 'INV-KEPT', 'INV-LATER', 'INV-NOTED', 'INV-PLANTED'];
     store.putRuns(

@@ -49,7 +49,7 @@ describe('the example system', { timeout: 180_000 }, () => {
     const page = firedrill('explain counter-mirror-down');
     for (const part of [SUBJECT, 'counter-1: ', 'ALERT-COUNTER-STANDS', 'systemctl restart counter'])
       expect(page).toContain(part);
-    expect(page).not.toMatch(/kimberlite/i);
+    expect(page).not.toMatch(/kimberlite|leader/i);
   });
 
   it('run', () => {

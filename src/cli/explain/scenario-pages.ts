@@ -191,9 +191,10 @@ function literalOf({ variants, title }: Scenario): PageLiteral | null {
 
 function provenOf(scenario: Scenario, safe: ScenarioVariant): string[] {
   const properties = safe.properties ?? scenario.properties ?? [];
+  const { promise } = systemOf(scenario.system);
   const marks = safe.must_reach ?? scenario.must_reach;
   return [
-    `after every event of every run, the properties that judge all runs: nothing acknowledged is lost, nothing wrong is served, one leader at a time, and the rest of docs/fault-model.md`,
+    `after every event of every run, the properties that judge all runs${promise === undefined ? '' : `: ${promise}`}`,
     ...properties.map((property) => `${property}, that is, never: ${propertyMeaning(property)}`),
     `full redundancy within ${durationText(scenario.recovered.within)} of the first alert`,
     `a run counts only when it has reached: ${marks.join(', ')}`,

@@ -68,7 +68,9 @@ async function fuzzInto(
   { options, out, engine, interrupt, kept }: Surroundings,
 ): Promise<number> {
   announce(campaign, options, out);
-  const triage = new Triage(store, campaign.record.id, kept);
+  // Systems share the engine's signatures, and none explains another's failure.
+  const own = kept.filter(({ entry }) => entry.plan.system === campaign.record.spec.system);
+  const triage = new Triage(store, campaign.record.id, own);
   const report = await runAndReport(campaign, workers, options, out, engine, { store, triage, interrupt });
   if (options.json) out.stdout(`${JSON.stringify(report, null, 2)}\n`);
   else out.stdout(fuzzText(report, painter(out.colour), columnsOf(out)), 'painted');

@@ -63,7 +63,10 @@ export class Server implements Process {
 
   onTimer(): void {
     this.writing = this.wanted.slice();
-    this.host.write(FILE, this.nextCopy * COPY_BYTES, new Uint8Array(this.writing.slice().buffer), 0, 0);
+    // Whole sectors: a part of one that a tear has left unreadable cannot be written.
+    const copy = new Uint8Array(COPY_BYTES);
+    copy.set(new Uint8Array(this.writing.buffer));
+    this.host.write(FILE, this.nextCopy * COPY_BYTES, copy, 0, 0);
   }
 
   onDisk(op: DiskOp): void {

@@ -12,6 +12,7 @@ import { Counter, SKIPS_FSYNC } from './subject.ts';
 export const COUNTER: System = {
   id: 'counter',
   subject: (profiles) => `firedrill's example counter, ${profiles}; it models no product`,
+  promise: 'no count that was answered is lost',
   hosts: hostsOf,
   settings: { lingerUs: MS },
   limits: ({ cluster }) =>
