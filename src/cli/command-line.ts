@@ -106,6 +106,7 @@ function addCommand(parser: Argv, row: CommandRow, onRead: (line: CommandLine) =
           describe: option.text,
           type: option.flag ? 'boolean' : 'string',
           requiresArg: !option.flag,
+          ...(option.short === undefined ? {} : { alias: option.short }),
           ...(option.choices === undefined ? {} : { choices: option.choices }),
         });
       }

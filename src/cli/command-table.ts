@@ -25,6 +25,8 @@ import { REPORT } from './report/row.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from './row.ts';
 import type { RunCommandOptions } from './run/run.ts';
 import { DEFAULT_SEED } from './scenarios/select.ts';
+import { SHELL } from './shell/row.ts';
+import type { ShellOptions } from './shell/shell.ts';
 import { SHRINK } from './shrink/row.ts';
 import type { ShrinkCommandOptions } from './shrink/shrink.ts';
 import { TUI } from './tui/row.ts';
@@ -49,6 +51,7 @@ export type Command =
   | { readonly name: 'replay'; readonly options: ReplayOptions }
   | { readonly name: 'gate'; readonly options: GateOptions }
   | { readonly name: 'report'; readonly options: ReportOptions }
+  | { readonly name: 'shell'; readonly options: ShellOptions }
   | { readonly name: 'tui'; readonly options: TuiOptions }
   | { readonly name: 'mutants'; readonly options: MutantsOptions }
   | { readonly name: 'bench'; readonly options: BenchOptions }
@@ -264,6 +267,7 @@ export const COMMANDS: readonly CommandRow[] = [
   FUZZ,
   REPLAY,
   TUI,
+  SHELL,
   SHRINK,
   REPORT,
   GATE,

@@ -67,6 +67,8 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
         stdout: process.stdout,
         variables: process.env,
       });
+    case 'shell':
+      return (await import('./shell/shell.ts')).shell(command.options, out, engine, process);
     case 'shrink':
       return (await import('./shrink/shrink.ts')).shrinkBundle(command.options, out, engine);
     case 'report':

@@ -4,6 +4,8 @@ export interface OptionRow {
   readonly text: string;
   /** True for one without a value. */
   readonly flag: boolean;
+  /** One letter that stands for it. */
+  readonly short?: string;
   readonly choices?: readonly string[];
 }
 

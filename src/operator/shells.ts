@@ -31,6 +31,9 @@ export interface ScriptResult {
   readonly complaints: readonly Complaint[];
 }
 
+/** Hears what a shell prints, as it comes. */
+export type Print = (text: string, descriptor: 1 | 2) => void;
+
 /** As timeout(1) has it. */
 const TIMED_OUT = 124;
 
@@ -59,11 +62,12 @@ export class Shells<Fleet> {
   }
 
   /** Runs a script on a host while the world goes on; null when the run ended before the script. */
-  run(script: string, host: string, timeoutUs: Us): ScriptResult | null {
+  run(script: string, host: string, timeoutUs: Us, print?: Print): ScriptResult | null {
     const printed = { 1: '', 2: '' };
     const complaints: Complaint[] = [];
     const shell = this.login(host, (bytes, descriptor) => {
       printed[descriptor] += bytes;
+      print?.(toText(bytes), descriptor);
     });
     shell.complain = (complaint) => complaints.push(complaint);
     const process = startScript(shell, openSessions(script));

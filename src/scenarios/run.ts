@@ -56,7 +56,7 @@ export async function runPlan(plan: RunPlan, options: RunOptions): Promise<RunOu
 }
 
 /** An engine with the plan's system, built and not yet started. */
-function begin(plan: RunPlan, options: RunOptions, decisions: Decisions | null): Engine {
+export function begin(plan: RunPlan, options: RunOptions, decisions: Decisions | null): Engine {
   const { recording, recordOnly = plan.mutant !== null, stopAt = null, coverage = false, observer = null } = options;
   const engine = new Engine(plan, { recordOnly, stopAt });
   const logging = recording || plan.operator !== null;

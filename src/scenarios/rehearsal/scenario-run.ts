@@ -23,11 +23,7 @@ const SLICE_US: Us = 250_000;
 export function runScenario(engine: Engine, watcher: Watcher | null): Ending {
   const staged = stage(engine, watcher);
   const { monitor, operator, paging } = staged;
-  if (operator !== null) {
-    operator.work(stepsOf(engine, 'prepare'));
-    engine.world.mark('prepared', -1);
-  }
-  engine.tell({ kind: 'prepared' });
+  prepare(staged);
   workThrough(staged);
   // Recovery is measured from the first alert, else from the first fault; -1 when there was neither.
   const pagedUs = monitor.firstFiringUs(paging);
@@ -50,6 +46,15 @@ export function runScenario(engine: Engine, watcher: Watcher | null): Ending {
   return ending('');
 }
 
+/** Sets the scene, before anything breaks. */
+export function prepare({ engine, operator }: Stage): void {
+  if (operator !== null) {
+    operator.work(stepsOf(engine, 'prepare'));
+    engine.world.mark('prepared', -1);
+  }
+  engine.tell({ kind: 'prepared' });
+}
+
 function stepsOf({ plan }: Engine, phase: OperatorStep['phase']): readonly OperatorStep[] {
   return plan.operator?.steps.filter((step) => step.phase === phase) ?? [];
 }
@@ -68,7 +73,7 @@ function workThrough({ engine, monitor, operator }: Stage): void {
 }
 
 /** Runs until an alert pages the operator and the reaction time has passed; false when nothing ever did. */
-function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts, reactionUs }: OperatorPlan): boolean {
+export function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts, reactionUs }: OperatorPlan): boolean {
   const { world } = engine;
   const paged = (): boolean => onAlerts.length === 0 || monitor.firstFiringUs(onAlerts) >= 0;
   return (

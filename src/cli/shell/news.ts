@@ -1,0 +1,30 @@
+import type { Engine } from '../../engine/engine.ts';
+import { findingText } from '../../report/findings.ts';
+import { EXIT } from '../exit-codes.ts';
+import type { TextOutput } from '../terminal/output.ts';
+
+/** What happens to the run while somebody works in it. */
+export class News {
+  private readonly engine: Engine;
+  private readonly out: TextOutput;
+  private readonly told = new Set<string>();
+
+  constructor(engine: Engine, out: TextOutput) {
+    this.engine = engine;
+    this.out = out;
+  }
+
+  /** Names each property that has failed, once. */
+  tell(): void {
+    for (const finding of this.engine.findings) {
+      if (!this.told.has(finding.property)) this.out.stderr(`firedrill: ${findingText(finding)}\n`);
+      this.told.add(finding.property);
+    }
+  }
+
+  /** Says that the run cannot go on; answers the exit code. */
+  exhausted(): number {
+    this.out.stderr('firedrill: the run has reached its limit of events, virtual time or memory\n');
+    return EXIT.inconclusive;
+  }
+}

@@ -1,0 +1,90 @@
+import { WORK_MAX } from '../shell/kernel/kernel.ts';
+import type { Process, Steps } from '../shell/kernel/process.ts';
+import { SIGINT, Signalled } from '../shell/kernel/signals.ts';
+import { ExitShell, Refused } from '../shell/language/leave.ts';
+import { finish } from '../shell/language/processes.ts';
+import type { Shell } from '../shell/language/shell.ts';
+import { parseScript } from '../shell/syntax/parse.ts';
+import { toText } from '../shell/text/bytes.ts';
+import type { Print, Shells } from './shells.ts';
+
+/** Whether a prompt has to ask for another line. */
+export function isIncomplete(text: string): boolean {
+  return /(?<!\\)(?:\\\\)*\\$/.test(text) || parseScript(text).problem?.incomplete === true;
+}
+
+/** A login at which somebody types: it keeps its variables, folder and jobs, and `ssh HOST` opens another within it. */
+export class Terminal<Fleet> {
+  /** The innermost last; none once the first has ended. */
+  private readonly logins: Shell[] = [];
+  private readonly shells: Shells<Fleet>;
+  private readonly print: Print;
+  private foreground: Process | null = null;
+  private interrupted = false;
+
+  constructor(shells: Shells<Fleet>, host: string, print: Print) {
+    this.shells = shells;
+    this.print = print;
+    this.logIn(host);
+  }
+
+  get shell(): Shell | undefined {
+    return this.logins.at(-1);
+  }
+
+  get isBusy(): boolean {
+    return this.foreground?.done === false;
+  }
+
+  /** Exit code of what was typed last. */
+  get code(): number {
+    return this.foreground?.status ?? 0;
+  }
+
+  /** Starts what was typed; it runs as the shells' time passes. */
+  enter(text: string): void {
+    const { shell } = this;
+    const { reach, kernel } = this.shells;
+    if (shell === undefined) return;
+    const name = /^\s*ssh\s+(?:\w+@)?(\w[\w.-]*)\s*$/.exec(text)?.[1];
+    const target = name === undefined ? null : reach.resolveHost(name);
+    if (target !== null && reach.canReach(shell.host.name, target)) {
+      this.logIn(target);
+      return;
+    }
+    kernel.workLeft = WORK_MAX;
+    this.interrupted = false;
+    const body = (process: Process): Steps<number> => this.run(shell, process, text);
+    this.foreground = kernel.spawn({ parent: null, host: shell.host.name, name: '-bash', body });
+  }
+
+  /** Ctrl-C. A second one ends what has ignored the first. */
+  interrupt(): void {
+    if (this.foreground === null || !this.isBusy) return;
+    if (this.interrupted) this.shells.cutOff(this.foreground);
+    else this.shells.kernel.killTree(this.foreground, SIGINT);
+    this.interrupted = true;
+  }
+
+  private logIn(host: string): void {
+    const shell = this.shells.login(host, (bytes, descriptor) => this.print(toText(bytes), descriptor));
+    shell.options.add('interactive');
+    this.logins.push(shell);
+  }
+
+  private *run(shell: Shell, process: Process, text: string): Steps<number> {
+    Object.assign(shell, { process, pid: shell.pid || process.pid, guarded: 0 });
+    try {
+      yield* shell.host.interpreter.script(shell, text);
+    } catch (reason) {
+      if (reason instanceof Signalled) shell.status = 128 + reason.signal;
+      else if (!(reason instanceof ExitShell)) throw reason;
+      else if (!(reason instanceof Refused)) {
+        this.logins.pop();
+        shell.status = reason.code;
+        return yield* finish(shell, function* () {});
+      }
+    }
+    return shell.status;
+  }
+}
