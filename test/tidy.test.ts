@@ -64,6 +64,16 @@ describe('determinism', () => {
     expect(show(judged.flatMap(banFindings))).toEqual([]);
   });
 
+  it('a rehearsal and its shells need no promise, and no ambient time', () => {
+    // bash counts with 64 bits and awk has logarithms, so the rules about numbers and style do not hold there.
+    const rules = /^(async|promise|dynamic-import|timer|date|performance|process|crypto|intl|locale|io|weak)$/;
+    const judged = ours.filter(({ path }) => /^src\/(shell|operator|scenarios\/rehearsal)\//.test(path));
+    const found = judged
+      .flatMap(banFindings)
+      .filter(({ rule, message }) => rules.test(rule) || message.startsWith('Math.random'));
+    expect(show(found)).toEqual([]);
+  });
+
   it('Biome repeats the names and replacements of the ban table', () => {
     const { overrides } = JSON.parse(readFileSync(join(ROOT, 'biome.json'), 'utf8'));
     expect(overrides[0].includes).toEqual(DETERMINISTIC_FOLDERS.map((folder) => `${folder}**`));

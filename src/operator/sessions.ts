@@ -7,7 +7,7 @@ const CLOSES = /^\s*(exit|logout)(\s+\d+)?\s*(#.*)?$/;
 
 /**
  * Runbooks write `ssh HOST` on a line of its own and mean that the next lines are typed over there, until `exit` or the
- * end. Such lines become the text that `ssh` reads (`ssh HOST <<<'...'`), so that they run on HOST with an environment of
+ * end. Such lines become the command of that `ssh` (`ssh HOST '...'`), so that they run on HOST with an environment of
  * its own. Only a complete statement's next line can open a session: within a loop, a function or another here-document
  * the line is left alone. Sessions within sessions are opened by the inner shell, which reads its lines in the same way.
  */
@@ -24,7 +24,7 @@ export function openSessions(script: string): string {
     if (body.every((text) => text.trim() === '')) continue;
     // A quoted word takes as many lines as the session did, so that those behind it keep their numbers.
     const typed = singleQuoted(['', ...lines.slice(at + 1, end + 1)].join('\n'));
-    out[out.length - 1] = `${line.replace(/\s*#.*$/, '')} <<<${typed}`;
+    out[out.length - 1] = `${line.replace(/\s*#.*$/, '')} -nt ${typed}`;
     at = end;
   }
   return out.join('\n');

@@ -3,6 +3,7 @@ import type { Reach } from '../engine/reach.ts';
 import { Device } from '../shell/kernel/open-file.ts';
 import type { Steps } from '../shell/kernel/process.ts';
 import { Failure, WrongUse } from '../shell/language/leave.ts';
+import { ScriptInput } from '../shell/language/script-input.ts';
 import type { Command, Shell, ShellHost } from '../shell/language/shell.ts';
 import { readArguments, type ToolSpec, tool } from '../shell/programs/tool.ts';
 import { runOnHost } from '../shell/run-script.ts';
@@ -38,9 +39,11 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
     const code = yield* runOnHost(shell, hostOf(target), (there) => {
       if (input === undefined) there.replaceFile(0, new Device());
       there.variables.replace('SSH_CONNECTION', { text: `${shell.host.name} 50000 ${target} 22`, exported: true });
-      if (words.length === 0 || before.has('t') || behind.has('t'))
+      if (before.has('t') || behind.has('t'))
         there.variables.replace('SSH_TTY', { text: '/dev/pts/0', exported: true });
-      return there.host.interpreter.script(there, openSessions(script));
+      const text = openSessions(script);
+      if (words.length === 0) there.replaceFile(0, new ScriptInput(text));
+      return there.host.interpreter.script(there, text);
     });
     // ssh sends its input whether or not anybody reads it there, which ends `while read host; do ssh ...` early.
     input?.skip(input.peek()?.length ?? 0);

@@ -14,10 +14,13 @@ const read = (path: URL): Recorded[] => JSON.parse(readFileSync(path, 'utf8')) a
 
 // What real bash and the tools of Debian 12 printed; scripts/record-shell.mjs records it again.
 describe.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('recorded: %s', (file) => {
+  // A script of the same name makes the files that the cases work on.
+  const setUp = new URL(file.replace(/json$/, 'sh'), folder);
+  const before = existsSync(setUp) ? readFileSync(setUp, 'utf8') : '';
   it.each(read(new URL(file, folder)).map((each) => [each.script.slice(0, 60).replaceAll('\n', '; '), each] as const))(
     '%s',
     (_, { script, stdout, code }) => {
-      const ran = run(script, { directory: '/tmp/recorded' });
+      const ran = run(before + script, { directory: '/tmp/recorded' });
       expect([ran.stdout, ran.code], ran.stderr).toEqual([stdout, code]);
     },
   );

@@ -21,6 +21,8 @@ export interface RunOptions {
   readonly fromArgument?: boolean;
   readonly programs?: HostOptions['programs'];
   readonly limitUs?: number;
+  /** Commands that it may run, where that is less than usual. */
+  readonly work?: number;
 }
 
 /** Runs a script on a fresh host to its end, and all that it left in the background. */
@@ -48,6 +50,7 @@ export function run(script: string, options: RunOptions = {}): Ran {
   shell.variables.replace('PWD', { text: directory, exported: true });
   shell.complain = (complaint) => complaints.push(complaint);
   const process = startScript(shell, script);
+  kernel.workLeft = options.work ?? kernel.workLeft;
   for (let us: number | null = 0; us !== null && us <= limitUs; ) us = kernel.settle(us);
   return {
     stdout: printed[1],

@@ -96,10 +96,13 @@ function* loopOver(shell: Shell, { variable, words, body }: ForCommand): Steps<v
   if (words === null) values.push(...shell.positional);
   else for (const word of words) yield* expandFields(shell, word, values);
   if (values.length === 0) shell.status = 0;
+  // What `<(...)` has opened lasts as long as the loop.
+  const substitutions = shell.substitutions.splice(0);
   for (const value of values) {
     assign(shell, variable, null, value, false);
-    if (yield* round(shell, statements(shell, body))) return;
+    if (yield* round(shell, statements(shell, body))) break;
   }
+  shell.substitutions.push(...substitutions);
 }
 
 function* count(shell: Shell, { parts, body }: CountingCommand): Steps<void> {

@@ -4,11 +4,12 @@ import { parseScript, type Script } from '../syntax/parse.ts';
 import type { Command, Pipeline, Statement } from '../syntax/tree.ts';
 import { runCompound } from './compound.ts';
 import { callFunction } from './functions.ts';
-import { AbandonLine, asFailure, ExitShell, Failure, notModelled, Refused, WrongUse } from './leave.ts';
+import { AbandonLine, asFailure, ExitOnFailure, ExitShell, Failure, notModelled, Refused, WrongUse } from './leave.ts';
 import { parameter } from './parameters.ts';
 import { ended, spawn } from './processes.ts';
 import { reportFailure, runProgram } from './programs.ts';
 import { withRedirections } from './redirect.ts';
+import { ScriptInput } from './script-input.ts';
 import type { Interpreter, Shell } from './shell.ts';
 import { runSimple } from './simple.ts';
 import { refusalOf } from './unoffered.ts';
@@ -37,13 +38,13 @@ function* runStatement(shell: Shell, statement: Statement): Steps<void> {
 }
 
 /** Pipelines with `&&` and `||` between them: only the last one's failure counts for `set -e`. */
-function* runList(shell: Shell, { pipelines, operators, text }: Statement): Steps<void> {
+function* runList(shell: Shell, { pipelines, operators }: Statement): Steps<void> {
   const last = pipelines.length - 1;
   for (const [index, pipeline] of pipelines.entries()) {
     const operator = operators[index - 1];
     if ((operator === '&&' && shell.status !== 0) || (operator === '||' && shell.status === 0)) continue;
     // Within a trap, $BASH_COMMAND is still what led to it.
-    if (shell.inTrap.size === 0) shell.statement = text;
+    if (shell.inTrap.size === 0) shell.statement = pipeline.text;
     if (index < last) shell.guarded++;
     yield* runPipeline(shell, pipeline);
     if (index < last) shell.guarded--;
@@ -83,7 +84,7 @@ function* takeFailure(shell: Shell, wasTrapped: boolean): Steps<void> {
     shell.inTrap.delete('ERR');
     Object.assign(shell, { status, pipeStatus });
   }
-  if (shell.options.has('errexit')) throw new ExitShell(shell.status);
+  if (shell.options.has('errexit')) throw new ExitOnFailure(shell.status);
 }
 
 const TIMES = '\nreal\t%3lR\nuser\t%3lU\nsys\t%3lS';
@@ -238,10 +239,15 @@ function pointAt(shell: Shell, text: string, line: number): void {
 /** A whole script: a mistake in an expansion gives up its line only. */
 function* runScript(shell: Shell, text: string): Steps<void> {
   const { statements, problem } = yield* readScript(shell, text);
-  shell.scriptInput = shell.files[0];
+  const [input] = shell.files;
+  shell.scriptInput = input;
   let abandoned = -1;
   for (const statement of statements) {
     if (shell.options.has('noexec')) break;
+    if (input instanceof ScriptInput && input.text === text) {
+      const next = statements.find(({ line }) => line > lastLineOf(statement));
+      if (!input.offers(statement.line, next?.line ?? Number.POSITIVE_INFINITY)) continue;
+    }
     if (statement.line === abandoned) {
       abandoned = lastLineOf(statement);
       continue;

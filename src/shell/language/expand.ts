@@ -26,7 +26,7 @@ export function* expandFields(shell: Shell, word: Word, into: string[]): Steps<v
     yield* expandParts(shell, parts, builder, false);
     builder.endField();
     for (const { text, pattern, isPattern: hasWildcard } of builder.fields) {
-      const isPattern = hasWildcard && !shell.options.has('noglob');
+      const isPattern = hasWildcard && /[*?(]|\[.+\]/.test(text) && !shell.options.has('noglob');
       const paths = isPattern ? pathsMatching(shell, pattern) : [];
       if (paths.length > 0) into.push(...paths);
       else if (isPattern && shell.options.has('failglob')) throw new AbandonLine(`no match: ${text}`);

@@ -1,5 +1,5 @@
 import type { Steps } from '../kernel/process.ts';
-import { ExitShell, notModelled, ReturnFromFunction } from './leave.ts';
+import { ExitOnFailure, ExitShell, notModelled, ReturnFromFunction } from './leave.ts';
 import { withRedirections } from './redirect.ts';
 import type { Shell, ShellFunction } from './shell.ts';
 
@@ -30,7 +30,7 @@ export function* callFunction(shell: Shell, { command }: ShellFunction, words: r
     shell.status = status;
   } catch (reason) {
     // The EXIT trap of an `exit` within a function still sees that function's variables.
-    keepsLocals = reason instanceof ExitShell;
+    keepsLocals = reason instanceof ExitShell && !(reason instanceof ExitOnFailure);
     throw reason;
   } finally {
     if (!keepsLocals) shell.variables.endFunction();

@@ -2,7 +2,7 @@
  * Ways out of what runs, thrown up to where they are meant for. They are no errors, and need no stack.
  */
 
-/** `exit`, and `set -e`. */
+/** `exit` */
 export class ExitShell {
   readonly code: number;
 
@@ -10,6 +10,9 @@ export class ExitShell {
     this.code = code & 255;
   }
 }
+
+/** `set -e` */
+export class ExitOnFailure extends ExitShell {}
 
 /** Ends a script in which something is not offered. A prompt goes on after it. */
 export class Refused extends ExitShell {}

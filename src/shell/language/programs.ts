@@ -5,6 +5,7 @@ import { toText } from '../text/bytes.ts';
 import { Failure, notModelled, WrongUse } from './leave.ts';
 import { freshShell } from './parameters.ts';
 import { ended, finish, spawn } from './processes.ts';
+import { ScriptInput } from './script-input.ts';
 import type { Complaint, Shell } from './shell.ts';
 import { UNOFFERED_COMMANDS } from './unoffered.ts';
 
@@ -112,10 +113,15 @@ export interface ShellCall {
   readonly options?: ReadonlySet<string>;
   /** `bash -c` */
   readonly fromArgument?: boolean;
+  /** `bash -s` */
+  readonly fromInput?: boolean;
 }
 
 /** A bash of its own, which knows the exported variables only. */
-export function* runShell(shell: Shell, { text, name, args, options, fromArgument = false }: ShellCall): Steps<number> {
+export function* runShell(
+  shell: Shell,
+  { text, name, args, options, fromArgument = false, fromInput }: ShellCall,
+): Steps<number> {
   const child = freshShell(shell.host);
   for (const [key, value] of shell.variables.exported()) child.variables.replace(key, { text: value, exported: true });
   for (const [key, value] of shell.functions) if (value.exported) child.functions.set(key, value);
@@ -130,6 +136,7 @@ export function* runShell(shell: Shell, { text, name, args, options, fromArgumen
     fromArgument,
   });
   child.startedBy(shell);
+  if (fromInput === true) child.replaceFile(0, new ScriptInput(text));
   const body = (each: Shell): Steps<void> => each.host.interpreter.script(each, text);
   if (!shell.takenOver || shell.calls.length > 0) return yield* ended(spawn(shell, name, child, body));
   // In the place of this process, so that `kill $!` and `timeout` reach the script.

@@ -4,7 +4,7 @@ import type { Redirection } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
 import { assign } from './assign.ts';
 import { expandFields, expandText } from './expand.ts';
-import { Failure } from './leave.ts';
+import { AbandonLine, Failure } from './leave.ts';
 import { openPath } from './open.ts';
 import { parameter } from './parameters.ts';
 import { reportFailure } from './programs.ts';
@@ -18,8 +18,9 @@ export function* withRedirections(
   shell: Shell,
   redirections: readonly Redirection[],
   body: () => Steps<void>,
+  forProgram = false,
 ): Steps<void> {
-  const replaced = yield* redirect(shell, redirections);
+  const replaced = yield* (forProgram ? redirectApart : redirect)(shell, redirections);
   if (replaced === null) return;
   try {
     yield* body();
@@ -38,6 +39,20 @@ export function* keepRedirections(shell: Shell, redirections: readonly Redirecti
   if (replaced === null) return;
   for (const file of replaced.values()) file?.release();
   shell.status = 0;
+}
+
+/** A program's files are opened in its own process: what their expansions assign is lost, and a mistake ends only that. */
+function* redirectApart(shell: Shell, redirections: readonly Redirection[]): ReturnType<typeof redirect> {
+  const { variables } = shell;
+  shell.variables = variables.fork();
+  try {
+    return yield* redirect(shell, redirections);
+  } catch (reason) {
+    yield* reportFailure(shell, [], reason instanceof AbandonLine ? new Failure(reason.message, reason.code) : reason);
+    return null;
+  } finally {
+    shell.variables = variables;
+  }
 }
 
 /** Opens all files or none (null); answers what their descriptors stood for before, which is the caller's to release. */

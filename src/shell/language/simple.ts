@@ -11,7 +11,7 @@ import type { Shell } from './shell.ts';
 
 /** A simple command: expands its words, opens its files, assigns its variables and runs it. */
 export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
-  const { assignments, redirections } = command;
+  const { redirections } = command;
   yield* debugTrap(shell);
   shell.substituted = 0;
   const words = yield* expandWords(shell, command);
@@ -19,6 +19,14 @@ export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
   if (name === undefined) return yield* assignOnly(shell, command);
   if (shell.options.has('xtrace')) yield* shell.warn(`${shell.text('PS4')}${words.map(traced).join(' ')}`);
   if (name === 'exec' && words.length === 1) return yield* keepRedirections(shell, redirections);
+  if (redirections.length === 0) return yield* runAssigned(shell, command, words);
+  // Files are opened before the command's own variables are set.
+  yield* withRedirections(shell, redirections, () => runAssigned(shell, command, words), !isOwn(shell, name as string));
+}
+
+function* runAssigned(shell: Shell, command: SimpleCommand, words: readonly (string | Declaration)[]): Steps<void> {
+  const { assignments } = command;
+  const [name] = words;
   const saved = assignments.length === 0 ? null : shell.variables.saveAll(assignments.map((each) => each.name));
   for (const assignment of assignments) {
     const value = yield* expandText(shell, assignment.value);
@@ -30,9 +38,7 @@ export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
   // The commands of a function must not close what its call was given.
   const substitutions = shell.substitutions.splice(0);
   try {
-    const run = (): Steps<void> => runWords(shell, words);
-    if (redirections.length === 0) yield* run();
-    else yield* withRedirections(shell, redirections, run);
+    yield* runWords(shell, words);
   } finally {
     if (saved !== null) shell.variables.restoreAll(saved);
     shell.substitutions.push(...substitutions);

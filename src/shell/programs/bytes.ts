@@ -1,5 +1,5 @@
 import { Failure } from '../language/leave.ts';
-import { eachInput, readPath } from './inputs.ts';
+import { eachInput, readPath, readSize } from './inputs.ts';
 import { tool } from './tool.ts';
 
 const NAMES: Readonly<Record<string, string>> = {
@@ -94,15 +94,15 @@ export const split = tool(
     name: 'split',
     usage: '[OPTION]... [FILE [PREFIX]]',
     letters: 'l:b:da:',
-    names: { lines: 'l', bytes: 'b', 'numeric-suffixes': 'd', 'suffix-length': 'a' },
+    names: { lines: 'l', bytes: 'b', 'numeric-suffixes': 'd', 'suffix-length': 'a', 'additional-suffix': 'end:' },
   },
   function* (shell, options, [path = '-', prefix = 'x']) {
     const all = yield* readPath(shell, path);
     const bytes = options.text('b');
-    const count = Number(options.text('l') ?? 1_000);
+    const count = options.count('l', 1) ?? 1_000;
     const lines = all.match(/[^\n]*\n|[^\n]+$/g) ?? [];
     const units: readonly string[] = bytes === undefined ? lines : [...all];
-    const size = bytes === undefined ? count : Number(bytes);
+    const size = bytes === undefined ? count : Math.max(1, readSize(bytes));
     const width = Number(options.text('a') ?? 2);
     for (let at = 0; at < units.length; at += size) {
       const number = at / size;
@@ -110,7 +110,7 @@ export const split = tool(
         String.fromCharCode(97 + (Math.floor(number / 26 ** (width - 1 - place)) % 26)),
       );
       const suffix = options.has('d') ? String(number).padStart(width, '0') : letters.join('');
-      shell.tree.write(shell.path(prefix + suffix), units.slice(at, at + size).join(''));
+      shell.tree.write(shell.path(prefix + suffix + (options.text('end') ?? '')), units.slice(at, at + size).join(''));
     }
     return 0;
   },
@@ -128,40 +128,6 @@ export const expand = tool(
       });
       yield* shell.write(1, lines.join('\n'));
     }),
-);
-
-/** Fields of the same first column, one line for each pair. */
-export const join = tool(
-  { name: 'join', usage: '[OPTION]... FILE1 FILE2', letters: 't:1:2:j:a:v:' },
-  function* (shell, options, [first, second]) {
-    if (first === undefined || second === undefined) throw new Failure('missing operand');
-    const separator = options.text('t');
-    const rows = (text: string): string[][] =>
-      (text.match(/[^\n]+/g) ?? []).map((line) =>
-        separator === undefined ? line.trim().split(/[ \t]+/) : line.split(separator),
-      );
-    const [left, right] = [rows(yield* readPath(shell, first)), rows(yield* readPath(shell, second))];
-    const [one, other] = [
-      Number(options.text('1') ?? options.text('j') ?? 1) - 1,
-      Number(options.text('2') ?? options.text('j') ?? 1) - 1,
-    ];
-    const rest = (row: readonly string[], key: number): readonly string[] => row.filter((_, index) => index !== key);
-    const show = (cells: readonly string[]): string => `${cells.join(separator ?? ' ')}\n`;
-    const alone = [...options.all('a'), ...options.all('v')];
-    let out = '';
-    for (const row of left) {
-      const partners = right.filter((each) => each[other] === row[one]);
-      if (!options.has('v'))
-        for (const each of partners) out += show([row[one] as string, ...rest(row, one), ...rest(each, other)]);
-      if (partners.length === 0 && alone.includes('1')) out += show([row[one] as string, ...rest(row, one)]);
-    }
-    if (alone.includes('2')) {
-      for (const row of right)
-        if (!left.some((each) => each[one] === row[other])) out += show([row[other] as string, ...rest(row, other)]);
-    }
-    yield* shell.write(1, out);
-    return 0;
-  },
 );
 
 /** The polynomial of POSIX cksum. */

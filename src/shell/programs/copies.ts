@@ -87,6 +87,8 @@ function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer,
   if (node.kind === 'folder' && !recursive) return `-r not specified; omitting directory '${from}'`;
   const target = intoFolder ? absolutePath(shell.path(to), baseName(from)) : shell.path(to);
   const shown = intoFolder ? `${to.replace(/\/$/, '')}/${baseName(from)}` : to;
+  if (tree.find(absolutePath(target, '..')) === null)
+    return `cannot create ${node.kind === 'folder' ? 'directory' : 'regular file'} '${shown}': No such file or directory`;
   const old = tree.place(target, false).node;
   if (!intoFolder && to.endsWith('/') && node.kind !== 'folder')
     return `cannot create regular file '${to}': Not a directory`;

@@ -37,6 +37,8 @@ class Expression {
   depthMin = 0;
   depthMax = Number.POSITIVE_INFINITY;
   /** Whether a folder comes after what is in it. */
+  /** Paths that could not be deleted. */
+  readonly failures: string[] = [];
   depthFirst = false;
   /** Commands of `-exec ... +` with the paths for them. */
   readonly collected: { readonly words: readonly string[]; readonly paths: string[] }[] = [];
@@ -194,12 +196,19 @@ class Expression {
           throw QUIT;
         };
     }
-    if (!['-print', '-print0', '-printf', '-ls', '-delete', '-exec', '-execdir'].includes(option)) return null;
+    if (!['-print', '-print0', '-printf', '-delete', '-exec', '-execdir'].includes(option)) return null;
     this.acts = true;
     if (option === '-exec' || option === '-execdir') return this.command(option);
     if (option === '-delete') {
       this.depthFirst = true;
-      return ({ path }) => {
+      const { failures } = this;
+      return function* ({ path, node }) {
+        if (path === '.') return true;
+        if (node.kind === 'folder' && node.names().length > 0) {
+          yield* shell.warn(`find: cannot delete '${path}': Directory not empty`);
+          failures.push(path);
+          return false;
+        }
         shell.tree.remove(shell.path(path));
         return true;
       };
@@ -240,7 +249,7 @@ function* asSteps(result: Steps<boolean> | boolean): Steps<boolean> {
 
 /** Tests of the real `find` that this one does not have. */
 const LACKS =
-  '-amin -anewer -atime -cmin -cnewer -ctime -executable -fls -follow -fprint -fstype -gid -ilname -inum -daystart -xtype -H -L -P -links -lname -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
+  '-amin -anewer -atime -cmin -cnewer -ctime -executable -fls -follow -fprint -fstype -gid -ilname -inum -ls -daystart -xtype -H -L -P -links -lname -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
 
 function unknown(option: string): never {
   if (LACKS.split(' ').includes(option)) throw notModelled(option);
@@ -286,18 +295,19 @@ function printed(format: string, { path, node, within, depth }: Found): string {
     m: (node.mode & 0o7777).toString(8),
     y: { file: 'f', folder: 'd', link: 'l', special: 'c' }[node.kind],
     d: String(depth),
-    u: 'root',
-    g: 'root',
+    u: node.owner ?? 'root',
+    g: node.group ?? 'root',
     '%': '%',
     'T@': (node.modifiedMs / 1_000).toFixed(10),
     'T+': formatTime('%F+%T.%N0', node.modifiedMs),
   };
   return format
     .replace(/\\([nt0\\])/g, (_, letter: string) => ({ n: '\n', t: '\t', 0: '\0', '\\': '\\' })[letter] as string)
-    .replace(/%(T[\s\S]|[a-zA-Z%])/g, (whole, field: string) => {
+    .replace(/%(T[\s\S]|.)/g, (whole, field: string) => {
       const known = fields[field];
       if (known !== undefined) return known;
-      return field.startsWith('T') ? formatTime(`%${field.slice(1)}`, node.modifiedMs) : whole;
+      if (!field.startsWith('T')) throw notModelled(`the field ${whole}`);
+      return formatTime(`%${field.slice(1)}${/T[ST]/.test(field) ? '.%N0' : ''}`, node.modifiedMs);
     });
 }
 
@@ -330,7 +340,7 @@ export const find: Command = function* (shell, args) {
   let status = 0;
   try {
     for (const path of roots.length === 0 ? ['.'] : roots) {
-      const node = shell.tree.find(shell.path(path), false);
+      const node = shell.tree.find(shell.path(path), path.endsWith('/'));
       if (node !== null) yield* visit({ path, node, within: '', depth: 0, pruned: false });
       else {
         yield* shell.warn(`find: '${path}': No such file or directory`);
@@ -343,5 +353,5 @@ export const find: Command = function* (shell, args) {
   for (const { words, paths } of expression.collected) {
     if (paths.length > 0 && (yield* runProgram(shell, [...words, ...paths])) !== 0) status = 1;
   }
-  return status;
+  return expression.failures.length > 0 ? 1 : status;
 };

@@ -6,6 +6,13 @@ import { inSubshell } from '../language/processes.ts';
 import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 
+/** Tools that say more than the name of a file that is not there. */
+const MISSING: ReadonlyMap<string, string> = new Map([
+  ['head', "cannot open '$&' for reading"],
+  ['tail', "cannot open '$&' for reading"],
+  ['sort', 'cannot read: $&'],
+]);
+
 /**
  * Gives a tool its inputs one after the other as descriptor 0: the files that are named, or the standard input for none
  * and for `-`. A file that cannot be read is complained of and left out. Answers the last exit code that was not 0.
@@ -41,7 +48,7 @@ export function* eachInput(
       }
     } catch (error) {
       if (!(error instanceof Failure) || error instanceof WrongUse) throw error;
-      yield* shell.warn(`${tool}: ${error.message}`);
+      yield* shell.warn(`${tool}: ${error.message.replace(/^.*(?=: No such)/, MISSING.get(tool) ?? '$&')}`);
       status = error.code;
     }
   }

@@ -146,7 +146,7 @@ export const ls = tool(
     let status = 0;
     for (const path of paths.length === 0 ? ['.'] : paths) {
       const full = shell.path(path);
-      const node = shell.tree.find(full, !options.has('l', 'd')) ?? shell.tree.find(full, false);
+      const node = shell.tree.find(full, !options.has('l', 'd') || path.endsWith('/')) ?? shell.tree.find(full, false);
       if (node === null) {
         yield* shell.warn(`ls: cannot access '${path}': No such file or directory`);
         status = 2;
@@ -264,7 +264,7 @@ export const du = tool(
     let total = 0;
     let status = 0;
     for (const path of paths.length === 0 ? ['.'] : paths) {
-      const node = shell.tree.find(shell.path(path), false);
+      const node = shell.tree.find(shell.path(path), path.endsWith('/'));
       if (node !== null) total += yield* measure(path, node, 0);
       else {
         yield* shell.warn(`du: cannot access '${path}': No such file or directory`);

@@ -44,7 +44,7 @@ function* startShell(shell: Shell, args: readonly string[], program: string): St
   }
   if (fromInput || first === undefined) {
     const text = toText(yield* shell.readAll());
-    return yield* runShell(shell, { text, name: program, args: args.slice(at), options });
+    return yield* runShell(shell, { text, name: program, args: args.slice(at), options, fromInput: true });
   }
   let text: string;
   try {

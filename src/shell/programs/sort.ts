@@ -28,7 +28,7 @@ function readKey(text: string, common: string): Key {
     to: found[4] === undefined ? Number.POSITIVE_INFINITY : Number(found[4]),
     toCharacter: Number(found[5] ?? 0),
     // A key with an order of its own does not take the common one.
-    order: own.replace('b', '') === '' ? common + own : own,
+    order: own || common,
   };
 }
 
@@ -44,6 +44,12 @@ function keyText(line: string, key: Key, separator: string | undefined): string 
 
 function numberOf(text: string): number {
   return Number(/^\s*-?\d*\.?\d*/.exec(text)?.[0] ?? 0) || 0;
+}
+
+/** What is no number comes first. */
+function floatOf(text: string): number {
+  const value = Number.parseFloat(text);
+  return Number.isNaN(value) ? -Number.MAX_VALUE : value;
 }
 
 /** `61G` as its suffix first, then the number: 64K comes before 61G. */
@@ -71,7 +77,8 @@ export function compareVersions(one: string, other: string): number {
 const MONTHS = 'JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC';
 
 function compareBy(order: string, one: string, other: string): number {
-  if (/[ng]/.test(order)) return numberOf(one) - numberOf(other);
+  if (order.includes('g')) return floatOf(one) - floatOf(other);
+  if (order.includes('n')) return numberOf(one) - numberOf(other);
   if (order.includes('h')) {
     const [unit, value] = sizeOf(one);
     const [otherUnit, otherValue] = sizeOf(other);
@@ -80,15 +87,22 @@ function compareBy(order: string, one: string, other: string): number {
   if (order.includes('V')) return compareVersions(one, other);
   if (order.includes('M'))
     return MONTHS.indexOf(one.slice(0, 3).toUpperCase()) - MONTHS.indexOf(other.slice(0, 3).toUpperCase());
-  if (order.includes('f')) return compareText(one.toUpperCase(), other.toUpperCase());
-  return compareText(one, other);
+  return compareText(lettersOf(order, one), lettersOf(order, other));
+}
+
+/** What of a text counts with -b, -d, -f and -i. */
+function lettersOf(order: string, text: string): string {
+  const begun = order.includes('b') ? text.trimStart() : text;
+  const kept = /[di]/.test(order) ? begun.replace(order.includes('d') ? /[^a-z\d \t]/gi : /[^ -~]/g, '') : begun;
+  return order.includes('f') ? kept.toUpperCase() : kept;
 }
 
 type Compare = (one: string, other: string) => number;
 
 function comparison(options: Options): { byKeys: Compare; whole: Compare } {
   const common = [...ORDERS].filter((letter) => options.has(letter)).join('');
-  const separator = options.text('t')?.replace('\\0', '\0').replace('\\t', '\t');
+  const separator = options.text('t')?.replace('\\0', '\0');
+  if (separator !== undefined && separator.length > 1) throw new Failure(`multi-character tab '${separator}'`, 2);
   const keys = options.all('k').map((text) => readKey(text, common));
   const signed = (order: string, value: number): number => (order.includes('r') ? -value : value);
   const byKeys: Compare = (one, other) => {

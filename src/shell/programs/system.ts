@@ -5,7 +5,7 @@ import { toText } from '../text/bytes.ts';
 import { formatTime, parseDate } from '../text/dates.ts';
 import { baseName } from './files.ts';
 import { readDuration } from './inputs.ts';
-import { tool } from './tool.ts';
+import { type Options, tool } from './tool.ts';
 
 export const sleep = tool({ name: 'sleep', usage: 'NUMBER[SUFFIX]...' }, function* (shell, _, times) {
   if (times.length === 0) throw new Failure('missing operand');
@@ -116,17 +116,19 @@ export const id = tool(
   },
 );
 
-/** A program that prints one line, whatever it is asked. */
-const says = (name: string, letters: string, text: (shell: Shell) => string): Command =>
-  tool({ name, usage: '', letters }, function* (shell) {
-    yield* shell.print(`${text(shell)}\n`);
+/** A program that prints one line. */
+const says = (name: string, letters: string, text: (shell: Shell, options: Options) => string): Command =>
+  tool({ name, usage: '', letters }, function* (shell, options) {
+    yield* shell.print(`${text(shell, options)}\n`);
     return 0;
   });
 
 export const whoami = says('whoami', '', ({ inherited }) => inherited.user);
 export const arch = says('arch', '', () => 'x86_64');
 export const nproc = says('nproc', '', () => '2');
-export const hostname = says('hostname', 'fs', ({ host }) => host.name);
+export const hostname = says('hostname', 'fs', ({ host }, options) =>
+  options.has('s') ? host.name.replace(/\..*/, '') : host.name,
+);
 
 export const tty = tool({ name: 'tty', usage: '[OPTION]...', letters: 's' }, function* (shell, options) {
   if (!options.has('s')) yield* shell.print('not a tty\n');

@@ -1,7 +1,7 @@
 import { BUILTINS } from '../builtins/table.ts';
 import type { Command } from '../language/shell.ts';
 import { awk } from './awk/awk.ts';
-import { cksum, expand, join, od, split } from './bytes.ts';
+import { cksum, expand, od, split } from './bytes.ts';
 import { column, cut, fold, paste, tr } from './columns.ts';
 import { envsubst, numfmt, strings, unexpand } from './conversions.ts';
 import { cp, mv } from './copies.ts';
@@ -11,6 +11,7 @@ import { chgrp, chmod, chown, install, mkdir, mkfifo, mktemp, rm, rmdir, touch, 
 import { find } from './find.ts';
 import { egrep, fgrep, grep, zgrep } from './grep.ts';
 import { gunzip, gzip, zcat } from './gzip.ts';
+import { join } from './join.ts';
 import { jq } from './jq/jq.ts';
 import { cat, head, nl, rev, tac, tail, wc } from './lines.ts';
 import { ln, readlink, realpath } from './links.ts';

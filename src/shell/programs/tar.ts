@@ -116,7 +116,7 @@ function* create(shell: Shell, options: Options, paths: readonly string[], from:
 
 function* extract(shell: Shell, options: Options, wanted: readonly string[], to: string): Steps<number> {
   const bytes = yield* readPath(shell, options.text('f') ?? '-');
-  const archive = bytes.startsWith('\x1f\x8b') ? expand(bytes) : bytes;
+  const archive = options.has('z') || bytes.startsWith('\x1f\x8b') ? expand(bytes) : bytes;
   if (bytes !== '' && archive.length < RECORD_BYTES) throw new Failure('This does not look like a tar archive', 2);
   const strip = Number(options.text('strip') ?? 0);
   const isWanted = (name: string): boolean =>

@@ -72,12 +72,14 @@ function readPipeline(source: Source): Pipeline {
   }
   const commands: Command[] = [];
   const withErrors: boolean[] = [];
-  if (timed && source.look(/[\n;]|$/y) !== null) return { negated, timed, commands, withErrors };
+  if (timed && source.look(/[\n;]|$/y) !== null) return { text: 'time', negated, timed, commands, withErrors };
   for (;;) {
+    const begin = source.at;
     commands.push(readCommand(source));
+    const text = source.text.slice(begin, source.at).trimEnd();
     skipBlanks(source);
     const pipe = source.match(/\|&|\|(?!\|)/y);
-    if (pipe === null) return { negated, timed, commands, withErrors };
+    if (pipe === null) return { text, negated, timed, commands, withErrors };
     withErrors.push(pipe[0] === '|&');
     skipLines(source);
   }

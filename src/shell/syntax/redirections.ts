@@ -39,7 +39,7 @@ function readDocument(source: Source, { delimiter, quoted, stripTabs }: PendingD
   let text = '';
   while (!source.ended) {
     const [whole = ''] = source.match(/[^\n]*\n?/y) ?? [];
-    const row = stripTabs ? whole.replace(/^\t+/, '') : whole;
+    const row = stripTabs && (quoted || !text.endsWith('\\\n')) ? whole.replace(/^\t+/, '') : whole;
     if (row.replace(/\n$/, '') === delimiter) return documentWord(source, text, quoted, line);
     text += row;
   }

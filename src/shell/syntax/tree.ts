@@ -1,7 +1,7 @@
 /** The syntax tree of a bash script. Lines are those of the whole script, also within substitutions. */
 export interface Statement {
   readonly line: number;
-  /** The source, for `jobs` and $BASH_COMMAND. */
+  /** The source, for `jobs`. */
   readonly text: string;
   readonly background: boolean;
   readonly pipelines: readonly Pipeline[];
@@ -10,6 +10,8 @@ export interface Statement {
 }
 
 export interface Pipeline {
+  /** The source of its last command, for $BASH_COMMAND. */
+  readonly text: string;
   readonly negated: boolean;
   readonly timed: boolean;
   readonly commands: readonly Command[];

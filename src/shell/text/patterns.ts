@@ -97,7 +97,7 @@ export function extendedSource(expression: string, dialect: Dialect = 'grep'): s
     const here = expression[at] as string;
     if (here === '[') {
       const bracket = readBracket(expression, at, dialect);
-      source += bracket?.source ?? '\\[';
+      source += bracket?.source ?? '[';
       if (bracket !== null) at = bracket.end - 1;
     } else if (here === '\\') {
       source += escapeSource(expression[++at] ?? '\\', dialect);
@@ -130,7 +130,7 @@ export function basicToExtended(expression: string): string {
     const here = expression[at] as string;
     if (here === '[') {
       const bracket = readBracket(expression, at, 'grep');
-      extended += bracket === null ? '\\[' : expression.slice(at, bracket.end);
+      extended += bracket === null ? '[' : expression.slice(at, bracket.end);
       if (bracket !== null) at = bracket.end - 1;
     } else if (here === '\\') {
       const next = expression[++at] ?? '';

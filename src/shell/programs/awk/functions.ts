@@ -32,9 +32,11 @@ const COUNTS: Readonly<Record<string, readonly [number, number]>> = {
 const PURE: Readonly<Record<string, Builtin>> = {
   substr: (machine, [text, from, length]) => {
     const all = machine.text(text);
-    const begin = rounded(machine.number(from));
-    const end = length === undefined ? all.length + 1 : begin + rounded(machine.number(length));
-    return all.slice(Math.max(0, begin - 1), Math.max(0, end - 1));
+    const place = Math.trunc(machine.number(from));
+    const begin = Math.max(0, place - 1);
+    if (length === undefined) return all.slice(begin);
+    // Against POSIX, this mawk gives more and not less for a place before the first.
+    return all.slice(begin, begin + Math.max(0, Math.trunc(machine.number(length)) - Math.min(0, place)));
   },
   index: (machine, [text, part]) => machine.text(text).indexOf(machine.text(part)) + 1,
   sprintf: (machine, [format, ...values]) => formatted(machine, machine.text(format), values),
@@ -57,13 +59,6 @@ const PURE: Readonly<Record<string, Builtin>> = {
     ),
   mktime: (machine, [text]) => machine.instant(machine.text(text)),
 };
-
-/** To the nearest integer, ties to the even one, as rint(3). */
-function rounded(value: number): number {
-  const floor = Math.floor(value);
-  const rest = value - floor;
-  return rest === 0.5 ? floor + (floor % 2 === 0 ? 0 : 1) : Math.round(value);
-}
 
 /** A call of a function of the language. */
 export function callBuiltin(name: string, args: readonly Code[]): Code {

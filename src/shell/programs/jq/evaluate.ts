@@ -9,6 +9,7 @@ import { isTruth, type Place, plain } from './place.ts';
 import type { Evaluator, Scope, Surroundings } from './scope.ts';
 import { CompileProblem, type Definition, type Filter } from './syntax.ts';
 import { formatted } from './text.ts';
+import { unknownFunction } from './unknown.ts';
 
 /** `break $label` */
 class Break {
@@ -21,10 +22,6 @@ class Break {
 
 /** Deeper recursion than this counts as endless. */
 const DEPTH_MAX = 300;
-
-/** Functions of jq 1.6 that are not offered. */
-const LACKING =
-  /^(?:JOIN|a?(?:cos|sin|tan)[h2]?|bsearch|builtins|cbrt|combinations|f(?:max|min|mod|ormat|romstream|inites)|hypot|isfinite|nearbyint|normals|pow10|recurse_down|rint|scalars_or_empty|stderr|trunc|truncate_stream)$/;
 
 export class FilterEvaluator implements Evaluator {
   readonly surroundings: Surroundings;
@@ -315,9 +312,7 @@ export class FilterEvaluator implements Evaluator {
     const known = this.find(`${name}/${args.length}`, scope);
     if (known?.filter == null) {
       const native = NATIVE.get(`${name}/${args.length}`);
-      if (native === undefined && LACKING.test(name)) throw notModelled(`${name}/${args.length}`);
-      if (native === undefined)
-        throw new CompileProblem(`${name}/${args.length} is not defined at <top-level>, line 1:\n${name}`);
+      if (native === undefined) throw unknownFunction(name, args.length);
       for (const place of native(this, args, scope, input)) {
         this.surroundings.works();
         yield place;

@@ -11,6 +11,7 @@ import { parseDefinitions, parseJq } from './parser.ts';
 import { isTruth } from './place.ts';
 import { PRELUDE } from './prelude.ts';
 import type { Scope } from './scope.ts';
+import { demandFunctions } from './unknown.ts';
 
 /** Exit code for input that is no JSON, and for a filter that failed. */
 const BAD_INPUT = 4;
@@ -55,7 +56,7 @@ function* readCall(shell: Shell, args: readonly string[]): Steps<Call> {
     } else if (word === '--indent') call.indent = Number(next());
     else if (word === '-f' || word === '--from-file') call.program = toText(yield* readPath(shell, next()));
     else if (word === '--args') {
-      call.operands.push(args[++at] ?? '');
+      if (call.operands.length === 0 && call.program === null) call.operands.push(args[++at] ?? '');
       call.values.set('__positional', args.slice(at + 1));
       break;
     } else takeFlags(call.flags, word);
@@ -120,7 +121,11 @@ export const jq: Command = function* (shell, args) {
   const call = yield* readCall(shell, args);
   const { flags, operands } = call;
   const text = call.program ?? operands.shift() ?? '.';
-  const program = shell.host.memo.get('jq', text, () => parseJq(text));
+  const program = shell.host.memo.get('jq', text, () => {
+    const parsed = parseJq(text);
+    demandFunctions(parsed, preludeOf(shell));
+    return parsed;
+  });
   const whole = flags.has('n') || flags.has('s') || flags.has('e') || /\b(?:inputs?|halt\w*)\b/.test(text);
   if (operands.length === 0 && !whole) return yield* follow(shell, call, program);
   let input = '';
@@ -150,6 +155,10 @@ function* follow(shell: Shell, call: Call, program: ReturnType<typeof parseJq>):
     if (some === '') return status;
     bytes = '';
   }
+}
+
+function preludeOf(shell: Shell): ReturnType<typeof parseDefinitions> {
+  return shell.host.memo.get('jq-prelude', '', () => parseDefinitions(PRELUDE));
 }
 
 function isComplete(text: string): boolean {
@@ -198,7 +207,7 @@ class JqRun {
     const values = new Map(this.call.values);
     const positional = (values.get('__positional') ?? []) as Json[];
     values.delete('__positional');
-    const definitions = this.shell.host.memo.get('jq-prelude', '', () => parseDefinitions(PRELUDE));
+    const definitions = preludeOf(this.shell);
     let scope = this.evaluator.defined(definitions, null);
     scope = this.evaluator.withValue(
       'ARGS',

@@ -1,0 +1,30 @@
+import { notModelled, type WrongUse } from '../../language/leave.ts';
+import { NATIVE } from './native.ts';
+import { CompileProblem, type Definition, type Filter } from './syntax.ts';
+
+/** Functions of jq 1.6 that are not offered. */
+const LACKING =
+  /^(?:JOIN|a?(?:cos|sin|tan)[h2]?|bsearch|builtins|cbrt|combinations|f(?:max|min|mod|ormat|romstream|inites)|hypot|isfinite|nearbyint|normals|pow10|recurse_down|rint|scalars_or_empty|stderr|trunc|truncate_stream)$/;
+
+export function unknownFunction(name: string, arity: number): WrongUse {
+  return LACKING.test(name)
+    ? notModelled(`${name}/${arity}`)
+    : new CompileProblem(`${name}/${arity} is not defined at <top-level>, line 1:\n${name}`);
+}
+
+/** jq minds a misspelt function before it reads anything, so also where no input would reach it. @throws WrongUse */
+export function demandFunctions(program: Filter, prelude: readonly Definition[]): void {
+  const filters = filtersIn(program);
+  const own = filters.flatMap((filter) => (filter.kind === 'define' ? [filter.definition] : []));
+  const known = new Set([...prelude, ...own].map(({ name, parameters }) => `${name}/${parameters.length}`));
+  for (const name of own.flatMap(({ parameters }) => parameters)) known.add(`${name.replace('$', '')}/0`);
+  for (const { name, args } of filters.filter((filter) => filter.kind === 'call')) {
+    const key = `${name}/${args.length}`;
+    if (!known.has(key) && !NATIVE.has(key)) throw unknownFunction(name, args.length);
+  }
+}
+
+function filtersIn(value: unknown): Filter[] {
+  if (typeof value !== 'object' || value === null) return [];
+  return [...('kind' in value ? [value as Filter] : []), ...Object.values(value).flatMap(filtersIn)];
+}

@@ -1,0 +1,57 @@
+import { describe, expect, it } from 'vitest';
+import { judgeStep } from '../../src/operator/judge-step.ts';
+import type { OperatorStep } from '../../src/plan/plan.ts';
+import { sh } from './kit.ts';
+
+function judged(script: string, expected: Partial<OperatorStep> = {}) {
+  const usual = { expectCode: 0, expectMatch: [], expectNoMatch: [], timeoutUs: 9_000_000 };
+  const step: OperatorStep = { id: 'step', on: 'bastion', phase: 'resolve', script, ...usual, ...expected };
+  return judgeStep(step, sh(script, undefined, step.timeoutUs));
+}
+
+describe('a step fails by a wrong command in any line', () => {
+  it.each([
+    ['true\nkclt status\ntrue', 'unknown-command', 2, 'kclt status', 'command not found'],
+    ['x=$(kctl --sinse 1 2>/dev/null) || true', 'unknown-option', 1, 'kctl --sinse 1', '--sinse'],
+    ['echo | sort --revers-x | cat', 'unknown-option', 1, 'sort --revers-x', 'unrecognized option'],
+    ['set -o pipefial; true', 'unknown-option', 1, 'set -o pipefial', 'invalid option name'],
+    ['\n\nwipe\ntrue', 'refused', 3, 'wipe', 'the last copy'],
+    ['o=-i; ls $o; true', 'not-modelled', 1, 'ls -i', 'option -i is not modelled'],
+    ['mkdir /var/lib/kimberlite/x; true', 'not-modelled', 1, 'mkdir /var/lib/kimberlite/x', 'a new folder'],
+    ["echo [] | jq '.[]|lenght'; true", 'syntax', 1, 'jq .[]|lenght', 'not defined'],
+    ["true\nssh replica-0 'fi'; true", 'syntax', 2, 'fi', 'syntax error'],
+    ['ssh replica-0\ntrue\nnosuch\ntrue', 'unknown-command', 3, 'nosuch', 'not found'],
+    ['ssh replica-0\ntrue\nexit\nnosuch\ntrue', 'unknown-command', 4, 'nosuch', 'not found'],
+    ['ssh replica-0 <<E\ntrue\nnosuch\nE\ntrue', 'unknown-command', 3, 'nosuch', 'not found'],
+  ])('%j', (script, problem, line, command, printed) => {
+    expect(judged(script)).toMatchObject({
+      problem,
+      line,
+      command,
+      printed: expect.stringContaining(printed),
+      code: 0,
+    });
+  });
+
+  it('but not by one that only fails', () => {
+    expect(judged('grep x /nowhere; command -v nosuch; false; true')).toBeNull();
+  });
+
+  it('unless it declares that very one', () => {
+    expect(judged('wipe', { expectCode: 1 })).toBeNull();
+    expect(judged('wipe; true', { expectMatch: ['refused: the last'] })).toBeNull();
+    expect(judged('nosuch; wipe', { expectCode: 1 })).toMatchObject({ problem: 'unknown-command' });
+    expect(judged('normal; true', { expectMatch: ['normal'] })).toMatchObject({ problem: 'unknown-command' });
+  });
+});
+
+it('names the expectation that was not met', () => {
+  expect(judged('echo a', { expectMatch: ['a', 'b+'] })).toMatchObject({
+    problem: 'missing',
+    pattern: 'b+',
+    output: 'a\n',
+  });
+  expect(judged('echo a', { expectNoMatch: ['b', '^a'] })).toMatchObject({ problem: 'forbidden', pattern: '^a' });
+  expect(judged('exit 3')).toMatchObject({ problem: 'exit-code', code: 3, wanted: 0 });
+  expect(judged('sleep 10')).toMatchObject({ problem: 'timeout', code: 124 });
+});

@@ -1,0 +1,49 @@
+import { describe, expect, it } from 'vitest';
+import { run } from './kit.ts';
+
+describe('what is not offered', () => {
+  it.each([
+    ['select x in a; do :; done', 'select'],
+    ['f() { coproc cat; }', 'coproc'],
+    ['x=$(python3 -c 1)', 'python3'],
+    ['false && alias k=kubectl', 'alias'],
+    ['echo "$BASH_LINENO"', 'the variable BASH_LINENO'],
+    ['ls | sort --parallel=2', "sort: option '--parallel'"],
+    ['cat <<EOF\n  EOF', "a here-document without its last line `EOF'"],
+  ])('is refused with its line before anything runs: %s', (script, what) => {
+    expect(run(`echo ran\n${script}`)).toMatchObject({
+      stdout: '',
+      stderr: `bash: line 2: ${what} is not modelled\n`,
+      code: 127,
+      complaints: [{ kind: 'not-modelled', line: 2 }],
+    });
+  });
+
+  it.each([
+    'p=perl; $p',
+    "sh -c '[[ a ]]'",
+    'TZ=Asia/Tokyo date',
+    'cat /proc/vmstat',
+    'bc <<< obase=2',
+    'f() { f; }; f',
+  ])('is refused when its turn comes: %s', (script) => {
+    expect(run(script)).toMatchObject({ code: 127, complaints: [{ kind: 'not-modelled' }] });
+  });
+
+  it('may be a function of the script', () => {
+    expect(run('service() { echo mine; }; service').stdout).toBe('mine\n');
+  });
+});
+
+it.each([
+  'while :; do :; done',
+  'cat /dev/zero > /dev/null',
+  'x=a; while :; do x=$x$x; done',
+  'while :; do sleep 999 & done',
+  'seq 1e12',
+  "awk 'BEGIN { while (1) n++ }'",
+  'echo | sed ":a; ba"',
+  'jq -n "[range(1e12)]"',
+])('ends what has no end: %s', (script) => {
+  expect(run(script, { work: 5_000 }).complaints[0]?.printed).toContain('so much work');
+});
