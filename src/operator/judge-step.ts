@@ -20,7 +20,9 @@ function problemOf(step: OperatorStep, result: ScriptResult, output: string): Fi
   if (wrong !== undefined) {
     const { kind, command, printed } = wrong;
     const line = lineOf(step.script, wrong);
-    return { problem: kind, line, command: command.slice(0, SHOWN_MAX), printed: printed.slice(0, SHOWN_MAX) };
+    // Behind the first line of a slip stands only the usage.
+    const message = kind === 'unknown-option' ? printed.replace(/\n.*/s, '') : printed;
+    return { problem: kind, line, command: command.slice(0, SHOWN_MAX), printed: message.slice(0, SHOWN_MAX) };
   }
   if (result.code !== step.expectCode) return { problem: result.timedOut ? 'timeout' : 'exit-code' };
   const missing = step.expectMatch.find((pattern) => !compilePattern(pattern)(output));

@@ -55,5 +55,5 @@ export function visit(plan: RunPlan, before: string | null): Visit {
   prepare(staged);
   awaitPage(engine, staged.monitor, duty);
   operator.work(steps.slice(0, count));
-  return { engine, shells: operator.shells, firing: staged.monitor.firing() };
+  return { engine, shells: operator.shells, firing: [...new Set(staged.monitor.firing())] };
 }

@@ -44,6 +44,7 @@ class Compiler {
   private readonly text: string;
   private readonly tokens: readonly Token[];
   private at = 0;
+  private missing: Expression | null = null;
 
   constructor(text: string) {
     this.text = text.trim();
@@ -54,7 +55,19 @@ class Compiler {
     if (this.tokens.length === 0) return () => 0;
     const expression = this.list();
     if (this.at < this.tokens.length) this.fail('syntax error in expression');
-    return expression;
+    const { missing } = this;
+    if (missing === null) return expression;
+    return (variables) => {
+      expression(variables);
+      return missing(variables);
+    };
+  }
+
+  /** bash computes as it reads: in `n++ + $empty` the first half has happened when it fails. */
+  private missingOperand(): Expression {
+    const { at } = this;
+    this.missing ??= () => this.fail('syntax error: operand expected', at);
+    return this.missing;
   }
 
   private is(operator: string): boolean {
@@ -68,8 +81,8 @@ class Compiler {
     return found;
   }
 
-  private fail(message: string): never {
-    const token = this.tokens[this.at]?.text ?? this.tokens.at(-1)?.text ?? '';
+  private fail(message: string, at = this.at): never {
+    const token = this.tokens[at]?.text ?? this.tokens.at(-1)?.text ?? '';
     throw new ExpressionProblem(`${this.text}: ${message} (error token is "${token}")`);
   }
 
@@ -129,7 +142,7 @@ class Compiler {
 
   private unary(): Expression {
     const token = this.tokens[this.at++];
-    if (token === undefined) this.fail('syntax error: operand expected');
+    if (token === undefined) return this.missingOperand();
     if (token.kind === 'number') {
       const value = readInteger(token.text);
       return () => value;
@@ -160,7 +173,7 @@ class Compiler {
       }
       default:
         this.at--;
-        return this.fail('syntax error: operand expected');
+        return this.missingOperand();
     }
   }
 
