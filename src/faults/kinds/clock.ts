@@ -8,7 +8,7 @@ import { fired, type Outcome, refused, type Strike } from '../strike.ts';
 const WEEK_MS = 604_800_000;
 const OFFSET_MS = number('ms', -WEEK_MS, WEEK_MS, 1_000);
 /** Within the tolerance of a cluster's clocks and far beyond it, both ways. */
-const ms = [between(20, 400), between(-400, -20), between(600, 30_000), between(-30_000, -600)];
+const ms = [between(20, 400), between(-400, -20), between(600, 30_000), between(-30_000, -600)] as const;
 
 export const CLOCK_STEP = defineKind({
   kind: 'clock.step',

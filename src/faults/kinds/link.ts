@@ -69,7 +69,7 @@ const DEGRADATIONS = [
   { reorderPer65536: between(6_554, 32_768), reorderUsMax: between(5 * MS, 200 * MS) },
   { corruptPer65536: between(655, 6_554) },
   { bytesPerMs: between(100, 1_000) },
-];
+] as const;
 
 export const NET_DEGRADE = defineKind({
   kind: 'net.degrade',
