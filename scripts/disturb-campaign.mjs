@@ -20,7 +20,7 @@ const CAMPAIGN = ['fuzz', '--seeds', `1..${values.seeds}`, '--strategy', 'swarm'
 const startMs = performance.now();
 await start([...CAMPAIGN, '--db', 'calm.db']).ended;
 /** So that the kills fall into the campaign on a machine of any speed. */
-const lifeMsMax = (3 * (performance.now() - startMs)) / Number(values.kills);
+const lifeMsMax = (1.5 * (performance.now() - startMs)) / Number(values.kills);
 
 await (await killed(['--db', 'local.db'], lifeMsMax)).ended;
 await judge('local.db');
@@ -31,7 +31,7 @@ try {
   const queued = ['--engine', 'bullmq', '--redis', redis.url];
   let worker = serve();
   // The worker goes on while a coordinator starts, and would be through before the last kill: it stands still meanwhile.
-  await (await killed(['--db', 'queue.db', ...queued], lifeMsMax / 3, worker.child)).ended;
+  await (await killed(['--db', 'queue.db', ...queued], lifeMsMax / 2, worker.child)).ended;
   worker.child.kill('SIGKILL');
   await judge('queue.db');
 

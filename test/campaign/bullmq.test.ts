@@ -159,7 +159,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     redis.command(end);
     workerProcess(queue);
     expect(results(await running).map(({ plan }) => plan.seed)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
-    expect(said.filter((line) => line.includes(reason))).toHaveLength(1);
+    expect(said.filter((line) => line.includes('takes no writes') && line.includes(reason))).toHaveLength(1);
   });
 
   it('refuses a node of Redis Cluster', async () => {

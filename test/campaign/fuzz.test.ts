@@ -121,7 +121,7 @@ describe('firedrill fuzz', () => {
     });
     expect(report.subject).toContain('not the shipped binary');
     expect(report.rareMarks.map(({ mark }) => mark)).toContain('vote-regained');
-    expect(report.rareMarks.map(({ mark }) => mark)).not.toContain('replica-recovered');
+    expect(report.rareMarks.map(({ mark }) => mark)).not.toContain('recovery-complete');
     // The fake run is too small for a drawn one, and the report says so.
     expect(report.summary.sizes).toContainEqual({
       name: 'events',
@@ -314,7 +314,7 @@ describe('firedrill fuzz', () => {
     });
     const text = readFileSync(`${base}.md`, 'utf8');
     expect(text).toContain('| bound | 0 of 3: below 3/3 per run of this distribution with 95 % confidence |');
-    expect(text).toContain('| replica-recovered | 3 |');
+    expect(text).toContain('| recovery-complete | 3 |');
   });
 
   it.each([

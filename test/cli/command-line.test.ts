@@ -65,7 +65,7 @@ describe('an argument list becomes options', () => {
       { file: 'h', json: false, seconds: 0.5, steps: 9, memoryMb: 64 },
     ],
   ])('%s', async (line, name, options) => {
-    expect(await read(line)).toEqual({ kind: 'command', command: { name, options } });
+    expect(await read(line)).toEqual({ kind: 'command', command: { name, options }, places: expect.anything() });
   });
 });
 
@@ -107,7 +107,7 @@ describe('a mistake is refused and says what to do', () => {
     ['shrink b.json --for 0s', /--for 0s leaves no time to search/],
     ['gate', /examples\/ci\/gate\.yaml is one to start from/],
     ['replay b.json --node two', /--node "two"/],
-    ['check-history h.log --model x', /Choices: "register", "kv", "log"/],
+    ['check-history h.log --model x', /Choices: "register", .*"kv", "log"/],
     ['check-history h.log --model register --seconds 0', /above 0/],
   ])('%s', async (line, message) => {
     const outcome = await read(line);

@@ -40,7 +40,7 @@ const entry = (id: string, variants: readonly (Variant | 'swarm')[], healsAlone 
   variants,
   covers: [id],
   mttrUs: 180_000_000,
-  mustReach: ['replica-recovered'],
+  mustReach: ['recovery-complete'],
   healsAlone,
 });
 

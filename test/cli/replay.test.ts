@@ -43,11 +43,11 @@ const literal = samplePlan({
 
 describe('a bundle with parts missing', () => {
   it.each([
-    ['no expected', undefined, 'expected is missing'],
-    ['an empty one', {}, 'expected.hash is missing'],
-    ['no list of checkpoints', { checkpoints: 'x' }, 'expected.checkpoints is no list'],
-    ['a verdict that there is not', { verdict: 'maybe' }, 'expected.verdict is none of passed'],
-    ['more than there is', { more: 1 }, 'expected has the unknown key more'],
+    ['no expected', undefined, 'expected: is missing'],
+    ['an empty one', {}, 'expected.hash: is missing'],
+    ['no list of checkpoints', { checkpoints: 'x' }, 'expected.checkpoints: is no list'],
+    ['a verdict that there is not', { verdict: 'maybe' }, 'expected.verdict: is none of passed'],
+    ['more than there is', { more: 1 }, 'expected: has the unknown key more'],
   ])('%s is refused', async (name, change, text) => {
     const { result } = await fakeRunPlan(broken, { recording: false });
     const content = bundleOf(result, engine.versions);
@@ -162,11 +162,11 @@ describe('a bundle', () => {
       const bytes = Uint8Array.from(whole);
       bytes[at] = bytes[at]! ^ (at % 2 === 0 ? 1 : 0x80);
       writeFileSync(changed, bytes);
-      expect(() => readBundle(changed), `byte ${at}`).toThrow(/remedy: /);
+      expect(() => readBundle(changed), `byte ${at}`).toThrow(/changed\.json:\d+:\d+: /);
     }
-    for (const text of [whole.subarray(0, -1), Buffer.concat([whole, Buffer.from('\n')]), Buffer.from('')]) {
+    for (const text of [whole.subarray(0, -2), Buffer.concat([whole, Buffer.from('}')]), Buffer.from('')]) {
       writeFileSync(changed, text);
-      expect(() => readBundle(changed)).toThrow(/remedy: /);
+      expect(() => readBundle(changed)).toThrow(/is not JSON/);
     }
   });
 
@@ -181,7 +181,7 @@ describe('a bundle', () => {
 
   it('whose plan cannot be used is refused although its checksum holds', async () => {
     const bad = await bundleFile('bad.json', { ...broken, system: '' });
-    expect(() => readBundle(bad)).toThrow(/bad\.json: plan\.system/);
+    expect(() => readBundle(bad)).toThrow(/bad\.json:\d+:\d+: plan\.system/);
   });
 });
 

@@ -93,7 +93,7 @@ describe('run', () => {
         'alerts',
       ]),
     );
-    expect(document.runs[0].reached).toEqual(['replica-recovered']);
+    expect(document.runs[0].reached).toEqual(['recovery-complete']);
     const shared = await startJson({ seeds: seeds(12, 13), jobs: 3 });
     const timeless = (text: unknown) => JSON.stringify(text).replaceAll(/"wallMs":\d+/g, '');
     expect(timeless(shared.document)).toBe(timeless(document));
@@ -162,7 +162,7 @@ describe('list', () => {
       variants: ['safe', 'literal'],
       covers: ['fake-loses'],
       mttrUs: 180_000_000,
-      mustReach: ['replica-recovered'],
+      mustReach: ['recovery-complete'],
     });
     const text = listen();
     await list({ json: false }, text, fakeEngine());
@@ -237,7 +237,7 @@ describe('a plan file', () => {
 
   it.each([
     ['{', /is not JSON/],
-    [JSON.stringify({ ...samplePlan(), seed: 'x' }), /plan\.json: seed: .*\n {2}remedy: /],
+    [JSON.stringify({ ...samplePlan(), seed: 'x' }), /plan\.json:1:\d+: seed: .*; write a number/],
   ])('that reads %.20s is refused with its place', async (text, message) => {
     const file = join(folder, 'plan.json');
     writeFileSync(file, text);

@@ -26,7 +26,7 @@ describe('a plan file', () => {
     [['seed'], 2 ** 32, 'seed'],
     [['seed'], undefined, 'seed'],
     [['scenario'], '../../etc', 'scenario'],
-    [['sede'], 1, 'plan'],
+    [['sede'], 1, ''],
     [['faults', 0, 'trigger', 'nth'], 0, 'faults[0].trigger.nth'],
     [['faults', 0, 'trigger', 'kind'], 'when', 'faults[0].trigger.kind'],
     [['faults', 0, 'params', 'cause'], null, 'faults[0].params.cause'],

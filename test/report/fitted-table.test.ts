@@ -21,10 +21,17 @@ describe('a table', () => {
     expect(text).toContain('│ first-of-all │ 12    │');
   });
 
-  it('becomes paragraphs where even that is too wide, without what says nothing', () => {
+  it('loses its frame where that is too wide, and says once what all of many rows have', () => {
     const text = fittedTable(HEAD, ROWS, 38);
     expect(widest(text)).toBeLessThanOrEqual(38);
-    expect(text.split('\n').slice(0, 2)).toEqual(['first-of-all', '  count 12; words a text of several']);
+    expect(text).toContain('first-of-all  12\n    a text of several words that goes\n');
+    expect(fittedTable(HEAD, Array(9).fill(ROWS[0]), 38).match(/.*12.*/g)).toEqual(['in all rows: count 12']);
+  });
+
+  it('becomes paragraphs where even that is too wide, without what says nothing', () => {
+    const text = fittedTable(HEAD, ROWS, 16);
+    expect(widest(text)).toBeLessThanOrEqual(16);
+    expect(text.split('\n').slice(0, 2)).toEqual(['first-of-all', '  count 12;']);
     expect(text).toContain('second\n  words short');
   });
 
