@@ -43,3 +43,18 @@ export const roundOfViews: Episode = (script, start) => {
     cut = script.cut(next('view-started', cut, script.draw.int(200, 600) * MS), inLine(0), 2 * SECOND);
   }
 };
+
+/** The primary hears nothing, too briefly for anybody to give up: what was said to it meanwhile must be said again. */
+export const deafMoment: Episode = (script, start) => {
+  script.cut(start, inLine(0), script.draw.int(700, 1_200) * MS, 'in');
+};
+
+/** A backup must repair what a new view has committed, and reaches only the old primary, whose log has other entries there. */
+export const rivalRepair: Episode = (script, start) => {
+  const first = script.cut(start, inLine(0), 4 * SECOND);
+  const turn = next('ack', script.oldPackets(next('view-started', first), inLine(1)), 0);
+  script.add('disk.bit-rot', turn, inLine(1), { zone: 'journal-prepares', slot: 'newest' });
+  const back = next('repair-asked', script.add('process.crash', turn, inLine(1), { cause: 'crash' }));
+  script.end([first], back);
+  script.cut(back, inLine(0), 400 * MS);
+};

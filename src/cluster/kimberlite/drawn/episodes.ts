@@ -1,7 +1,7 @@
 import { MS, SECOND } from '../../../sim/time.ts';
 import { EVERYBODY, following, inLine, type Moment, next, REACHER, type Script } from './script.ts';
 
-/** Faults that belong together, from `start` on. Nothing follows the last episode, so hosts may die for good in it. */
+/** Faults that belong together, from `start` on. At most a coda follows the last episode, so hosts may die for good in it. */
 export type Episode = (script: Script, start: Moment, isLast: boolean) => void;
 
 /** Moments that any load reaches. A header is written between the two syncs of an append. */

@@ -2,7 +2,7 @@ import type { ClockPlan, ClusterPlan, DeploymentPlan, RunPlan } from '../../../p
 import { type Stream, stream } from '../../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { serverCount } from '../hosts.ts';
-import { ailingPrimary, badAppends, deposed, roundOfViews } from './ailments.ts';
+import { ailingPrimary, badAppends, deafMoment, deposed, rivalRepair, roundOfViews } from './ailments.ts';
 import { type Episode, fullDisks, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
 import { NEW_RELEASE, OLD_RELEASE } from './maintenance.ts';
 import { automation, changeMembers, restore, rollingUpgrade } from './operator-episodes.ts';
@@ -25,6 +25,9 @@ const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin:
   [rollingUpgrade, 1, 1],
   [restore, 1, 3],
 ];
+
+/** Short episodes for three voters that may come on top, at the very end: a later view change would hide what they leave. */
+const CODAS: readonly Episode[] = [deafMoment, rivalRepair];
 
 const VOTERS = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7] as const;
 /** Acknowledged at full speed before anything strikes: what a run needs to prove something (R17). */
@@ -84,6 +87,10 @@ function drawEpisodes(script: Script, warm: Moment): Us {
     );
     draw.pick(possible)(script, { ...warm, delayUs }, left === 1);
     delayUs += draw.int(3_500, 5_500) * MS;
+  }
+  if (script.voters === 3 && draw.chance(1, 4)) {
+    draw.pick(CODAS)(script, { ...warm, delayUs }, false);
+    delayUs += 3 * SECOND;
   }
   return delayUs + script.lingersUs;
 }

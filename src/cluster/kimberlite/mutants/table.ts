@@ -86,7 +86,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
     id: 'no-reack',
     what: 'a retransmitted prepare is dropped as a duplicate and never acknowledged again',
     source: 'R27',
-    property: 'INV-NO-NEEDLESS-VIEW-CHANGE',
+    property: 'INV-AVAILABLE',
     needs: ['net.degrade'],
     override: (honest, fired) => ({ reacksDuplicate: () => differs(fired, honest.reacksDuplicate(), false) }),
   },
