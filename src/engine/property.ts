@@ -25,7 +25,7 @@ export type RunEvent =
   | { readonly kind: 'prepared' }
   /** The monitor has scraped its targets and evaluated its rules. */
   | { readonly kind: 'scraped' }
-  /** A step has ended; `deviation` is how it differed from what its scenario expects. */
+  /** A step has ended, or a job of it has gone wrong since; `deviation` is how it differed from what its scenario expects. */
   | { readonly kind: 'step'; readonly step: OperatorStep; readonly deviation: Finding['args'] | null }
   /** The wait for recovery is over, so long after the first alert; `lack` is null where it came. */
   | { readonly kind: 'recovery'; readonly afterUs: Us; readonly lack: Lack | null }

@@ -93,6 +93,7 @@ function* cron(shell: Shell, isOn: () => boolean): Steps<void> {
     const jobs = isOn() && host.files.find(FILE) !== null ? jobsOf(host.files.read(FILE)) : [];
     for (const { command, variables } of typeof jobs === 'string' ? [] : jobs.filter((job) => isDue(job, dueMs))) {
       const own = loginShell(host, () => {});
+      own.complain = shell.complain;
       for (const [name, text] of variables) own.variables.replace(name, { text, exported: true });
       const words = [variables.get('SHELL') as string, '-c', command];
       spawn(shell, words.join(' '), own, (each) => host.interpreter.words(each, words, false));
@@ -112,6 +113,8 @@ function* install(shell: Shell, path: string, isOn: () => boolean): Steps<number
   host.files.write(FILE, text);
   if (![...kernel.processes.values()].some((each) => each.host === host.name && each.name === DAEMON)) {
     const own = loginShell(host, () => {});
+    const { complain, line } = shell;
+    own.complain = (complaint) => complain({ ...complaint, line });
     spawn(own, DAEMON, own, (each) => cron(each, isOn));
   }
   return 0;

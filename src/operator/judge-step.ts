@@ -15,15 +15,28 @@ export function judgeStep(step: OperatorStep, result: ScriptResult): Finding['ar
   return { step: step.id, ...problem, code: result.code, wanted: step.expectCode, output: output.slice(-SHOWN_MAX) };
 }
 
+/** The same for a job that has outlived its step. A refusal does not count: a job meets the system in any state. */
+export function judgeJob(step: OperatorStep, complaint: Complaint): Finding['args'] | null {
+  return complaint.kind === 'refused' ? null : { step: step.id, ...factsOf(step, complaint) };
+}
+
+function factsOf(step: OperatorStep, complaint: Complaint): Finding['args'] {
+  return {
+    problem: complaint.kind,
+    line: lineOf(step.script, complaint),
+    command: complaint.command.slice(0, SHOWN_MAX),
+    printed: messageOf(complaint).slice(0, SHOWN_MAX),
+  };
+}
+
+/** Behind the first line of a slip stands only the usage. */
+function messageOf({ kind, printed }: Complaint): string {
+  return kind === 'unknown-option' ? printed.replace(/\n.*/s, '') : printed;
+}
+
 function problemOf(step: OperatorStep, result: ScriptResult, output: string): Finding['args'] | null {
   const wrong = result.complaints.find((complaint) => !isDeclared(step, result, complaint));
-  if (wrong !== undefined) {
-    const { kind, command, printed } = wrong;
-    const line = lineOf(step.script, wrong);
-    // Behind the first line of a slip stands only the usage.
-    const message = kind === 'unknown-option' ? printed.replace(/\n.*/s, '') : printed;
-    return { problem: kind, line, command: command.slice(0, SHOWN_MAX), printed: message.slice(0, SHOWN_MAX) };
-  }
+  if (wrong !== undefined) return factsOf(step, wrong);
   if (result.code !== step.expectCode) return { problem: result.timedOut ? 'timeout' : 'exit-code' };
   const missing = step.expectMatch.find((pattern) => !compilePattern(pattern)(output));
   if (missing !== undefined) return { problem: 'missing', pattern: missing };
@@ -33,9 +46,12 @@ function problemOf(step: OperatorStep, result: ScriptResult, output: string): Fi
 
 /** A step may be there to show that a command is turned down: it then expects that exit code, or those words. */
 function isDeclared(step: OperatorStep, { complaints }: ScriptResult, complaint: Complaint): boolean {
-  if (step.expectCode !== 0 && step.expectCode === complaint.code && complaint === complaints.at(-1)) return true;
-  // The message of a slip repeats what was typed and adds a usage, so that a pattern could match it by accident.
-  return complaint.kind === 'refused' && step.expectMatch.some((pattern) => compilePattern(pattern)(complaint.printed));
+  const byCode = step.expectCode !== 0 && step.expectCode === complaint.code && complaint === complaints.at(-1);
+  const byWords = step.expectMatch.some((pattern) => compilePattern(pattern)(messageOf(complaint)));
+  if (complaint.kind === 'refused') return byCode || byWords;
+  // The message of a slip repeats what was typed, so that a pattern could match it by accident. So could the code 1 where
+  // there are other commands: it is also the "no" of a `grep` that the slip has left without input.
+  return byCode && (complaint.code !== 1 || byWords || !/[|;&\n`(]/.test(step.script.trim()));
 }
 
 /** What `ssh` or `bash -c` runs has the line of that call; where its own text stands further down, that line is meant. */

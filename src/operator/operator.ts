@@ -4,7 +4,7 @@ import type { Reach } from '../engine/reach.ts';
 import type { OperatorStep } from '../plan/plan.ts';
 import type { CommandRecord } from '../plan/result.ts';
 import type { Us } from '../sim/time.ts';
-import { judgeStep } from './judge-step.ts';
+import { judgeJob, judgeStep } from './judge-step.ts';
 import { type ShellClock, Shells } from './shells.ts';
 
 /** The operator of a scenario: works through the steps, one script after another, while the world goes on (R22). */
@@ -46,7 +46,13 @@ export class Operator<Fleet> {
     const host = shells.reach.resolveHost(step.on);
     if (host === null) throw new Error(`step ${step.id}: no host ${step.on}; use a host name or alias of the cluster`);
     const startedUs = world.nowUs;
-    const result = shells.run(step.script, host, step.timeoutUs);
+    const index = this.records.length;
+    const result = shells.run(step.script, host, step.timeoutUs, undefined, (complaint) => {
+      const deviation = judgeJob(step, complaint);
+      if (deviation === null) return;
+      this.records[index] = { ...(this.records[index] as CommandRecord), asExpected: false };
+      engine.tell({ kind: 'step', step, deviation });
+    });
     if (result === null) return false;
     const facts = judgeStep(step, result);
     this.records.push({

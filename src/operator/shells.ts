@@ -61,19 +61,24 @@ export class Shells<Fleet> {
     return loginShell(this.hostOf(host), print);
   }
 
-  /** Runs a script on a host while the world goes on; null when the run ended before the script. */
-  run(script: string, host: string, timeoutUs: Us, print?: Print): ScriptResult | null {
+  /**
+   * Runs a script on a host while the world goes on; null when the run ended before the script. `late` hears the complaints
+   * of the jobs that it leaves behind.
+   */
+  run(script: string, host: string, timeoutUs: Us, print?: Print, late?: Shell['complain']): ScriptResult | null {
     const printed = { 1: '', 2: '' };
     const complaints: Complaint[] = [];
     const shell = this.login(host, (bytes, descriptor) => {
       printed[descriptor] += bytes;
       print?.(toText(bytes), descriptor);
     });
-    shell.complain = (complaint) => complaints.push(complaint);
+    let isOver = false;
+    shell.complain = (complaint) => (isOver ? late?.(complaint) : complaints.push(complaint));
     const process = startScript(shell, openSessions(script));
     if (!this.pass(() => process.done, this.clock.nowUs() + timeoutUs)) return null;
     const timedOut = !process.done;
     if (timedOut) this.cutOff(process);
+    isOver = true;
     const code = timedOut ? TIMED_OUT : process.status;
     return { stdout: toText(printed[1]), stderr: toText(printed[2]), code, timedOut, complaints };
   }

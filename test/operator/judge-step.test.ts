@@ -37,6 +37,13 @@ describe('a step fails by a wrong command in any line', () => {
     expect(judged('grep x /nowhere; command -v nosuch; false; true')).toBeNull();
   });
 
+  it('also where the code 1 that it expects is that of another command', () => {
+    const script = 'cat --numbr /dev/null | grep -c ERROR';
+    expect(judged(script, { expectCode: 1, expectMatch: ['^0$'] })).toMatchObject({ problem: 'unknown-option' });
+    expect(judged(script, { expectCode: 1, expectMatch: ['unrecognized option'] })).toBeNull();
+    expect(judged('cat --numbr', { expectCode: 1 })).toBeNull();
+  });
+
   it('unless it declares that very one', () => {
     expect(judged('wipe', { expectCode: 1 })).toBeNull();
     expect(judged('wipe; true', { expectMatch: ['refused: the last'] })).toBeNull();
