@@ -13,7 +13,7 @@ import { fakeEngine, fakeSource, listen } from './kit.ts';
 
 // Each policy goes through the whole command: read, run by worker processes (gate-worker.ts), judged, attested.
 
-const ENDS = ['good', 'loses', 'broken', 'passes', 'lost', 'drifts', 'excused', 'half'];
+const ENDS = ['good', 'loses', 'broken', 'passes', 'lost', 'drifts', 'excused', 'half', 'stuck'];
 const [loses] = fakeSource.list();
 const ACK = { property: 'INV-DURABLE-ACK', seeds: 'every', pinned: 0, reason: '' } as const;
 
@@ -99,6 +99,14 @@ describe('policies that open the gate', () => {
     const { code, rules, said } = await tryGate(policy);
     expect([code, rules], said).toEqual([0, []]);
     expect(said).toContain('gate PASSED: a test');
+  });
+
+  it('a waiver that leaves out the step of a site, which attestation and report own up to', async () => {
+    const waived = { scenario: 'gate-stuck', signature: 'INV-RECOVERS @ not-converged', owner: 'ops' };
+    const waivers = JSON.stringify([{ ...waived, reason: 'a ticket', expires: '2026-11-21' }]);
+    const { code, attestation } = await tryGate(`${safe('stuck')}\nwaivers: ${waivers}`);
+    expect([code, readAttestation(attestation).waived]).toEqual([0, [{ ...waived, runs: 1 }]]);
+    expect(readFileSync(join(attestation, '../report.json'), 'utf8')).toContain('waived by ops');
   });
 
   it('what is no worse than the accepted run', async () => {

@@ -46,6 +46,10 @@ function resultOf(plan: RunPlan): RunResult {
       return plan.variant === 'safe' ? good(plan) : failedResult(['INV-DURABLE-ACK'], { plan });
     case 'gate-broken':
       return failedResult(['INV-DURABLE-ACK'], { plan });
+    case 'gate-stuck': {
+      const findings = [{ property: 'INV-RECOVERS', site: 'not-converged:no-view', atUs: 1, args: {} }];
+      return failedResult(['INV-RECOVERS'], { plan, findings });
+    }
     case 'gate-excused':
       return vague(plan, 'excused');
     case 'gate-half':

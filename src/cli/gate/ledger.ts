@@ -4,6 +4,7 @@ import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import type { GateWaiver } from '../../campaign/gate/policy.ts';
 import { baselineOf } from '../../campaign/gate/rules.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
+import { covers } from '../../campaign/signature.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isUserError } from '../../plan/user-error.ts';
@@ -135,7 +136,7 @@ export class GateLedger {
   waived(waivers: readonly GateWaiver[]): Attestation['waived'] {
     return waivers.flatMap(({ scenario, signature, owner }) => {
       const { length } = this.runs.filter(
-        (run) => !run.expected && run.scenario === scenario && run.signature === signature,
+        (run) => !run.expected && run.scenario === scenario && covers(signature, run.signature),
       );
       return length === 0 ? [] : [{ scenario, signature, owner, runs: length }];
     });

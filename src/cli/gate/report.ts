@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { GateReason } from '../../campaign/gate/rules.ts';
+import { covers } from '../../campaign/signature.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import { githubReport } from '../../report/export/github.ts';
 import { junitReport } from '../../report/export/junit.ts';
@@ -44,7 +45,7 @@ export async function gateModel(parts: GateParts, _context: ReportContext): Prom
   );
   const noteOf = (signature: string): string =>
     policy.waivers
-      .filter((waiver) => waiver.signature === signature)
+      .filter((waiver) => covers(waiver.signature, signature))
       .map(({ owner, reason, expires }) => `waived by ${owner} until ${expires}: ${reason}`)
       .join('; ');
   const signatures = model.signatures.map((row) => {
