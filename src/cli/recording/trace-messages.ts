@@ -10,14 +10,16 @@ export interface TraceMessages {
 }
 
 /**
- * Pairs sends with deliveries and drops by link, kind of message and digest of its content, the oldest first. Two equal
- * messages on one link cannot be told apart by anything, so it does not matter which of them is taken.
+ * Pairs sends with deliveries and drops by link, kind of message and digest of its content, the oldest first. What
+ * reaches a host that is down leaves no record, so a message from before its start gives way to an equal, later one.
  */
 export function traceMessages(records: readonly TraceRecord[]): TraceMessages {
   const messages: Writable<TraceMessage>[] = [];
   const waiting = new Map<string, Writable<TraceMessage>[]>();
   const latest = new Map<string, TraceMessage>();
+  const startedUs: number[] = [];
   const messageOf = records.map((record): number => {
+    if (record.kind === RECORD.start) startedUs[record.host] = record.atUs;
     const ends = endsOf(record);
     if (ends === null) return -1;
     const { key, from, to, words } = ends;
@@ -30,6 +32,7 @@ export function traceMessages(records: readonly TraceRecord[]): TraceMessages {
       latest.set(key, sent);
       return sent.id;
     }
+    while (list.length > 1 && list[0]!.sentUs < (startedUs[to] ?? 0)) list.shift();
     const message = take(list, record) ?? again(messages, latest.get(key) ?? open(-1, from, to, words, record));
     message.endUs = record.atUs;
     message.endIndex = record.index;
