@@ -67,6 +67,10 @@ export class Recorder implements Watcher {
     this.printed = '';
   }
 
+  get hasWatched(): boolean {
+    return this.parts !== null;
+  }
+
   /** What {@link built} made. */
   get made(): { layout: StateLayout; writer: RecordingWriter; sampler: StateSampler } {
     if (this.parts === null) throw new Error('the recorder watches no run yet');

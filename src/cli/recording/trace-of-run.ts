@@ -23,6 +23,8 @@ export interface TracedRun {
 export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise<TracedRun> {
   const recorder = new Recorder({ whole: true, bytesMax: Infinity });
   const { result, records } = await runPlan(plan, { recording: true, watcher: recorder });
+  // A `runPlan` that shows its run to no watcher still has a result and records to report.
+  if (!recorder.hasWatched) return { result, trace: traceModel(result, records, []), applied: recorder.applied };
   recorder.end();
   const { layout, writer } = recorder.made;
   return { result, trace: traceModel(result, records, statesOf(layout, writer.chunks)), applied: recorder.applied };
