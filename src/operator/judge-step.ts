@@ -31,7 +31,7 @@ function factsOf(step: OperatorStep, complaint: Complaint): Finding['args'] {
 
 /** Behind the first line of a slip stands only the usage. */
 function messageOf({ kind, printed }: Complaint): string {
-  return kind === 'unknown-option' ? printed.replace(/\n.*/s, '') : printed;
+  return kind === 'unknown-option' ? printed.replace(/\n.*/s, '') : printed.trimEnd();
 }
 
 function problemOf(step: OperatorStep, result: ScriptResult, output: string): Finding['args'] | null {
