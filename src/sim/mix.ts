@@ -31,6 +31,7 @@ export const DOMAIN = {
   packetAlter: 21,
   fsyncFailFate: 22,
   hostLoad: 23,
+  program: 32,
 } as const;
 
 function word(h: number, k: number): number {

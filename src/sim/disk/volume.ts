@@ -137,6 +137,11 @@ export class DiskVolume {
     this.directory.finishAll();
   }
 
+  /** Makes all names and sizes durable at once, and no content: what the fsync of a folder does through a journal. */
+  syncNames(): void {
+    this.directory.finishAll();
+  }
+
   /** Makes a file and its name durable at once and without faults of the armed kind. */
   syncFile(file: string): void {
     const known = this.directory.cached.get(file);

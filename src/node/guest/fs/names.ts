@@ -1,0 +1,140 @@
+import { posix } from 'node:path';
+import type { FileStatus } from '../../syscalls.ts';
+import { coded } from '../runtime/errors.ts';
+import { life } from '../runtime/life.ts';
+import { absolute, call, fileError, type Path, type Steps } from './steps.ts';
+
+/** The operations of `node:fs` on names and folders. There is one user, who may do everything, and there are no links. */
+
+export class Dirent {
+  readonly #isFolder: boolean;
+
+  constructor(isFolder: boolean, fields: object) {
+    this.#isFolder = isFolder;
+    Object.assign(this, fields);
+  }
+
+  isFile(): boolean {
+    return !this.#isFolder;
+  }
+
+  isDirectory(): boolean {
+    return this.#isFolder;
+  }
+}
+for (const kind of ['SymbolicLink', 'Socket', 'FIFO', 'BlockDevice', 'CharacterDevice']) {
+  Reflect.set(Dirent.prototype, `is${kind}`, () => false);
+}
+
+export class Stats extends Dirent {}
+
+const fileOf = (file: Path | number): string | number => (typeof file === 'number' ? file : absolute(file));
+
+function* stat(
+  file: Path | number,
+  options?: { throwIfNoEntry?: boolean; bigint?: boolean },
+): Steps<Stats | undefined> {
+  if (options?.throwIfNoEntry === false && typeof (yield ['stat', fileOf(file)]) === 'string') return undefined;
+  const { isFolder, size, ino, mtimeMs } = yield* call('stat', fileOf(file));
+  const mode = isFolder ? 0o40755 : 0o100644;
+  const numbers = {
+    dev: 1,
+    mode,
+    nlink: 1,
+    uid: 1_000,
+    gid: 1_000,
+    blksize: 4_096,
+    ino,
+    size,
+    blocks: Math.ceil(size / 512),
+  };
+  const numberOf = (value: number) => (options?.bigint ? BigInt(Math.floor(value)) : value);
+  const fields: Record<string, unknown> = {};
+  for (const [key, value] of Object.entries(numbers)) fields[key] = numberOf(value);
+  for (const time of ['atime', 'mtime', 'ctime', 'birthtime']) {
+    fields[time] = new Date(mtimeMs);
+    fields[`${time}Ms`] = numberOf(mtimeMs);
+  }
+  return new Stats(isFolder, fields);
+}
+
+function* access(file: Path | number): Steps {
+  yield* call('stat', fileOf(file));
+}
+
+function utimes(file: Path | number, _: unknown, mtime: Date | number | string): Steps {
+  return call('utime', fileOf(file), Number(mtime) * (typeof mtime === 'object' ? 1 : 1_000));
+}
+
+function* mkdir(path: Path, options?: { recursive?: boolean }): Steps<string | undefined> {
+  const whole = absolute(path);
+  if (!options?.recursive) return yield* call('mkdir', whole);
+  const error = (yield ['mkdir', whole]) as string | undefined;
+  if (error === undefined) return whole;
+  if (error === 'EEXIST' && (yield* call('stat', whole)).isFolder) return undefined;
+  if (error !== 'ENOENT') throw fileError(error, 'mkdir', whole);
+  const first = yield* mkdir(posix.dirname(whole), options);
+  const last = yield* mkdir(whole, options);
+  return first ?? last;
+}
+
+function* readdir(path: Path, options?: { withFileTypes?: boolean; recursive?: boolean }): Steps<unknown[]> {
+  const whole = absolute(path);
+  const names = [...(yield* call('scandir', whole))];
+  if (!options?.withFileTypes && !options?.recursive) return names;
+  const entries: Dirent[] = [];
+  for (const name of names) {
+    const within = life.host.fileNow(['scandir', posix.join(whole, name)]);
+    const parentPath = posix.join(typeof path === 'string' ? path : whole, posix.dirname(name));
+    entries.push(new Dirent(Array.isArray(within), { name: posix.basename(name), parentPath }));
+    if (options.recursive && Array.isArray(within)) names.push(...within.map((each) => `${name}/${each}`));
+  }
+  return options.withFileTypes ? entries : names;
+}
+
+function* rm(path: Path, options?: { recursive?: boolean; force?: boolean }): Steps {
+  const whole = absolute(path);
+  const status = (yield ['stat', whole]) as FileStatus | string;
+  let error: unknown = status;
+  if (typeof status !== 'string' && status.isFolder) {
+    if (!options?.recursive)
+      throw coded('ERR_FS_EISDIR', `Path is a directory: rm returned EISDIR (is a directory) ${path}`);
+    const names = yield ['scandir', whole];
+    for (const name of Array.isArray(names) ? names : [])
+      yield* rm(`${whole}/${name}`, { recursive: true, force: true });
+    error = yield ['rmdir', whole];
+  } else if (typeof status !== 'string') error = yield ['unlink', whole];
+  if (typeof error === 'string' && !(error === 'ENOENT' && options?.force)) throw fileError(error, 'rm', whole);
+}
+
+export const NAMES = {
+  stat,
+  lstat: stat,
+  fstat: stat,
+  access,
+  chmod: access,
+  fchmod: access,
+  chown: access,
+  fchown: access,
+  utimes,
+  futimes: utimes,
+  mkdir,
+  readdir,
+  rm,
+  rmdir: (path: Path) => call('rmdir', absolute(path)),
+  unlink: (path: Path) => call('unlink', absolute(path)),
+  rename: (path: Path, to: Path) => call('rename', absolute(path), absolute(to)),
+  *realpath(path: Path): Steps<string> {
+    yield* access(path);
+    return absolute(path);
+  },
+  *readlink(path: Path): Steps {
+    yield* access(path);
+    throw fileError('EINVAL', 'readlink', absolute(path));
+  },
+  *mkdtemp(prefix: string): Steps<string> {
+    const path = prefix + life.host.random().toString(36).padStart(6, '0').slice(-6);
+    yield* mkdir(path);
+    return path;
+  },
+};

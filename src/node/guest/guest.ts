@@ -1,0 +1,108 @@
+import { isBuiltin } from 'node:module';
+import stream from 'node:stream';
+import type { Guest, Main, Syscalls } from '../syscalls.ts';
+import { guarded, installGlobals } from './globals.ts';
+import { events } from './library/events.ts';
+import { makeModule } from './modules.ts';
+import { coded, refuse, refusing } from './runtime/errors.ts';
+import { Life, life, setLife } from './runtime/life.ts';
+import { currentProcess, exit, onSignal, onUncaught } from './runtime/process.ts';
+import { nextUnhandled, onSettled, probeSettled } from './runtime/rejections.ts';
+import { Snapshot } from './runtime/snapshot.ts';
+
+/** Node's exit code when nothing is left to do while a top-level `await` still waits. */
+const UNSETTLED = 13;
+
+/** The event loop of the program that lives in this realm, a turn at a time. */
+export class EventLoop implements Guest {
+  readonly onSettled = onSettled;
+  readonly signal = onSignal;
+  private readonly real: (name: string) => object;
+  private readonly modules = new Map<string, object>();
+  private readonly known = new Set<unknown>();
+  private readonly snapshots: Snapshot[] = [];
+  private missing: readonly string[] = [];
+  private isLoaded = false;
+  private isLeaving = false;
+
+  constructor(outside: typeof globalThis, real: (name: string) => object) {
+    this.real = real;
+    installGlobals(outside);
+    this.snapshots.push(new Snapshot(globalThis, this.known));
+    // A program can get at the classes of these without importing them.
+    for (const name of ['events', 'stream', 'net']) this.load(name);
+  }
+
+  begin(host: Syscalls, main: Main, missing: readonly string[]): void {
+    setLife(new Life(host));
+    this.missing = missing;
+    this.isLoaded = this.isLeaving = false;
+    events.defaultMaxListeners = 10;
+    stream.setDefaultHighWaterMark(false, 65_536);
+    stream.setDefaultHighWaterMark(true, 16);
+    const getBuiltinModule = (name: string) => (isBuiltin(name) ? this.load(name) : undefined);
+    Reflect.set(globalThis, 'process', Object.assign(currentProcess(), { getBuiltinModule }));
+    const require = Object.assign((name: string) => this.load(name), {
+      cache: {},
+      resolve: refusing('require.resolve'),
+    });
+    main(require, host.argv[0] as string).then(() => (this.isLoaded = true), onUncaught);
+  }
+
+  call(action: () => void): void {
+    life.readings = 0;
+    guarded(action);
+    while (life.ticks.length > 0 && !life.isOver) {
+      const { ticks } = life;
+      life.ticks = [];
+      for (const tick of ticks) guarded(tick);
+    }
+  }
+
+  settle(): boolean {
+    if (life.ticks.length > 0 && !life.isOver) return this.goOn(() => {});
+    if (probeSettled()) return true;
+    const unhandled = nextUnhandled();
+    if (life.isOver) return unhandled !== undefined;
+    if (unhandled !== undefined) {
+      return this.goOn(
+        () =>
+          currentProcess().emit('unhandledRejection', ...unhandled) || onUncaught(unhandled[0], 'unhandledRejection'),
+      );
+    }
+    if (life.holds > 0) return (this.isLeaving = false);
+    const process = currentProcess();
+    if (this.isLeaving) return this.goOn(() => exit(process.exitCode ?? (this.isLoaded ? 0 : UNSETTLED)));
+    this.isLeaving = true;
+    return this.goOn(() => process.emit('beforeExit', process.exitCode ?? 0));
+  }
+
+  end(): boolean {
+    let isWhole = true;
+    for (let index = 0; index < this.snapshots.length; index++) isWhole &&= this.snapshots[index]!.restore();
+    if (isWhole) for (const storage of life.storages) storage.disable();
+    setLife(undefined);
+    return isWhole;
+  }
+
+  private goOn(action: () => void): true {
+    this.call(action);
+    return true;
+  }
+
+  private load(specifier: string): object {
+    const name = specifier.replace(/^node:/, '');
+    if (name === 'process') return currentProcess();
+    if (this.missing.includes(specifier)) throw coded('MODULE_NOT_FOUND', `Cannot find module '${specifier}'`);
+    if (!isBuiltin(specifier) && name !== 'firedrill/probes') {
+      refuse(name.endsWith('.node') ? `the native addon ${name}` : `loading a module whose name is computed (${name})`);
+    }
+    let made = this.modules.get(name);
+    if (made === undefined) {
+      made = makeModule(name, this.real, (other) => this.load(other));
+      this.modules.set(name, made);
+      this.snapshots.push(new Snapshot(made, this.known));
+    }
+    return made;
+  }
+}

@@ -1,0 +1,86 @@
+import { refuse, refusing } from './errors.ts';
+import { life } from './life.ts';
+
+/** Time stands still within a turn. Whoever looks at a clock this often in one is waiting for it. */
+const READINGS_MAX = 5_000_000;
+
+function reading(value: number): number {
+  if (++life.readings > READINGS_MAX) refuse('waiting for the clock in a loop');
+  return value;
+}
+
+export const unixMs = (): number => reading(life.host.unixMs());
+export const monotonicUs = (): number => reading(life.host.monotonicUs());
+export const uptimeMs = (): number => (monotonicUs() - life.startedUs) / 1_000;
+
+export const performance = {
+  now: uptimeMs,
+  get timeOrigin() {
+    return life.startedUnixMs;
+  },
+  mark: (name: string) => ({ name, entryType: 'mark', startTime: uptimeMs(), duration: 0 }),
+  clearMarks() {},
+  markResourceTiming() {},
+  measure: refusing('performance.measure'),
+  eventLoopUtilization: () => ({ idle: uptimeMs(), active: 0, utilization: 0 }),
+};
+
+const NativeDate = Date;
+
+/** A text without a zone means UTC. */
+function parse(value: unknown): number {
+  const text = String(value).trim();
+  if (/Z$|GMT|UTC?\b|\b[ECMP][SD]T\b|:\d\d(\.\d+)? ?[+-]\d\d|^\d{4}(-\d\d){0,2}$/i.test(text))
+    return NativeDate.parse(text);
+  return NativeDate.parse(/\dT\d/.test(text) ? `${text}Z` : `${text} UTC`);
+}
+
+function VirtualDate(...args: [number, number] | [unknown] | []): unknown {
+  if (new.target === undefined) return new NativeDate(unixMs()).toString();
+  let time = args.length === 0 ? unixMs() : args[0];
+  if (args.length > 1) time = NativeDate.UTC(...(args as [number, number]));
+  return Reflect.construct(NativeDate, [typeof time === 'string' ? parse(time) : time], new.target);
+}
+
+/** `Date` reads the host's wall clock, and every host is in UTC. */
+export function virtualDate(): unknown {
+  const { prototype } = NativeDate;
+  for (const name of Object.getOwnPropertyNames(prototype)) {
+    if (/^[gs]etUTC/.test(name)) Reflect.set(prototype, name.replace('UTC', ''), Reflect.get(prototype, name));
+  }
+  const arranged = (pattern: string) =>
+    function (this: Date) {
+      return this.toUTCString().replace(/(\w+), (\d+) (\w+) (\S+) (\S+) GMT/, pattern);
+    };
+  const time = '$5 GMT+0000 (Coordinated Universal Time)';
+  Object.assign(prototype, {
+    constructor: VirtualDate,
+    getTimezoneOffset: () => 0,
+    toDateString: arranged('$1 $3 $2 $4'),
+    toTimeString: arranged(time),
+    toString: arranged(`$1 $3 $2 $4 ${time}`),
+  });
+  formatInUtc();
+  Object.defineProperty(VirtualDate, 'name', { value: 'Date' });
+  return Object.assign(VirtualDate, { prototype, now: unixMs, parse, UTC: NativeDate.UTC });
+}
+
+function formatInUtc(): void {
+  for (const name of ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString'] as const) {
+    const format: (locale: string, options: object) => string = NativeDate.prototype[name];
+    Reflect.set(NativeDate.prototype, name, function (this: Date, locale: string = 'en-US', options: object = {}) {
+      return format.call(this, locale, { timeZone: 'UTC', ...options });
+    });
+  }
+  const NativeFormat = Intl.DateTimeFormat;
+  function DateTimeFormat(locale = 'en-US', options = {}): Intl.DateTimeFormat {
+    const made = new NativeFormat(locale, { timeZone: 'UTC', ...options });
+    for (const name of ['format', 'formatToParts'] as const) {
+      const format: (date: number) => unknown = made[name];
+      Object.defineProperty(made, name, { value: (date = unixMs()) => format.call(made, date) });
+    }
+    return made;
+  }
+  const { prototype, supportedLocalesOf } = NativeFormat;
+  Reflect.set(Intl, 'DateTimeFormat', Object.assign(DateTimeFormat, { prototype, supportedLocalesOf }));
+}

@@ -1,0 +1,98 @@
+import { Readable } from 'node:stream';
+import { Agent } from '../http/agent.ts';
+import { ClientRequest } from '../http/client.ts';
+import type { IncomingMessage } from '../http/incoming.ts';
+import { coded, refuse } from '../runtime/errors.ts';
+import { perLife } from '../runtime/life.ts';
+import { Headers } from './headers.ts';
+import { Body, type Content, Request, type RequestInit, Response } from './messages.ts';
+
+/** The defaults of undici, which is Node's `fetch`. */
+const CONNECT_MS = 10_000;
+const SILENCE_MS = 300_000;
+const REDIRECTS_MAX = 20;
+const agent = perLife(() => new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: 4_000 }));
+
+const failure = (cause: Error, message = 'fetch failed'): Error => {
+  const isHangUp = cause.message === 'socket hang up' || cause.message === 'aborted';
+  return new TypeError(message, { cause: isHangUp ? coded('UND_ERR_SOCKET', 'other side closed') : cause });
+};
+
+function exchange(url: URL, { method, headers, signal }: Request, content: Content): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    if (url.protocol !== 'http:')
+      refuse(url.protocol === 'https:' ? `TLS (${url.origin})` : `fetch of ${url.protocol}`);
+    const { hostname, port, pathname, search } = url;
+    const request = new ClientRequest({ hostname, port, path: pathname + search, method, signal, agent: agent() });
+    request.setHeader('accept', '*/*').setHeader('user-agent', 'node').setHeaders(headers);
+    request.on('response', resolve).on('error', reject);
+    request.on('socket', (socket) => {
+      socket.setTimeout(socket.connecting ? CONNECT_MS : SILENCE_MS);
+      if (socket.connecting) socket.once('connect', () => socket.setTimeout(SILENCE_MS));
+    });
+    request.on('timeout', () => {
+      const stage = request.socket?.connecting ? 'Connect' : request.res === null ? 'Headers' : 'Body';
+      request.destroy(coded(`UND_ERR_${stage.toUpperCase()}_TIMEOUT`, `${stage} Timeout Error`));
+    });
+    if (content === null) request.end();
+    else if (Buffer.isBuffer(content)) request.setHeader('content-length', content.length).end(content);
+    else {
+      Readable.from(content)
+        .on('error', (error) => request.destroy(error))
+        .pipe(request.setHeader('transfer-encoding', 'chunked'));
+    }
+  });
+}
+
+async function* streamed(message: IncomingMessage, { signal }: Request): AsyncGenerator<Buffer> {
+  try {
+    message.socket.ref();
+    yield* message;
+  } catch (error) {
+    throw signal.aborted ? signal.reason : failure(error as Error, 'terminated');
+  }
+}
+
+function responseOf(message: IncomingMessage, request: Request): Response {
+  const status = message.statusCode as number;
+  if (/gzip|deflate|br/.test(String(message.headers['content-encoding']))) refuse('a compressed answer to fetch');
+  // What has arrived whole frees its connection, whether anybody reads it or not. The rest keeps nobody alive unread.
+  const content = message.complete ? (message.read() ?? Buffer.alloc(0)) : streamed(message, request);
+  if (!message.complete) message.socket.unref();
+  const hasBody = request.method !== 'HEAD' && status !== 204 && status !== 304;
+  const response = new Response(hasBody ? content : null, { status, statusText: message.statusMessage ?? '' });
+  for (let at = 0; at < message.rawHeaders.length; at += 2)
+    response.headers.append(message.rawHeaders[at]!, message.rawHeaders[at + 1]);
+  return response;
+}
+
+export async function fetch(input: Request | URL | string, init?: RequestInit): Promise<Response> {
+  if (Object(init).dispatcher !== undefined) refuse('the option dispatcher of the global fetch');
+  let request = new Request(input, init);
+  for (let hops = 0; ; hops++) {
+    const { signal, redirect, method } = request;
+    signal.throwIfAborted();
+    const url = new URL(request.url);
+    const content = Body.take(request);
+    let message: IncomingMessage;
+    try {
+      message = await exchange(url, request, content);
+    } catch (error) {
+      throw signal.aborted ? signal.reason : failure(error as Error);
+    }
+    const response = responseOf(message, request);
+    const { status } = response;
+    const location = response.headers.get('location');
+    if (location === null || redirect === 'manual' || ![301, 302, 303, 307, 308].includes(status)) {
+      return Object.assign(response, { url: request.url, redirected: hops > 0, type: 'basic' });
+    }
+    if (redirect === 'error') throw failure(new Error('unexpected redirect'));
+    if (hops === REDIRECTS_MAX) throw failure(new Error('redirect count exceeded'));
+    const next = new URL(location, url);
+    const headers = new Headers(request.headers);
+    const becomesGet = (status === 303 && method !== 'HEAD') || (status < 303 && method === 'POST');
+    if (becomesGet) for (const name of ['content-type', 'content-length']) headers.delete(name);
+    if (next.origin !== url.origin) for (const name of ['authorization', 'cookie', 'host']) headers.delete(name);
+    request = new Request(next, { headers, signal, ...(becomesGet ? {} : { method, body: content }) });
+  }
+}

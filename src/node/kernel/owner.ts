@@ -1,0 +1,10 @@
+import type { Closable } from '../syscalls.ts';
+
+/** A life of a program, to what it has opened. */
+export interface Owner {
+  readonly isAlive: boolean;
+  /** What the host closes when it ends. */
+  readonly opened: Set<Closable>;
+  /** Runs a callback of the program, and all that follows from it at once. Never called from within the program. */
+  enter(action: () => void): void;
+}

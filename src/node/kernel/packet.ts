@@ -1,0 +1,71 @@
+import type { Message } from '../../sim/api.ts';
+import { digestBytes } from '../../sim/disk/digest.ts';
+import { LOOPBACK } from '../syscalls.ts';
+
+/** The numbers enter keys and hashes. */
+const TAGS = { syn: 1, accept: 2, data: 3, fin: 4, ack: 5, reset: 6, probe: 7, datagram: 8 } as const;
+
+/** Headers of IP and TCP. */
+const HEADER_BYTES = 40;
+
+export const NO_BYTES: Uint8Array = new Uint8Array(0);
+
+/** Whose a packet is. `connection` tells apart all that two hosts ever had. */
+export interface Flow {
+  readonly connection: number;
+  readonly fromPort: number;
+  readonly toPort: number;
+}
+
+/** A TCP segment or a datagram. Segments are numbered, not bytes. */
+export interface Packet extends Message, Flow {
+  readonly kind: keyof typeof TAGS;
+  readonly sequence: number;
+  /** How many of the peer's segments the sender's program has read. */
+  readonly read: number;
+  readonly bytes: Uint8Array;
+}
+
+export function packetOf(kind: Packet['kind'], flow: Flow, sequence = 0, read = 0, bytes = NO_BYTES): Packet {
+  return {
+    kind,
+    tag: TAGS[kind],
+    id0: flow.connection,
+    id1: kind === 'ack' ? read : sequence,
+    digest: bytes.length === 0 ? 0 : digestBytes(bytes),
+    sizeBytes: HEADER_BYTES + bytes.length,
+    connection: flow.connection,
+    fromPort: flow.fromPort,
+    toPort: flow.toPort,
+    sequence,
+    read,
+    bytes,
+  };
+}
+
+export function reversed({ connection, fromPort, toPort }: Flow): Flow {
+  return { connection, fromPort: toPort, toPort: fromPort };
+}
+
+/** What a host answers to a packet that none of its programs waits for. */
+export function rebuff(packet: Packet): Packet | null {
+  const isIgnored = packet.kind === 'reset' || packet.kind === 'datagram' || packet.kind === 'ack';
+  return isIgnored ? null : packetOf('reset', reversed(packet));
+}
+
+export function describePacket(message: Message): string {
+  const { kind, fromPort, toPort, bytes } = message as Packet;
+  // The network puts a bare message in the place of one that it has damaged.
+  if (bytes === undefined) return kind;
+  return `${kind} :${fromPort} to :${toPort}${bytes.length > 0 ? ` ${bytes.length} B` : ''}`;
+}
+
+const SUBNET = '10.0.0.';
+
+export function addressOf(host: number): string {
+  return `${SUBNET}${host + 1}`;
+}
+
+export function hostAt(address: string, own: number): number {
+  return address === LOOPBACK ? own : Number(address.slice(SUBNET.length)) - 1;
+}

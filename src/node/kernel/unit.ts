@@ -1,0 +1,32 @@
+import type { Us } from '../../sim/time.ts';
+import type { Image } from '../realm/image.ts';
+
+/** A program as its host's supervisor knows it, over all its lives. */
+export interface Unit {
+  /** What the next life runs. */
+  image: Image;
+  readonly env: Readonly<Record<string, string>>;
+  readonly args: readonly string[];
+  readonly restart: 'no' | 'on-failure' | 'always';
+  readonly restartUs: Us;
+  lives: number;
+  /** Of its latest life; null while that lasts, or has not begun. */
+  exitCode: number | null;
+}
+
+/** What a host needs of the run around it, and tells it. */
+export interface Surroundings {
+  readonly startUnixMs: number;
+  print(host: number, line: string): void;
+  /** What was thrown, its `code`, and where. */
+  crashed(host: number, unit: Unit, error: string, code: string, site: string): void;
+  /** A program has ended with a code other than 0, and nobody had told it to stop. */
+  failed(host: number, unit: Unit, code: number): void;
+  refused(host: number, what: string, site: string): void;
+  violated(host: number, name: string, detail: string, site: string): void;
+  invoke(host: number, input: unknown): (output: unknown) => void;
+}
+
+/** Marks of `sometimes`: one where it was called, one where its fact held. */
+export const ASKED = 'asked:';
+export const HELD = 'sometimes:';

@@ -1,0 +1,15 @@
+import type { Script } from 'node:vm';
+
+/** A program with all its packages, compiled once for any number of lives. */
+export interface Image {
+  /** The entry file's own name. */
+  readonly name: string;
+  readonly digest: string;
+  /** Evaluates to a `Main`. */
+  readonly script: Script;
+  /** What a realm needs before it. */
+  readonly guest: Script;
+  /** Optional packages that it asks for and that are not installed. */
+  readonly missing: readonly string[];
+  locate(script: string, line: number, column: number): string | null;
+}
