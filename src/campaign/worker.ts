@@ -1,4 +1,7 @@
 /** The entry of a worker process: see `pool.ts`. */
 import { serveRuns } from './worker-protocol.ts';
 
-serveRuns(async () => (await import('../scenarios/run.ts')).runPlan);
+serveRuns(async () => {
+  await (await import('./config.ts')).loadConfig();
+  return (await import('../scenarios/run.ts')).runPlan;
+});

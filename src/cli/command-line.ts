@@ -119,7 +119,8 @@ function addCommand(parser: Argv, row: CommandRow, onRead: (line: CommandLine) =
 
 function placesOf({ scenarios }: CommandRow, values: Record<string, unknown>): ScenarioPlaces {
   const named = scenarios === undefined ? [] : list(values, scenarios.namedBy);
-  return { folder: text(values, SCENARIOS_OPTION.name), named, only: scenarios?.only ?? false };
+  const config = text(values, 'config');
+  return { folder: text(values, SCENARIOS_OPTION.name), config, named, only: scenarios?.only ?? false };
 }
 
 const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files'];

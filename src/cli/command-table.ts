@@ -258,23 +258,30 @@ const BENCH: CommandRow = {
   read: (values) => ({ name: 'bench', options: { workloads: list(values, 'workload'), json: isSet(values, 'json') } }),
 };
 
+function withConfig(row: CommandRow): CommandRow {
+  return {
+    ...row,
+    options: [...row.options, value('config', 'module that exports your own system: firedrill.config.ts')],
+  };
+}
+
 /** Every command, in the order of the help. */
 export const COMMANDS: readonly CommandRow[] = [
   LIST,
   EXPLAIN,
-  LINT,
-  RUN,
-  FUZZ,
-  REPLAY,
-  TUI,
+  withConfig(LINT),
+  withConfig(RUN),
+  withConfig(FUZZ),
+  withConfig(REPLAY),
+  withConfig(TUI),
   SHELL,
-  SHRINK,
-  REPORT,
-  GATE,
+  withConfig(SHRINK),
+  withConfig(REPORT),
+  withConfig(GATE),
   MUTANTS,
   BENCH,
   CHECK_HISTORY,
-  CORPUS,
+  withConfig(CORPUS),
   BISECT,
   WORKER,
 ];

@@ -35,6 +35,7 @@ export function runDrawn(engine: Engine): Ending {
     alerts: [],
     commands: [],
   });
+  if (subject.drive !== undefined) return { ...ended(''), vacuous: subject.drive() };
   if (!engine.advance(plan.faultPhaseUs)) return ended('');
   const dead = bearableDeaths(engine);
   const living = (): number[] => subject.members.filter((host) => !dead.includes(host));

@@ -7,4 +7,6 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-STEP-AS-EXPECTED': 'a step of the runbook exited or printed otherwise than the scenario expects',
   'INV-GATES-MET': 'an acknowledgement, update or escalation came later than its deadline, or not at all',
   'INV-NO-EXCEPTION': 'a process ended by an exception that it did not catch',
+  'INV-ALWAYS': 'a fact that must always hold does not',
+  'INV-AT-END': 'the check at the end of the run found something wrong',
 };

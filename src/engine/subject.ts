@@ -46,6 +46,11 @@ export interface Subject {
 
   /** Sets up what a rehearsal needs, before anything has started. Absent: the system has drawn plans only. */
   operate?(log: IncidentLog): Operations;
+  /**
+   * Takes a drawn plan through a course of its own, where clients have a task and end: the engine's course paces and
+   * counts their operations. Returns why the run proves nothing; '' when it does.
+   */
+  drive?(): string;
   /** Whether a server is still an empty machine, which nobody starts. */
   isSpare?(server: number): boolean;
   /** For how long nobody else must come to lead before a healed system counts as calm. Absent: nobody is elected. */

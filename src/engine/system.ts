@@ -1,8 +1,10 @@
 import type { ZoneName } from '../faults/surface.ts';
 import type { PlanMistake } from '../plan/contradictions.ts';
 import type { RunPlan } from '../plan/plan.ts';
+import type { Finding } from '../plan/result.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
+import type { TraceRecord } from '../sim/trace.ts';
 import type { Engine } from './engine.ts';
 import type { KnownMark } from './marks.ts';
 import type { PlantedBug } from './planted-bug.ts';
@@ -24,6 +26,8 @@ export interface HostEntry {
  */
 export interface System {
   readonly id: string;
+  /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
+  readonly digest?: string;
   /** What a report is about, in its first sentence; `profiles` in words: "profile intended". */
   subject(profiles: string): string;
   /** What the properties that judge all of its runs come to, for `explain`. */
@@ -49,6 +53,8 @@ export interface System {
   readonly mutants: readonly PlantedBug[];
   /** What it means when one of its properties fails, by id. An id means the same in every system that has it. */
   readonly meanings: Readonly<Record<string, string>>;
+  /** Tells a recorded run in its own words, a line each: all of it, or what leads to a finding. */
+  story?(plan: RunPlan, records: readonly TraceRecord[], finding?: Finding): string[];
   readonly shrinking?: Shrinking;
   /** Begins to take down what the clients of one run call and are answered (`--history`). */
   history?(): History;

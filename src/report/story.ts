@@ -51,6 +51,8 @@ export interface Story {
   readonly runs: number;
   readonly ended: 'done' | 'runs' | 'time' | 'cancelled';
   readonly events: readonly StoryEvent[];
+  /** The system's own account, in the place of the events. */
+  readonly lines?: readonly string[] | undefined;
   readonly neighbours: readonly StoryNeighbour[];
 }
 
@@ -75,7 +77,7 @@ export function storyText(story: Story, hostName: (host: number) => string): str
     countsTable(story),
     `${story.runs} runs; ${endText(story.ended)}.`,
     '',
-    ...eventLines(story, hostName),
+    ...(story.lines ?? eventLines(story, hostName)),
     `  ${findingText(story.finding)}`,
     '',
     ...neighbourLines(story, hostName),
@@ -160,7 +162,7 @@ function paramsText({ params, durationUs }: FaultPlan): string {
 
 const PACKET_TEXT = { loss: 'is lost', duplicate: 'comes twice', corrupt: 'is damaged on the way' } as const;
 
-function decisionText(decision: PlanDecision, hostName: (host: number) => string): string {
+export function decisionText(decision: PlanDecision, hostName: (host: number) => string): string {
   switch (decision.kind) {
     case 'packet': {
       const { what, from, to, message, delayUs, attempt } = decision;

@@ -9,6 +9,24 @@ export const SYSTEMS: readonly [System, ...System[]] = [
 
 export const FIRST_SYSTEM: System = SYSTEMS[0];
 
+const SHIPPED = SYSTEMS.length;
+
+/** Adds a user's system, in the place of an earlier one of its id. False when the id is that of one of ours. */
+export function register(system: System): boolean {
+  const at = SYSTEMS.findIndex(({ id }) => id === system.id);
+  return (at < 0 || at >= SHIPPED) && Reflect.set(SYSTEMS, at < 0 ? SYSTEMS.length : at, system);
+}
+
+/** The user's system, if one was added. */
+export function addedSystem(): System | undefined {
+  return SYSTEMS[SHIPPED];
+}
+
+/** The system that a command means where it names none. */
+export function usualSystem(): System {
+  return addedSystem() ?? FIRST_SYSTEM;
+}
+
 export function systemOf(id: string): System {
   const found = SYSTEMS.find((system) => system.id === id);
   if (found === undefined) throw new Error(`no system ${id}; src/systems/registry.ts lists all`);

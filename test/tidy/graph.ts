@@ -66,7 +66,14 @@ export function reachable(
 
 /** Files under src that neither the command nor a test, benchmark or script reaches. */
 /** Where our code begins: the command, and the page that scripts/build.mjs bundles. */
-const BEGINS = ['src/cli/main.ts', 'src/page/main.tsx'];
+const BEGINS = [
+  'src/cli/main.ts',
+  'src/page/main.tsx',
+  'src/node/guest/guest.ts',
+  'src/node/guest/runtime/for-streams.ts',
+  'src/library/bench/server.ts',
+  'src/library/bench/client.ts',
+];
 
 export function deadFiles(paths: readonly string[], imports: readonly Import[]): Finding[] {
   const entries = paths.filter((path) => BEGINS.includes(path) || !path.startsWith('src/'));

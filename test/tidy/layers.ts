@@ -34,7 +34,11 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   // Files, processes and the environment are met at the edge; scenarios reads its files.
   {
     name: /^node:/,
-    from: [/^src\/(cli|campaign|store|tui)\//, /^src\/scenarios\/format\/(load|files)/, /^src\/input\/text/],
+    from: [
+      /^src\/(cli|campaign|store|tui|node|library)\//,
+      /^src\/scenarios\/format\/(load|files)/,
+      /^src\/input\/text/,
+    ],
   },
   // Checksums and gzip are pure functions of their bytes.
   { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|gzip)/] },
@@ -42,10 +46,11 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   // Nothing else can interrupt a regular expression.
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
   { name: /^jmespath$/, from: [/^src\/cluster\/host\//] },
+  { name: /^(esbuild|http-parser-js|web-streams-polyfill)$/, from: [/^src\/node\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^@noble\/hashes$/, from: [/^src\/(sim|cluster\/storage)\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },
-  { name: /^zod$/, from: [/^src\/(plan|input|scenarios|alerts|campaign)\//] },
+  { name: /^zod$/, from: [/^src\/(plan|input|scenarios|alerts|campaign|library)\//] },
   { name: /^jsonc-parser$/, from: [/^src\/input\//] },
   { name: /^yaml$/, from: [/^src\/(input|scenarios|alerts|campaign)\//] },
   { name: /^re2js$/, from: [/^src\/(plan|scenarios|alerts)\//] },

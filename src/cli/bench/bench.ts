@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { NODE_WORKLOADS } from '../../library/bench/workloads.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
@@ -17,14 +18,15 @@ export interface BenchOptions {
 /** Measures workloads on this machine, those of R29 among them. A figure is no verdict: the exit code is 0. */
 export async function bench({ json, workloads }: BenchOptions, out: CommandOutput): Promise<number> {
   const report = (line: string): void => out.stderr(`${line}\n`);
-  const offered = SYSTEMS.flatMap((system) => system.workloads ?? []);
+  const offered = [...SYSTEMS.flatMap((system) => system.workloads ?? []), ...NODE_WORKLOADS];
   const known = [...offered.map(({ name }) => name), 'campaign'];
   const unknown = workloads.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new UserError(`there is no workload ${unknown}`, `name some of ${known.join(', ')}`);
   const names = workloads.length === 0 ? known : workloads;
   const results: BenchResult[] = [];
   for (const workload of offered.filter(({ name }) => names.includes(name))) {
-    results.push(names.length === 1 ? runWorkload(workload, report) : await inFreshProcess(workload.name, report));
+    if (names.length > 1) results.push(await inFreshProcess(workload.name, report));
+    else results.push(runWorkload('prepare' in workload ? await workload.prepare() : workload, report));
   }
   const withCampaign = names.includes('campaign');
   if (withCampaign) report('campaign: a fresh fuzz ...');

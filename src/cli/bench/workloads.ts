@@ -19,6 +19,8 @@ export interface BenchResult {
   readonly eventsPerCpuSecond: number;
   /** What a fresh process pays before it is warm: the CPU of its first passes above that of as many measured ones. */
   readonly warmUpCpuSeconds?: number;
+  /** Where whole runs are measured. */
+  readonly runsPerCpuSecond?: number;
   readonly committedPerSecond: number;
   readonly eventsPerCommit: number;
   /** Share of the event queue's own speed, measured in the same process; both by the second of CPU. */
@@ -131,7 +133,7 @@ function line(name: string, sample: Sample, raw: number): BenchResult {
     eventsPerSecond: Math.round(sample.events / sample.seconds),
     eventsPerCpuSecond: Math.round(eventsPerCpuSecond),
     committedPerSecond: Math.round(sample.committed / sample.seconds),
-    eventsPerCommit: Math.round((sample.events / Math.max(1, sample.committed)) * 10) / 10,
+    eventsPerCommit: sample.committed === 0 ? 0 : Math.round((sample.events / sample.committed) * 10) / 10,
     ratioToRawQueue: Math.round((eventsPerCpuSecond / raw) * 1_000) / 1_000,
     rssBytes: memoryUsage().rss,
   };
@@ -182,7 +184,8 @@ export function runWorkload(workload: Workload, report: (text: string) => void):
   const steady = median(Array.from({ length: REPEATS }, pass));
   const coldCpuSeconds = cold.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
   const warmUp = Math.max(0, coldCpuSeconds - WARM_UP_PASSES * steady.cpuSeconds);
-  const result = { ...line(name, steady, raw), warmUpCpuSeconds: Math.round(warmUp * 1_000) / 1_000 };
+  const whole = measures === 'runs' && { runsPerCpuSecond: Math.round(workload.plans().length / steady.cpuSeconds) };
+  const result = { ...line(name, steady, raw), ...whole, warmUpCpuSeconds: Math.round(warmUp * 1_000) / 1_000 };
   report(`${name}: ${result.eventsPerSecond} events/s, ${result.eventsPerCommit} events a commit`);
   return result;
 }

@@ -1,4 +1,5 @@
 import { ownBuild } from '../../campaign/bullmq/build.ts';
+import { addedSystem } from '../../systems/registry.ts';
 import type { Versions } from './versions.ts';
 
 /**
@@ -6,7 +7,8 @@ import type { Versions } from './versions.ts';
  * checkouts of one version may be two models.
  */
 export function builtBy({ firedrill }: Pick<Versions, 'firedrill'>): string {
-  return `${firedrill}+${ownBuild(firedrill).build}`;
+  const code = addedSystem()?.digest;
+  return `${firedrill}+${ownBuild(firedrill).build}${code === undefined ? '' : `.${code}`}`;
 }
 
 /**

@@ -6,7 +6,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
 import { drawnId } from '../../systems/drawn.ts';
-import { FIRST_SYSTEM } from '../../systems/registry.ts';
+import { usualSystem } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
 import { SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
@@ -89,7 +89,7 @@ async function casesOf(
   { scenarios, system, variant, strategy, unrestricted }: FuzzOptions,
   engine: Engine,
 ): Promise<Chosen> {
-  const named = scenarios.length === 0 ? [drawnId(system ?? FIRST_SYSTEM.id)] : scenarios;
+  const named = scenarios.length === 0 ? [drawnId(system ?? usualSystem().id)] : scenarios;
   const entries = selectEntries({ scenarios: named, system }, (await engine.source()).list());
   const drawn = entries.find(({ variants }) => variants.includes('swarm'));
   if (drawn !== undefined && entries.length > 1) {

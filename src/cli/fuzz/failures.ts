@@ -2,7 +2,7 @@ import type { CampaignEngine } from '../../campaign/engine.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { Triage } from '../../campaign/triage.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import type { FuzzBundles } from './bundles.ts';
 import type { ReportedOdd, ReportedSignature } from './report.ts';
 
@@ -32,7 +32,7 @@ export async function reportedSignatures(
     const wanted = first?.verdict === 'failed' && reported.length < BUNDLES_MAX;
     const bundle = wanted ? await again.bundles.of(first, again.engine, again.campaign) : null;
     const line = (verb: string): string | null =>
-      bundle === null ? null : `npx firedrill ${verb} ${shellWord(bundle)}`;
+      bundle === null ? null : `npx firedrill ${verb} ${targetWords(bundle)}`;
     reported.push({ ...row, unexpected: first !== undefined, bundle, replay: line('replay'), shrink: line('shrink') });
   }
   return reported;
@@ -49,6 +49,6 @@ export function oddRuns(
     const [row] = store.runs(id, odd.index, odd.index);
     const path = row === undefined ? null : bundles.planOf(row);
     const check = odd.reason === 'crashed' || odd.reason === 'hung' ? '' : ' --check-determinism';
-    return { ...odd, again: path === null ? null : `npx firedrill run --plan ${shellWord(path)}${check}` };
+    return { ...odd, again: path === null ? null : `npx firedrill run --plan ${targetWords(path)}${check}` };
   });
 }

@@ -66,6 +66,9 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
   if (redis !== null && engine === 'local') {
     throw new UserError('--redis is for --engine bullmq', 'add --engine bullmq, or leave out --redis');
   }
+  if (engine === 'bullmq' && text(values, 'config') !== undefined) {
+    throw new UserError('workers at a Redis do not have the system of --config', 'leave out --engine bullmq');
+  }
   if (redis === null && engine === 'bullmq') {
     throw new UserError('--engine bullmq needs --redis', 'add --redis redis://host:6379');
   }

@@ -5,6 +5,7 @@ import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate
 import { Pool } from '../../campaign/pool.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
+import { addedSystem } from '../../systems/registry.ts';
 import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -93,7 +94,9 @@ export async function gate(
     verdict,
     reasons,
     exitCode,
-    ...(options.commit === null ? ownCommit() : { commit, dirty: surroundings.commit.dirty }),
+    ...(options.commit === null && addedSystem() === undefined
+      ? ownCommit()
+      : { commit, dirty: surroundings.commit.dirty }),
     versions: { ...engine.versions, build: ownBuild(engine.versions.firedrill).build },
     profiles: ledger.profiles(),
     budget: 'restricted',

@@ -15,7 +15,7 @@ import { ReportAssembly } from '../report/assemble.ts';
 import { againOf, type ReportContext } from '../report/context.ts';
 import { detailOfPlan } from '../report/detail.ts';
 import { runOfResult } from '../report/run.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import type { Attestation } from './attestation.ts';
 import type { GatedRun } from './runs.ts';
 
@@ -104,7 +104,7 @@ export class GateLedger {
       // The gate's own verdict of a run is not in its plan: such a bundle replays, but there is no failure to shrink.
       return {
         bundle: replayed.verdict === result.verdict ? bundle : null,
-        again: `npx firedrill replay ${shellWord(bundle)}`,
+        again: `npx firedrill replay ${targetWords(bundle)}`,
       };
     } catch (error) {
       if (!isUserError(error)) throw error;
@@ -115,7 +115,7 @@ export class GateLedger {
   private keepPlan(plan: RunPlan): string {
     const path = planPath(this.context.reports, plan, planHash(JSON.stringify(plan)));
     writePlan(path, plan);
-    return `npx firedrill run --plan ${shellWord(path)}`;
+    return `npx firedrill run --plan ${targetWords(path)}`;
   }
 
   evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks'> {

@@ -6,7 +6,7 @@ import { changedSince, isOtherBuild } from '../bundles/built-by.ts';
 import { type BundleContent, readBundle } from '../bundles/bundle.ts';
 import { differences, fingerprint } from '../bundles/divergence.ts';
 import { type TracedRun, traceRun } from '../recording/trace-of-run.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
 import { detailOfTrace } from './detail.ts';
@@ -50,7 +50,7 @@ export async function bundleModel(
 }
 
 export function runOfBundle(path: string, { result }: TracedRun): ReportRun {
-  const again = `npx firedrill replay ${shellWord(path)}`;
+  const again = `npx firedrill replay ${targetWords(path)}`;
   return runOfResult(result, { expected: isExpected(result), wallMs: 0, bundle: path, again });
 }
 

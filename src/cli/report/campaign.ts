@@ -11,7 +11,7 @@ import type { CampaignRecord, RunRow } from '../../store/rows.ts';
 import { systemDrawnAs } from '../../systems/drawn.ts';
 import { bundleOf, bundlePath, writeBundle } from '../bundles/bundle.ts';
 import { traceRun } from '../recording/trace-of-run.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import { againOf, type ReportContext } from './context.ts';
 import { detailOfTrace } from './detail.ts';
@@ -98,7 +98,7 @@ function runOfRow(row: RunRow, { spec }: CampaignRecord, context: ReportContext)
     wallMs: row.wallMs,
     alertToRecoveryUs: row.recoveryUs ?? -1,
     bundle: there ? bundle : null,
-    replay: there ? `npx firedrill replay ${shellWord(bundle)}` : seedLine(row, named, context),
+    replay: there ? `npx firedrill replay ${targetWords(bundle)}` : seedLine(row, named, context),
   };
 }
 
@@ -139,7 +139,7 @@ async function detailOfRow(
   }
   const bundle = bundlePath(context.reports, traced.result);
   writeBundle(bundle, bundleOf(traced.result, context.engine.versions));
-  return detailOfTrace(traced, { ...run, bundle, replay: `npx firedrill replay ${shellWord(bundle)}` });
+  return detailOfTrace(traced, { ...run, bundle, replay: `npx firedrill replay ${targetWords(bundle)}` });
 }
 
 function storedFinding({ detail, property }: RunRow): string {

@@ -6,7 +6,7 @@ import { ownCommit } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 
 /** What every report needs beside its runs. */
 export interface ReportContext {
@@ -97,5 +97,5 @@ export function againOf(
 ): string {
   const named = variant === 'swarm' ? '' : ` --variant ${variant}`;
   const other = profile === 'intended' ? '' : ` --profile ${profile}`;
-  return `npx firedrill run ${shellWord(entries?.get(scenario)?.file ?? scenario)}${named}${other} --seed ${seed}`;
+  return `npx firedrill run ${targetWords(entries?.get(scenario)?.file ?? scenario)}${named}${other} --seed ${seed}`;
 }

@@ -1,6 +1,6 @@
 import { propertyMeaning } from '../../report/findings.ts';
 import { DETAILS_MAX, type ReportDetail, type ReportRun, type ReportSignature } from '../../report/model.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 
 const SEEDS_MAX = 20;
 
@@ -93,5 +93,8 @@ export async function withDetails(
 }
 
 function linesOf(bundle: string): Pick<ReportSignature, 'replay' | 'shrink'> {
-  return { replay: `npx firedrill replay ${shellWord(bundle)}`, shrink: `npx firedrill shrink ${shellWord(bundle)}` };
+  return {
+    replay: `npx firedrill replay ${targetWords(bundle)}`,
+    shrink: `npx firedrill shrink ${targetWords(bundle)}`,
+  };
 }

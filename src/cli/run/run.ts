@@ -21,7 +21,7 @@ import {
 } from '../scenarios/select.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import { refuseOwnInput } from '../write-file.ts';
 import { findDivergences } from './check-determinism.ts';
 
@@ -159,12 +159,12 @@ function againText(
   bundle: string | null,
   { planFile, without }: RunCommandOptions,
 ): string {
-  if (bundle !== null) return `npx firedrill replay ${shellWord(bundle)}`;
+  if (bundle !== null) return `npx firedrill replay ${targetWords(bundle)}`;
   const taken = without === null ? '' : ` --without ${without}`;
-  if (planFile !== null) return `npx firedrill run --plan ${shellWord(planFile)}${taken}`;
+  if (planFile !== null) return `npx firedrill run --plan ${targetWords(planFile)}${taken}`;
   const variant = plan.variant === 'swarm' ? '' : ` --variant ${plan.variant}`;
   const profile = plan.profile === 'intended' ? '' : ` --profile ${plan.profile}`;
-  return `npx firedrill run ${shellWord(file ?? plan.scenario)}${variant}${profile} --seed ${plan.seed}${taken}`;
+  return `npx firedrill run ${targetWords(file ?? plan.scenario)}${variant}${profile} --seed ${plan.seed}${taken}`;
 }
 
 function report(
@@ -181,7 +181,7 @@ function report(
   }
   out.stdout(runTable(judged, painter(out.colour), columnsOf(out)), 'painted');
   for (const { bundle, expected } of judged) {
-    if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${shellWord(bundle)}\n`);
+    if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);
   }
   if (divergences !== null) out.stdout(`${divergenceLines(divergences, judged.length).join('\n')}\n`);
 }

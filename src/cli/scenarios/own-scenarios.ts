@@ -3,7 +3,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { toPlan } from '../../scenarios/format/expand.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
 import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
-import { FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
+import { addedSystem, FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
 import { readShelf, type Shelf, type Shelved } from './shelf.ts';
 
@@ -26,7 +26,15 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
   }));
   return {
     broken,
-    list: () => [...entries, ...SYSTEMS.map(({ id }) => ({ id: drawnId(id), system: id, ...DRAWN }))],
+    list: () => [
+      ...entries,
+      ...SYSTEMS.map(({ id }) => ({
+        id: drawnId(id),
+        system: id,
+        ...DRAWN,
+        ...(id === addedSystem()?.id && { usual: true }),
+      })),
+    ],
     plan: (id, variant, seed) => {
       if (variant === 'swarm') return (systemDrawnAs(id) ?? FIRST_SYSTEM).draw(seed);
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);

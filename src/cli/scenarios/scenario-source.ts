@@ -2,6 +2,8 @@ import type { RunPlan, Variant } from '../../plan/plan.ts';
 
 /** What `list` shows of a scenario, and what `run` has to know before it makes a plan. */
 export interface ScenarioEntry {
+  /** The drawn plans of the system of `--config`: they alone run where nothing is named. */
+  readonly usual?: boolean;
   readonly id: string;
   /** Path of one of the user's own; it names the scenario as well as the id does. */
   readonly file?: string;
@@ -22,6 +24,8 @@ export interface ScenarioEntry {
 
 /** What a command line says about where scenarios are. */
 export interface ScenarioPlaces {
+  /** The module of `--config`. */
+  readonly config?: string | undefined;
   /** `--scenarios`. */
   readonly folder?: string | undefined;
   /** Ids and paths. */

@@ -8,6 +8,7 @@ import { type Story, type StoryEvent, storyText } from '../../report/story.ts';
 import { planScenarioText } from '../../scenarios/format/plan-scenario.ts';
 import { faultMoments, markMoments, processMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { RunOutcome } from '../../scenarios/run.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { changedSince, isOtherBuild } from '../bundles/built-by.ts';
 import {
   type BundleContent,
@@ -24,7 +25,7 @@ import { EXIT } from '../exit-codes.ts';
 import { traceHostName } from '../recording/host-names.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
-import { shellWord } from '../terminal/shell-word.ts';
+import { targetWords } from '../terminal/shell-word.ts';
 import { refuseOwnInput, writeWhole } from '../write-file.ts';
 
 export interface ShrinkCommandOptions {
@@ -142,7 +143,7 @@ function keep(options: ShrinkCommandOptions, result: RunResult, shrunk: Shrunk, 
   const { plan } = result;
   const text = planScenarioText(plan, `${property} at ${site}`, [
     `Made by firedrill shrink from a run of ${plan.scenario} ${plan.variant}, seed ${plan.seed}; fails ${property} (${site}).`,
-    `Run it: npx firedrill run ${shellWord(path)}`,
+    `Run it: npx firedrill run ${targetWords(path)}`,
   ]);
   try {
     writeWhole(path, text);
@@ -175,8 +176,8 @@ function report(
     return;
   }
   out.stdout(storyText(story, (host) => traceHostName(story.plan, host)));
-  out.stdout(`bundle: npx firedrill replay ${shellWord(kept.bundle)}\n`);
-  if (kept.scenario !== null) out.stdout(`scenario: npx firedrill run ${shellWord(kept.scenario)}\n`);
+  out.stdout(`bundle: npx firedrill replay ${targetWords(kept.bundle)}\n`);
+  if (kept.scenario !== null) out.stdout(`scenario: npx firedrill run ${targetWords(kept.scenario)}\n`);
 }
 
 /** Puts the parts of a story together, from the recorded run of the minimal plan. */
@@ -199,5 +200,6 @@ export function storyOf(shrunk: Shrunk, { records, decisions = [], result }: Run
     ),
   ];
   const { finding, counts } = minimal;
-  return { plan, finding, original, minimal: counts, runs, ended, events, neighbours };
+  const lines = systemOf(plan.system).story?.(plan, records, finding);
+  return { plan, finding, original, lines, minimal: counts, runs, ended, events, neighbours };
 }

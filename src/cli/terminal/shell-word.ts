@@ -2,3 +2,9 @@
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
+
+/** A file or scenario in a command that is printed for people to type, with the `--config` that it needs. */
+export function targetWords(target: string): string {
+  const config = process.env['FIREDRILL_CONFIG'];
+  return config === undefined ? shellWord(target) : `${shellWord(target)} --config ${shellWord(config)}`;
+}

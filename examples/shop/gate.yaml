@@ -1,0 +1,7 @@
+version: 1
+name: the shop
+drawn:
+  seeds: 50
+  strategies: [portfolio]
+allow: [vacuous]
+inconclusive_max: 10%

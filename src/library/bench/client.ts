@@ -1,0 +1,16 @@
+// A program for `firedrill bench`: it asks so many times, and awaits each answer.
+import { connect } from 'node:net';
+
+const [protocol, times] = process.argv.slice(2);
+const socket = connect(7, 'server');
+let answered: (bytes: unknown) => void;
+socket.on('data', (bytes) => answered(bytes));
+
+for (let count = 0; count < Number(times); count++) {
+  if (protocol === 'http') await (await fetch(`http://server/${count}`)).text();
+  else {
+    socket.write(`${count}`);
+    await new Promise((resolve) => (answered = resolve));
+  }
+}
+socket.end();

@@ -1,0 +1,26 @@
+import { extname } from 'node:path';
+import type { Workload } from '../../engine/workload.ts';
+import type { SystemDefinition } from '../programs/definition.ts';
+import { preparePrograms } from '../programs/prepare.ts';
+
+const beside = (name: string): URL => new URL(name + extname(import.meta.url), import.meta.url);
+const ofShop = (name: string): URL => new URL(`../../../examples/shop/${name}.ts`, import.meta.url);
+
+function asking(...args: string[]): SystemDefinition {
+  return { services: { server: beside('server') }, clients: { client: { entry: beside('client'), args } }, faults: [] };
+}
+
+const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
+  ['node-tcp', 1, asking('tcp', '10000')],
+  ['node-http', 1, asking('http', '1000')],
+  ['node-shop', 40, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
+];
+
+/** Ordinary Node programs: two long runs, and short ones under faults. Each is bundled when it is measured. */
+export const NODE_WORKLOADS = ROWS.map(([name, seeds, definition]) => ({
+  name,
+  async prepare(): Promise<Workload> {
+    const { draw } = await preparePrograms(name, definition);
+    return { name, measures: 'runs', plans: () => Array.from({ length: seeds }, (_, index) => draw(index + 1)) };
+  },
+}));

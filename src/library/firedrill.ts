@@ -1,0 +1,29 @@
+import type { Process } from '../sim/api.ts';
+import { defined } from '../systems/defined.ts';
+import type { DefinedSystem } from './definition.ts';
+import type { ProtocolDefinition } from './protocols/definition.ts';
+
+export type { Operation, SequentialModel } from '../histories/sequential-model.ts';
+export type { DiskOp, Host, Message, Process } from '../sim/api.ts';
+export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from './check.ts';
+export {
+  type DefinedSystem,
+  type Definition,
+  DISK_ERRORS,
+  type Fail,
+  type Fault,
+  type History,
+  type Outcome,
+  USUAL_FAULTS,
+} from './definition.ts';
+export { explore, replay } from './explore.ts';
+export { type Context, message, type ProtocolDefinition, type Start } from './protocols/definition.ts';
+export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
+
+/** A system of state machines: no promises, no realms, and packets that may be lost, doubled or late. */
+export function defineProtocol<Service extends Partial<Process>>(
+  definition: ProtocolDefinition<Service>,
+): DefinedSystem {
+  const name = definition?.name ?? 'app';
+  return defined(name, async () => (await import('./protocols/prepare.ts')).prepareProtocol(name, definition));
+}

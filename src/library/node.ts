@@ -1,0 +1,26 @@
+import { defined } from '../systems/defined.ts';
+import type { DefinedSystem } from './definition.ts';
+import type { SystemDefinition } from './programs/definition.ts';
+
+export type { Operation, SequentialModel } from '../histories/sequential-model.ts';
+export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from './check.ts';
+export {
+  type DefinedSystem,
+  type Definition,
+  DISK_ERRORS,
+  type Fail,
+  type Fault,
+  type History,
+  type Outcome,
+  USUAL_FAULTS,
+} from './definition.ts';
+export { explore, replay } from './explore.ts';
+export { always, operation, sometimes } from './probes.ts';
+export type { Entry, Program, SystemDefinition } from './programs/definition.ts';
+export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
+
+/** A system of ordinary Node programs. Its files are read, and its mistakes told, when it first runs. */
+export function defineSystem(definition: SystemDefinition): DefinedSystem {
+  const name = definition?.name ?? 'app';
+  return defined(name, async () => (await import('./programs/prepare.ts')).preparePrograms(name, definition));
+}

@@ -1,0 +1,189 @@
+import { posix } from 'node:path';
+import type { Engine } from '../../engine/engine.ts';
+import type { BuildOptions } from '../../engine/system.ts';
+import { Inodes } from '../../node/kernel/files.ts';
+import { type Installation, Kernel } from '../../node/kernel/kernel.ts';
+import { describePacket, type Packet, rebuff } from '../../node/kernel/packet.ts';
+import type { Surroundings, Unit } from '../../node/kernel/unit.ts';
+import type { Image } from '../../node/realm/image.ts';
+import { HOME } from '../../node/syscalls.ts';
+import { UserError } from '../../plan/user-error.ts';
+import type { StopCause } from '../../sim/host/journal.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { DOMAIN, mix1, scale } from '../../sim/mix.ts';
+import { MS } from '../../sim/time.ts';
+import { Course } from '../run/course.ts';
+import type { Calm } from '../run/draw.ts';
+import type { Program, SystemDefinition } from './definition.ts';
+
+/** Errors that faults cause. To die of one and be restarted is a way to handle it. */
+const FROM_FAULTS = /^(EIO|ENOSPC|EPIPE|ECONNRESET|ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|UND_ERR_(SOCKET|\w+_TIMEOUT))$/;
+/** How often a rolling upgrade looks whether it may go on. */
+const UPGRADE_STEP_US = 100 * MS;
+/** A service that has failed counts as back when it has stayed up for so long. */
+const STEADY_US = 500 * MS;
+
+export interface Compiled extends Program {
+  readonly image: Image;
+  readonly upgrade: Image | null;
+}
+
+interface Upgrade {
+  readonly host: number;
+  readonly unit: Unit;
+  readonly image: Image;
+  /** The last life of the old program, once that has been told to stop. */
+  lastLife?: number;
+}
+
+/** A run whose hosts run Node programs. */
+export class ProgramsCourse extends Course implements Surroundings {
+  readonly startUnixMs: number;
+  private readonly failOnCrash: SystemDefinition['failOnCrash'];
+  private readonly installations: readonly Installation[];
+  private readonly kernels: Kernel[] = [];
+  private readonly upgrades: Upgrade[] = [];
+  private readonly steadyFromUs = new Map<Unit, number>();
+  private readonly upgradeUs: number;
+
+  constructor(
+    engine: Engine,
+    options: BuildOptions,
+    definition: SystemDefinition,
+    hosts: readonly (readonly Compiled[])[],
+    calm: Calm | null,
+  ) {
+    super(engine, options, definition);
+    const { world } = this;
+    this.startUnixMs = engine.plan.startWallMs;
+    this.failOnCrash = definition.failOnCrash ?? 'unexpected';
+    this.upgradeUs = calm === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), calm.fromUs, calm.untilUs);
+    this.installations = hosts.map((programs, host) => ({
+      units: programs.map((program) => this.install(host, program)),
+      inodes: new Inodes(),
+      accepted: new Set(),
+    }));
+    if (calm === null) this.upgrades.length = 0;
+    world.describe = describePacket;
+    world.network.tap = {
+      onSend() {},
+      onDeliver: (from, to, packet) => this.answerForTheDead(from, to, packet as Packet),
+    };
+  }
+
+  override start(): void {
+    super.start();
+    if (this.upgrades.length > 0) this.engine.appoint(this.upgradeUs, () => this.upgrade());
+  }
+
+  override drive(): string {
+    try {
+      return super.drive();
+    } finally {
+      for (const kernel of this.kernels) kernel?.halt(false);
+    }
+  }
+
+  onStop(machine: Machine, cause: StopCause): void {
+    this.kernels[machine.id]?.halt(cause !== 'power-loss');
+  }
+
+  print(host: number, line: string): void {
+    this.evidence.print(host, line);
+  }
+
+  invoke(host: number, input: unknown): (output: unknown) => void {
+    return this.evidence.invoke(host, input);
+  }
+
+  crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
+    const isBorne = this.failOnCrash === 'none' || (this.failOnCrash === 'unexpected' && FROM_FAULTS.test(code));
+    if (isBorne && unit.restart !== 'no') return;
+    if (code === 'ENOENT') error += '; the simulated disk has only `files` and what programs wrote';
+    this.engine.report('INV-NO-EXCEPTION', `crash at ${site || unit.image.name}`, {
+      on: this.machine(host).name,
+      error,
+    });
+  }
+
+  failed(host: number, unit: Unit, code: number): void {
+    this.steadyFromUs.set(unit, this.world.nowUs + unit.restartUs + STEADY_US);
+    if (unit.restart !== 'no' || !this.engine.running) return;
+    this.engine.report('INV-RECOVERS', `${unit.image.name} exits with ${code}`, { on: this.machine(host).name });
+  }
+
+  refused(host: number, what: string, site: string): void {
+    const problem = `${site}: ${what} is not simulated (host ${this.machine(host).name}, seed ${this.engine.plan.seed})`;
+    this.evidence.abandon(
+      new UserError(
+        problem,
+        'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated',
+      ),
+    );
+  }
+
+  violated(host: number, name: string, detail: string, site: string): void {
+    this.engine.report('INV-ALWAYS', name, { on: this.machine(host).name, at: site, ...(detail && { detail }) });
+  }
+
+  protected boot(machine: Machine): Kernel {
+    return (this.kernels[machine.id] = new Kernel(this.world, machine, this.installations[machine.id]!, this));
+  }
+
+  protected lacks(host: number): string {
+    const { units } = this.installations[host]!;
+    if (host >= this.servers.length) return units.every(({ exitCode }) => exitCode === 0) ? '' : 'still runs';
+    if (this.upgrades.some((upgrade) => upgrade.host === host)) return 'is not upgraded';
+    return units.some((unit) => (this.steadyFromUs.get(unit) ?? 0) > this.world.nowUs) ? 'fails again and again' : '';
+  }
+
+  protected nameOnDisk(file: string): string {
+    return posix.resolve(HOME, file);
+  }
+
+  private install(
+    host: number,
+    { image, upgrade, env = {}, args = [], files = {}, restart, restartMs = 100 }: Compiled,
+  ): Unit {
+    const { disk, name } = this.machine(host);
+    const isService = host < this.servers.length;
+    for (const [file, content] of Object.entries(files)) {
+      disk.createFile(this.nameOnDisk(file), 0);
+      disk.poke(this.nameOnDisk(file), 0, Buffer.from(content), true);
+    }
+    const unit = {
+      image,
+      env,
+      args,
+      restart: restart ?? (isService ? 'on-failure' : 'no'),
+      restartUs: restartMs * MS,
+      lives: 0,
+      exitCode: null,
+    };
+    if (upgrade !== null && !isService)
+      throw new UserError(`the client ${name} has upgradeTo`, 'only services are upgraded');
+    if (upgrade !== null) this.upgrades.push({ host, unit, image: upgrade });
+    return unit;
+  }
+
+  /** Takes the next program when the one before it runs again. */
+  private upgrade(): void {
+    const [next] = this.upgrades;
+    if (next === undefined) return;
+    const { unit, host } = next;
+    const machine = this.machine(host);
+    if (next.lastLife === undefined && machine.isUp && !machine.paused) {
+      next.lastLife = unit.lives;
+      unit.image = next.image;
+      machine.act(() => this.kernels[host]?.replace(unit));
+    } else if (unit.lives > (next.lastLife ?? Infinity)) this.upgrades.shift();
+    this.engine.appoint(this.world.nowUs + UPGRADE_STEP_US, () => this.upgrade());
+  }
+
+  /** A host whose programs were killed still refuses connections. */
+  private answerForTheDead(from: number, to: number, packet: Packet): void {
+    const { isUp, powered } = this.machine(to);
+    const answer = powered && !isUp ? rebuff(packet) : null;
+    if (answer !== null) this.world.network.send(to, from, answer);
+  }
+}

@@ -1,0 +1,32 @@
+import type { Definition } from '../definition.ts';
+
+/** A file: `new URL('./bank.ts', import.meta.url)`, or a path from the working folder. */
+export type Entry = URL | string;
+
+/** A program, and how its host's supervisor treats it. */
+export interface Program {
+  /** TypeScript or JavaScript, ESM or CommonJS. */
+  readonly entry: Entry;
+  /** All of `process.env`: nothing of the real environment gets in. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly args?: readonly string[];
+  /** What its host's disk holds at first, by path. Relative paths begin at `/app`, the working folder. */
+  readonly files?: Readonly<Record<string, string | Uint8Array>>;
+  /** After it has ended by itself. `on-failure` for services, `no` for clients, unless given. */
+  readonly restart?: 'no' | 'on-failure' | 'always';
+  /** 100 unless given. */
+  readonly restartMs?: number;
+  /** Services that have one are upgraded in each run, one after the other: SIGTERM, SIGKILL 10 s later, then this file. */
+  readonly upgradeTo?: Entry;
+}
+
+/** Hosts that each run one or several Node programs. */
+export interface SystemDefinition extends Definition<Entry | Program | readonly (Entry | Program)[]> {
+  /**
+   * Which uncaught errors of a service fail the run. `unexpected`, the default, spares those that a fault handed to it
+   * (ENOSPC, ECONNRESET and their like). A client's always do, unless it has `restart`.
+   */
+  readonly failOnCrash?: 'any' | 'unexpected' | 'none';
+  /** Files to take in the place of packages that cannot run here, such as native addons. */
+  readonly substitutes?: Readonly<Record<string, Entry>>;
+}

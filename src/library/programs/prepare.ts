@@ -1,0 +1,58 @@
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { z } from 'zod';
+import type { System } from '../../engine/system.ts';
+import { compile } from '../../node/realm/compile.ts';
+import type { Image } from '../../node/realm/image.ts';
+import { partsOf } from '../run/course.ts';
+import { checkForm, formOf, milliseconds } from '../run/form.ts';
+import { systemFrom } from '../run/system.ts';
+import { type Compiled, ProgramsCourse } from './course.ts';
+import type { Entry, Program, SystemDefinition } from './definition.ts';
+
+const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
+const programsOf = (part: unknown) => [part].flat().map((each) => (isEntry(each) ? { entry: each } : each) as Program);
+const pathOf = (entry: Entry): string =>
+  String(entry).startsWith('file:') ? fileURLToPath(entry) : resolve(String(entry));
+
+const ENTRY = z.custom(isEntry, 'expected the URL or path of a file');
+const PROGRAM = z.strictObject({
+  entry: ENTRY,
+  env: z.record(z.string(), z.string()).optional(),
+  args: z.array(z.string()).optional(),
+  files: z.record(z.string(), z.union([z.string(), z.instanceof(Uint8Array)])).optional(),
+  restart: z.enum(['no', 'on-failure', 'always']).optional(),
+  restartMs: milliseconds.min(1).optional(),
+  upgradeTo: ENTRY.optional(),
+});
+const FORM = formOf(z.preprocess(programsOf, z.array(PROGRAM).min(1).max(100)), {
+  failOnCrash: z.enum(['any', 'unexpected', 'none']),
+  substitutes: z.record(z.string(), ENTRY),
+});
+
+export async function preparePrograms(name: string, definition: SystemDefinition): Promise<System> {
+  checkForm('defineSystem', FORM, definition);
+  const substitutes = Object.fromEntries(
+    Object.entries(definition.substitutes ?? {}).map(([key, entry]) => [key, pathOf(entry)]),
+  );
+  const images = new Map<string, Promise<Image>>();
+  const imageOf = (entry: Entry): Promise<Image> => {
+    const path = pathOf(entry);
+    if (!images.has(path)) images.set(path, compile(path, substitutes));
+    return images.get(path)!;
+  };
+  const compiled = async (program: Program): Promise<Compiled> => ({
+    ...program,
+    image: await imageOf(program.entry),
+    upgrade: program.upgradeTo === undefined ? null : await imageOf(program.upgradeTo),
+  });
+  const hosts = await Promise.all(partsOf(definition).map(([, part]) => Promise.all(programsOf(part).map(compiled))));
+  const code = () =>
+    hosts.flat().map(({ image, upgrade, env, args }) => JSON.stringify([image.digest, upgrade?.digest, env, args]));
+  return systemFrom(
+    name,
+    definition,
+    code,
+    (engine, options, calm) => new ProgramsCourse(engine, options, definition, hosts, calm),
+  );
+}

@@ -1,0 +1,48 @@
+/** Which runs `explore` makes. */
+export interface ExploreOptions {
+  /** How many; 100 unless given. */
+  readonly seeds?: number;
+  /** 1 unless given. */
+  readonly firstSeed?: number;
+  /** How many smaller plans are tried after a failure; 150 unless given. */
+  readonly shrinkRuns?: number;
+  /** Names of `sometimes` that some run must reach. */
+  readonly mustReach?: readonly string[];
+}
+
+/** What `explore` has done when nothing failed. */
+export interface Explored {
+  readonly passed: number;
+  /** Runs in which no fault struck. They were judged like the others, and prove less. */
+  readonly vacuous: number;
+  readonly events: number;
+  /** In how many runs each `sometimes` held. */
+  readonly sometimes: Readonly<Record<string, number>>;
+  /** Of the traces of all runs. */
+  readonly hash: string;
+}
+
+/** One run. */
+export interface Replayed {
+  readonly verdict: 'passed' | 'failed' | 'inconclusive';
+  /** What failed, or why nothing was proved; '' when it passed. */
+  readonly reason: string;
+  readonly hash: string;
+  /** All that programs did and that befell them, a line each. */
+  readonly story: string;
+  logs(host: string): string[];
+}
+
+/** What `explore` rejects with when a run fails. Its message tells the story. */
+export class RunFailure extends Error {
+  override readonly name = 'RunFailure';
+  readonly seed: number;
+  /** The name that was given to `fail` or `always`, or where a program crashed. */
+  readonly failure: string;
+
+  constructor(message: string, seed: number, failure: string) {
+    super(message);
+    this.seed = seed;
+    this.failure = failure;
+  }
+}

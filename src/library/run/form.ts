@@ -1,0 +1,46 @@
+import { z } from 'zod';
+import { UserError } from '../../plan/user-error.ts';
+import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
+
+/** As many as `src/node/kernel/sockets.ts` tells apart. */
+const HOSTS_MAX = 64;
+
+export const milliseconds = z.int().min(0).max(1_000_000_000);
+export const callable = z.custom((value) => typeof value === 'function', 'expected a function');
+
+/** The form of a definition whose hosts each run a `part`, with `more` keys. */
+export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
+  const hosts = z.record(z.string(), part);
+  const optional = z.object({
+    ...more,
+    name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected lower-case letters, digits and dashes'),
+    clients: hosts,
+    auditors: hosts,
+    faults: z.array(z.enum([...USUAL_FAULTS, ...DISK_ERRORS])),
+    faultMsMax: milliseconds.min(1),
+    durationMs: milliseconds,
+    settleMs: milliseconds,
+    timeoutMs: milliseconds,
+    atEnd: callable,
+  });
+  return z
+    .strictObject({ ...optional.partial().shape, services: hosts })
+    .superRefine(({ services, clients, auditors }, context) => {
+      const names = [services, clients, auditors].flatMap((each) => Object.keys(each ?? {}));
+      if (Object.keys(services).length === 0) context.addIssue('there is no service');
+      if (names.length > HOSTS_MAX) context.addIssue(`there are more than ${HOSTS_MAX} hosts`);
+      for (const [at, name] of names.entries()) {
+        if (names.indexOf(name) < at) context.addIssue(`two hosts are called ${name}`);
+        if (!/^(?!localhost$)[a-z][a-z0-9.-]*$/.test(name))
+          context.addIssue(`${name} is no host name of lower-case letters, digits, dots and dashes`);
+      }
+    });
+}
+
+/** Throws with all mistakes in the argument of the function `what`. */
+export function checkForm(what: string, form: z.ZodType, value: unknown): void {
+  const lines = form
+    .safeParse(value)
+    .error?.issues.map(({ path, message }) => [what, path.join('.'), message].filter(Boolean).join(': '));
+  if (lines !== undefined) throw new UserError(lines.join('\n'), 'docs/api.md lists the keys and what they take');
+}

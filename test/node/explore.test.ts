@@ -1,0 +1,102 @@
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { defineProtocol } from '../../src/library/firedrill.ts';
+import {
+  always,
+  checkHistory,
+  defineSystem,
+  explore,
+  operation,
+  replay,
+  type SystemDefinition,
+} from '../../src/library/node.ts';
+import { program, runAlone } from './programs.ts';
+
+const PROBES = `import { always, sometimes } from 'firedrill/node';`;
+
+describe('a run fails', () => {
+  it.each([
+    ['\nPromise.reject(new Error("lost"))', 'crash at main.mjs:2 (on: c, error: Error: lost)'],
+    ['import assert from "node:assert";\nassert.equal(1, 2)', 'crash at main.mjs:2'],
+    ['process.exitCode = 3', 'main.mjs exits with 3'],
+    ['await new Promise(() => {})', 'main.mjs exits with 13'],
+    ['setInterval(() => {}, 60_000)', 'client-does-not-end'],
+    [`${PROBES}\nalways('balanced', false, { cents: 1 })`, 'balanced (on: c, at: main.mjs:2, detail: {"cents":1})'],
+  ])('by %j', async (source, reason) => {
+    expect(await runAlone(program(source))).toMatchObject({
+      verdict: 'failed',
+      reason: expect.stringContaining(reason),
+    });
+  });
+
+  it('by a service that crashes, or never stays up', async () => {
+    const services = { s: program('null.x') };
+    expect((await runAlone(program(''), { services })).reason).toContain('crash at main.mjs:1');
+    expect((await runAlone(program(''), { services, failOnCrash: 'none', timeoutMs: 1_000 })).reason).toContain(
+      'service-stays-down',
+    );
+  });
+
+  it('by what atEnd throws', async () => {
+    expect((await runAlone(program(''), { atEnd: () => expect(1).toBe(2) })).reason).toContain('expected 1 to be 2');
+  });
+
+  it('by a property or an exception of a state machine', async () => {
+    const judged = defineProtocol({ services: { s: () => ({}) }, always: (up, fail) => up.length > 0 && fail('runs') });
+    await expect(explore(judged)).rejects.toMatchObject({ seed: 1, failure: 'runs' });
+    const throwing = defineProtocol({ services: { s: () => ({ onStart: () => JSON.parse('') }) } });
+    await expect(explore(throwing)).rejects.toThrow(/crash at explore.test.ts:\d+.*SyntaxError/);
+  });
+});
+
+it('a case that no run reaches is no success', async () => {
+  const system = defineSystem({ services: { s: program(`${PROBES} sometimes('met'); sometimes('rare', false)`) } });
+  await expect(explore(system, { seeds: 2, mustReach: ['met', 'dead'] })).rejects.toThrow(
+    'none of 2 runs reached "dead", "rare"',
+  );
+});
+
+it('nor are runs in which no fault strikes', async () => {
+  await expect(
+    explore(defineSystem({ services: { s: program('') }, faults: ['disk.read-error'] }), { seeds: 2 }),
+  ).rejects.toThrow('no fault struck');
+});
+
+it.each<[object, RegExp]>([
+  [{ client: {} }, /Unrecognized key: "client"/],
+  [{ services: {} }, /there is no service/],
+  [{ services: { c: 'a.ts', My_Bank: 'a.ts' } }, /My_Bank is no host name.*two hosts are called c/s],
+  [{ services: { s: { entry: 'a.ts', env: { PORT: 1 } } } }, /services.s.0.env.PORT/],
+  [{ services: { s: 'missing.ts' } }, /missing.ts: there is no such file/],
+  [{ faults: ['fire'] }, /faults.0: .*net.partition/],
+  [{ atEnd: async () => {} }, /atEnd returns a promise/],
+  [{ atEnd: ({ logs }) => logs('nobody') } satisfies Partial<SystemDefinition>, /no host nobody/],
+  [{ atEnd: ({ check, history }) => check(history) } satisfies Partial<SystemDefinition>, /history is empty/],
+])('tells the mistake in %j', (more, message) => expect(runAlone(program(''), more)).rejects.toThrow(message));
+
+it('tells where a program does not compile', () =>
+  expect(runAlone(program('\nimport "absent"'))).rejects.toThrow(/main.mjs:2:8: Could not resolve "absent"/));
+
+it('probes do nothing in production', async () => {
+  always('false', false);
+  expect(await operation('input', async () => 7)).toBe(7);
+});
+
+it('an operation with an unknown outcome may take effect late', () => {
+  const history = (returnSeq: number) => [
+    { input: { op: 'cas', from: null, to: 1 }, output: undefined, callSeq: 0, returnSeq },
+    { input: { op: 'get' }, output: null, callSeq: 2, returnSeq: 3 },
+    { input: { op: 'get' }, output: 1, callSeq: 4, returnSeq: 5 },
+  ];
+  expect([Infinity, 1].map((end) => checkHistory(history(end)).verdict)).toEqual(['linearizable', 'illegal']);
+});
+
+it('runs are the same in used and new realms, recorded or not', async () => {
+  const file = (name: string) => join(import.meta.dirname, '../../examples/shop', name);
+  const shop = () =>
+    defineSystem({ services: { bank: file('bank-corrected.ts') }, clients: { alice: file('alice.ts') } });
+  const hash = createHash('sha256');
+  for (let seed = 1; seed <= 8; seed++) hash.update((await replay(shop(), seed)).hash);
+  expect((await explore(shop(), { seeds: 8 })).hash).toBe(hash.digest('hex').slice(0, 16));
+});

@@ -1,0 +1,121 @@
+import { describe, expect, it } from 'vitest';
+import { defineSystem, explore, type Fault, replay } from '../../src/library/node.ts';
+import { program, runAlone } from './programs.ts';
+
+const ECHO = `import net from 'node:net'; net.createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(7);`;
+const SLEEP = `import { setTimeout as sleep } from 'node:timers/promises';`;
+
+/** Every line that `host` printed in any of some runs. */
+async function seen(host: 's' | 'c', faults: Fault[], service: string, client: string): Promise<string[]> {
+  const lines: string[] = [];
+  const hosts = { services: { s: program(service) }, clients: { c: program(client) } };
+  await explore(defineSystem({ ...hosts, faults, atEnd: ({ logs }) => void lines.push(...logs(host)) }), { seeds: 25 });
+  return [...new Set(lines)].sort();
+}
+
+describe('TCP', () => {
+  it('hides loss, repetition and disorder', async () => {
+    const client = `${SLEEP} import net from 'node:net'; import { text } from 'node:stream/consumers';
+      const socket = net.connect(7, 's'), echoed = text(socket); let sent = '';
+      for (let n = 0; n < 30; n++) { const part = String(n).repeat(n * 400); sent += part; socket.write(part); await sleep(5); }
+      socket.end(); console.log(sent === await echoed);`;
+    expect(await seen('c', ['net.degrade', 'net.partition', 'net.flap'], ECHO, client)).toEqual(['true']);
+  });
+
+  const idle = (more: string) => `import net from 'node:net'; setTimeout(() => process.exit(), 60_000);
+    const socket = net.connect(7, 's').on('error', ({ code }) => console.log(code)); ${more}`;
+
+  it('resets the peers of a killed process, and refuses them until it is back', async () => {
+    const again = idle(`socket.on('close', () => net.connect(7, 's').on('error', ({ code }) => console.log(code)))`);
+    expect(await seen('c', ['process.crash'], ECHO, again)).toEqual(['ECONNREFUSED', 'ECONNRESET']);
+  });
+
+  it('stays half open after a power loss, until keep-alive asks', async () => {
+    expect(await seen('c', ['host.power-loss'], ECHO, idle(''))).toEqual([]);
+    expect(await seen('c', ['host.power-loss'], ECHO, idle('socket.setKeepAlive(true, 5_000)'))).toEqual([
+      'ECONNRESET',
+    ]);
+  });
+
+  it('finds a host unreachable that is down for long', async () => {
+    const client = `import net from 'node:net'; setTimeout(() => process.exit(), 9_000);
+      setInterval(() => net.connect(7, 's').end().on('error', ({ code }) => console.log(code)), 1_000);`;
+    expect(await seen('c', ['host.down'], ECHO, client)).toContain('EHOSTUNREACH');
+  });
+});
+
+describe('files', () => {
+  const writing = (flush: boolean) => `import fs from 'node:fs/promises';
+    const found = await fs.readFile('f', 'latin1').catch(() => null);
+    if (found !== null) console.log(found === 'x'.repeat(9_000) ? 'whole' : found.includes('x') ? 'torn' : 'blank');
+    await fs.writeFile('next', 'x'.repeat(9_000), { flush: ${flush} }); await fs.rename('next', 'f');`;
+  const waiting = 'setTimeout(() => {}, 5_000)';
+
+  it('tear in a power loss unless they were synced, and never in a crash', async () => {
+    expect(await seen('s', ['host.power-loss'], writing(false), waiting)).toContain('torn');
+    expect(await seen('s', ['host.power-loss'], writing(true), waiting)).toEqual(['whole']);
+    expect(await seen('s', ['process.crash'], writing(false), waiting)).toEqual(['whole']);
+  });
+
+  it('meet a full disk and a failing fsync', async () => {
+    const service = `import fs from 'node:fs';
+      setInterval(() => fs.appendFile('f', 'x', { flush: true }, (error) => error && console.log(error.syscall, error.code)), 500)`;
+    expect(await seen('s', ['disk.full', 'disk.fsync-error'], service, waiting)).toEqual(['fsync EIO', 'write ENOSPC']);
+  });
+});
+
+describe('programs', () => {
+  it('have their own arguments, environment and files, and share their host', async () => {
+    const entry = program(`import fs from 'node:fs'; import net from 'node:net';
+      net.connect(7).end(fs.readFileSync('etc/word')).on('data', (word) => console.log(String(word), process.argv[2], process.env))`);
+    const s = [program(ECHO), { entry, args: ['one'], env: { A: 'b' }, files: { 'etc/word': 'hello' } }];
+    expect((await runAlone(program(''), { services: { s } })).logs('s')[0]).toBe("hello one { A: 'b' }");
+  });
+
+  it('are upgraded one after the other, and killed if they do not stop', async () => {
+    const entry = program(`setInterval(() => {}, 1_000); process.on('SIGTERM', () => {})`, 'old.mjs');
+    const service = { entry, upgradeTo: program(`console.log('new')`, 'new.mjs') };
+    const { story, verdict } = await runAlone(program(''), { services: { a: service, b: service } });
+    const steps = [...story.matchAll(/ s {2}(\w) .*(SIG\w+|prints new)/g)].map(([, host, what]) => `${host} ${what}`);
+    expect(steps.slice(0, 6)).toEqual([
+      'a SIGTERM',
+      'a SIGKILL',
+      'a prints new',
+      'b SIGTERM',
+      'b SIGKILL',
+      'b prints new',
+    ]);
+    expect(verdict).toBe('passed');
+  });
+
+  it('are restarted, and do nothing after their exit', async () => {
+    const s =
+      program(`import fs from 'node:fs'; fs.appendFileSync('f', 'x'); const { size } = fs.statSync('f'); console.log(size);
+      try { if (size < 3) process.exit(1); } catch { console.log('after'); fs.appendFileSync('f', 'after'); }`);
+    expect((await runAlone(program(''), { services: { s } })).logs('s')).toEqual(['1', '2', '3', '4']);
+  });
+
+  it.each([
+    'globalThis.left = 1; Array.prototype.left = 1; fs.left = 1; process.env.left = 1; JSON.parse = null; Buffer.left = 1',
+    'Object.defineProperty(globalThis, "left", { value: 1 })',
+    'delete JSON.parse',
+    'fs.close.left = 1; setTimeout.left = 1; fetch.left = 1',
+  ])('find nothing of an earlier life: %s', async (change) => {
+    const entry = program(`import fs from 'node:fs';
+      console.log([globalThis, [], fs, process.env, Buffer, fs.close, setTimeout, fetch].some((each) => each.left), typeof JSON.parse); ${change}`);
+    expect((await runAlone(entry)).logs('c')).toEqual(['false function']);
+  });
+
+  it('take time and chance from the seed', async () => {
+    const c = program(
+      `${SLEEP} await sleep(60_000); console.log(new Date(), performance.now()); console.log(Math.random(), crypto.randomUUID())`,
+    );
+    const system = defineSystem({ services: { s: program('') }, clients: { c }, faults: [] });
+    const [first, other, again] = await Promise.all(
+      [1, 2, 1].map(async (seed) => (await replay(system, seed)).logs('c')),
+    );
+    expect(first?.[0]).toBe('2026-02-06T10:01:00.100Z 60000');
+    expect(again).toEqual(first);
+    expect(other).not.toEqual(first);
+  });
+});

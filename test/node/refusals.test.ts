@@ -1,0 +1,57 @@
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { dirname } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { folder, program, runAlone } from './programs.ts';
+
+describe.each([
+  ['main.mjs', (name: string) => `import * as it from 'node:${name}';`],
+  ['main.cjs', (name: string) => `const it = require('${name}');`],
+  ['computed.cjs', (name: string) => `const it = require(['${name}'].join());`],
+])('%s', (file, load) => {
+  it.each([
+    ['child_process', 'it.execFileSync("touch", [FILE])', 'node:child_process.execFileSync'],
+    ['worker_threads', 'new it.Worker(\'fs.writeFileSync(FILE, "")\', { eval: true })', 'node:worker_threads.Worker'],
+    ['fs', 'it.symlinkSync("nothing", FILE)', 'node:fs.symlinkSync'],
+    ['net', 'it.createServer().listen(FILE)', 'a Unix socket'],
+    ['tls', 'it.createServer().listen(FILE)', 'node:tls.createServer'],
+  ])('is told that %s is refused, even if it catches the error', async (name, call, what) => {
+    const real = folder();
+    const source = `${load(name)}\ntry { ${call.replace('FILE', JSON.stringify(`${real}/touched`))} } catch {}`;
+    await expect(runAlone(program(source, file))).rejects.toThrow(new RegExp(`^${file}:2: ${what}.* is not simulated`));
+    expect(readdirSync(real)).toEqual([]);
+  });
+
+  it('neither reads nor writes a real file', async () => {
+    const real = program('real', 'data');
+    const [path, parent] = [real, dirname(real)].map((each) => JSON.stringify(each));
+    const reading = await runAlone(program(`${load('fs')}\nit.readFileSync(${path})`, file));
+    expect(reading.reason).toMatch(new RegExp(`${file}:2.*ENOENT.*data.*simulated disk`));
+    const writing = await runAlone(
+      program(`${load('fs')} it.mkdirSync(${parent}, { recursive: true }); it.writeFileSync(${path}, 'x')`, file),
+    );
+    expect([writing.verdict, readFileSync(real, 'utf8')]).toEqual(['passed', 'real']);
+  });
+
+  it('does not reach a real server', async () => {
+    const server = createServer((socket) => socket.end(`${++connections}`)).listen(0, '127.0.0.1');
+    let connections = 0;
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const connecting = (host: string) => runAlone(program(`${load('net')}\nit.connect(${port}, '${host}')`, file));
+    expect((await connecting('127.0.0.1')).story).toMatch(new RegExp(`${file}:2 +connect ECONNREFUSED`));
+    // The same server, by an address that is none of the system's.
+    await expect(connecting('::ffff:127.0.0.1')).rejects.toThrow(`${file}:2: the network beyond the system's hosts`);
+    expect(String(await once(connect(port, '127.0.0.1'), 'data'))).toBe('1');
+    server.close();
+  });
+});
+
+it.each([
+  ['require("./addon.node")', 'the native addon ./addon.node'],
+  ['require(process.title)', 'loading a module whose name is computed (node)'],
+  ['for (const end = Date.now() + 1; Date.now() < end; );', 'waiting for the clock in a loop'],
+])('refuses %s', (source, what) =>
+  expect(runAlone(program(source, 'main.cjs'))).rejects.toThrow(`main.cjs:1: ${what}`),
+);
