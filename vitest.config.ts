@@ -4,8 +4,11 @@ import { defineConfig } from 'vitest/config';
 export default defineConfig({
   test: {
     include: ['test/**/*.test.ts', 'test/**/*.test.tsx'],
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
+    // No module keeps state (R23), and a process for each file would load and warm up the simulator again each time.
+    isolate: false,
     pool: 'forks',
     // The default leaves one core to vitest itself, which is idle while tests run.
     maxWorkers: availableParallelism(),

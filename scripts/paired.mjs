@@ -47,8 +47,8 @@ function startSeconds(root) {
 }
 
 async function figuresOf(here, other) {
-  const { campaignCost } = await import('../dist/cli/bench/campaign.js');
-  const { WORKLOADS } = await import('../dist/cluster/kimberlite/workloads.js');
+  const { campaignCost } = await import('../src/cli/bench/campaign.ts');
+  const { WORKLOADS } = await import('../src/cluster/kimberlite/workloads.ts');
   const { goldenPlans } = await import('../test/support/pinned-plans.ts');
   const plans = (name) => WORKLOADS.find((each) => each.name === name).plans();
   // Seeds expand differently from build to build; the golden plans are the same for both.
