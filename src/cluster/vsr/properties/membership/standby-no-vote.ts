@@ -17,6 +17,9 @@ export class StandbyNoVote implements Property {
   private readonly report: Report;
   /** Per replica: what its present life had applied before this event. Messages leave after the handler that made them. */
   private readonly applied: Float64Array;
+  /** The newest change that is committed, and the highest op applied anywhere: a checkpoint may hold up the applying. */
+  private invitation: { readonly op: number; readonly next: readonly number[] } = { op: 0, next: [] };
+  private appliedMax = 0;
 
   constructor(truth: GroundTruth, voters: Voters, report: Report) {
     this.truth = truth;
@@ -30,8 +33,16 @@ export class StandbyNoVote implements Property {
     this.applied[replica] = 0;
   }
 
-  onState({ replica, commit, mustRecover }: ReplicaObservation): void {
+  onState({ replica, commit, commitMax, mustRecover, membership }: ReplicaObservation): void {
     this.applied[replica] = mustRecover ? 0 : commit;
+    if (commit > this.appliedMax) this.appliedMax = commit;
+    if (
+      membership !== undefined &&
+      membership.op > this.invitation.op &&
+      membership.op <= commitMax &&
+      membership.next.length > 0
+    )
+      this.invitation = membership;
   }
 
   /** Of the lost ops nothing is known in the log that goes on. */
@@ -45,6 +56,7 @@ export class StandbyNoVote implements Property {
     // Hosts that voted when the cluster began are the business of the properties of reconfiguration.
     if (from < (this.truth.voterCount ?? this.truth.replicaCount) || from >= this.truth.replicaCount) return;
     if (this.voters.mayVote(message.epoch, from, this.applied[from] as number)) return;
+    if (this.invitation.op > this.appliedMax && this.invitation.next.includes(from)) return;
     this.report(this.id, 'non-voter-spoke', { replica: from, to, kind: message.kind, epoch: message.epoch });
   }
 }
