@@ -30,8 +30,8 @@ function* candidates(pinned) {
     yield pinned;
     for (let step = 1; step <= RESEEDS; step++) yield { ...pinned, seed: pinned.seed + step };
   }
-  const strategy = strategyOf(DEFAULT_STRATEGY, 0, { unrestricted: false });
-  for (let seed = 1; seed <= Number(values.seeds); seed++) yield strategy.generation(0, [seed])[0].plan;
+  const strategy = strategyOf(DEFAULT_STRATEGY);
+  for (let seed = 1; seed <= Number(values.seeds); seed++) yield strategy(seed);
 }
 
 async function firstKill(mutant, pinned) {

@@ -3,7 +3,7 @@ import { UserError } from '../plan/user-error.ts';
 import type { CampaignEngine, RangeJob, RangeSource } from './engine.ts';
 import { plansOf } from './expand.ts';
 import { ALONE_FACTOR, lostResult, type PoolRun, Worker, type WorkerOptions } from './pool.ts';
-import { DEFAULT_STRATEGY } from './strategy.ts';
+import { DEFAULT_NAMES } from './strategy.ts';
 
 /** Expands a range; tests and the command hand in one that knows other scenarios. */
 export type Expand = (source: RangeSource, count: number) => Promise<readonly RunPlan[]>;
@@ -57,7 +57,7 @@ export class LocalEngine implements CampaignEngine {
 
   async run(job: RangeJob): Promise<readonly PoolRun[]> {
     const plans = await (this.options.expand ?? plansOf)(job.source, job.count);
-    const coverage = job.source.kind === 'plans' || job.source.strategy === DEFAULT_STRATEGY;
+    const coverage = job.source.kind === 'plans' || DEFAULT_NAMES.includes(job.source.strategy);
     const lane = job.priority === 'retest' ? this.retests : this.tasks;
     const runs = plans.map(
       (plan, i) =>

@@ -3,7 +3,7 @@ import type { PoolRun } from './pool.ts';
 
 /**
  * What a range of runs is made from. `seeds` is expanded by whoever runs it (`expand.ts`), so that a job is a few
- * numbers; `plans` carries plans that only the coordinator can make (guided ones), and their results carry coverage.
+ * numbers; `plans` carries whole plans, as second runs need them, and their results carry coverage.
  */
 export type RangeSource =
   | {
@@ -23,7 +23,7 @@ export interface RangeJob {
   readonly firstIndex: number;
   readonly count: number;
   readonly source: RangeSource;
-  readonly priority: 'new-coverage' | 'retest' | 'rest';
+  readonly priority: 'retest' | 'rest';
 }
 
 /** What executes ranges: child processes of this machine, or workers behind a queue. */

@@ -7,13 +7,6 @@ import { strategyOf } from './strategy.ts';
 /** The name of the strategy of campaigns over scenario files, which draw nothing. */
 export const REHEARSED = 'scenario';
 
-/** Strategies whose plans depend on the coverage of earlier generations; only the coordinator can make them. */
-const LEARNING: readonly string[] = ['guided'];
-
-export function learns(strategy: string): boolean {
-  return LEARNING.includes(strategy);
-}
-
 /**
  * The plans of a range, in its order: run i is that of seed `seedFrom` + i. A function of the source alone, so that
  * every machine with this version makes the same ones. Only drawn plans: scenario files lie where the campaign was
@@ -26,8 +19,7 @@ export async function plansOf(source: RangeSource, count: number): Promise<reado
   const seeds = Array.from({ length: count }, (_, i) => source.seedFrom + i);
   const system = systemDrawnAs(source.scenario);
   if (system === undefined) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
-  const strategy = strategyOf(source.strategy, 0, { unrestricted: source.unrestricted, system });
-  return strategy.generation(0, seeds).map(({ plan }) => plan);
+  return seeds.map(strategyOf(source.strategy, { unrestricted: source.unrestricted, system }));
 }
 
 /** The first 32 hexadecimal digits of the SHA-256 of a plan's JSON: equal plans of one version have equal hashes. */

@@ -38,7 +38,7 @@ import type { WorkerCommandOptions } from './worker/worker.ts';
 const MUTANT_SEEDS_MAX = 2_000;
 /** R27. */
 const MUTANT_STARTS = 20;
-/** About a thousand runs: four generations, so that a learning strategy has something to learn from. */
+/** About a thousand runs. */
 const COMPARE_EVENTS_MAX = 25_000_000;
 
 /** A command with its options, read and checked. */

@@ -24,7 +24,7 @@ export const RECIPES: readonly KindRecipe[] = FAULT_KINDS.flatMap(({ kind, lasts
 );
 
 /** What a recipe and one of its groups say of each parameter, in the order of the kind. */
-export function paramValues(recipe: KindRecipe, group: ParamValues = {}): (readonly [string, Values])[] {
+function paramValues(recipe: KindRecipe, group: ParamValues = {}): (readonly [string, Values])[] {
   return (faultKind(recipe.kind)?.params ?? []).flatMap(({ name }) => {
     const values = group[name] ?? recipe.params?.[name];
     return values === undefined ? [] : [[name, values] as const];

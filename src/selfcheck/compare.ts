@@ -1,28 +1,11 @@
 import type { PlantedBug } from '../engine/planted-bug.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { RunResult } from '../plan/result.ts';
 import { PLANTED_BUGS } from '../systems/registry.ts';
 import { type Execute, failsAsNamed } from './hunt.ts';
 
-/** A run as a source of plans learns from it. */
-export interface LearntRun {
-  readonly index: number;
-  readonly plan: RunPlan;
-  readonly events: number;
-  readonly coverage: readonly number[];
-  readonly verdict: string;
-}
-
-/** What a strategy is to the comparison; the campaign layer has them. */
-export interface PlanSource {
-  generation(g: number, seeds: readonly number[]): readonly { readonly plan: RunPlan }[];
-  fold(g: number, runs: readonly LearntRun[]): void;
-}
-
 export interface Contender {
   readonly name: string;
-  /** A source that has learnt nothing. */
-  readonly start: (campaignSeed: number) => PlanSource;
+  readonly planOf: (seed: number, system: string) => RunPlan;
 }
 
 export interface CompareOptions {
@@ -32,8 +15,6 @@ export interface CompareOptions {
   readonly repetitions: number;
   /** Events after which a trial ends without a kill (censored); the same for every strategy. */
   readonly eventsMax: number;
-  /** Plans of a generation. */
-  readonly generation: number;
   /** Plans that are run at a time. */
   readonly batch: number;
 }
@@ -62,7 +43,7 @@ const REPETITION_DISTANCE = 1_000_000;
 
 /**
  * Lets every strategy hunt every mutant with the same budget of events (R25): seeds to kill would flatter strategies whose
- * runs are long. A learning strategy sees the coverage of the mutated runs, as it would of a system with that bug.
+ * runs are long.
  */
 export async function compareStrategies(
   contenders: readonly Contender[],
@@ -76,7 +57,7 @@ export async function compareStrategies(
     for (const contender of contenders) {
       const trials: Trial[] = [];
       for (let repetition = 0; repetition < options.repetitions; repetition++) {
-        trials.push(await trial(mutant, contender.start(repetition + 1), repetition, options, execute));
+        trials.push(await trial(mutant, contender, repetition, options, execute));
       }
       const duel = duelOf(mutant, contender.name, trials);
       duels.push(duel);
@@ -87,43 +68,29 @@ export async function compareStrategies(
 }
 
 async function trial(
-  mutant: PlantedBug,
-  source: PlanSource,
+  mutant: (typeof PLANTED_BUGS)[number],
+  { planOf }: Contender,
   repetition: number,
-  { eventsMax, generation, batch }: CompareOptions,
+  { eventsMax, batch }: CompareOptions,
   execute: Execute,
 ): Promise<Trial> {
   let runs = 0;
   let events = 0;
-  for (let g = 0; ; g++) {
-    const first = 1 + repetition * REPETITION_DISTANCE + g * generation;
-    const seeds = Array.from({ length: generation }, (_none, index) => first + index);
-    const plans = source.generation(g, seeds).map(({ plan }) => plan);
-    const learnt: LearntRun[] = [];
-    for (let from = 0; from < plans.length; from += batch) {
-      const some = plans.slice(from, from + batch);
-      const results = await execute(some.map((plan) => ({ ...plan, mutant: mutant.id })));
-      for (const [index, result] of results.entries()) {
-        const plan = some[index] as RunPlan;
-        runs++;
-        events += result.events;
-        if (failsAsNamed(result, mutant) && (await passesHonestly(plan, execute)))
-          return { killed: true, runs, events };
-        if (events >= eventsMax) return { killed: false, runs, events };
-        learnt.push(learntRun(from + index, plan, result));
-      }
+  for (let first = 1 + repetition * REPETITION_DISTANCE; ; first += batch) {
+    const plans = Array.from({ length: batch }, (_none, index) => planOf(first + index, mutant.system));
+    const results = await execute(plans.map((plan) => ({ ...plan, mutant: mutant.id })));
+    for (const [index, result] of results.entries()) {
+      runs++;
+      events += result.events;
+      const killed = failsAsNamed(result, mutant) && (await passesHonestly(plans[index] as RunPlan, execute));
+      if (killed || events >= eventsMax) return { killed, runs, events };
     }
-    source.fold(g, learnt);
   }
 }
 
 async function passesHonestly(plan: RunPlan, execute: Execute): Promise<boolean> {
   const [honest] = await execute([plan]);
   return honest?.verdict === 'passed';
-}
-
-function learntRun(index: number, plan: RunPlan, { events, coverage, verdict }: RunResult): LearntRun {
-  return { index, plan, events, coverage: coverage ?? [], verdict };
 }
 
 function duelOf({ id, property }: PlantedBug, strategy: string, trials: readonly Trial[]): Duel {

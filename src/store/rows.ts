@@ -4,7 +4,7 @@ export interface CampaignSpec {
   /** Scenario ids; `['swarm']` by default. */
   readonly scenarios: readonly string[];
   readonly variants: readonly string[];
-  /** `uniform`, `swarm`, `pct`, `guided` or `portfolio`. */
+  /** As `--strategy` names it. */
   readonly strategy: string;
   readonly seedFrom: number;
   /** Included; -1 for a campaign that ends with its time. */

@@ -235,7 +235,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     const runs = [
       engine.run(plansJob(0)).then(note('rest')),
       engine.run(plansJob(1, 'fake-fine', 'retest')).then(note('retest')),
-      engine.run(plansJob(2, 'fake-fine', 'new-coverage')).then(note('new')),
+      engine.run(plansJob(2, 'fake-fine', 'retest')).then(note('retest')),
     ];
     const refused = engine.run(plansJob(3, 'fake-refuse'));
     refused.catch(() => {});
@@ -247,7 +247,7 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     const options = { redis: redis.url, queue: 'order', version: '', build: OWN_BUILD, inner, ranges: 1, report };
     const serving = serveQueue({ ...options, stop: stop.signal });
     await Promise.all(runs);
-    expect(order).toEqual(['new 4', 'retest 4', 'rest 4']);
+    expect(order).toEqual(['retest 4', 'retest 4', 'rest 4']);
     await expect(refused).rejects.toMatchObject({ name: 'UserError', remedy: 'correct the plan' });
     expect(engine.rangesMax).toBe(64);
     // One that takes 100 ranges at once wants as many again to wait.

@@ -96,7 +96,7 @@ export function campaignIn(path: string, spec: CampaignSpec = SPEC): Campaign {
         name: 'campaign-test',
         order,
         engine,
-        plans: { kind: 'seeds', strategy: 'swarm', unrestricted: false },
+        plans: { strategy: 'swarm', unrestricted: false },
         isOver: () => false,
         signal: new AbortController().signal,
         onRun: () => {},

@@ -6,7 +6,6 @@ import { LocalEngine } from '../../src/campaign/engine-local.ts';
 import { plansOf } from '../../src/campaign/expand.ts';
 import { workerEntry } from '../../src/campaign/pool.ts';
 import { runsTwice, serialisedPlan } from '../../src/campaign/second-run.ts';
-import type { FoldedRun, Strategy } from '../../src/campaign/strategies/source.ts';
 import { GENERATION } from '../../src/campaign/strategy.ts';
 import { swarmPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { UserError } from '../../src/plan/user-error.ts';
@@ -21,21 +20,6 @@ const database = () => join(folder, `${files++}.db`);
 
 /** Longer for some, so that ranges end in another order than they began. */
 const unevenly = (job: { firstIndex: number }) => (job.firstIndex * 7) % 5;
-
-/** Learns the number of runs and the sum of their coverage: enough to make later plans depend on all of it. */
-class Counting implements Strategy {
-  readonly name = 'counting';
-  readonly folded: { g: number; runs: readonly FoldedRun[] }[] = [];
-
-  generation(g: number, seeds: readonly number[]) {
-    const learnt = this.folded.flatMap(({ runs }) => runs).reduce((sum, run) => sum + run.coverage[0]!, 0);
-    return seeds.map((seed) => ({ plan: swarmPlan(seed + learnt), origin: `counting ${g} after ${learnt}` }));
-  }
-
-  fold(g: number, runs: readonly FoldedRun[]): void {
-    this.folded.push({ g, runs });
-  }
-}
 
 describe('the coordinator', () => {
   it('stores the same whatever order and size ranges come in', async () => {
@@ -79,35 +63,12 @@ describe('the coordinator', () => {
     expect(part.store.marks(part.id)).toEqual(whole.store.marks(whole.id));
   });
 
-  it('folds a generation only when it is complete, and learns the same when it is resumed', async () => {
-    const spec = { ...SPEC, seedTo: 2 * GENERATION + 9 };
-    const learning = (strategy: Strategy) => ({ plans: { kind: 'learning', strategy } as const });
-    const whole = campaignIn(database(), spec);
-    const strategy = new Counting();
-    const engine = new PretendedEngine({ rangeRuns: 16, delayMs: unevenly });
-    expect(await whole.run(engine, learning(strategy))).toMatchObject({ complete: true });
-    expect(strategy.folded.map(({ g, runs }) => [g, runs.length])).toEqual([
-      [0, GENERATION],
-      [1, GENERATION],
-      [2, 9],
-    ]);
-    expect(strategy.folded[1]!.runs.map(({ index }) => index)).toEqual(Array.from({ length: GENERATION }, (_, i) => i));
-    expect(new Set(whole.rows().map(({ origin }) => origin)).size).toBe(3);
-    expect(engine.jobs.every(({ source }) => source.kind === 'plans')).toBe(true);
-
-    const part = campaignIn(database(), spec);
+  it('counts the complete generations of a campaign whose time is over', async () => {
+    const part = campaignIn(database(), { ...SPEC, seedTo: 2 * GENERATION + 9 });
     let asked = 0;
-    const isOver = () => ++asked > 20;
-    const end = await part.run(new PretendedEngine({ rangeRuns: 16 }), { ...learning(new Counting()), isOver });
-    expect(end.complete).toBe(false);
-    expect(end.comparedTo).toBe(GENERATION);
+    const end = await part.run(new PretendedEngine({ rangeRuns: 16 }), { isOver: () => ++asked > 20 });
+    expect(end).toMatchObject({ complete: false, comparedTo: GENERATION });
     expect(part.store.storedIndexes(part.id).size).toBeGreaterThan(GENERATION);
-    const again = new Counting();
-    await part.run(new PretendedEngine({ rangesMax: 1 }), learning(again));
-    expect(comparable(part.rows())).toEqual(comparable(whole.rows()));
-    expect(again.folded.map(({ runs }) => runs.map(({ plan }) => plan.seed))).toEqual(
-      strategy.folded.map(({ runs }) => runs.map(({ plan }) => plan.seed)),
-    );
   });
 
   it('runs every failure and a fiftieth of the rest again, and keeps both outcomes that differ', async () => {

@@ -6,18 +6,12 @@ import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { painter } from '../../src/report/paint.ts';
 import { strategyTable } from '../../src/report/strategy-table.ts';
-import { compareStrategies, type Duel, type PlanSource } from '../../src/selfcheck/compare.ts';
+import { compareStrategies, type Duel } from '../../src/selfcheck/compare.ts';
 
 const [mutant] = MUTANTS;
 const EVENTS = 1_000;
 
-/** A source of numbered plans; it counts what was folded. */
-function source(step: number, folds: number[]): PlanSource {
-  return {
-    generation: (_g, seeds) => seeds.map((seed) => ({ plan: { ...swarmPlan(1), seed: seed * step } })),
-    fold: (_g, runs) => void folds.push(runs.length),
-  };
-}
+const numbered = (step: number) => (seed: number) => ({ ...swarmPlan(1), seed: seed * step });
 
 /** Runs of `EVENTS` events each: the mutant shows in plans whose seed is a multiple of 20; those of 40 fail without it too. */
 async function execute(plans: readonly RunPlan[]): Promise<readonly RunResult[]> {
@@ -34,25 +28,22 @@ async function execute(plans: readonly RunPlan[]): Promise<readonly RunResult[]>
   });
 }
 
-const options = { ids: [mutant!.id], repetitions: 1, eventsMax: 100 * EVENTS, generation: 16, batch: 4 };
+const options = { ids: [mutant!.id], repetitions: 1, eventsMax: 100 * EVENTS, batch: 4 };
 
-async function duels(folds: number[] = []): Promise<Duel[]> {
+async function duels(): Promise<Duel[]> {
   const contenders = [
-    { name: 'each', start: () => source(1, folds) },
-    { name: 'fours', start: () => source(4, []) },
-    { name: 'odd', start: () => source(0, []) },
+    { name: 'each', planOf: numbered(1) },
+    { name: 'fours', planOf: numbered(4) },
+    { name: 'odd', planOf: numbered(0) },
   ];
   return compareStrategies(contenders, { ...options, ids: [mutant!.id] }, execute, () => {});
 }
 
 test('counts runs and events up to the first kill whose plan passes without the mutant', async () => {
-  const folds: number[] = [];
-  const [each, fours] = await duels(folds);
+  const [each, fours] = await duels();
   // Seed 20 kills; with steps of four the fifth plan does.
   expect(each).toMatchObject({ strategy: 'each', killed: 1, medianRuns: 20, medianEvents: 20 * EVENTS });
   expect(fours).toMatchObject({ killed: 1, medianRuns: 5 });
-  // The first generation was folded before the second was made.
-  expect(folds).toEqual([16]);
 });
 
 test('a trial without a kill ends at its budget of events and counts as censored', async () => {

@@ -43,7 +43,7 @@ const RANGES_MIN = 64;
 const RANGES_FOR_EACH = 2;
 const POLL_MS_DEFAULT = 2_000;
 /** Lower numbers go first (BullMQ). */
-const PRIORITY = { 'new-coverage': 1, retest: 2, rest: 3 } as const;
+const PRIORITY = { retest: 1, rest: 2 } as const;
 /** How often a worker may fail with a range by an error of its own before the campaign fails with it. */
 const ATTEMPTS = 3;
 const RETRY_MS = 250;

@@ -65,7 +65,7 @@ const rangeForm = z.strictObject({
   firstIndex: count,
   count: z.int().min(1).max(RUNS_MAX),
   source: z.discriminatedUnion('kind', [seeds, z.strictObject({ kind: z.literal('plans'), packed })]),
-  priority: z.enum(['new-coverage', 'retest', 'rest']),
+  priority: z.enum(['retest', 'rest']),
 });
 
 const args = z.record(z.string(), z.union([z.number(), z.string()]));

@@ -1,4 +1,4 @@
-import { learns, REHEARSED } from '../../campaign/expand.ts';
+import { REHEARSED } from '../../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
 import { type Asked, resumable } from '../../campaign/resume.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
@@ -19,8 +19,6 @@ const SEEDS_DEFAULT = 1_000;
 export interface OpenCampaign {
   readonly record: CampaignRecord;
   readonly order: CampaignOrder;
-  /** Whether its plans depend on coverage, so that it goes from generation to generation. */
-  readonly learning: boolean;
 }
 
 /**
@@ -47,7 +45,7 @@ export async function campaignOf(
 
 function opened(record: CampaignRecord): OpenCampaign {
   const { spec } = record;
-  return { record, order: orderOf(spec), learning: learns(spec.strategy) };
+  return { record, order: orderOf(spec) };
 }
 
 /** The runs of a campaign. An open end reaches to the last seed that there is. */

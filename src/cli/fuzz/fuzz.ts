@@ -6,13 +6,11 @@ import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import { campaignName } from '../../campaign/resume.ts';
-import { strategyOf } from '../../campaign/strategy.ts';
 import { summarise } from '../../campaign/summary.ts';
 import { Triage } from '../../campaign/triage.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
-import { systemOf } from '../../systems/registry.ts';
 import { ownCommit } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
@@ -172,13 +170,9 @@ interface Session {
 /** Throughput points in the database; progress is shown more often. */
 const POINT_MS = 2_000;
 
-async function run(
-  { record, order, learning }: OpenCampaign,
-  engine: CampaignEngine,
-  session: Session,
-): Promise<CampaignEnd> {
+async function run({ record, order }: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
   const { options, out, store, interrupt, bundles, meter, endsMs } = session;
-  const { strategy, campaignSeed, unrestricted } = record.spec;
+  const { strategy, unrestricted } = record.spec;
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, meter), progress.everyMs),
@@ -191,12 +185,7 @@ async function run(
       name: campaignName(record),
       order,
       engine,
-      plans: learning
-        ? {
-            kind: 'learning',
-            strategy: strategyOf(strategy, campaignSeed, { unrestricted, system: systemOf(record.spec.system) }),
-          }
-        : { kind: 'seeds', strategy, unrestricted },
+      plans: { strategy, unrestricted },
       isOver: () => performance.now() >= endsMs,
       signal: interrupt.signal,
       onRun: (row, found) => {

@@ -96,10 +96,8 @@ export async function runDrawn(
   while (seeds === undefined ? performance.now() < endsMs : done < seeds) {
     const count = Math.min(part, (seeds ?? SEED_MAX) - done);
     for (const name of planOf === null ? strategies : CONFIGURED) {
-      // Nothing is folded in, so the plans depend on the seeds alone and the attestation can name them.
-      const strategy = strategyOf(name, from, { unrestricted: false, system });
       const own = Array.from({ length: count }, (_, index) => from + done + index);
-      await execute(planOf === null ? strategy.generation(0, own).map(({ plan }) => plan) : own.map(planOf));
+      await execute(own.map(planOf ?? strategyOf(name, { system })));
     }
     done += count;
   }

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Pool } from '../../campaign/pool.ts';
-import { GENERATION, STRATEGIES, strategyOf } from '../../campaign/strategy.ts';
+import { STRATEGIES, strategyOf } from '../../campaign/strategy.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
@@ -51,7 +51,6 @@ export async function mutants(
     jobs: lanes,
     worker: engine.worker,
     watchdogMs: engine.watchdogMs,
-    coverage: compareEvents !== null,
     stopAt: killingProperty,
     onRun: ({ result: { plan, reason, pending } }) => {
       if (reason !== 'crashed' && reason !== 'hung') return;
@@ -66,8 +65,8 @@ export async function mutants(
   try {
     if (compareEvents !== null) {
       const duels = await compareStrategies(
-        STRATEGIES.map((name) => ({ name, start: (seed) => strategyOf(name, seed, { unrestricted: false }) })),
-        { ids, repetitions: starts, eventsMax: compareEvents, generation: GENERATION, batch },
+        STRATEGIES.filter((name) => name !== 'guided').map((name) => ({ name, planOf: planOfSeed(name) })),
+        { ids, repetitions: starts, eventsMax: compareEvents, batch },
         execute,
         ({ mutant, strategy, killed, trials, medianRuns }) =>
           out.stderr(`${mutant} by ${strategy}: ${killed} of ${trials.length}, median ${medianRuns} runs\n`),
@@ -107,17 +106,8 @@ function announce({ ids, starts, compareEvents }: MutantsOptions, out: CommandOu
   out.stderr(`looking for ${bugs}, each from ${starts} starting seeds; each is told when it is through\n`);
 }
 
-/**
- * The plan of a seed when nothing has been learnt. The hunts from all starting seeds share their runs, so a seed has one
- * plan; what learning adds is seen in the comparison.
- */
 export function planOfSeed(strategy: string): (seed: number, system: string) => RunPlan {
-  return (seed, system) => {
-    const source = strategyOf(strategy, 0, { unrestricted: false, system: systemOf(system) });
-    const [planned] = source.generation(0, [seed]);
-    if (planned === undefined) throw new Error(`strategy ${strategy} gave no plan`);
-    return planned.plan;
-  };
+  return (seed, system) => strategyOf(strategy, { system: systemOf(system) })(seed);
 }
 
 /** Strategies are compared by the bugs of the protocol only: those of firedrill itself need no plan. */

@@ -5,7 +5,7 @@ import { stormPlan } from './storms.ts';
 import { swarmPlan } from './swarm.ts';
 import { uniformPlan } from './uniform.ts';
 
-/** What each is worth, and so its share, is measured in docs/campaigns.md. */
+/** Ordeals get most: they cost the fewest events, and alone have operator steps and old packets. */
 export const GENERATORS: readonly Generator[] = [
   { name: 'ordeal', share: 11, draw: ordealPlan },
   { name: 'swarm', share: 6, draw: (seed) => swarmPlan(seed) },
