@@ -1,5 +1,6 @@
 // Runs the scripts of test/shell/recorded with the bash and the tools of this machine and writes down what they print and
-// their exit codes. The recordings are Debian 12's: bash 5.2, coreutils 9.1, mawk 1.3.4, jq 1.6. Run it there, as root.
+// their exit codes. The recordings are Debian 12's: bash 5.2, coreutils 9.1, mawk 1.3.4, jq 1.6, ripgrep 13.
+// Run it there, as root.
 //   node scripts/record-shell.mjs [FILE...]
 import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

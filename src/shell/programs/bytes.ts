@@ -1,4 +1,4 @@
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import { eachInput, readPath, readSize } from './inputs.ts';
 import { tool } from './tool.ts';
 
@@ -93,37 +93,56 @@ export const split = tool(
   {
     name: 'split',
     usage: '[OPTION]... [FILE [PREFIX]]',
-    letters: 'l:b:da:',
-    names: { lines: 'l', bytes: 'b', 'numeric-suffixes': 'd', 'suffix-length': 'a', 'additional-suffix': 'end:' },
+    letters: 'l:b:n:da:',
+    names: {
+      lines: 'l',
+      number: 'n',
+      bytes: 'b',
+      'numeric-suffixes': 'd',
+      'suffix-length': 'a',
+      'additional-suffix': 'end:',
+    },
   },
   function* (shell, options, [path = '-', prefix = 'x']) {
     const all = yield* readPath(shell, path);
     const bytes = options.text('b');
     const count = options.count('l', 1) ?? 1_000;
     const lines = all.match(/[^\n]*\n|[^\n]+$/g) ?? [];
-    const units: readonly string[] = bytes === undefined ? lines : [...all];
-    const size = bytes === undefined ? count : Math.max(1, readSize(bytes));
+    if (options.text('n')?.includes('/')) throw notModelled(`-n ${options.text('n')}`);
+    const chunks = options.count('n', 1);
+    const units: readonly string[] = options.has('b', 'n') ? [...all] : lines;
+    const size = Math.max(
+      1,
+      chunks !== undefined ? Math.floor(all.length / chunks) : bytes === undefined ? count : readSize(bytes),
+    );
     const width = Number(options.text('a') ?? 2);
-    for (let at = 0; at < units.length; at += size) {
-      const number = at / size;
+    const parts = chunks ?? Math.ceil(units.length / size);
+    if (parts > (options.has('d') ? 10 : 26) ** width) throw notModelled('having more parts than suffixes');
+    shell.spend(parts);
+    for (let number = 0; number < parts; number++) {
+      const part = units.slice(number * size, number === parts - 1 ? undefined : (number + 1) * size);
       const letters = Array.from({ length: width }, (_, place) =>
         String.fromCharCode(97 + (Math.floor(number / 26 ** (width - 1 - place)) % 26)),
       );
       const suffix = options.has('d') ? String(number).padStart(width, '0') : letters.join('');
-      shell.tree.write(shell.path(prefix + suffix + (options.text('end') ?? '')), units.slice(at, at + size).join(''));
+      shell.tree.write(shell.path(prefix + suffix + (options.text('end') ?? '')), part.join(''));
     }
     return 0;
   },
 );
 
 export const expand = tool(
-  { name: 'expand', usage: '[OPTION]... [FILE]...', letters: 't:', names: { tabs: 't' } },
+  { name: 'expand', usage: '[OPTION]... [FILE]...', letters: 'it:', names: { initial: 'i', tabs: 't' } },
   (shell, options, paths) =>
     eachInput(shell, 'expand', paths, function* () {
       const width = options.count('t', 1) ?? 8;
       const lines = (yield* shell.readAll()).split('\n').map((line) => {
         let text = '';
-        for (const letter of line) text += letter === '\t' ? ' '.repeat(width - (text.length % width)) : letter;
+        for (const letter of line)
+          text +=
+            letter === '\t' && !(options.has('i') && /[^ ]/.test(text))
+              ? ' '.repeat(width - (text.length % width))
+              : letter;
         return text;
       });
       yield* shell.write(1, lines.join('\n'));

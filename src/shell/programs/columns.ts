@@ -91,15 +91,34 @@ export const paste = tool(
   },
 );
 
+/** Cells from top to bottom in as many columns as fit, each of which begins at a tab stop. */
+function filled(cells: readonly string[], width: number): string {
+  const stops = (cell: string): number => Math.floor(cell.length / 8);
+  const tabs = cells.reduce((most, cell) => Math.max(most, stops(cell)), 0) + 1;
+  const rows = Math.ceil(cells.length / Math.max(1, Math.floor(width / (8 * tabs))));
+  const lines: string[] = [];
+  for (const [at, cell] of cells.entries())
+    lines[at % rows] =
+      (lines[at % rows] ?? '') + cell + (at + rows < cells.length ? '\t'.repeat(tabs - stops(cell)) : '\n');
+  return lines.join('');
+}
+
 export const column = tool(
   {
     name: 'column',
     usage: '[OPTION]... [FILE]...',
-    letters: 'ts:o:',
-    names: { table: 't', separator: 's', 'output-separator': 'o' },
+    letters: 'ts:o:c:',
+    names: { table: 't', 'output-width': 'c', separator: 's', 'output-separator': 'o' },
   },
   function* (shell, options, paths) {
-    if (!options.has('t')) throw notModelled('filling columns (without -t)');
+    if (!options.has('t')) {
+      const cells: string[] = [];
+      const status = yield* eachInput(shell, 'column', paths, function* () {
+        for (const line of toText(yield* shell.readAll()).split('\n')) if (line.trim() !== '') cells.push(line);
+      });
+      yield* shell.print(filled(cells, options.count('c') ?? 80));
+      return status;
+    }
     const separators = options.text('s');
     const rows: string[][] = [];
     const status = yield* eachInput(shell, 'column', paths, function* () {

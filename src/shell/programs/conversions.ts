@@ -50,11 +50,24 @@ function withUnit(value: number, system: string): string {
 }
 
 export const strings = tool(
-  { name: 'strings', usage: '[-n LENGTH] [FILE]...', letters: 'an:', digits: 'n' },
+  {
+    name: 'strings',
+    usage: '[-n LENGTH] [FILE]...',
+    letters: 'an:t:e:',
+    names: { all: 'a', bytes: 'n', radix: 't', encoding: 'e' },
+    digits: 'n',
+  },
   (shell, options, paths) =>
     eachInput(shell, 'strings', paths, function* () {
-      for (const [run] of (yield* shell.readAll()).matchAll(/[\t -~]+/g)) {
-        if (run.length >= (options.count('n', 1) ?? 4)) yield* shell.write(1, `${run}\n`);
+      const encoding = options.text('e') ?? 's';
+      if (encoding !== 's' && encoding !== 'S') throw notModelled(`the encoding ${encoding}`);
+      const radix = [8, 10, 16][['o', 'd', 'x'].indexOf(options.text('t') ?? 'd')];
+      if (radix === undefined) throw new Failure('the radix is o, d or x');
+      for (const { 0: run, index } of (yield* shell.readAll()).matchAll(
+        encoding === 's' ? /[\t -~]+/g : /[\t -~\x80-\xff]+/g,
+      )) {
+        const place = options.has('t') ? `${index.toString(radix).padStart(7)} ` : '';
+        if (run.length >= (options.count('n', 1) ?? 4)) yield* shell.write(1, `${place}${run}\n`);
       }
     }),
 );

@@ -36,9 +36,9 @@ const TYPES: Readonly<Record<string, TreeNode['kind']>> = {
 class Expression {
   depthMin = 0;
   depthMax = Number.POSITIVE_INFINITY;
-  /** Whether a folder comes after what is in it. */
   /** Paths that could not be deleted. */
   readonly failures: string[] = [];
+  /** Whether a folder comes after what is in it. */
   depthFirst = false;
   /** Commands of `-exec ... +` with the paths for them. */
   readonly collected: { readonly words: readonly string[]; readonly paths: string[] }[] = [];
@@ -313,6 +313,10 @@ function printed(format: string, { path, node, within, depth }: Found): string {
 
 /** `find FOLDER... EXPRESSION` */
 export const find: Command = function* (shell, args) {
+  if (args[0] === '--help') {
+    yield* shell.print('Usage: find [PATH]... [EXPRESSION]\n');
+    return 0;
+  }
   const begin = args.findIndex((word) => /^[-(!]/.test(word));
   const roots = begin < 0 ? args : args.slice(0, begin);
   const expression = new Expression(shell, begin < 0 ? [] : args.slice(begin));

@@ -11,7 +11,7 @@ import { eachInput, readLine, readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 
 /** The patterns of a call as one expression. @throws Failure when one cannot be read */
-function expressionOf(patterns: readonly string[], options: Options): RegExp {
+export function expressionOf(patterns: readonly string[], options: Options): RegExp {
   const kind = options.last('EFGP');
   let flags = options.has('i', 'y') ? 'i' : '';
   const sources = patterns
@@ -141,7 +141,7 @@ class Search {
   }
 }
 
-export const GREP_NAMES = {
+const NAMES = {
   'extended-regexp': 'E',
   'fixed-strings': 'F',
   'basic-regexp': 'G',
@@ -186,7 +186,7 @@ const searcher = (unpacks: boolean): Command =>
       name: 'grep',
       usage: '[OPTION]... PATTERNS [FILE]...',
       letters: 'EFGPivnclLqsoHhwxrRazZyIm:e:f:A:B:C:',
-      names: GREP_NAMES,
+      names: NAMES,
       digits: 'C',
       wrong: 2,
     },

@@ -10,7 +10,7 @@ import type { Command, Shell } from '../language/shell.ts';
 import { LOGIN_ENVIRONMENT } from '../run-script.ts';
 import { toText } from '../text/bytes.ts';
 import { readDuration, readPath } from './inputs.ts';
-import { readArguments, tool } from './tool.ts';
+import { tool } from './tool.ts';
 
 /** `bash -c TEXT`, `bash FILE` and `bash -s`. */
 export const bash: Command = (shell, args) => startShell(shell, args, 'bash');
@@ -57,37 +57,39 @@ function* startShell(shell: Shell, args: readonly string[], program: string): St
 }
 
 /** `env [-i] [-u NAME] [NAME=VALUE]... [COMMAND]` */
-export const env: Command = function* (shell, args) {
-  const spec = {
+export const env = tool(
+  {
     name: 'env',
-    usage: '',
+    usage: '[OPTION]... [NAME=VALUE]... [COMMAND]',
+    spell: (args) => (args[0] === '-' ? args.with(0, '-i') : args),
     letters: 'iu:0C:',
     names: { 'ignore-environment': 'i', unset: 'u', chdir: 'C' },
     stops: true,
-  };
-  const { options, operands } = readArguments(spec, args[0] === '-' ? ['-i', ...args.slice(1)] : args);
-  const begin = operands.findIndex((word) => !/^[^=]+=/.test(word));
-  const settings = begin < 0 ? operands : operands.slice(0, begin);
-  const before = shell.variables;
-  const { directory } = shell;
-  shell.variables = before.fork();
-  try {
-    if (options.has('i')) for (const name of before.exported().keys()) shell.variables.delete(name);
-    for (const name of options.all('u')) shell.variables.delete(name);
-    for (const setting of settings) {
-      const at = setting.indexOf('=');
-      shell.variables.replace(setting.slice(0, at), { text: setting.slice(at + 1), exported: true });
+  },
+  function* (shell, options, operands) {
+    const begin = operands.findIndex((word) => !/^[^=]+=/.test(word));
+    const settings = begin < 0 ? operands : operands.slice(0, begin);
+    const before = shell.variables;
+    const { directory } = shell;
+    shell.variables = before.fork();
+    try {
+      if (options.has('i')) for (const name of before.exported().keys()) shell.variables.delete(name);
+      for (const name of options.all('u')) shell.variables.delete(name);
+      for (const setting of settings) {
+        const at = setting.indexOf('=');
+        shell.variables.replace(setting.slice(0, at), { text: setting.slice(at + 1), exported: true });
+      }
+      shell.directory = options.has('C') ? shell.path(options.text('C') as string) : directory;
+      if (begin >= 0) return yield* runProgram(shell, operands.slice(begin));
+      for (const [name, value] of shell.variables.exported())
+        yield* shell.print(`${name}=${value}${options.has('0') ? '\0' : '\n'}`);
+      return 0;
+    } finally {
+      shell.variables = before;
+      shell.directory = directory;
     }
-    shell.directory = options.has('C') ? shell.path(options.text('C') as string) : directory;
-    if (begin >= 0) return yield* runProgram(shell, operands.slice(begin));
-    for (const [name, value] of shell.variables.exported())
-      yield* shell.print(`${name}=${value}${options.has('0') ? '\0' : '\n'}`);
-    return 0;
-  } finally {
-    shell.variables = before;
-    shell.directory = directory;
-  }
-};
+  },
+);
 
 export const printenv: Command = function* (shell, names) {
   const exported = shell.variables.exported();

@@ -16,9 +16,10 @@ import { jq } from './jq/jq.ts';
 import { cat, head, nl, rev, tac, tail, wc } from './lines.ts';
 import { ln, readlink, realpath } from './links.ts';
 import { du, ls, stat } from './listing.ts';
-import { file, rg, tree } from './looking.ts';
+import { file, tree } from './looking.ts';
 import { bc, expr, seq } from './numbers.ts';
 import { df, pgrep, pkill, ps } from './processes.ts';
+import { rg } from './rg/rg.ts';
 import {
   bash,
   env,

@@ -3,10 +3,10 @@ import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled } from '../language/leave.ts';
-import type { Command, Shell } from '../language/shell.ts';
+import type { Shell } from '../language/shell.ts';
 import { toBytes, toText } from '../text/bytes.ts';
 import { formatTime } from '../text/dates.ts';
-import { globSource } from '../text/patterns.ts';
+import { escapeForRegExp, globSource } from '../text/patterns.ts';
 import { compress, expand } from './gzip.ts';
 import { readPath } from './inputs.ts';
 import { modeText } from './modes.ts';
@@ -77,14 +77,51 @@ function line({ name, node }: Entry, long: boolean): string {
   return `${modeText(node)} root/root ${String(size).padStart(9)} ${formatTime('%F %H:%M', node.modifiedMs)} ${name}${arrow}\n`;
 }
 
+/** Only tar reads what `-j` writes, so the archive stands uncompressed behind the signature of bzip2. */
+const BZIP2 = 'BZh9\0';
+
+function wrapped(bytes: string, options: Options): string {
+  const name = options.has('a') ? (options.text('f') ?? '') : '';
+  if (/\.(?:t?xz|t?zst|t?lz|lzma|lzo|Z)$/.test(name)) throw notModelled(`the compression of ${name}`);
+  if (options.has('z') || /\.t?gz$/.test(name)) return compress(bytes);
+  return options.has('j') || /\.t?bz2?$/.test(name) ? BZIP2 + bytes : bytes;
+}
+
+function unwrapped(bytes: string, options: Options): string {
+  if (options.has('j') && !bytes.startsWith('BZh')) throw new Failure('not a bzip2 file', 2);
+  if (options.has('z') || bytes.startsWith('\x1f\x8b')) return expand(bytes);
+  if (bytes.startsWith(BZIP2)) return bytes.slice(BZIP2.length);
+  if (/^BZh\d/.test(bytes)) throw notModelled('bzip2 data from elsewhere');
+  return bytes;
+}
+
+function* exclusions(shell: Shell, options: Options): Steps<RegExp[]> {
+  const globs = options.all('exclude');
+  for (const list of options.all('X')) globs.push(...(toText(yield* readPath(shell, list)).match(/.+/g) ?? []));
+  return globs.map((glob) => new RegExp(`(^|/)${globSource(glob.replace(/^\/|\/$/g, ''))}(/|$)`));
+}
+
+/** What the archive holds to which `-r` and `-u` add. */
+function present(shell: Shell, options: Options): Entry[] {
+  if (!options.has('r', 'u')) return [];
+  const file = options.text('f') ?? '-';
+  if (file === '-') throw new Failure("Options '-Aru' are incompatible with '-f -'", 2);
+  const bytes = shell.tree.find(shell.path(file)) === null ? '' : shell.tree.read(shell.path(file));
+  if (options.has('z', 'j') || unwrapped(bytes, options) !== bytes)
+    throw new Failure('Cannot update compressed archives', 2);
+  return [...unpacked(shell, bytes)];
+}
+
 function* create(shell: Shell, options: Options, paths: readonly string[], from: string): Steps<number> {
-  const excluded = options
-    .all('exclude')
-    .map((pattern) => new RegExp(`(^|/)${globSource(pattern.replace(/\/$/, ''))}(/|$)`));
+  const excluded = yield* exclusions(shell, options);
+  const before = present(shell, options);
   const entries: Entry[] = [];
   const add = (name: string, node: TreeNode): void => {
     if (excluded.some((pattern) => pattern.test(name))) return;
-    entries.push({ name: node.kind === 'folder' ? `${name.replace(/\/$/, '')}/` : name, node });
+    const stored = node.kind === 'folder' ? `${name.replace(/\/$/, '')}/` : name;
+    // An archive keeps whole seconds.
+    const isKept = (old: Entry): boolean => old.name === stored && old.node.modifiedMs + 1_000 > node.modifiedMs;
+    if (!options.has('u') || !before.some(isKept)) entries.push({ name: stored, node });
     if (node.kind !== 'folder') return;
     for (const each of node.names()) add(`${name.replace(/\/$/, '')}/${each}`, node.get(each) as TreeNode);
   };
@@ -97,11 +134,11 @@ function* create(shell: Shell, options: Options, paths: readonly string[], from:
       status = 2;
       continue;
     }
-    if (path.startsWith('/')) yield* shell.warn("tar: Removing leading `/' from member names");
-    add(path.replace(/^\/+/, ''), node);
+    if (path.startsWith('/') && !options.has('P')) yield* shell.warn("tar: Removing leading `/' from member names");
+    add(options.has('P') ? path : path.replace(/^\/+/, ''), node);
   }
-  const bytes = entries.map(packed).join('') + '\0'.repeat(2 * RECORD_BYTES);
-  const archive = options.has('z') ? compress(bytes) : bytes;
+  const bytes = [...before, ...entries].map(packed).join('') + '\0'.repeat(2 * RECORD_BYTES);
+  const archive = wrapped(bytes, options);
   const file = options.text('f') ?? '-';
   if (file === '-') yield* shell.write(1, archive);
   else shell.tree.write(shell.path(file), archive);
@@ -116,16 +153,17 @@ function* create(shell: Shell, options: Options, paths: readonly string[], from:
 
 function* extract(shell: Shell, options: Options, wanted: readonly string[], to: string): Steps<number> {
   const bytes = yield* readPath(shell, options.text('f') ?? '-');
-  const archive = options.has('z') || bytes.startsWith('\x1f\x8b') ? expand(bytes) : bytes;
+  const archive = unwrapped(bytes, options);
   if (bytes !== '' && archive.length < RECORD_BYTES) throw new Failure('This does not look like a tar archive', 2);
   const strip = Number(options.text('strip') ?? 0);
-  const isWanted = (name: string): boolean =>
-    wanted.length === 0 ||
-    wanted.some((each) => name.replace(/\/$/, '') === each || name.startsWith(`${each.replace(/\/$/, '')}/`));
+  const excluded = yield* exclusions(shell, options);
+  const sourceOf = options.has('wildcards') ? globSource : escapeForRegExp;
   const missing = new Set(wanted);
+  let status = 0;
   for (const entry of unpacked(shell, archive)) {
-    if (!isWanted(entry.name)) continue;
-    for (const each of wanted) if (entry.name.startsWith(each)) missing.delete(each);
+    const naming = wanted.filter((each) => new RegExp(`^${sourceOf(each.replace(/\/$/, ''))}(/|$)`).test(entry.name));
+    for (const each of naming) missing.delete(each);
+    if ((wanted.length > 0 && naming.length === 0) || excluded.some((pattern) => pattern.test(entry.name))) continue;
     if (options.has('t')) yield* shell.print(line(entry, options.has('v')));
     else if (options.has('v')) yield* shell.print(line(entry, false));
     const name = entry.name.split('/').slice(strip).join('/');
@@ -134,10 +172,15 @@ function* extract(shell: Shell, options: Options, wanted: readonly string[], to:
       if (entry.node.kind === 'file') yield* shell.write(1, entry.node.read());
       continue;
     }
-    place(shell, absolutePath(to, name), entry.node);
+    const path = absolutePath(to, options.has('P') ? name : `./${name}`);
+    if (options.has('m')) entry.node.modifiedMs = shell.host.wallMs();
+    if (options.has('k') && entry.node.kind !== 'folder' && shell.tree.find(path, false) !== null) {
+      yield* shell.warn(`tar: ${name}: Cannot open: File exists`);
+      status = 2;
+    } else place(shell, path, entry.node);
   }
   for (const name of missing) yield* shell.warn(`tar: ${name}: Not found in archive`);
-  return missing.size > 0 ? 2 : 0;
+  return missing.size > 0 ? 2 : status;
 }
 
 /** Puts an extracted file where it belongs; the host's own folders decide what they take. */
@@ -151,13 +194,25 @@ function place(shell: Shell, path: string, node: TreeNode): void {
   }
 }
 
-const tarTool = tool(
+export const tar = tool(
   {
     name: 'tar',
     usage: '[OPTION]... [FILE]...',
-    letters: 'cxtzvf:C:OpT:',
+    letters: 'cruxtazjvf:C:OpPkmT:X:',
+    // The first word may lack its dash: `tar czf`.
+    spell: ([first = '', ...rest]) => [/^[a-zA-Z]/.test(first) ? `-${first.replace(/f(.+)/, '$1f')}` : first, ...rest],
     names: {
       create: 'c',
+      append: 'r',
+      update: 'u',
+      'auto-compress': 'a',
+      bzip2: 'j',
+      gunzip: 'z',
+      'absolute-names': 'P',
+      'keep-old-files': 'k',
+      touch: 'm',
+      'exclude-from': 'X',
+      wildcards: 'wildcards',
       extract: 'x',
       get: 'x',
       list: 't',
@@ -191,11 +246,7 @@ function act(shell: Shell, options: Options, paths: readonly string[]): Steps<nu
   const at = folder === undefined ? shell.directory : shell.path(folder);
   if (shell.tree.find(at)?.kind !== 'folder')
     throw new FileProblem('Cannot open: No such file or directory', folder ?? at);
-  if (options.has('c')) return create(shell, options, paths, at);
+  if (options.has('c', 'r', 'u')) return create(shell, options, paths, at);
   if (options.has('x', 't')) return extract(shell, options, paths, at);
   throw new Failure("You must specify one of the '-Acdtrux', '--delete' or '--test-label' options", 2);
 }
-
-/** The first word may lack its dash: `tar czf`. */
-export const tar: Command = (shell, [first = '', ...rest]) =>
-  tarTool(shell, [/^[a-zA-Z]/.test(first) ? `-${first.replace(/f(.+)/, '$1f')}` : first, ...rest]);

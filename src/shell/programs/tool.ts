@@ -16,6 +16,8 @@ export interface ToolSpec {
   readonly digits?: string;
   /** The first operand ends the options: the rest is a command of its own. */
   readonly stops?: boolean;
+  /** Spells out the forms that getopt cannot read: `tar czf`, `tail +2`. */
+  readonly spell?: (args: readonly string[]) => readonly string[];
   /** Exit code when it is called wrongly, 1 unless told. */
   readonly wrong?: number;
 }
@@ -51,7 +53,7 @@ export class Options {
 
   /** Which of these was given last. */
   last(letters: string): string {
-    return this.given.findLast(([letter]) => letters.includes(letter))?.[0] ?? '';
+    return this.given.findLast(([letter]) => letter.length === 1 && letters.includes(letter))?.[0] ?? '';
   }
 }
 
@@ -83,7 +85,8 @@ function offered({ letters = '', names = {} }: ToolSpec): string {
   return all.length === 0 ? '' : `Options of this simulated host: ${all.join(' ')}\n`;
 }
 
-export function readArguments(spec: ToolSpec, args: readonly string[]): { options: Options; operands: string[] } {
+export function readArguments(spec: ToolSpec, words: readonly string[]): { options: Options; operands: string[] } {
+  const args = spec.spell?.(words) ?? words;
   const given: [string, string][] = [];
   const operands: string[] = [];
   for (let at = 0; at < args.length; at++) {

@@ -1,3 +1,4 @@
+import { parse as parseToml, TomlError, stringify as tomlText } from 'smol-toml';
 import { parseAllDocuments, stringify } from 'yaml';
 import { Failure, notModelled } from '../language/leave.ts';
 import { linesOf, toBytes, toText } from '../text/bytes.ts';
@@ -9,11 +10,15 @@ export const yq = tool(
   {
     name: 'yq',
     usage: '[OPTION]... FILTER [FILE]',
-    letters: 'rcesnjiPyo:p:',
+    letters: 'rcesnjifPyo:p:I:',
     names: {
       'raw-output': 'r',
       compact: 'c',
       'exit-status': 'e',
+      'join-output': 'j',
+      'front-matter': 'f',
+      prettyPrint: 'P',
+      indent: 'I',
       slurp: 's',
       'null-input': 'n',
       inplace: 'i',
@@ -22,20 +27,32 @@ export const yq = tool(
     },
   },
   function* (shell, options, [filter = '.', path = '-', more]) {
-    const format = [...options.all('o'), ...options.all('p')].find((each) => !/^=?(?:json|yaml)$/.test(each));
+    const format = [...options.all('o'), ...options.all('p')].find((each) => !/^=?(?:json|yaml|toml)$/.test(each));
     if (format !== undefined) throw notModelled(`the format ${format}`);
     if (more !== undefined) throw notModelled('a second file');
     const asJson = options.text('o')?.endsWith('json') === true;
     const flags = [...(asJson ? 'rcesnj' : 'esn')]
       .filter((letter) => options.has(letter))
       .map((letter) => `-${letter}`);
-    const input = options.has('n') ? '' : jsonOf(toText(yield* readPath(shell, path)));
+    const indent = options.count('I') ?? 2;
+    const text = options.has('n') ? '' : toText(yield* readPath(shell, path));
+    if (options.has('f') && options.has('i')) throw notModelled('-f with -i');
+    const fromToml = (options.text('p') ?? path).endsWith('toml');
+    if (!options.has('p') && /\.(?:xml|ini|[ct]sv)$/.test(path)) throw notModelled(`the format of ${path}`);
+    const input = fromToml ? jsonOfToml(text) : jsonOf(options.has('f') ? text.replace(/\n---\n.*/s, '\n') : text);
+    const asToml = options.text('o')?.endsWith('toml') ?? (fromToml && options.has('i'));
     const { code, printed } = yield* captured(
       shell,
-      ['jq', ...flags, ...(asJson ? [] : ['-c']), filter],
+      ['jq', ...flags, ...(asJson ? ['--indent', String(indent)] : ['-c']), filter],
       toBytes(input),
     );
-    const bytes = asJson ? printed : toBytes(linesOf(toText(printed)).map(yamlOf).join(''));
+    const bytes = asJson
+      ? printed
+      : toBytes(
+          linesOf(toText(printed))
+            .map((json) => textOf(json, asToml, indent))
+            .join(''),
+        );
     if (!options.has('i')) yield* shell.write(1, bytes);
     else if (code === 0) shell.tree.write(shell.path(path), bytes);
     return code;
@@ -53,7 +70,19 @@ function jsonOf(yaml: string): string {
   throw new Failure('the input is not YAML');
 }
 
-function yamlOf(json: string): string {
+function jsonOfToml(toml: string): string {
+  try {
+    return JSON.stringify(parseToml(toml));
+  } catch (error) {
+    throw error instanceof TomlError ? new Failure('the input is not TOML') : error;
+  }
+}
+
+function textOf(json: string, asToml: boolean, indent: number): string {
   const value: unknown = JSON.parse(json);
-  return typeof value === 'string' ? `${value}\n` : stringify(value);
+  if (asToml && json.startsWith('{')) {
+    if (/[[,]null[,\]]/.test(json)) throw new Failure('TOML has no null');
+    return tomlText(value);
+  }
+  return typeof value === 'string' ? `${value}\n` : stringify(value, { indent: Math.max(1, indent) });
 }

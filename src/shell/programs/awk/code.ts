@@ -1,6 +1,7 @@
 import type { Steps } from '../../kernel/process.ts';
+import { AwkArray, type Key } from './array.ts';
 import type { AwkRecord } from './record.ts';
-import type { AwkArray, Value } from './values.ts';
+import type { Value } from './values.ts';
 
 /**
  * A compiled expression. Most never wait and are plain functions; those with `getline`, `system` or a function of the
@@ -33,7 +34,7 @@ export interface Machine {
   input(text: string): Value;
   text(value: Value): string;
   number(value: Value): number;
-  key(values: readonly Value[]): string;
+  key(values: readonly Value[]): Key;
   calculate(operator: string, one: Value, other: Value): number;
   regex(source: string, flags?: string): RegExp;
   divide(text: string, separator: string, isRegex: boolean): string[];
@@ -126,7 +127,7 @@ export class Cell {
   }
 
   get elements(): AwkArray {
-    this.array ??= this.origin === null ? new Map() : this.origin.elements;
+    this.array ??= this.origin === null ? new AwkArray() : this.origin.elements;
     return this.array;
   }
 }

@@ -1,4 +1,5 @@
 import { Failure } from '../../language/leave.ts';
+import type { Key } from './array.ts';
 import type { Machine } from './code.ts';
 import { type Code, chosen, combined, evaluate, plain, type Target, waiting } from './code.ts';
 import { callBuiltin } from './functions.ts';
@@ -303,13 +304,7 @@ export class ExpressionReader {
     const keys = this.list(']');
     const key = combined(keys, (machine, values) => machine.key(values));
     return {
-      ...combined([key], (machine, [value]) => {
-        const { elements } = machine.cell(name);
-        const at = value as string;
-        // A look at an element makes it.
-        if (!elements.has(at)) elements.set(at, undefined);
-        return elements.get(at);
-      }),
+      ...combined([key], (machine, [at]) => machine.cell(name).elements.get(at as Key)),
       target: { kind: 'element', name, key },
     };
   }

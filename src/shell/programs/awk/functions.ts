@@ -121,9 +121,7 @@ function split([text, into, separator]: readonly Code[]): Code {
       by === undefined ? machine.separator : machine.text(by),
       isRegex,
     );
-    const { elements } = machine.cell(name);
-    elements.clear();
-    for (const [index, piece] of pieces.entries()) elements.set(String(index + 1), machine.input(piece));
+    machine.cell(name).elements.fill(pieces.map((piece) => machine.input(piece)));
     return pieces.length;
   });
 }

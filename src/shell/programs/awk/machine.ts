@@ -4,6 +4,7 @@ import type { Shell } from '../../language/shell.ts';
 import { parseDate } from '../../text/dates.ts';
 import { extendedSource } from '../../text/patterns.ts';
 import { posixRegExp } from '../../text/regex.ts';
+import type { Key } from './array.ts';
 import { Cell, type Code, evaluate, type Machine, type Target } from './code.ts';
 import { formatted } from './functions.ts';
 import type { Program } from './program.ts';
@@ -57,8 +58,7 @@ export class AwkMachine implements Machine {
     };
     for (const [name, value] of Object.entries(first)) this.cell(name).value = value;
     this.cell('ARGC').value = operands.length + 1;
-    for (const [at, word] of ['awk', ...operands].entries())
-      this.cell('ARGV').elements.set(String(at), fromInput(word));
+    for (const [at, word] of ['awk', ...operands].entries()) this.cell('ARGV').elements.set(at, fromInput(word));
     const { elements } = this.cell('ENVIRON');
     for (const [name, value] of shell.variables.exported()) elements.set(name, fromInput(value));
   }
@@ -97,14 +97,12 @@ export class AwkMachine implements Machine {
 
   readTarget(target: Target, key: Value): Value {
     if (target.kind === 'variable') return this.read(target.name);
-    return target.kind === 'field'
-      ? this.record.get(toNumber(key))
-      : this.cell(target.name).elements.get(key as string);
+    return target.kind === 'field' ? this.record.get(toNumber(key)) : this.cell(target.name).elements.get(key as Key);
   }
 
   assignNow(target: Target, key: Value, value: Value): void {
     if (target.kind === 'field') this.record.assign(key, value);
-    else if (target.kind === 'element') this.cell(target.name).elements.set(key as string, value);
+    else if (target.kind === 'element') this.cell(target.name).elements.set(key as Key, value);
     else if (target.name === 'NF') this.record.count = toNumber(value);
     else this.cell(target.name).value = value;
   }
@@ -127,7 +125,9 @@ export class AwkMachine implements Machine {
   }
 
   /** Key of an element with one or several subscripts. */
-  key(values: readonly Value[]): string {
+  key(values: readonly Value[]): Key {
+    if (values.length === 1 && Number.isInteger(values[0]) && Math.abs(values[0] as number) < 2 ** 31)
+      return values[0] as number;
     return values.length === 1
       ? this.text(values[0])
       : values.map((value) => this.text(value)).join(this.readText('SUBSEP'));

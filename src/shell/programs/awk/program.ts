@@ -208,7 +208,7 @@ class ProgramReader extends ExpressionReader {
     const keys = this.take('[') === null ? null : this.list(']');
     return function* (machine) {
       const { elements } = machine.cell(text);
-      if (keys === null) elements.clear();
+      if (keys === null) elements.fill([]);
       else {
         const values: Value[] = [];
         for (const key of keys) values.push(yield* evaluate(key, machine));
@@ -277,7 +277,7 @@ function loop(condition: Code, body: Run, step: Run | null): Run {
 
 function overKeys(variable: string, array: string, body: Run): Run {
   return function* (machine) {
-    for (const key of [...machine.cell(array).elements.keys()]) {
+    for (const key of machine.cell(array).elements.keys()) {
       machine.assignNow({ kind: 'variable', name: variable }, undefined, machine.input(key));
       const outcome = yield* body(machine);
       if (outcome === 'break') break;

@@ -12,7 +12,6 @@ export class Strnum {
 }
 
 export type Value = number | string | Strnum | undefined;
-export type AwkArray = Map<string, Value>;
 
 const NUMBER = /^\s*[-+]?(?:\d+\.?\d*(?:[eE][-+]?\d+)?|\.\d+(?:[eE][-+]?\d+)?)\s*$/;
 const LEADING = /^\s*[-+]?(?:0[xX][\da-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)/;

@@ -23,6 +23,7 @@ interface Call {
   indent: number;
   program: string | null;
   readonly operands: string[];
+  readonly positional: Json[];
 }
 
 const LONG: Readonly<Record<string, string>> = {
@@ -42,12 +43,15 @@ const LONG: Readonly<Record<string, string>> = {
 };
 
 function* readCall(shell: Shell, args: readonly string[]): Steps<Call> {
-  const call: Call = { flags: new Set(), values: new Map(), indent: 2, program: null, operands: [] };
+  const call: Call = { flags: new Set(), values: new Map(), indent: 2, program: null, operands: [], positional: [] };
+  let positional: string | null = null;
   for (let at = 0; at < args.length; at++) {
     const word = args[at] as string;
     const next = (): string => args[++at] ?? '';
-    if (!word.startsWith('-') || word === '-') call.operands.push(word);
-    else if (word === '--arg') call.values.set(next(), next());
+    if (!/^-[-a-zA-Z]/.test(word)) {
+      if (positional === null || (call.operands.length === 0 && call.program === null)) call.operands.push(word);
+      else call.positional.push(positional === '--args' ? word : jsonArgument(word));
+    } else if (word === '--arg') call.values.set(next(), next());
     else if (word === '--argjson') call.values.set(next(), jsonArgument(next()));
     else if (word === '--slurpfile' || word === '--rawfile') {
       const name = next();
@@ -55,11 +59,8 @@ function* readCall(shell: Shell, args: readonly string[]): Steps<Call> {
       call.values.set(name, word === '--rawfile' ? text : allValues(text));
     } else if (word === '--indent') call.indent = Number(next());
     else if (word === '-f' || word === '--from-file') call.program = toText(yield* readPath(shell, next()));
-    else if (word === '--args') {
-      if (call.operands.length === 0 && call.program === null) call.operands.push(args[++at] ?? '');
-      call.values.set('__positional', args.slice(at + 1));
-      break;
-    } else takeFlags(call.flags, word);
+    else if (word === '--args' || word === '--jsonargs') positional = word;
+    else takeFlags(call.flags, word);
   }
   return call;
 }
@@ -68,8 +69,7 @@ function takeFlags(flags: Set<string>, word: string): void {
   const letters = word.startsWith('--') ? [LONG[word.slice(2)] ?? ''] : [...word.slice(1)];
   for (const letter of letters) {
     if (letter === '' || (letter.length === 1 && !'rRncejaSMCs'.includes(letter))) {
-      if (['--seq', '--stream', '--jsonargs', '--version', '--help'].includes(word) || letter === 'L')
-        throw notModelled(`option ${word}`);
+      if (['--seq', '--stream', '--version'].includes(word) || letter === 'L') throw notModelled(`option ${word}`);
       throw new WrongUse(
         'unknown-option',
         `Unknown option ${word}\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq`,
@@ -118,6 +118,10 @@ function inputsOf(text: string, flags: ReadonlySet<string>): () => Json | undefi
 
 /** `jq` as Debian 12 has it (1.6). */
 export const jq: Command = function* (shell, args) {
+  if (args[0] === '--help') {
+    yield* shell.print('Usage: jq [OPTION]... FILTER [FILE]...\n');
+    return 0;
+  }
   const call = yield* readCall(shell, args);
   const { flags, operands } = call;
   const text = call.program ?? operands.shift() ?? '.';
@@ -204,9 +208,7 @@ class JqRun {
   }
 
   private scope(): Scope | null {
-    const values = new Map(this.call.values);
-    const positional = (values.get('__positional') ?? []) as Json[];
-    values.delete('__positional');
+    const { values, positional } = this.call;
     const definitions = preludeOf(this.shell);
     let scope = this.evaluator.defined(definitions, null);
     scope = this.evaluator.withValue(

@@ -1,0 +1,96 @@
+import type { TreeNode } from '../../kernel/file-nodes.ts';
+import { absolutePath } from '../../kernel/file-tree.ts';
+import { notModelled } from '../../language/leave.ts';
+import type { Shell } from '../../language/shell.ts';
+import { globSource } from '../../text/patterns.ts';
+import { readSize } from '../inputs.ts';
+import type { Options } from '../tool.ts';
+
+/** The types of `-t`, as `--type-add` would give them. */
+const TYPES = `c:*.{c,h,H} config:*.{cfg,conf,config,ini} cpp:*.{C,h,H,cpp,hpp,cxx,hxx,cc,hh,inl} css:*.{css,scss} csv:*.csv
+  go:*.go html:*.{ejs,htm,html} java:*.{java,jsp,jspx,properties} js:*.{js,jsx,vue} json:*.json log:*.log
+  markdown:*.{markdown,md,mdown,mkdn} md:*.{markdown,md,mdown,mkdn} py:*.py ruby:*.{gemspec,rb,rbw} rust:*.rs
+  sh:*.{bash,bashrc,csh,ksh,sh,tcsh,zsh} sh:{.,}{profile,bashrc,bash_profile} sql:*.{psql,sql} toml:*.toml ts:*.{ts,tsx}
+  txt:*.txt xml:*.{dtd,xhtml,xml,xsd,xsl,xslt} yaml:*.{yaml,yml}`;
+
+/** A line in the manner of gitignore(5). */
+interface Rule {
+  readonly negated: boolean;
+  readonly matches: (path: string, isFolder: boolean) => boolean;
+}
+
+function ruleOf(line: string, folder: string, flags = ''): Rule {
+  const glob = line.replace(/^!|\/$/g, '');
+  const source = glob
+    .replace(/^\//, '')
+    .replace(/\{(.*?)\}/g, (_, items: string) => `@(${items.replaceAll(',', '|')})`)
+    .split(/(\*\*\/?)/)
+    .map((part) => (part === '**/' ? '(?:.*/)?' : part === '**' ? '.*' : globSource(part).replaceAll('[^]', '[^/]')))
+    .join('');
+  const pattern = new RegExp(`${glob.includes('/') ? '^' : '(?:^|/)'}(?:${source})$`, flags);
+  const base = folder.replace(/\/?$/, '/');
+  return {
+    negated: line.startsWith('!'),
+    matches: (path, isFolder) =>
+      (isFolder || !line.endsWith('/')) && pattern.test(path.startsWith(base) ? path.slice(base.length) : path),
+  };
+}
+
+function typeRules(options: Options, letter: string): Rule[] {
+  const known = [...TYPES.split(/\s+/), ...options.all('type-add')];
+  return options.all(letter).flatMap((name) => {
+    const rows = known.filter((row) => row.startsWith(`${name}:`));
+    if (rows.length === 0) throw notModelled(`the type ${name}`);
+    return rows.map((row) => ruleOf(row.slice(name.length + 1), '/'));
+  });
+}
+
+const downTo = (folder: string): string[] => (folder === '/' ? ['/'] : [...downTo(absolutePath(folder, '..')), folder]);
+
+/** `.gitignore` counts only within a repository. */
+function ignoreRules({ tree }: Shell, folder: string): Rule[] {
+  const folders = downTo(folder);
+  const inRepository = folders.some((each) => tree.find(absolutePath(each, '.git')) !== null);
+  return [...(inRepository ? ['.gitignore'] : []), '.ignore', '.rgignore'].flatMap((name) =>
+    folders.flatMap((each) => {
+      const node = tree.find(absolutePath(each, name));
+      return node?.kind === 'file' ? (node.read().match(/^[^#\n].*/gm) ?? []).map((line) => ruleOf(line, each)) : [];
+    }),
+  );
+}
+
+function filterOf(shell: Shell, options: Options): (path: string, node: TreeNode) => boolean {
+  const globs = [
+    ...options.all('g').map((glob) => ruleOf(glob, shell.directory)),
+    ...options.all('iglob').map((glob) => ruleOf(glob, shell.directory, 'i')),
+  ];
+  const [only, never] = [typeRules(options, 't'), typeRules(options, 'T')];
+  const size = options.text('size');
+  return (path, node) => {
+    const isFile = node.kind === 'file';
+    const last = (rules: readonly Rule[]): Rule | undefined => rules.findLast((rule) => rule.matches(path, !isFile));
+    if (isFile && size !== undefined && node.sizeBytes > readSize(size)) return false;
+    const glob = last(globs);
+    if (glob !== undefined) return !glob.negated;
+    if (isFile && (globs.some(({ negated }) => !negated) || last(never) !== undefined)) return false;
+    const ignore = options.has('u', 'all') ? undefined : last(ignoreRules(shell, absolutePath(path, '..')));
+    if (ignore?.negated === false) return false;
+    if (isFile && only.length > 0) return last(only) !== undefined;
+    return ignore !== undefined || options.has('hidden') || options.all('u').length > 1 || !/\/\.[^/]*$/.test(path);
+  };
+}
+
+/** The files that are searched, by name. One that is named is never left out. */
+export function filesOf(shell: Shell, options: Options, paths: readonly string[]): string[] {
+  const takes = filterOf(shell, options);
+  const deepest = options.count('d', 0, 2) ?? Number.POSITIVE_INFINITY;
+  const below = (path: string, above: readonly TreeNode[]): string[] => {
+    const node = shell.tree.find(shell.path(path), above.length === 0 || options.has('L'));
+    if (above.length > 0 && ((node?.kind !== 'file' && node?.kind !== 'folder') || !takes(shell.path(path), node)))
+      return [];
+    if (node?.kind !== 'folder') return [path];
+    if (above.length >= deepest || above.includes(node)) return [];
+    return node.names().flatMap((name) => below(`${path.replace(/\/$/, '')}/${name}`, [...above, node]));
+  };
+  return paths.length > 0 ? paths.flatMap((path) => below(path, [])) : below('.', []).map((path) => path.slice(2));
+}
