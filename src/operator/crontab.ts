@@ -96,7 +96,7 @@ function* cron(shell: Shell, isOn: () => boolean): Steps<void> {
       own.complain = shell.complain;
       for (const [name, text] of variables) own.variables.replace(name, { text, exported: true });
       const words = [variables.get('SHELL') as string, '-c', command];
-      spawn(shell, words.join(' '), own, (each) => host.interpreter.words(each, words, false));
+      spawn(shell, words.join(' '), own, (each) => host.interpreter.words(each, words, false)).isJob = true;
     }
   }
 }

@@ -30,7 +30,7 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
   ]);
   for (const [name, command] of reach.table.commands) {
     const ordinary = FOR_DATA_DISK.includes(name) ? (programs.get(name) ?? PROGRAMS.get(name)) : undefined;
-    programs.set(name, function* (shell, args) {
+    const program: Command = function* (shell, args) {
       if (ordinary !== undefined && !namesDataDisk(shell, args, reach.files?.roots(shell.host.name)[0])) {
         const steps = ordinary(shell, args);
         return typeof steps === 'number' ? steps : yield* steps;
@@ -48,7 +48,13 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
       return yield* runOnHost(shell, hostOf(exec.host), function* (there) {
         there.status = yield* runProgram(there, exec.argv);
       });
-    });
+    };
+    // Which of two programs is meant depends on the folder at that time, so both have to lack it.
+    const lacking = (args: readonly string[], shell: Shell): string | null => {
+      const what = command.lacking?.(args) ?? null;
+      return what === null || ordinary === undefined ? what : (ordinary.lacking?.(args, shell) ?? null);
+    };
+    programs.set(name, Object.assign(program, { lacking }));
   }
   return programs;
 }

@@ -85,6 +85,10 @@ function clockOf(engine: Engine): ShellClock {
   return {
     nowUs: () => world.nowUs,
     wallMs: (host) => plan.startWallMs + Math.floor((world.machine(host)?.clock.wallUs() ?? world.nowUs) / 1_000),
+    bootedUs: (host) => {
+      const machine = world.machine(host);
+      return machine?.powered === true ? machine.boot.atUs : null;
+    },
     advance: (untilUs) => engine.advance(untilUs),
   };
 }

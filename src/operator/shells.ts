@@ -18,6 +18,8 @@ export interface ShellClock {
   nowUs(): Us;
   /** Wall clock of a host in ms since 1970. */
   wallMs(host: string): number;
+  /** When a host last booted; null while it is off. */
+  bootedUs?(host: string): Us | null;
   /** Lets the world pass until then; false when its run has ended first. */
   advance(untilUs: Us): boolean;
 }
@@ -37,7 +39,7 @@ export type Print = (text: string, descriptor: 1 | 2) => void;
 /** As timeout(1) has it. */
 const TIMED_OUT = 124;
 
-/** The shells of one run: bash in virtual time, on hosts that keep their files and jobs from script to script (R22). */
+/** The shells of one run: bash in virtual time, on hosts that keep their files and jobs until they boot (R22). */
 export class Shells<Fleet> {
   readonly kernel = new Kernel();
   readonly reach: Reach<Fleet>;
@@ -45,6 +47,7 @@ export class Shells<Fleet> {
   private readonly seed: number;
   private readonly programs: Map<string, Command>;
   private readonly hosts = new Map<string, ShellHost>();
+  private readonly boots = new Map<ShellHost, Us | null | undefined>();
   private readonly memo = new Memo();
 
   constructor(reach: Reach<Fleet>, clock: ShellClock, seed: number) {
@@ -94,6 +97,12 @@ export class Shells<Fleet> {
 
   /** Lets those processes go on whose time has come; answers when the next one wants to. */
   settle(): Us | null {
+    for (const [host, before] of this.boots) {
+      const bootedUs = this.clock.bootedUs?.(host.name);
+      if (bootedUs === before) continue;
+      this.boots.set(host, bootedUs);
+      losePower(host);
+    }
     return this.kernel.settle(this.clock.nowUs());
   }
 
@@ -114,6 +123,18 @@ export class Shells<Fleet> {
     const host = createHost({ name, kernel, programs, memo, draw32, wallMs: () => this.clock.wallMs(name) });
     if (this.reach.files !== undefined) mountModel(host, this.reach.files);
     this.hosts.set(name, host);
+    this.boots.set(host, this.clock.bootedUs?.(name));
     return host;
+  }
+}
+
+/** Jobs end without their traps, and what Debian empties at a boot is gone. */
+function losePower({ name, kernel, files }: ShellHost): void {
+  for (const process of [...kernel.processes.values()].reverse())
+    if (process.host === name && process.isJob) kernel.kill(process, SIGKILL);
+  for (const path of ['/tmp', '/run/lock', '/run']) {
+    const folder = files.find(path);
+    if (folder?.kind !== 'folder') continue;
+    for (const entry of folder.names()) if (`${path}/${entry}` !== '/run/lock') folder.remove(entry);
   }
 }

@@ -17,6 +17,10 @@ const SSH: ToolSpec = {
   letters: '46AaCnqTtvxo:p:i:l:F:J:',
   stops: true,
   wrong: 255,
+  runs: ([, ...rest], input) => {
+    const text = readArguments(SSH, rest).operands.join(' ');
+    return { text: /^(?:sudo )?bash(?: -s)?$/.test(text) ? input : openSessions(text || input) };
+  },
 };
 
 /**

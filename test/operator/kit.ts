@@ -132,6 +132,7 @@ export function rig(seed = 7): Rig {
     {
       nowUs: () => world.nowUs,
       wallMs: (host) => START_MS + Math.floor(world.nowUs / 1000) + (world.wallOffsetMs.get(host) ?? 0),
+      bootedUs: (host) => (world.up.has(host) ? 0 : null),
       advance: (untilUs) => {
         world.nowUs = untilUs;
         return true;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sh } from './kit.ts';
+import { HOUR_US, rig, sh } from './kit.ts';
 
 // What needs a second host, virtual time, or a package that a recording machine lacks.
 it.each([
@@ -13,10 +13,33 @@ it.each([
   ['export A=1; sudo printenv A; sudo -E printenv A; sudo A=2 printenv A; sudo -u app whoami', '1\n2\napp\n'],
   ['timeout 11 watch -tn5 date +%S', '00\n05\n10\n'],
   ['(sleep 3; echo ready >> d/a) & tail -f d/a | grep -m1 ready; echo $SECONDS', 'ready\n3\n'],
-  ['while sleep 1; do echo "[$SECONDS]"; done | jq ".[0]" | head -2', '1\n2\n'],
+  ['while sleep 1; do echo "[$SECONDS]"; done | jq --unbuffered ".[0]" | head -2', '1\n2\n'],
   ['rg -n "t\\w+" d; rg -c one; echo Up | rg -S up', 'd/s/b:1:two\nd/a:1\nUp\n'],
+  ['printf "[a]\nb = 1\n" > c.toml; yq .a.b c.toml; yq -i .a.b=2 c.toml; cat c.toml', '1\n[a]\nb = 2\n'],
+  ['echo "a: {b: 1}" | yq -I4 .; printf -- "---\nt: x\n---\ntext\n" | yq -f .t', 'a:\n    b: 1\nx\n'],
+  ['(echo a; sleep 5) | grep a | { read; echo $SECONDS; }', '5\n'],
+  ['(echo a; sleep 5) | grep --line-buffered a | sed -u p | stdbuf -oL cut -c1 | { read; echo $SECONDS; }', '0\n'],
   ['tree d', 'd\n├── a\n└── s\n    └── b\n\n2 directories, 2 files\n'],
   ['echo "a: {b: x}" > y; yq .a.b y; yq -i .c=1 y; yq -o json -c . y', 'x\n{"a":{"b":"x"},"c":1}\n'],
 ])('%s', (script, stdout) => {
   expect(sh(`mkdir -p d/s; echo one > d/a; echo two > d/s/b; ${script}`)).toMatchObject({ stdout, complaints: [] });
+});
+
+it.each([
+  ['ssh "$h" "cd $d; sudo python3 x"', 2],
+  ['ssh replica-0 <<E\ntrue\npython3\nE', 4],
+  ['ssh replica-0\nssh replica-1\npython3', 4],
+])('refuses the text behind ssh before anything runs: %s', (script, line) => {
+  expect(sh(`echo ran\n${script}`)).toMatchObject({ stdout: '', complaints: [{ kind: 'not-modelled', line }] });
+});
+
+it('ends the jobs of a host that goes down, and empties its /tmp', () => {
+  const { world, shells } = rig();
+  const onBoth = (script: string) =>
+    ['replica-0', 'replica-1'].map((host) => shells.run(script, host, HOUR_US)?.stdout);
+  onBoth('touch kept /tmp/t; (trap "touch trapped" EXIT; sleep 5; touch late) &');
+  world.up.delete('replica-0');
+  shells.settle();
+  world.up.add('replica-0');
+  expect(onBoth('sleep 9; echo * /tmp/*')).toEqual(['kept /tmp/*\n', 'kept late trapped /tmp/t\n']);
 });

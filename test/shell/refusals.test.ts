@@ -9,6 +9,16 @@ describe('what is not offered', () => {
     ['false && alias k=kubectl', 'alias'],
     ['echo "$BASH_LINENO"', 'the variable BASH_LINENO'],
     ['ls | sort --parallel=2', "sort: option '--parallel'"],
+    ['set -o posix', 'set: option posix'],
+    ['wait -f 1', 'wait: option -f'],
+    ['ulimit -f 1', 'ulimit: a limit of -f'],
+    ['find . -newer later -ls', 'find: -ls'],
+    ['jq --arg a --seq --stream .', 'jq: option --stream'],
+    ['jq cbrt', 'jq: cbrt/0'],
+    ['awk -W dump 1', 'awk: option -W dump'],
+    ['tar cJf a b', 'tar: option -J'],
+    ['sudo A=1 timeout $t bash -c "xargs perl"', 'perl'],
+    ["sh -c '[[ a ]]'", '[[ in sh, which is dash and not bash,'],
     ['cat <<EOF\n  EOF', "a here-document without its last line `EOF'"],
   ])('is refused with its line before anything runs: %s', (script, what) => {
     expect(run(`echo ran\n${script}`)).toMatchObject({
@@ -19,15 +29,16 @@ describe('what is not offered', () => {
     });
   });
 
-  it.each([
-    'p=perl; $p',
-    "sh -c '[[ a ]]'",
-    'TZ=Asia/Tokyo date',
-    'cat /proc/vmstat',
-    'bc <<< obase=2',
-    'f() { f; }; f',
-  ])('is refused when its turn comes: %s', (script) => {
-    expect(run(script)).toMatchObject({ code: 127, complaints: [{ kind: 'not-modelled' }] });
+  it.each(['p=perl; $p', 'TZ=Asia/Tokyo date', 'cat /proc/vmstat', 'bc <<< obase=2', 'f() { f; }; f'])(
+    'is refused when its turn comes: %s',
+    (script) => {
+      expect(run(script)).toMatchObject({ code: 127, complaints: [{ kind: 'not-modelled' }] });
+    },
+  );
+
+  it('is what another user may do with a file of root', () => {
+    expect(run('touch a; sudo -u app test -w a').complaints).toMatchObject([{ kind: 'not-modelled' }]);
+    expect(run('touch a; chown app a; sudo -u app test -w a').complaints).toEqual([]);
   });
 
   it('may be a function of the script', () => {

@@ -57,6 +57,8 @@ export interface CommandContext<Fleet> {
  */
 export interface OperatorCommand<Fleet> {
   (argv: readonly string[], stdin: string, ctx: CommandContext<Fleet>): Generator<Wait, CommandResult, boolean>;
+  /** The first option or subcommand that is not modelled, as far as the words alone tell; asked before a script runs. */
+  readonly lacking?: (argv: readonly string[]) => string | null;
   /** See {@link readingInput}. */
   readonly readsInput?: (argv: readonly string[]) => boolean;
 }
@@ -70,7 +72,7 @@ export function readingInput<Fleet>(
   when: (argv: readonly string[]) => boolean = () => true,
 ): OperatorCommand<Fleet> {
   const copy: OperatorCommand<Fleet> = (argv, stdin, ctx) => command(argv, stdin, ctx);
-  return Object.assign(copy, { readsInput: when });
+  return Object.assign(copy, command, { readsInput: when });
 }
 
 /** The commands of a system, by name. One that is named like a command of the shell (`rm`, `sleep`) stands before it. */
@@ -94,6 +96,11 @@ export function wrongUse(code: number, stderr: string): CommandResult {
 /** The real tool does this and ours does not: firedrill's gap. */
 export function notModelled(command: string, what: string): CommandResult {
   return { ...failed(127, `${command}: ${what} is not modelled\n`), complaint: 'not-modelled' };
+}
+
+/** What a result of {@link notModelled} names; null for any other. */
+export function gapIn({ stderr }: CommandResult): string | null {
+  return /^[^:]*: (.*) is not modelled\n$/.exec(stderr)?.[1] ?? null;
 }
 
 /** A guard of the simulated product does not let the command do its work. */

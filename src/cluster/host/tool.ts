@@ -5,6 +5,7 @@ import {
   type CommandContext,
   type CommandResult,
   failed,
+  gapIn,
   notModelled,
   type OperatorCommand,
   ok,
@@ -21,6 +22,8 @@ export type Steps<Result = CommandResult> = Generator<Wait, Result, boolean>;
 export interface ToolSpec extends Syntax {
   /** For `--help`: what it shows of the model. */
   readonly about: string;
+  /** Where its first operand is a subcommand: those that are modelled. */
+  readonly verbs?: readonly string[];
 }
 
 /** One call of a tool on a host. */
@@ -35,7 +38,7 @@ export function tool<Fleet extends HostFleet = HostFleet>(
   spec: ToolSpec,
   body: (call: Call<Fleet>) => Steps | CommandResult,
 ): OperatorCommand<Fleet> {
-  return function* (argv, stdin, ctx) {
+  const command: OperatorCommand<Fleet> = function* (argv, stdin, ctx) {
     if (argv[0] === '--help') return ok(helpText(spec));
     try {
       const result = body({
@@ -50,6 +53,18 @@ export function tool<Fleet extends HostFleet = HostFleet>(
       throw error;
     }
   };
+  return Object.assign(command, { lacking: (argv: readonly string[]) => lackingOf(spec, argv) });
+}
+
+function lackingOf(spec: ToolSpec, argv: readonly string[]): string | null {
+  if (argv[0] === '--help') return null;
+  try {
+    const [verb] = new Arguments(spec, argv).operands;
+    return verb !== undefined && spec.verbs?.includes(verb) === false ? gapIn(unknownVerb(spec.name, verb)) : null;
+  } catch (error) {
+    if (error instanceof Ending) return gapIn(error.result);
+    throw error;
+  }
 }
 
 function helpText({ name, about, options, operands = '' }: ToolSpec): string {
@@ -61,7 +76,7 @@ function helpText({ name, about, options, operands = '' }: ToolSpec): string {
 
 /** A tool made of subcommands. The `shared` options may stand before the subcommand, and are handed on to it. */
 export function suite(name: string, shared: string, verbs: Verbs): Tool {
-  return function* (argv, stdin, ctx) {
+  const choose = (argv: readonly string[]): CommandResult | { run: Tool; rest: string[] } => {
     if (argv[0] === '--help' || argv[0] === 'help') {
       return ok(lines([`usage: ${name} SUBCOMMAND [OPTIONS]`, ...verbs.map(([verb]) => `  ${verb}`)]));
     }
@@ -75,14 +90,17 @@ export function suite(name: string, shared: string, verbs: Verbs): Tool {
     const word = argv[at];
     if (word === undefined) return missing(name, 'SUBCOMMAND');
     const run = verbs.find(([verb]) => verb === word)?.[1];
-    return run === undefined
-      ? unknownVerb(name, word)
-      : yield* run(
-          argv.filter((_, index) => index !== at),
-          stdin,
-          ctx,
-        );
+    return run === undefined ? unknownVerb(name, word) : { run, rest: argv.toSpliced(at, 1) };
   };
+  const command: Tool = function* (argv, stdin, ctx) {
+    const chosen = choose(argv);
+    return 'run' in chosen ? yield* chosen.run(chosen.rest, stdin, ctx) : chosen;
+  };
+  const lacking = (argv: readonly string[]): string | null => {
+    const chosen = choose(argv);
+    return 'run' in chosen ? (chosen.run.lacking?.(chosen.rest) ?? null) : gapIn(chosen);
+  };
+  return Object.assign(command, { lacking });
 }
 
 /** Ends a tool from anywhere within it, as the real one would. */

@@ -1,7 +1,7 @@
 import type { Steps } from '../kernel/process.ts';
 import { signalName, signalNumber } from '../kernel/signals.ts';
 import { evaluate } from '../language/assign.ts';
-import { ExitShell, Failure, LeaveLoop, notModelled, ReturnFromFunction } from '../language/leave.ts';
+import { ExitShell, Failure, LeaveLoop, ReturnFromFunction } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
 import { reportFailure, runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
@@ -104,9 +104,6 @@ function trapKey(text: string): number | string {
 
 export function* trap(shell: Shell, args: readonly string[]): Steps<number> {
   const rest = args[0] === '--' ? args.slice(1) : args;
-  if (rest[0] === '-l') {
-    throw notModelled('option -l');
-  }
   if (rest.length === 0 || rest[0] === '-p') {
     const wanted = rest.slice(1).map(trapKey);
     for (const [key, command] of shell.traps) {

@@ -37,8 +37,14 @@ export function* pwd(shell: Shell, args: readonly string[]): Steps<number> {
   return 0;
 }
 
-export function* dirs(shell: Shell): Steps<number> {
-  yield* shell.print(`${[shell.directory, ...shell.directories].join(' ')}\n`);
+export function* dirs(shell: Shell, args: readonly string[] = []): Steps<number> {
+  const flags = args.join('');
+  const home = flags.includes('l') ? '' : shell.text('HOME');
+  const rows = [shell.directory, ...shell.directories]
+    .map((path) => (home !== '' && `${path}/`.startsWith(`${home}/`) ? `~${path.slice(home.length)}` : path))
+    .map((path, at) => (flags.includes('v') ? `${String(at).padStart(2)}  ${path}` : path));
+  if (flags.includes('c')) shell.directories = [];
+  else yield* shell.print(`${rows.join(/[pv]/.test(flags) ? '\n' : ' ')}\n`);
   return 0;
 }
 

@@ -18,15 +18,21 @@ const LIMITS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['v', ['unlimited', 'unlimited']],
 ]);
 
-/** Limits are kept and shown; nothing runs into one. */
-export function* ulimit(shell: Shell, args: readonly string[]): Steps<number> {
+/** @throws WrongUse for a limit that is not offered, or that a script would soon run into */
+export function readLimit(args: readonly string[]): { flags: string; letter: string; value: string | undefined } {
   const flags = args.filter((word) => word.startsWith('-')).join('');
   const letter = flags.replace(/[-SH]/g, '') || 'f';
-  const known = shell.inherited.limits.get(letter) ?? LIMITS.get(letter);
-  if (known === undefined) throw notModelled(`option -${letter}`);
-  const [soft, hard] = known;
-  const [isSoft, isHard] = [flags.includes('S'), flags.includes('H')];
   const value = args.find((word) => !word.startsWith('-'));
+  if (!LIMITS.has(letter)) throw notModelled(`option -${letter}`);
+  if ('fv'.includes(letter) && (value ?? 'unlimited') !== 'unlimited') throw notModelled(`a limit of -${letter}`);
+  return { flags, letter, value };
+}
+
+/** Limits are kept and shown; nothing runs into one. */
+export function* ulimit(shell: Shell, args: readonly string[]): Steps<number> {
+  const { flags, letter, value } = readLimit(args);
+  const [soft, hard] = shell.inherited.limits.get(letter) ?? (LIMITS.get(letter) as readonly [string, string]);
+  const [isSoft, isHard] = [flags.includes('S'), flags.includes('H')];
   if (value === undefined) yield* shell.print(`${isHard ? hard : soft}\n`);
   else {
     const limits = new Map(shell.inherited.limits);

@@ -90,6 +90,11 @@ export function* set(shell: Shell, args: readonly string[]): Steps<number> {
   return 0;
 }
 
+export function demandShopt(args: readonly string[]): void {
+  const name = args.find((word) => LACKING.test(word));
+  if (name !== undefined) throw notModelled(`option ${name}`);
+}
+
 export function* shopt(shell: Shell, args: readonly string[]): Steps<number> {
   const flags = args.filter((word) => word.startsWith('-')).join('');
   const names = args.filter((word) => !word.startsWith('-'));

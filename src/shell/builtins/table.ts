@@ -4,15 +4,16 @@ import { declare } from '../language/declare.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import { parameter } from '../language/parameters.ts';
 import type { Command, Shell } from '../language/shell.ts';
+import { foreseen } from '../language/unoffered.ts';
 import { breakLoop, continueLoop, evalText, exec, exit, leave, letValue, source, trap } from './control.ts';
 import { cd, dirs, popd, pushd, pwd } from './folders.ts';
 import { getopts } from './getopts.ts';
 import { disown, jobs, kill, wait } from './jobs.ts';
-import { ulimit, umask } from './limits.ts';
+import { readLimit, ulimit, umask } from './limits.ts';
 import { builtin, command, hash, type } from './names.ts';
 import { echo, printf } from './output.ts';
 import { mapfile, read } from './read.ts';
-import { set, shopt } from './settings.ts';
+import { demandShopt, set, shopt, takeOptions } from './settings.ts';
 import { bracket, test } from './test.ts';
 
 function shift(shell: Shell, [count = '1']: readonly string[]): number {
@@ -52,6 +53,20 @@ function declares(name: string): Command {
   return (shell, args): Steps<number> => declare(shell, name, args);
 }
 
+/** A builtin without those of bash's options that `lacks` matches. */
+function without(lacks: RegExp, run: Command): Command {
+  const demand = (args: readonly string[]): void => {
+    for (const word of args) {
+      if (word === '--' || !/^[-+]/.test(word)) return;
+      if (lacks.test(word)) throw notModelled(`option ${word}`);
+    }
+  };
+  return foreseen((shell, args) => {
+    demand(args);
+    return run(shell, args);
+  }, demand);
+}
+
 const nothing: Command = () => 0;
 
 /** What bash does itself. What is left out stands in language/unoffered.ts. */
@@ -67,7 +82,7 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['command', command],
   ['continue', continueLoop],
   ['declare', declares('declare')],
-  ['dirs', dirs],
+  ['dirs', without(/\d/, dirs)],
   ['disown', disown],
   ['echo', echo],
   ['eval', evalText],
@@ -75,31 +90,31 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['exit', exit],
   ['export', declares('export')],
   ['getopts', getopts],
-  ['hash', hash],
-  ['jobs', jobs],
+  ['hash', without(/[dlpt]/, hash)],
+  ['jobs', without(/[lnsx]/, jobs)],
   ['kill', kill],
   ['let', letValue],
-  ['local', declares('local')],
+  ['local', without(/^-$/, declares('local'))],
   ['logout', exit],
-  ['mapfile', mapfile],
-  ['popd', popd],
+  ['mapfile', without(/^-t?C/, mapfile)],
+  ['popd', without(/[n\d]/, popd)],
   ['printf', printf],
-  ['pushd', pushd],
+  ['pushd', without(/[n\d]/, pushd)],
   ['pwd', pwd],
   ['read', read],
-  ['readarray', mapfile],
+  ['readarray', without(/^-t?C/, mapfile)],
   ['readonly', declares('readonly')],
   ['return', leave],
-  ['set', set],
+  ['set', foreseen(set, (args) => takeOptions(new Set(), args))],
   ['shift', shift],
-  ['shopt', shopt],
+  ['shopt', foreseen(shopt, demandShopt)],
   ['source', source],
   ['test', test],
-  ['trap', trap],
+  ['trap', without(/^-l$/, trap)],
   ['type', type],
   ['typeset', declares('typeset')],
-  ['ulimit', ulimit],
-  ['umask', umask],
+  ['ulimit', foreseen(ulimit, readLimit)],
+  ['umask', without(/^-/, umask)],
   ['unset', unset],
-  ['wait', wait],
+  ['wait', without(/^-(?!n$)/, wait)],
 ]);

@@ -41,6 +41,8 @@ export class Process extends Watched {
   /** Whether it stands in the kernel's queue. */
   isReady = false;
   isStopped = false;
+  /** Whether it runs in the background, or comes from a process of its host that does. */
+  isJob: boolean;
   /** Steps within steps, the innermost last. */
   readonly segments: Steps<unknown>[] = [];
   /** To be thrown where it waits. */
@@ -51,6 +53,7 @@ export class Process extends Watched {
     this.pid = pid;
     this.parent = parent;
     this.host = host;
+    this.isJob = parent?.host === host && parent.isJob;
     this.name = name;
     this.startedUs = startedUs;
   }

@@ -33,6 +33,7 @@ function* runStatement(shell: Shell, statement: Statement): Steps<void> {
   if (statement.pipelines.length === 1 && pipeline?.commands.length === 1) child.last = pipeline.commands[0] as Command;
   const job = spawn(shell, statement.text, child, (each) => runList(each, statement));
   shell.lastJob = job.pid;
+  job.isJob = true;
   shell.jobs.set(job.pid, job);
   shell.status = 0;
 }

@@ -167,6 +167,7 @@ function processFile(shell: Shell, body: readonly Statement[], direction: 'from'
   shell.substitutions.push({ descriptor, file: ours });
   const job = spawn(shell, shell.name, child, running(body));
   shell.lastJob = job.pid;
+  job.isJob = true;
   shell.pastJobs.set(job.pid, job);
   return `/dev/fd/${descriptor}`;
 }

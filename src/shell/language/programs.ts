@@ -1,4 +1,5 @@
 import { FileProblem } from '../kernel/file-problem.ts';
+import { absolutePath } from '../kernel/file-tree.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import { SIGPIPE, Signalled } from '../kernel/signals.ts';
 import { toText } from '../text/bytes.ts';
@@ -82,11 +83,11 @@ function* unknownCommand(shell: Shell, words: readonly string[]): Steps<number> 
 
 /** An executable file: by its path, or by its name in a folder of PATH. */
 export function scriptOf(shell: Shell, name: string): string | null {
-  if (name.includes('/')) return shell.tree.find(shell.path(name)) === null ? null : name;
+  if (name.includes('/')) return shell.tree.find(absolutePath(shell.directory, name)) === null ? null : name;
   for (const folder of shell.text('PATH').split(':')) {
     if (folder === '/usr/bin' && shell.host.programs.has(name)) return null;
     const path = `${folder === '' ? '.' : folder}/${name}`;
-    const node = shell.tree.find(shell.path(path));
+    const node = shell.tree.find(absolutePath(shell.directory, path));
     if (node?.kind === 'file' && (node.mode & 0o111) !== 0) return path;
   }
   return null;

@@ -15,8 +15,13 @@ import { Variables } from './variables.ts';
 export interface Command {
   (shell: Shell, args: readonly string[]): Steps<number> | number;
   /** Which of these arguments the real command takes and this one does not; asked before a script runs. */
-  readonly lacking?: (args: readonly string[]) => string | null;
+  readonly lacking?: (args: readonly string[], shell: Shell) => string | null;
+  /** What it would run, so that this is looked through as well. `input` is its here-document. @throws Failure */
+  readonly runs?: (args: readonly string[], input: string) => Inner;
 }
+
+/** A program with its arguments, or the text of a script. */
+export type Inner = { readonly words: readonly string[] } | { readonly text: string; readonly isDash?: boolean };
 
 /** A command that is wrong whatever its script makes of the exit code. */
 export interface Complaint {
@@ -72,6 +77,8 @@ export interface Inherited {
 
 /** Bytes read or written that count as much work as a command. */
 const BYTES_PER_UNIT = 128;
+/** What the C library gathers before it writes to a pipe or a file. */
+const BUFFER_BYTES = 4_096;
 
 export interface ShellFunction {
   readonly command: FunctionCommand;
@@ -149,6 +156,8 @@ export class Shell {
   lastWord = '';
   /** Whether the present command did not run because one of its files could not be opened. */
   unopened = false;
+  /** What the present program has printed and not yet written; null where it writes at once. */
+  buffer: string | null = null;
 
   constructor(host: ShellHost) {
     this.host = host;
@@ -216,7 +225,18 @@ export class Shell {
   path(path: string): string {
     if (path === '') return '';
     const full = absolutePath(this.directory, path);
+    if (this.inherited.user !== 'root') this.doubtRights(full);
     return path.endsWith('/') && this.tree.find(full)?.kind === 'file' ? `${full}/.` : full;
+  }
+
+  /** Modes keep nobody out here, so a script must not pass by what a real host might deny. */
+  private doubtRights(path: string): void {
+    const { user } = this.inherited;
+    const node = this.tree.find(path) ?? this.tree.find(absolutePath(path, '..'));
+    if (node === null || ((node.owner === user ? node.mode >> 6 : node.mode) & 0o6) === 0o6) return;
+    const { line, statement: command } = this;
+    const printed = `${this.name}: line ${line}: what ${user} may do with ${path} is not modelled`;
+    this.complain({ kind: 'not-modelled', host: this.host.name, line, command, printed, code: 127 });
   }
 
   /** Counts work, in commands. Whoever finds none left is killed: virtual time ends no loop in good time. */
@@ -238,12 +258,27 @@ export class Shell {
     const file = this.files[descriptor];
     if (file === undefined) throw new Failure('write error: Bad file descriptor');
     this.spend(bytes.length / BYTES_PER_UNIT);
-    for (let left = bytes; left !== ''; ) {
+    let left = bytes;
+    if (descriptor === 1 && this.buffer !== null) {
+      this.buffer += bytes;
+      if (this.buffer.length < BUFFER_BYTES) return;
+      left = this.buffer.slice(0, this.buffer.length - (this.buffer.length % BUFFER_BYTES));
+      this.buffer = this.buffer.slice(left.length);
+    }
+    while (left !== '') {
       const taken = file.write(left);
       if (taken === left.length) return;
       left = left.slice(taken);
       yield { on: [file.changed] };
     }
+  }
+
+  *flush(): Steps<void> {
+    const { buffer } = this;
+    if (!buffer) return;
+    this.buffer = null;
+    yield* this.write(1, buffer);
+    this.buffer = '';
   }
 
   *print(text: string): Steps<void> {
@@ -253,6 +288,7 @@ export class Shell {
   /** Prints a line of its own to the errors. */
   *warn(text: string): Steps<void> {
     if (this.files[2] === undefined) return;
+    yield* this.flush();
     try {
       yield* this.write(2, toBytes(text.endsWith('\n') ? text : `${text}\n`));
     } catch (error) {

@@ -1,7 +1,8 @@
-import type { Script } from '../syntax/parse.ts';
-import type { SimpleCommand } from '../syntax/tree.ts';
+import { parseScript, type Script } from '../syntax/parse.ts';
+import type { SimpleCommand, WordPart } from '../syntax/tree.ts';
 import { nodesOf, type SyntaxNode } from '../syntax/walk.ts';
-import type { Shell } from './shell.ts';
+import { Failure, lackingIn } from './leave.ts';
+import type { Command, Inner, Shell } from './shell.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
@@ -27,14 +28,42 @@ export interface Refusal {
   readonly what: string;
 }
 
+/** Stands for a part of a word that is known only when it runs. */
+const COMPUTED = '\ufffc';
+/** Of commands within commands. What is deeper is refused when it runs. */
+const DEPTH_MAX = 8;
+
+interface Scope {
+  readonly shell: Shell;
+  /** Functions that the scripts around define. */
+  readonly own: readonly string[];
+  readonly isDash: boolean;
+  readonly depth: number;
+}
+
+/** A command whose written-out arguments `read` looks at before a script runs. It throws `notModelled`, and does nothing. */
+export function foreseen(command: Command, read: (args: readonly string[], shell: Shell) => unknown): Command {
+  const copy: Command = (shell, args) => command(shell, args);
+  const lacking = (args: readonly string[], shell: Shell): string | null => lackingIn(() => read(args, shell));
+  return Object.assign(copy, command, { lacking });
+}
+
 /** The first thing in a script that is not offered, as far as its text shows; what is computed is refused when it runs. */
-export function refusalOf(shell: Shell, { statements, problem }: Script): Refusal | null {
+export function refusalOf(shell: Shell, script: Script): Refusal | null {
+  return ofScript({ shell, own: [], isDash: shell.options.has('dash'), depth: 0 }, script);
+}
+
+function ofScript(outer: Scope, { statements, problem }: Script): Refusal | null {
   const nodes = nodesOf(statements);
-  const own = new Set(nodes.flatMap(([node]) => (node.kind === 'function' ? [node.name] : [])));
+  const own = [...outer.own, ...nodes.flatMap(([node]) => (node.kind === 'function' ? [node.name] : []))];
   for (const [node, line] of nodes) {
-    const what = node.kind === 'simple' ? ofCommand(shell, node, own) : ofSyntax(node);
+    // Commands that the outer script puts into this one may define what follows.
+    if (node.kind === 'simple' && node.words[0]?.kind === 'word' && node.words[0].plain === COMPUTED) return null;
+    const refusal = node.kind === 'simple' ? ofCommand({ ...outer, own }, node) : null;
+    if (refusal !== null) return { line: line + refusal.line - 1, what: refusal.what };
+    const what = ofSyntax(node);
     if (what !== null) return { line, what };
-    const ofBash = shell.options.has('dash') ? beyondDash(node) : null;
+    const ofBash = outer.isDash ? beyondDash(node) : null;
     if (ofBash !== null) return { line, what: `${ofBash} in sh, which is dash and not bash,` };
   }
   return problem?.unoffered === true ? { line: problem.line, what: problem.message } : null;
@@ -47,19 +76,46 @@ function ofSyntax(node: SyntaxNode): string | null {
   return VARIABLES.has(node.name) ? `the variable ${node.name}` : null;
 }
 
-/** The words of a command up to the first that is computed. */
-function plainWords(command: SimpleCommand): string[] {
-  const texts = command.words.map((each) => (each.kind === 'word' ? each.plain : null));
-  return texts.slice(0, texts.includes(null) ? texts.indexOf(null) : undefined) as string[];
+function textOf(parts: readonly WordPart[]): string {
+  const texts = parts.map((part) => {
+    if (part.kind === 'literal') return part.text;
+    if (part.kind === 'text') return part.text.replace(/[*?[]/g, COMPUTED);
+    return part.kind === 'quoted' ? textOf(part.parts) : COMPUTED;
+  });
+  return texts.join('');
 }
 
-function ofCommand({ host, functions }: Shell, command: SimpleCommand, own: ReadonlySet<string>): string | null {
-  const [name = '', ...args] = plainWords(command);
-  if (own.has(name) || functions.has(name)) return null;
-  const known = host.builtins.get(name) ?? host.programs.get(name);
-  if (known === undefined) return UNOFFERED_COMMANDS.has(name) ? name : null;
-  const lacking = known.lacking?.(args) ?? null;
-  return lacking === null ? null : `${name}: ${lacking}`;
+/** Its line is counted from that of the command. */
+function ofCommand(scope: Scope, command: SimpleCommand): Refusal | null {
+  const texts = command.words.map((each) => (each.kind === 'word' ? (each.plain ?? textOf(each.parts)) : COMPUTED));
+  const document = command.redirections.findLast(({ operator, descriptor }) => operator === '<<' && !descriptor);
+  return ofWords(scope, texts, document === undefined ? '' : `\n${textOf(document.target.parts)}`);
+}
+
+function ofWords(scope: Scope, [name = '', ...args]: readonly string[], input: string): Refusal | null {
+  const { shell, own, depth } = scope;
+  const { builtins, programs, memo } = shell.host;
+  if (own.includes(name) || shell.functions.has(name) || depth > DEPTH_MAX) return null;
+  const known = builtins.get(name) ?? programs.get(name);
+  if (known === undefined) return UNOFFERED_COMMANDS.has(name) ? { line: 1, what: name } : null;
+  const end = args.findIndex((word) => word.includes(COMPUTED));
+  const lacking = known.lacking?.(end < 0 ? args : args.slice(0, end), shell) ?? null;
+  if (lacking !== null) return { line: 1, what: `${name}: ${lacking}` };
+  const inner = innerOf(known, args, input);
+  if (inner === undefined) return null;
+  if ('words' in inner) return ofWords({ ...scope, depth: depth + 1 }, inner.words, input);
+  const script = memo.get('script', inner.text, () => parseScript(inner.text));
+  return ofScript({ ...scope, depth: depth + 1, isDash: inner.isDash === true }, script);
+}
+
+function innerOf(command: Command, args: readonly string[], input: string): Inner | undefined {
+  try {
+    return command.runs?.(args, input);
+  } catch (error) {
+    // A wrong call is told when its turn comes.
+    if (error instanceof Failure) return undefined;
+    throw error;
+  }
 }
 
 function beyondDash(node: SyntaxNode): string | null {

@@ -2,7 +2,8 @@ import type { TreeNode } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { runProgram } from '../language/programs.ts';
-import type { Command, Shell } from '../language/shell.ts';
+import type { Shell } from '../language/shell.ts';
+import { foreseen } from '../language/unoffered.ts';
 import { formatTime, parseDate } from '../text/dates.ts';
 import { extendedSource, globSource } from '../text/patterns.ts';
 import { baseName } from './files.ts';
@@ -196,9 +197,9 @@ class Expression {
           throw QUIT;
         };
     }
-    if (!['-print', '-print0', '-printf', '-delete', '-exec', '-execdir'].includes(option)) return null;
+    if (!['-print', '-print0', '-printf', '-delete', '-exec'].includes(option)) return null;
     this.acts = true;
-    if (option === '-exec' || option === '-execdir') return this.command(option);
+    if (option === '-exec') return this.command(option);
     if (option === '-delete') {
       this.depthFirst = true;
       const { failures } = this;
@@ -249,7 +250,7 @@ function* asSteps(result: Steps<boolean> | boolean): Steps<boolean> {
 
 /** Tests of the real `find` that this one does not have. */
 const LACKS =
-  '-amin -anewer -atime -cmin -cnewer -ctime -executable -fls -follow -fprint -fstype -gid -ilname -inum -ls -daystart -xtype -H -L -P -links -lname -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
+  '-amin -anewer -atime -cmin -cnewer -ctime -execdir -executable -fls -follow -fprint -fstype -gid -ilname -inum -ls -daystart -xtype -H -L -P -links -lname -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
 
 function unknown(option: string): never {
   if (LACKS.split(' ').includes(option)) throw notModelled(option);
@@ -312,7 +313,7 @@ function printed(format: string, { path, node, within, depth }: Found): string {
 }
 
 /** `find FOLDER... EXPRESSION` */
-export const find: Command = function* (shell, args) {
+export const find = foreseen(function* (shell, args) {
   if (args[0] === '--help') {
     yield* shell.print('Usage: find [PATH]... [EXPRESSION]\n');
     return 0;
@@ -358,4 +359,14 @@ export const find: Command = function* (shell, args) {
     if (paths.length > 0 && (yield* runProgram(shell, [...words, ...paths])) !== 0) status = 1;
   }
   return expression.failures.length > 0 ? 1 : status;
-};
+}, readExpression);
+
+function readExpression(args: readonly string[], shell: Shell): void {
+  const begin = args.findIndex((word) => /^[-(!]/.test(word));
+  // The file of -newer may not be there yet.
+  if (begin >= 0)
+    new Expression(
+      shell,
+      args.slice(begin).map((word) => (word === '-newer' ? '-user' : word)),
+    ).whole();
+}

@@ -180,13 +180,14 @@ const NAMES = {
 } as const;
 
 /** `unpacks`: compressed files are searched by what is in them. */
-const searcher = (unpacks: boolean): Command =>
+const searcher = (unpacks: boolean, ...always: readonly string[]): Command =>
   tool(
     {
       name: 'grep',
       usage: '[OPTION]... PATTERNS [FILE]...',
       letters: 'EFGPivnclLqsoHhwxrRazZyIm:e:f:A:B:C:',
       names: NAMES,
+      spell: (args) => [...always, ...args],
       digits: 'C',
       wrong: 2,
     },
@@ -233,5 +234,5 @@ const searcher = (unpacks: boolean): Command =>
 
 export const grep = searcher(false);
 export const zgrep = searcher(true);
-export const egrep: Command = (shell, args) => grep(shell, ['-E', ...args]);
-export const fgrep: Command = (shell, args) => grep(shell, ['-F', ...args]);
+export const egrep = searcher(false, '-E');
+export const fgrep = searcher(false, '-F');

@@ -120,9 +120,11 @@ export const head = tool(
 /** How often `tail -f` looks at a file. */
 const FOLLOW_US = 100_000;
 
-const tailTool = tool(
+export const tail = tool(
   {
     name: 'tail',
+    // `+3` and `-50f` are old ways to write `-n +3` and `-f -n 50`.
+    spell: (args) => args.map((word, at) => (at === 0 ? word.replace(/^([-+]\d+)(f?)$/, '-$2n$1') : word)),
     usage: '[OPTION]... [FILE]...',
     letters: 'n:c:fFqvs:',
     digits: 'n',
@@ -147,12 +149,6 @@ const tailTool = tool(
     return status;
   },
 );
-/** `+3` and `-50f` are old ways to write `-n +3` and `-f -n 50`. */
-export const tail: typeof tailTool = (shell, args) =>
-  tailTool(
-    shell,
-    args.map((word, at) => (at === 0 ? word.replace(/^([-+]\d+)(f?)$/, '-$2n$1') : word)),
-  );
 
 function endOf(all: string, options: Options): string {
   const bytes = options.text('c');

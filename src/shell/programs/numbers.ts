@@ -1,12 +1,13 @@
 import { Failure } from '../language/leave.ts';
 import type { Command } from '../language/shell.ts';
+import { foreseen } from '../language/unoffered.ts';
 import { toText } from '../text/bytes.ts';
 import { calculate, ExpressionProblem, type Integer, isZero } from '../text/integers.ts';
 import { basicToExtended, extendedSource } from '../text/patterns.ts';
 import { formatText } from '../text/printf.ts';
 import { Calculator } from './calculator.ts';
 import { readPath } from './inputs.ts';
-import { readArguments, tool } from './tool.ts';
+import { type Options, readArguments, tool } from './tool.ts';
 
 const SEQ = {
   name: 'seq',
@@ -16,11 +17,8 @@ const SEQ = {
   stops: true,
 } as const;
 
-export const seq: Command = function* (shell, args) {
-  // `seq 3 -1 1`: a number is no option.
-  const at = args.findIndex((word) => /^-?\.?\d/.test(word));
-  const { options, operands } = readArguments(SEQ, at < 0 ? args : args.slice(0, at));
-  const words = [...operands, ...(at < 0 ? [] : args.slice(at))];
+export const seq = foreseen(function* (shell, args) {
+  const { options, words } = readSeq(args);
   const wrong = words.find((word) => Number.isNaN(Number(word)) || word === '');
   if (wrong !== undefined) throw new Failure(`invalid floating point argument: '${wrong}'`);
   if (words.length === 0 || words.length > 3)
@@ -44,7 +42,14 @@ export const seq: Command = function* (shell, args) {
   });
   yield* shell.print(`${shown.join(options.text('s') ?? '\n')}\n`);
   return 0;
-};
+}, readSeq);
+
+function readSeq(args: readonly string[]): { options: Options; words: string[] } {
+  // `seq 3 -1 1`: a number is no option.
+  const at = args.findIndex((word) => /^-?\.?\d/.test(word));
+  const { options, operands } = readArguments(SEQ, at < 0 ? args : args.slice(0, at));
+  return { options, words: [...operands, ...(at < 0 ? [] : args.slice(at))] };
+}
 
 /** `bc [-l]` for the programs of one line that runbooks give it. */
 export const bc = tool(

@@ -6,19 +6,37 @@ import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
 import { ended, spawn } from '../language/processes.ts';
 import { runProgram, runShell } from '../language/programs.ts';
-import type { Command, Shell } from '../language/shell.ts';
+import type { Command, Inner, Shell } from '../language/shell.ts';
+import { foreseen } from '../language/unoffered.ts';
 import { LOGIN_ENVIRONMENT } from '../run-script.ts';
 import { toText } from '../text/bytes.ts';
 import { readDuration, readPath } from './inputs.ts';
 import { tool } from './tool.ts';
 
 /** `bash -c TEXT`, `bash FILE` and `bash -s`. */
-export const bash: Command = (shell, args) => startShell(shell, args, 'bash');
+export const bash: Command = shellNamed('bash');
 
 /** The `sh` of Debian is dash: the same interpreter, which refuses what only bash has. */
-export const sh: Command = (shell, args) => startShell(shell, args, 'sh');
+export const sh: Command = shellNamed('sh');
 
-function* startShell(shell: Shell, args: readonly string[], program: string): Steps<number> {
+function shellNamed(program: string): Command {
+  const runs = (args: readonly string[], input: string): Inner => {
+    const { at, asArgument, fromInput } = readShellCall(args, program);
+    const text = asArgument ? (args[at] ?? '') : fromInput || at >= args.length ? input : '';
+    return { text, isDash: program === 'sh' };
+  };
+  const start: Command = (shell, args) => startShell(shell, args, program);
+  return Object.assign(
+    foreseen(start, (args) => readShellCall(args, program)),
+    { runs },
+  );
+}
+
+/** `at` is where the operands begin. */
+function readShellCall(
+  args: readonly string[],
+  program: string,
+): { options: Set<string>; at: number; asArgument: boolean; fromInput: boolean } {
   const options = new Set<string>(program === 'sh' ? ['dash'] : []);
   let asArgument = false;
   let fromInput = false;
@@ -36,6 +54,11 @@ function* startShell(shell: Shell, args: readonly string[], program: string): St
     const rest = word.slice(1).replace(/[csli]/g, '');
     if (rest !== '') takeOptions(options, [word.charAt(0) + rest, ...(rest.includes('o') ? [args[++at] ?? ''] : [])]);
   }
+  return { options, at, asArgument, fromInput };
+}
+
+function* startShell(shell: Shell, args: readonly string[], program: string): Steps<number> {
+  const { options, at, asArgument, fromInput } = readShellCall(args, program);
   const [first, ...others] = args.slice(at);
   if (asArgument) {
     if (first === undefined) throw new Failure('-c: option requires an argument', 2);
@@ -56,10 +79,16 @@ function* startShell(shell: Shell, args: readonly string[], program: string): St
   return yield* runShell(shell, { text, name: first, args: others, options });
 }
 
+function behindSettings(operands: readonly string[]): Inner {
+  const begin = operands.findIndex((word) => !word.includes('='));
+  return { words: begin < 0 ? [] : operands.slice(begin) };
+}
+
 /** `env [-i] [-u NAME] [NAME=VALUE]... [COMMAND]` */
 export const env = tool(
   {
     name: 'env',
+    runs: behindSettings,
     usage: '[OPTION]... [NAME=VALUE]... [COMMAND]',
     spell: (args) => (args[0] === '-' ? args.with(0, '-i') : args),
     letters: 'iu:0C:',
@@ -105,6 +134,7 @@ export const printenv: Command = function* (shell, names) {
 export const timeout = tool(
   {
     name: 'timeout',
+    runs: ([, ...words]) => ({ words }),
     usage: '[OPTION] DURATION COMMAND [ARG]...',
     letters: 'k:s:v',
     names: { 'kill-after': 'k', signal: 's', foreground: 'f', verbose: 'v', 'preserve-status': 'preserve' },
@@ -156,13 +186,23 @@ function usOf(text: string): number {
   }
 }
 
-/** A program that runs another one, without a difference that a script could see. */
+/** A program that runs another one under settings of its own. */
 const before = (name: string, letters: string, names: Readonly<Record<string, string>> = {}): Command =>
   tool(
-    { name, usage: '[OPTION] COMMAND [ARG]...', letters, names, digits: 'n', stops: true, wrong: 125 },
-    (shell, _, words) => {
+    {
+      name,
+      usage: '[OPTION] COMMAND [ARG]...',
+      letters,
+      names,
+      digits: 'n',
+      stops: true,
+      wrong: 125,
+      runs: (words) => ({ words }),
+    },
+    (shell, options, words) => {
       if (words.length === 0) throw new Failure('missing operand', 125);
-      return runProgram(shell, words);
+      // Only stdbuf has -o. It tells the program by this variable (buffering.ts).
+      return runProgram(shell, options.has('o') ? ['env', `_STDBUF_O=${options.text('o')}`, ...words] : words);
     },
   );
 
@@ -175,6 +215,7 @@ export const setsid = before('setsid', 'w', { wait: 'w' });
 export const sudo = tool(
   {
     name: 'sudo',
+    runs: behindSettings,
     usage: '[OPTION]... [NAME=VALUE]... COMMAND',
     letters: 'u:g:nEH',
     names: { user: 'u', 'non-interactive': 'n', 'preserve-env': 'E' },
@@ -209,6 +250,7 @@ function* asUser(shell: Shell, user: string, words: readonly string[]): Steps<nu
 export const watch = tool(
   {
     name: 'watch',
+    runs: (words) => ({ text: words.join(' '), isDash: true }),
     usage: '[OPTION]... COMMAND',
     letters: 'dn:t',
     names: { differences: 'd', interval: 'n', 'no-title': 't' },
@@ -230,7 +272,7 @@ export const watch = tool(
 
 /** `nohup COMMAND`: a hang-up does not end it. */
 export const nohup = tool(
-  { name: 'nohup', usage: 'COMMAND [ARG]...', stops: true, wrong: 125 },
+  { name: 'nohup', usage: 'COMMAND [ARG]...', stops: true, wrong: 125, runs: (words) => ({ words }) },
   function* (shell, _, words) {
     if (words.length === 0) throw new Failure('missing operand', 125);
     shell.traps.set(1, '');
@@ -246,6 +288,7 @@ class Lock extends Watched {
 export const flock = tool(
   {
     name: 'flock',
+    runs: ([, ...words]) => ({ words: words[0] === '-c' ? ['sh', ...words] : words }),
     usage: '[OPTION]... FILE|NUMBER [COMMAND]',
     letters: 'nxeuw:E:oc:',
     names: {

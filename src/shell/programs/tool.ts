@@ -1,6 +1,6 @@
 import type { Steps } from '../kernel/process.ts';
 import { Failure, lackingIn, notModelled, WrongUse } from '../language/leave.ts';
-import type { Command, Shell } from '../language/shell.ts';
+import type { Command, Inner, Shell } from '../language/shell.ts';
 import { REAL_OPTIONS } from './real-options.ts';
 
 /** How a tool is called. */
@@ -18,6 +18,10 @@ export interface ToolSpec {
   readonly stops?: boolean;
   /** Spells out the forms that getopt cannot read: `tar czf`, `tail +2`. */
   readonly spell?: (args: readonly string[]) => readonly string[];
+  /** What its operands make it run. */
+  readonly runs?: (operands: readonly string[], input: string) => Inner;
+  /** Throws `notModelled` for values that are not offered; also asked before a script runs. */
+  readonly demand?: (options: Options, operands: readonly string[]) => void;
   /** Exit code when it is called wrongly, 1 unless told. */
   readonly wrong?: number;
 }
@@ -73,7 +77,15 @@ export function tool(spec: ToolSpec, body: ToolBody): Command {
     const result = body(shell, options, operands);
     return typeof result === 'number' ? result : yield* result;
   };
-  return Object.assign(command, { lacking: (args: readonly string[]) => lackingIn(() => readArguments(spec, args)) });
+  const { runs } = spec;
+  return Object.assign(
+    command,
+    {
+      lacking: (args: readonly string[]) =>
+        args.includes('--help') ? null : lackingIn(() => readArguments(spec, args)),
+    },
+    runs && { runs: (args: readonly string[], input: string) => runs(readArguments(spec, args).operands, input) },
+  );
 }
 
 function offered({ letters = '', names = {} }: ToolSpec): string {
@@ -109,7 +121,9 @@ export function readArguments(spec: ToolSpec, words: readonly string[]): { optio
       ? takeName(spec, given, word, args[at + 1])
       : takeLetters(spec, given, word, args[at + 1]);
   }
-  return { options: new Options(given), operands };
+  const options = new Options(given);
+  spec.demand?.(options, operands);
+  return { options, operands };
 }
 
 /** Answers how many further words it used, as {@link takeLetters}. */

@@ -13,6 +13,7 @@ import { tool } from './tool.ts';
 export const xargs = tool(
   {
     name: 'xargs',
+    runs: (words) => ({ words }),
     usage: '[OPTION]... COMMAND [INITIAL-ARGS]...',
     letters: '0n:I:rtP:L:d:a:i?',
     names: {

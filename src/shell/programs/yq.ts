@@ -3,13 +3,14 @@ import { parseAllDocuments, stringify } from 'yaml';
 import { Failure, notModelled } from '../language/leave.ts';
 import { linesOf, toBytes, toText } from '../text/bytes.ts';
 import { captured, readPath } from './inputs.ts';
-import { tool } from './tool.ts';
+import { type Options, tool } from './tool.ts';
 
 /** A filter of jq over YAML. It prints YAML, as the `yq` does that goes with Kubernetes; Debian's wants `-y` for that. */
 export const yq = tool(
   {
     name: 'yq',
     usage: '[OPTION]... FILTER [FILE]',
+    demand: demandModelled,
     letters: 'rcesnjifPyo:p:I:',
     names: {
       'raw-output': 'r',
@@ -26,10 +27,7 @@ export const yq = tool(
       'input-format': 'p',
     },
   },
-  function* (shell, options, [filter = '.', path = '-', more]) {
-    const format = [...options.all('o'), ...options.all('p')].find((each) => !/^=?(?:json|yaml|toml)$/.test(each));
-    if (format !== undefined) throw notModelled(`the format ${format}`);
-    if (more !== undefined) throw notModelled('a second file');
+  function* (shell, options, [filter = '.', path = '-']) {
     const asJson = options.text('o')?.endsWith('json') === true;
     const flags = [...(asJson ? 'rcesnj' : 'esn')]
       .filter((letter) => options.has(letter))
@@ -85,4 +83,10 @@ function textOf(json: string, asToml: boolean, indent: number): string {
     return tomlText(value);
   }
   return typeof value === 'string' ? `${value}\n` : stringify(value, { indent: Math.max(1, indent) });
+}
+
+function demandModelled(options: Options, operands: readonly string[]): void {
+  const format = [...options.all('o'), ...options.all('p')].find((each) => !/^=?(?:json|yaml|toml)$/.test(each));
+  if (format !== undefined) throw notModelled(`the format ${format}`);
+  if (operands.length > 2) throw notModelled('a second file');
 }

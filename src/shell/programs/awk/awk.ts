@@ -1,5 +1,5 @@
-import { Failure, WrongUse } from '../../language/leave.ts';
-import type { Command } from '../../language/shell.ts';
+import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
+import { foreseen } from '../../language/unoffered.ts';
 import { toBytes } from '../../text/bytes.ts';
 import { readPath } from '../inputs.ts';
 import { AwkMachine } from './machine.ts';
@@ -10,7 +10,7 @@ import { fromInput } from './values.ts';
 const USAGE = "usage: awk [-W option] [-F value] [-v var=value] [--] 'program text' [file ...]";
 
 /** `awk` as Debian 12 has it: mawk 1.3.4, which works on bytes. */
-export const awk: Command = function* (shell, args) {
+export const awk = foreseen(function* (shell, args) {
   const settings: [string, string][] = [];
   let text: string | null = null;
   let at = 0;
@@ -27,7 +27,8 @@ export const awk: Command = function* (shell, args) {
       const setting = /^([A-Za-z_]\w*)=([\s\S]*)$/.exec(value);
       if (setting === null) throw new Failure(`improper assignment: -v ${value}`, 2);
       settings.push([setting[1] as string, setting[2] as string]);
-    } else if (!word.startsWith('-W')) throw new WrongUse('unknown-option', `not an option: ${word}`, 2);
+    } else if (word.startsWith('-W')) readFirstOption(['-W', value]);
+    else throw new WrongUse('unknown-option', `not an option: ${word}`, 2);
   }
   const program = text ?? args[at++];
   if (program === undefined) throw new Failure(USAGE, 2);
@@ -38,4 +39,9 @@ export const awk: Command = function* (shell, args) {
   );
   for (const [name, value] of settings) machine.cell(name).value = fromInput(unescapeAwk(toBytes(value)));
   return yield* machine.run();
-};
+}, readFirstOption);
+
+function readFirstOption([word = '', next = '']: readonly string[]): void {
+  const value = word.slice(2) || next;
+  if (word.startsWith('-W') && !'interactive'.startsWith(value)) throw notModelled(`option -W ${value}`);
+}

@@ -1,6 +1,7 @@
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
-import type { Command, Shell } from '../../language/shell.ts';
+import type { Shell } from '../../language/shell.ts';
+import { foreseen } from '../../language/unoffered.ts';
 import { toBytes, toText } from '../../text/bytes.ts';
 import { readPath } from '../inputs.ts';
 import { FilterEvaluator } from './evaluate.ts';
@@ -76,6 +77,7 @@ function takeFlags(flags: Set<string>, word: string): void {
         2,
       );
     }
+    if (letter === 'C') throw notModelled('colour');
     flags.add(letter);
   }
 }
@@ -117,7 +119,7 @@ function inputsOf(text: string, flags: ReadonlySet<string>): () => Json | undefi
 }
 
 /** `jq` as Debian 12 has it (1.6). */
-export const jq: Command = function* (shell, args) {
+export const jq = foreseen(function* (shell, args) {
   if (args[0] === '--help') {
     yield* shell.print('Usage: jq [OPTION]... FILTER [FILE]...\n');
     return 0;
@@ -125,11 +127,7 @@ export const jq: Command = function* (shell, args) {
   const call = yield* readCall(shell, args);
   const { flags, operands } = call;
   const text = call.program ?? operands.shift() ?? '.';
-  const program = shell.host.memo.get('jq', text, () => {
-    const parsed = parseJq(text);
-    demandFunctions(parsed, preludeOf(shell));
-    return parsed;
-  });
+  const program = compiled(shell, text);
   const whole = flags.has('n') || flags.has('s') || flags.has('e') || /\b(?:inputs?|halt\w*)\b/.test(text);
   if (operands.length === 0 && !whole) return yield* follow(shell, call, program);
   let input = '';
@@ -146,7 +144,28 @@ export const jq: Command = function* (shell, args) {
     }
   }
   return (yield* new JqRun(shell, call, inputsOf(input, flags)).run(program)) || status;
-};
+}, readWrittenOut);
+
+function compiled(shell: Shell, text: string): ReturnType<typeof parseJq> {
+  return shell.host.memo.get('jq', text, () => {
+    const parsed = parseJq(text);
+    demandFunctions(parsed, preludeOf(shell));
+    return parsed;
+  });
+}
+
+/** As {@link readCall}, but opens no file. */
+function readWrittenOut(args: readonly string[], shell: Shell): void {
+  const operands: string[] = [];
+  for (let at = 0; at < args.length; at++) {
+    const word = args[at] as string;
+    if (/^--(?:arg|argjson|slurpfile|rawfile)$/.test(word)) at += 2;
+    else if (word === '--indent') at++;
+    else if (word.startsWith('-')) takeFlags(new Set(), word);
+    else operands.push(word);
+  }
+  compiled(shell, operands[0] ?? '.');
+}
 
 /** Works on what has come so far whenever that is complete: the input may be that of `tail -f`. */
 function* follow(shell: Shell, call: Call, program: ReturnType<typeof parseJq>): Steps<number> {

@@ -70,6 +70,7 @@ const RG: ToolSpec = {
     'with-filename': 'H',
     'word-regexp': 'w',
   },
+  demand: demandModelled,
   wrong: 2,
 };
 
@@ -108,7 +109,6 @@ function demandModelled(options: Options): void {
 
 /** ripgrep 13 as it prints to a pipe. */
 export const rg = tool(RG, function* (shell, options, operands) {
-  demandModelled(options);
   if (options.has('files')) {
     const paths = filesOf(shell, options, operands);
     if (paths.length === 0) return 1;

@@ -151,6 +151,7 @@ export const systemctl = tool(
     about: `Controls the service under test and chrony: ${[...VERBS.keys()].join(', ')}. A unit that hangs is killed 90 s after stop.`,
     options: '-q,--quiet --no-pager -l,--full -n,--lines= -p,--property= -P= --value --now -s,--signal=',
     operands: '[VERB] [UNIT...]',
+    verbs: [...VERBS.keys()],
   },
   function* (call) {
     const [verb = 'list-units', ...words] = call.args.operands;
