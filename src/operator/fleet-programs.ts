@@ -49,10 +49,10 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
         there.status = yield* runProgram(there, exec.argv);
       });
     };
-    // Which of two programs is meant depends on the folder at that time, so both have to lack it.
+    // Which of two programs is meant depends on the folder at that time, so neither may be known to have it.
     const lacking = (args: readonly string[], shell: Shell): string | null => {
-      const what = command.lacking?.(args) ?? null;
-      return what === null || ordinary === undefined ? what : (ordinary.lacking?.(args, shell) ?? null);
+      const what = command.lacking?.(args);
+      return (what === null || ordinary === undefined ? what : ordinary.lacking?.(args, shell)) ?? null;
     };
     programs.set(name, Object.assign(program, { lacking }));
   }

@@ -1,6 +1,6 @@
 import type { Steps } from '../kernel/process.ts';
 import { assign } from '../language/assign.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, WrongUse } from '../language/leave.ts';
 import { parameter } from '../language/parameters.ts';
 import type { Shell } from '../language/shell.ts';
 
@@ -38,6 +38,8 @@ export function* pwd(shell: Shell, args: readonly string[]): Steps<number> {
 }
 
 export function* dirs(shell: Shell, args: readonly string[] = []): Steps<number> {
+  const wrong = args.find((word) => !/^-[clpv]$/.test(word));
+  if (wrong !== undefined) throw new WrongUse('unknown-option', `${wrong}: invalid option`, 2);
   const flags = args.join('');
   const home = flags.includes('l') ? '' : shell.text('HOME');
   const rows = [shell.directory, ...shell.directories]

@@ -5,6 +5,7 @@ import { Failure, notModelled } from '../language/leave.ts';
 import { parameter } from '../language/parameters.ts';
 import type { Command, Shell } from '../language/shell.ts';
 import { foreseen } from '../language/unoffered.ts';
+import { compgen } from './compgen.ts';
 import { breakLoop, continueLoop, evalText, exec, exit, leave, letValue, source, trap } from './control.ts';
 import { cd, dirs, popd, pushd, pwd } from './folders.ts';
 import { getopts } from './getopts.ts';
@@ -80,6 +81,7 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['builtin', builtin],
   ['cd', cd],
   ['command', command],
+  ['compgen', without(/^-(?![AGWev]$)/, compgen)],
   ['continue', continueLoop],
   ['declare', declares('declare')],
   ['dirs', without(/\d/, dirs)],

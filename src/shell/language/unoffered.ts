@@ -7,7 +7,7 @@ import type { Command, Inner, Shell } from './shell.ts';
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
 /** Builtins of bash and programs of a Debian server that are not offered: their names are no slips of a runbook. */
-export const UNOFFERED_COMMANDS = words(`alias bg bind caller compgen complete compopt enable fc fg help history suspend
+export const UNOFFERED_COMMANDS = words(`alias bg bind caller complete compopt enable fc fg help history suspend
   times unalias apt-get b2sum base32 bunzip2 bzip2 chroot csplit dig dpkg factor fallocate findmnt fmt fsck fuser gawk
   getconf getent git gpg groups hexdump host htop ip iptables killall last link logname logrotate lsblk lscpu lsof make man
   mount mountpoint nano netstat nslookup parallel patch perl pr python python3 renice runuser screen service sftp

@@ -40,7 +40,7 @@ export const touch = tool(
   {
     name: 'touch',
     usage: '[OPTION]... FILE...',
-    letters: 'cmd:r:t:',
+    letters: 'acmd:r:t:',
     names: { date: 'd', reference: 'r', 'no-create': 'c' },
   },
   (shell, options, paths) => {
@@ -63,7 +63,9 @@ export const touch = tool(
     return eachPath(shell, paths, 'touch: cannot touch', function* (path) {
       const full = shell.path(path);
       const node = shell.tree.find(full);
-      if (node !== null || !options.has('c')) (node ?? shell.tree.file(full)).modifiedMs = ms;
+      if (node === null && options.has('c')) return;
+      const file = node ?? shell.tree.file(full);
+      if (options.has('m') || !options.has('a')) file.modifiedMs = ms;
     });
   },
 );

@@ -12,7 +12,7 @@ interface Row {
 
 /** Lines of two sorted files that have the same key, one line for each pair. */
 export const join = tool(
-  { name: 'join', usage: '[OPTION]... FILE1 FILE2', letters: 't:1:2:j:a:v:e:o:i' },
+  { name: 'join', usage: '[OPTION]... FILE1 FILE2', letters: 't:1:2:j:a:v:e:o:i', names: { 'ignore-case': 'i' } },
   function* (shell, options, [first, second]) {
     if (first === undefined || second === undefined) throw new Failure('missing operand');
     const left = rowsOf(yield* readPath(shell, first), '1', options);

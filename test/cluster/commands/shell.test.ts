@@ -71,3 +71,9 @@ it('copies and lists files of the product outside the data disk', () => {
   const bytes = rig.machine(0).disk.fileSizeBytes('superblock');
   expect(terminal(rig)('ssh replica-0 "stat -c %s /var/lib/kimberlite/superblock"').stdout).toBe(`${bytes}\n`);
 });
+
+it('refuses what the tools of a host lack before anything runs', () => {
+  const run = terminal(new Rig());
+  for (const line of ['ssh replica-1 systemctl mask x', 'kubectl -n a cp a b', 'journalctl --cursor x', 'find . -ls'])
+    expect(run(`echo ran\n${line}`)).toMatchObject({ stdout: '', complaints: [{ kind: 'not-modelled', line: 2 }] });
+});

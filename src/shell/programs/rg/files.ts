@@ -37,7 +37,10 @@ function ruleOf(line: string, folder: string, flags = ''): Rule {
 }
 
 function typeRules(options: Options, letter: string): Rule[] {
-  const known = [...TYPES.split(/\s+/), ...options.all('type-add')];
+  const kept = TYPES.split(/\s+/).filter(
+    (row) => !options.all('type-clear').some((name) => row.startsWith(`${name}:`)),
+  );
+  const known = [...kept, ...options.all('type-add')];
   return options.all(letter).flatMap((name) => {
     const rows = known.filter((row) => row.startsWith(`${name}:`));
     if (rows.length === 0) throw notModelled(`the type ${name}`);
@@ -45,26 +48,35 @@ function typeRules(options: Options, letter: string): Rule[] {
   });
 }
 
+const rulesIn = (text: string, folder: string): Rule[] =>
+  (text.match(/^[^#\n].*/gm) ?? []).map((line) => ruleOf(line, folder));
+
 const downTo = (folder: string): string[] => (folder === '/' ? ['/'] : [...downTo(absolutePath(folder, '..')), folder]);
 
 /** `.gitignore` counts only within a repository. */
-function ignoreRules({ tree }: Shell, folder: string): Rule[] {
+function ignoreRules({ tree }: Shell, options: Options, folder: string): Rule[] {
+  if (options.has('u', 'all')) return [];
   const folders = downTo(folder);
   const inRepository = folders.some((each) => tree.find(absolutePath(each, '.git')) !== null);
-  return [...(inRepository ? ['.gitignore'] : []), '.ignore', '.rgignore'].flatMap((name) =>
+  const names = [
+    ...(inRepository && !options.has('no-vcs') ? ['.gitignore'] : []),
+    ...(options.has('no-dot') ? [] : ['.ignore', '.rgignore']),
+  ];
+  return names.flatMap((name) =>
     folders.flatMap((each) => {
       const node = tree.find(absolutePath(each, name));
-      return node?.kind === 'file' ? (node.read().match(/^[^#\n].*/gm) ?? []).map((line) => ruleOf(line, each)) : [];
+      return node?.kind === 'file' ? rulesIn(node.read(), each) : [];
     }),
   );
 }
 
 function filterOf(shell: Shell, options: Options): (path: string, node: TreeNode) => boolean {
   const globs = [
-    ...options.all('g').map((glob) => ruleOf(glob, shell.directory)),
+    ...options.all('g').map((glob) => ruleOf(glob, shell.directory, options.has('fold') ? 'i' : '')),
     ...options.all('iglob').map((glob) => ruleOf(glob, shell.directory, 'i')),
   ];
   const [only, never] = [typeRules(options, 't'), typeRules(options, 'T')];
+  const given = options.all('ignore').flatMap((path) => rulesIn(shell.tree.read(shell.path(path)), shell.directory));
   const size = options.text('size');
   return (path, node) => {
     const isFile = node.kind === 'file';
@@ -73,7 +85,7 @@ function filterOf(shell: Shell, options: Options): (path: string, node: TreeNode
     const glob = last(globs);
     if (glob !== undefined) return !glob.negated;
     if (isFile && (globs.some(({ negated }) => !negated) || last(never) !== undefined)) return false;
-    const ignore = options.has('u', 'all') ? undefined : last(ignoreRules(shell, absolutePath(path, '..')));
+    const ignore = last([...given, ...ignoreRules(shell, options, absolutePath(path, '..'))]);
     if (ignore?.negated === false) return false;
     if (isFile && only.length > 0) return last(only) !== undefined;
     return ignore !== undefined || options.has('hidden') || options.all('u').length > 1 || !/\/\.[^/]*$/.test(path);

@@ -8,7 +8,8 @@ import { plainBytes } from '../gzip.ts';
 import { eachInput, readPath } from '../inputs.ts';
 import { Options, type ToolSpec, tool } from '../tool.ts';
 import { filesOf } from './files.ts';
-import { linesSpanned, Search, type Tally } from './search.ts';
+import { linesSpanned, Search } from './search.ts';
+import { message, NO_TIME, Tally } from './tally.ts';
 
 const RG: ToolSpec = {
   name: 'rg',
@@ -38,6 +39,14 @@ const RG: ToolSpec = {
     'ignore-case': 'i',
     'include-zero': 'zero',
     'invert-match': 'v',
+    json: 'json',
+    stats: 'stats',
+    'glob-case-insensitive': 'fold',
+    'ignore-file': 'ignore:',
+    'no-column': 'no-column',
+    'no-ignore-dot': 'no-dot',
+    'no-ignore-vcs': 'no-vcs',
+    'type-clear': 'type-clear:',
     'line-buffered': 'buffered',
     'line-number': 'n',
     'line-regexp': 'x',
@@ -93,8 +102,11 @@ function* readExpression(shell: Shell, options: Options, operands: string[]): St
   return new RegExp(source, options.has('U') ? `${options.has('dotall') ? flags : flags.replace('s', '')}m` : flags);
 }
 
-function summary(options: Options, path: string, named: boolean, { lines, matches }: Tally): string {
+function summary(options: Options, path: string, named: boolean, stats: Tally): string {
+  const { lines, matches } = stats;
   if (options.has('q')) return '';
+  if (options.has('json'))
+    return lines === 0 ? '' : message('end', { path: { text: path }, binary_offset: null, stats });
   if (options.has('l', 'without')) return options.has('l') === lines > 0 ? path + (options.has('0') ? '\0' : '\n') : '';
   if (!options.has('c', 'matches') || (lines === 0 && !options.has('zero'))) return '';
   return `${named ? path + (options.has('0') ? '\0' : ':') : ''}${options.has('matches', 'o') ? matches : lines}\n`;
@@ -103,7 +115,7 @@ function summary(options: Options, path: string, named: boolean, { lines, matche
 function demandModelled(options: Options): void {
   if (!['path', 'none'].includes(options.text('sort') ?? 'path')) throw notModelled('sorting by time');
   if (!['never', 'auto'].includes(options.text('color') ?? 'auto')) throw notModelled('colour');
-  if (options.has('U') && options.has('o', 'r', 'c', 'm', 'matches', 'column', 'vimgrep'))
+  if (options.has('U') && options.has('o', 'r', 'c', 'm', 'matches', 'column', 'vimgrep', 'json', 'stats'))
     throw notModelled('counting or cutting out the matches of -U');
 }
 
@@ -122,6 +134,7 @@ export const rg = tool(RG, function* (shell, options, operands) {
   const several = operands.length > 1 || paths[0] !== operands[0] || options.has('vimgrep');
   const named = (options.last('HI') || (several ? 'H' : '')) === 'H';
   const search = new Search(shell, options, expression, named);
+  const total = new Tally();
   let found = false;
   const status = yield* eachInput(shell, 'rg', paths, function* (path) {
     const name = path === '-' ? '<stdin>' : path;
@@ -133,12 +146,15 @@ export const rg = tool(RG, function* (shell, options, operands) {
     if (whole !== null) shell.files = files.with(0, new TextInput(whole));
     try {
       const tally = yield* search.run(name, options.has('U') ? linesSpanned(toText(whole ?? ''), expression) : null);
+      if (tally.lines > 0 || !options.has('json')) total.add(tally);
       found ||= tally.lines > 0 !== options.has('without');
       yield* shell.print(summary(options, name, named, tally));
     } finally {
       shell.files = files;
     }
   });
+  if (options.has('json')) yield* shell.print(message('summary', { elapsed_total: NO_TIME, stats: total }));
+  else if (options.has('stats')) yield* shell.print(total.text());
   if (status !== 0 && !(found && options.has('q'))) return 2;
   return found ? 0 : 1;
 });
