@@ -15,6 +15,7 @@ function candidates(shell: Shell, action: string, value: string): readonly strin
 
 /** As scripts use it: to list variables or functions, and to ask whether a pattern matches a file. */
 export function* compgen(shell: Shell, [action = '', ...rest]: readonly string[]): Steps<number> {
+  if (action === '') return 0;
   const all = candidates(shell, action, /^-[AGW]$/.test(action) ? (rest.shift() ?? '') : '');
   if (/^-\w/.test(rest[0] ?? '')) throw notModelled('a second option');
   const prefix = action === '-G' ? '' : (rest[rest[0] === '--' ? 1 : 0] ?? '');

@@ -132,7 +132,7 @@ class Expression {
       case '-regex': {
         // The syntax of Emacs: groups and alternatives have a backslash.
         const extended = this.next(option).replace(/\\([()|])|([()|{])/g, (_, meant, itself) => meant ?? `\\${itself}`);
-        const pattern = new RegExp(`^(?:${extendedSource(extended)})$`, option === '-iregex' ? 'i' : '');
+        const pattern = wholly(extendedSource(extended), option === '-iregex');
         return ({ path }) => pattern.test(path);
       }
       case '-type': {
@@ -258,7 +258,15 @@ function unknown(option: string): never {
 }
 
 function glob(pattern: string, ignoreCase: boolean): RegExp {
-  return new RegExp(`^(?:${globSource(pattern)})$`, ignoreCase ? 'i' : '');
+  return wholly(globSource(pattern), ignoreCase);
+}
+
+function wholly(source: string, ignoreCase: boolean): RegExp {
+  try {
+    return new RegExp(`^(?:${source})$`, ignoreCase ? 'i' : '');
+  } catch {
+    throw new Failure('failed to compile regular expression');
+  }
 }
 
 /** `+7`, `-7` or `7` against a number. */
