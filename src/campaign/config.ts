@@ -16,7 +16,10 @@ export async function loadConfig(file = process.env['FIREDRILL_CONFIG']): Promis
   }
   const exported = await import(pathToFileURL(file).href).catch((error: Error) => {
     const place = /file:\S+:\d+/.exec(error?.stack ?? '')?.[0] ?? file;
-    throw new UserError(`${place}: ${error}`, 'mend it; Node loads it as an ES module, and only strips the types of TypeScript');
+    throw new UserError(
+      `${place}: ${error}`,
+      'mend it; it must be an ES module (in a CommonJS package, call it .mts), of which Node only strips the types',
+    );
   });
   const system = await prepared(exported.default);
   if (system === undefined) throw new UserError(`${file} exports no system as its default`, REMEDY);

@@ -51,7 +51,7 @@ function lineOf(names: readonly string[], plan: RunPlan, { atUs, kind, host: id,
   return [{ ...line, text: `FAULT ${fault.kind}${lasting}: ${faultKind(fault.kind)?.words}${by}` }];
 }
 
-function nearest(lines: readonly Line[], { site, args }: Finding): number[] {
+function nearest(lines: readonly Line[], { property, site, args }: Finding): number[] {
   if (lines.length <= LINES_MAX) return [...lines.keys()];
   // Words of the finding that few lines have, such as the id of an order, lead to the lines that matter.
   const wordsOf = (text: string): string[] => text.match(/[\w-]{3,}/g) ?? [];
@@ -62,10 +62,12 @@ function nearest(lines: readonly Line[], { site, args }: Finding): number[] {
   const befell = [...lines.keys()].filter((at) => lines[at]!.site === '');
   const distanceOf = (at: number, anchors: readonly number[]): number =>
     Math.min(...anchors.map((anchor) => Math.abs(at - anchor)));
-  const last = clued.length > 1 ? Infinity : lines.length - 1;
+  // What fails on the spot has its cause just before; what `atEnd` finds has it anywhere.
+  const followsClues = property === 'INV-AT-END' && clued.length >= 4;
+  const last = followsClues ? Infinity : lines.length - 1;
   const distances = lines.map((_, at) => Math.min(distanceOf(at, clued), 2 * distanceOf(at, befell), (last - at) / 2));
   return [...lines.keys()]
-    .filter((at) => clued.length < 4 || distances[at]! <= 1)
+    .filter((at) => !followsClues || distances[at]! <= 1)
     .sort((left, right) => distances[left]! - distances[right]! || right - left)
     .slice(0, LINES_MAX)
     .sort((left, right) => left - right);

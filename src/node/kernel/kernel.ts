@@ -28,7 +28,7 @@ export class Kernel implements Process, Facilities {
   readonly agenda: Agenda;
   readonly sockets: Sockets;
   readonly files: FileRequests;
-  private readonly units: readonly Unit[];
+  readonly units: readonly Unit[];
   private readonly running = new Map<Unit, Program>();
   private readonly replaced = new Set<Unit>();
 

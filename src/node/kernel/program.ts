@@ -29,6 +29,7 @@ const POOL_US = [10, 200] as const;
 export interface Facilities {
   readonly world: World;
   readonly machine: Machine;
+  readonly units: readonly Unit[];
   readonly around: Surroundings;
   readonly agenda: Agenda;
   readonly sockets: Sockets;
@@ -153,7 +154,8 @@ export class Program implements Syscalls, Owner {
   }
 
   note(text: string, site: string): void {
-    if (this.isAlive && this.isRecording) this.host.machine.logLine(site || this.name, 'info', text);
+    if (!this.isAlive || !this.isRecording) return;
+    this.host.machine.logLine(site || this.name, 'info', this.host.units.length > 1 ? `[${this.pid}] ${text}` : text);
   }
 
   sometimes(name: string, fact: boolean): void {
@@ -185,7 +187,7 @@ export class Program implements Syscalls, Owner {
   }
 
   crash(error: string, code: string, site: string): void {
-    const text = error.replace(/\s+/g, ' ').trim();
+    const text = error.replace(/[\s\p{Cc}]+/gu, ' ').trim();
     this.note(`crashes: ${text}`, site);
     if (this.isAlive) this.host.around.crashed(this.host.machine.id, this.unit, text, code, site);
     this.exit(1);
