@@ -14,7 +14,7 @@ import { type Explored, type ExploreOptions, type Replayed, RunFailure } from '.
 import { checkForm } from './form.ts';
 import { runOn } from './system.ts';
 
-/** For so long no timer gets a turn: a runner's default timeout of 5 s would take the place of the story. */
+/** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
 const UNBROKEN_MS = 30_000;
 
 const SEED = z.int().min(0).max(0xffff_ffff);
@@ -36,11 +36,10 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   const sometimes = new Map(mustReach.map((name) => [name, 0]));
   const hash = createHash('sha256');
   const beganMs = performance.now();
-  const breathe = async () => (performance.now() - beganMs < UNBROKEN_MS ? undefined : setImmediate());
   let [passed, events] = [0, 0];
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const { result } = await runOn(system, system.draw(seed >>> 0), { recording: false });
-    if (result.verdict === 'failed') throw await failureOf(system, result, shrinkRuns, breathe);
+    if (result.verdict === 'failed') throw await failureOf(system, result, shrinkRuns);
     if (result.verdict === 'passed') passed++;
     else if (result.reason !== 'vacuous') throw new Error(`seed ${seed} proves nothing: ${explanation(result)}`);
     events += result.events;
@@ -50,7 +49,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
       if (mark === HELD + name || mark === ASKED + name)
         sometimes.set(name, (sometimes.get(name) ?? 0) + Number(mark === HELD + name));
     }
-    await breathe();
+    if (performance.now() - beganMs > UNBROKEN_MS) await setImmediate();
   }
   const missed = [...sometimes].filter(([, runs]) => runs === 0).map(([name]) => `"${name}"`);
   if (missed.length > 0) throw new Error(`none of ${seeds} runs reached ${missed.join(', ')}`);
@@ -84,19 +83,14 @@ function headline({ site, args }: Finding): string {
   return facts.length === 0 ? site : `${site} (${facts.join(', ')})`;
 }
 
-async function failureOf(
-  system: System,
-  { plan, traceHash }: RunResult,
-  runsMax: number,
-  breathe: () => Promise<void>,
-): Promise<Error> {
+async function failureOf(system: System, { plan, traceHash }: RunResult, runsMax: number): Promise<Error> {
   const again = await runOn(system, plan, { recording: false });
   const budget = {
     runsMax,
     wallMs: Infinity,
     nowMs: () => 0,
     cancelled: () => false,
-    breathe,
+    async breathe() {},
     onPass() {},
   };
   const shrunk =
