@@ -72,7 +72,7 @@ describe('decisions', () => {
   it(`replay ${FAILING} failing runs with the same findings and the same hash`, async () => {
     // The rare mutants in the plans that kill them, the frequent ones in any.
     const plans = killingPlans();
-    for (let seed = 2; plans.length < FAILING + 60; seed++) {
+    for (let seed = 2; seed < 4 * FAILING; seed++) {
       plans.push({ ...swarmPlan(seed), mutant: OFTEN[seed % OFTEN.length] as string });
     }
     let failing = 0;
