@@ -7,8 +7,9 @@ export default defineConfig({
     // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
     testTimeout: 180_000,
     hookTimeout: 180_000,
-    // No module keeps state (R23), and a process for each file would load and warm up the simulator again each time.
+    // A process for each file would load and warm up the simulator again each time.
     isolate: false,
+    setupFiles: ['test/support/own-systems.ts'],
     pool: 'forks',
     // The default leaves one core to vitest itself, which is idle while tests run.
     maxWorkers: availableParallelism(),

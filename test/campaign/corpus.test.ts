@@ -108,7 +108,7 @@ describe('an entry', () => {
     const folder = testFolder();
     writeFileSync(join(folder, 'half.json'), '{');
     writeFileSync(join(folder, 'README.md'), 'no entry');
-    expect(() => readCorpus(folder)).toThrow(`${join(folder, 'half.json')} is not JSON`);
+    expect(() => readCorpus(folder)).toThrow(`${join(folder, 'half.json')}:1:2: is not JSON`);
     expect(() => readCorpus(join(folder, 'gone'))).toThrow('there is no such file or folder');
     expect(readCorpus(join(folder, 'gone'), true)).toEqual([]);
   });

@@ -24,7 +24,6 @@ const COMPUTED_KNOWN = [
   '`membership-${membership.phase}-settled`',
   // biome-ignore lint/suspicious/noTemplateCurlyInString: as written in the source
   '`token-${act}`',
-  "name === READ_NAME ? 'reads-routed' : 'dns-changed'",
   'MUTANT_FIRED',
 ];
 

@@ -84,6 +84,8 @@ export const MARKS: readonly KnownMark[] = [
   drawn('replacement-asked'),
   drawn('standby-promotion-asked'),
   elsewhere('projection-backlog', 'needs hosts with a CPU, which drawn plans do not give'),
+  elsewhere('dns-changed', 'needs an operator who changes a name'),
+  elsewhere('reads-routed', 'needs an operator who changes a name'),
   elsewhere('query-killed', 'needs an operator who kills a query'),
   elsewhere('cluster-restored', 'needs an operator who restores a cluster'),
   elsewhere('foreign-data-refused', 'needs a new machine that joins, which drawn plans never have'),
@@ -104,7 +106,5 @@ export const MARKS: readonly KnownMark[] = [
 export const OTHER_MARKS: readonly string[] = [
   ...['stable', 'catching-up', 'joint'].flatMap((phase) => [`membership-${phase}`, `membership-${phase}-settled`]),
   ...['issued', 'accepted', 'refused', 'revoked'].map((act) => `token-${act}`),
-  'reads-routed',
-  'dns-changed',
   MUTANT_FIRED,
 ];

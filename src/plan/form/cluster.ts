@@ -5,8 +5,6 @@ import { bytes, count, fraction, us } from './units.ts';
 const SERVERS_MAX = 64;
 const CLIENTS_MAX = 1_024;
 const SLOT_BYTES_MAX = 65_536;
-/** A day at most: a run waits for multiples of these. */
-const timer = us.max(86_400_000_000);
 const servers = count.max(SERVERS_MAX);
 
 /** Standbys of a cluster: hosts right after the replicas that follow the log in another region and never vote. */
@@ -39,11 +37,11 @@ export const cluster = z.strictObject({
   pipelineMax: z.int().min(1),
   /** Sessions in the client table; one more client evicts the oldest (R13). */
   sessionsMax: z.int().min(1),
-  heartbeatUs: timer,
-  electionTimeoutUs: timer,
+  heartbeatUs: us,
+  electionTimeoutUs: us,
   /** Given where a user's configuration is tried: width of the interval on which clocks must agree (default 500 ms). */
   clockToleranceUs: us.exactOptional(),
-  prepareRetryUs: timer,
+  prepareRetryUs: us,
   /** How the supervisor treats a dead process: `no` leaves it down (the operator restarts it). */
   restart: z.enum(['no', 'on-failure', 'always']),
   restartDelayUs: us,
@@ -62,7 +60,7 @@ export const workload = z.strictObject({
   readPer65536: fraction,
   streamCount: z.int().min(1),
   /** After this a client resends the same request to the next replica. */
-  retryUs: timer,
+  retryUs: us,
   /** 0: clients stop only when the run's fault phase ends. */
   operationsMax: count,
 });

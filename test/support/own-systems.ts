@@ -1,0 +1,8 @@
+import { afterAll } from 'vitest';
+import { SYSTEMS } from '../../src/systems/registry.ts';
+
+// Test files share a process, and the registry is the one module with state: what a file has added goes with it.
+const shipped = SYSTEMS.length;
+afterAll(() => {
+  Reflect.set(SYSTEMS, 'length', shipped);
+});
