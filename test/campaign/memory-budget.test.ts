@@ -64,7 +64,8 @@ describe('the modelled byte budget (R28)', () => {
     const machine = cluster.world.machines[cluster.primaryHost()]!;
     machine.pause();
     const atPause = modelledBytes(cluster.world);
-    cluster.world.runUntil(4_010_000);
+    // Long enough for the backups to ask after it, however little was under way.
+    cluster.world.runUntil(5_500_000);
     let waiting = 0;
     machine.eachWaiting(() => waiting++);
     expect(waiting).toBeGreaterThan(8);

@@ -101,7 +101,9 @@ describe('firedrill shrink', () => {
     const failing = await bundleFile(FAILING, 'failing.json');
     const damaged = join(folder, 'damaged.json');
     writeFileSync(damaged, readFileSync(failing, 'utf8').replace('"seed": 1', '"seed": 2'));
-    await expect(shrinkBundle(options(damaged), listen(), engine)).rejects.toMatchObject({ code: 'bad-input' });
+    await expect(shrinkBundle(options(damaged), listen(), engine)).rejects.toMatchObject({
+      diagnostics: [{ path: 'checksum' }],
+    });
     const other = join(folder, 'other.json');
     const content = readBundle(failing);
     writeBundle(other, { ...content, expected: { ...content.expected, hash: 'beef' } });
@@ -134,8 +136,10 @@ describe('a scenario file with a plan', () => {
   });
 
   it('excludes seeds and ids beside it', () => {
+    const file = join(folder, 'a.yaml');
+    writeFileSync(file, 'plan: {}\n');
     const wrong = {
-      scenarios: ['a.yaml', 'swarm'],
+      scenarios: [file, 'swarm'],
       system: null,
       variant: null,
       seeds: { kind: 'unset' },

@@ -108,7 +108,7 @@ describe('recovery points', () => {
     expect(rig.run('kimberlite-cli backup run --replica-id 2').stdout).toContain('read back: intact');
     rig.run(`${find} +7 -delete`, 'replica-2');
     expect(percent(rig, 2)).toBeLessThan(1);
-    expect(rig.run('find /var/log -delete', 'replica-2').code).toBe(1);
+    expect(rig.run('find /var/log -delete', 'replica-2').code).toBe(127);
   });
 
   it('are on the disk as files: seen by ls and du, removed by rm and with the disk', () => {

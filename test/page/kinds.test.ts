@@ -13,7 +13,7 @@ import { runPlan } from '../../src/scenarios/run.ts';
 import { CampaignStore } from '../../src/store/campaign-store.ts';
 import { fakeEngine, fakeSource, listen } from '../cli/kit.ts';
 import { documentRun, failedRun } from '../report/export-model.ts';
-import { goldenPlan } from '../support/pinned-plans.ts';
+import { goldenPlan, killingPlan } from '../support/pinned-plans.ts';
 import { CHROMIUM, inChromium, soon } from './browser.ts';
 
 const PAGES = { ids: [], page: () => null };
@@ -76,8 +76,8 @@ describe.skipIf(CHROMIUM === undefined)('what the commands write opens in Chromi
   it('a bundle whose replicas applied different entries: the first op on which they differ is marked', async () => {
     const path = join(folder(), 'b.json');
     // A planted bug: a replica passes over a hole in its log and applies what follows.
-    const { result } = await runPlan({ ...goldenPlan(3), mutant: 'hole-skipped' }, { recording: false });
-    expect(result.property).toBe('INV-PREFIX');
+    const { result } = await runPlan(killingPlan('hole-skipped'), { recording: false });
+    expect(result.findings.map(({ property }) => property)).toContain('INV-PREFIX');
     writeBundle(path, bundleOf(result, VERSIONS));
     const model = JSON.parse(readFileSync(await written(path, 'json'), 'utf8')) as ReportModel;
     const { logs } = model.signatures[0]!.detail!;

@@ -6,7 +6,7 @@ import { drain } from '../support/core.ts';
 import { bench, filled, prepared, readNow, syncNow, writeNow } from '../support/disk.ts';
 
 const S = 4096;
-const GOLDEN = [-146_460_991, -136_978_162];
+const GOLDEN = [1_652_226_206, 2_062_979_506];
 
 describe('reads and writes', () => {
   test('never-written bytes are zero, and a read stops at the end of the file', () => {

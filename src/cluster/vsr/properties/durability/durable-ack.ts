@@ -53,6 +53,7 @@ export class DurableAck implements Property {
 
   onState(now: ReplicaObservation): void {
     this.copies.recovering(now.replica, now.mustRecover);
+    if (now.status !== 'recovering' && !now.mustRecover) this.copies.votes(now.replica);
     // A lost superblock takes the checkpoint with it, whatever the former process announced.
     if (now.mustRecover) {
       this.copies.checkpointed(now.replica, now.checkpointOp);

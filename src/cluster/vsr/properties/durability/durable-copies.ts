@@ -15,6 +15,8 @@ interface Life {
   readonly startedUs: Us;
   /** The highest of them. */
   op: number;
+  /** What it did first after reading its disk: it gave up its vote, or it voted. Absent while it reads. */
+  trustedDisk?: boolean;
 }
 
 /**
@@ -95,6 +97,12 @@ export class DurableCopies {
   recovering(replica: number, isRecovering: boolean): void {
     const present = (this.lives[replica] as Life[]).at(-1) as Life;
     this.recoveringSinceUs[replica] = isRecovering ? present.startedUs : -1;
+    if (isRecovering) present.trustedDisk ??= false;
+  }
+
+  /** The replica's present life takes part with its vote. */
+  votes(replica: number): void {
+    ((this.lives[replica] as Life[]).at(-1) as Life).trustedDisk ??= true;
   }
 
   /** A replica announced a durable checkpoint: its journal need not hold ops up to there. */
@@ -155,16 +163,17 @@ export class DurableCopies {
       const entry = ledger.find(replica, PREPARES_FILE, sector);
       if (entry !== null && entry.tookUs >= life.startedUs) return true;
     }
-    // A backup that is put on the disk in the instant of its loss leaves no damage open.
+    // A backup that is put on the disk in the instant of its loss leaves no damage open. It excuses no life that trusts it.
     const isRestored = ({ host, file, sector, tookUs, clearedUs }: LedgerEntry): boolean =>
       host === replica &&
       file === PREPARES_FILE &&
       sector === first &&
       tookUs >= life.startedUs &&
       clearedUs === tookUs;
-    if (ledger.entries.some(isRestored)) return true;
+    const present = (this.lives[replica] as Life[]).at(-1) as Life;
+    const isPast = life !== present;
+    if (!(isPast && present.trustedDisk === true) && ledger.entries.some(isRestored)) return true;
     const recoveringUs = this.recoveringSinceUs[replica] as number;
-    const isPast = life !== (this.lives[replica] as Life[]).at(-1);
     return recoveringUs >= 0 && isPast && ledger.wasDamaged(replica, VOTE_FILES, recoveringUs);
   }
 }
