@@ -11,10 +11,17 @@ export const FIRST_SYSTEM: System = SYSTEMS[0];
 
 const SHIPPED = SYSTEMS.length;
 
-/** Adds a user's system, in the place of an earlier one of its id. False when the id is that of one of ours. */
-export function register(system: System): boolean {
-  const at = SYSTEMS.findIndex(({ id }) => id === system.id);
-  return (at < 0 || at >= SHIPPED) && Reflect.set(SYSTEMS, at < 0 ? SYSTEMS.length : at, system);
+const lent = new Map<string, System>();
+
+/** Lets plans of a user's system run, without any command knowing of it. False when the id is taken. */
+export function lend(system: System): boolean {
+  lent.set(system.id, system);
+  return SYSTEMS.every(({ id }) => id !== system.id);
+}
+
+/** Adds the system of `--config` for all commands. */
+export function register(system: System): void {
+  Reflect.set(SYSTEMS, SHIPPED, system);
 }
 
 /** The user's system, if one was added. */
@@ -28,7 +35,7 @@ export function usualSystem(): System {
 }
 
 export function systemOf(id: string): System {
-  const found = SYSTEMS.find((system) => system.id === id);
+  const found = SYSTEMS.find((system) => system.id === id) ?? lent.get(id);
   if (found === undefined) throw new Error(`no system ${id}; src/systems/registry.ts lists all`);
   return found;
 }

@@ -11,6 +11,7 @@ import {
   replay,
   type SystemDefinition,
 } from '../../src/library/node.ts';
+import { addedSystem } from '../../src/systems/registry.ts';
 import { program, runAlone } from './programs.ts';
 
 const PROBES = `import { always, sometimes } from 'firedrill/node';`;
@@ -77,6 +78,11 @@ it.each<[object, RegExp]>([
 
 it('tells where a program does not compile', () =>
   expect(runAlone(program('\nimport "absent"'))).rejects.toThrow(/main.mjs:2:8: Could not resolve "absent"/));
+
+it('a system that has run is not taken for that of --config', async () => {
+  await runAlone(program(''));
+  expect(addedSystem()).toBeUndefined();
+});
 
 it('probes do nothing in production', async () => {
   always('false', false);

@@ -6,7 +6,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { type RunOptions, runPlan } from '../../scenarios/run.ts';
 import { HOUR } from '../../sim/time.ts';
-import { register } from '../../systems/registry.ts';
+import { lend } from '../../systems/registry.ts';
 import type { Definition } from '../definition.ts';
 import { type Course, partsOf } from './course.ts';
 import { type Calm, drawPlan } from './draw.ts';
@@ -19,7 +19,7 @@ const LIMITS = { ...LIMITS_DEFAULT, virtualUsMax: 2_000 * HOUR };
 export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
   let course: Course | undefined;
   const build: System['build'] = (engine, how) => (course = system.build(engine, how) as Course);
-  if (!register({ ...system, build }))
+  if (!lend({ ...system, build }))
     throw new UserError(`${system.id} is the name of one of firedrill's own systems`, 'choose another `name`');
   return { ...(await runPlan(plan, options)), course: course as Course };
 }
