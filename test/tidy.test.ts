@@ -53,6 +53,12 @@ describe('layers', () => {
     );
   });
 
+  it('what scripts load from the build has a source', () => {
+    const loaded = all.flatMap(({ text }) => [...text.matchAll(/import\(`\$\{built\}([\w/-]+)\.js`\)/g)]);
+    expect(loaded.length).toBeGreaterThan(0);
+    expect(loaded.map(([, path]) => `src/${path}.ts`).filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+  });
+
   it('the command loads its layers lazily', () => {
     expect(show(eagerImports(srcImports))).toEqual([]);
   });
