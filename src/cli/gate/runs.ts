@@ -11,7 +11,7 @@ import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { usualSystem, systemOf } from '../../systems/registry.ts';
+import { systemOf, usualSystem } from '../../systems/registry.ts';
 import { againOf } from '../report/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/select.ts';

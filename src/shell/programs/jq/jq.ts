@@ -70,7 +70,8 @@ function takeFlags(flags: Set<string>, word: string): void {
   const letters = word.startsWith('--') ? [LONG[word.slice(2)] ?? ''] : [...word.slice(1)];
   for (const letter of letters) {
     if (letter === '' || (letter.length === 1 && !'rRncejaSMCs'.includes(letter))) {
-      if (['--', '--seq', '--stream', '--version'].includes(word) || letter === 'L') throw notModelled(`option ${word}`);
+      if (['--', '--seq', '--stream', '--version'].includes(word) || letter === 'L')
+        throw notModelled(`option ${word}`);
       throw new WrongUse(
         'unknown-option',
         `Unknown option ${word}\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq`,
