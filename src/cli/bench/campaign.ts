@@ -26,6 +26,7 @@ export async function campaignCost(firedrill: readonly string[]): Promise<Campai
     // Node cannot tell the CPU time of its children; the shell can. Exit codes 1 and 2 are verdicts, not errors.
     const script = '"$@"; code=$?; times >&2; test "$code" -le 2';
     const { stdout, stderr } = await promisify(execFile)('sh', ['-c', script, 'sh', ...fuzz], {
+      cwd: folder,
       maxBuffer: OUTPUT_BYTES_MAX,
     });
     const wallSeconds = Math.round(performance.now() - startedMs) / 1_000;
