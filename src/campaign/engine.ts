@@ -13,6 +13,7 @@ export type RangeSource =
       readonly strategy: string;
       readonly seedFrom: number;
       readonly unrestricted: boolean;
+      readonly profile?: string | undefined;
     }
   | { readonly kind: 'plans'; readonly plans: readonly RunPlan[] };
 

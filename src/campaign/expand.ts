@@ -19,7 +19,7 @@ export async function plansOf(source: RangeSource, count: number): Promise<reado
   const seeds = Array.from({ length: count }, (_, i) => source.seedFrom + i);
   const system = systemDrawnAs(source.scenario);
   if (system === undefined) throw new Error(`the plans of ${source.scenario} follow from no seed alone`);
-  return seeds.map(strategyOf(source.strategy, { unrestricted: source.unrestricted, system }));
+  return seeds.map(strategyOf(source.strategy, { unrestricted: source.unrestricted, profile: source.profile, system }));
 }
 
 /** The first 32 hexadecimal digits of the SHA-256 of a plan's JSON: equal plans of one version have equal hashes. */

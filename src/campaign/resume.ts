@@ -21,6 +21,7 @@ const OPTIONS: readonly (readonly [field: keyof CampaignSpec, option: string])[]
   ['seedTo', '--seeds'],
   ['strategy', '--strategy'],
   ['unrestricted', '--unrestricted'],
+  ['profile', '--profile'],
 ];
 
 /**

@@ -85,11 +85,10 @@ const RUN: CommandRow = {
     SCENARIOS_OPTION,
     value('system', 'only scenarios of this system'),
     value('variant', 'the corrected procedure, or the one that the runbook literally says', ['safe', 'literal']),
-    value('profile', 'the product as documented, or with what was read in its code (default: what a scenario says)', [
-      'intended',
-      'as_built',
-      'both',
-    ]),
+    value(
+      'profile',
+      'intended (as documented), as_built (as its code is), both, another of the system, or all (default: what a scenario says)',
+    ),
     value('plan', 'run this plan file instead of scenarios'),
     value('seed', 'one seed'),
     value('seeds', 'a range of seeds, both included, such as 1..200'),
@@ -146,7 +145,8 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
 function profilesOption(values: Record<string, unknown>): Pick<RunCommandOptions, 'profiles'> {
   const profile = text(values, 'profile');
   if (profile === undefined) return {};
-  return { profiles: profile === 'both' ? ['intended', 'as_built'] : [profile as 'intended' | 'as_built'] };
+  if (profile === 'all') return { profiles: profile };
+  return { profiles: profile === 'both' ? ['intended', 'as_built'] : [profile] };
 }
 
 const REPLAY: CommandRow = {

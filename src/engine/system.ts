@@ -40,6 +40,10 @@ export interface System {
   limits?(plan: RunPlan): readonly PlanMistake[];
   /** The plan that a seed stands for when plans are drawn; `replicaCount` where a gate tries a configuration. */
   draw(seed: number, replicaCount?: number): RunPlan;
+  /** The same with the product and its procedures as their documents have them, unsafe or not: `fuzz --variant literal`. */
+  drawLiteral?(seed: number): RunPlan;
+  /** How faithful to its documents or its code it can be (R30). Absent: `intended` and `as_built`. */
+  readonly profiles?: readonly ['intended', ...string[]];
   /** What campaigns draw their plans with. Absent: {@link draw} alone. */
   readonly generators?: readonly Generator[];
   /** Its own settings with their defaults; a name ends in its unit. Scenarios and plans change them under `settings`. */

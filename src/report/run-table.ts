@@ -46,7 +46,7 @@ function row(group: readonly JudgedRun[], paint: Painter): string[] {
       : paint.bad(group.length === 1 ? 'NO' : `NO, ${odd.length} not`);
   return [
     plan.scenario,
-    plan.profile === 'intended' ? plan.variant : `${plan.variant}, as built`,
+    plan.profile === 'intended' ? plan.variant : `${plan.variant}, ${plan.profile.replaceAll('_', ' ')}`,
     seedsText(group),
     verdictText(group),
     asDeclared,

@@ -52,7 +52,7 @@ describe('a plan file', () => {
     [['rarities'], 'no', 'is no true or false', 'write true or false here'],
     [['faults'], {}, 'is no list', 'write a list here'],
     [['system'], '', 'is empty', 'write every field'],
-    [['profile'], 'built', 'is none of intended, as_built', 'write one of them'],
+    [['variant'], 'built', 'is none of safe, literal, swarm', 'write one of them'],
     [['sede'], 1, 'has the unknown key sede', 'leave it out'],
     [['version'], 2, 'is not 1', 'reads version 1'],
   ])('says of %j as %j that it %s', (path, value, problem, remedy) => {

@@ -59,6 +59,7 @@ const seeds = z.strictObject({
   strategy: z.string().min(1),
   seedFrom: z.int().min(0).max(0xffff_ffff),
   unrestricted: z.boolean(),
+  profile: z.string().optional(),
 });
 const rangeForm = z.strictObject({
   campaign: z.string().min(1),

@@ -36,11 +36,7 @@ const rehearsals = z
       .array(z.enum(['safe', 'literal']))
       .min(1)
       .default(['safe', 'literal']),
-    profiles: z
-      .array(z.enum(['intended', 'as_built']))
-      .min(1)
-      .optional()
-      .describe('default: what each scenario declares'),
+    profiles: z.array(words).min(1).optional().describe('default: what each scenario declares'),
     seeds: z.int().min(1).max(10_000).default(1).describe('seeds of each variant'),
   })
   .refine(({ systems, scenarios }) => systems !== undefined || scenarios !== undefined, {

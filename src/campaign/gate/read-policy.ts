@@ -2,6 +2,7 @@ import type { Mistake, Path } from '../../input/diagnostics.ts';
 import { suggestion } from '../../input/issues.ts';
 import { readForm } from '../../input/yaml.ts';
 import { nearest } from '../../plan/nearest.ts';
+import { profilesOf } from '../../systems/profiles.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */
@@ -50,7 +51,7 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
   if (drawn !== undefined && !names.systems.includes(drawn)) {
     mistakes.push(mistake(['drawn', 'system'], `there is no system ${drawn}`, suggestion(drawn, names.systems)));
   }
-  mistakes.push(...emptyRehearsals(policy, names));
+  mistakes.push(...emptyRehearsals(policy, names), ...missingProfiles(policy, names));
   among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
   among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
   for (const [index, { scenario }] of policy.waivers.entries()) {
@@ -80,6 +81,18 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
     mistakes.push(mistake(['coverage', 'features'], 'counts features of drawn plans, and there are none', 'add drawn'));
   }
   return mistakes;
+}
+
+/** Every required scenario runs in every profile, so each of their systems must have them all. */
+function missingProfiles({ rehearsals }: GatePolicy, names: PolicyNames): Mistake[] {
+  const { systems = [], scenarios = [], profiles = [] } = rehearsals ?? {};
+  const required = names.rehearsed.filter(({ id, system }) => systems.includes(system) || scenarios.includes(id));
+  return profiles.flatMap((profile, index) => {
+    const system = required.find((each) => !profilesOf(each.system).includes(profile))?.system;
+    if (system === undefined) return [];
+    const remedy = suggestion(profile, profilesOf(system));
+    return [mistake(['rehearsals', 'profiles', index], `${system} has no profile ${profile}`, remedy)];
+  });
 }
 
 /** Entries that stand for no run at all: a gate must not open on them. Unknown systems are told elsewhere. */

@@ -1,12 +1,13 @@
 import { REHEARSED } from '../../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
 import { type Asked, resumable } from '../../campaign/resume.ts';
-import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
+import { DEFAULT_STRATEGY, LITERAL, strategyOf } from '../../campaign/strategy.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
 import { drawnId } from '../../systems/drawn.ts';
-import { usualSystem } from '../../systems/registry.ts';
+import { checkProfile } from '../../systems/profiles.ts';
+import { systemOf, usualSystem } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
 import { SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
@@ -76,17 +77,15 @@ async function specOf(
     seedTo: seeds.kind === 'range' ? seeds.to : lastDefault,
     unrestricted: options.unrestricted,
     campaignSeed: seedFrom,
-    profile: 'intended',
+    profile: options.profile ?? 'intended',
     ...own,
   };
 }
 
 type Chosen = Pick<CampaignSpec, 'system' | 'scenarios' | 'variants' | 'strategy'>;
 
-async function casesOf(
-  { scenarios, system, variant, strategy, unrestricted }: FuzzOptions,
-  engine: Engine,
-): Promise<Chosen> {
+async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
+  const { scenarios, system, variant, strategy, unrestricted, profile } = options;
   const named = scenarios.length === 0 ? [drawnId(system ?? usualSystem().id)] : scenarios;
   const entries = selectEntries({ scenarios: named, system }, (await engine.source()).list());
   const drawn = entries.find(({ variants }) => variants.includes('swarm'));
@@ -96,8 +95,9 @@ async function casesOf(
       `run one campaign with --scenario ${drawn.id} and another with the rest`,
     );
   }
-  if (drawn === undefined && (strategy !== null || unrestricted)) {
-    const option = strategy === null ? '--unrestricted' : '--strategy';
+  if (drawn !== undefined) return drawnCase(drawn.id, drawn.system, options);
+  if (strategy !== null || unrestricted || profile !== undefined) {
+    const option = strategy !== null ? '--strategy' : unrestricted ? '--unrestricted' : '--profile';
     throw new UserError(`${option} is for drawn plans, not for scenarios`, `leave out ${option} or --scenario`);
   }
   const cases = entries.flatMap((entry) =>
@@ -110,8 +110,19 @@ async function casesOf(
     system: cases[0]!.entry.system,
     scenarios: cases.map(({ entry }) => entry.id),
     variants: cases.map((each) => each.variant),
-    strategy: drawn === undefined ? REHEARSED : (strategy ?? DEFAULT_STRATEGY),
+    strategy: REHEARSED,
   };
+}
+
+function drawnCase(id: string, system: string, { variant, strategy, profile }: FuzzOptions): Chosen {
+  if (profile !== undefined) checkProfile(profile, [system]);
+  if (variant === 'literal') {
+    if (strategy !== null) throw new UserError('the literal form is drawn in one way only', 'leave out --strategy');
+    // Refuses a system without one before a campaign is stored.
+    strategyOf(LITERAL, { system: systemOf(system) });
+  }
+  const name = variant === 'literal' ? LITERAL : (strategy ?? DEFAULT_STRATEGY);
+  return { system, scenarios: [id], variants: ['swarm'], strategy: name };
 }
 
 /** What the command line says beside `--resume`; the campaign must say the same. */
@@ -122,7 +133,8 @@ async function askedOf(options: FuzzOptions, engine: Engine): Promise<Asked> {
     system: system ?? undefined,
     scenarios: cases?.scenarios,
     variants: cases?.variants,
-    strategy: strategy ?? undefined,
+    strategy: cases?.strategy === LITERAL ? LITERAL : (strategy ?? undefined),
+    profile: options.profile,
     unrestricted: unrestricted ? true : undefined,
     ...(seeds.kind === 'range' ? { seedFrom: seeds.from, seedTo: seeds.to } : {}),
   };

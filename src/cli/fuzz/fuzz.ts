@@ -172,7 +172,7 @@ const POINT_MS = 2_000;
 
 async function run({ record, order }: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
   const { options, out, store, interrupt, bundles, meter, endsMs } = session;
-  const { strategy, unrestricted } = record.spec;
+  const { strategy, unrestricted, profile } = record.spec;
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, meter), progress.everyMs),
@@ -185,7 +185,7 @@ async function run({ record, order }: OpenCampaign, engine: CampaignEngine, sess
       name: campaignName(record),
       order,
       engine,
-      plans: { strategy, unrestricted },
+      plans: { strategy, unrestricted, ...(profile !== 'intended' && { profile }) },
       isOver: () => performance.now() >= endsMs,
       signal: interrupt.signal,
       onRun: (row, found) => {

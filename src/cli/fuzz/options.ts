@@ -6,6 +6,8 @@ export interface FuzzOptions {
   /** Empty: drawn plans. */
   readonly scenarios: readonly string[];
   readonly variant: Variant | null;
+  /** Of drawn plans. */
+  readonly profile?: string | undefined;
   readonly seeds: Seeds;
   /** Wall time of this session; null: up to the last seed. */
   readonly forMs: number | null;

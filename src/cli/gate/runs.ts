@@ -59,7 +59,7 @@ export function rehearsalPlans(
   return groups.flatMap(({ scenario, variant, profile }) => {
     const planOf = (seed: number): RunPlan => {
       const plan = source.plan(scenario, variant as 'safe' | 'literal', seed);
-      return plan.profile === profile ? plan : { ...plan, profile: profile as RunPlan['profile'] };
+      return plan.profile === profile ? plan : { ...plan, profile };
     };
     const plans = Array.from({ length: count }, (_, index) => planOf(from + index));
     const declared = plans[0]?.expectedFailure;

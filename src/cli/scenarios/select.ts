@@ -3,6 +3,7 @@ import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { planWithout, type Without } from '../../plan/without.ts';
+import { checkProfile, profilesOf } from '../../systems/profiles.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
 
 /** The seed of a run for which none was given: fixed, so that CI sees the same runs every time. */
@@ -19,7 +20,7 @@ export interface Selection {
   readonly seeds: Seeds;
   readonly without: Without | null;
   /** Fidelity profiles to run (R30); undefined: the one that each scenario declares. */
-  readonly profiles?: readonly RunPlan['profile'][];
+  readonly profiles?: readonly string[] | 'all';
 }
 
 /** One run to make, and against what it is judged. */
@@ -57,7 +58,7 @@ export function selectJobs(selection: Selection, seeds: Seeds & { kind: 'range' 
       for (let seed = seeds.from; seed <= seeds.to; seed++) {
         const plan = planWithout(planOf(source, entry.id, variant, seed, selection), selection.without);
         const expectation = expectationOf(selection.without, entry.healsAlone);
-        for (const profile of selection.profiles ?? [plan.profile]) {
+        for (const profile of profilesFor(plan, selection)) {
           // A declaration is about the profile that the scenario names.
           if (profile === plan.profile) jobs.push({ plan, expectation, file: entry.file });
           else jobs.push({ plan: { ...plan, profile }, expectation: { kind: 'observed' }, file: entry.file });
@@ -68,12 +69,21 @@ export function selectJobs(selection: Selection, seeds: Seeds & { kind: 'range' 
   return jobs;
 }
 
+function profilesFor({ system, profile }: RunPlan, { profiles }: Selection): readonly string[] {
+  if (profiles === undefined) return [profile];
+  return profilesOf(system).filter((each) => profiles === 'all' || profiles.includes(each));
+}
+
 /** Throws a `UserError` for names that there are not, and where nothing would run. */
 export function checkSelection(selection: Selection, source: ScenarioSource): void {
   if (selection.scenarios.length === 0) refuseBroken(source);
   const entries = selectEntries(selection, source.list());
-  if (entries.some((entry) => variantsOf(entry, selection).length > 0)) return;
-  throw new UserError('no run is left by these options', 'leave out --variant or --system; see firedrill list');
+  const systems = entries.filter((entry) => variantsOf(entry, selection).length > 0).map(({ system }) => system);
+  if (systems.length === 0) {
+    throw new UserError('no run is left by these options', 'leave out --variant or --system; see firedrill list');
+  }
+  if (selection.profiles === 'all') return;
+  for (const profile of selection.profiles ?? []) checkProfile(profile, systems);
 }
 
 /** For whoever asks for all scenarios: without some of them the answer must not be green. */

@@ -18,7 +18,7 @@ export const plan = z.strictObject({
   variant: z.enum(['safe', 'literal', 'swarm']),
   seed: z.int().min(0).max(0xffff_ffff),
   startWallMs: count,
-  profile: z.enum(['intended', 'as_built']),
+  profile: z.string().min(1),
   cluster,
   /** What differs from the defaults of the system's own settings. */
   settings: z.record(z.string(), z.union([z.int(), z.string()])).exactOptional(),

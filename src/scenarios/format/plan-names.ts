@@ -5,6 +5,7 @@ import { faultKind, validateFault, validateParam, validateZone } from '../../fau
 import { suggestion } from '../../input/issues.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { profilesOf } from '../../systems/profiles.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 
 export function unknownName(path: string, what: string, name: string, names: readonly string[]): PlanMistake[] {
@@ -25,6 +26,7 @@ export function nameMistakes(plan: RunPlan): PlanMistake[] {
     );
   const hosts = system.hosts(plan);
   return [
+    ...unknownName('profile', 'profile', plan.profile, profilesOf(system.id)),
     ...(system.limits?.(plan) ?? []),
     ...plan.faults.flatMap((fault, index) => faultMistakes(`faults[${index}]`, fault, hosts, system)),
     ...(plan.perHost ?? []).flatMap(({ host }, index) => unknownHost(`perHost[${index}].host`, host, hosts)),

@@ -191,7 +191,7 @@ export const scenarioSchema = z.strictObject({
   severity: z.string().regex(/^P[0-4]$/, 'is not P0 to P4'),
   covers: z.array(id).min(1, 'is empty').describe('ids of the catalogue that this file rehearses'),
   why: text.describe('what the rehearsal teaches'),
-  profile: z.enum(['intended', 'as_built']).optional(),
+  profile: name.optional().describe('one of its system, such as as_built (default: intended)'),
   cluster,
   deployment: deployment.optional().describe('how servers are installed and started; who joins'),
   network: network.optional(),
