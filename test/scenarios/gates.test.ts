@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PeopleRecord } from '../../src/cluster/kimberlite/fleet/people-log.ts';
+import type { PeopleRecord } from '../../src/cluster/host/people-log.ts';
 import type { GatePlan } from '../../src/plan/plan.ts';
 import { Gates } from '../../src/scenarios/rehearsal/gates.ts';
 import { MINUTE, SECOND } from '../../src/sim/time.ts';

@@ -1,4 +1,5 @@
 import type { CommandTable, OperatorCommand } from '../../host/command.ts';
+import { PEOPLE } from '../../host/people.ts';
 import { program } from '../../host/subcommands.ts';
 import { HOST_TOOLS } from '../../host/tools/table.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
@@ -16,13 +17,13 @@ import { DEBUG_PROFILE } from './debug-profile.ts';
 import { DIAGNOSTICS } from './diagnostics.ts';
 import { EVIDENCE } from './evidence.ts';
 import { FAILOVER } from './failover.ts';
+import { FENCES } from './fence.ts';
 import { find } from './find-files.ts';
 import { FORCE_LEADER } from './force-leader.ts';
 import { heaptrack } from './heaptrack.ts';
 import { INCIDENT_REPORTS } from './incident-report.ts';
 import { issueCertificate } from './issue-certificate.ts';
 import { moveHost } from './move-host.ts';
-import { PEOPLE } from './people.ts';
 import { QUERY } from './query.ts';
 import { RECONFIG } from './reconfig.ts';
 import { replaceDisk } from './replace-disk.ts';
@@ -89,6 +90,6 @@ export function kimberliteCommands(): CommandTable<KimberliteFleet> {
   commands.set('replace-disk', replaceDisk);
   commands.set('rsync', rsync);
   commands.set('find', find);
-  for (const [name, command] of [...PEOPLE, ...INCIDENT_REPORTS, ...SETUP]) commands.set(name, command);
+  for (const [name, command] of [...PEOPLE, ...FENCES, ...INCIDENT_REPORTS, ...SETUP]) commands.set(name, command);
   return { commands };
 }

@@ -8,6 +8,7 @@ import {
   type HttpRequest,
   wallMsOf,
 } from '../../host/host-fleet.ts';
+import { PeopleLog } from '../../host/people-log.ts';
 import { PlainFleet } from '../../host/plain-fleet.ts';
 import { StatefulSet } from '../../host/stateful-set.ts';
 import { Volumes } from '../../host/volumes.ts';
@@ -29,7 +30,6 @@ import { LocalBackups } from '../storage/local-backups.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
 import type { FleetEvent } from './events.ts';
 import type { IncidentFacts, IncidentReport } from './incident.ts';
-import { PeopleLog } from './people-log.ts';
 
 /** Ports of a replica's host (catalogue, ports_and_paths). */
 export const CLUSTER_PORT = 7001;

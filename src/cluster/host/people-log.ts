@@ -1,8 +1,8 @@
-import type { Us } from '../../../sim/time.ts';
-import { RECORD } from '../../../sim/trace.ts';
-import type { World } from '../../../sim/world.ts';
+import type { Us } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
+import type { World } from '../../sim/world.ts';
 
-/** What people do in an incident besides typing commands (catalogue, operator_actions and commands.people). */
+/** What people do in an incident besides typing commands. */
 export type PeopleAct =
   | 'ack-alert'
   | 'escalate'

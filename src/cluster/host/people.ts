@@ -1,11 +1,16 @@
-import type { DirectedLink } from '../../../sim/network/link.ts';
-import { SECOND } from '../../../sim/time.ts';
-import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
-import type { PeopleAct } from '../fleet/people-log.ts';
+import { SECOND } from '../../sim/time.ts';
+import { failed, type OperatorCommand, ok } from './command.ts';
+import { type CommandUsage, parseFlags } from './flags.ts';
+import type { PeopleAct, PeopleLog } from './people-log.ts';
 
-type Command = OperatorCommand<KimberliteFleet>;
+/** A fleet that people look after. */
+export interface Staffed {
+  readonly people: PeopleLog;
+  /** Ends the fault of this label; false when there is none. */
+  mend(label: string): boolean;
+}
+
+type Command = OperatorCommand<Staffed>;
 
 /** An act that is recorded with its time and has no other effect; `about` names the flag or argument it concerns. */
 function recorded(usage: CommandUsage, act: PeopleAct, about: string, text: string): Command {
@@ -28,7 +33,7 @@ function flag(name: string, help: string, required: boolean) {
 const ESCALATE: CommandUsage = {
   command: 'escalate',
   about: 'Calls a role of the escalation table and records when.',
-  flags: [flag('to', 'role: CTO, Compliance Officer, Kimberlite Engineering, network operations, ...', true)],
+  flags: [flag('to', 'role: CTO, Compliance Officer, engineering, network operations, ...', true)],
   positionals: ['WORDS'],
   positionalsMin: 0,
   rest: true,
@@ -54,7 +59,7 @@ const TICKET: CommandUsage = {
 const UPDATE: CommandUsage = {
   command: 'post-update',
   about: 'Posts a message in a channel.',
-  flags: [flag('channel', '#kimberlite-incidents', true)],
+  flags: [flag('channel', '#incidents', true)],
   positionals: ['WORDS'],
   positionalsMin: 1,
   rest: true,
@@ -94,22 +99,6 @@ const MEND: CommandUsage = {
   positionalsMin: 1,
 };
 
-const FENCE: CommandUsage = {
-  command: 'fence',
-  about: 'Data-centre staff cut a host off from every other host, also when it comes back, until unfence.',
-  flags: [flag('by', 'who confirmed it', false)],
-  positionals: ['HOST'],
-  positionalsMin: 1,
-};
-
-const UNFENCE: CommandUsage = {
-  command: 'unfence',
-  about: 'Ends what fence did.',
-  flags: [],
-  positionals: ['HOST'],
-  positionalsMin: 1,
-};
-
 const mend: Command = function* (argv, _stdin, ctx) {
   const parsed = parseFlags(MEND, argv);
   if (!parsed.ok) return parsed.result;
@@ -120,49 +109,14 @@ const mend: Command = function* (argv, _stdin, ctx) {
   return ok(`mended: ${label}\n`);
 };
 
-const fence: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(FENCE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { fleet } = ctx;
-  const name = parsed.flags.positionals[0] as string;
-  const machine = fleet.machineOf(name, ctx.onHost);
-  if (machine === null || !fleet.hasService(machine)) return failed(1, `fence: ${name} is no host of a replica\n`);
-  yield { kind: 'sleep', us: SECOND };
-  const links: DirectedLink[] = [];
-  for (const other of fleet.world.machines) {
-    if (other.id === machine.id) continue;
-    links.push({ from: machine.id, to: other.id }, { from: other.id, to: machine.id });
-  }
-  fleet.world.network.cut(`operator:fence:${machine.id}`, links);
-  fleet.fenced.set(machine.id, fleet.world.nowUs);
-  fleet.people.add('fence', machine.name, parsed.flags.text('by') ?? '');
-  return ok(`fenced: ${machine.name}\n`);
-};
-
-const unfence: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(UNFENCE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { fleet } = ctx;
-  const name = parsed.flags.positionals[0] as string;
-  const machine = fleet.machineOf(name, ctx.onHost);
-  if (machine === null || !fleet.fenced.has(machine.id)) return failed(1, `unfence: ${name} is not fenced\n`);
-  yield { kind: 'sleep', us: SECOND };
-  fleet.world.network.heal(`operator:fence:${machine.id}`);
-  fleet.fenced.delete(machine.id);
-  fleet.people.add('unfence', machine.name, '');
-  return ok(`unfenced: ${machine.name}\n`);
-};
-
 /** What people do besides typing commands, as commands of their own so that a step can say it. */
 export const PEOPLE: readonly (readonly [string, Command])[] = [
   ['ack-alert', recorded(ACK, 'ack-alert', '', '')],
   ['approve', recorded(APPROVE, 'approve', 'what', 'by')],
   ['decide', recorded(DECIDE, 'decide', '', '')],
   ['escalate', recorded(ESCALATE, 'escalate', 'to', '')],
-  ['fence', fence],
   ['mend', mend],
   ['open-ticket', recorded(TICKET, 'open-ticket', 'title', '')],
   ['post-update', recorded(UPDATE, 'post-update', 'channel', '')],
   ['set-status-page', recorded(STATUS_PAGE, 'set-status-page', '', '')],
-  ['unfence', unfence],
 ];

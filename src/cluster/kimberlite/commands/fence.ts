@@ -1,0 +1,61 @@
+import type { DirectedLink } from '../../../sim/network/link.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { failed, type OperatorCommand, ok } from '../../host/command.ts';
+import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
+
+type Command = OperatorCommand<KimberliteFleet>;
+
+const FENCE: CommandUsage = {
+  command: 'fence',
+  about: 'Data-centre staff cut a host off from every other host, also when it comes back, until unfence.',
+  flags: [{ name: 'by', kind: 'text', help: 'who confirmed it' }],
+  positionals: ['HOST'],
+  positionalsMin: 1,
+};
+
+const UNFENCE: CommandUsage = {
+  command: 'unfence',
+  about: 'Ends what fence did.',
+  flags: [],
+  positionals: ['HOST'],
+  positionalsMin: 1,
+};
+
+const fence: Command = function* (argv, _stdin, ctx) {
+  const parsed = parseFlags(FENCE, argv);
+  if (!parsed.ok) return parsed.result;
+  const { fleet } = ctx;
+  const name = parsed.flags.positionals[0] as string;
+  const machine = fleet.machineOf(name, ctx.onHost);
+  if (machine === null || !fleet.hasService(machine)) return failed(1, `fence: ${name} is no host of a replica\n`);
+  yield { kind: 'sleep', us: SECOND };
+  const links: DirectedLink[] = [];
+  for (const other of fleet.world.machines) {
+    if (other.id === machine.id) continue;
+    links.push({ from: machine.id, to: other.id }, { from: other.id, to: machine.id });
+  }
+  fleet.world.network.cut(`operator:fence:${machine.id}`, links);
+  fleet.fenced.set(machine.id, fleet.world.nowUs);
+  fleet.people.add('fence', machine.name, parsed.flags.text('by') ?? '');
+  return ok(`fenced: ${machine.name}\n`);
+};
+
+const unfence: Command = function* (argv, _stdin, ctx) {
+  const parsed = parseFlags(UNFENCE, argv);
+  if (!parsed.ok) return parsed.result;
+  const { fleet } = ctx;
+  const name = parsed.flags.positionals[0] as string;
+  const machine = fleet.machineOf(name, ctx.onHost);
+  if (machine === null || !fleet.fenced.has(machine.id)) return failed(1, `unfence: ${name} is not fenced\n`);
+  yield { kind: 'sleep', us: SECOND };
+  fleet.world.network.heal(`operator:fence:${machine.id}`);
+  fleet.fenced.delete(machine.id);
+  fleet.people.add('unfence', machine.name, '');
+  return ok(`unfenced: ${machine.name}\n`);
+};
+
+export const FENCES: readonly (readonly [string, Command])[] = [
+  ['fence', fence],
+  ['unfence', unfence],
+];
