@@ -1,4 +1,5 @@
 import { Budget } from '../faults/budget.ts';
+import type { FaultKind } from '../faults/kind.ts';
 import { Nemesis } from '../faults/nemesis.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
@@ -70,7 +71,7 @@ export class Engine {
   }
 
   /** The system of this run, built and not yet started: its world, and what the plan's faults may strike there. */
-  take(subject: Subject): void {
+  take(subject: Subject, ownKinds: readonly FaultKind[] = []): void {
     const { world, surface } = subject;
     const { plan } = this;
     this.subject = subject;
@@ -81,7 +82,7 @@ export class Engine {
     }
     this.memory = new MemoryBudget(world, plan.limits.memoryBytesMax ?? MEMORY_BYTES_MAX_DEFAULT);
     this.budget = new Budget(plan.budget ?? 'safety', surface);
-    this.nemesis = new Nemesis(surface, plan.faults, this.budget);
+    this.nemesis = new Nemesis(surface, plan.faults, this.budget, ownKinds);
     this.properties.push(noException(this.report.bind(this)), ...subject.properties);
     world.onException = ({ id }, error) => this.tell({ kind: 'exception', host: id, error });
     this.nemesis.onFire = (fault) => this.tell({ kind: 'fault', fault });

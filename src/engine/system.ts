@@ -1,3 +1,4 @@
+import type { FaultKind } from '../faults/kind.ts';
 import type { ZoneName } from '../faults/surface.ts';
 import type { PlanMistake } from '../plan/contradictions.ts';
 import type { RunPlan } from '../plan/plan.ts';
@@ -51,6 +52,8 @@ export interface System {
   /** Marks that a campaign misses where no run reaches them. Given, a scenario may name only these and `otherMarks`. */
   readonly marks?: readonly KnownMark[];
   readonly otherMarks?: readonly string[];
+  /** Kinds of faults that only it can suffer (`ownKind`). */
+  readonly faults?: readonly FaultKind[];
   /** What plans may switch off (`guards_off`). */
   readonly guards: readonly string[];
   /** Bugs that can be planted in it, each with the property that must catch it. */

@@ -67,7 +67,8 @@ export class Budget {
 
   /** Whether a fault may strike these hosts now, as far as the fault as a whole decides that. */
   admits(fault: FaultPlan, targets: readonly number[], _nowUs: Us): Verdict {
-    if (faultKind(fault.kind)?.faultClass === 'A') return OK;
+    // What the table does not know is a system's own kind.
+    if ((faultKind(fault.kind)?.faultClass ?? 'A') === 'A') return OK;
     if (chargeOf(fault) === 'loss') return this.judged(fault.label, this.loss(targets));
     if (chargeOf(fault) === 'memory') return this.judged(fault.label, this.memory(targets));
     if (forgets(fault) && this.mode !== 'declared-loss') {

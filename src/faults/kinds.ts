@@ -3,20 +3,28 @@ import { type FaultKind, type ParamSpec, wholeOf } from './kind.ts';
 import { FAULT_KINDS } from './kind-table.ts';
 import type { ZoneName } from './surface.ts';
 
-/** The kind's description, or null for a name that is no kind. */
-export function faultKind(name: string): FaultKind | null {
-  return FAULT_KINDS.find((known) => known.kind === name) ?? null;
+/** The kind's description, or null for a name that is no kind. `own`: the kinds that a system adds. */
+export function faultKind(name: string, own: readonly FaultKind[] = []): FaultKind | null {
+  return FAULT_KINDS.find((known) => known.kind === name) ?? own.find((known) => known.kind === name) ?? null;
 }
+
+export function faultKindNames(own: readonly FaultKind[] = []): string[] {
+  return [...FAULT_KINDS, ...own].map(({ kind }) => kind);
+}
+
+/** Stands for any kind that a system adds, so that its hashes do not move when the table grows. */
+const OWN_KIND_INDEX = 1_000;
 
 /** Position of a kind in the table. */
 export function faultKindIndex(name: string): number {
-  return FAULT_KINDS.findIndex((known) => known.kind === name);
+  const index = FAULT_KINDS.findIndex((known) => known.kind === name);
+  return index < 0 ? OWN_KIND_INDEX : index;
 }
 
 /** The fault with every parameter of its kind. */
-export function withDefaults(fault: FaultPlan): FaultPlan {
+export function withDefaults(fault: FaultPlan, own?: readonly FaultKind[]): FaultPlan {
   const params = { ...fault.params };
-  for (const spec of faultKind(fault.kind)?.params ?? []) params[spec.name] ??= spec.default;
+  for (const spec of faultKind(fault.kind, own)?.params ?? []) params[spec.name] ??= spec.default;
   return { ...fault, params };
 }
 
@@ -42,12 +50,12 @@ function param(fault: FaultPlan, name: string, kind: ParamSpec['kind']): number 
  * What is wrong with a fault of a plan: names the fault, the parameter and the remedy; null when nothing is. Whether
  * its hosts exist is known only to the system that it strikes (see `Nemesis`).
  */
-export function validateFault(fault: FaultPlan): string | null {
+export function validateFault(fault: FaultPlan, own?: readonly FaultKind[]): string | null {
   const place = `fault ${fault.label === '' ? '(without a label)' : fault.label}`;
   if (fault.label === '') return `${place}: label is empty; give each fault a label of its own`;
-  const kind = faultKind(fault.kind);
+  const kind = faultKind(fault.kind, own);
   if (kind === null) {
-    return `${place}: kind ${fault.kind} is not known; use one of ${FAULT_KINDS.map((known) => known.kind).join(', ')}`;
+    return `${place}: kind ${fault.kind} is not known; use one of ${faultKindNames(own).join(', ')}`;
   }
   return (
     validateDuration(place, fault, kind) ??
@@ -120,7 +128,7 @@ function validateParams(place: string, fault: FaultPlan, kind: FaultKind): strin
     const names = kind.params.map((spec) => spec.name).join(', ');
     return `${place}: ${fault.kind} has no parameter as in ${rest}; it takes ${names === '' ? 'none' : names}`;
   }
-  const between = kind.mistake?.(withDefaults(fault).params) ?? null;
+  const between = kind.mistake?.(withDefaults(fault, [kind]).params) ?? null;
   return between === null ? null : `${place}: ${between}`;
 }
 

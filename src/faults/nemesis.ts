@@ -51,6 +51,7 @@ export class Nemesis {
   private readonly surface: FaultSurface;
   private readonly world: World;
   private readonly faults: readonly FaultPlan[];
+  private readonly own: readonly FaultKind[];
   private readonly budget: Budget;
   private readonly layers: Layers;
   private readonly triggers: Triggers;
@@ -63,7 +64,8 @@ export class Nemesis {
   private stopped: boolean;
 
   /** Throws for a fault that is not valid for this system, and for a label that is used twice. */
-  constructor(surface: FaultSurface, faults: readonly FaultPlan[], budget: Budget) {
+  constructor(surface: FaultSurface, faults: readonly FaultPlan[], budget: Budget, own: readonly FaultKind[] = []) {
+    this.own = own;
     this.fired = [];
     this.firstFiredUs = -1;
     this.onFire = null;
@@ -101,7 +103,7 @@ export class Nemesis {
 
   private check(index: number, fault: FaultPlan): void {
     const mistake =
-      validateFault(fault) ??
+      validateFault(fault, this.own) ??
       validateZone(fault, this.surface.zones) ??
       checkTargets(this.surface, fault) ??
       this.checkZones(fault);
@@ -249,8 +251,10 @@ export class Nemesis {
       return;
     }
     this.struckHosts.set(fault.label, hosts);
-    const kind = faultKind(fault.kind) as FaultKind;
-    const outcome = kind.strike(new Strike(this.surface, this.budget, this.layers, withDefaults(fault), hosts));
+    const kind = faultKind(fault.kind, this.own) as FaultKind;
+    const outcome = kind.strike(
+      new Strike(this.surface, this.budget, this.layers, withDefaults(fault, this.own), hosts),
+    );
     if (outcome.kind === 'later') this.retry(index, fault, tries, outcome.reason);
     else if (outcome.kind === 'refused') this.suppress(fault.label, outcome.reason);
     else this.begin(index, fault, hosts, outcome);
@@ -273,7 +277,7 @@ export class Nemesis {
     const { end, step, endAfterUs } = outcome;
     if (end === null) return;
     if (fault.endsOn !== undefined) this.await(NEMESIS_CONTROL.end, index, fault.endsOn);
-    const lingering = endAfterUs < 0 && faultKind(fault.kind)?.lasts === 'instant';
+    const lingering = endAfterUs < 0 && faultKind(fault.kind, this.own)?.lasts === 'instant';
     this.active.set(fault.label, { fault, hosts, end, step, lingering });
     const durationUs = endAfterUs >= 0 ? endAfterUs : fault.durationUs;
     if (endAfterUs >= 0 || durationUs > 0) this.schedule(nowUs + durationUs, NEMESIS_CONTROL.end, index, null);

@@ -62,7 +62,7 @@ export function begin(plan: RunPlan, options: RunOptions, decisions: Decisions |
   const logging = recording || plan.operator !== null;
   const system = systemOf(plan.system);
   const settings = { ...system.settings, ...plan.settings };
-  engine.take(system.build(engine, { settings, recording, logging, decisions, coverage, observer }));
+  engine.take(system.build(engine, { settings, recording, logging, decisions, coverage, observer }), system.faults);
   return engine;
 }
 

@@ -56,7 +56,7 @@ export function smallerValues({ arbitrary, value }: Scalar): number[] {
 /** Every number of a plan that may shrink, in the order in which they are tried. */
 export function scalarsOf(plan: RunPlan): Scalar[] {
   return [
-    ...plan.faults.flatMap((fault, index) => faultScalars(fault, index)),
+    ...plan.faults.flatMap((fault, index) => faultScalars(fault, index, plan.system)),
     ...decisionScalars(plan),
     ...phaseScalars(plan),
   ];
@@ -85,7 +85,7 @@ function decisionScalars({ decisions = [] }: RunPlan): Scalar[] {
   });
 }
 
-function faultScalars(fault: FaultPlan, index: number): Scalar[] {
+function faultScalars(fault: FaultPlan, index: number, system: string): Scalar[] {
   const at = `faults[${index}]`;
   const put =
     (change: (fault: FaultPlan, value: number) => FaultPlan) =>
@@ -130,7 +130,7 @@ function faultScalars(fault: FaultPlan, index: number): Scalar[] {
       ),
     );
   }
-  for (const spec of faultKind(fault.kind)?.params ?? []) {
+  for (const spec of faultKind(fault.kind, systemOf(system).faults)?.params ?? []) {
     const value = fault.params[spec.name];
     if (spec.kind !== 'number' || typeof value !== 'number' || value <= Math.max(0, spec.min)) continue;
     const change = (each: FaultPlan, to: number): FaultPlan => ({

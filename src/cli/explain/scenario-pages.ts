@@ -68,7 +68,7 @@ function breaking(scenario: Scenario, fault: ScenarioFault): PageFault {
         ? `, until ${fault.until.mark}`
         : '';
   const detail = settings.length === 0 ? '' : ` (${settings.join(', ')})`;
-  const text = `${targetText(scenario, fault.target)}: ${faultKind(kind)?.words ?? kind}${detail}, ${whenText(fault)}${lasts}  [${label}: ${kind}]`;
+  const text = `${targetText(scenario, fault.target)}: ${faultKind(kind, systemOf(scenario.system).faults)?.words ?? kind}${detail}, ${whenText(fault)}${lasts}  [${label}: ${kind}]`;
   return { label, kind, text };
 }
 

@@ -1,7 +1,7 @@
 import type { RuleSet } from '../../alerts/rule.ts';
 import { loadRuleSet } from '../../alerts/rule-file.ts';
 import { MEANINGS } from '../../engine/meanings.ts';
-import { FAULT_KINDS } from '../../faults/kind-table.ts';
+import { faultKindNames } from '../../faults/kinds.ts';
 import { expandedMistakes } from '../../scenarios/format/expanded-mistakes.ts';
 import { readAlertRules } from '../../scenarios/format/files.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
@@ -16,7 +16,7 @@ export function knownNames(own: readonly RuleSet[] = []): Known {
   };
   return {
     systems: SYSTEMS.map(({ id }) => id),
-    faults: FAULT_KINDS.map(({ kind }) => kind),
+    faults: faultKindNames(SYSTEMS.flatMap(({ faults = [] }) => faults)),
     properties: [MEANINGS, ...SYSTEMS.map(({ meanings }) => meanings)].flatMap((table) => Object.keys(table)),
     alerts: (system) => rulesOf(system).flatMap(alertIds),
     refused: (system) => rulesOf(system).flatMap(({ refused }) => refused),

@@ -2,7 +2,7 @@
  * Mistakes that show only in the plans of a scenario, where defaults are filled in and ranges are drawn. They are found
  * by the reader of plans, and told in the scenario's own keys.
  */
-import { FAULT_KINDS } from '../../faults/kind-table.ts';
+import { faultKindNames } from '../../faults/kinds.ts';
 import { type Mistake, type Path, pathOf } from '../../input/diagnostics.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import { DISK_OPTIONS, LINK_OPTIONS } from '../../plan/form/hardware.ts';
@@ -104,7 +104,7 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
     ['alert', { what: 'alert', names: parts.flatMap(({ signals }) => signals?.rules ?? []) }],
     ['write', { what: 'zone', names: ['any', ...(system?.zones ?? []).map(({ name }) => name)] }],
     ['struck', { what: 'label', names: labels }],
-    ['fault', { what: 'fault', names: FAULT_KINDS.map(({ kind }) => kind) }],
+    ['fault', { what: 'fault', names: faultKindNames(system?.faults) }],
   ]);
   const ofMarks = marksOf(plan).flatMap(({ path, mark }) => {
     const [head = '', ...rest] = mark.split(':');

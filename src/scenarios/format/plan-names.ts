@@ -1,7 +1,6 @@
 /** What a well-formed plan names that there is not. A run would either ignore such a name or break on it. */
 import type { HostEntry, System } from '../../engine/system.ts';
-import { FAULT_KINDS } from '../../faults/kind-table.ts';
-import { faultKind, validateFault, validateParam, validateZone } from '../../faults/kinds.ts';
+import { faultKind, faultKindNames, validateFault, validateParam, validateZone } from '../../faults/kinds.ts';
 import { suggestion } from '../../input/issues.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
@@ -79,16 +78,10 @@ function faultMistakes(
   path: string,
   fault: FaultPlan,
   hosts: readonly HostEntry[],
-  { zones = [] }: System,
+  { zones = [], faults: own }: System,
 ): PlanMistake[] {
-  const kind = faultKind(fault.kind);
-  if (kind === null)
-    return unknownName(
-      `${path}.kind`,
-      'fault',
-      fault.kind,
-      FAULT_KINDS.map((each) => each.kind),
-    );
+  const kind = faultKind(fault.kind, own);
+  if (kind === null) return unknownName(`${path}.kind`, 'fault', fault.kind, faultKindNames(own));
   const place = `fault ${fault.label}`;
   /** The layer of faults says `place: problem; remedy`. */
   const told = (at: string, sentence: string | null): PlanMistake[] => {
@@ -110,7 +103,7 @@ function faultMistakes(
   });
   const { target, trigger, endsOn } = fault;
   return [
-    ...told(path, ofParams.length === 0 ? validateFault(fault) : null),
+    ...told(path, ofParams.length === 0 ? validateFault(fault, own) : null),
     ...(trigger.kind === 'on' ? unknownHost(`${path}.trigger.host`, trigger.host, hosts) : []),
     ...unknownHost(`${path}.endsOn.host`, endsOn?.host ?? -1, hosts),
     ...(target.kind === 'hosts' ? target.hosts : []).flatMap((host) =>

@@ -1,0 +1,21 @@
+import type { FaultKind } from './kind.ts';
+import type { Outcome, Strike } from './strike.ts';
+
+/** A kind of fault that only one system can suffer. `Own` is what that system puts into `FaultSurface.own`. */
+export interface OwnKind<Own> extends Pick<FaultKind, 'kind' | 'words' | 'mistake'> {
+  readonly lasts: 'instant' | 'lasting';
+  readonly params?: FaultKind['params'];
+  strike(strike: Strike, own: Own): Outcome;
+}
+
+/** For `System.faults`. Such kinds are of class A: the budget knows nothing of them. */
+export function ownKind<Own>(kind: OwnKind<Own>): FaultKind {
+  return {
+    faultClass: 'A',
+    targets: 'hosts',
+    params: [],
+    drawn: [],
+    ...kind,
+    strike: (strike) => kind.strike(strike, strike.surface.own as Own),
+  };
+}
