@@ -1,7 +1,10 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
+import type { Certificate } from './certificate.ts';
+import type { Wait } from './command.ts';
 import type { StatefulSet } from './stateful-set.ts';
+import type { Unit } from './unit.ts';
 import type { Volumes } from './volumes.ts';
 
 export const DATA_DEVICE = '/dev/nvme0n1';
@@ -21,7 +24,38 @@ export interface HttpRequest {
 export interface HttpAnswer {
   readonly code: number;
   readonly contentType: string;
+  /** Beside type and length, as `Name: value`. */
+  readonly headers?: readonly string[];
   readonly body: string;
+}
+
+/** An answer, or the waits that lead to one; null after them: the server has closed the connection without a word. */
+export type HttpReply = HttpAnswer | null | Generator<Wait, HttpAnswer | null, boolean>;
+
+/** A process that a system has beside its server. */
+export interface OtherProcess {
+  readonly pid: number;
+  readonly user: string;
+  readonly command: string;
+  /** Where it listens. */
+  readonly ports?: readonly number[];
+  readonly startedUs?: Us;
+  readonly cpuUs?: number;
+  readonly bytes?: number;
+  readonly end?: (signal: number) => void;
+}
+
+/** An established TCP connection to a port of `to`. */
+export interface Connection {
+  readonly from: Machine;
+  readonly to: Machine;
+  readonly port: number;
+}
+
+/** A network device beside `lo` and `eth0`. Its prefix has whole bytes: `172.17.0.1/16`. */
+export interface NetworkDevice {
+  readonly name: string;
+  readonly address: string;
 }
 
 /** An object of the backup bucket, as `aws s3 ls` lists it. */
@@ -88,7 +122,17 @@ export interface HostFleet {
   /** Variables that units inherit which start from now on (`systemctl set-environment`). */
   managerEnvironment(machine: Machine): Map<string, string>;
   listens(machine: Machine, port: number): boolean;
-  http(machine: Machine, port: number, request: HttpRequest): HttpAnswer | null;
+  http(machine: Machine, port: number, request: HttpRequest): HttpReply;
+  /** What a port shows that speaks TLS. Hosts trust every certificate that is not signed by itself. */
+  certificate?(machine: Machine, port: number): Certificate | null;
+  /** Whether a firewall drops what goes to this port, although the host answers. */
+  drops?(from: Machine, to: Machine, port: number): boolean;
+  processes?(machine: Machine): readonly OtherProcess[];
+  /** Those from and to a host. Without it, whoever has sent to a running server has one to the first of `ports`. */
+  connections?(machine: Machine): readonly Connection[];
+  interfaces?(machine: Machine): readonly NetworkDevice[];
+  /** The units of a host, where they are more or others than the `usual`: chrony and the service. */
+  units?(machine: Machine, usual: Unit[]): Unit[];
   /** Files whose bytes the disk only accounts, with their sizes: old log segments, or local backups. */
   accounted(machine: Machine): ReadonlyMap<string, number>;
   /** Removes files that are among the accounted ones. */
@@ -118,6 +162,11 @@ export function addressOf(machine: Machine, name = ''): string {
 /** The machine whose shell runs a command. Shells run on known hosts only. */
 export function ownMachine(fleet: HostFleet, onHost: string): Machine {
   return fleet.machineOf(onHost, onHost) as Machine;
+}
+
+/** Whether a connection to a port gets an answer, be it a refusal. */
+export function reachesPort(fleet: HostFleet, from: Machine, to: Machine, port: number): boolean {
+  return fleet.reaches(from, to) && fleet.drops?.(from, to, port) !== true;
 }
 
 /** Mean round trip between two hosts at present, for commands that ask a host something. */

@@ -7,7 +7,7 @@ import {
   type Docker,
   type Evidence,
   type HostFleet,
-  type HttpAnswer,
+  type HttpReply,
   type HttpRequest,
   SSH_PORT,
 } from './host-fleet.ts';
@@ -87,7 +87,7 @@ export class PlainFleet implements HostFleet {
     return variables;
   }
 
-  http(_machine: Machine, _port: number, _request: HttpRequest): HttpAnswer | null {
+  http(_machine: Machine, _port: number, _request: HttpRequest): HttpReply {
     return null;
   }
 

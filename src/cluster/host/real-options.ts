@@ -81,4 +81,5 @@ export const REAL_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['tcpdump', '-# --count --immediate-mode --micro --nano --number --print --time-stamp-precision --version -A -B -C -D -E -F -G -H -I -J -K -L -M -N -O -Q -S -T -U -V -W -X -Z -b -c -d -e -f -h -i -j -l -n -p -q -r -s -t -u -v -w -x -y -z'],
   ['top', '--accum-time-toggle --batch-mode --cmdline-toggle --delay --filter-any-user --filter-only-euser --help --idle-toggle --iterations --list-fields --pid --scale-summary-mem --scale-task-mem --secure-mode --single-cpu-toggle --sort-override --threads-show --version --width -1 -E -H -O -S -U -V -b -c -d -e -h -i -n -o -p -s -u -w'],
   ['uptime', '--help --pretty --since --version -V -h -p -s'],
+  ['vmstat', '--active --disk --disk-sum --forks --help --no-first --one-header --partition --slabs --stats --timestamp --unit --version --wide -D -S -V -a -d -f -h -m -n -p -s -t -w -y'],
 ]);

@@ -103,6 +103,12 @@ export function suite(name: string, shared: string, verbs: Verbs): Tool {
   return Object.assign(command, { lacking });
 }
 
+/** A tool whose words are first brought into the form that {@link Arguments} reads. */
+export function rewording(reword: (argv: readonly string[]) => string[], command: Tool): Tool {
+  const reworded: Tool = (argv, stdin, ctx) => command(reword(argv), stdin, ctx);
+  return Object.assign(reworded, { lacking: (argv: readonly string[]) => command.lacking?.(reword(argv)) ?? null });
+}
+
 /** Ends a tool from anywhere within it, as the real one would. */
 export function fail(code: number, text: string): never {
   throw new Ending(failed(code, `${text}\n`));

@@ -11,12 +11,15 @@ import { du, ls } from './disks/listing.ts';
 import { cp, rm, tar } from './disks/remove-and-copy.ts';
 import { resize2fs } from './disks/resize2fs.ts';
 import { smartctl } from './disks/smartctl.ts';
+import { nc, telnet } from './network/connect.ts';
 import { curl } from './network/curl.ts';
 import { iftop } from './network/iftop.ts';
+import { ip } from './network/ip.ts';
 import { ethtool, mtr } from './network/mtr.ts';
+import { dig, getent, nslookup } from './network/names.ts';
 import { openssl } from './network/openssl.ts';
 import { ping } from './network/ping.ts';
-import { nc, ss } from './network/sockets.ts';
+import { lsof, netstat, ss } from './network/sockets.ts';
 import { tcpdump, wireshark } from './network/tcpdump.ts';
 import { free, memtester } from './processes/memory.ts';
 import { mpstat } from './processes/mpstat.ts';
@@ -24,6 +27,7 @@ import { flamegraph, perf, stackcollapse } from './processes/perf.ts';
 import { ps } from './processes/ps.ts';
 import { kill, pgrep, pidof, pkill } from './processes/signals.ts';
 import { top, uptime } from './processes/top.ts';
+import { vmstat } from './processes/vmstat.ts';
 import { chronyc } from './services/chronyc.ts';
 import { dmesg, journalctl } from './services/journal.ts';
 import { apt, reboot } from './services/reboot.ts';
@@ -42,23 +46,29 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['curl', curl],
   ['dd', dd],
   ['df', df],
+  ['dig', dig],
   ['dmesg', dmesg],
   ['docker', docker],
   ['du', du],
   ['ethtool', ethtool],
   ['flamegraph.pl', readingInput(flamegraph)],
   ['free', free],
+  ['getent', getent],
   ['iftop', iftop],
   ['iostat', iostat],
   ['iotop', iotop],
+  ['ip', ip],
   ['journalctl', journalctl],
   ['kill', kill],
   ['kubectl', kubectl],
   ['ls', ls],
+  ['lsof', lsof],
   ['memtester', memtester],
   ['mpstat', mpstat],
   ['mtr', mtr],
   ['nc', nc],
+  ['netstat', netstat],
+  ['nslookup', nslookup],
   ['openssl', openssl],
   ['perf', perf],
   ['pgrep', pgrep],
@@ -75,8 +85,10 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['systemctl', systemctl],
   ['tar', tar],
   ['tcpdump', tcpdump],
+  ['telnet', telnet],
   ['top', top],
   ['uptime', uptime],
   ['uuidgen', uuidgen],
+  ['vmstat', vmstat],
   ['wireshark', wireshark],
 ];

@@ -1,26 +1,38 @@
-import { MS, SECOND, type Us } from '../../../../sim/time.ts';
+import { SECOND, type Us } from '../../../../sim/time.ts';
 import type { Arguments } from '../../arguments.ts';
 import { readingInput } from '../../command.ts';
-import { CONNECT_TIMEOUT_US, type HttpAnswer, type HttpRequest, roundTripUs } from '../../host-fleet.ts';
+import type { HttpAnswer } from '../../host-fleet.ts';
 import { type Call, fail, gap, type Steps, sleep, tool } from '../../tool.ts';
+import { broken, limitUs, type Transfer, transfer } from './transfer.ts';
 
-/** One attempt. `code` is curl's exit code, `problem` its words for it. */
-interface Transfer {
-  readonly code: number;
-  readonly problem: string;
-  readonly answer: HttpAnswer | null;
-  readonly connectUs: Us;
+/** The last request of an attempt, its URL, and the answers that led to it. */
+interface Attempt extends Transfer {
+  readonly url: string;
+  readonly redirects: readonly HttpAnswer[];
 }
+
+const REDIRECTS_MAX = 50;
 
 const REASONS: ReadonlyMap<number, string> = new Map([
   [200, 'OK'],
   [201, 'Created'],
+  [202, 'Accepted'],
   [204, 'No Content'],
+  [301, 'Moved Permanently'],
+  [302, 'Found'],
+  [307, 'Temporary Redirect'],
+  [308, 'Permanent Redirect'],
   [400, 'Bad Request'],
+  [401, 'Unauthorized'],
+  [403, 'Forbidden'],
   [404, 'Not Found'],
   [405, 'Method Not Allowed'],
+  [409, 'Conflict'],
+  [429, 'Too Many Requests'],
   [500, 'Internal Server Error'],
+  [502, 'Bad Gateway'],
   [503, 'Service Unavailable'],
+  [504, 'Gateway Timeout'],
 ]);
 /** Answers after which `--retry` asks again. */
 const TRANSIENT: readonly number[] = [408, 429, 500, 502, 503, 504];
@@ -36,58 +48,66 @@ const joinedText = (call: Call, word: string): string =>
   word.startsWith('@') ? textOf(call, word).replace(/[\r\n]/g, '') : word;
 
 function methodOf(args: Arguments): string {
-  return args.text('-X') ?? (args.has('-I') ? 'HEAD' : args.has('-d', '--data-raw', '--data-binary') ? 'POST' : 'GET');
+  const posts = args.has('-d', '--data-raw', '--data-binary', '--data-urlencode', '--json') && !args.has('-G');
+  return args.text('-X') ?? (args.has('-I') ? 'HEAD' : posts ? 'POST' : 'GET');
 }
 
-function requestOf(call: Call, path: string, query: string): HttpRequest {
+function encoded({ args }: Call, word: string): string {
+  if (/^[^=]*@[^=]*$/.test(word)) gap(args, '--data-urlencode of a file');
+  const at = word.indexOf('=') + 1;
+  return word.slice(0, at).replace(/^=/, '') + encodeURIComponent(word.slice(at));
+}
+
+function dataOf(call: Call): string {
   const { args } = call;
-  const parts = [
+  return [
     ...args.all('-d').map((word) => joinedText(call, word)),
-    ...args.all('--data-binary').map((word) => textOf(call, word)),
+    ...[...args.all('--data-binary'), ...args.all('--json')].map((word) => textOf(call, word)),
     ...args.all('--data-raw'),
-  ];
-  return { method: methodOf(args), path, query, headers: args.all('-H'), body: parts.join('&') };
+    ...args.all('--data-urlencode').map((word) => encoded(call, word)),
+  ].join('&');
 }
 
-function* transfer(call: Call, url: string): Steps<Transfer> {
-  const { args, fleet, machine } = call;
-  const broken = (code: number, problem: string): Transfer => ({ code, problem, answer: null, connectUs: 0 });
-  const match = /^(?:(\w+):\/\/)?([\w.-]+)(?::(\d{1,5}))?(\/[^?#\s]*)?(?:\?([^#\s]*))?(?:#.*)?$/.exec(url);
-  if (match === null) return broken(3, 'URL using bad/illegal format or missing URL');
-  const [, scheme = 'http', name = '', port = '80', path = '/', query = ''] = match;
-  if (scheme !== 'http') gap(args, scheme);
-  const request = requestOf(call, path, query);
-  const to = fleet.machineOf(name, call.onHost);
-  if (to === null) return broken(6, `Could not resolve host: ${name}`);
-  // 0 stands for no limit.
-  const limitUs = (option: string): Us => (args.number(option) ?? 0) * SECOND || Number.MAX_SAFE_INTEGER;
-  const unconnected = (us: Us): string => `Failed to connect to ${name} port ${port} after ${Math.floor(us / MS)} ms`;
-  const patienceUs = Math.min(limitUs('--connect-timeout'), limitUs('-m'), CONNECT_TIMEOUT_US);
-  const connectUs = roundTripUs(fleet, machine, to);
-  if (!fleet.reaches(machine, to) || connectUs > patienceUs) {
-    yield sleep(patienceUs);
-    return broken(28, `${unconnected(patienceUs)}: Timeout was reached`);
+/** Where an answer sends its client, or ''. */
+function locationOf(url: string, answer: HttpAnswer | null): string {
+  if (answer === null || answer.code < 300 || answer.code >= 400) return '';
+  const location = /^location: *(.*)$/im.exec(answer.headers?.join('\n') ?? '')?.[1] ?? '';
+  return location.startsWith('/') ? `${/^(\w+:\/\/)?[^/?]*/.exec(url)?.[0]}${location}` : location;
+}
+
+function* attempt(call: Call, first: string): Steps<Attempt> {
+  const { args, fleet } = call;
+  const data = dataOf(call);
+  const headers = [...args.all('-H'), ...(args.has('--json') ? ['Content-Type: application/json'] : [])];
+  let request = { method: methodOf(args), headers, body: args.has('-G') ? '' : data };
+  let url = args.has('-G') && data !== '' ? `${first}${first.includes('?') ? '&' : '?'}${data}` : first;
+  const endUs = fleet.world.nowUs + limitUs(call, '-m');
+  const redirects: HttpAnswer[] = [];
+  for (;;) {
+    const done = yield* transfer(call, url, request, endUs);
+    const location = args.has('-L') ? locationOf(url, done.answer) : '';
+    if (done.answer === null || location === '') return { ...done, url, redirects };
+    if (redirects.length === (args.number('--max-redirs') ?? REDIRECTS_MAX))
+      return { ...broken(47, `Maximum (${redirects.length}) redirects followed`), url, redirects };
+    // Only 307 and 308 promise that the request stays what it was.
+    if (done.answer.code < 307 && !args.has('-I')) request = { method: args.text('-X') ?? 'GET', headers, body: '' };
+    redirects.push(done.answer);
+    url = location;
   }
-  yield sleep(Math.min(2 * connectUs, limitUs('-m')));
-  if (2 * connectUs > limitUs('-m'))
-    return broken(28, `Operation timed out after ${Math.floor(limitUs('-m') / MS)} milliseconds with 0 bytes received`);
-  const answer = fleet.reaches(machine, to) ? fleet.http(to, Number(port), request) : null;
-  if (answer === null) return broken(7, `${unconnected(connectUs)}: Couldn't connect to server`);
-  const code = answer.code >= 400 && args.has('-f', '--fail-with-body') ? 22 : 0;
-  return { code, problem: `The requested URL returned error: ${answer.code}`, answer, connectUs };
 }
 
 const bodyOf = (args: Arguments, { code, answer }: Transfer): string =>
   args.has('-I') || (code !== 0 && args.has('-f')) ? '' : (answer?.body ?? '');
 
-function headText({ code, contentType, body }: HttpAnswer): string {
-  return `HTTP/1.1 ${code} ${REASONS.get(code) ?? ''}\r\ncontent-type: ${contentType}\r\ncontent-length: ${body.length}\r\n\r\n`;
+function headText({ code, contentType, headers = [], body }: HttpAnswer): string {
+  const fields = [`content-type: ${contentType}`, ...headers, `content-length: ${body.length}`];
+  return `HTTP/1.1 ${code} ${REASONS.get(code) ?? ''}\r\n${fields.join('\r\n')}\r\n\r\n`;
 }
 
-function writeOut(call: Call, url: string, done: Transfer, totalUs: Us): string {
+function writeOut(call: Call, url: string, done: Attempt, totalUs: Us): string {
   const { args } = call;
   const seconds = (us: Us): string => (us / SECOND).toFixed(6);
-  const status = String(done.answer?.code ?? '000');
+  const status = String((done.answer ?? done.redirects.at(-1))?.code ?? '000');
   const variables = new Map([
     ['http_code', status],
     ['response_code', status],
@@ -95,10 +115,13 @@ function writeOut(call: Call, url: string, done: Transfer, totalUs: Us): string 
     ['errormsg', done.code === 0 ? '' : done.problem],
     ['method', methodOf(args)],
     ['url', url],
+    ['url_effective', done.url.includes('://') ? done.url : `http://${done.url}`],
+    ['redirect_url', locationOf(done.url, done.answer)],
+    ['num_redirects', String(done.redirects.length)],
     ['content_type', done.answer?.contentType ?? ''],
     ['size_download', String(bodyOf(args, done).length)],
     ['time_namelookup', seconds(0)],
-    ['time_appconnect', seconds(0)],
+    ['time_appconnect', seconds(done.url.startsWith('https:') ? 2 * done.connectUs : 0)],
     ['time_redirect', seconds(0)],
     ['time_connect', seconds(done.connectUs)],
     ['time_pretransfer', seconds(done.connectUs)],
@@ -122,9 +145,13 @@ function* download(call: Call, url: string, file: string): Steps<Transfer[]> {
   const attempts: Transfer[] = [];
   for (let backoffS = 1; ; backoffS = Math.min(600, 2 * backoffS)) {
     const startedUs = fleet.world.nowUs;
-    const done = yield* transfer(call, url);
+    const done = yield* attempt(call, url);
     attempts.push(done);
-    const text = (done.answer !== null && args.has('-I', '-i') ? headText(done.answer) : '') + bodyOf(args, done);
+    const heads = [...done.redirects, ...(done.answer === null ? [] : [done.answer])].map(headText).join('');
+    const dump = args.text('-D');
+    if (dump === '-') call.print(heads);
+    else if (dump !== undefined) call.writeFile(dump, heads);
+    const text = (args.has('-I', '-i') ? heads : '') + bodyOf(args, done);
     if (file === '-') call.print(text);
     else if (done.code === 0 || text !== '') call.writeFile(file, text);
     if (attempts.length > (args.number('--retry') ?? 0) || !isRetried(args, done)) {
@@ -139,10 +166,11 @@ export const curl = readingInput(
   tool(
     {
       name: 'curl',
-      about: 'Asks a host of the fleet over HTTP. Nothing redirects, and there is no progress meter.',
+      about: 'Asks a host of the fleet over HTTP or HTTPS. There is no progress meter.',
       options: `-s,--silent -S,--show-error -f,--fail --fail-with-body -L,--location -k,--insecure -4,--ipv4 -m,--max-time=
         --connect-timeout= -o,--output= -w,--write-out= -I,--head -i,--include -X,--request= -H,--header= -d,--data=
-        --data-raw= --data-binary= --retry= --retry-delay= --retry-connrefused --retry-all-errors --no-progress-meter`,
+        --data-raw= --data-binary= --retry= --retry-delay= --retry-connrefused --retry-all-errors --no-progress-meter
+        -G,--get --data-urlencode= --json= -g,--globoff -D,--dump-header= --max-redirs= --cacert=`,
       operands: 'URL...',
     },
     function* (call) {

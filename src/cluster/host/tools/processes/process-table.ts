@@ -114,6 +114,10 @@ export function processTable({ fleet, machine, processes, signal }: Call): HostP
     idle(machine, SSHD_PID, 'root', '/usr/sbin/sshd -D'),
     serverProcess(fleet, machine),
     ...neighbours(fleet, machine),
+    ...(fleet.processes?.(machine) ?? []).map((each) => ({
+      ...idle(machine, each.pid, each.user, each.command),
+      ...each,
+    })),
     ...jobs.running
       .filter((job) => !job.ofService)
       .map(({ pid, user, command, startedUs, readBytes }) => ({

@@ -1,6 +1,6 @@
 import type { Arguments } from '../../arguments.ts';
 import { ok } from '../../command.ts';
-import { type Call, fail, gap, lines, patternOf, type Tool, tool } from '../../tool.ts';
+import { type Call, fail, gap, lines, patternOf, rewording, type Tool, tool } from '../../tool.ts';
 import { type HostProcess, processTable, programOf, SIGKILL, shortName } from './process-table.ts';
 
 /** Those that end a process, and 0, which asks whether it is there. */
@@ -22,12 +22,7 @@ export function sendSignal(args: Arguments, target: HostProcess): void {
 
 /** Lets a tool take `-9` and `-KILL`. */
 function signalling(command: Tool): Tool {
-  return (argv, stdin, ctx) =>
-    command(
-      argv.map((word) => word.replace(/^-(\d+|[A-Z]{3,}\d?)$/, '--signal=$1')),
-      stdin,
-      ctx,
-    );
+  return rewording((argv) => argv.map((word) => word.replace(/^-(\d+|[A-Z]{3,}\d?)$/, '--signal=$1')), command);
 }
 
 function matching(call: Call): HostProcess[] {

@@ -2,12 +2,13 @@ import { MS, SECOND } from '../../../../sim/time.ts';
 import { type CommandResult, ok, wrongUse } from '../../command.ts';
 import { unknownVerb } from '../../misuse.ts';
 import { type Call, fail, gap, lines, type Steps, sleep, tool } from '../../tool.ts';
+import type { Unit } from '../../unit.ts';
 import { ctimeText, plainText } from '../../wall-time.ts';
 import { type HostProcess, processTable, shortName } from '../processes/process-table.ts';
 import { sendSignal } from '../processes/signals.ts';
 import { journalText } from './journal.ts';
 import { reboot } from './reboot.ts';
-import { SUB_STATES, type Unit, unitName, unitsOf } from './units.ts';
+import { SUB_STATES, unitName, unitsOf } from './units.ts';
 
 type Verb = (call: Call, words: readonly string[]) => Steps | CommandResult;
 
@@ -99,6 +100,7 @@ function propertiesText(call: Call, unit: Unit): string {
     ['SubState', SUB_STATES[unit.state]],
     ['UnitFileState', enabledText(unit)],
     ['ActiveEnterTimestamp', main === undefined ? '' : sinceText(call, main)[0]],
+    ...(unit.properties ?? []),
   ]);
   const wanted = [...args.list('-p'), ...args.list('-P')];
   for (const name of wanted) if (!all.has(name)) gap(args, `the property ${name}`);
@@ -138,9 +140,13 @@ const VERBS: ReadonlyMap<string, Verb> = new Map<string, Verb>([
   ['reboot', (call) => reboot([], '', call)],
   [
     'daemon-reload',
-    ({ args, fleet, exists }) => {
-      const written = ['', '.d'].some((end) => exists?.(`/etc/systemd/system/${fleet.unit}.service${end}`));
-      return written ? gap(args, 'a changed unit file') : ok('');
+    ({ args, fleet, machine, exists, readFile }) => {
+      for (const unit of unitsOf(fleet, machine)) {
+        if (unit.reload !== undefined) unit.reload(readFile);
+        else if (['', '.d'].some((end) => exists?.(`/etc/systemd/system/${unit.name}.service${end}`)))
+          gap(args, 'a changed unit file');
+      }
+      return ok('');
     },
   ],
 ]);

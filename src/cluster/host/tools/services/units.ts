@@ -2,7 +2,8 @@ import { restarts } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../../../sim/time.ts';
 import type { HostFleet } from '../../host-fleet.ts';
-import { type Steps, sleep } from '../../tool.ts';
+import { sleep } from '../../tool.ts';
+import type { Unit } from '../../unit.ts';
 import { CHRONYD_PID, serverPid } from '../processes/process-table.ts';
 
 const STOP_US: Us = 100 * MS;
@@ -24,21 +25,6 @@ const RESULTS = {
   assertion: 'exit-code',
   'oom-kill': 'oom-kill',
 } as const;
-
-/** A service of a host as systemd sees it now. */
-export interface Unit {
-  readonly name: string;
-  readonly description: string;
-  readonly folder: string;
-  readonly state: keyof typeof SUB_STATES;
-  readonly result: string;
-  readonly enabled: boolean;
-  readonly restart: string;
-  /** 0: no process. */
-  readonly pid: number;
-  start(): void;
-  stop(command: string): Steps<void>;
-}
 
 /** A unit's own name for what somebody typed. */
 export function unitName(word: string): string {
@@ -101,5 +87,6 @@ function chronyUnit({ clock }: Machine): Unit {
 }
 
 export function unitsOf(fleet: HostFleet, machine: Machine): Unit[] {
-  return [chronyUnit(machine), ...(fleet.hasService(machine) ? [serviceUnit(fleet, machine)] : [])];
+  const usual = [chronyUnit(machine), ...(fleet.hasService(machine) ? [serviceUnit(fleet, machine)] : [])];
+  return fleet.units?.(machine, usual) ?? usual;
 }
