@@ -19,12 +19,16 @@ export interface Operations {
   lack(answered: boolean): Lack | null;
   /** Starts what runs around the servers, which have just been started. */
   start?(): void;
+  /** Restarts the healed servers cleanly, before the cold restart. Returns what did not come back; '' when all did. */
+  restartAll?(): string;
 }
 
 /** What has been seen of the incident so far. */
 export interface IncidentLog {
   alerts(): readonly AlertRecord[];
   commands(): readonly CommandRecord[];
+  /** What the monitor answers to PromQL now, or why it cannot. */
+  query(promql: string): readonly MetricSample[] | string;
 }
 
 export interface Act {

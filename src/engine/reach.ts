@@ -1,4 +1,5 @@
 import type { CommandTable } from '../cluster/host/command.ts';
+import type { Disk } from '../sim/disk/disk.ts';
 
 /**
  * Files of a simulated host that its system keeps. Everything else on the host is the shell's own and lives in memory.
@@ -17,12 +18,27 @@ export interface HostFiles {
   write(host: string, path: string, text: string): string;
 }
 
+/** The files that the shells of a host keep, as its system meets them. Bytes are one character each. */
+export interface HostTree {
+  /** null when there is no such file. */
+  read(path: string): string | null;
+  /** Makes the folders above it, too. */
+  write(path: string, bytes: string, mode?: number): void;
+  makeFolder(path: string): void;
+  /** What stands at a path and all below it, each folder before its entries. */
+  walk(path: string): readonly { path: string; isFile: boolean; mode: number; owner: string }[];
+  /** Shows a disk as that folder, byte for byte. What the host's process writes there belongs to `owner`. */
+  mountDisk(path: string, disk: Disk, owner: string): void;
+}
+
 /** What an operator can reach of a system: its hosts, their commands and their files. */
 export interface Reach<Fleet> {
   readonly table: CommandTable<Fleet>;
   /** Handed to the commands of the table. */
   readonly fleet: Fleet;
   readonly files?: HostFiles;
+  /** Called before anything has started, where a run has shells. */
+  attach?(treeOf: (host: string) => HostTree): void;
   /** The host's own name for a name or alias; null when it does not resolve. */
   resolveHost(name: string): string | null;
   /** Whether `ssh` from one host reaches another now (both by their own names). */

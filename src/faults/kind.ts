@@ -6,7 +6,7 @@ import type { ZoneName } from './surface.ts';
 
 export const HOUR_US = 3_600_000_000;
 
-/** A parameter of a fault: an integer whose unit stands last in its name, or a string of a closed set. */
+/** A parameter of a fault: an integer whose unit stands last in its name, a string of a closed set, or any text. */
 export type ParamSpec =
   | {
       readonly kind: 'number';
@@ -17,6 +17,7 @@ export type ParamSpec =
       /** Words that may stand in the place of a number. */
       readonly words: readonly string[];
     }
+  | { readonly kind: 'text'; readonly name: string; readonly default: string }
   | { readonly kind: 'choice'; readonly name: string; readonly choices: readonly string[]; readonly default: string }
   | {
       readonly kind: 'zone';

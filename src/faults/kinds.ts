@@ -135,6 +135,7 @@ function validateParams(place: string, fault: FaultPlan, kind: FaultKind): strin
 export function validateParam(place: string, spec: ParamSpec, value: number | string): string | null {
   // Which zones there are is the system's to say: see `validateZone`.
   if (spec.kind === 'zone') return null;
+  if (spec.kind === 'text') return typeof value === 'string' ? null : `${place}: ${spec.name} is ${value}; give a text`;
   if (spec.kind === 'choice') {
     return typeof value === 'string' && spec.choices.includes(value)
       ? null

@@ -3,6 +3,7 @@ import type { Property } from '../engine/property.ts';
 import type { Reach } from '../engine/reach.ts';
 import type { OperatorStep } from '../plan/plan.ts';
 import type { CommandRecord } from '../plan/result.ts';
+import { startScript } from '../shell/run-script.ts';
 import type { Us } from '../sim/time.ts';
 import { judgeJob, judgeStep } from './judge-step.ts';
 import { type ShellClock, Shells } from './shells.ts';
@@ -19,6 +20,8 @@ export class Operator<Fleet> {
     this.engine = engine;
     engine.properties.push(stepAsExpected(engine));
     this.shells = new Shells(reach, clockOf(engine), engine.plan.seed | 0);
+    engine.subject.surface.runScript = (host, label, script) =>
+      engine.appoint(engine.world.nowUs, () => this.runAside(host, label, script));
   }
 
   /** Runs `steps` in order; stops early when the run has ended. Returns whether all were run. */
@@ -32,6 +35,29 @@ export class Operator<Fleet> {
   /** Lets the jobs in the background go on while no step runs. */
   turn(): void {
     if (this.turnUs === this.engine.world.nowUs) this.leaveJobs();
+  }
+
+  /** Somebody else's script, beside the steps. One that goes wrong has not set the scene that its plan means. */
+  private runAside(host: number, label: string, script: string): void {
+    const { engine, shells } = this;
+    let output = '';
+    const shell = shells.login(engine.world.machines[host]?.name ?? '', (bytes) => {
+      output += bytes;
+    });
+    const process = startScript(shell, `set -e; ${script}`);
+    const turn = (): void => {
+      const nextUs = shells.settle();
+      if (!process.done && nextUs !== null) engine.appoint(nextUs, turn);
+      if (!process.done || process.status === 0) return;
+      engine.report('INV-STEP-AS-EXPECTED', 'mistake', {
+        step: label,
+        problem: 'exit-code',
+        code: process.status,
+        wanted: 0,
+        output,
+      });
+    };
+    turn();
   }
 
   private leaveJobs(): void {

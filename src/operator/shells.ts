@@ -10,6 +10,7 @@ import { Memo } from '../shell/text/memo.ts';
 import { DOMAIN, mix2, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import { fleetPrograms } from './fleet-programs.ts';
+import { treeOf } from './host-tree.ts';
 import { mountModel } from './model-files.ts';
 import { openSessions } from './sessions.ts';
 
@@ -56,6 +57,7 @@ export class Shells<Fleet> {
     this.seed = seed;
     const hostOf = (name: string): ShellHost => this.hostOf(name);
     this.programs = fleetPrograms(reach, hostOf);
+    reach.attach?.((name) => treeOf(hostOf(name)));
   }
 
   /** A fresh shell of root on a host (its own name). `print` gets bytes. */

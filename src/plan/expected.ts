@@ -34,9 +34,10 @@ export function isExpected(result: RunResult, expectation: Expectation = { kind:
 
 /** Whether one of the properties that failed is the one that the plan declares. */
 export function failsAsDeclared(result: RunResult): boolean {
-  const property = result.plan.expectedFailure?.property;
-  if (property === undefined || result.verdict !== 'failed') return false;
-  return result.property === property || result.findings.some((finding) => finding.property === property);
+  const declared = result.plan.expectedFailure;
+  if (declared === null || result.verdict !== 'failed') return false;
+  const properties = [declared.property, ...(declared.or ?? [])];
+  return [result, ...result.findings].some(({ property }) => properties.includes(property));
 }
 
 function endedAsDeclared(result: RunResult): boolean {

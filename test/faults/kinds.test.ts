@@ -14,6 +14,7 @@ describe('the table of kinds', () => {
       expect(new Set(specs.map((spec) => spec.name)).size).toBe(specs.length);
       for (const spec of specs) {
         if (spec.kind === 'choice') expect(spec.choices).toContain(spec.default);
+        else if (spec.kind === 'text') expect(spec.default).not.toBe('');
         else if (spec.kind === 'zone') expect(validateZone(fault(known.kind), ZONE_NAMES)).toBeNull();
         else expect(spec.default >= spec.min && spec.default <= spec.max).toBe(true);
       }

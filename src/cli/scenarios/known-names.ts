@@ -5,6 +5,7 @@ import { faultKindNames } from '../../faults/kinds.ts';
 import { expandedMistakes } from '../../scenarios/format/expanded-mistakes.ts';
 import { readAlertRules } from '../../scenarios/format/files.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
+import { profilesOf } from '../../systems/profiles.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 
 /** Every name that a scenario may use and that stands elsewhere. `own`: the rule files that lie beside it. */
@@ -18,6 +19,7 @@ export function knownNames(own: readonly RuleSet[] = []): Known {
     systems: SYSTEMS.map(({ id }) => id),
     faults: faultKindNames(SYSTEMS.flatMap(({ faults = [] }) => faults)),
     properties: [MEANINGS, ...SYSTEMS.map(({ meanings }) => meanings)].flatMap((table) => Object.keys(table)),
+    profiles: profilesOf,
     alerts: (system) => rulesOf(system).flatMap(alertIds),
     refused: (system) => rulesOf(system).flatMap(({ refused }) => refused),
     expanded: (scenario) => expandedMistakes(scenario, knownMarks(scenario.system)),

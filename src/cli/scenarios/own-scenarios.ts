@@ -1,6 +1,6 @@
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { toPlan } from '../../scenarios/format/expand.ts';
+import { expectedIn, toPlan } from '../../scenarios/format/expand.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
 import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
 import { addedSystem, FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
@@ -35,6 +35,10 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
         ...(id === addedSystem()?.id && { usual: true }),
       })),
     ],
+    expectedIn: (id, variant, profile) => {
+      const shelved = scenarios.find(({ scenario }) => scenario.id === id);
+      return shelved && expectedIn(shelved.scenario, variant, profile);
+    },
     plan: (id, variant, seed) => {
       if (variant === 'swarm') return (systemDrawnAs(id) ?? FIRST_SYSTEM).draw(seed);
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);

@@ -1,4 +1,4 @@
-import type { RunPlan, Variant } from '../../plan/plan.ts';
+import type { ExpectedFailure, RunPlan, Variant } from '../../plan/plan.ts';
 
 /** What `list` shows of a scenario, and what `run` has to know before it makes a plan. */
 export interface ScenarioEntry {
@@ -42,4 +42,6 @@ export interface ScenarioSource {
   list(): readonly ScenarioEntry[];
   /** Expands one scenario; throws a user's error when its file is bad. */
   plan(id: string, variant: Variant | 'swarm', seed: number): RunPlan;
+  /** What a scenario declares of another profile than its own: null is a pass, undefined nothing. */
+  expectedIn?(id: string, variant: Variant, profile: string): ExpectedFailure | null | undefined;
 }

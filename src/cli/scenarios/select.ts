@@ -59,14 +59,22 @@ export function selectJobs(selection: Selection, seeds: Seeds & { kind: 'range' 
         const plan = planWithout(planOf(source, entry.id, variant, seed, selection), selection.without);
         const expectation = expectationOf(selection.without, entry.healsAlone);
         for (const profile of profilesFor(plan, selection)) {
-          // A declaration is about the profile that the scenario names.
-          if (profile === plan.profile) jobs.push({ plan, expectation, file: entry.file });
+          const declared =
+            profile === plan.profile ? plan : selection.without === null && declaredIn(plan, profile, source);
+          if (declared) jobs.push({ plan: declared, expectation, file: entry.file });
           else jobs.push({ plan: { ...plan, profile }, expectation: { kind: 'observed' }, file: entry.file });
         }
       }
     }
   }
   return jobs;
+}
+
+/** A plan in another profile, where its scenario says how it ends there. */
+function declaredIn(plan: RunPlan, profile: string, source: ScenarioSource): RunPlan | null {
+  const expectedFailure =
+    plan.variant === 'swarm' ? undefined : source.expectedIn?.(plan.scenario, plan.variant, profile);
+  return expectedFailure === undefined ? null : { ...plan, profile, expectedFailure };
 }
 
 function profilesFor({ system, profile }: RunPlan, { profiles }: Selection): readonly string[] {

@@ -56,6 +56,8 @@ export const gate = z.strictObject({
 /** What a literal variant declares (R18). */
 export const expectedFailure = z.strictObject({
   property: z.string().min(1),
+  /** Where a product has several defects, the properties that may come before it. */
+  or: z.array(z.string().min(1)).exactOptional(),
   seeds: z.enum(['every', 'some']),
   pinned: count,
   reason: z.string(),

@@ -319,6 +319,23 @@ function gatesOf(gates: Scenario['gates']): { gates?: readonly GatePlan[] } {
   };
 }
 
+/** What a variant declares of another profile than its scenario's: null is a pass, undefined nothing. */
+export function expectedIn(
+  { variants }: Scenario,
+  variant: Variant,
+  profile: string,
+): ExpectedFailure | null | undefined {
+  const outcome = variants[variant]?.in?.[profile];
+  if (outcome === undefined) return undefined;
+  if (outcome === 'passes') return null;
+  const {
+    fails: [property = '', ...or],
+    because: reason,
+    pinned,
+  } = outcome;
+  return { property, or, seeds: pinned === undefined ? 'every' : 'some', pinned: pinned ?? 0, reason };
+}
+
 function expectedOf({ variants }: Scenario, variant: Variant): ExpectedFailure | null {
   const fails = variant === 'literal' ? variants.literal?.fails : undefined;
   if (fails === undefined) return null;

@@ -13,6 +13,7 @@ export interface Known {
   /** What shows only in its plans. */
   readonly expanded?: (scenario: Scenario) => readonly Mistake[];
   readonly properties?: readonly string[];
+  readonly profiles?: (system: string) => readonly string[];
   readonly guards?: readonly string[];
 }
 
@@ -58,6 +59,11 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
   ] as const) {
     for (const [index, name] of (variant?.guards_off ?? []).entries()) {
       among(['variants', kind, 'guards_off', index], 'guard', name, known.guards);
+    }
+    for (const [profile, outcome] of Object.entries(variant?.in ?? {})) {
+      const path = ['variants', kind, 'in', profile];
+      if (known.systems.includes(scenario.system)) among(path, 'profile', profile, known.profiles?.(scenario.system));
+      for (const name of outcome === 'passes' ? [] : outcome.fails) among(path, 'property', name, known.properties);
     }
     const rules = (variant?.signals ?? scenario.signals)?.rules ?? [];
     const own = variant?.operator;

@@ -159,8 +159,21 @@ const operator = z.strictObject({
   reaction: duration.optional().describe('between alert and first command'),
 });
 
+const outcome = z.union(
+  [
+    z.literal('passes'),
+    z.strictObject({
+      fails: z.array(property).min(1, 'is empty').describe('one of them must be among those that fail'),
+      because: text.describe('the defects of that profile that make it fail'),
+      pinned: count.optional().describe('where only some seeds fail: one that does'),
+    }),
+  ],
+  { error: 'is neither passes nor {fails: [PROPERTY], because: TEXT}' },
+);
+
 /** What a variant may put in the place of the scenario's own. Lists replace lists. */
 const replaceable = {
+  in: z.record(name, outcome).optional().describe('how it ends in other profiles; it is only observed in the rest'),
   title: text.optional(),
   guards_off: z.array(name).optional().describe('guards of the simulated product that are switched off (R18)'),
   inject: z.array(fault).optional(),

@@ -1,10 +1,12 @@
 import { labelsOf } from '../../alerts/labels.ts';
+import { PromqlError } from '../../alerts/promql/ast.ts';
+import { compilePromql } from '../../alerts/promql/compile.ts';
 import type { RuleSet } from '../../alerts/rule.ts';
 import { RuleEngine } from '../../alerts/rules.ts';
 import { ScrapeTarget } from '../../alerts/scrape.ts';
 import { LOOKBACK_US, SeriesStore } from '../../alerts/series.ts';
 import type { Engine } from '../../engine/engine.ts';
-import type { Target } from '../../engine/operations.ts';
+import type { MetricSample, Target } from '../../engine/operations.ts';
 import type { AlertRecord } from '../../plan/result.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
@@ -19,6 +21,7 @@ export class Monitor {
   /** How far back the longest range of a rule looks that must fire in this run: it clears no sooner. */
   readonly longestRangeUs: Us;
   private readonly world: World;
+  private readonly epochUs: Us;
   private readonly host: number;
   private readonly store: SeriesStore;
   /** Those of the last scrape, by host and job. */
@@ -34,7 +37,8 @@ export class Monitor {
     const reaches = rules.groups.flatMap(({ rules: list }) => list.filter(({ id }) => paging.has(id)));
     this.longestRangeUs = Math.max(LOOKBACK_US, ...reaches.map(({ expr }) => expr.reachUs));
     this.store = new SeriesStore(rules.retentionUs);
-    this.engine = new RuleEngine(rules, this.store, plan.startWallMs * 1_000);
+    this.epochUs = plan.startWallMs * 1_000;
+    this.engine = new RuleEngine(rules, this.store, this.epochUs);
     const severities = new Map<string, string>();
     const names = new Map<string, string>();
     for (const group of rules.groups) {
@@ -75,6 +79,16 @@ export class Monitor {
     const samples = (cut ? null : target.scrape())?.map((sample) => ({ ...sample, labels: labelsOf(sample.labels) }));
     if (samples === undefined) series.failed(nowUs);
     else series.answered(nowUs, samples);
+  }
+
+  /** The answer to PromQL over the last minutes, or what is wrong with it. */
+  query(text: string): readonly MetricSample[] | string {
+    try {
+      return compilePromql(text).evaluate({ store: this.store, epochUs: this.epochUs, timeUs: this.world.nowUs });
+    } catch (error) {
+      if (error instanceof PromqlError) return error.message;
+      throw error;
+    }
   }
 
   /** First time at which one of `ids` fired (any alert for an empty list), or -1. */

@@ -41,7 +41,7 @@ export function runScenario(engine: Engine, watcher: Watcher | null): Ending {
   });
   // A run in which the incident did not happen proves nothing, whatever its end would show (R17).
   if (!engine.running || vacuity(engine) !== '') return ending('');
-  const pending = finish(engine);
+  const pending = finish(staged);
   if (pending !== '' && engine.running) return ending(...judgeStuck(engine, engine.subject.members, pending));
   return ending('');
 }
@@ -115,12 +115,14 @@ function awaitAlerts({ engine, monitor, paging }: Stage, zeroUs: Us): void {
 }
 
 /** What every run ends with: convergence of the healed servers and the cold restart (R10, R12). */
-function finish(engine: Engine): string {
+function finish({ engine, operations }: Stage): string {
   const { subject } = engine;
   heal(engine);
   const pending = converge(engine, subject.members);
   if (pending === '' && engine.running) engine.tell({ kind: 'at-rest' });
   if (pending !== '' || !engine.running) return pending;
+  const clean = operations.restartAll?.() ?? '';
+  if (clean !== '' || !engine.running) return clean;
   const cold = coldRestart(engine);
   if (cold === '' && engine.running) engine.end();
   return cold === '' ? '' : `after the cold restart: ${cold} (${subject.pending(subject.members)})`;

@@ -30,7 +30,11 @@ export interface Stage {
 export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const { plan, subject } = engine;
   const commands = (): readonly CommandRecord[] => operator?.records ?? [];
-  const operations = subject.operate?.({ alerts: () => monitor.records(), commands });
+  const operations = subject.operate?.({
+    alerts: () => monitor.records(),
+    commands,
+    query: (text) => monitor.query(text),
+  });
   if (operations === undefined) {
     throw new UserError(`system ${plan.system} has neither metrics nor commands`, 'leave out signals and steps');
   }

@@ -114,7 +114,8 @@ export class FileTree {
       const next: TreeNode = at?.kind === 'link' ? this.get(here) : (at ?? this.newFolder());
       if (next.kind !== 'folder') throw new FileProblem('File exists', path);
       if (at === undefined) folder.put(name, next);
-      folder = next;
+      // A folder on a disk takes a copy of what is put into it.
+      folder = at === undefined ? (folder.get(name) as FolderNode) : next;
     }
     return folder;
   }

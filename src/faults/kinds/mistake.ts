@@ -1,0 +1,19 @@
+import { defineKind } from '../kind.ts';
+import { fired, refused } from '../strike.ts';
+
+/** Most incidents begin with a change: a setting, an owner, a firewall rule. It stays until somebody takes it back. */
+export const OPERATOR_MISTAKE = defineKind({
+  kind: 'operator.mistake',
+  words: 'somebody else runs a script on the host',
+  faultClass: 'A',
+  lasts: 'instant',
+  targets: 'hosts',
+  params: [{ kind: 'text', name: 'script', default: 'true' }],
+  drawn: { never: 'needs a shell, which drawn plans never have' },
+  strike(strike) {
+    const { runScript } = strike.surface;
+    if (runScript === undefined) return refused('the plan has no shell');
+    for (const host of strike.hosts) runScript(host, strike.fault.label, strike.choice('script'));
+    return fired();
+  },
+});
