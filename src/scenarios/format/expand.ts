@@ -54,7 +54,9 @@ export function toPlan(scenario: Scenario, variant: Variant, seed: number, overr
     startWallMs: START_WALL_MS,
     profile: scenario.profile ?? 'intended',
     cluster,
-    ...(scenario.settings === undefined ? {} : { settings: drawAll(scenario.settings, seed, 'settings') }),
+    ...((chosen.settings ?? scenario.settings) && {
+      settings: drawAll({ ...scenario.settings, ...chosen.settings }, seed, 'settings'),
+    }),
     ...hardwareOf(scenario),
     clock: clockOf(scenario, cluster),
     workload: workloadOf(scenario),

@@ -176,6 +176,7 @@ const replaceable = {
   in: z.record(name, outcome).optional().describe('how it ends in other profiles; it is only observed in the rest'),
   title: text.optional(),
   guards_off: z.array(name).optional().describe('guards of the simulated product that are switched off (R18)'),
+  settings: params.optional().describe("those that differ from the scenario's"),
   inject: z.array(fault).optional(),
   prepare: z.array(step).optional(),
   diagnose: z.array(step).optional(),

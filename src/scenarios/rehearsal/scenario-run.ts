@@ -74,11 +74,16 @@ function workThrough({ engine, monitor, operator }: Stage): void {
 
 /** Runs until an alert pages the operator and the reaction time has passed; false when nothing ever did. */
 export function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts, reactionUs }: OperatorPlan): boolean {
-  const { world } = engine;
+  const { world, plan, nemesis } = engine;
   const paged = (): boolean => onAlerts.length === 0 || monitor.firstFiringUs(onAlerts) >= 0;
+  // An alert with a long `for` is waited for as long as it may take.
+  const allowedUs =
+    plan.alerts?.mustFire.filter(({ id }) => onAlerts.includes(id)).map(({ withinUs }) => withinUs) ?? [];
+  const dueUs = (): Us => (nemesis.firstFiredUs < 0 ? 0 : nemesis.firstFiredUs + Math.max(0, ...allowedUs));
   return (
     engine.advance(startUs) &&
-    engine.advanceUntil(paged, SLICE_US, world.nowUs + UNALERTED_US) &&
+    (engine.advanceUntil(paged, SLICE_US, world.nowUs + UNALERTED_US) ||
+      engine.advanceUntil(paged, SLICE_US, dueUs())) &&
     engine.advance(world.nowUs + reactionUs)
   );
 }
