@@ -52,7 +52,7 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },
   { name: /^zod$/, from: [/^src\/(plan|input|scenarios|alerts|campaign|library)\//] },
   { name: /^jsonc-parser$/, from: [/^src\/input\//] },
-  { name: /^yaml$/, from: [/^src\/(input|scenarios|alerts|campaign)\//] },
+  { name: /^yaml$/, from: [/^src\/(input|scenarios|alerts|campaign)\//, /^src\/cluster\/raftkv\//] },
   { name: /^re2js$/, from: [/^src\/(plan|scenarios|alerts)\//] },
   { name: /^(ink|react)$/, from: [/^src\/(tui|cli)\//] },
   { name: /^(preact|@observablehq\/plot)$/, from: [/^src\/page\//] },

@@ -1,0 +1,128 @@
+import type { Subject } from '../../engine/subject.ts';
+import type { Us } from '../../sim/time.ts';
+import type { HttpAnswer, HttpRequest } from '../host/host-fleet.ts';
+import type { Config } from './config.ts';
+import type { Guards } from './guards.ts';
+
+/** RaftKV in a world, as operators and monitoring meet it. Servers are started and stopped through their `Machine`. */
+export interface Cluster extends Subject {
+  readonly guards: Guards;
+  /** By host. */
+  readonly installations: readonly Installation[];
+  readonly load: Load;
+  /** Writes that have taken effect so far, on ground truth. */
+  readonly position: number;
+  /** Hears of every request that a server has answered, a client's or an operator's. */
+  onServed: ((host: number, served: Served) => void) | null;
+  /** What the store must hold now, on ground truth. */
+  expected(): ReadonlyMap<string, Item>;
+  /** null while no process runs there, or it has not read its disk. */
+  status(host: number): Status | null;
+  /** False where nothing listens. `done` is called at once or later; never, if the process ends first. */
+  request(host: number, from: number, request: HttpRequest, done: (answer: Answer) => void): boolean;
+  /**
+   * The stopped store is going back to a backup (R16). What a server next starts with must be the state at some
+   * {@link position} from `positionMin` on, or INV-CUT fails; all properties go on from that state.
+   */
+  declareRestore(positionMin: number): void;
+}
+
+/** What outlives the processes of a host, beside its disk. */
+export interface Installation {
+  config: Config;
+  /** Format of the WAL records that the installed release writes; it reads no later one. */
+  walVersion: number;
+  /** Asked at each start, in the place of `config`. A text is the line with which the process gives up. */
+  launch?: () => Config | string;
+  /** Whether another program holds a port. */
+  isTaken?: (port: number) => boolean;
+  /** The body of `GET /metrics`. */
+  metrics?: () => string;
+}
+
+/** What clients do, read before each operation. It begins as the plan's workload and settings say. */
+export interface Load {
+  thinkUsMin: Us;
+  thinkUsMax: Us;
+  keyCount: number;
+  readPer65536: number;
+  /** Of the reads: those that any server answers from its own state. The others are linearizable. */
+  stalePercent: number;
+  /** Of the writes; the rest are plain puts. */
+  deletePercent: number;
+  casPercent: number;
+  ttlPercent: number;
+  ttlUs: Us;
+  /** 0: each request goes to any server, as behind a load balancer. */
+  followsLeader: number;
+}
+
+/** What a key holds. */
+export interface Item {
+  readonly value: string;
+  readonly version: number;
+  /** By the wall clock; 0: never. */
+  readonly expiresUs: Us;
+}
+
+export interface Answer extends HttpAnswer {
+  /** `Name: value` */
+  readonly headers: readonly string[];
+}
+
+export interface Served {
+  readonly method: string;
+  readonly path: string;
+  readonly code: number;
+  /** '' for a request that is not about one key. */
+  readonly operation: '' | 'get' | 'put' | 'delete' | 'cas';
+  readonly isCacheHit: boolean;
+  readonly tookUs: Us;
+  readonly requestBytes: number;
+  readonly responseBytes: number;
+}
+
+/** Since the process started. */
+export interface Counters {
+  gets: number;
+  puts: number;
+  deletes: number;
+  cacheHits: number;
+  cacheMisses: number;
+  cacheEvictions: number;
+  /** Of the store. */
+  snapshots: number;
+  snapshotFailures: number;
+  /** Size of the newest snapshot, and the time that all took. */
+  snapshotBytes: number;
+  snapshotsUs: Us;
+  compactions: number;
+  recordsCompacted: number;
+  recordsReplayed: number;
+}
+
+export interface Status {
+  readonly config: Config;
+  readonly isListening: boolean;
+  readonly items: ReadonlyMap<string, Item>;
+  /** Records that the store has logged, in all its lives. */
+  readonly sequence: number;
+  readonly cacheSize: number;
+  readonly counters: Readonly<Counters>;
+  /** null on a single node. */
+  readonly raft: RaftStatus | null;
+}
+
+export interface RaftStatus {
+  readonly state: 'leader' | 'follower' | 'candidate' | 'shutdown';
+  readonly term: number;
+  /** -1: it knows none. */
+  readonly leader: number;
+  readonly lastIndex: number;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly snapshotIndex: number;
+  readonly logEntries: number;
+  readonly voters: readonly number[];
+  readonly nonVoters: readonly number[];
+}

@@ -1,0 +1,70 @@
+import { MUTANT_FIRED } from '../../engine/marks.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+
+export const PROFILES = ['intended', 'as_built', 'as_built_seekfix'] as const;
+
+/** What the runbook relies on and the binary lacks, each with its number in the catalogue of ambiguities (R18). */
+export const DEFECTS = [
+  ['snapshots-in-folder', 'AMB-01'],
+  ['snapshot-call-trims-wal', 'AMB-03'],
+  ['replay-by-sequence', 'AMB-13'],
+  ['new-log-resets-index', 'AMB-15'],
+  ['restored-keys-replicated', 'AMB-16'],
+  ['http-before-leader', 'AMB-21'],
+  ['join-once', 'AMB-22'],
+  ['join-takes-full-url', 'AMB-23'],
+  ['catch-up-before-vote', 'AMB-24'],
+  ['transfer-endpoint', 'AMB-32'],
+  ['wal-settings-used', 'AMB-43'],
+  ['cache-in-cluster', 'AMB-44'],
+  ['rate-limit-refills', 'AMB-50'],
+  ['cluster-checks-token', 'AMB-54'],
+  ['log-reopens-at-end', 'AMB-55'],
+  ['torn-tail-cut', 'AMB-56'],
+  ['damage-stops-replay', 'AMB-57'],
+  ['snapshot-under-lock', 'AMB-58'],
+  ['snapshot-keeps-versions', 'AMB-59'],
+  ['ttl-stored', 'AMB-60'],
+  ['failed-write-undone', 'AMB-61'],
+  ['vote-synced', 'AMB-62'],
+  ['cut-suffix-stays-cut', 'AMB-63'],
+  ['reads-confirmed', 'AMB-64'],
+  ['redirect-to-http', 'AMB-66'],
+  ['older-snapshot-tried', 'AMB-67'],
+  ['cache-honours-ttl', 'AMB-69'],
+] as const;
+
+/** What the binary has, too: only a planted bug takes it away. */
+type Sound = 'wal-synced' | 'log-synced' | 'write-updates-cache' | 'restore-clears-cache' | 'reads-applied-only';
+
+export type Guard = (typeof DEFECTS)[number][0] | Sound;
+
+/** Which guards the servers of a run go without: by its profile, by `guardsOff`, or as its planted bug. */
+export class Guards<Name extends string = Guard> {
+  /** Each with the mark that says that its absence has made a difference. */
+  private readonly off = new Map<string, string>();
+  private readonly mark: (mark: string) => void;
+
+  constructor(plan: RunPlan, planted: readonly Name[], mark: (mark: string) => void) {
+    const profile: string = plan.profile;
+    const mended = String(plan.settings?.['mended'] ?? '').split(' ');
+    if (profile === 'as_built_seekfix') mended.push('AMB-55');
+    for (const [guard, ambiguity] of DEFECTS) {
+      const isMissing = profile !== 'intended' && !mended.includes(ambiguity);
+      if (isMissing || plan.guardsOff.includes(guard)) this.off.set(guard, ambiguity.toLowerCase());
+    }
+    for (const guard of planted) this.off.set(guard, MUTANT_FIRED);
+    this.mark = mark;
+  }
+
+  has(guard: Name): boolean {
+    return !this.off.has(guard);
+  }
+
+  /** To be asked where the guard is about to act: if it is off, the run gets its mark, such as `amb-56`. */
+  waives(guard: Name): boolean {
+    const mark = this.off.get(guard);
+    if (mark !== undefined) this.mark(mark);
+    return mark !== undefined;
+  }
+}
