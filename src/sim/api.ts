@@ -95,6 +95,14 @@ export interface Process {
   onDisk(op: DiskOp): void;
 }
 
+/** What a host's kernel does for connections, whether its process runs or not. */
+export interface NetworkStack {
+  /** Sees each message first; true keeps it from the process. */
+  takes(from: number, message: Message): boolean;
+  /** The process has ended while the host has power. */
+  closeAll(ended: Process): void;
+}
+
 export type ProcessFactory = (host: Host) => Process;
 
 /**

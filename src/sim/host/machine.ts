@@ -3,6 +3,7 @@ import {
   type Host,
   type LogLevel,
   type Message,
+  type NetworkStack,
   type Process,
   ProcessAssertion,
   ProcessExit,
@@ -38,6 +39,7 @@ export class Machine implements Host {
   private readonly lines: HostJournal;
   incarnation: number;
   process: Process | null;
+  stack: NetworkStack | null = null;
   powered: boolean;
   paused: boolean;
   /** False after an operator stopped the service: the supervisor leaves it alone. */
@@ -212,6 +214,7 @@ export class Machine implements Host {
     this.world.trace.fold(this.world.nowUs, RECORD.crash, this.id, this.incarnation, mixString(0, cause), 0);
     if (this.world.trace.recording) this.note(RECORD.crash, `process ends: ${cause}`);
     if (this.process === null) return;
+    if (cause !== 'power-loss') this.stack?.closeAll(this.process);
     this.process = null;
     this.stopCause = cause;
     if (this.paused) this.clock.resume(true);
@@ -289,7 +292,7 @@ export class Machine implements Host {
 
   /** A message arrives. Returns whether a handler ran. */
   deliver(from: number, message: Message): boolean {
-    if (this.process === null) return false;
+    if (this.stack?.takes(from, message) === true || this.process === null) return false;
     if (this.paused) {
       if (this.inboxCount < INBOX_MAX) {
         this.inboxCount++;
