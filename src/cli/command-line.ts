@@ -120,7 +120,8 @@ function addCommand(parser: Argv, row: CommandRow, onRead: (line: CommandLine) =
 function placesOf({ scenarios }: CommandRow, values: Record<string, unknown>): ScenarioPlaces {
   const named = scenarios === undefined ? [] : list(values, scenarios.namedBy);
   const config = text(values, 'config');
-  return { folder: text(values, SCENARIOS_OPTION.name), config, named, only: scenarios?.only ?? false };
+  const system = scenarios === undefined ? undefined : text(values, 'system');
+  return { system, folder: text(values, SCENARIOS_OPTION.name), config, named, only: scenarios?.only ?? false };
 }
 
 const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files'];

@@ -32,6 +32,8 @@ export interface ScenarioPlaces {
   readonly named?: readonly string[];
   /** The command needs no other than those. */
   readonly only?: boolean;
+  /** Where none is named, it needs those of this system alone. */
+  readonly system?: string | undefined;
 }
 
 /** The scenarios that the commands can name. */

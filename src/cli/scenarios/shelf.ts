@@ -1,6 +1,6 @@
 /** Finds and reads the scenarios of one command: those that come with firedrill, and the user's own with their rule files. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
-import { basename, dirname, join, parse } from 'node:path';
+import { basename, dirname, join, parse, resolve } from 'node:path';
 import type { RuleSet } from '../../alerts/rule.ts';
 import { loadRuleSet, type RuleFileText } from '../../alerts/rule-file.ts';
 import { InputError, wholeFile } from '../../input/diagnostics.ts';
@@ -8,13 +8,15 @@ import { kindOfText } from '../../input/file-kind.ts';
 import { readText } from '../../input/text.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import { isRuleFileName, SCENARIO_ROOT } from '../../scenarios/format/files.ts';
-import { loadScenarioFile, scenarioFiles } from '../../scenarios/format/load.ts';
+import { scenarioFiles } from '../../scenarios/format/load.ts';
 import { readScenario } from '../../scenarios/format/read.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
+import { systemDrawnAs } from '../../systems/drawn.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { alertIds, knownNames } from './known-names.ts';
 import { holdsPlan } from './plan-files.ts';
+import { shippedLoader } from './prebuilt.ts';
 import type { ScenarioPlaces } from './scenario-source.ts';
 import { isScenarioPath } from './select.ts';
 
@@ -32,7 +34,8 @@ export interface Shelf {
 }
 
 /** `tell` hears of each file that is left out. Throws errors of the user for a broken one that is named. */
-export function readShelf({ folder, named = [], only = false }: ScenarioPlaces, tell: (text: string) => void): Shelf {
+export function readShelf(places: ScenarioPlaces, tell: (text: string) => void): Shelf {
+  const { folder, named = [] } = places;
   const found = new Map<string, Shelved>();
   const broken: string[] = [];
   const reader = new OwnReader(tell);
@@ -68,15 +71,25 @@ export function readShelf({ folder, named = [], only = false }: ScenarioPlaces, 
       'name a folder with scenario files (docs/scenarios.md)',
     );
   }
-  const shipped = new Map(scenarioFiles(SCENARIO_ROOT).map((file) => [basename(file, '.yaml'), file]));
-  // A name that nobody has needs all of them: for the nearest one.
-  const few =
-    only && named.length > 0 && named.every((name) => isScenarioPath(name) || found.has(name) || shipped.has(name));
-  const known = knownNames();
-  for (const [id, file] of shipped) {
-    if (!found.has(id) && (!few || named.includes(id))) take(file, () => ({ scenario: loadScenarioFile(file, known) }));
-  }
+  const load = shippedLoader();
+  for (const file of shippedFiles(places, found)) take(file, () => ({ scenario: load(file) }));
   return { scenarios: [...found].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, each]) => each), broken };
+}
+
+/** Those of our files that a command needs: reading all of them takes longer than most runs. */
+function shippedFiles(
+  { named = [], only = false, system }: ScenarioPlaces,
+  own: ReadonlyMap<string, Shelved>,
+): string[] {
+  const files = scenarioFiles(SCENARIO_ROOT).filter((file) => !own.has(parse(file).name));
+  const ids = files.map((file) => parse(file).name);
+  const exists = (name: string): boolean =>
+    isScenarioPath(name) || own.has(name) || ids.includes(name) || systemDrawnAs(name) !== undefined;
+  // A name that nobody has needs all of them: for the nearest one.
+  if (!named.every(exists)) return files;
+  if (only && named.length > 0) return files.filter((file) => named.includes(parse(file).name));
+  if (system === undefined || named.length > 0) return files;
+  return files.filter((file) => basename(dirname(resolve(file))) === system);
 }
 
 interface Beside {
