@@ -3,6 +3,8 @@ import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { Certificate } from './certificate.ts';
 import type { Wait } from './command.ts';
+import { type Firewall, isDropped } from './firewall.ts';
+import type { Journald } from './journald.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import type { Unit } from './unit.ts';
 import type { Volumes } from './volumes.ts';
@@ -127,6 +129,13 @@ export interface HostFleet {
   certificate?(machine: Machine, port: number): Certificate | null;
   /** Whether a firewall drops what goes to this port, although the host answers. */
   drops?(from: Machine, to: Machine, port: number): boolean;
+  firewall?(machine: Machine): Firewall | null;
+  /** What the name server says where that is not the address of {@link machineOf}: an address, or `down`. */
+  lookUp?(name: string, onHost: string): string | null;
+  /** The root file system in bytes, where something fills it. */
+  rootDisk?(machine: Machine): { readonly size: number; readonly used: number };
+  /** Always the same one for a host, where the room that its journal takes matters. */
+  journald?(machine: Machine): Journald;
   processes?(machine: Machine): readonly OtherProcess[];
   /** Those from and to a host. Without it, whoever has sent to a running server has one to the first of `ports`. */
   connections?(machine: Machine): readonly Connection[];
@@ -166,6 +175,9 @@ export function ownMachine(fleet: HostFleet, onHost: string): Machine {
 
 /** Whether a connection to a port gets an answer, be it a refusal. */
 export function reachesPort(fleet: HostFleet, from: Machine, to: Machine, port: number): boolean {
+  const packet = { source: addressOf(from), destination: addressOf(to), port };
+  if (isDropped(fleet.firewall?.(from)?.rules ?? [], { ...packet, chain: 'OUTPUT' })) return false;
+  if (isDropped(fleet.firewall?.(to)?.rules ?? [], { ...packet, chain: 'INPUT' })) return false;
   return fleet.reaches(from, to) && fleet.drops?.(from, to, port) !== true;
 }
 

@@ -15,6 +15,8 @@ export interface Unit {
   readonly properties?: readonly (readonly [string, string | number])[];
   start(): void;
   stop(command: string): Generator<Wait, void, boolean>;
+  /** Says whether a boot starts it. */
+  enable?(atBoot: boolean): void;
   /** `systemctl daemon-reload`. Without it a changed unit file is not modelled. */
   reload?(readFile: (path: string) => string | null): void;
 }

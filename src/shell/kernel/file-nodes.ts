@@ -1,3 +1,4 @@
+import { notModelled } from '../language/leave.ts';
 import type { OpenFile, Pipe } from './open-file.ts';
 
 interface Attributes {
@@ -69,6 +70,33 @@ export class PlainFile implements FileNode {
 
   get sizeBytes(): number {
     return this.bytes.length;
+  }
+}
+
+/** A file too large to hold: it has a size, and no bytes until somebody replaces them. */
+export class BulkFile extends PlainFile {
+  /** Whether it takes no room on the disk. */
+  isSparse = false;
+  private bulkBytes: number | null;
+
+  constructor(modifiedMs: number, bulkBytes: number) {
+    super(modifiedMs);
+    this.bulkBytes = bulkBytes;
+  }
+
+  override read(): string {
+    if (this.bulkBytes !== null) throw notModelled(`the content of a file of ${this.bulkBytes} bytes`);
+    return super.read();
+  }
+
+  override replace(bytes: string): void {
+    this.bulkBytes = null;
+    this.isSparse = false;
+    super.replace(bytes);
+  }
+
+  override get sizeBytes(): number {
+    return this.bulkBytes ?? super.sizeBytes;
   }
 }
 

@@ -1,9 +1,9 @@
-import { SpecialNode, type TreeNode } from '../kernel/file-nodes.ts';
+import { BulkFile, SpecialNode, type TreeNode } from '../kernel/file-nodes.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import { Pipe } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
-import { Failure, notModelled } from '../language/leave.ts';
+import { Failure } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { parseDate } from '../text/dates.ts';
 import { readSize } from './inputs.ts';
@@ -244,6 +244,33 @@ export const mktemp = tool(
   },
 );
 
+const HELD_BYTES_MAX = 2 ** 26;
+
+function resize(shell: Shell, path: string, sizeAfter: (before: number) => number, isSparse: boolean): void {
+  const full = shell.path(path);
+  const file = shell.tree.file(full);
+  const size = sizeAfter(file.sizeBytes);
+  if (size <= HELD_BYTES_MAX) shell.tree.write(full, size === 0 ? '' : file.read().slice(0, size).padEnd(size, '\0'));
+  else
+    shell.tree.put(
+      full,
+      Object.assign(new BulkFile(shell.host.wallMs(), size), {
+        mode: file.mode,
+        isSparse: isSparse && file.sizeBytes === 0,
+      }),
+    );
+}
+
+export const fallocate = tool(
+  { name: 'fallocate', usage: '-l LENGTH FILE', letters: 'l:', names: { length: 'l' } },
+  (shell, options, [path]) => {
+    const length = options.text('l');
+    if (length === undefined || path === undefined) throw new Failure('no length argument or no filename specified');
+    resize(shell, path, (before) => Math.max(before, readSize(length)), false);
+    return 0;
+  },
+);
+
 export const truncate = tool(
   {
     name: 'truncate',
@@ -257,11 +284,7 @@ export const truncate = tool(
     demand(paths);
     for (const path of paths) {
       if (options.has('c') && shell.tree.find(shell.path(path)) === null) continue;
-      const file = shell.tree.file(shell.path(path));
-      const bytes = file.read();
-      const size = readSize(text) + (/^[-+]/.test(text) ? bytes.length : 0);
-      if (size > 2 ** 26) throw notModelled('a file of more than 64 MiB');
-      file.replace(bytes.slice(0, Math.max(0, size)).padEnd(size, '\0'));
+      resize(shell, path, (before) => Math.max(0, readSize(text) + (/^[-+]/.test(text) ? before : 0)), true);
     }
     return 0;
   },

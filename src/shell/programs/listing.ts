@@ -1,4 +1,4 @@
-import type { FolderNode, TreeNode } from '../kernel/file-nodes.ts';
+import { BulkFile, type FolderNode, type TreeNode } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
 import { notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
@@ -20,6 +20,7 @@ export function sizeOf(node: TreeNode): number {
 /** Bytes on the disk, in whole blocks. */
 export function usedBytes(node: TreeNode): number {
   if (node.kind === 'folder') return FOLDER_BYTES;
+  if (node instanceof BulkFile && node.isSparse) return 0;
   return node.kind === 'file' ? Math.ceil(node.sizeBytes / BLOCK_BYTES) * BLOCK_BYTES : 0;
 }
 

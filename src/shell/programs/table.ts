@@ -8,7 +8,7 @@ import { envsubst, numfmt, strings, unexpand } from './conversions.ts';
 import { cp, mv } from './copies.ts';
 import { cmp, diff } from './diff.ts';
 import { base64, md5sum, sha1sum, sha256sum, sha512sum } from './digests.ts';
-import { chgrp, chmod, chown, install, mkdir, mkfifo, mktemp, rm, rmdir, touch, truncate } from './files.ts';
+import { chgrp, chmod, chown, fallocate, install, mkdir, mkfifo, mktemp, rm, rmdir, touch, truncate } from './files.ts';
 import { find } from './find.ts';
 import { egrep, fgrep, grep, zgrep } from './grep.ts';
 import { gunzip, gzip, zcat } from './gzip.ts';
@@ -58,6 +58,7 @@ import {
 import { tar } from './tar.ts';
 import { tee } from './tee.ts';
 import { xargs } from './xargs.ts';
+import { yamllint } from './yamllint.ts';
 import { yq } from './yq.ts';
 
 /** Builtins that also stand in /usr/bin, for `env`, `xargs` and `timeout`. */
@@ -103,6 +104,7 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['envsubst', envsubst],
   ['expand', expand],
   ['expr', expr],
+  ['fallocate', fallocate],
   ['fgrep', buffering(fgrep, /^--line-b/)],
   ['file', file],
   ['find', find],
@@ -180,6 +182,7 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['which', which],
   ['whoami', whoami],
   ['xargs', xargs],
+  ['yamllint', yamllint],
   ['yes', yes],
   ['yq', yq],
   ['zcat', zcat],

@@ -185,7 +185,9 @@ function takes({ letters = '' }: ToolSpec, letter: string): ':' | '?' | '' | nul
 
 /** Whether the real tool has an option that this one was asked for in vain. */
 function lacks({ name }: ToolSpec, option: string): boolean {
-  const [letters = '', ...names] = `${REAL_OPTIONS.get(name) ?? ''} version`.split(' ');
+  // Of a tool whose help was not recorded nobody can say that it has not.
+  if (!REAL_OPTIONS.has(name)) return true;
+  const [letters = '', ...names] = `${REAL_OPTIONS.get(name)} version`.split(' ');
   return option.length === 1 ? letters.includes(option) : names.includes(option);
 }
 

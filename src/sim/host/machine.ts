@@ -46,6 +46,8 @@ export class Machine implements Host {
   enabled: boolean;
   /** Stopped by an operator while the unit is enabled: the next boot starts it. */
   stoppedByHand = false;
+  /** Not after `systemctl disable`. */
+  startsAtBoot = true;
   readonly cpu: HostCpu;
   readonly jobs: HostJobs = new HostJobs();
   assertionFailures: number;
@@ -249,7 +251,7 @@ export class Machine implements Host {
     if (this.powered) return;
     this.powered = true;
     this.boot = { atUs: this.world.nowUs, answersUs: this.world.nowUs + bootUs };
-    this.enabled ||= this.stoppedByHand;
+    this.enabled = this.startsAtBoot && (this.enabled || this.stoppedByHand);
     this.cpu.resume();
     if (this.enabled) this.scheduleStart(bootUs);
   }

@@ -15,6 +15,7 @@ import { nc, telnet } from './network/connect.ts';
 import { curl } from './network/curl.ts';
 import { iftop } from './network/iftop.ts';
 import { ip } from './network/ip.ts';
+import { iptables } from './network/iptables.ts';
 import { ethtool, mtr } from './network/mtr.ts';
 import { dig, getent, nslookup } from './network/names.ts';
 import { openssl } from './network/openssl.ts';
@@ -58,6 +59,7 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['iostat', iostat],
   ['iotop', iotop],
   ['ip', ip],
+  ['iptables', iptables],
   ['journalctl', journalctl],
   ['kill', kill],
   ['kubectl', kubectl],

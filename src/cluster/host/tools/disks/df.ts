@@ -15,7 +15,7 @@ interface FileSystem {
 }
 
 const GIB = 1_073_741_824;
-/** Nothing fills the root file system: its figures are nominal. */
+/** Nominal, unless the system fills it. */
 const ROOT: FileSystem = { source: '/dev/root', target: '/', size: 20 * GIB, used: 8 * GIB, avail: 12 * GIB };
 const BLOCKS: ReadonlyMap<string, number> = new Map([
   ['1', 1],
@@ -66,7 +66,7 @@ function dataDisk({ fleet, machine }: Call): FileSystem | null {
 export const df = tool(
   {
     name: 'df',
-    about: 'Room on the data disk of this host, and on a root file system that never fills.',
+    about: 'Room on the data disk of this host, and on its root file system.',
     options: '-h,--human-readable -k -m -B,--block-size= -P,--portability -T,--print-type -l,--local --output=?',
     operands: '[FILE...]',
   },
@@ -75,12 +75,14 @@ export const df = tool(
     const columns = columnsOf(args);
     yield sleep(5 * MS);
     const data = dataDisk(call);
+    const { size, used } = fleet.rootDisk?.(call.machine) ?? ROOT;
+    const root = { ...ROOT, size, used, avail: size - used };
     const holding = (word: string): FileSystem | null => {
       const path = call.resolvePath?.(word) ?? word;
       if (path === DATA_DEVICE || diskName(fleet, path) !== null) return data;
-      return call.exists?.(path) === false ? null : ROOT;
+      return call.exists?.(path) === false ? null : root;
     };
-    const found = (args.operands.length === 0 ? [ROOT, data] : args.operands.map(holding)).filter(
+    const found = (args.operands.length === 0 ? [root, data] : args.operands.map(holding)).filter(
       (each) => each !== null,
     );
     const errors = args.operands

@@ -79,6 +79,8 @@ function* attempt(call: Call, first: string): Steps<Attempt> {
   const { args, fleet } = call;
   const data = dataOf(call);
   const headers = [...args.all('-H'), ...(args.has('--json') ? ['Content-Type: application/json'] : [])];
+  for (const user of args.all('-u'))
+    headers.push(`Authorization: Basic ${btoa(/^[ -~]*:[ -~]*$/.test(user) ? user : gap(args, `the user ${user}`))}`);
   let request = { method: methodOf(args), headers, body: args.has('-G') ? '' : data };
   let url = args.has('-G') && data !== '' ? `${first}${first.includes('?') ? '&' : '?'}${data}` : first;
   const endUs = fleet.world.nowUs + limitUs(call, '-m');
@@ -170,7 +172,7 @@ export const curl = readingInput(
       options: `-s,--silent -S,--show-error -f,--fail --fail-with-body -L,--location -k,--insecure -4,--ipv4 -m,--max-time=
         --connect-timeout= -o,--output= -w,--write-out= -I,--head -i,--include -X,--request= -H,--header= -d,--data=
         --data-raw= --data-binary= --retry= --retry-delay= --retry-connrefused --retry-all-errors --no-progress-meter
-        -G,--get --data-urlencode= --json= -g,--globoff -D,--dump-header= --max-redirs= --cacert=`,
+        -G,--get --data-urlencode= --json= -g,--globoff -D,--dump-header= --max-redirs= --cacert= -u,--user=`,
       operands: 'URL...',
     },
     function* (call) {

@@ -21,7 +21,7 @@ export const limitUs = ({ args }: Call, option: string): Us => (args.number(opti
 /** Why a handshake of TLS fails, or null. */
 function handshake({ args, fleet, readFile, nowMs }: Call, to: Machine, name: string, port: number): Transfer | null {
   const certificate = fleet.certificate?.(to, port) ?? null;
-  if (certificate === null) return broken(35, 'OpenSSL/3.0.17: error:0A00010B:SSL routines::wrong version number');
+  if (certificate === null) return broken(35, 'OpenSSL/3.0.19: error:0A00010B:SSL routines::wrong version number');
   if (args.has('-k')) return null;
   const { names, issuer, fromMs, untilMs } = certificate;
   const distrusted = (why: string): Transfer => broken(60, `SSL certificate problem: ${why}`);

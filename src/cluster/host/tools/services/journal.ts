@@ -2,8 +2,9 @@ import type { JournalLine } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND } from '../../../../sim/time.ts';
 import { fixed } from '../../columns.ts';
-import { ok } from '../../command.ts';
+import { type CommandResult, failed, ok } from '../../command.ts';
 import type { HostFleet } from '../../host-fleet.ts';
+import { sizeBytes, spanUs } from '../../journald.ts';
 import { type Call, FOREVER_US, fail, gap, patternOf, type Steps, sleep, tool, until } from '../../tool.ts';
 import { ctimeText, isoText, journalStamp, parseSinceMs } from '../../wall-time.ts';
 import { serverPid } from '../processes/process-table.ts';
@@ -99,23 +100,45 @@ function filterOf({ args, fleet, machine, nowMs }: Call): (line: JournalLine) =>
     pattern.test(messageOf(line));
 }
 
+function bytesText(bytes: number): string {
+  let [value, unit] = [bytes, 0];
+  for (; value >= 1_024; unit++) value /= 1_024;
+  return unit === 0 ? `${value}B` : `${(Math.floor(value * 10) / 10).toFixed(1)}${' KMGT'[unit]}`;
+}
+
+function maintain({ args, fleet, machine }: Call): CommandResult {
+  const journald = fleet.journald?.(machine) ?? gap(args, 'the size of this journal');
+  if (args.has('--disk-usage'))
+    return ok(`Archived and active journals take up ${bytesText(journald.usedBytes())} in the file system.\n`);
+  if (args.has('--rotate')) journald.rotate();
+  if (!args.has('--vacuum-size', '--vacuum-time')) return ok('');
+  const [size = '0', age = '0'] = [args.text('--vacuum-size'), args.text('--vacuum-time')];
+  const freed = journald.vacuum(
+    sizeBytes(size) ?? gap(args, `the size ${size}`),
+    spanUs(age) ?? gap(args, `the time ${age}`),
+  );
+  return failed(0, `Vacuuming done, freed ${bytesText(freed)} of archived journals from /var/log/journal.\n`);
+}
+
 /** Keeps a note that the lines were looked at. */
 export const journalctl = tool(
   {
     name: 'journalctl',
     about: "What the service and the kernel logged on this host, with the times of the host's own clock.",
     options: `-u,--unit= -t,--identifier= -k,--dmesg -b,--boot=? -p,--priority= -g,--grep= -S,--since= -U,--until= -n,--lines=?
-      -f,--follow -r,--reverse -o,--output= -q,--quiet -e,--pager-end -x,--catalog -l,--full -a,--all --utc --no-pager`,
+      -f,--follow -r,--reverse -o,--output= -q,--quiet -e,--pager-end -x,--catalog -l,--full -a,--all --utc --no-pager
+      --disk-usage --rotate --vacuum-size= --vacuum-time=`,
     operands: '[MATCH...]',
   },
   function* (call) {
     const { args, fleet, machine, print } = call;
     if (args.operands.length > 0) gap(args, `the match ${args.operands[0]}`);
     yield sleep(20 * MS);
+    if (args.has('--disk-usage', '--rotate', '--vacuum-size', '--vacuum-time')) return maintain(call);
     const [wanted, format] = [filterOf(call), formatOf(call)];
     const count = args.text('-n') ?? (args.has('-e') ? '1000' : args.has('-f') && !args.has('-S') ? '' : 'all');
     if (!/^(\d*|all)$/.test(count)) fail(1, `Failed to parse lines '${count}'`);
-    const all = machine.journal.filter(wanted);
+    const all = (fleet.journald?.(machine).lines() ?? machine.journal).filter(wanted);
     const shown = count === 'all' ? all : all.slice(Math.max(0, all.length - Number(count || 10)));
     if (shown.length > 0) fleet.keepEvidence('journal-excerpt', machine.id, 'journalctl');
     print((args.has('-r') ? shown.reverse() : shown).map(format).join(''));

@@ -15,6 +15,8 @@ type Verb = (call: Call, words: readonly string[]) => Steps | CommandResult;
 /** Units that a real host has, too, and patterns: to call them absent would be wrong. */
 const UNMODELLED = /^(sshd?|cron|docker|containerd|kubelet|networking|systemd-.*)$|[.*]/;
 
+const JOURNALD_CONF = '/etc/systemd/journald.conf';
+
 function find({ args, fleet, machine }: Call, word: string): Unit | undefined {
   const unit = unitsOf(fleet, machine).find(({ name }) => name === unitName(word));
   return unit === undefined && UNMODELLED.test(unitName(word)) ? gap(args, `the unit ${word}`) : unit;
@@ -29,13 +31,18 @@ function* control(call: Call, words: readonly string[]): Steps {
   const { args } = call;
   const [verb] = args.operands;
   for (const word of words) {
+    if (verb === 'restart' && unitName(word) === 'systemd-journald' && call.fleet.journald !== undefined) {
+      if (call.exists?.(`${JOURNALD_CONF}.d`)) gap(args, `${JOURNALD_CONF}.d`);
+      call.fleet.journald(call.machine).configure(call.readFile(JOURNALD_CONF) ?? '');
+      continue;
+    }
     const failure = `Failed to ${verb} ${fileOf(word)}: Unit ${fileOf(word)} not ${verb === 'stop' ? 'loaded' : 'found'}.`;
     const unit = find(call, word) ?? fail(5, failure);
     const main = mainProcess(call, unit);
     if (verb === 'kill' && main !== undefined) sendSignal(args, main);
-    if (verb === 'enable' && !unit.enabled && !args.has('--now')) gap(args, 'enable without --now');
+    if (verb === (unit.enabled ? 'disable' : 'enable')) (unit.enable ?? gap(args, `${verb} ${word}`))(!unit.enabled);
     const restarts = verb === 'restart' || (verb === 'try-restart' && main !== undefined);
-    if (verb === 'stop' || restarts) yield* unit.stop(`systemctl ${verb}`);
+    if (verb === 'stop' || restarts || (verb === 'disable' && args.has('--now'))) yield* unit.stop(`systemctl ${verb}`);
     if (verb === 'start' || restarts || (verb === 'enable' && args.has('--now'))) unit.start();
   }
   return ok('');
@@ -111,6 +118,17 @@ function propertiesText(call: Call, unit: Unit): string {
 const show: Verb = (call, words) =>
   ok(words.map((word) => propertiesText(call, find(call, word) ?? gap(call.args, `the unit ${word}`))).join('\n'));
 
+const cat: Verb = (call, words) => {
+  const texts = words.flatMap((word) => {
+    const { folder } = find(call, word) ?? fail(1, `No files found for ${fileOf(word)}.`);
+    const paths = [`${folder}/${fileOf(word)}`, `/etc/systemd/system/${fileOf(word)}.d/override.conf`];
+    return paths
+      .filter((path, at) => at === 0 || call.exists?.(path))
+      .map((path) => `# ${path}\n${call.readFile(path) ?? gap(call.args, path)}`);
+  });
+  return ok(texts.join('\n'));
+};
+
 /** The manager's own variables. A shell's `export` is not among them: no unit is a child of that shell. */
 const environment: Verb = ({ args, fleet, machine }, words) => {
   const [verb] = args.operands;
@@ -125,7 +143,7 @@ const environment: Verb = ({ args, fleet, machine }, words) => {
 };
 
 const VERBS: ReadonlyMap<string, Verb> = new Map<string, Verb>([
-  ...['start', 'stop', 'restart', 'try-restart', 'kill', 'enable'].map((verb) => [verb, control] as const),
+  ...['start', 'stop', 'restart', 'try-restart', 'kill', 'enable', 'disable'].map((verb) => [verb, control] as const),
   ...['set-environment', 'unset-environment', 'show-environment'].map((verb) => [verb, environment] as const),
   ['is-active', question('active', 3, (unit) => unit?.state ?? 'inactive')],
   ['is-failed', question('failed', 1, (unit) => unit?.state ?? 'inactive')],
@@ -137,6 +155,7 @@ const VERBS: ReadonlyMap<string, Verb> = new Map<string, Verb>([
   ],
   ['status', status],
   ['show', show],
+  ['cat', cat],
   ['reboot', (call) => reboot([], '', call)],
   [
     'daemon-reload',

@@ -45,13 +45,17 @@ export function serviceUnit(fleet: HostFleet, machine: Machine, stopTimeoutUs = 
     folder: '/etc/systemd/system',
     state: stateOf(machine),
     result: RESULTS[machine.stopCause],
-    enabled: machine.enabled || machine.stoppedByHand,
+    enabled: machine.startsAtBoot && (machine.enabled || machine.stoppedByHand),
     restart: machine.supervisor.policy,
     pid: machine.isUp ? serverPid(machine) : 0,
     start() {
       machine.enabled = true;
       machine.stoppedByHand = false;
       machine.start();
+    },
+    enable(atBoot) {
+      machine.startsAtBoot = atBoot;
+      machine.stoppedByHand ||= atBoot && !machine.enabled;
     },
     *stop(command) {
       fleet.stopping?.(machine, command);
