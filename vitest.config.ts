@@ -1,5 +1,9 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
+
+// Hundreds of processes load the same sources: their types are stripped once.
+process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/compiled');
 
 export default defineConfig({
   test: {
@@ -9,6 +13,10 @@ export default defineConfig({
     hookTimeout: 180_000,
     // A process for each file would load and warm up the simulator again each time.
     isolate: false,
+    // Node loads the sources itself. Vite turns each use of an import into the call of a getter, which slows every run.
+    server: {
+      deps: { external: [new RegExp(`^${join(import.meta.dirname, 'src').replace(/\W/g, '\\$&')}/(?!page/)`)] },
+    },
     setupFiles: ['test/support/own-systems.ts'],
     pool: 'forks',
     // The default leaves one core to vitest itself, which is idle while tests run.

@@ -1,3 +1,4 @@
+import { flushCompileCache } from 'node:module';
 import { afterAll } from 'vitest';
 import { SYSTEMS } from '../../src/systems/registry.ts';
 
@@ -5,4 +6,6 @@ import { SYSTEMS } from '../../src/systems/registry.ts';
 const shipped = SYSTEMS.length;
 afterAll(() => {
   Reflect.set(SYSTEMS, 'length', shipped);
+  // Node writes its cache at exit, and vitest kills its workers.
+  flushCompileCache();
 });
