@@ -40,7 +40,11 @@ async function warm(root, plans) {
 function startSeconds(root) {
   const reports = mkdtempSync(join(tmpdir(), 'firedrill-paired-'));
   const startedMs = performance.now();
-  const { status } = spawnSync(process.execPath, ['dist/cli/main.js', 'run', '--reports', reports], { cwd: root });
+  const { status } = spawnSync(
+    process.execPath,
+    ['dist/cli/main.js', 'run', '--system', 'kimberlite', '--reports', reports],
+    { cwd: root },
+  );
   rmSync(reports, { recursive: true });
   if (status !== 0) throw new Error(`the rehearsals of ${root} ended with ${status}`);
   return (performance.now() - startedMs) / 1_000;

@@ -200,6 +200,7 @@ const MUTANTS: CommandRow = {
   summary: 'plant known bugs, some in firedrill itself, and see what finds them',
   positionals: [['id', 'ids of mutants; all of them when none is named']],
   options: [
+    value('system', 'only the bugs of this system'),
     value('seeds-max', `seeds to try before a mutant counts as not found (default: ${MUTANT_SEEDS_MAX})`),
     value('starts', `starting seeds; the table shows median, p95 and maximum over them (default: ${MUTANT_STARTS})`),
     value('jobs', 'worker processes (default: one a core)'),
@@ -225,6 +226,7 @@ const MUTANTS: CommandRow = {
     name: 'mutants',
     options: {
       ids: list(values, 'id'),
+      system: text(values, 'system'),
       seedsMax: readInteger('--seeds-max', text(values, 'seeds-max') ?? String(MUTANT_SEEDS_MAX), 1, 1_000_000),
       starts: readInteger('--starts', text(values, 'starts') ?? String(MUTANT_STARTS), 1, 1_000),
       jobs: readJobs(text(values, 'jobs')),

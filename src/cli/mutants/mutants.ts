@@ -18,6 +18,7 @@ import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 export interface MutantsOptions {
   /** Only these; empty: all. */
   readonly ids: readonly string[];
+  readonly system?: string | undefined;
   /** Seeds that are tried from each starting seed before the mutant counts as not found. */
   readonly seedsMax: number;
   /** Starting seeds (R27: 20). */
@@ -40,8 +41,8 @@ export async function mutants(
   out: CommandOutput,
   engine: Pick<Engine, 'worker' | 'watchdogMs' | 'source'>,
 ): Promise<number> {
-  const { ids, seedsMax, starts, json, strategy, compareEvents } = options;
-  checkIds(ids, compareEvents === null ? [...PLANTED_BUGS, ...HARNESS_MUTANTS] : PLANTED_BUGS);
+  const { seedsMax, starts, json, strategy, compareEvents } = options;
+  const ids = idsOf(options);
   const planOf = planOfSeed(strategy);
   const source = await engine.source();
   const rehearsal = (scenario: string, seed: number): RunPlan => source.plan(scenario, 'safe', seed);
@@ -61,7 +62,7 @@ export async function mutants(
   const execute = async (plans: readonly RunPlan[]) => (await pool.run(plans)).map(({ result }) => result);
   // Enough that a long run does not leave the other workers idle; a single one runs nothing in vain.
   const batch = 2 * lanes - 1;
-  announce(options, out);
+  announce({ ...options, ids }, out);
   try {
     if (compareEvents !== null) {
       const duels = await compareStrategies(
@@ -111,6 +112,21 @@ export function planOfSeed(strategy: string): (seed: number, system: string) => 
 }
 
 /** Strategies are compared by the bugs of the protocol only: those of firedrill itself need no plan. */
+/** Empty: all. */
+function idsOf({ ids, system, compareEvents }: MutantsOptions): readonly string[] {
+  if (system === undefined) {
+    checkIds(ids, compareEvents === null ? [...PLANTED_BUGS, ...HARNESS_MUTANTS] : PLANTED_BUGS);
+    return ids;
+  }
+  const own = PLANTED_BUGS.filter((bug) => bug.system === system);
+  if (own.length === 0) {
+    const systems = [...new Set(PLANTED_BUGS.map((bug) => bug.system))];
+    throw new UserError(`there is no system ${system} with planted bugs`, `use one of ${systems.join(', ')}`);
+  }
+  checkIds(ids, own);
+  return ids.length > 0 ? ids : own.map(({ id }) => id);
+}
+
 function checkIds(ids: readonly string[], mutants: readonly { readonly id: string }[]): void {
   const known = mutants.map(({ id }) => id);
   for (const id of ids) {
