@@ -19,6 +19,6 @@ export function createJournal(r: Replica): void {
 /** The bytes of a journal file whose slots are all reserved. */
 export function emptyZone(slots: number, unitBytes: number, cluster: number): Uint8Array {
   const bytes = new Uint8Array(slots * unitBytes);
-  for (let slot = 0; slot < slots; slot++) bytes.set(encodeReserved(slot, cluster), slot * unitBytes);
+  for (let slot = 0; slot < slots; slot++) encodeReserved(slot, cluster, bytes.subarray(slot * unitBytes));
   return bytes;
 }

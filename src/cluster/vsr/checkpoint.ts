@@ -12,7 +12,7 @@ import type { Replica } from './replica.ts';
 export function encodeState(r: Replica, last: Prepare): Uint8Array {
   const sessions = r.sessions.encode();
   const state = r.machine.snapshot();
-  const bytes = new Uint8Array(HEADER_BYTES + sessions.length + state.length);
+  const bytes = r.journal.slab.take(HEADER_BYTES + sessions.length + state.length);
   bytes.set(headBytes(last), 0);
   bytes.set(sessions, HEADER_BYTES);
   bytes.set(state, HEADER_BYTES + sessions.length);

@@ -1,6 +1,8 @@
 /** Slots of a fresh table, and of the largest one; the table holds at most half as many identities. */
 const SLOTS_MIN = 16;
 const SLOTS_MAX = 1024;
+/** Each new table costs far more than its size: two steps lead from the least to the largest. */
+const GROWTH = 8;
 const STRIDE = 4;
 
 /** How many distinct identities a link may send between two sends of one identity without its count being forgotten. */
@@ -9,7 +11,7 @@ export const ATTEMPT_WINDOW = SLOTS_MAX / 2;
 /**
  * Counts how often each identity (tag, id0, id1) was sent over one link: the `attempt` of a packet's key (R20).
  *
- * The table is bounded, because a run may send billions of messages. It grows by doubling up to {@link ATTEMPT_WINDOW}
+ * The table is bounded, because a run may send billions of messages. It grows up to {@link ATTEMPT_WINDOW}
  * identities; from then on it works in two generations: a full one becomes the old one, and an identity that is sent
  * again moves from the old one into the current one with its count. So a count is exact as long as fewer than
  * `ATTEMPT_WINDOW` other identities that the current generation does not hold are sent between two sends of it, and at
@@ -58,7 +60,7 @@ export class Attempts {
       this.old = full;
       return;
     }
-    this.mask = this.mask * 2 + 1;
+    this.mask = (this.mask + 1) * GROWTH - 1;
     this.current = new Int32Array((this.mask + 1) * STRIDE);
     for (let from = 0; from < full.length; from += STRIDE) {
       const count = full[from + 3] as number;

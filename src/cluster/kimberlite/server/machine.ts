@@ -1,6 +1,7 @@
 import { chainStep } from '../../../histories/models/append-log.ts';
 import { blockWords } from '../../../sim/words.ts';
 import { OPERATION, type Prepare } from '../../storage/prepare.ts';
+import { ByteSlab } from '../../storage/slab.ts';
 import { RELEASE_OF_UPGRADES } from '../../vsr/releases.ts';
 import type { Rules } from '../../vsr/rules.ts';
 import type { StateMachine } from '../../vsr/state-machine.ts';
@@ -63,6 +64,7 @@ export class KimberliteMachine implements StateMachine {
   readonly streams: Map<number, StreamState>;
   /** The streams by key; null after one was added or all were replaced. */
   private sorted: readonly (readonly [number, StreamState])[] | null;
+  private readonly slab = new ByteSlab();
   readonly settings: Map<number, number>;
   applied: number;
   standbyMask: number;
@@ -178,8 +180,8 @@ export class KimberliteMachine implements StateMachine {
     const streams = this.sorted ?? [...this.streams].sort((left, right) => left[0] - right[0]);
     this.sorted = streams;
     const settings = [...this.settings].sort((left, right) => left[0] - right[0]);
-    const bytes = new Uint8Array(20 + streams.length * 16 + settings.length * 8);
-    const view = new DataView(bytes.buffer);
+    const bytes = this.slab.take(20 + streams.length * 16 + settings.length * 8);
+    const view = new DataView(bytes.buffer, bytes.byteOffset);
     view.setInt32(0, this.hash0, true);
     view.setInt32(4, this.hash1, true);
     view.setUint32(8, this.applied, true);
