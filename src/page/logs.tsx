@@ -4,7 +4,11 @@ import type { TraceModel, TraceState } from '../report/trace-model.ts';
 import { Table } from './parts.tsx';
 import { countOf, durationOf, grouped, momentOf } from './words.ts';
 
-type NameOf = (host: number) => string;
+/** The system's names for its hosts and for a view. */
+interface Names {
+  host(host: number): string;
+  readonly view: string;
+}
 
 /** How each replica stood when it failed, or at the end of the part that is shown. */
 export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number }) {
@@ -14,8 +18,9 @@ export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number 
     const state = last.get(host.host);
     return state === undefined ? [] : [{ host, state }];
   });
+  const { view = 'view', op = 'op', commit = 'commit' } = trace.heads ?? {};
   return (
-    <Table heads={['replica', 'status', 'view', 'op', 'commit', 'since']}>
+    <Table heads={['replica', 'status', view, op, commit, 'since']}>
       {rows.map(({ host, state }) => (
         <tr key={host.host}>
           <td>
@@ -36,7 +41,10 @@ export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number 
 export function Logs({ detail: { logs, trace } }: { detail: ReportDetail }) {
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => showRow(list.current), [logs]);
-  const nameOf = (host: number) => trace.hosts.find((each) => each.host === host)?.name ?? `host ${host}`;
+  const names: Names = {
+    host: (host) => trace.hosts.find((each) => each.host === host)?.name ?? `host ${host}`,
+    view: trace.heads?.view ?? 'view',
+  };
   if (logs.rows.length === 0) return <p class="quiet">No replica applied anything.</p>;
   return (
     <>
@@ -46,9 +54,9 @@ export function Logs({ detail: { logs, trace } }: { detail: ReportDetail }) {
           : `The first op on which two replicas differ, or one before and after a restart, is ${logs.firstDisagreement}.`}{' '}
         {aroundText(logs)} {logs.rowsLeftOut > 0 ? `${countOf(logs.rowsLeftOut, 'op')} left out.` : ''}
       </p>
-      <Differing logs={logs} nameOf={nameOf} />
+      <Differing logs={logs} names={names} />
       <div class="logs" ref={list}>
-        <Table heads={['op', ...logs.hosts.map(nameOf)]}>
+        <Table heads={['op', ...logs.hosts.map(names.host)]}>
           {logs.rows.map(({ op, entries }) => (
             <tr key={op} class={toneOf(op, logs)}>
               <td class="number">
@@ -57,7 +65,7 @@ export function Logs({ detail: { logs, trace } }: { detail: ReportDetail }) {
               </td>
               {entries.map((entry, place) => (
                 <td key={logs.hosts[place]}>
-                  {entry === null ? <span class="quiet">–</span> : <Applied entry={entry} nameOf={nameOf} />}
+                  {entry === null ? <span class="quiet">–</span> : <Applied entry={entry} names={names} />}
                 </td>
               ))}
             </tr>
@@ -100,27 +108,27 @@ function showRow(list: HTMLElement | null): void {
 }
 
 /** Each entry of the first disagreement with the replicas that have it: their columns may be too far apart to see both. */
-function Differing({ logs, nameOf }: { logs: ReplicaLogs; nameOf: NameOf }) {
+function Differing({ logs, names }: { logs: ReplicaLogs; names: Names }) {
   const entries = logs.rows.find(({ op }) => op === logs.firstDisagreement)?.entries ?? [];
-  const holders = new Map<string, { readonly entry: LogEntry; readonly names: string[] }>();
+  const holders = new Map<string, { readonly entry: LogEntry; readonly hosts: string[] }>();
   const note = (entry: LogEntry, name: string) => {
     const { view, client, request, hash } = entry;
     const key = [view, client, request, hash].join(' ');
-    const known = holders.get(key) ?? { entry, names: [] };
+    const known = holders.get(key) ?? { entry, hosts: [] };
     holders.set(key, known);
-    known.names.push(name);
+    known.hosts.push(name);
   };
   for (const [place, entry] of entries.entries()) {
-    const name = nameOf(logs.hosts[place] ?? -1);
+    const name = names.host(logs.hosts[place] ?? -1);
     for (let each = entry ?? undefined; each !== undefined; each = each.before)
       note(each, each === entry ? name : `${name} before a restart`);
   }
   if (holders.size === 0) return null;
   return (
     <ul class="differing">
-      {[...holders].map(([key, { entry, names }]) => (
+      {[...holders].map(([key, { entry, hosts }]) => (
         <li key={key}>
-          {names.join(', ')}: <Entry entry={entry} nameOf={nameOf} />
+          {hosts.join(', ')}: <Entry entry={entry} names={names} />
         </li>
       ))}
     </ul>
@@ -128,22 +136,22 @@ function Differing({ logs, nameOf }: { logs: ReplicaLogs; nameOf: NameOf }) {
 }
 
 /** One entry in words. A client's id at the protocol is `life * 1024 + host`; the page calls it by its host. */
-function Entry({ entry: { view, client, request, hash, atUs }, nameOf }: { entry: LogEntry; nameOf: NameOf }) {
-  const who = client === 0 ? 'no client' : `${nameOf(client % 1_024)} request ${request}`;
+function Entry({ entry: { view, client, request, hash, atUs }, names }: { entry: LogEntry; names: Names }) {
+  const who = client === 0 ? 'no client' : `${names.host(client % 1_024)} request ${request}`;
   return (
     <span title={`applied at ${momentOf(atUs)}${client === 0 ? '' : `; client id ${client}`}`}>
-      view {view}, {who} <code>{hash.slice(0, 8)}</code>
+      {names.view} {view}, {who} <code>{hash.slice(0, 8)}</code>
     </span>
   );
 }
 
-function Applied({ entry, nameOf }: { entry: LogEntry; nameOf: NameOf }) {
+function Applied({ entry, names }: { entry: LogEntry; names: Names }) {
   return (
     <>
-      <Entry entry={entry} nameOf={nameOf} />
+      <Entry entry={entry} names={names} />
       {entry.before === undefined ? null : (
         <div>
-          before a restart: <Applied entry={entry.before} nameOf={nameOf} />
+          before a restart: <Applied entry={entry.before} names={names} />
         </div>
       )}
     </>

@@ -93,7 +93,7 @@ function Bar({ span, row, place, onShow }: BarProps) {
 const LABELS: Record<TraceSpan['kind'], string> = {
   fault: 'faults',
   down: 'down',
-  view: 'views of',
+  view: 'view',
   pending: 'alerts pending',
   alert: 'alerts firing',
   command: "operator's commands",
@@ -104,9 +104,10 @@ function lanesOf(trace: TraceModel, kind: TraceSpan['kind']): Lane[] {
   const spans = trace.spans.filter((span) => span.kind === kind).sort((one, other) => one.fromUs - other.fromUs);
   if (kind !== 'view' && kind !== 'down')
     return packed(spans).map((row) => ({ kind, label: LABELS[kind], spans: row }));
+  const what = kind === 'view' ? `${trace.heads?.view ?? LABELS.view} of` : LABELS.down;
   return trace.hosts.flatMap(({ host, name }) => {
     const own = spans.filter((span) => span.host === host);
-    return own.length === 0 ? [] : [{ kind, label: `${LABELS[kind]} ${name}`, spans: own }];
+    return own.length === 0 ? [] : [{ kind, label: `${what} ${name}`, spans: own }];
   });
 }
 

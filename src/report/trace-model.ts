@@ -11,10 +11,15 @@ export interface TraceModel {
   readonly spans: readonly TraceSpan[];
   /** Samples at changes, by `atUs`; the first of each host tells its state at the start of the part. */
   readonly states: readonly TraceState[];
+  /** Absent in the reports of 0.1.0, where each is called by its key. */
+  readonly heads?: Heads;
   /** Of the whole run. */
   readonly virtualUs: number;
   readonly events: number;
 }
+
+/** What the system calls the three numbers of a {@link TraceState}. */
+export type Heads = Readonly<Record<'view' | 'op' | 'commit', string>>;
 
 export interface TraceHost {
   readonly host: number;

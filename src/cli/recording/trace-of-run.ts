@@ -1,7 +1,7 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import type { TraceEntry, TraceHost, TraceModel, TraceSpan, TraceState } from '../../report/trace-model.ts';
+import type { Heads, TraceEntry, TraceHost, TraceModel, TraceSpan, TraceState } from '../../report/trace-model.ts';
 import { faultMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
 import { systemOf } from '../../systems/registry.ts';
@@ -27,7 +27,9 @@ export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise
   if (!recorder.hasWatched) return { result, trace: traceModel(result, records, []), applied: recorder.applied };
   recorder.end();
   const { layout, writer } = recorder.made;
-  return { result, trace: traceModel(result, records, statesOf(layout, writer.chunks)), applied: recorder.applied };
+  const { term: view, held: op, settled: commit } = layout.parts.heads;
+  const trace = traceModel(result, records, statesOf(layout, writer.chunks), { view, op, commit });
+  return { result, trace, applied: recorder.applied };
 }
 
 /** How each server stood, whenever that changed. */
@@ -62,7 +64,12 @@ function statesOf(layout: StateLayout, chunks: readonly Chunk[]): TraceState[] {
   return states;
 }
 
-function traceModel(result: RunResult, records: readonly TraceRecord[], states: readonly TraceState[]): TraceModel {
+function traceModel(
+  result: RunResult,
+  records: readonly TraceRecord[],
+  states: readonly TraceState[],
+  heads?: Heads,
+): TraceModel {
   const { plan, virtualUs, events } = result;
   const { messages, messageOf } = traceMessages(records);
   const entries = records.map((record, place): TraceEntry => {
@@ -73,7 +80,8 @@ function traceModel(result: RunResult, records: readonly TraceRecord[], states: 
     hosts: hostsOf(plan, entries),
     records: entries,
     messages,
-    spans: spansOf(result, records, states),
+    spans: spansOf(result, records, stateSpans(states, virtualUs, heads)),
+    ...(heads && { heads }),
     states,
     virtualUs,
     events,
@@ -86,7 +94,7 @@ function hostsOf(plan: RunPlan, entries: readonly TraceEntry[]): TraceHost[] {
   return hosts.slice(0, most + 1).map((entry, host) => ({ host, ...entry }));
 }
 
-function spansOf(result: RunResult, records: readonly TraceRecord[], states: readonly TraceState[]): TraceSpan[] {
+function spansOf(result: RunResult, records: readonly TraceRecord[], ofStates: readonly TraceSpan[]): TraceSpan[] {
   const spans = [
     ...faultSpans(result, records),
     ...alertSpans(result),
@@ -100,7 +108,7 @@ function spansOf(result: RunResult, records: readonly TraceRecord[], states: rea
         toUs: endedUs,
       }),
     ),
-    ...stateSpans(states, result.virtualUs),
+    ...ofStates,
   ];
   return spans.sort((one, other) => one.fromUs - other.fromUs || one.toUs - other.toUs);
 }
@@ -132,12 +140,12 @@ function alertSpans({ alerts, virtualUs }: RunResult): TraceSpan[] {
 }
 
 /** How long each replica was down, or in one view. */
-function stateSpans(states: readonly TraceState[], virtualUs: number): TraceSpan[] {
+function stateSpans(states: readonly TraceState[], virtualUs: number, heads?: Heads): TraceSpan[] {
   const spans: TraceSpan[] = [];
   const openOf = new Map<number, TraceSpan>();
   for (const { host, atUs, status, view } of states) {
     const kind = status === 'down' ? 'down' : 'view';
-    const name = status === 'down' ? 'down' : `view ${view}`;
+    const name = status === 'down' ? 'down' : `${heads?.view ?? 'view'} ${view}`;
     const before = openOf.get(host);
     if (before !== undefined && before.name === name) continue;
     if (before !== undefined) spans.push({ ...before, toUs: atUs });

@@ -91,7 +91,7 @@ function spanEvents({ spans }: TraceModel): ChromeEvent[] {
 }
 
 /** What a replica was, from one change to the next. */
-function roleEvents({ states, virtualUs, hosts }: TraceModel): ChromeEvent[] {
+function roleEvents({ states, virtualUs, hosts, heads }: TraceModel): ChromeEvent[] {
   return hosts.flatMap(({ host }) => {
     const own = states.filter((state) => state.host === host);
     const changes = own.filter((state, place) => roleName(state) !== roleName(own[place - 1]));
@@ -103,27 +103,27 @@ function roleEvents({ states, virtualUs, hosts }: TraceModel): ChromeEvent[] {
         tid: THREAD.role,
         ts: state.atUs,
         dur: Math.max(0, untilUs - state.atUs),
-        name: roleName(state),
+        name: roleName(state, heads?.view),
         cat: 'role',
       };
     });
   });
 }
 
-function roleName(state: TraceModel['states'][number] | undefined): string {
+function roleName(state: TraceModel['states'][number] | undefined, head = 'view'): string {
   if (state === undefined) return '';
   const { status, isPrimary, view } = state;
   if (status === 'down') return 'down';
-  return status === 'normal' ? `${isPrimary ? 'primary' : 'backup'}, view ${view}` : `${status}, view ${view}`;
+  return status === 'normal' ? `${isPrimary ? 'primary' : 'backup'}, ${head} ${view}` : `${status}, ${head} ${view}`;
 }
 
-function counterEvents({ states }: TraceModel): ChromeEvent[] {
+function counterEvents({ states, heads }: TraceModel): ChromeEvent[] {
   return states.flatMap(({ host, atUs, view, op, commit }): ChromeEvent[] => {
     const own = { ph: 'C', pid: pidOf(host), tid: 0, ts: atUs } as const;
     return [
-      { ...own, name: 'commit number', args: { commit } },
-      { ...own, name: 'op number', args: { op } },
-      { ...own, name: 'view', args: { view } },
+      { ...own, name: `${heads?.commit ?? 'commit'} number`, args: { commit } },
+      { ...own, name: `${heads?.op ?? 'op'} number`, args: { op } },
+      { ...own, name: heads?.view ?? 'view', args: { view } },
     ];
   });
 }
