@@ -101,10 +101,11 @@ export function thaw(engine: Engine): void {
 export function converge(engine: Engine, core: readonly number[], calmPercent = 100): string {
   const { world, subject } = engine;
   const untilUs = world.nowUs + subject.restUsMax;
+  const { sliceUs = SLICE_US } = subject;
   const settled = (): boolean => subject.pending(core) === '';
-  if (!engine.advanceUntil(settled, SLICE_US, untilUs)) return subject.pending(core);
+  if (!engine.advanceUntil(settled, sliceUs, untilUs)) return subject.pending(core);
   subject.probe();
-  if (!engine.advanceUntil(settled, SLICE_US, untilUs)) return subject.pending(core);
+  if (!engine.advanceUntil(settled, sliceUs, untilUs)) return subject.pending(core);
   return quiet(engine, core, untilUs, calmPercent);
 }
 

@@ -10,6 +10,8 @@ export interface Operations {
   readonly properties?: readonly Property[];
   /** What people have done so far, for the deadlines of a plan. */
   readonly acts?: readonly Act[];
+  /** The folder in `scenarios/<system>` with the rule files of this profile, where it has its own. */
+  readonly rulesFolder?: string | undefined;
   /** What the monitor is to scrape now. A target that is listed no more has left its configuration. */
   targets(): readonly Target[];
   /**

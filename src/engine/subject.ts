@@ -28,6 +28,8 @@ export interface Subject {
   readonly properties: readonly Property[];
   /** How long a healed system may take to come to rest. */
   readonly restUsMax: Us;
+  /** How often it is asked whether it has, where that takes minutes. Absent: several times a second. */
+  readonly sliceUs?: Us;
   readonly screen?: Screen;
 
   /** Starts every process. */

@@ -11,6 +11,7 @@ export function worldOf(
   plan: RunPlan,
   { recording, logging, decisions = null }: Pick<WorldOptions, 'recording' | 'logging' | 'decisions'>,
   hosts: readonly HostProgram[],
+  unit = plan.system,
 ): World {
   const { seed, rarities, clock, scheduling = null } = plan;
   const machines = hosts.map((host, id) => ({
@@ -26,7 +27,7 @@ export function worldOf(
     decisions,
     scheduling,
     machines,
-    unit: plan.system,
+    unit,
     link: plan.network,
   });
 }

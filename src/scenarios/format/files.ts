@@ -20,9 +20,10 @@ export function readAlertRules(system: string): RuleFileText[] {
     .map((name) => ({ file: `scenarios/${system}/${name}`, text: readText(folder + name, 'rule') }));
 }
 
-/** The user's own rule files, and those of the system for every alert that they do not have. */
-export function ruleFiles(system: string, own: readonly RuleFileText[] = []): RuleFileText[] {
-  return [...own.map((each) => ({ ...each, overrides: true })), ...readAlertRules(system)];
+/** The user's own rule files, and those of the system, in a profile's `folder` if given, for every alert that they do not have. */
+export function ruleFiles(system: string, own: readonly RuleFileText[] = [], folder?: string): RuleFileText[] {
+  const shipped = readAlertRules(folder === undefined ? system : `${system}/${folder}`);
+  return [...own.map((each) => ({ ...each, overrides: true })), ...shipped];
 }
 
 /** Where the procedure of a catalogue id stands in the operations documents, and what it is worth to the letter. */

@@ -14,7 +14,8 @@ import { type Stage, stage } from './stage.ts';
 const UNALERTED_US: Us = 600 * SECOND;
 /** How long a run waits at its end for alerts to clear: at least this, and the longest range of a rule and a little. */
 const CLEAR_US: Us = 420 * SECOND;
-const SLICE_US: Us = 250_000;
+
+const sliceOf = ({ subject }: Engine): Us => subject.sliceUs ?? 250_000;
 
 /**
  * A rehearsal: the cluster under load and watched; the incident; the alert; the operator's diagnosis and resolution by
@@ -82,8 +83,8 @@ export function awaitPage(engine: Engine, monitor: Monitor, { startUs, onAlerts,
   const dueUs = (): Us => (nemesis.firstFiredUs < 0 ? 0 : nemesis.firstFiredUs + Math.max(0, ...allowedUs));
   return (
     engine.advance(startUs) &&
-    (engine.advanceUntil(paged, SLICE_US, world.nowUs + UNALERTED_US) ||
-      engine.advanceUntil(paged, SLICE_US, dueUs())) &&
+    (engine.advanceUntil(paged, sliceOf(engine), world.nowUs + UNALERTED_US) ||
+      engine.advanceUntil(paged, sliceOf(engine), dueUs())) &&
     engine.advance(world.nowUs + reactionUs)
   );
 }
@@ -94,7 +95,7 @@ function awaitRecovery({ engine, operations }: Stage, zeroUs: Us): Us {
   const late = plan.mttrUs > 0 && world.nowUs > zeroUs + plan.mttrUs;
   const untilUs = plan.mttrUs === 0 || late ? world.nowUs + subject.restUsMax : zeroUs + plan.mttrUs;
   const lack = (): Lack | null => operations.lack(engine.acknowledged > acknowledged);
-  const recovered = engine.advanceUntil(() => lack() === null, SLICE_US, untilUs);
+  const recovered = engine.advanceUntil(() => lack() === null, sliceOf(engine), untilUs);
   const afterUs = world.nowUs - zeroUs;
   if (engine.running) engine.tell({ kind: 'recovery', afterUs, lack: recovered ? null : lack() });
   return recovered && !late ? afterUs : -1;
@@ -108,14 +109,14 @@ function awaitAlerts({ engine, monitor, paging }: Stage, zeroUs: Us): void {
   }
   for (const { id, withinUs } of plan.alerts?.mustFire ?? []) {
     const limitUs = nemesis.firstFiredUs + withinUs;
-    engine.advanceUntil(() => monitor.firstFiringUs([id]) >= 0, SLICE_US, limitUs);
+    engine.advanceUntil(() => monitor.firstFiringUs([id]) >= 0, sliceOf(engine), limitUs);
   }
   if (engine.running) engine.tell({ kind: 'alerts-due' });
   if (!engine.running) return;
   // At least until the time allowed for recovery is over: what heals by itself may take that long.
   const lookBackUs = Math.max(CLEAR_US, monitor.longestRangeUs + MINUTE);
   const untilUs = Math.max(world.nowUs + lookBackUs, zeroUs + plan.mttrUs);
-  const cleared = engine.advanceUntil(() => !monitor.firing().some((id) => paging.includes(id)), SLICE_US, untilUs);
+  const cleared = engine.advanceUntil(() => !monitor.firing().some((id) => paging.includes(id)), sliceOf(engine), untilUs);
   if (engine.running) engine.tell({ kind: 'alerts-over', cleared });
 }
 

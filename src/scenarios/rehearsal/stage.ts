@@ -40,7 +40,7 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   }
   const hosts = systemOf(plan.system).hosts(plan);
   const monitorHost = hosts.findIndex(({ role }) => role === 'monitor');
-  const rules = loadRuleSet(ruleFiles(plan.system, plan.alerts?.files), new Set(plan.alerts?.rules));
+  const rules = loadRuleSet(ruleFiles(plan.system, plan.alerts?.files, operations.rulesFolder), new Set(plan.alerts?.rules));
   const monitor: Monitor = new Monitor(engine, monitorHost, rules);
   engine.repeat(SCRAPE_INTERVAL_US, () => {
     monitor.tick(operations.targets());
