@@ -40,7 +40,7 @@ export class Atlas {
     const zones = this.surface.zones;
     const exact = zones.find((zone) => zone.file === file);
     if (exact !== undefined) return exact;
-    return zones.find((zone) => zone.holds === 'files' && file.startsWith(folder(zone.file))) ?? null;
+    return zones.find((zone) => zone.holds === 'files' && file.startsWith(prefixOf(zone))) ?? null;
   }
 
   /** The unit of a zone in which a sector lies; a checkpoint is one unit. */
@@ -123,7 +123,7 @@ export class Atlas {
   }
 }
 
-/** The folder of a file with its slash; the empty string for a file without one. */
-export function folder(file: string): string {
-  return file.slice(0, file.lastIndexOf('/') + 1);
+/** What the names of a zone's files begin with. */
+export function prefixOf({ holds, file, prefix }: Zone): string {
+  return prefix ?? (holds === 'files' ? file.slice(0, file.lastIndexOf('/') + 1) : file);
 }

@@ -5,7 +5,7 @@ import type { FaultClass } from '../sim/ledger.ts';
 import { DOMAIN, mix3, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
-import { folder } from './atlas.ts';
+import { prefixOf } from './atlas.ts';
 import type { FaultSurface, Zone } from './surface.ts';
 
 /** What the budget says to a fault; `reason` names the assumption that it would break. */
@@ -145,7 +145,7 @@ export class Strike {
   zoneFiles(name: string): { readonly zone: Zone; readonly prefix: string } {
     const zone = this.surface.zones.find((known) => known.name === name);
     if (zone === undefined) throw new Error(`fault ${this.fault.label}: the system has no zone ${name}`);
-    return { zone, prefix: zone.holds === 'files' ? folder(zone.file) : zone.file };
+    return { zone, prefix: prefixOf(zone) };
   }
 
   /** A draw keyed by the fault's label and what it is for: the same whatever else the plan holds (R20). */

@@ -72,6 +72,12 @@ export interface Host {
   removeFile(file: string): void;
   fileExists(file: string): boolean;
   fileSizeBytes(file: string): number;
+  /** The rarer directory operations. A rename replaces a file of the new name; names come in ascending order. */
+  readonly disk: {
+    renameFile(file: string, to: string): void;
+    truncateFile(file: string, sizeBytes: number): void;
+    files(): string[];
+  };
   /** As `read`, past the page cache: dirty pages of the range are written first, then the device is read (R2). */
   readDirect(file: string, offsetBytes: number, lengthBytes: number, token: number, tag: number): void;
   /** Ends this process in an orderly way (a refused disk, R4): nothing of the present handler leaves the host. */

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ordealPlan } from '../../src/cluster/kimberlite/drawn/ordeals.ts';
-import { following, inLine, next, REACHER, Script } from '../../src/cluster/kimberlite/drawn/script.ts';
+import { Script } from '../../src/cluster/kimberlite/drawn/script.ts';
 import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import { firstVoterCount } from '../../src/cluster/kimberlite/hosts.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
+import { following, inLine, next, REACHER } from '../../src/faults/script.ts';
 import { unrestrictedPlan } from '../../src/faults/unrestricted.ts';
 import type { ClusterPlan, RunPlan, Trigger } from '../../src/plan/plan.ts';
 import { faultMoments } from '../../src/scenarios/rehearsal/moments.ts';

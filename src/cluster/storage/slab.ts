@@ -25,3 +25,15 @@ export class ByteSlab {
     return bytes;
   }
 }
+
+/** The parts one after the other, in an array of `slab` where one is given. */
+export function joined(parts: readonly Uint8Array[], slab?: ByteSlab): Uint8Array {
+  const sizeBytes = parts.reduce((sum, part) => sum + part.length, 0);
+  const bytes = slab?.take(sizeBytes) ?? new Uint8Array(sizeBytes);
+  let at = 0;
+  for (const part of parts) {
+    bytes.set(part, at);
+    at += part.length;
+  }
+  return bytes;
+}

@@ -1,6 +1,6 @@
+import { EVERYBODY, following, inLine, next } from '../../../faults/script.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
 import type { Episode } from './episodes.ts';
-import { EVERYBODY, following, inLine, next } from './script.ts';
 
 /* Episodes of hosts that go on talking while something is wrong with them. */
 

@@ -1,5 +1,6 @@
+import { EVERYBODY, following, inLine, type Moment, next, REACHER } from '../../../faults/script.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
-import { EVERYBODY, following, inLine, type Moment, next, REACHER, type Script } from './script.ts';
+import type { Script } from './script.ts';
 
 /** Faults that belong together, from `start` on. At most a coda follows the last episode, so hosts may die for good in it. */
 export type Episode = (script: Script, start: Moment, isLast: boolean) => void;

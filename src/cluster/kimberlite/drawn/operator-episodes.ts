@@ -1,6 +1,6 @@
+import { EVERYBODY, following, inLine, next, REACHER } from '../../../faults/script.ts';
 import { MS } from '../../../sim/time.ts';
 import type { Episode } from './episodes.ts';
-import { EVERYBODY, following, inLine, next, REACHER } from './script.ts';
 
 /** What a change may lead to: the product refuses even sizes. */
 const SIZES: readonly number[] = [1, 3, 3, 5, 7];

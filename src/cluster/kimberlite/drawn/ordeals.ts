@@ -1,3 +1,4 @@
+import type { Moment } from '../../../faults/script.ts';
 import type { ClockPlan, ClusterPlan, DeploymentPlan, RunPlan } from '../../../plan/plan.ts';
 import { type Stream, stream } from '../../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
@@ -6,7 +7,7 @@ import { ailingPrimary, badAppends, deafMoment, deposed, rivalRepair, roundOfVie
 import { type Episode, fullDisks, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
 import { NEW_RELEASE, OLD_RELEASE } from './maintenance.ts';
 import { automation, changeMembers, restore, rollingUpgrade } from './operator-episodes.ts';
-import { type Moment, Script } from './script.ts';
+import { Script } from './script.ts';
 import { swarmPlan } from './swarm.ts';
 
 /** Each with its weight, and the voters that it needs. */

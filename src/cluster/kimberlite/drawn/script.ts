@@ -1,32 +1,10 @@
-import type { FaultKindName } from '../../../faults/kind-table.ts';
-import { STRUCK_MARK } from '../../../faults/triggers.ts';
-import type { FaultPlan, Target, Trigger } from '../../../plan/plan.ts';
+import { FaultScript, inLine, next, REACHER } from '../../../faults/script.ts';
+import type { Target, Trigger } from '../../../plan/plan.ts';
 import type { Stream } from '../../../sim/random.ts';
 import { MS, type Us } from '../../../sim/time.ts';
 
-export type Moment = Extract<Trigger, { kind: 'on' }>;
-
-export const REACHER: Target = { kind: 'role', role: 'reacher', index: 0 };
-export const EVERYBODY: Target = { kind: 'role', role: 'all-replicas', index: 0 };
-
-export function inLine(index: number): Target {
-  return { kind: 'role', role: 'in-line', index };
-}
-
-/** The next time that a mark is reached once the fault `after` has taken effect. */
-export function next(mark: string, after: string, delayUs: Us = 0, nth = 1): Moment {
-  return { kind: 'on', mark, nth, host: -1, delayUs, after };
-}
-
-/** So long after a fault has taken effect. */
-export function following(label: string, delayUs: Us = 0): Moment {
-  return { kind: 'on', mark: `${STRUCK_MARK}${label}`, nth: 1, host: -1, delayUs };
-}
-
 /** The faults of an ordeal while they are drawn, what they need of the cluster, and the parts that episodes share. */
-export class Script {
-  readonly draw: Stream;
-  readonly faults: FaultPlan[] = [];
+export class Script extends FaultScript {
   readonly firstVoters: number;
   /** Voters and standbys after the steps so far, if all of them succeed. */
   voters: number;
@@ -40,7 +18,7 @@ export class Script {
   lingersUs: Us = 0;
 
   constructor(draw: Stream, voters: number, standbys: number) {
-    this.draw = draw;
+    super(draw);
     this.firstVoters = voters;
     this.voters = voters;
     this.standbys = standbys;
@@ -49,25 +27,6 @@ export class Script {
   /** How many voters may be missing. */
   get tolerated(): number {
     return Math.floor((this.voters - 1) / 2);
-  }
-
-  /** Returns the fault's label. */
-  add(kind: FaultKindName, trigger: Trigger, target: Target, params: FaultPlan['params'], durationUs: Us = 0): string {
-    const label = `${this.faults.length + 1}-${kind}`;
-    this.faults.push({ label, kind, trigger, target, durationUs, params });
-    return label;
-  }
-
-  /** Lets lasting faults end at a moment, if that comes before their time. */
-  end(labels: readonly string[], endsOn: Moment): void {
-    for (const [index, fault] of this.faults.entries()) {
-      if (labels.includes(fault.label)) this.faults[index] = { ...fault, endsOn };
-    }
-  }
-
-  /** Within the same write, the same round trip or the same heartbeat: each decides what a fault meets. */
-  soon(): Us {
-    return this.draw.int(0, this.draw.pick([0, 3 * MS, 30 * MS, 300 * MS]));
   }
 
   /** Places in line of the backups, in any order. */
@@ -88,22 +47,6 @@ export class Script {
       : this.add('process.crash', trigger, target, { cause: 'crash' });
     if (draw.chance(1, 2)) this.oldPackets(next('disk-read', label), REACHER);
     return label;
-  }
-
-  oldPackets(trigger: Trigger, target: Target): string {
-    const withinUs = this.draw.pick([200, 2 * MS, 50 * MS]);
-    return this.draw.chance(3, 4)
-      ? this.add('net.echo', trigger, target, { packets: this.draw.int(1, 4), withinUs })
-      : this.add('net.replay', trigger, target, { withinUs });
-  }
-
-  /** The host is away for longer than the others wait. */
-  down(trigger: Trigger, target: Target): string {
-    return this.add('host.down', trigger, target, { mode: 'mix', bootUs: 50 * MS }, this.draw.int(800, 2_500) * MS);
-  }
-
-  cut(trigger: Trigger, target: Target, durationUs: Us, direction = 'both'): string {
-    return this.add('net.partition', trigger, target, { shape: 'isolate-one', direction }, durationUs);
   }
 
   /** Anything that takes a host out for a moment or a while and leaves its disk alone. */
