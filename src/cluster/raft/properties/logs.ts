@@ -1,0 +1,105 @@
+import type { Report } from '../../../engine/property.ts';
+import type { Entry, Membership } from '../entry.ts';
+import type { LogView } from '../observe.ts';
+
+/** An entry that has stood in some log. */
+interface Seen {
+  readonly entry: Entry;
+  readonly previousTerm: number;
+  /** A bit for each host that has held it. */
+  holders: number;
+  /** Another at its index. */
+  readonly rival: Seen | undefined;
+  /** The term of the first server that knew it committed; 0 before. */
+  committedIn: number;
+}
+
+/** Log Matching, Leader Completeness and State Machine Safety (paper, figure 3), majorities, and changes of membership. */
+export class Logs {
+  /** The newest that is committed. */
+  membership: Membership | null = null;
+  commitIndex = 0;
+  private readonly report: Report;
+  private readonly seen = new Map<number, Seen>();
+  private readonly committed = new Map<number, Seen>();
+
+  constructor(report: Report) {
+    this.report = report;
+  }
+
+  onLog(host: number, log: LogView): void {
+    // Servers that come back from a backup bring snapshots of entries that nobody here has seen.
+    this.commitIndex = Math.max(this.commitIndex, log.base.index);
+    for (let at = 0; at < log.entries.length; at++) this.onHeld(host, log, at);
+  }
+
+  /** Equal content and an equal predecessor for each position give equal prefixes, by induction. */
+  onHeld(replica: number, { entries, base }: LogView, at: number): void {
+    const entry = entries[at]!;
+    const { index, term } = entry;
+    const previousTerm = at === 0 ? base.term : entries[at - 1]!.term;
+    const seen = this.find(entry);
+    if (seen === undefined) {
+      this.seen.set(index, { entry, previousTerm, holders: 1 << replica, rival: this.seen.get(index), committedIn: 0 });
+      return;
+    }
+    seen.holders |= 1 << replica;
+    if (!isSame(seen.entry, entry)) this.report('INV-LOGMATCH', 'other-entry', { replica, index, term });
+    else if (seen.previousTerm !== previousTerm) this.report('INV-LOGMATCH', 'other-prefix', { replica, index, term });
+  }
+
+  /** A leader has appended a change: any majority of it must meet any majority of the one that is committed. */
+  onChange(replica: number, { index, term, membership }: Entry): void {
+    const [before, after] = [this.membership?.voters, membership!.voters];
+    const isDeposed = term < (this.committed.get(this.commitIndex)?.committedIn ?? 0);
+    if (before === undefined || isDeposed) return;
+    const changed = [...before, ...after].filter((host) => before.includes(host) !== after.includes(host));
+    if (changed.length > 1) {
+      this.report('INV-MEMBERS', 'two-voters-at-once', { replica, index, from: before.join(), to: after.join() });
+    }
+  }
+
+  onLeader(replica: number, term: number, { base, entries }: LogView): void {
+    // One that is elected late, for a term that is over, owes only what was committed before that term.
+    let index = this.commitIndex;
+    while ((this.committed.get(index)?.committedIn ?? 0) >= term) index--;
+    const owed = this.committed.get(index)?.entry;
+    if (owed === undefined || index <= base.index || entries[index - base.index - 1]?.term === owed.term) return;
+    this.report('INV-LEADER-COMPLETE', 'elected-without', { replica, term, index, ofTerm: owed.term });
+  }
+
+  /** Returns whether this is the first that anybody knows of it. `voters`: a leader's; null for a follower. */
+  onCommit(replica: number, term: number, entry: Entry, voters: readonly number[] | null): boolean {
+    const { index } = entry;
+    if (index <= this.commitIndex) {
+      const first = this.committed.get(index)?.entry ?? entry;
+      if (!isSame(first, entry)) this.report('INV-SM', 'other-entry-applied', { replica, index, term: entry.term });
+      return false;
+    }
+    const seen = this.find(entry)!;
+    seen.committedIn = term;
+    this.committed.set(index, seen);
+    this.commitIndex = index;
+    this.membership = entry.membership ?? this.membership;
+    if (voters === null) return true;
+    let holders = 0;
+    for (const host of voters) holders += (seen.holders >> host) & 1;
+    if (holders * 2 <= voters.length) {
+      this.report('INV-QUORUM', 'committed-by-minority', { replica, index, holders, voters: voters.length });
+    }
+    return true;
+  }
+
+  private find({ index, term }: Entry): Seen | undefined {
+    let seen = this.seen.get(index);
+    while (seen !== undefined && seen.entry.term !== term) seen = seen.rival;
+    return seen;
+  }
+}
+
+function isSame(one: Entry, other: Entry): boolean {
+  if (one === other) return true;
+  const [left, right] = [one.membership, other.membership];
+  const isSameMembership = left === right || JSON.stringify(left) === JSON.stringify(right);
+  return one.term === other.term && one.command?.digest === other.command?.digest && isSameMembership;
+}
