@@ -5,6 +5,7 @@ import type { System } from '../engine/system.ts';
 export const SYSTEMS: readonly [System, ...System[]] = [
   // The first is meant where none is named.
   (await import('../cluster/kimberlite/system.ts')).KIMBERLITE,
+  (await import('../cluster/raftkv/system.ts')).RAFTKV,
 ];
 
 export const FIRST_SYSTEM: System = SYSTEMS[0];

@@ -16,6 +16,8 @@ export interface Cluster extends Subject {
   onServed: ((host: number, served: Served) => void) | null;
   /** What the store must hold now, on ground truth. */
   expected(): ReadonlyMap<string, Item>;
+  /** The last {@link position} at which it had these keys and values; -1 if it never had. */
+  positionOf(items: ReadonlyMap<string, Item>): number;
   /** null while no process runs there, or it has not read its disk. */
   status(host: number): Status | null;
   /** False where nothing listens. `done` is called at once or later; never, if the process ends first. */
@@ -40,11 +42,15 @@ export interface Installation {
   metrics?: () => string;
 }
 
+/** `hot`: nine of ten requests go to a tenth of the keys. `fresh`: each has a key of its own. */
+export const KEY_PATTERNS = ['uniform', 'cyclic', 'hot', 'fresh'] as const;
+
 /** What clients do, read before each operation. It begins as the plan's workload and settings say. */
 export interface Load {
   thinkUsMin: Us;
   thinkUsMax: Us;
   keyCount: number;
+  keyPattern: (typeof KEY_PATTERNS)[number];
   readPer65536: number;
   /** Of the reads: those that any server answers from its own state. The others are linearizable. */
   stalePercent: number;

@@ -1,6 +1,13 @@
 import { Document, parseDocument } from 'yaml';
-import { HOUR, MINUTE, MS, SECOND, type Us } from '../../sim/time.ts';
-import { CONFIG_DEFAULT, type Config, HTTP_PORT, RAFT_PORT } from './config.ts';
+import {
+  CONFIG_DEFAULT,
+  type Config,
+  configProblem,
+  durationText,
+  durationUs,
+  HTTP_PORT,
+  RAFT_PORT,
+} from './config.ts';
 import { DATA_DIRECTORY } from './layout.ts';
 
 type Form = 'switch' | 'count' | 'duration' | 'text';
@@ -31,26 +38,6 @@ export const CONFIG_KEYS: readonly (readonly [key: string, field: keyof Config, 
 ];
 
 const UNSET: Config = { ...CONFIG_DEFAULT, raftEnabled: 0, nodeId: 'node1', bootstrap: 0, joinAddr: '' };
-
-const UNITS: ReadonlyMap<string, Us> = new Map([
-  ['h', HOUR],
-  ['m', MINUTE],
-  ['s', SECOND],
-  ['ms', MS],
-  ['us', 1],
-]);
-
-/** A duration as Go writes it, such as `1m30s`; null for anything else. */
-export function durationUs(text: string): Us | null {
-  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(h|ms|m|s|us)/gy)];
-  if (text !== '0' && (text === '' || parts.map(([part]) => part).join('') !== text)) return null;
-  return Math.floor(parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNITS.get(unit!)!, 0));
-}
-
-function durationText(us: Us): string {
-  const [unit, unitUs] = [...UNITS].find(([, each]) => us % each === 0)!;
-  return us === 0 ? '0s' : `${us / unitUs}${unit}`;
-}
 
 export function configText(config: Config): string {
   const document = new Document({ server: { http_addr: `:${HTTP_PORT}` }, storage: { data_dir: DATA_DIRECTORY } });
@@ -87,19 +74,4 @@ export function readConfig(text: string, environment: ReadonlyMap<string, string
   }
   const problem = configProblem(config);
   return problem === '' ? config : `invalid configuration: ${problem}`;
-}
-
-/** '' when a server would start with it. */
-export function configProblem(config: Config): string {
-  const { batchEnabled, batchSize, batchWaitUs, batchBytes } = config;
-  if (config.snapshotEvery <= 0) return 'storage.snapshot_every must be positive';
-  if (batchEnabled === 1 && Math.min(batchSize, batchWaitUs, batchBytes) <= 0)
-    return 'wal.batch_size, wal.batch_wait_time and wal.batch_bytes must be positive';
-  if (config.compactionMargin < 0) return 'wal.compaction_margin must not be negative';
-  if (config.cacheEnabled === 1 && config.cacheSizeMax <= 0) return 'cache.max_size must be positive';
-  if (config.raftEnabled === 1 && config.nodeId === '') return 'raft.node_id is required';
-  if (config.authEnabled === 1 && config.jwtSecret === '') return 'auth.jwt_secret is required when auth is enabled';
-  if (!/^(debug|info|warn|error)$/.test(config.logLevel))
-    return 'observability.log_level must be debug, info, warn or error';
-  return '';
 }

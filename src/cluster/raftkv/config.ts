@@ -1,4 +1,4 @@
-import { HOUR, MS, SECOND } from '../../sim/time.ts';
+import { HOUR, MINUTE, MS, SECOND, type Us } from '../../sim/time.ts';
 
 /** What a server is started with, at RaftKV's defaults. Switches are 0 or 1, so that each is a setting of plans, too. */
 export const CONFIG_DEFAULT = {
@@ -51,4 +51,39 @@ export function nodeName(host: number): string {
 export function nodeOf(address: string, count: number): number {
   const host = Number(/^(?:http:\/\/)?node([1-9]\d*)(?:$|[:/])/.exec(address)?.[1] ?? 0) - 1;
   return host < count ? host : -1;
+}
+
+const UNITS: ReadonlyMap<string, Us> = new Map([
+  ['h', HOUR],
+  ['m', MINUTE],
+  ['s', SECOND],
+  ['ms', MS],
+  ['us', 1],
+]);
+
+/** A duration as Go writes it, such as `1m30s`; null for anything else. */
+export function durationUs(text: string): Us | null {
+  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(h|ms|m|s|us)/gy)];
+  if (text !== '0' && (text === '' || parts.map(([part]) => part).join('') !== text)) return null;
+  return Math.floor(parts.reduce((sum, [, count, unit]) => sum + Number(count) * UNITS.get(unit!)!, 0));
+}
+
+export function durationText(us: Us): string {
+  const [unit, unitUs] = [...UNITS].find(([, each]) => us % each === 0)!;
+  return us === 0 ? '0s' : `${us / unitUs}${unit}`;
+}
+
+/** '' when a server would start with it. */
+export function configProblem(config: Config): string {
+  const { batchEnabled, batchSize, batchWaitUs, batchBytes } = config;
+  if (config.snapshotEvery <= 0) return 'storage.snapshot_every must be positive';
+  if (batchEnabled === 1 && Math.min(batchSize, batchWaitUs, batchBytes) <= 0)
+    return 'wal.batch_size, wal.batch_wait_time and wal.batch_bytes must be positive';
+  if (config.compactionMargin < 0) return 'wal.compaction_margin must not be negative';
+  if (config.cacheEnabled === 1 && config.cacheSizeMax <= 0) return 'cache.max_size must be positive';
+  if (config.raftEnabled === 1 && config.nodeId === '') return 'raft.node_id is required';
+  if (config.authEnabled === 1 && config.jwtSecret === '') return 'auth.jwt_secret is required when auth is enabled';
+  if (!/^(debug|info|warn|error)$/.test(config.logLevel))
+    return 'observability.log_level must be debug, info, warn or error';
+  return '';
 }

@@ -17,6 +17,7 @@ export const DEFECTS = [
   ['transfer-endpoint', 'AMB-32'],
   ['wal-settings-used', 'AMB-43'],
   ['cache-in-cluster', 'AMB-44'],
+  ['log-batches', 'AMB-48'],
   ['rate-limit-refills', 'AMB-50'],
   ['cluster-checks-token', 'AMB-54'],
   ['log-reopens-at-end', 'AMB-55'],
@@ -35,7 +36,13 @@ export const DEFECTS = [
 ] as const;
 
 /** What the binary has, too: only a planted bug takes it away. */
-type Sound = 'wal-synced' | 'log-synced' | 'write-updates-cache' | 'restore-clears-cache' | 'reads-applied-only';
+type Sound =
+  | 'expiry-logged'
+  | 'wal-synced'
+  | 'log-synced'
+  | 'write-updates-cache'
+  | 'restore-clears-cache'
+  | 'reads-applied-only';
 
 export type Guard = (typeof DEFECTS)[number][0] | Sound;
 
@@ -46,7 +53,7 @@ export class Guards<Name extends string = Guard> {
   private readonly mark: (mark: string) => void;
 
   constructor(plan: RunPlan, planted: readonly Name[], mark: (mark: string) => void) {
-    const profile: string = plan.profile;
+    const { profile } = plan;
     const mended = String(plan.settings?.['mended'] ?? '').split(' ');
     if (profile === 'as_built_seekfix') mended.push('AMB-55');
     for (const [guard, ambiguity] of DEFECTS) {

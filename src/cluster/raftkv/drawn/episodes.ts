@@ -1,0 +1,177 @@
+import { EVERYBODY, following, inLine, next, REACHER } from '../../../faults/script.ts';
+import { drawDuration, drawParams, RECIPES } from '../../../faults/swarm-recipes.ts';
+import type { Trigger } from '../../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { AN_ELECTION, LEADER, type Script } from './script.ts';
+
+/** Adds faults from a time on, and returns for how long they go on. */
+export type Episode = (script: Script, atUs: Us) => Us;
+
+const at = (atUs: Us): Trigger => ({ kind: 'at', atUs });
+
+/** Of class A (R1). Neither Raft nor the store has a defence against a disk that lies. */
+const WEATHER =
+  /^(process\.(crash|pause|slow-cpu)|host\.|net\.|clock\.|disk\.(slow|iops-cap|stall|full|write-error|fsync-error))/;
+
+/** The steps of an election, and of what its winner does first. */
+const ELECTION_MARKS = [
+  'votes-requested',
+  'vote-granted',
+  'leader-elected',
+  'follower-matched',
+  'term-established',
+] as const;
+
+/** Faults of the general recipes, at any time. */
+export const weather: Episode = (script, atUs) => {
+  const { draw, voters } = script;
+  const recipes = RECIPES.filter(({ kind }) => WEATHER.test(kind) && (voters > 1 || kind !== 'net.partition'));
+  for (let count = draw.int(2, 5); count > 0; count--) {
+    const recipe = draw.pick(recipes);
+    const params = { ...drawParams(draw, recipe), ...(recipe.kind.startsWith('host.') && { mode: 'mix' }) };
+    const lastsUs = Math.min(drawDuration(draw, recipe) ?? draw.int(100 * MS, recipe.durationUsMax), AN_ELECTION);
+    script.add(recipe.kind, at(atUs + draw.int(0, 3 * SECOND)), draw.pick([LEADER, script.some(1)]), params, lastsUs);
+  }
+  return 5 * SECOND;
+};
+
+/** One leader after the other is cut off as it begins, so that logs come to differ in many terms. */
+export const relay: Episode = (script, atUs) => {
+  const { draw } = script;
+  const links = draw.int(2, 3);
+  let label = script.cut(at(atUs), LEADER, AN_ELECTION);
+  for (let link = 0; link < links; link++) {
+    label = script.cutNext(draw.pick(['leader-elected', 'follower-matched']), label);
+  }
+  if (draw.chance(1, 2)) script.restart(next('log-conflict', label, script.soon()), REACHER);
+  return (links + 1) * 2 * SECOND;
+};
+
+/** The leader is struck, and then whoever takes a step towards replacing it. */
+export const contest: Episode = (script, atUs) => {
+  const { draw } = script;
+  const first = script.blow(at(atUs), LEADER);
+  for (let count = draw.int(1, 3); count > 0; count--) {
+    script.blow(next(draw.pick(ELECTION_MARKS), first, draw.pick([0, 0, script.soon()])), REACHER);
+  }
+  return 6 * SECOND;
+};
+
+/** All start at once on a slow network: nobody is loyal to a leader, and candidates meet. */
+export const blackout: Episode = (script, atUs) => {
+  const { draw } = script;
+  const label = script.powerLoss(at(atUs), EVERYBODY);
+  const latencyUsMin = draw.int(20, 150) * MS;
+  script.add(
+    'net.degrade',
+    following(label),
+    EVERYBODY,
+    { latencyUsMin, latencyUsMean: 2 * latencyUsMin },
+    AN_ELECTION,
+  );
+  if (draw.chance(1, 2)) script.powerLoss(next(draw.pick(ELECTION_MARKS), label), draw.pick([REACHER, EVERYBODY]));
+  return 5 * SECOND;
+};
+
+/** A follower falls behind a leader that compacts, and something happens while it catches up. */
+export const straggler: Episode = (script, atUs) => {
+  const { draw } = script;
+  Object.assign(script.settings, {
+    trailingLogs: draw.int(0, 4),
+    raftSnapshotEntries: 4,
+    raftSnapshotIntervalUs: SECOND,
+  });
+  const away = draw.chance(1, 2)
+    ? script.cut(at(atUs), draw.pick([LEADER, script.follower()]), draw.int(2 * SECOND, 5 * SECOND))
+    : script.down(at(atUs), script.follower());
+  const mark = draw.pick(['snapshot-chunk-taken', 'snapshot-installed', 'snapshot-installed', 'log-compacted']);
+  script.blow(next(mark, away, script.soon()), draw.pick([REACHER, REACHER, LEADER]));
+  return 6 * SECOND;
+};
+
+/** Leadership is handed over, again and again, between hosts whose clocks and links differ. */
+export const handover: Episode = (script, atUs) => {
+  const { draw } = script;
+  let label = draw.chance(1, 2)
+    ? script.add('clock.skew', at(atUs), script.some(1), { ms: draw.pick([-3_000, 3_000]) }, AN_ELECTION)
+    : script.add('disk.slow', at(atUs), EVERYBODY, { factorPermille: 40_000 }, AN_ELECTION);
+  for (let count = draw.int(1, 5); count > 0; count--) {
+    label = script.add('operator.transfer-lead', following(label, draw.int(100, 700) * MS), script.follower(), {});
+  }
+  if (draw.chance(2, 3)) script.blow(following(label, script.soon()), inLine(draw.int(0, script.voters - 1)));
+  return 4 * SECOND;
+};
+
+/** The leader stands still, its clock with it, and goes on cut off from those who have replaced it. */
+export const sleeper: Episode = (script, atUs) => {
+  const { draw } = script;
+  const lastsUs = draw.int(3 * SECOND, AN_ELECTION);
+  const label = script.add('process.pause', at(atUs), LEADER, { jump: 0 }, lastsUs);
+  script.cut(following(label), REACHER, lastsUs + SECOND, draw.pick(['both', 'in']));
+  return 5 * SECOND;
+};
+
+/** Servers come and go, and somebody is struck meanwhile. */
+export const reshuffle: Episode = (script, atUs) => {
+  const { draw } = script;
+  const [remove, add] = draw.pick([
+    [0, 1],
+    [1, 0],
+    [1, 1],
+    [0, 2],
+    [script.voters > 3 ? 2 : 1, 0],
+  ] as const);
+  const label = script.change(at(atUs), draw.pick([LEADER, script.follower()]), remove, add);
+  const trigger = draw.chance(2, 3) ? following(label, script.soon()) : next('membership-committed', label);
+  script.blow(trigger, draw.pick([LEADER, LEADER, script.follower()]));
+  return 5 * SECOND;
+};
+
+/** A leader is cut off with a change in its log, and so is its successor with another. */
+export const rivalChanges: Episode = (script, atUs) => {
+  const first = script.cut(at(atUs), LEADER, AN_ELECTION);
+  script.change(following(first), script.follower(), 1, 0);
+  const second = script.split(next('leader-elected', first));
+  script.end([first], following(second));
+  script.change(following(second), script.follower(), 1, 0);
+  return 7 * SECOND;
+};
+
+/** A write is cut short or refused, the server goes on or starts anew, and then once more. */
+export const badWrite: Episode = (script, atUs) => {
+  const { draw } = script;
+  const victim = script.some(1);
+  const zone = draw.pick(script.voters === 1 ? ['wal', 'any'] : ['wal', 'raft-log', 'any']);
+  const which = draw.int(1, 5);
+  let label: string;
+  if (which <= 2) {
+    const slow = script.add('disk.slow', at(atUs), victim, { factorPermille: 2_000 }, SECOND);
+    label = script.powerLoss(next(`write:${zone}`, slow), REACHER);
+  } else if (which === 3) label = script.add('disk.full', at(atUs), victim, {}, draw.int(300, 1_500) * MS);
+  else if (which === 4) label = script.add('disk.short-write', at(atUs), victim, { zone, percent: draw.int(1, 99) });
+  else label = script.add('disk.fsync-error', at(atUs), victim, { zone, semantics: draw.pick(['ext4', 'btrfs']) });
+  script.restart(following(label, draw.int(SECOND, 2 * SECOND)), REACHER);
+  return 4 * SECOND;
+};
+
+/** Damage to the store's own files, which a member of a cluster has to make good from Raft's. */
+export const decay: Episode = (script, atUs) => {
+  const { draw } = script;
+  const victim = script.some(1);
+  const zone = draw.pick(['wal', 'snapshots']);
+  if (zone === 'snapshots') script.add('operator.backup', at(atUs), victim, {});
+  const kind = draw.pick(['disk.bit-rot', 'disk.bit-rot', 'disk.zeroed', 'disk.latent-error'] as const);
+  const label = script.add(kind, at(atUs + 500 * MS), victim, { zone, units: draw.int(1, 3) });
+  script.restart(following(label), victim);
+  return 3 * SECOND;
+};
+
+/** A backup, and the way back to it. Packets of the old cluster must be gone by then, so no other episode joins it. */
+export const restore: Episode = (script, atUs) => {
+  const { draw } = script;
+  const first = { kind: 'hosts', hosts: [0] } as const;
+  const backup = script.add('operator.backup', at(atUs), first, {});
+  const label = script.add('operator.restore-all', following(backup, draw.int(100, 1_000) * MS), first, {});
+  if (draw.chance(1, 2)) script.restart(next('cluster-formed', label, draw.int(0, SECOND)), LEADER);
+  return 6 * SECOND;
+};

@@ -1,0 +1,87 @@
+import type { Engine } from '../../../engine/engine.ts';
+import type { Us } from '../../../sim/time.ts';
+import type { Cluster } from '../cluster.ts';
+
+export const AVAILABLE_MEANING =
+  'a healthy majority stayed without a leader, or its leader was challenged without need';
+
+/** Election timeouts: three to notice, and room for many split votes. */
+const LEADERLESS_MAX = 20;
+/** Election timeouts after which no candidacy from before a leader's election is still under way. */
+const SETTLED_AFTER = 3;
+
+/** Faults whose whole effect shows in processes and links. Under any other nothing is demanded. */
+const PLAIN_FAULTS = /^(net\.partition|process\.crash|host\.|clock\.)/;
+
+/** INV-AVAIL, on ground truth: looked at once an election timeout, and whenever a server raises its term. */
+export class Available {
+  private readonly engine: Engine;
+  private readonly cluster: Cluster;
+  private readonly timeoutUs: Us;
+  private excusedUs: Us = 0;
+  private ledUs: Us = 0;
+  private challengedUs: Us = 0;
+
+  constructor(engine: Engine, cluster: Cluster) {
+    this.engine = engine;
+    this.cluster = cluster;
+    this.timeoutUs = engine.plan.cluster.electionTimeoutUs;
+  }
+
+  start(): void {
+    this.engine.repeat(this.timeoutUs, () => {
+      this.look();
+      return this.timeoutUs;
+    });
+  }
+
+  onCandidate(replica: number, isAsked: boolean): void {
+    const { surface, world } = this.cluster;
+    const leader = surface.primaryHost();
+    const isSettled = this.timeoutsSince(this.challengedUs) > SETTLED_AFTER;
+    this.challengedUs = world.nowUs;
+    if (isAsked || leader < 0 || !isSettled || !this.isMember(replica) || !this.hasMajority(leader)) return;
+    this.engine.report('INV-AVAIL', 'needless-election', { replica, leader });
+  }
+
+  private look(): void {
+    const { surface, members, world } = this.cluster;
+    if (surface.primaryHost() >= 0) this.ledUs = world.nowUs;
+    else if (!members.some((host) => this.hasMajority(host))) this.excusedUs = world.nowUs;
+    else if (this.timeoutsSince(this.ledUs) > LEADERLESS_MAX) {
+      this.engine.report('INV-AVAIL', 'no-leader', { timeouts: LEADERLESS_MAX });
+      this.ledUs = world.nowUs;
+    }
+  }
+
+  private timeoutsSince(us: Us): number {
+    return (this.cluster.world.nowUs - Math.max(us, this.excusedUs, this.engine.disturbedUs)) / this.timeoutUs;
+  }
+
+  /** It runs, has room, and knows the voters as they are. */
+  private isMember(host: number): boolean {
+    const { members, world } = this.cluster;
+    const { paused, disk } = world.machines[host]!;
+    const raft = this.cluster.status(host)?.raft;
+    return !paused && disk.freeBytes() > 0 && raft?.state !== 'shutdown' && raft?.voters.join() === members.join();
+  }
+
+  /** Whether a majority with this host in it is healthy, and all of it well connected. */
+  private hasMajority(host: number): boolean {
+    const { members, world } = this.cluster;
+    const isPlain = [...this.engine.nemesis.inForce].every(({ fault }) => PLAIN_FAULTS.test(fault.kind));
+    if (!isPlain || world.network.rules.length > 0 || !this.isMember(host)) return false;
+    const group = [host];
+    for (const other of members) {
+      const fits = (known: number): boolean =>
+        known !== other && this.isSound(known, other) && this.isSound(other, known);
+      if (group.every(fits) && this.isMember(other)) group.push(other);
+    }
+    return group.length * 2 > members.length;
+  }
+
+  private isSound(from: number, to: number): boolean {
+    const { cutCount, lossPer65536, latencyUsMean } = this.cluster.world.network.link(from, to);
+    return cutCount === 0 && lossPer65536 === 0 && latencyUsMean * 20 <= this.timeoutUs;
+  }
+}

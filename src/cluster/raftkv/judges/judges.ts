@@ -1,0 +1,51 @@
+import type { Engine } from '../../../engine/engine.ts';
+import type { Property, RunEvent } from '../../../engine/property.ts';
+import type { Entry } from '../../raft/entry.ts';
+import { RAFT_MEANINGS, RaftJudge } from '../../raft/properties/raft-judge.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Command } from '../store/command.ts';
+import { AVAILABLE_MEANING, Available } from './available.ts';
+import { STORE_MEANINGS, StoreJudge, type Trouble } from './store-judge.ts';
+
+/** The properties that judge every run of RaftKV. */
+export const MEANINGS = { ...RAFT_MEANINGS, ...STORE_MEANINGS, 'INV-AVAIL': AVAILABLE_MEANING } as const;
+
+const TROUBLES: readonly (readonly [kinds: RegExp, trouble: Trouble])[] = [
+  [/^host\./, 'power'],
+  [/^disk\.(full|write-error|short-write|fsync-error)/, 'refusal'],
+  [/^disk\.(bit-rot|zeroed|latent-error)/, 'damage'],
+];
+
+/** The judges of one run. Servers tell them directly what happens all the time; `properties` hear the engine. */
+export class Judges {
+  readonly raft: RaftJudge;
+  readonly store: StoreJudge;
+  readonly available: Available;
+  readonly properties: readonly Property[];
+
+  constructor(engine: Engine, cluster: Cluster) {
+    const report = engine.report.bind(engine);
+    const store = new StoreJudge(cluster.world, report);
+    const tellApplied = (host: number, { index, term, command }: Entry): void => {
+      const sum = ((command?.digest ?? term) >>> 0).toString(16).padStart(8, '0');
+      engine.tell({ kind: 'applied', host, entry: { op: index, term, client: 0, request: 0, sum, hash: '' } });
+    };
+    const onEvent = (event: RunEvent): void => {
+      if (event.kind === 'fault')
+        store.trouble = TROUBLES.find(([kinds]) => kinds.test(event.fault.kind))?.[1] ?? store.trouble;
+    };
+    this.store = store;
+    this.available = new Available(engine, cluster);
+    this.raft = new RaftJudge(report, {
+      onCommit(host, entry, isFirst) {
+        if (isFirst) store.onCommitted(entry.index, entry.command as Command | null);
+        if (cluster.world.trace.recording) tellApplied(host, entry);
+      },
+      onCandidate: (host, isAsked) => this.available.onCandidate(host, isAsked),
+    });
+    this.properties = [
+      { id: 'INV-DUR', onEvent },
+      { id: 'INV-LIN', onEnd: () => store.linearizable.judge() },
+    ];
+  }
+}

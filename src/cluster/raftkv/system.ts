@@ -1,0 +1,39 @@
+import type { HostEntry, System } from '../../engine/system.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { nodeName } from './config.ts';
+import { drawPlan, WORKLOADS } from './drawn/plans.ts';
+import { DEFECTS, PROFILES } from './guards.ts';
+import { MEANINGS } from './judges/judges.ts';
+import { MUTANTS } from './mutants.ts';
+import { planLimits, SETTINGS } from './settings.ts';
+import { OPERATOR_STEPS, ZONES } from './subject/faults.ts';
+import { RaftKv } from './subject/subject.ts';
+
+/** RaftKV as the engine knows it. */
+export const RAFTKV: System = {
+  id: 'raftkv',
+  subject: (profiles) =>
+    `firedrill's model of RaftKV, ${profiles}, anchored at 44cdac2; not the shipped binary (docs/raftkv.md)`,
+  promise: 'the five properties of Raft hold, keys are linearizable, and nothing acknowledged is lost',
+  profiles: PROFILES,
+  hosts: hostsOf,
+  settings: SETTINGS,
+  limits: planLimits,
+  draw: drawPlan,
+  faults: OPERATOR_STEPS,
+  guards: DEFECTS.map(([guard]) => guard),
+  mutants: MUTANTS,
+  meanings: MEANINGS,
+  zones: ZONES,
+  workloads: WORKLOADS,
+  build: (engine, options) => new RaftKv(engine, options, hostsOf(engine.plan)),
+};
+
+function hostsOf({ cluster }: Pick<RunPlan, 'cluster'>): HostEntry[] {
+  return [
+    ...Array.from({ length: cluster.replicaCount }, (_, id): HostEntry => ({ name: nodeName(id), role: 'replica' })),
+    ...Array.from({ length: cluster.clientCount }, (_, id): HostEntry => ({ name: `client-${id}`, role: 'client' })),
+    { name: 'operator', role: 'operator' },
+    { name: 'monitor', role: 'monitor' },
+  ];
+}
