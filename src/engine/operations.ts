@@ -1,3 +1,4 @@
+import type { Sample } from '../cluster/host/metrics-text.ts';
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
 import type { Us } from '../sim/time.ts';
 import type { Lack, Property } from './property.ts';
@@ -29,6 +30,8 @@ export interface Operations {
 export interface IncidentLog {
   alerts(): readonly AlertRecord[];
   commands(): readonly CommandRecord[];
+  /** The monitor's rule files, and the metrics that its rules read; '' stands for any. Known from `Reach.attach` on. */
+  rules(): { readonly files: readonly { file: string; text: string }[]; readonly metrics: readonly string[] };
   /** What the monitor answers to PromQL now, or why it cannot. */
   query(promql: string): readonly MetricSample[] | string;
 }
@@ -47,12 +50,7 @@ export interface Target {
   scrape(): readonly MetricSample[] | null;
 }
 
-/** One sample of a scrape: labels as (name, value) pairs in ascending order of the name. */
-export interface MetricSample {
-  readonly name: string;
-  readonly labels: readonly (readonly [string, string])[];
-  readonly value: number;
-}
+export type MetricSample = Sample;
 
 /** Checks that commands and fleet fit together, and forgets the fleet's type: the shell only hands it to them. */
 export function reachOf<Fleet>(reach: Reach<Fleet>): Reach<unknown> {

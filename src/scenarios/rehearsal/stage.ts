@@ -1,4 +1,5 @@
-import { loadRuleSet } from '../../alerts/rule-file.ts';
+import type { RuleSet } from '../../alerts/rule.ts';
+import { loadRuleSet, type RuleFileText } from '../../alerts/rule-file.ts';
 import { SCRAPE_INTERVAL_US } from '../../alerts/scrape.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Operations } from '../../engine/operations.ts';
@@ -33,6 +34,7 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const operations = subject.operate?.({
     alerts: () => monitor.records(),
     commands,
+    rules: () => ({ files, metrics: rules.metrics }),
     query: (text) => monitor.query(text),
   });
   if (operations === undefined) {
@@ -40,7 +42,8 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   }
   const hosts = systemOf(plan.system).hosts(plan);
   const monitorHost = hosts.findIndex(({ role }) => role === 'monitor');
-  const rules = loadRuleSet(ruleFiles(plan.system, plan.alerts?.files, operations.rulesFolder), new Set(plan.alerts?.rules));
+  const files: RuleFileText[] = ruleFiles(plan.system, plan.alerts?.files, operations.rulesFolder);
+  const rules: RuleSet = loadRuleSet(files, new Set(plan.alerts?.rules));
   const monitor: Monitor = new Monitor(engine, monitorHost, rules);
   engine.repeat(SCRAPE_INTERVAL_US, () => {
     monitor.tick(operations.targets());

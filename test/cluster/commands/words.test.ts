@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type CommandUsage, parseFlags } from '../../../src/cluster/host/flags.ts';
+import { metricsText } from '../../../src/cluster/host/metrics-text.ts';
 import { humanBytes, msText, percentUp } from '../../../src/cluster/host/sizes.ts';
 import {
   isoText,
@@ -8,7 +9,6 @@ import {
   parseDurationUs,
   parseSinceMs,
 } from '../../../src/cluster/host/wall-time.ts';
-import { metricsText } from '../../../src/cluster/kimberlite/monitoring/metrics-text.ts';
 
 const USAGE: CommandUsage = {
   command: 'tool',

@@ -1,11 +1,11 @@
 import { failed, ok } from '../../host/command.ts';
 import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { metricsText } from '../../host/metrics-text.ts';
 import type { Subcommand } from '../../host/subcommands.ts';
 import { journalText } from '../../host/tools/services/journal.ts';
 import { isoText } from '../../host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { statusDocument } from '../monitoring/http.ts';
-import { metricsText } from '../monitoring/metrics-text.ts';
 import { releaseOn } from '../monitoring/replica-view.ts';
 import type { Context } from './ask.ts';
 import { askAll, here, type Run } from './ask.ts';

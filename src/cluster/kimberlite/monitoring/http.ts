@@ -1,8 +1,8 @@
 import type { HttpAnswer } from '../../host/host-fleet.ts';
+import { metricsText } from '../../host/metrics-text.ts';
 import type { FleetView } from '../fleet/fleet-view.ts';
 import { eligibilityProblem } from '../server/eligibility.ts';
 import type { KimberliteNode } from '../server/node.ts';
-import { metricsText } from './metrics-text.ts';
 import { shownId, viewOf } from './replica-view.ts';
 
 const JSON_TYPE = 'application/json';

@@ -13,7 +13,7 @@ interface Attempt extends Transfer {
 
 const REDIRECTS_MAX = 50;
 
-const REASONS: ReadonlyMap<number, string> = new Map([
+export const REASONS: ReadonlyMap<number, string> = new Map([
   [200, 'OK'],
   [201, 'Created'],
   [202, 'Accepted'],
