@@ -67,7 +67,10 @@ describe('layers', () => {
 describe('determinism', () => {
   it('the deterministic layers use nothing that differs between two runs', () => {
     const judged = ours.filter(({ path }) => DETERMINISTIC_FOLDERS.some((folder) => path.startsWith(folder)));
-    expect(show(judged.flatMap(banFindings))).toEqual([]);
+    // The SQL parser is loaded at its first use, and its frozen trees are kept: docs/determinism.md.
+    const isExcepted = ({ path, rule }: Finding): boolean =>
+      path === 'src/cluster/services/sql/grammar.ts' && /^(node-module|module-state|object-keys)$/.test(rule);
+    expect(show(judged.flatMap(banFindings).filter((finding) => !isExcepted(finding)))).toEqual([]);
   });
 
   it('a rehearsal and its shells need no promise, and no ambient time', () => {

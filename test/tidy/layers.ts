@@ -46,6 +46,8 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   { name: /^node:module$/, from: [/^src\/shell\/programs\/libraries/] },
   // Nothing else can interrupt a regular expression.
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
+  { name: /^libpg-query$/, from: [/^src\/cluster\/services\//] },
+  { name: /^node:(fs|module)$/, from: [/^src\/cluster\/services\/sql\/grammar/] },
   { name: /^jmespath$/, from: [/^src\/cluster\/host\//] },
   { name: /^(esbuild|http-parser-js|web-streams-polyfill)$/, from: [/^src\/node\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },

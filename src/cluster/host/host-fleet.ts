@@ -164,7 +164,7 @@ export function wallMsOf(fleet: HostFleet, machine: Machine): number {
 }
 
 /** The address of a machine, when it is asked for by `name`. */
-export function addressOf(machine: Machine, name = ''): string {
+export function addressOf(machine: Pick<Machine, 'id'>, name = ''): string {
   return name === 'localhost' || name === '127.0.0.1' ? '127.0.0.1' : `10.0.0.${10 + machine.id}`;
 }
 

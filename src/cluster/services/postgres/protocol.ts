@@ -1,5 +1,6 @@
 import { method } from '../runtime/packet.ts';
 import type { Result, Row } from '../sql/relation.ts';
+import type { Definition } from './tables/table.ts';
 
 export const POSTGRES_PORT = 5432;
 
@@ -26,5 +27,7 @@ export const QUERY = method<Query, Result>('postgres.query');
 export const DISCONNECT = method<number, void>('postgres.disconnect');
 /** Whether the server accepts connections, as `pg_isready` asks: it needs no slot. */
 export const IS_READY = method<null, boolean>('postgres.ready');
+/** What `pg_dump` reads from the system catalogs. */
+export const SCHEMA = method<null, { tables: Definition[]; sequences: Map<string, number> }>('postgres.schema');
 /** Fails on a server that is no standby. */
 export const PROMOTE = method<null, void>('postgres.promote');

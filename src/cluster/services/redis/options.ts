@@ -5,7 +5,7 @@ export type Policy = (typeof POLICIES)[number];
 
 /** Read at each start, as redis.conf is; `CONFIG SET` lasts until the next. */
 export interface RedisOptions {
-  /** `rdb`: a snapshot `saveUs` after a change; `aof`: synced every second; `aof-always`: before each answer. */
+  /** `rdb`: a snapshot `saveUs` after a change; `aof`: stored after the answer; `aof-always`: before it. */
   readonly persistence: 'none' | 'rdb' | 'aof' | 'aof-always';
   readonly startWallMs: number;
   /** Five minutes unless given. */

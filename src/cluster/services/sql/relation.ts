@@ -18,6 +18,8 @@ export type Type =
 export interface Column {
   readonly name: string;
   readonly type: Type;
+  /** Left out by `*`. */
+  readonly isHidden?: boolean;
 }
 
 /** Anything that can stand after FROM. */
@@ -28,6 +30,8 @@ export interface Relation {
   readonly weight?: string;
   /** The rows that have this value in that column; null when no index knows. */
   find?(column: number, value: Value): readonly Row[] | null;
+  /** For FOR UPDATE; false when the row is skipped. */
+  readonly lock?: (row: Row, busy: 'wait' | 'skip' | 'fail') => boolean;
 }
 
 export interface SqlFunction {
@@ -55,6 +59,8 @@ export interface Result {
   readonly count: number;
   readonly columns: readonly Column[];
   readonly rows: readonly Row[];
+  /** Of the statements before it in the same text. */
+  readonly earlier?: readonly Result[];
 }
 
 /** Columns from a text such as `pid integer, state text`. */
