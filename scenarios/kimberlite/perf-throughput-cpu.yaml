@@ -11,7 +11,7 @@ why: >-
   latency tree: find the statements, kill them, read CPU and throughput again. One operation stands for 2000 here, and the alert
   is the runbook's at that scale.
 cluster: {replicas: 3, clients: 2, restart: 'no'}
-hosts: {cores: 2}
+hosts: {cores: 2, event_cpu: 1200us, credit: 6ms}
 load: {think_min: 55ms, think_max: 95ms, reads: 0%}
 prepare:
   - {id: warm-up, run: sleep 90}
@@ -20,11 +20,13 @@ inject:
     fault: load.query
     on: {mark: prepared, after: '{1..20 s}'}
     target: [0]
-    params: {sessions: '{150..158}', scanUs: '{4..6 s}', thinkUs: 500ms}
+    params: {sessions: '{39..41}', scanUs: '{4..6 s}', thinkUs: 500ms}
 signals:
   rules: [ALERT-THROUGHPUT-SCALED, ALERT-LAG-P1, ALERT-VIEW-CHANGE-STORM-MENDED, ALERT-REPLICA-UNHEALTHY, ALERT-QUORUM-LOST, ALERT-CLOCK-OFFSET, ALERT-CHECKSUM, ALERT-DISK-P1]
   must_fire:
     - {id: ALERT-THROUGHPUT-SCALED, within: 240s}
+  # A replica that answers late measures the clocks of its peers badly.
+  may_fire: [ALERT-CLOCK-OFFSET]
 operator: {after_alert: [ALERT-THROUGHPUT-SCALED], start: 200s, reaction: 30s}
 diagnose:
   - id: throughput
@@ -60,7 +62,7 @@ resolve:
       for id in $(kimberlite-cli query slow-queries --threshold-ms 1000 --top 200 | grep ^q- | awk '{print $1}'); do
         kimberlite-cli query kill $id
       done
-    expect: {match: ['(killed: q-0-\d+\n){60}']}
+    expect: {match: ['(killed: q-0-\d+\n){20}']}
   - id: measured
     not_load_bearing: it only measures; the alert has the last word
     on: replica-0.kimberlite.prod

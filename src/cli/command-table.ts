@@ -210,6 +210,8 @@ const MUTANTS: CommandRow = {
       'storm',
       'pct',
       'ordeal',
+      'siege',
+      'disaster',
       'guided',
       'portfolio',
     ]),

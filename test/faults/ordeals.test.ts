@@ -1,33 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { ordealPlan } from '../../src/cluster/kimberlite/drawn/ordeals.ts';
-import { Script } from '../../src/cluster/kimberlite/drawn/script.ts';
-import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
+import type { Script } from '../../src/cluster/kimberlite/drawn/script.ts';
 import { firstVoterCount } from '../../src/cluster/kimberlite/hosts.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { following, inLine, next, REACHER } from '../../src/faults/script.ts';
 import { unrestrictedPlan } from '../../src/faults/unrestricted.ts';
-import type { ClusterPlan, RunPlan, Trigger } from '../../src/plan/plan.ts';
-import { faultMoments } from '../../src/scenarios/rehearsal/moments.ts';
-import { runPlan } from '../../src/scenarios/run.ts';
-import { stream } from '../../src/sim/random.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
-
-const at = (seconds: number): Trigger => ({ kind: 'at', atUs: seconds * SECOND });
-const HEALTHY = healthyPlan({ clientCount: 2, thinkUs: 50 * MS, faultPhaseUs: 8 * SECOND });
-
-async function run(
-  write: (script: Script) => unknown,
-  cluster: Partial<ClusterPlan> = {},
-  rest: Partial<RunPlan> = {},
-) {
-  const script = new Script(stream(1, 'test'), 3, 0);
-  write(script);
-  const plan = { ...HEALTHY, cluster: { ...HEALTHY.cluster, ...cluster }, faults: script.faults, ...rest };
-  const { result, records } = await runPlan(plan, { recording: true });
-  const struck = faultMoments(plan, records).filter(({ phase }) => phase === 'begins');
-  if (plan.mutant === null) expect(result.findings).toEqual([]);
-  return { ...result, marks: new Map(result.reached), struck };
-}
+import { at, HEALTHY, run } from './scripted.ts';
 
 describe('ordeals', () => {
   const plans = Array.from({ length: 400 }, (_none, seed) => ordealPlan(seed));

@@ -5,7 +5,17 @@ import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value }
 import type { FuzzOptions } from './options.ts';
 
 /** The strategies, the default first; a test compares them with `src/campaign/strategy.ts`, which is not loaded here. */
-export const STRATEGY_NAMES = ['portfolio', 'swarm', 'storm', 'ordeal', 'guided', 'pct', 'uniform'] as const;
+export const STRATEGY_NAMES = [
+  'portfolio',
+  'swarm',
+  'storm',
+  'ordeal',
+  'siege',
+  'disaster',
+  'guided',
+  'pct',
+  'uniform',
+] as const;
 
 /** What a long night on many machines may ask for. */
 const SEED_COUNT_MAX = 1_000_000_000;

@@ -21,7 +21,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-NO-NEEDLESS-EXIT': 'a replica ended by its own wish although its disk had refused it nothing',
   'INV-SESSION-KEPT': 'a client was told that its session is gone although the log holds it',
   'INV-AVAILABLE':
-    'a healthy majority stayed without a leader, or answered nobody, for longer than its timeouts explain',
+    'a healthy majority stayed without a leader, or left a client unanswered, for longer than its timeouts explain',
   'INV-CLUSTER-TIME': 'an entry carries a time that no quorum of clocks can have agreed on',
   'INV-PROJECTION': 'the applied position of a projection went back or passed the commit number',
   'INV-SINGLE-INSTANCE': 'two server processes used one data directory',

@@ -31,7 +31,7 @@ export interface ReplicaObservation {
   /** No missing or faulty slot between checkpoint and head, no transfer running, clock epoch installed. */
   readonly settled: boolean;
   /** Op of the newest membership entry of its log, 0 for none, and the voters that it leads to. */
-  readonly membership?: { readonly op: number; readonly next: readonly number[] };
+  readonly membership?: { readonly op: number; readonly voters: readonly number[]; readonly next: readonly number[] };
   /** Removed from the membership, and silent. */
   readonly retired?: boolean;
 }

@@ -19,6 +19,8 @@ const CAUGHT_UP_OPS = 8;
 /** An entry was appended to the own log: a membership in it is in force from there on (Ongaro 2014, section 4.1). */
 export function noteAppended(r: Replica, prepare: Prepare): void {
   if (prepare.operation !== OPERATION.reconfigure || prepare.op <= r.membership.op) return;
+  // A forced epoch has given up the voters that the log before it names.
+  if (prepare.epoch < r.epoch) return;
   const latest = decodeMembership(prepare.body, 0, prepare.op, prepare.sum);
   setMemberships(r, r.membership, latest);
   // What a newcomer held as a follower was no promise: it acknowledges as a voter what is not committed yet.

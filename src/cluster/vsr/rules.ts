@@ -114,6 +114,8 @@ export interface Rules {
   readsThroughLog(): boolean;
   /** The session of a client that sends this request, null without one. */
   sessionOf(sessions: Sessions, client: number, request: number): Session | null;
+  /** Whether a request that finds the pipeline full waits for a place. */
+  queuesRequest(): boolean;
   /** Whether a request without its session is refused (R13). */
   needsSession(): boolean;
   /** Time of execution as the client table keeps it: the entry's stamp, never the own clock. */
@@ -230,6 +232,7 @@ export const HONEST_RULES: Rules = {
 
   readsThroughLog: () => true,
   sessionOf: (sessions, client) => sessions.get(client),
+  queuesRequest: () => true,
   needsSession: () => true,
   executionTimeUs: (stampedUs) => stampedUs,
   keptReply: (_sessions, session) => session,

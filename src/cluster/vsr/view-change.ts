@@ -274,6 +274,8 @@ export function adoptView(r: Replica, message: VsrMessage, suffix: LogSuffix): v
   setLog(r, suffix.first, suffix.headers, head, head === message.op ? message.sum : null);
   adoptMemberships(r, message.memberships);
   r.repair.primaryOp = message.op;
+  // What a recovery was told of, and this view has dropped, will never be committed.
+  if (r.mustRecover) r.catchUpTo = Math.min(r.catchUpTo, message.op);
   r.commitMax = Math.max(r.commitMax, message.commit);
   r.viewChange.installing = true;
   r.armElection();

@@ -82,3 +82,35 @@ export const OPERATOR_RESTORE = defineKind({
     }),
   ),
 });
+
+const NO_LAST_RESORT = 'this system has no such command';
+
+export const OPERATOR_FENCE = defineKind({
+  ...STEP,
+  kind: 'operator.fence',
+  words: 'an operator stops every server and keeps it from starting',
+  params: [],
+  strike: step(({ lastResort }) => lastResort?.fence() ?? NO_LAST_RESORT),
+});
+
+/** With `from: standbys` the first standby takes the place of the target: a failover. */
+export const OPERATOR_FORCE_LEADER = defineKind({
+  ...STEP,
+  kind: 'operator.force-leader',
+  words: 'an operator makes one host the only voter, and gives up what it lacks',
+  params: [choice('from', ['voters', 'standbys'], 'voters')],
+  strike: step((maintenance, target, strike) => {
+    const host = strike.choice('from') === 'voters' ? target : maintenance.unused(true)[0];
+    if (host === undefined) return 'no standby is left';
+    const verdict = strike.budget.admitsVoters(strike.fault, [host]);
+    return verdict.ok ? (maintenance.lastResort?.forceLeader(host) ?? NO_LAST_RESORT) : verdict.reason;
+  }),
+});
+
+export const OPERATOR_RESTORE_CLUSTER = defineKind({
+  ...STEP,
+  kind: 'operator.restore-cluster',
+  words: 'an operator makes every voter anew from the newest backup, and gives up what came after it',
+  params: [],
+  strike: step(({ lastResort }) => lastResort?.restoreCluster() ?? NO_LAST_RESORT),
+});

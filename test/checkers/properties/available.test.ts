@@ -19,13 +19,18 @@ function world(changes: Partial<Health> = {}): NonNullable<Case['options']> {
   return { service: { health, timing: () => TIMING } };
 }
 
-function pass(s: Stage, seconds: number, { led = false, asked = [] as number[], answered = false } = {}): void {
+function pass(
+  s: Stage,
+  seconds: number,
+  { led = false, asked = [] as number[], answered = false, other = '' } = {},
+): void {
   for (let step = 0; step < 4 * seconds; step++) {
     s.nowUs += SECOND / 4;
     s.send('ping', 1);
     if (led) s.send('heartbeatAck', 1).send('heartbeatAck', 2);
     for (const replica of asked) s.set.onSend(CLIENT_HOST, replica, s.message('request', CLIENT_HOST));
-    if (answered) s.send('eviction', 0);
+    if (answered) s.set.onSend(0, CLIENT_HOST, s.message('eviction', 0));
+    if (other === 'reply' || other === 'eviction') s.set.onSend(0, CLIENT_HOST + 1, s.message(other, 0));
   }
 }
 
@@ -72,6 +77,19 @@ corpus('INV-AVAILABLE', [
   { name: 'a silence within its bound', options: world(), play: outage(14, IN_VAIN) },
   { name: 'a leader that only heartbeats', options: world(), play: outage(17, IN_VAIN), site: 'no-answer' },
   { name: 'clients are answered', options: world(), play: outage(60, { ...IN_VAIN, answered: true }) },
+  {
+    name: 'another is evicted',
+    options: world(),
+    play: outage(17, { ...IN_VAIN, other: 'eviction' }),
+    site: 'no-answer',
+  },
+  { name: 'another is served first', options: world(), play: outage(14, { ...IN_VAIN, other: 'reply' }) },
+  {
+    name: 'only another is served',
+    options: world(),
+    play: outage(18, { ...IN_VAIN, other: 'reply' }),
+    site: 'client-starves',
+  },
   { name: 'clients ask the wrong replica', options: world(), play: outage(60, { led: true, asked: [0] }) },
   {
     name: 'clients are cut off',

@@ -17,6 +17,7 @@ import {
   writeSuperblock,
   ZONES,
 } from '../storage/data-directory.ts';
+import { forcedSuperblock, votersOfBackup } from '../storage/new-epoch.ts';
 import { agentAnswers, type Context, here, type Run, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {
@@ -105,7 +106,7 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const scan = scanDataDirectory(snapshotSource(snapshot.zones), fleet.cluster.config);
   const held = scan.superblock;
   if (held === null) return refused(1, `${USAGE.command}: refused: the snapshot has no superblock\n`);
-  const { members } = held;
+  const members = votersOfBackup(held);
   for (const host of members) if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);
   const age = Math.floor((fleet.wallMs(here(ctx)) - snapshot.atWallMs) / 1_000);
   const loss = `snapshot ${snapshot.name}: op ${snapshot.op}, ${isoText(snapshot.atWallMs)}; lost: everything of the last ${age} s`;
@@ -114,14 +115,7 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   // First everything is fetched to everywhere, then all switch: nobody stops half way between two clusters (AMB-RESTORE-PARTIAL).
   for (const host of members) yield* moveBytes(fleet, fleet.machineOfReplica(host), snapshot.sizeBytes, 'write');
   const epoch = fleet.guard('restore-new-identity') ? held.epoch + 1 : held.epoch;
-  const state = {
-    ...held,
-    epoch,
-    tenure: held.tenure + 1,
-    peerTenures: [],
-    mustRecover: false,
-    isolated: false,
-  };
+  const state = { ...forcedSuperblock(held, scan.chainHead, epoch, members), tenure: held.tenure + 1 };
   for (const host of members) {
     fleet.changing(fleet.machineOfReplica(host), USAGE.command);
     const problem = put(fleet.machineOfReplica(host), snapshot, state, id);

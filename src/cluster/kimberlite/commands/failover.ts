@@ -10,6 +10,7 @@ import { shownId } from '../monitoring/replica-view.ts';
 import { eligibilityProblem, RPO_US } from '../server/eligibility.ts';
 import { runningNode } from '../server/running-node.ts';
 import { diskSource, scanDataDirectory, writeSuperblock } from '../storage/data-directory.ts';
+import { forcedSuperblock } from '../storage/new-epoch.ts';
 import { ask, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {
@@ -114,17 +115,7 @@ function* promote(fleet: KimberliteFleet, host: number, declared: Us): Generator
   const state = scan.superblock;
   if (state === null) return 'superblock of the standby is unreadable';
   const epoch = fleet.guard('failover-new-epoch') ? state.epoch + 1 : state.epoch;
-  // What was committed beyond the own log, and only heard of, is given up with the old configuration.
-  const next = {
-    ...state,
-    epoch,
-    members: [host],
-    commit: Math.min(state.commit, scan.chainHead),
-    viewHeaders: state.viewHeaders.filter((header) => header.op <= scan.chainHead),
-    peerTenures: [],
-    mustRecover: false,
-    isolated: false,
-  };
+  const next = forcedSuperblock(state, scan.chainHead, epoch, [host]);
   fleet.changing(machine, USAGE.command);
   const problem = writeSuperblock(machine.disk, next, scan.opened, 1);
   if (problem !== '') return problem;

@@ -5,6 +5,7 @@ import type { Subcommand } from '../../host/subcommands.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { shownId } from '../monitoring/replica-view.ts';
 import { diskSource, type Scan, scanDataDirectory, writeSuperblock } from '../storage/data-directory.ts';
+import { forcedSuperblock } from '../storage/new-epoch.ts';
 import { type Context, here, type Run, replicaFlag } from './ask.ts';
 import { dataDirectoryHost, scanInTime } from './storage-verify.ts';
 
@@ -74,16 +75,7 @@ function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Ru
   if (refusal !== '') return refused(1, `${USAGE.command}: refused: ${refusal}\n`);
   const epoch = fleet.guard('force-new-epoch') ? state.epoch + 1 : state.epoch;
   const dropped = state.members.filter((member) => member !== host).map((member) => shownId(fleet.cluster, member));
-  const next = {
-    ...state,
-    epoch,
-    members: [host],
-    peerTenures: [],
-    mustRecover: false,
-    isolated: false,
-    memberships: null,
-    retired: false,
-  };
+  const next = forcedSuperblock(state, scan.chainHead, epoch, [host]);
   fleet.changing(machine, USAGE.command);
   const problem = writeSuperblock(machine.disk, next, scan.opened, 1);
   if (problem !== '') return failed(1, `${USAGE.command}: ${problem}\n`);
@@ -97,7 +89,7 @@ function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Ru
     sumAt: (op) => scan.entries.get(op)?.sum ?? null,
   });
   return ok(
-    `node ${shownId(fleet.cluster, host)} is the only member, epoch ${epoch}; it leads from op ${scan.chainHead}, commit at least ${state.commit}\nmembers dropped: ${dropped.join(', ') || 'none'}\n`,
+    `node ${shownId(fleet.cluster, host)} is the only member, epoch ${epoch}; it leads from op ${scan.chainHead}, commit at least ${next.commit}\nmembers dropped: ${dropped.join(', ') || 'none'}\n`,
   );
 }
 

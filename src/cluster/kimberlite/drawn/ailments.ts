@@ -5,7 +5,7 @@ import type { Episode } from './episodes.ts';
 /* Episodes of hosts that go on talking while something is wrong with them. */
 
 /** Longer than a cluster of three may be silent (R12a), with the timeouts of an ordeal. */
-const LINGERING_US = 26 * SECOND;
+export const LINGERING_US = 26 * SECOND;
 /** Records of several units, so that a tear can leave a part. */
 const LARGE_BODY_BYTES = 3_000;
 

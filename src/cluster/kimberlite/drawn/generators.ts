@@ -1,6 +1,8 @@
 import type { Generator } from '../../../engine/system.ts';
+import { disasterPlan } from './disasters.ts';
 import { ordealPlan } from './ordeals.ts';
 import { pctPlan } from './pct.ts';
+import { siegePlan } from './sieges.ts';
 import { stormPlan } from './storms.ts';
 import { swarmPlan } from './swarm.ts';
 import { uniformPlan } from './uniform.ts';
@@ -8,7 +10,9 @@ import { uniformPlan } from './uniform.ts';
 /** Ordeals get most: they cost the fewest events, and alone have operator steps and old packets. */
 export const GENERATORS: readonly Generator[] = [
   { name: 'ordeal', share: 11, draw: ordealPlan },
-  { name: 'swarm', share: 6, draw: (seed) => swarmPlan(seed) },
+  { name: 'siege', share: 2, draw: siegePlan },
+  { name: 'disaster', share: 1, draw: disasterPlan },
+  { name: 'swarm', share: 3, draw: (seed) => swarmPlan(seed) },
   { name: 'storm', share: 2, draw: stormPlan },
   { name: 'pct', share: 1, draw: pctPlan },
   { name: 'uniform', share: 0, draw: uniformPlan },

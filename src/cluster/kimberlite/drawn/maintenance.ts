@@ -1,27 +1,33 @@
-import type { Maintenance } from '../../../faults/surface.ts';
+import type { LastResort, Maintenance } from '../../../faults/surface.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import type { Us } from '../../../sim/time.ts';
+import { SECOND, type Us } from '../../../sim/time.ts';
 import { FILE } from '../../vsr/config.ts';
 import { cancelChange, changeMembership } from '../../vsr/reconfiguration.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import type { SuperblockState } from '../../vsr/superblock.ts';
 import type { KimberliteCluster } from '../cluster.ts';
+import type { ForcedLeader } from '../fleet/events.ts';
 import { format } from '../layout.ts';
-import { diskSource, scanDataDirectory, writeSuperblock, ZONES } from '../storage/data-directory.ts';
+import { diskSource, type Scan, scanDataDirectory, writeSuperblock, ZONES } from '../storage/data-directory.ts';
+import { forcedSuperblock, votersOfBackup } from '../storage/new-epoch.ts';
 
 /** What a rolling upgrade of a drawn plan goes from and to: the second brings new forms of entries. */
 export const OLD_RELEASE = 'v0.3.0';
 export const NEW_RELEASE = 'v0.4.0';
 
 const EVEN = 'cluster size must be odd (2f+1)';
+/** After so long no answer of a fenced server is on its way any more. */
+const DRAIN_US = SECOND;
 
 interface Backup {
+  readonly scan: Scan;
   readonly superblock: SuperblockState;
   readonly files: ReadonlyMap<string, Uint8Array>;
 }
 
 /** The operator of a drawn plan: does what the product's commands do, without a shell. */
-export class KimberliteMaintenance implements Maintenance {
+export class KimberliteMaintenance implements Maintenance, LastResort {
+  readonly lastResort: LastResort = this;
   readonly voters: () => readonly number[];
   private readonly cluster: KimberliteCluster;
   /** Hosts that have voted or were asked to: none of them is asked again. */
@@ -31,9 +37,14 @@ export class KimberliteMaintenance implements Maintenance {
   private open: (readonly number[])[] = [];
   private askedView = 0;
   private backup: Backup | null = null;
+  private epoch = 0;
+  /** When all servers were stopped; -1: they were not, or a new epoch has begun since. */
+  private fencedUs: Us = -1;
+  private readonly onForced: (forced: ForcedLeader) => void;
 
-  constructor(cluster: KimberliteCluster, voters: () => readonly number[]) {
+  constructor(cluster: KimberliteCluster, voters: () => readonly number[], onForced: (forced: ForcedLeader) => void) {
     this.cluster = cluster;
+    this.onForced = onForced;
     this.voters = voters;
     this.used = new Set(voters());
   }
@@ -65,6 +76,7 @@ export class KimberliteMaintenance implements Maintenance {
 
   change(wanted: readonly number[]): string {
     if (wanted.length % 2 === 0) return EVEN;
+    if (this.fencedUs >= 0) return 'the servers are fenced';
     const before = this.electorates();
     const voters = this.voters();
     const coming = wanted.filter((host) => !voters.includes(host));
@@ -93,7 +105,7 @@ export class KimberliteMaintenance implements Maintenance {
   private rack(host: number): void {
     const machine = this.machine(host);
     if (!this.isIdle(host) || !machine.powered) return;
-    format(machine, this.cluster.config, host, { members: this.voters(), epoch: 0, mustRecover: true });
+    format(machine, this.cluster.config, host, { members: this.voters(), epoch: this.epoch, mustRecover: true });
     machine.enabled = true;
     machine.start();
   }
@@ -125,7 +137,8 @@ export class KimberliteMaintenance implements Maintenance {
   backUp(host: number): string {
     if (!this.machine(host).powered) return 'the host is off';
     const source = diskSource(this.machine(host).disk);
-    const { superblock, damage, brokenOp } = scanDataDirectory(source, this.cluster.config);
+    const scan = scanDataDirectory(source, this.cluster.config);
+    const { superblock, damage, brokenOp } = scan;
     if (superblock === null || damage.length > 0 || brokenOp >= 0) return 'the copy does not verify';
     const files = new Map<string, Uint8Array>();
     for (const file of ZONES) {
@@ -134,7 +147,7 @@ export class KimberliteMaintenance implements Maintenance {
       if (bytes === null) return `${file} cannot be read`;
       files.set(file, bytes);
     }
-    this.backup = { superblock, files };
+    this.backup = { scan, superblock, files };
     return '';
   }
 
@@ -145,14 +158,93 @@ export class KimberliteMaintenance implements Maintenance {
     if (disk.fillBytes > 0) return 'the volume is full';
     return this.restart(host, downUs, () => {
       loseDisk();
-      for (const [file, bytes] of backup.files) {
-        disk.createFile(file, bytes.length);
-        disk.poke(file, 0, bytes, true);
-      }
-      const superblock = { ...backup.superblock, replica: host, mustRecover: true, retired: false };
-      writeSuperblock(disk, superblock, { kind: 'lost', reason: 'a new disk' }, 1);
-      disk.syncAll();
+      this.put(host, backup, { ...backup.superblock, mustRecover: true, retired: false });
     });
+  }
+
+  private put(host: number, { files }: Backup, superblock: SuperblockState): void {
+    const { disk } = this.machine(host);
+    for (const [file, bytes] of files) {
+      disk.createFile(file, bytes.length);
+      disk.poke(file, 0, bytes, true);
+    }
+    writeSuperblock(disk, { ...superblock, replica: host }, { kind: 'lost', reason: 'a new disk' }, 1);
+    disk.syncAll();
+  }
+
+  fence(): string {
+    for (const host of this.cluster.serverHosts) {
+      this.machine(host).enabled = false;
+      this.machine(host).stop('stop');
+    }
+    this.fencedUs = this.cluster.world.nowUs;
+    return '';
+  }
+
+  forceLeader(host: number): string {
+    const obstacle = this.obstacle([host]);
+    if (obstacle !== '') return obstacle;
+    const { disk } = this.machine(host);
+    disk.syncAll();
+    const scan = scanDataDirectory(diskSource(disk), this.cluster.config);
+    if (scan.superblock === null || scan.damage.length > 0) return 'the data directory does not verify';
+    const superblock = forcedSuperblock(scan.superblock, scan.chainHead, this.epoch + 1, [host]);
+    const problem = writeSuperblock(disk, superblock, scan.opened, 1);
+    if (problem === '') this.beginEpoch([host], scan);
+    return problem;
+  }
+
+  restoreCluster(): string {
+    const { backup } = this;
+    if (backup === null) return 'there is no backup';
+    const members = votersOfBackup(backup.superblock);
+    const obstacle = this.obstacle(members);
+    if (obstacle !== '') return obstacle;
+    for (const host of members) {
+      const { disk } = this.machine(host);
+      for (const file of disk.files()) disk.removeFile(file);
+      this.put(host, backup, forcedSuperblock(backup.superblock, backup.scan.chainHead, this.epoch + 1, members));
+    }
+    this.beginEpoch(members, backup.scan);
+    this.cluster.world.mark('cluster-restored', members[0] as number);
+    return '';
+  }
+
+  /** Why no epoch can begin on these hosts now, or ''. */
+  private obstacle(members: readonly number[]): string {
+    const { world, serverHosts } = this.cluster;
+    if (this.fencedUs < 0 || serverHosts.some((host) => this.machine(host).isUp)) return 'the servers are not fenced';
+    if (world.nowUs < this.fencedUs + DRAIN_US) return 'answers may still be on their way';
+    if (members.some((host) => !this.machine(host).powered)) return 'a host is off';
+    return members.some((host) => this.machine(host).disk.fillBytes > 0) ? 'a volume is full' : '';
+  }
+
+  /** Whoever else has run stays off for good. */
+  private beginEpoch(members: readonly number[], { chainHead: head, entries }: Scan): void {
+    const { cluster } = this;
+    for (const host of cluster.serverHosts.filter((each) => !this.isIdle(each))) {
+      this.used.add(host);
+      this.off.add(host);
+    }
+    this.open = [];
+    this.askedView = 0;
+    this.fencedUs = -1;
+    cluster.serviceHosts = [...members, ...this.unused(false)];
+    const sumAt: ForcedLeader['sumAt'] = (op) => entries.get(op)?.sum ?? null;
+    this.onForced({
+      host: members[0] as number,
+      members,
+      epoch: ++this.epoch,
+      newEpoch: true,
+      approved: true,
+      head,
+      sumAt,
+    });
+    for (const host of members) {
+      this.off.delete(host);
+      this.machine(host).enabled = true;
+      this.machine(host).start();
+    }
   }
 
   private restart(host: number, downUs: Us, meanwhile: () => void): string {

@@ -43,8 +43,19 @@ export function ordealPlan(seed: number): RunPlan {
   const draw = stream(seed, 'ordeal/setting');
   const standbys = draw.chance(1, 6) ? draw.int(1, 3) : 0;
   const script = new Script(stream(seed, 'ordeal/faults'), draw.pick(VOTERS), standbys);
+  return scriptedPlan(seed, script, draw, drawEpisodes);
+}
+
+/** The setting of an ordeal around the faults that `write` adds to an empty script. It returns the time that they take. */
+export function scriptedPlan(
+  seed: number,
+  script: Script,
+  draw: Stream,
+  write: (script: Script, warm: Moment) => Us,
+): RunPlan {
+  const { standbys } = script;
   const warm: Moment = { kind: 'on', mark: 'ack', nth: WARM_UP_OPS + draw.int(0, 7), host: -1, delayUs: 0 };
-  const episodesUs = drawEpisodes(script, warm);
+  const episodesUs = write(script, warm);
   const clientCount = script.stragglers ? 5 : draw.pick([1, 1, 2, 3]);
   const base = swarmPlan(seed, { replicaCount: 3, clientCount, faultsMax: 0 });
   const cluster = clusterOf(base.cluster, script, standbys, draw);

@@ -43,6 +43,14 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     }),
   },
   {
+    id: 'waiting-request-forgotten',
+    what: 'a request that finds the pipeline full is dropped but noted as under way, so its retries count as duplicates',
+    source: 'R12a',
+    property: 'INV-AVAILABLE',
+    needs: [],
+    override: (honest, fired) => ({ queuesRequest: () => differs(fired, honest.queuesRequest(), false) }),
+  },
+  {
     id: 'local-read',
     what: 'the primary answers reads from its present state, without asking whether it still leads',
     source: 'Xraft-KV#1; RedisRaft PR 22 (M15)',

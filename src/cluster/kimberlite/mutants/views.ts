@@ -45,7 +45,8 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     id: 'joins-on-one-message',
     what: 'a higher view is joined on a single StartViewChange',
     source: 'R7 (half-connected replicas)',
-    property: 'INV-RECOVERS',
+    property: 'INV-NO-NEEDLESS-VIEW-CHANGE',
+    why: 'each view that a deaf replica brings about does begin, and it backs off until the cluster looks calm in between',
     needs: ['net.partition'],
     override: (honest, fired) => ({
       joins: (proposals, quorum) => differs(fired, honest.joins(proposals, quorum), proposals > 0),

@@ -11,7 +11,7 @@ import { EvidenceFirst } from '../judges/evidence-first.ts';
 import { KIMBERLITE_OPERATION, releaseOfOperation } from '../server/machine.ts';
 import { superblockOn } from './disk-state.ts';
 import type { Simulation } from './simulation.ts';
-import { clocksOf, healthOf, lossyLinksOf, timingOf } from './surroundings.ts';
+import { clocksOf, healthOf, lossyLinksOf, silenceUsOf, timingOf } from './surroundings.ts';
 
 /** Steps of the linearizability search at the end of a run; beyond them the answer is `unknown` (R21). */
 const SEARCH_STEPS_MAX = 2_000_000;
@@ -42,6 +42,7 @@ export function checksOf(truth: GroundTruth, report: Report, simulation: Simulat
     isUnfit: (replica) => isUnfit(simulation, replica),
     isStable: () => isStable(simulation),
     pendingUsMax,
+    silenceUs: (replica) => silenceUsOf(simulation.cluster, replica),
     links: lossyLinksOf(simulation.cluster),
     clocks: clocksOf(simulation.cluster),
     service: { health: healthOf(simulation), timing: () => timingOf(simulation.cluster, pendingUsMax) },

@@ -23,6 +23,7 @@ import { KimberliteCluster } from '../cluster.ts';
 import { KimberliteMaintenance } from '../drawn/maintenance.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { firstVoterCount } from '../hosts.ts';
+import { takeForcedLeader } from '../judges/lineage.ts';
 import { Coverage } from './coverage.ts';
 import { groundTruth } from './ground-truth.ts';
 import { narrator } from './screen.ts';
@@ -82,7 +83,14 @@ export abstract class Simulation {
     const world = this.cluster.world;
     this.world = world;
     this.members = this.cluster.replicaHosts.slice(0, firstVoterCount(plan.cluster));
-    this.maintenance = plan.variant === 'swarm' ? new KimberliteMaintenance(this.cluster, () => this.members) : null;
+    this.maintenance =
+      plan.variant === 'swarm'
+        ? new KimberliteMaintenance(
+            this.cluster,
+            () => this.members,
+            (forced) => takeForcedLeader(this, forced),
+          )
+        : null;
     this.truth = groundTruth(this.cluster);
     this.checks = options.checks(this.truth, (property, site, args) => this.report(property, site, args), this);
     this.heard = new PropertySet([
@@ -197,6 +205,7 @@ export abstract class Simulation {
 
   /** An applied entry has changed the membership: from a stable one on its voters are who must converge. */
   reconfigured(replica: number, epoch: number): void {
+    if (epoch < (this.cluster.observation(replica)?.epoch ?? 0)) return;
     const { voters } = this.checks;
     const newest = voters.newest(voters.lineage(epoch, replica));
     if (newest?.phase === 'stable') this.members = newest.voters;

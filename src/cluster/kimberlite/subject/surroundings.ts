@@ -85,6 +85,12 @@ export function timingOf({ config, nodes }: KimberliteCluster, commitUs: Us): Ti
   return { electionTimeoutUs, abdicateUs: config.abdicateUs, clockUs, commitUs };
 }
 
+/** Half of the shortest election timeout that was configured: the other half is for clocks that run fast. */
+export function silenceUsOf({ config, nodes }: KimberliteCluster, replica: number): Us {
+  const setUs = nodes[replica]?.machine.electionTimeoutUs ?? 0;
+  return Math.floor(Math.min(config.electionTimeoutUs, setUs > 0 ? setUs : config.electionTimeoutUs) / 2);
+}
+
 export function clocksOf(cluster: KimberliteCluster): Clocks {
   const { clockToleranceUs, clockEpochUs, clockWindowUs, pingUs } = cluster.config;
   return {

@@ -32,6 +32,7 @@ import { NoNeedlessViewChange } from './views/no-needless-view-change.ts';
 import { NoSplitBrain } from './views/no-split-brain.ts';
 import { OneLeader } from './views/one-leader.ts';
 import { QuorumRefuse } from './views/quorum-refuse.ts';
+import { ViewKept } from './views/view-kept.ts';
 import { ViewMonotonic } from './views/view-monotonic.ts';
 
 /** What the properties must be told of the run besides the ground truth. */
@@ -53,6 +54,8 @@ export interface CheckOptions {
   readonly claimed: Claimed;
   /** Whether the replica's binary or configuration is one that cannot run on its data. */
   readonly isUnfit?: (replica: number) => boolean;
+  /** After how long without a heartbeat a replica may give its primary up. Not given: only stable times are judged. */
+  readonly silenceUs?: (replica: number) => number;
   /** Not given: links lose nothing. */
   readonly links?: LossyLinks;
   /** Cluster time and availability are judged where the world tells of these. */
@@ -81,7 +84,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
   const durableAck = new DurableAck(truth, committed, copies, voters, report);
   const linearizable = new Linearizable(committed, options.streams, options.search, report);
   const promotions = new PromoteConsistent(committed, report);
-  const { clocks, service } = options;
+  const { clocks, service, silenceUs } = options;
   const properties: Property[] = [
     new Agreement(committed, report),
     new MembershipKept(copies, voters, report),
@@ -102,6 +105,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
     new NoCorruptServe(truth, committed, options.replyDigestOf, report),
     linearizable,
     new NoNeedlessViewChange(truth, voters, options, report),
+    ...(silenceUs === undefined ? [] : [new ViewKept(truth, silenceUs, report)]),
     new Projection(truth, report, (replica, op) => committed.isLost(replica, op)),
     new SingleInstance(truth, report),
     new NoAssert(options.assertionDue, report),

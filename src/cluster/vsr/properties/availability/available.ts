@@ -12,10 +12,32 @@ const ASKED_MIN = 4;
 /** The latest requests that are kept of a silence. */
 const ASKED_MAX = 256;
 
+/** A time without an answer: of one client, or of all together. */
+class Silence {
+  /** The first request since the last answer; -1: there has been none. */
+  sinceUs: Us = -1;
+  /** One bit for each replica that was led at the last look before that. */
+  ledBefore = 0;
+  /** Its requests that went out over a good link. */
+  readonly asked: { readonly replica: number; readonly atUs: Us }[] = [];
+  /** Of one client: what it waits for. */
+  request: VsrMessage | null = null;
+
+  end(): void {
+    this.sinceUs = -1;
+    if (this.asked.length > 0) this.asked.length = 0;
+  }
+
+  isAbout({ client, request }: VsrMessage): boolean {
+    return this.request?.client === client && this.request.request === request;
+  }
+}
+
 /**
  * INV-AVAILABLE (R12a): while a majority of healthy replicas can talk to each other, it has a leader within a bound
- * (`no-leader`), and while clients reach it they are answered within a bound (`no-answer`), whatever the others do.
- * Unlike INV-RECOVERS it judges while faults are at work. A client's own pauses between retries are not the cluster's.
+ * (`no-leader`), and while clients reach it they are answered within a bound (`no-answer`), each of them
+ * (`client-starves`), whatever the other replicas do. Unlike INV-RECOVERS it judges while faults are at work.
+ * A client's own pauses between retries are not the cluster's.
  */
 export class Available implements Property {
   readonly id = 'INV-AVAILABLE';
@@ -28,13 +50,11 @@ export class Available implements Property {
   /** Per replica: when it last answered a leader's heartbeat, or was answered as one. */
   private readonly ledUs: Float64Array;
   private lookedUs: Us = 0;
-  /** The first request since the last answer; -1: there has been none. */
-  private waitingUs: Us = -1;
-  /** One bit for each replica that was led at the last look, and at the last one before `waitingUs`. */
+  /** One bit for each replica that was led at the last look. */
   private led = 0;
-  private ledBefore = 0;
-  /** Requests of the present silence that went out over a good link. */
-  private readonly asked: { readonly replica: number; readonly atUs: Us }[] = [];
+  private readonly all = new Silence();
+  /** In the order of the clients' hosts. */
+  private readonly each: Silence[] = [];
 
   constructor(truth: Available['truth'], health: Health, timing: () => Timing, report: Report) {
     this.truth = truth;
@@ -45,14 +65,21 @@ export class Available implements Property {
     this.ledUs = new Float64Array(truth.replicaCount);
   }
 
-  onSend(from: number, to: number, { kind }: VsrMessage): void {
+  onSend(from: number, to: number, message: VsrMessage): void {
+    const { kind } = message;
     const nowUs = this.truth.nowUs();
-    if (kind === 'reply' || kind === 'eviction') {
-      this.answered();
+    if ((kind === 'reply' || kind === 'eviction') && to >= this.ledUs.length) {
+      this.answered(this.silenceOf(to), message);
     } else if (kind === 'heartbeatAck') {
       this.ledUs[from] = nowUs;
       this.ledUs[to] = nowUs;
-    } else if (kind === 'request' && from >= this.ledUs.length) this.ask(from, to, nowUs);
+    } else if (kind === 'request' && from >= this.ledUs.length) {
+      const own = this.silenceOf(from);
+      if (!own.isAbout(message)) own.end();
+      own.request = message;
+      this.ask(own, from, to, nowUs);
+      this.ask(this.all, from, to, nowUs);
+    }
     if (nowUs - this.lookedUs >= LOOK_US) this.look(nowUs);
   }
 
@@ -60,17 +87,24 @@ export class Available implements Property {
     this.majorities.interrupt(replica);
   }
 
-  private answered(): void {
-    this.waitingUs = -1;
-    if (this.asked.length > 0) this.asked.length = 0;
+  private silenceOf(client: number): Silence {
+    const index = client - this.ledUs.length;
+    while (this.each.length <= index) this.each.push(new Silence());
+    return this.each[index] as Silence;
   }
 
-  private ask(client: number, replica: number, atUs: Us): void {
-    if (this.waitingUs < 0) {
-      this.waitingUs = atUs;
-      this.ledBefore = this.led;
-    } else if (atUs - this.waitingUs > LOOK_US && this.health.areInTouch(client, replica)) {
-      if (this.asked.push({ replica, atUs }) > ASKED_MAX) this.asked.shift();
+  /** An eviction takes no quorum, so it says nothing to those who go on waiting. */
+  private answered(own: Silence, answer: VsrMessage): void {
+    if (own.isAbout(answer)) own.end();
+    if (answer.kind === 'reply' || this.each.every(({ sinceUs }) => sinceUs < 0)) this.all.end();
+  }
+
+  private ask(silence: Silence, client: number, replica: number, atUs: Us): void {
+    if (silence.sinceUs < 0) {
+      silence.sinceUs = atUs;
+      silence.ledBefore = this.led;
+    } else if (atUs - silence.sinceUs > LOOK_US && this.health.areInTouch(client, replica)) {
+      if (silence.asked.push({ replica, atUs }) > ASKED_MAX) silence.asked.shift();
     }
   }
 
@@ -86,9 +120,12 @@ export class Available implements Property {
       if (nowUs - ledUs < timing.electionTimeoutUs) this.led |= 1 << replica;
       else if (ledUs < dueUs && this.health.isHealthy(replica)) overdue++;
     }
-    if (overdue < 2 && (this.waitingUs < 0 || this.waitingUs > dueUs)) return;
+    const isLong = ({ asked, sinceUs }: Silence): boolean => asked.length >= ASKED_MIN && sinceUs <= dueUs;
+    if (overdue < 2 && !isLong(this.all) && !this.each.some(isLong)) return;
+    const silences = [this.all, ...this.each].filter(isLong);
     for (const majority of this.majorities.standingSince(dueUs)) {
-      if (this.judgeLeader(majority, timing, nowUs) || this.judgeAnswers(majority, timing, nowUs)) return;
+      if (this.judgeLeader(majority, timing, nowUs)) return;
+      if (silences.some((silence) => this.judgeAnswers(silence, majority, timing, nowUs))) return;
     }
   }
 
@@ -103,16 +140,18 @@ export class Available implements Property {
     return nowUs - fromUs > boundUs && this.fail('no-leader', majority, fromUs, boundUs);
   }
 
-  private judgeAnswers(majority: Majority, timing: Timing, nowUs: Us): boolean {
+  private judgeAnswers(silence: Silence, majority: Majority, timing: Timing, nowUs: Us): boolean {
     const { replicas, sinceUs, absent } = majority;
-    const wasLed = sinceUs < this.waitingUs && replicas.every((replica) => (this.ledBefore & (1 << replica)) !== 0);
+    const wasLed = sinceUs < silence.sinceUs && replicas.every((replica) => (silence.ledBefore & (1 << replica)) !== 0);
     const boundUs = silenceUsMax(timing, absent, wasLed);
-    const fromUs = Math.max(sinceUs, this.waitingUs);
-    const inVain = this.asked.filter(
+    // One client may have been cut off while the others were served.
+    const reachedUs = silence === this.all ? silence.sinceUs : (silence.asked[0]?.atUs ?? nowUs);
+    const fromUs = Math.max(sinceUs, reachedUs);
+    const inVain = silence.asked.filter(
       ({ replica, atUs }) => atUs > fromUs + boundUs && atUs < nowUs - timing.commitUs && replicas.includes(replica),
     );
     if (inVain.length < ASKED_MIN || new Set(inVain.map(({ replica }) => replica)).size < replicas.length) return false;
-    return this.fail('no-answer', majority, fromUs, boundUs);
+    return this.fail(silence === this.all ? 'no-answer' : 'client-starves', majority, fromUs, boundUs);
   }
 
   /** Disks are looked at last, because that is slow. Either way the time of these replicas begins anew. */

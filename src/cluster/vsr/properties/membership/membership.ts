@@ -15,6 +15,8 @@ export class MembershipKept implements Property {
   private readonly copies: DurableCopies;
   private readonly voters: VoterTable;
   private readonly report: Report;
+  /** Per replica: the epoch that it was last seen in. */
+  private readonly epochs: number[] = [];
 
   constructor(copies: DurableCopies, voters: VoterTable, report: Report) {
     this.copies = copies;
@@ -24,7 +26,7 @@ export class MembershipKept implements Property {
 
   onApply(replica: number, _incarnation: number, prepare: Prepare): void {
     const entry = membershipEntry(prepare);
-    if (entry === null) return;
+    if (entry === null || prepare.epoch < (this.epochs[replica] ?? 0)) return;
     const lineage = this.voters.lineage(prepare.epoch, replica);
     const before = this.voters.newest(lineage);
     if (before !== null && before.op >= entry.op) return;
@@ -34,6 +36,7 @@ export class MembershipKept implements Property {
   }
 
   onState(now: ReplicaObservation): void {
+    this.epochs[now.replica] = now.epoch;
     const newest = this.voters.newest(this.voters.lineage(now.epoch, now.replica));
     if (newest === null || now.membership === undefined || now.retired === true || now.status !== 'normal') return;
     if (now.commit >= newest.op && now.membership.op < newest.op) {

@@ -1,0 +1,12 @@
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { loadScenarioFile } from '../../src/scenarios/format/load.ts';
+import { runPlan } from '../../src/scenarios/run.ts';
+
+it('a replaced majority that loses power goes on by itself, before any alert fires', async () => {
+  const scenario = loadScenarioFile(fileURLToPath(new URL('replaced-then-dark.yaml', import.meta.url)), knownNames());
+  const { result } = await runPlan(toPlan(scenario, 'safe', 1), { recording: false });
+  expect(result).toMatchObject({ verdict: 'passed', alerts: [] });
+});
