@@ -2,7 +2,7 @@ import { EVERYBODY, following, inLine, next, REACHER } from '../../../faults/scr
 import { drawDuration, drawParams, RECIPES } from '../../../faults/swarm-recipes.ts';
 import type { Trigger } from '../../../plan/plan.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { AN_ELECTION, LEADER, type Script } from './script.ts';
+import { AN_ELECTION, LEADER, type Script, TWO_ELECTIONS } from './script.ts';
 
 /** Adds faults from a time on, and returns for how long they go on. */
 export type Episode = (script: Script, atUs: Us) => Us;
@@ -38,13 +38,36 @@ export const weather: Episode = (script, atUs) => {
 /** One leader after the other is cut off as it begins, so that logs come to differ in many terms. */
 export const relay: Episode = (script, atUs) => {
   const { draw } = script;
-  const links = draw.int(2, 3);
-  let label = script.cut(at(atUs), LEADER, AN_ELECTION);
-  for (let link = 0; link < links; link++) {
-    label = script.cutNext(draw.pick(['leader-elected', 'follower-matched']), label);
-  }
-  if (draw.chance(1, 2)) script.restart(next('log-conflict', label, script.soon()), REACHER);
-  return (links + 1) * 2 * SECOND;
+  const links = draw.pick([1, 2, 2, 3]);
+  // With one entry a message, a leader can be stopped between any two.
+  if (draw.chance(3, 4)) script.settings.appendEntriesMax = 1;
+  let label = script.cut(at(atUs), LEADER, TWO_ELECTIONS);
+  for (let link = 1; link <= links; link++) label = script.cutNext(link < links ? 'leader-elected' : 'follower-matched', label);
+  script.restart(next('log-conflict', label, draw.int(0, 3 * MS)), REACHER);
+  return (links + 1) * 3 * SECOND;
+};
+
+/** A bare majority commits. Then the leader goes, the others start anew, and those who were away are back. */
+export const bareMajority: Episode = (script, atUs) => {
+  const { draw, voters } = script;
+  const away = Array.from({ length: (voters - 1) >> 1 }, (_, nth) => script.cut(at(atUs), inLine(nth + 1), TWO_ELECTIONS));
+  const forUs = draw.int(SECOND, AN_ELECTION);
+  const gone = script.add('host.down', at(atUs + forUs), LEADER, {}, AN_ELECTION);
+  script.end(away, following(gone));
+  const restart = script.restart(following(gone), EVERYBODY);
+  if (draw.chance(2, 3)) script.oldPackets(following(restart, 600 * MS), EVERYBODY);
+  return forUs + AN_ELECTION;
+};
+
+/** The leader goes with its last answer, and the election that follows meets stalled disks or a loss of power. */
+export const succession: Episode = (script, atUs) => {
+  const { draw } = script;
+  const slow = script.add('disk.slow', at(atUs), EVERYBODY, { factorPermille: 2_000 }, SECOND);
+  const gone = script.add('host.down', next('write:wal', slow, 20 * MS), LEADER, {}, AN_ELECTION);
+  if (draw.chance(1, 2)) script.add('disk.stall', next('leader-elected', gone), EVERYBODY, {}, 2 * SECOND);
+  else script.powerLoss(next('vote-granted', gone), EVERYBODY);
+  script.settings.keyCount = draw.int(1, 3);
+  return TWO_ELECTIONS;
 };
 
 /** The leader is struck, and then whoever takes a step towards replacing it. */
@@ -79,23 +102,26 @@ export const straggler: Episode = (script, atUs) => {
   Object.assign(script.settings, {
     trailingLogs: draw.int(0, 4),
     raftSnapshotEntries: 4,
+    stalePercent: 60,
     raftSnapshotIntervalUs: SECOND,
   });
-  const away = draw.chance(1, 2)
+  const away = draw.chance(3, 4)
     ? script.cut(at(atUs), draw.pick([LEADER, script.follower()]), draw.int(2 * SECOND, 5 * SECOND))
     : script.down(at(atUs), script.follower());
   const mark = draw.pick(['snapshot-chunk-taken', 'snapshot-installed', 'snapshot-installed', 'log-compacted']);
-  script.blow(next(mark, away, script.soon()), draw.pick([REACHER, REACHER, LEADER]));
+  if (draw.chance(2, 3)) script.blow(next(mark, away, script.soon()), draw.pick([REACHER, REACHER, LEADER]));
   return 6 * SECOND;
 };
 
 /** Leadership is handed over, again and again, between hosts whose clocks and links differ. */
 export const handover: Episode = (script, atUs) => {
   const { draw } = script;
-  let label = draw.chance(1, 2)
+  const isSkewed = draw.chance(1, 2);
+  if (isSkewed) Object.assign(script.settings, { ttlPercent: 50, ttlUs: 2 * SECOND });
+  let label = isSkewed
     ? script.add('clock.skew', at(atUs), script.some(1), { ms: draw.pick([-3_000, 3_000]) }, AN_ELECTION)
     : script.add('disk.slow', at(atUs), EVERYBODY, { factorPermille: 40_000 }, AN_ELECTION);
-  for (let count = draw.int(1, 5); count > 0; count--) {
+  for (let count = draw.int(2, 6); count > 0; count--) {
     label = script.add('operator.transfer-lead', following(label, draw.int(100, 700) * MS), script.follower(), {});
   }
   if (draw.chance(2, 3)) script.blow(following(label, script.soon()), inLine(draw.int(0, script.voters - 1)));

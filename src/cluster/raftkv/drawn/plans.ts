@@ -5,6 +5,8 @@ import { type Stream, stream } from '../../../sim/random.ts';
 import { HOUR, MS, SECOND } from '../../../sim/time.ts';
 import {
   badWrite,
+  bareMajority,
+  succession,
   blackout,
   contest,
   decay,
@@ -25,10 +27,23 @@ const FIRST_FAULT_US = 4 * SECOND;
 
 function episodesFor(voters: number): readonly Episode[] {
   if (voters === 1) return [weather, badWrite, badWrite];
-  const usual = [weather, weather, relay, relay, contest, contest, blackout, straggler, straggler, handover, sleeper];
-  // Two changes of one server each can leave majorities that do not meet only where the size is even.
-  const rivals = new Array<Episode>(voters % 2 === 0 ? 8 : 1).fill(rivalChanges);
-  return [...usual, reshuffle, reshuffle, badWrite, decay, ...rivals];
+  const weights = [
+    [weather, 2],
+    [relay, 4],
+    [contest, 2],
+    [succession, 2],
+    [bareMajority, 2],
+    [blackout, 1],
+    [straggler, 3],
+    [handover, 2],
+    [sleeper, 1],
+    [reshuffle, 2],
+    // Two changes of one server each can leave majorities that do not meet only where the size is even.
+    [rivalChanges, voters % 2 === 0 ? 12 : 1],
+    [badWrite, 1],
+    [decay, 1],
+  ] as const;
+  return weights.flatMap(([episode, weight]) => new Array<Episode>(weight).fill(episode));
 }
 
 /** Swarm testing: each feature is off in many plans, so that none hides what another does. */
@@ -40,7 +55,7 @@ function drawSettings(draw: Stream): Script['settings'] {
     batchSize: draw.pick([2, 100]),
     segmentBytes: draw.pick([600, 2_000, 1_000_000]),
     compactionMargin: draw.pick([0, 10]),
-    cacheSizeMax: draw.pick([2, 100]),
+    cacheSizeMax: draw.pick([2, 100, 100]),
     cacheTtlUs: draw.pick([0, 0, SECOND]),
     appendEntriesMax: draw.pick([1, 1, 3, 64]),
     trailingLogs: draw.pick([0, 4, 16]),

@@ -8,6 +8,7 @@ export const LEADER: Target = { kind: 'role', role: 'primary', index: 0 };
 
 /** Longer than an election takes, which is up to three timeouts. */
 export const AN_ELECTION: Us = 4 * SECOND;
+export const TWO_ELECTIONS: Us = 6 * SECOND;
 
 /** The faults of a plan while they are drawn, and what they need of the cluster and its settings. */
 export class Script extends FaultScript<'operator.transfer-lead' | 'operator.restore-all'> {
@@ -58,14 +59,14 @@ export class Script extends FaultScript<'operator.transfer-lead' | 'operator.res
     const trigger = next(mark, before);
     const label = this.draw.chance(this.voters === 3 ? 0 : 1, 2)
       ? this.split(trigger)
-      : this.cut(trigger, REACHER, AN_ELECTION);
+      : this.cut(trigger, REACHER, TWO_ELECTIONS);
     this.end([before], following(label));
     return label;
   }
 
   /** Into two parts that are as equal as can be. */
   split(trigger: Trigger): string {
-    return this.add('net.partition', trigger, this.some(this.voters >> 1), { shape: 'symmetric' }, AN_ELECTION);
+    return this.add('net.partition', trigger, this.some(this.voters >> 1), { shape: 'symmetric' }, TWO_ELECTIONS);
   }
 
   change(trigger: Trigger, target: Target, remove: number, add: number): string {

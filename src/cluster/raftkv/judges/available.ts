@@ -8,7 +8,7 @@ export const AVAILABLE_MEANING =
 /** Election timeouts: three to notice, and room for many split votes. */
 const LEADERLESS_MAX = 20;
 /** Election timeouts after which no candidacy from before a leader's election is still under way. */
-const SETTLED_AFTER = 3;
+const SETTLED_AFTER = 2;
 
 /** Faults whose whole effect shows in processes and links. Under any other nothing is demanded. */
 const PLAIN_FAULTS = /^(net\.partition|process\.crash|host\.|clock\.)/;
@@ -20,7 +20,8 @@ export class Available {
   private readonly timeoutUs: Us;
   private excusedUs: Us = 0;
   private ledUs: Us = 0;
-  private challengedUs: Us = 0;
+  /** The term of the leader, and when it was first seen. */
+  private reign = { term: 0, sinceUs: 0 };
 
   constructor(engine: Engine, cluster: Cluster) {
     this.engine = engine;
@@ -36,17 +37,22 @@ export class Available {
   }
 
   onCandidate(replica: number, isAsked: boolean): void {
-    const { surface, world } = this.cluster;
-    const leader = surface.primaryHost();
-    const isSettled = this.timeoutsSince(this.challengedUs) > SETTLED_AFTER;
-    this.challengedUs = world.nowUs;
+    const leader = this.leader();
+    const isSettled = this.timeoutsSince(this.reign.sinceUs) > SETTLED_AFTER;
     if (isAsked || leader < 0 || !isSettled || !this.isMember(replica) || !this.hasMajority(leader)) return;
     this.engine.report('INV-AVAIL', 'needless-election', { replica, leader });
   }
 
+  private leader(): number {
+    const leader = this.cluster.surface.primaryHost();
+    const term = this.cluster.look(leader)?.term ?? 0;
+    if (term !== this.reign.term) this.reign = { term, sinceUs: this.cluster.world.nowUs };
+    return leader;
+  }
+
   private look(): void {
-    const { surface, members, world } = this.cluster;
-    if (surface.primaryHost() >= 0) this.ledUs = world.nowUs;
+    const { members, world } = this.cluster;
+    if (this.leader() >= 0) this.ledUs = world.nowUs;
     else if (!members.some((host) => this.hasMajority(host))) this.excusedUs = world.nowUs;
     else if (this.timeoutsSince(this.ledUs) > LEADERLESS_MAX) {
       this.engine.report('INV-AVAIL', 'no-leader', { timeouts: LEADERLESS_MAX });

@@ -147,15 +147,15 @@ export class StoreJudge implements StoreObserver {
     this.blame(host, store, this.truth.differences(store.items, store.index), property, site);
   }
 
-  /** Where only expiries or versions are wrong, a nearer property answers. */
+  /** A lost expiry explains other differences. Where only versions are wrong, no write is lost yet. */
   private blame(host: number, { items, index }: StoreView, keys: string[], property: string, site: string): void {
+    const differs = (key: string, field: keyof Item): boolean => this.truth.at(key, index)?.[field] !== items.get(key)?.[field];
     const findings = [
-      ['value', property, site],
-      ['expiresUs', 'INV-TTL', 'expiry-lost'],
-      ['version', 'INV-SM', 'version-lost'],
+      [keys.find((key) => differs(key, 'expiresUs') && !differs(key, 'value')), 'INV-TTL', 'expiry-lost'],
+      [keys.find((key) => differs(key, 'value')), property, site],
+      [keys[0], 'INV-SM', 'version-lost'],
     ] as const;
-    for (const [field, id, place] of findings) {
-      const key = keys.find((each) => this.truth.at(each, index)?.[field] !== items.get(each)?.[field]);
+    for (const [key, id, place] of findings) {
       if (key === undefined) continue;
       this.report(id, place, { ...this.about(host, key, index, items.get(key)), keys: keys.length });
       return;

@@ -81,7 +81,10 @@ export class Keys {
       const code = isRefused ? (op === 'cas' ? 409 : 404) : DONE[call.op];
       answer(outcome === 'failed' ? refusal(500) : { code, item, source: 'log' });
     };
-    if (op === 'delete' && guards.waives('reads-applied-only')) store.items.delete(key);
+    if (op === 'delete' && guards.waives('reads-applied-only')) {
+ store.items.delete(key);
+ store.cache?.clear();
+}
     if (replica === null) store.submit(command, 0, done);
     else if (!replica.propose(command, done)) answer(refusal(503));
   }

@@ -78,7 +78,7 @@ export class Files {
     if (!this.host.isArmed(TIMER.writeBack)) this.run(this.writeBack());
   }
 
-  /** Through a temporary file, so that the name never stands for a part. */
+  /** Through a temporary file. Without `isSynced` the old content may come back; ext4 still writes data before a rename. */
   *replace(file: string, bytes: Uint8Array, isSynced = true): Task<FileError> {
     const { host } = this;
     const temporary = `${file}.tmp`;
@@ -88,7 +88,7 @@ export class Files {
       host.removeFile(temporary);
       return error;
     }
-    if (isSynced) yield* this.sync(temporary);
+    yield* this.sync(temporary);
     host.disk.renameFile(temporary, file);
     if (isSynced) yield* this.sync(file);
     else this.syncSomeTime(file);
@@ -108,7 +108,7 @@ export class Files {
     yield* this.cut(file, valid.length);
   }
 
-  /** For good: no loss of power brings them back. */
+  /** For good: one that a loss of power brought back could pass for part of a store that was rebuilt since. */
   *remove(files: readonly string[]): Task {
     for (const file of files) {
       this.host.removeFile(file);

@@ -27,7 +27,7 @@ export function* writeSnapshot(context: Context, image: Image): Task<string> {
     host.log('error', () => `failed to create snapshot: ${errorText(error)}`);
     return '';
   }
-  for (const old of snapshotFiles(context).slice(0, -SNAPSHOTS_KEPT)) host.removeFile(old);
+  yield* files.remove(snapshotFiles(context).slice(0, -SNAPSHOTS_KEPT));
   counters.snapshots++;
   counters.snapshotBytes = bytes.length;
   host.reached('store-snapshot-written');

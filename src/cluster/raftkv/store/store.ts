@@ -159,7 +159,7 @@ export class Store implements Image {
     const file = yield* writeSnapshot(this.context, image);
     if (file !== '') {
       counters.snapshotsUs += host.monotonicUs() - beganUs;
-      this.wal.compact(image.sequence);
+      yield* this.wal.compact(image.sequence);
     }
     const done = this.snapshotsAsked.shift()!;
     if (this.snapshotsAsked.length > 0) this.beginSnapshot();

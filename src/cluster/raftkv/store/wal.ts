@@ -68,15 +68,14 @@ export class Wal {
   }
 
   /** Removes whole segments that lie below a durable snapshot by more than the margin; never the last one. */
-  compact(snapshotSequence: number): void {
-    const { host, config, counters, guards } = this.context;
+  *compact(snapshotSequence: number): Task {
+    const { host, files, config, counters, guards } = this.context;
     const cut = snapshotSequence - config.compactionMargin;
     const count = this.segments.findIndex(({ lastSequence }, at, all) => lastSequence >= cut || at === all.length - 1);
     if (count <= 0 || config.compactionEnabled === 0 || guards.waives('wal-settings-used')) return;
-    for (const { file, records } of this.segments.splice(0, count)) {
-      host.removeFile(file);
-      counters.recordsCompacted += records;
-    }
+    const old = this.segments.splice(0, count);
+    yield* files.remove(old.map(({ file }) => file));
+    for (const { records } of old) counters.recordsCompacted += records;
     counters.compactions++;
     host.reached('wal-compacted');
     host.log('info', () => `WAL compacted: segments=${count}`);
