@@ -39,6 +39,6 @@ export interface StoreObserver {
   onSnapshot(host: number, snapshot: StoreView): void;
   onApplied(host: number, write: Write, store: StoreView): void;
   /** Returns a number by which the answer names the call. */
-  onCall(call: Call): number;
+  onCall(client: number, call: Call): number;
   onAnswer(host: number, number: number, call: Call, result: Result, store: StoreView): void;
 }

@@ -2,11 +2,15 @@ import type { HostEntry, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { nodeName } from './config.ts';
 import { drawPlan, WORKLOADS } from './drawn/plans.ts';
+import { SHRINKING } from './drawn/shrinking.ts';
 import { DEFECTS, PROFILES } from './guards.ts';
+import { history } from './judges/history.ts';
 import { MEANINGS } from './judges/judges.ts';
+import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MUTANTS } from './mutants.ts';
 import { planLimits, SETTINGS } from './settings.ts';
 import { OPERATOR_STEPS, ZONES } from './subject/faults.ts';
+import { story } from './subject/story.ts';
 import { RaftKv } from './subject/subject.ts';
 
 /** RaftKV as the engine knows it. */
@@ -24,6 +28,11 @@ export const RAFTKV: System = {
   guards: DEFECTS.map(([guard]) => guard),
   mutants: MUTANTS,
   meanings: MEANINGS,
+  marks: MARKS,
+  otherMarks: OTHER_MARKS,
+  shrinking: SHRINKING,
+  story,
+  history,
   zones: ZONES,
   workloads: WORKLOADS,
   build: (engine, options) => new RaftKv(engine, options, hostsOf(engine.plan)),

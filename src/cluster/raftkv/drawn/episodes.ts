@@ -38,11 +38,14 @@ export const weather: Episode = (script, atUs) => {
 /** One leader after the other is cut off as it begins, so that logs come to differ in many terms. */
 export const relay: Episode = (script, atUs) => {
   const { draw } = script;
-  const links = draw.pick([1, 2, 2, 3]);
+  const links = draw.pick([1, 1, 2, 2, 3]);
   // With one entry a message, a leader can be stopped between any two.
   if (draw.chance(3, 4)) script.settings.appendEntriesMax = 1;
   let label = script.cut(at(atUs), LEADER, TWO_ELECTIONS);
-  for (let link = 1; link <= links; link++) label = script.cutNext(link < links ? 'leader-elected' : 'follower-matched', label);
+  for (let link = 1; link <= links; link++)
+    label = script.cutNext(link < links ? 'leader-elected' : 'follower-matched', label);
+  // A follower that starts anew is loyal to nobody, so any candidate has a chance with it.
+  if (links === 1 || draw.chance(2, 3)) script.restart(following(label, draw.int(700 * MS, 1_500 * MS)), EVERYBODY);
   script.restart(next('log-conflict', label, draw.int(0, 3 * MS)), REACHER);
   return (links + 1) * 3 * SECOND;
 };
@@ -50,7 +53,9 @@ export const relay: Episode = (script, atUs) => {
 /** A bare majority commits. Then the leader goes, the others start anew, and those who were away are back. */
 export const bareMajority: Episode = (script, atUs) => {
   const { draw, voters } = script;
-  const away = Array.from({ length: (voters - 1) >> 1 }, (_, nth) => script.cut(at(atUs), inLine(nth + 1), TWO_ELECTIONS));
+  const away = Array.from({ length: (voters - 1) >> 1 }, (_, nth) =>
+    script.cut(at(atUs), inLine(nth + 1), TWO_ELECTIONS),
+  );
   const forUs = draw.int(SECOND, AN_ELECTION);
   const gone = script.add('host.down', at(atUs + forUs), LEADER, {}, AN_ELECTION);
   script.end(away, following(gone));
@@ -65,9 +70,9 @@ export const succession: Episode = (script, atUs) => {
   const slow = script.add('disk.slow', at(atUs), EVERYBODY, { factorPermille: 2_000 }, SECOND);
   const gone = script.add('host.down', next('write:wal', slow, 20 * MS), LEADER, {}, AN_ELECTION);
   if (draw.chance(1, 2)) script.add('disk.stall', next('leader-elected', gone), EVERYBODY, {}, 2 * SECOND);
-  else script.powerLoss(next('vote-granted', gone), EVERYBODY);
+  else for (const nth of [1, 2, 3]) script.powerLoss(next('vote-granted', gone, 0, nth), EVERYBODY);
   script.settings.keyCount = draw.int(1, 3);
-  return TWO_ELECTIONS;
+  return 2 * AN_ELECTION;
 };
 
 /** The leader is struck, and then whoever takes a step towards replacing it. */
@@ -116,9 +121,7 @@ export const straggler: Episode = (script, atUs) => {
 /** Leadership is handed over, again and again, between hosts whose clocks and links differ. */
 export const handover: Episode = (script, atUs) => {
   const { draw } = script;
-  const isSkewed = draw.chance(1, 2);
-  if (isSkewed) Object.assign(script.settings, { ttlPercent: 50, ttlUs: 2 * SECOND });
-  let label = isSkewed
+  let label = draw.chance(1, 3)
     ? script.add('clock.skew', at(atUs), script.some(1), { ms: draw.pick([-3_000, 3_000]) }, AN_ELECTION)
     : script.add('disk.slow', at(atUs), EVERYBODY, { factorPermille: 40_000 }, AN_ELECTION);
   for (let count = draw.int(2, 6); count > 0; count--) {
@@ -126,6 +129,16 @@ export const handover: Episode = (script, atUs) => {
   }
   if (draw.chance(2, 3)) script.blow(following(label, script.soon()), inLine(draw.int(0, script.voters - 1)));
   return 4 * SECOND;
+};
+
+/** The leader's wall clock is wrong for moments, while many keys have a time to live. */
+export const wrongTime: Episode = (script, atUs) => {
+  const { draw } = script;
+  Object.assign(script.settings, { ttlPercent: 70, ttlUs: 2 * SECOND });
+  for (const second of [0, 1, 2]) {
+    script.add('clock.skew', at(atUs + second * SECOND), LEADER, { ms: draw.pick([-3_000, 3_000]) }, 500 * MS);
+  }
+  return 3 * SECOND;
 };
 
 /** The leader stands still, its clock with it, and goes on cut off from those who have replaced it. */

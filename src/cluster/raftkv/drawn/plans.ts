@@ -6,7 +6,6 @@ import { HOUR, MS, SECOND } from '../../../sim/time.ts';
 import {
   badWrite,
   bareMajority,
-  succession,
   blackout,
   contest,
   decay,
@@ -18,7 +17,9 @@ import {
   rivalChanges,
   sleeper,
   straggler,
+  succession,
   weather,
+  wrongTime,
 } from './episodes.ts';
 import { Script } from './script.ts';
 
@@ -26,7 +27,7 @@ import { Script } from './script.ts';
 const FIRST_FAULT_US = 4 * SECOND;
 
 function episodesFor(voters: number): readonly Episode[] {
-  if (voters === 1) return [weather, badWrite, badWrite];
+  if (voters === 1) return [weather, wrongTime, badWrite, badWrite, badWrite];
   const weights = [
     [weather, 2],
     [relay, 4],
@@ -37,6 +38,7 @@ function episodesFor(voters: number): readonly Episode[] {
     [straggler, 3],
     [handover, 2],
     [sleeper, 1],
+    [wrongTime, 1],
     [reshuffle, 2],
     // Two changes of one server each can leave majorities that do not meet only where the size is even.
     [rivalChanges, voters % 2 === 0 ? 12 : 1],

@@ -59,7 +59,7 @@ export class Listener {
         result,
       );
     };
-    if (this.limit.admits(from)) this.keys.serve(asks, done);
+    if (this.limit.admits(from)) this.keys.serve(from, asks, done);
     else done(refusal(429));
   }
 
@@ -72,7 +72,7 @@ export class Listener {
       done(answer);
     };
     const call = (asked: Call, answered: (result: Result) => void): void =>
-      this.keys.serve(asked, (result) => {
+      this.keys.serve(from, asked, (result) => {
         about = [asked, result];
         answered(result);
       });

@@ -1,10 +1,12 @@
 import type { Engine } from '../../../engine/engine.ts';
 import type { Property, RunEvent } from '../../../engine/property.ts';
+import type { Observer } from '../../../engine/system.ts';
 import type { Entry } from '../../raft/entry.ts';
 import { RAFT_MEANINGS, RaftJudge } from '../../raft/properties/raft-judge.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Command } from '../store/command.ts';
 import { AVAILABLE_MEANING, Available } from './available.ts';
+import type { CallsKept } from './history.ts';
 import { STORE_MEANINGS, StoreJudge, type Trouble } from './store-judge.ts';
 
 /** The properties that judge every run of RaftKV. */
@@ -23,7 +25,7 @@ export class Judges {
   readonly available: Available;
   readonly properties: readonly Property[];
 
-  constructor(engine: Engine, cluster: Cluster) {
+  constructor(engine: Engine, cluster: Cluster, observer: Observer | null) {
     const report = engine.report.bind(engine);
     const store = new StoreJudge(cluster.world, report);
     const tellApplied = (host: number, { index, term, command }: Entry): void => {
@@ -43,9 +45,12 @@ export class Judges {
       },
       onCandidate: (host, isAsked) => this.available.onCandidate(host, isAsked),
     });
+    const heard = typeof observer === 'function' ? observer({ nowUs: () => cluster.world.nowUs }) : observer;
+    (heard as Property<CallsKept> | null)?.onEvent?.({ kind: 'calls-kept', by: store.linearizable });
     this.properties = [
       { id: 'INV-DUR', onEvent },
       { id: 'INV-LIN', onEnd: () => store.linearizable.judge() },
+      ...(heard === null ? [] : [heard]),
     ];
   }
 }

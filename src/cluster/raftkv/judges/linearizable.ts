@@ -15,7 +15,8 @@ interface Input extends Pick<Call, 'key' | 'value' | 'version'> {
   readonly lease: number;
 }
 
-interface Recorded {
+export interface Recorded {
+  readonly client: number;
   readonly input: Input;
   readonly callSeq: number;
   output: Result | undefined;
@@ -80,8 +81,8 @@ export class Linearizable {
     });
   }
 
-  onCall({ op, key, value, version, ttlUs, isStale }: Call): number {
-    return isStale ? 0 : this.begin({ op, key, value, version, lease: ttlUs > 0 ? this.seq + 1 : 0 });
+  onCall(client: number, { op, key, value, version, ttlUs, isStale }: Call): number {
+    return isStale ? 0 : this.begin(client, { op, key, value, version, lease: ttlUs > 0 ? this.seq + 1 : 0 });
   }
 
   onAnswer(number: number, result: Result): void {
@@ -97,16 +98,28 @@ export class Linearizable {
     this.judge();
     this.calls.clear();
     for (const [key, item] of items) {
-      const number = this.begin({ ...item, op: 'restore', key, lease: item.expiresUs === 0 ? 0 : this.seq + 1 });
+      const number = this.begin(0, { ...item, op: 'restore', key, lease: item.expiresUs === 0 ? 0 : this.seq + 1 });
       this.onAnswer(number, { code: 200, item, source: 'none' });
     }
   }
 
-  judge(): void {
+  /** With an expiry for each time to live, and without reads that nobody saw. */
+  history(): Recorded[] {
     const history = [...this.calls.values()].filter(({ input, output }) => input.op !== 'get' || output !== undefined);
-    for (const { input, callSeq } of history.filter((call) => call.input.lease !== 0)) {
-      history.push({ input: { ...input, op: 'expire' }, callSeq, output: undefined, returnSeq: NEVER_RETURNED });
+    for (const { client, input, callSeq } of history.filter((call) => call.input.lease !== 0)) {
+      history.push({
+        client,
+        input: { ...input, op: 'expire' },
+        callSeq,
+        output: undefined,
+        returnSeq: NEVER_RETURNED,
+      });
     }
+    return history;
+  }
+
+  judge(): void {
+    const history = this.history();
     const result = checkLinearizability(MODEL, history, { stepsMax: STEPS_MAX + 10 * history.length });
     this.isUndecided ||= result.verdict === 'unknown';
     if (result.verdict !== 'illegal') return;
@@ -120,8 +133,8 @@ export class Linearizable {
     this.report('INV-LIN', 'no-order', args);
   }
 
-  private begin(input: Input): number {
-    this.calls.set(++this.seq, { input, callSeq: this.seq, output: undefined, returnSeq: NEVER_RETURNED });
+  private begin(client: number, input: Input): number {
+    this.calls.set(++this.seq, { client, input, callSeq: this.seq, output: undefined, returnSeq: NEVER_RETURNED });
     return this.seq;
   }
 }

@@ -59,7 +59,7 @@ export class StoreJudge implements StoreObserver {
 
   onOpened(host: number, origin: Origin, store: StoreView): void {
     if (origin === 'blank') return;
-    if (this.restoresFrom >= 0) this.restored(host, store.items, origin === 'member' ? store.index : 0, origin);
+    if (this.restoresFrom >= 0) this.restored(host, store, origin);
     else if (origin === 'alone') this.reopenedAlone(host, store.items);
     else if (origin === 'member') this.compare(host, store, 'INV-DUR', LOST[this.trouble]);
   }
@@ -87,8 +87,8 @@ export class StoreJudge implements StoreObserver {
     }
   }
 
-  onCall(call: Call): number {
-    return this.linearizable.onCall(call);
+  onCall(client: number, call: Call): number {
+    return this.linearizable.onCall(client, call);
   }
 
   onAnswer(host: number, number: number, call: Call, result: Result, store: StoreView): void {
@@ -131,7 +131,7 @@ export class StoreJudge implements StoreObserver {
     truth.rebase(items, 0);
   }
 
-  private restored(replica: number, items: StoreView['items'], index: number, origin: Origin): void {
+  private restored(replica: number, { items, index }: StoreView, origin: Origin): void {
     const position = this.truth.positionOf(items);
     const args = { replica, keys: items.size, position, promised: this.restoresFrom };
     if (position < 0) this.report('INV-CUT', 'restored-no-prefix', args);
@@ -149,7 +149,8 @@ export class StoreJudge implements StoreObserver {
 
   /** A lost expiry explains other differences. Where only versions are wrong, no write is lost yet. */
   private blame(host: number, { items, index }: StoreView, keys: string[], property: string, site: string): void {
-    const differs = (key: string, field: keyof Item): boolean => this.truth.at(key, index)?.[field] !== items.get(key)?.[field];
+    const differs = (key: string, field: keyof Item): boolean =>
+      this.truth.at(key, index)?.[field] !== items.get(key)?.[field];
     const findings = [
       [keys.find((key) => differs(key, 'expiresUs') && !differs(key, 'value')), 'INV-TTL', 'expiry-lost'],
       [keys.find((key) => differs(key, 'value')), property, site],

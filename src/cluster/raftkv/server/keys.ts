@@ -25,7 +25,7 @@ export class Keys {
     this.replica = replica;
   }
 
-  serve(call: Call, respond: Respond): void {
+  serve(client: number, call: Call, respond: Respond): void {
     const { store, replica } = this;
     const { host, observer, guards } = this.context;
     const leader = replica?.raft.leader;
@@ -33,7 +33,7 @@ export class Keys {
       respond(refusal(replica?.raft.state.leader === NOBODY ? 503 : 307));
       return;
     }
-    const number = observer.onCall(call);
+    const number = observer.onCall(client, call);
     const answer: Respond = (result) => {
       observer.onAnswer(host.id, number, call, result, store);
       respond(result);
@@ -82,9 +82,9 @@ export class Keys {
       answer(outcome === 'failed' ? refusal(500) : { code, item, source: 'log' });
     };
     if (op === 'delete' && guards.waives('reads-applied-only')) {
- store.items.delete(key);
- store.cache?.clear();
-}
+      store.items.delete(key);
+      store.cache?.clear();
+    }
     if (replica === null) store.submit(command, 0, done);
     else if (!replica.propose(command, done)) answer(refusal(503));
   }

@@ -70,7 +70,7 @@ export class RaftKv implements Cluster {
     this.guards = new Guards(plan, MUTANTS.find(({ id }) => id === plan.mutant)?.without ?? [], (mark) => {
       if (!world.marks.has(mark)) world.mark(mark, -1);
     });
-    this.judges = new Judges(engine, this);
+    this.judges = new Judges(engine, this, options.observer);
     this.properties = this.judges.properties;
     this.all = new Servers(engine, world, this.judges.raft);
     this.servers = this.all.hosts;
