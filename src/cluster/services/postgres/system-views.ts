@@ -15,7 +15,7 @@ export interface Internals {
 
 type View = readonly [columns: string, rows: (internals: Internals) => Row[]];
 
-const ACTIVITY: View = [
+const ACTIVITY: Readonly<View> = [
   `datname text, pid integer, usename text, application_name text, client_addr text, backend_start timestamptz,
    xact_start timestamptz, query_start timestamptz, state_change timestamptz, wait_event_type text, wait_event text,
    state text, query text, backend_type text`,
@@ -37,7 +37,7 @@ const ACTIVITY: View = [
     ]),
 ];
 
-const LOCKS: View = [
+const LOCKS: Readonly<View> = [
   'locktype text, relation text, pid integer, mode text, granted boolean',
   ({ instance }) => {
     const { held, wanted } = instance.store.locks;
@@ -54,7 +54,7 @@ const LOCKS: View = [
   },
 ];
 
-const REPLICATION: View = [
+const REPLICATION: Readonly<View> = [
   `application_name text, client_addr text, state text, sent_lsn pg_lsn, write_lsn pg_lsn, flush_lsn pg_lsn,
    replay_lsn pg_lsn, replay_lag interval, sync_state text`,
   ({ instance }) =>
@@ -70,18 +70,18 @@ const REPLICATION: View = [
       ]),
 ];
 
-const RECEIVER: View = [
+const RECEIVER: Readonly<View> = [
   'status text, flushed_lsn pg_lsn, received_tli integer, sender_host text',
   ({ instance, receiver: { sender } }) =>
     sender < 0 ? [] : [['streaming', instance.position.lsn, instance.timeline, addressOf({ id: sender })]],
 ];
 
-const TABLES: View = [
+const TABLES: Readonly<View> = [
   'schemaname text, tablename text, tableowner text',
   ({ instance }) => [...instance.store.tables.keys()].map((name) => ['public', name, instance.options.database]),
 ];
 
-const COLUMNS: View = [
+const COLUMNS: Readonly<View> = [
   'table_schema text, table_name text, column_name text, ordinal_position integer, data_type text, is_nullable text',
   ({ instance }) =>
     [...instance.store.tables].flatMap(([table, { definition }]) =>

@@ -2,7 +2,7 @@ import { MINUTE, SECOND, type Us } from '../../../sim/time.ts';
 import { DurableLog } from '../runtime/durable-log.ts';
 import { Failure } from '../runtime/failure.ts';
 import type { Service } from '../runtime/service.ts';
-import { attempt, sleep, type Task } from '../runtime/tasks.ts';
+import { attempt, type Fiber, sleep, type Task } from '../runtime/tasks.ts';
 import type { Effect, Keyspace } from './keyspace.ts';
 import type { RedisOptions } from './options.ts';
 
@@ -20,6 +20,7 @@ export class Persistence {
   private readonly keyspace: Keyspace;
   private readonly log: DurableLog<Effect>;
   private readonly saveUs: Us;
+  private latest: Fiber | null = null;
   private isSaveDue = false;
 
   constructor(service: Service, keyspace: Keyspace, { persistence, saveUs = 5 * MINUTE, rules }: RedisOptions) {
@@ -37,9 +38,11 @@ export class Persistence {
 
   /** Returns when the client may have its answer. */
   *keep(effects: readonly Effect[]): Task {
-    if (this.mode === 'aof-always') yield* this.append(effects);
-    else if (this.mode === 'aof') this.service.spawn(this.append(effects));
-    else if (this.mode === 'rdb') this.service.spawn(this.saveAfter(this.saveUs));
+    if (effects.length > 0 && this.mode !== 'none') {
+      this.latest = this.service.spawn(this.mode === 'rdb' ? this.saveAfter(this.saveUs) : this.append(effects));
+    }
+    // Readers wait too: the one thread syncs before it answers anybody.
+    if (this.mode === 'aof-always' && this.latest !== null) yield* this.latest.join();
   }
 
   /** Whether it has succeeded. */

@@ -133,8 +133,7 @@ export class Redis extends Service implements Administered {
   /** The effects are taken when the task runs, so that they are stored in their order. */
   private *keep(replicated: readonly Effect[] = []): Task {
     const effects = [...this.keyspace.effects.splice(0), ...replicated];
-    if (effects.length === 0) return;
-    this.replication.feed(effects);
+    if (effects.length > 0) this.replication.feed(effects);
     yield* this.persistence.keep(effects);
   }
 }

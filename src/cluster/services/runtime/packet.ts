@@ -57,7 +57,7 @@ export class Packet implements Message {
     this.body = body;
   }
 
-  reply(type: keyof typeof TAG, from: Life, body: unknown = null): Packet {
+  reply(type: keyof typeof TAG, from: Life, body?: unknown): Packet {
     return new Packet(type, this.about, { from, to: this.address.from, call: this.address.call, floor: 0 }, body);
   }
 }

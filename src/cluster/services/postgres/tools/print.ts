@@ -7,6 +7,7 @@ export interface Layout {
   /** null: aligned. */
   readonly separator: string | null;
   readonly isQuiet: boolean;
+  readonly nullText: string;
 }
 
 /** A result as psql prints it. */
@@ -18,8 +19,8 @@ export function printed(result: Result, layout: Layout, title = ''): string {
   return lines([...rows, ['UPDATE', 'DELETE', 'COPY'].includes(command) ? `${command} ${count}` : command]);
 }
 
-function tableLines({ columns, rows }: Result, { tuplesOnly, separator }: Layout, title: string): string[] {
-  const cells = rows.map((row) => columns.map(({ type }, at) => textOf(row[at] ?? null, type)));
+function tableLines({ columns, rows }: Result, { tuplesOnly, separator, nullText }: Layout, title: string): string[] {
+  const cells = rows.map((row) => columns.map(({ type }, at) => textOf(row[at] ?? nullText, type)));
   const names = columns.map(({ name }) => name);
   const framed = (caption: string, head: string[], body: string[]): string[] =>
     tuplesOnly

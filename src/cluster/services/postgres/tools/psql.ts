@@ -12,7 +12,7 @@ const SPEC = {
   name: 'psql',
   about: 'runs SQL in a session of its own',
   options: `${CONNECTION_OPTIONS} -c,--command= -f,--file= -t,--tuples-only -A,--no-align -F,--field-separator=
-    -q,--quiet -X,--no-psqlrc -v,--set,--variable= -1,--single-transaction`,
+    -P,--pset= -q,--quiet -X,--no-psqlrc -v,--set,--variable= -1,--single-transaction`,
   operands: '[DBNAME] [USERNAME]',
 } as const;
 
@@ -24,6 +24,7 @@ export const psql = readingInput(
     const { args } = call;
     const variable = args.all('-v').find((each) => !each.startsWith('ON_ERROR_STOP='));
     if (variable !== undefined) gap(args, `the variable ${variable}`);
+    for (const setting of args.all('-P')) if (!setting.startsWith('null=')) gap(args, `-P ${setting}`);
     if (args.has('-c') && args.has('-f')) gap(args, '-c together with -f');
     const pieces = args.has('-c') ? args.all('-c').map((text) => ({ text })) : piecesOf(scriptOf(call));
     return inSession(call, 2, (connection) => runAll(pieces, connection, call));
@@ -40,7 +41,12 @@ function scriptOf({ args, stdin, readFile }: Call): string {
 /** A script goes on after an error and ends with 0, unless ON_ERROR_STOP is set; of `-c` the last one counts. */
 function* runAll(pieces: readonly Piece[], connection: Connection, { args, print }: Call): Task<CommandResult> {
   const separator = args.has('-A') ? (args.text('-F') ?? '|') : null;
-  const layout = { tuplesOnly: args.has('-t'), separator, isQuiet: args.has('-q') };
+  const layout = {
+    tuplesOnly: args.has('-t'),
+    separator,
+    isQuiet: args.has('-q'),
+    nullText: args.text('-P')?.slice('null='.length) ?? '',
+  };
   const stops = /=(1|on|true)$/i.test(args.text('-v') ?? '');
   let [stderr, code] = ['', 0];
   if (args.has('-1')) yield* connection.query('BEGIN');
