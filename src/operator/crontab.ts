@@ -95,8 +95,9 @@ function* cron(shell: Shell, isOn: () => boolean): Steps<void> {
       const own = loginShell(host, () => {});
       own.complain = shell.complain;
       for (const [name, text] of variables) own.variables.replace(name, { text, exported: true });
+      own.options.add('dash');
       const words = [variables.get('SHELL') as string, '-c', command];
-      spawn(shell, words.join(' '), own, (each) => host.interpreter.words(each, words, false)).isJob = true;
+      spawn(shell, words.join(' '), own, (each) => host.interpreter.words(each, words, false));
     }
   }
 }
@@ -115,7 +116,7 @@ function* install(shell: Shell, path: string, isOn: () => boolean): Steps<number
     const own = loginShell(host, () => {});
     const { complain, line } = shell;
     own.complain = (complaint) => complain({ ...complaint, line });
-    spawn(own, DAEMON, own, (each) => cron(each, isOn));
+    spawn(own, DAEMON, own, (each) => cron(each, isOn)).outlivesBoot = true;
   }
   return 0;
 }

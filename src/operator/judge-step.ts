@@ -6,6 +6,8 @@ import type { ScriptResult } from './shells.ts';
 
 /** Characters of a command, or of its output, that a finding holds. */
 const SHOWN_MAX = 400;
+const WORD = /[a-z]+/gi;
+const VERDICT = /refused|rejected|denied|forbidden/i;
 
 /** The facts of the finding when a step did not go as its scenario expects (INV-STEP-AS-EXPECTED); else null. */
 export function judgeStep(step: OperatorStep, result: ScriptResult): Finding['args'] | null {
@@ -48,10 +50,32 @@ function problemOf(step: OperatorStep, result: ScriptResult, output: string): Fi
 function isDeclared(step: OperatorStep, { complaints }: ScriptResult, complaint: Complaint): boolean {
   const byCode = step.expectCode !== 0 && step.expectCode === complaint.code && complaint === complaints.at(-1);
   const byWords = step.expectMatch.some((pattern) => compilePattern(pattern)(messageOf(complaint)));
-  if (complaint.kind === 'refused') return byCode || byWords;
+  if (complaint.kind === 'refused') {
+    const rest = step.script
+      .split('\n')
+      .slice(lineOf(step.script, complaint) - 1)
+      .join('\n');
+    const isLast = !/[|;\n]/.test(rest.replace(/\\\n|\$\([^)]*\)/g, '').trim());
+    return (byCode && isLast) || step.expectMatch.some((pattern) => namesRefusal(pattern, complaint));
+  }
   // The message of a slip repeats what was typed, so that a pattern could match it by accident. So could the code 1 where
   // there are other commands: it is also the "no" of a `grep` that the slip has left without input.
   return byCode && (complaint.code !== 1 || byWords || !/[|;&\n`(]/.test(step.script.trim()));
+}
+
+/**
+ * Whether a pattern asks for this refusal, rather than matches it by accident. It must need what the refusal says beyond
+ * the typed command: two of those words, or one that means "no".
+ */
+function namesRefusal(pattern: string, { printed, command }: Complaint): boolean {
+  const matches = compilePattern(pattern);
+  const typed: readonly string[] = command.match(WORD) ?? [];
+  // Lines before the verdict may be printed on success, too.
+  const message = printed.split('\n').find((line) => VERDICT.test(line)) ?? printed;
+  const keeping = (kept: string): string =>
+    message.replace(WORD, (word) => (word === kept || typed.includes(word) ? word : 'x'.repeat(word.length)));
+  const single = ['', ...(message.match(WORD) ?? []).filter((word) => !VERDICT.test(word))];
+  return matches(message) && !single.some((word) => matches(keeping(word)));
 }
 
 /** What `ssh` or `bash -c` runs has the line of that call; where its own text stands further down, that line is meant. */

@@ -25,6 +25,8 @@ class ModelFile implements FileNode {
   links = 1;
   private readonly mount: Mount;
   private readonly path: string;
+  /** What a shell last wrote: while the file holds that, its time is known. */
+  private written: string | null = null;
   /** A reader asks again for each line. */
   private last = { text: '', bytes: '' };
 
@@ -42,6 +44,11 @@ class ModelFile implements FileNode {
   replace(bytes: string): void {
     const problem = this.mount.model.write(this.mount.host.name, this.path, toText(bytes));
     if (problem !== '') throw new FileProblem(problem, this.path);
+    this.written = bytes;
+  }
+
+  get isUndated(): boolean {
+    return this.written === null || this.written !== this.read();
   }
 
   get sizeBytes(): number {
@@ -101,7 +108,7 @@ class ModelFolder extends FolderNode {
     const file = this.known.get(name) ?? new ModelFile(this.mount, `${this.path}/${name}`);
     this.known.set(name, file);
     // A model keeps no times of files.
-    file.modifiedMs = this.mount.host.wallMs();
+    if (file.isUndated) file.modifiedMs = this.mount.host.wallMs();
     return file;
   }
 }

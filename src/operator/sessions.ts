@@ -42,5 +42,6 @@ function endOfSession(lines: readonly string[], from: number): number {
 
 /** Whether the text parses by itself and leaves no here-document open. */
 function isComplete(text: string): boolean {
-  return parseScript(text).problem === null;
+  const { problem, warning } = parseScript(text);
+  return problem === null && warning === null;
 }

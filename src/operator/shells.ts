@@ -1,3 +1,4 @@
+import type { HostFleet } from '../cluster/host/host-fleet.ts';
 import type { Reach } from '../engine/reach.ts';
 import { createHost } from '../shell/create-host.ts';
 import { Kernel } from '../shell/kernel/kernel.ts';
@@ -39,6 +40,8 @@ export type Print = (text: string, descriptor: 1 | 2) => void;
 
 /** As timeout(1) has it. */
 const TIMED_OUT = 124;
+/** As ssh(1) ends when its connection does. */
+const CUT_OFF = 255;
 
 /** The shells of one run: bash in virtual time, on hosts that keep their files and jobs until they boot (R22). */
 export class Shells<Fleet> {
@@ -77,12 +80,18 @@ export class Shells<Fleet> {
       printed[descriptor] += bytes;
       print?.(toText(bytes), descriptor);
     });
+    const bootedUs = this.bootedUs(host);
+    if (bootedUs === null) {
+      shell.notice(`firedrill: ${host} is off`);
+      return { stdout: '', stderr: printed[2], code: CUT_OFF, timedOut: false, complaints };
+    }
     let isOver = false;
     shell.complain = (complaint) => (isOver ? late?.(complaint) : complaints.push(complaint));
     const process = startScript(shell, openSessions(script));
     if (!this.pass(() => process.done, this.clock.nowUs() + timeoutUs)) return null;
     const timedOut = !process.done;
     if (timedOut) this.cutOff(process);
+    if (process.status === CUT_OFF && this.bootedUs(host) !== bootedUs) shell.notice(`firedrill: ${host} went down`);
     isOver = true;
     const code = timedOut ? TIMED_OUT : process.status;
     return { stdout: toText(printed[1]), stderr: toText(printed[2]), code, timedOut, complaints };
@@ -100,12 +109,17 @@ export class Shells<Fleet> {
   /** Lets those processes go on whose time has come; answers when the next one wants to. */
   settle(): Us | null {
     for (const [host, before] of this.boots) {
-      const bootedUs = this.clock.bootedUs?.(host.name);
+      const bootedUs = this.bootedUs(host.name);
       if (bootedUs === before) continue;
       this.boots.set(host, bootedUs);
       losePower(host);
     }
     return this.kernel.settle(this.clock.nowUs());
+  }
+
+  /** null while a host is off. A login lasts as long as this stays the same. */
+  bootedUs(host: string): Us | null | undefined {
+    return this.clock.bootedUs?.(host);
   }
 
   /** Ends a script with all that it started; its traps may do what takes no time. */
@@ -124,16 +138,21 @@ export class Shells<Fleet> {
     const draw32 = (): number => mix2(this.seed, DOMAIN.shell, mixString(0, name), draws++) >>> 0;
     const host = createHost({ name, kernel, programs, memo, draw32, wallMs: () => this.clock.wallMs(name) });
     if (this.reach.files !== undefined) mountModel(host, this.reach.files);
+    // A service runs as the user of its name.
+    host.users.add((this.reach.fleet as Partial<HostFleet>).unit ?? 'root');
     this.hosts.set(name, host);
-    this.boots.set(host, this.clock.bootedUs?.(name));
+    this.boots.set(host, this.bootedUs(name));
     return host;
   }
 }
 
-/** Jobs end without their traps, and what Debian empties at a boot is gone. */
+/** Processes end without their traps, and what Debian empties at a boot is gone. */
 function losePower({ name, kernel, files }: ShellHost): void {
-  for (const process of [...kernel.processes.values()].reverse())
-    if (process.host === name && process.isJob) kernel.kill(process, SIGKILL);
+  for (const process of [...kernel.processes.values()].reverse()) {
+    if (process.host !== name || process.outlivesBoot) continue;
+    kernel.kill(process, SIGKILL);
+    process.status = CUT_OFF;
+  }
   for (const path of ['/tmp', '/run/lock', '/run']) {
     const folder = files.find(path);
     if (folder?.kind !== 'folder') continue;

@@ -10,13 +10,14 @@ import type { Print, Shells } from './shells.ts';
 
 /** Whether a prompt has to ask for another line. */
 export function isIncomplete(text: string): boolean {
-  return /(?<!\\)(?:\\\\)*\\$/.test(text) || parseScript(text).problem?.incomplete === true;
+  const { problem, warning } = parseScript(text);
+  return /(?<!\\)(?:\\\\)*\\$/.test(text) || problem?.incomplete === true || warning !== null;
 }
 
 /** A login at which somebody types: it keeps its variables, folder and jobs, and `ssh HOST` opens another within it. */
 export class Terminal<Fleet> {
   /** The innermost last; none once the first has ended. */
-  private readonly logins: Shell[] = [];
+  private readonly logins: { readonly shell: Shell; readonly bootedUs: number | null | undefined }[] = [];
   private readonly shells: Shells<Fleet>;
   private readonly print: Print;
   private foreground: Process | null = null;
@@ -29,7 +30,9 @@ export class Terminal<Fleet> {
   }
 
   get shell(): Shell | undefined {
-    return this.logins.at(-1);
+    return this.logins.findLast(
+      ({ shell, bootedUs }) => bootedUs !== null && bootedUs === this.shells.bootedUs(shell.host.name),
+    )?.shell;
   }
 
   get isBusy(): boolean {
@@ -69,7 +72,7 @@ export class Terminal<Fleet> {
   private logIn(host: string): void {
     const shell = this.shells.login(host, (bytes, descriptor) => this.print(toText(bytes), descriptor));
     shell.options.add('interactive');
-    this.logins.push(shell);
+    this.logins.push({ shell, bootedUs: this.shells.bootedUs(host) });
   }
 
   private *run(shell: Shell, process: Process, text: string): Steps<number> {
@@ -80,7 +83,7 @@ export class Terminal<Fleet> {
       if (reason instanceof Signalled) shell.status = 128 + reason.signal;
       else if (!(reason instanceof ExitShell)) throw reason;
       else if (!(reason instanceof Refused)) {
-        this.logins.pop();
+        this.logins.length = this.logins.findIndex((login) => login.shell === shell);
         shell.status = reason.code;
         return yield* finish(shell, function* () {});
       }

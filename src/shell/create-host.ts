@@ -1,5 +1,5 @@
 import { BUILTINS } from './builtins/table.ts';
-import { LinkNode, SpecialNode } from './kernel/file-nodes.ts';
+import { LinkNode, ProgramFolder, SpecialNode } from './kernel/file-nodes.ts';
 import { FileProblem } from './kernel/file-problem.ts';
 import { FileTree } from './kernel/file-tree.ts';
 import type { Kernel } from './kernel/kernel.ts';
@@ -24,7 +24,6 @@ export interface HostOptions {
 }
 
 const FOLDERS: readonly string[] = [
-  '/bin',
   '/dev',
   '/etc',
   '/home',
@@ -42,6 +41,17 @@ const FOLDERS: readonly string[] = [
   '/var/log',
   '/var/tmp',
 ];
+/** Users and groups of Debian, and of the packages that simulated systems run. */
+const USERS =
+  'root daemon bin sys adm backup www-data nobody nogroup staff sudo users docker postgres redis clickhouse';
+const OS_RELEASE = `PRETTY_NAME="Debian GNU/Linux 12 (bookworm)"
+NAME="Debian GNU/Linux"
+VERSION_ID="12"
+VERSION="12 (bookworm)"
+VERSION_CODENAME=bookworm
+ID=debian
+`;
+
 const RANDOM_BYTES = 512;
 
 /** A host with the folders and devices of a fresh Debian. */
@@ -63,11 +73,17 @@ export function createHost(options: HostOptions): ShellHost {
   files.put('/var/run', new LinkNode(wallMs(), '/run'));
   files.put('/var/lock', new LinkNode(wallMs(), '/run/lock'));
   files.write('/etc/hostname', `${name}\n`);
+  files.write('/etc/os-release', OS_RELEASE);
+  files.write('/proc/version', 'Linux version 6.1.0-18-amd64\n');
+  const all = programs === undefined ? PROGRAMS : new Map([...PROGRAMS, ...programs]);
+  files.put('/usr/bin', new ProgramFolder(wallMs(), all));
+  files.put('/bin', new LinkNode(wallMs(), 'usr/bin'));
   return {
     name,
+    users: new Set(USERS.split(' ')),
     kernel,
     files,
-    programs: programs === undefined ? PROGRAMS : new Map([...PROGRAMS, ...programs]),
+    programs: all,
     builtins: BUILTINS,
     interpreter: INTERPRETER,
     memo,

@@ -21,6 +21,7 @@ export function loginShell(host: ShellHost, print: (bytes: string, descriptor: 1
   const shell = freshShell(host);
   for (const [name, text] of Object.entries(LOGIN_ENVIRONMENT)) shell.variables.replace(name, { text, exported: true });
   shell.files = [new Device(), new Outlet((bytes) => print(bytes, 1)), new Outlet((bytes) => print(bytes, 2))];
+  shell.notice = (text) => print(`${text}\n`, 2);
   return shell;
 }
 

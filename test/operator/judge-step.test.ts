@@ -44,6 +44,18 @@ describe('a step fails by a wrong command in any line', () => {
     expect(judged('cat --numbr', { expectCode: 1 })).toBeNull();
   });
 
+  it.each(['.', '\\w+ \\w+', 'wipe', 'copy', '^'])(
+    'also where the pattern %s matches a refusal by accident',
+    (pattern) => {
+      expect(judged('wipe; true', { expectMatch: [pattern] })).toMatchObject({ problem: 'refused' });
+    },
+  );
+
+  it('also where another command ends with the code of a refusal', () => {
+    expect(judged('wipe\ngrep x /dev/null', { expectCode: 1 })).toMatchObject({ problem: 'refused' });
+    expect(judged('true\nwipe', { expectCode: 1 })).toBeNull();
+  });
+
   it('unless it declares that very one', () => {
     expect(judged('wipe', { expectCode: 1 })).toBeNull();
     expect(judged('wipe; true', { expectMatch: ['refused: the last'] })).toBeNull();

@@ -20,6 +20,17 @@ it.each([
   ['(echo a; sleep 5) | grep a | { read; echo $SECONDS; }', '5\n'],
   ['(echo a; sleep 5) | grep --line-buffered a | sed -u p | stdbuf -oL cut -c1 | { read; echo $SECONDS; }', '0\n'],
   ['tree d', 'd\n├── a\n└── s\n    └── b\n\n2 directories, 2 files\n'],
+  [
+    'echo "<a id=\\"1\\"><b>x</b></a>" > a.xml; yq -o json -c . a.xml; yq -c -o xml . a.xml',
+    '{"a":{"b":"x","+@id":"1"}}\n<a id="1"><b>x</b></a>\n',
+  ],
+  ['printf "[a]\nb=x\n" > a.ini; yq .a.b a.ini; yq -o ini . a.ini', 'x\n[a]\nb=x\n'],
+  [
+    'printf "a;b\n1;x\n" | yq -p csv --csv-delimiter=";" -o json -c .; yq -n -o csv "[{a: 1}]"',
+    '[{"a":1,"b":"x"}]\na\r\n1\n',
+  ],
+  ['printf -- "---\na: 1\n" | yamllint -; echo $?; echo "a: [" | yamllint - | grep -c "(syntax)"', '0\n1\n'],
+  ['fallocate -l 2G a; truncate -s 2G b; du -h a b; find . -size +1G', '2.0G\ta\n0\tb\n./a\n./b\n'],
   ['echo "a: {b: x}" > y; yq .a.b y; yq -i .c=1 y; yq -o json -c . y', 'x\n{"a":{"b":"x"},"c":1}\n'],
 ])('%s', (script, stdout) => {
   expect(sh(`mkdir -p d/s; echo one > d/a; echo two > d/s/b; ${script}`)).toMatchObject({ stdout, complaints: [] });

@@ -7,19 +7,23 @@ describe('what is not offered', () => {
     ['f() { coproc cat; }', 'coproc'],
     ['x=$(python3 -c 1)', 'python3'],
     ['false && alias k=kubectl', 'alias'],
-    ['echo "$BASH_LINENO"', 'the variable BASH_LINENO'],
+    ['echo "$BASH_ARGV"', 'the variable BASH_ARGV'],
     ['ls | sort --parallel=2', "sort: option '--parallel'"],
-    ['set -o posix', 'set: option posix'],
+    ['set -o keyword', 'set: option keyword'],
     ['wait -f 1', 'wait: option -f'],
     ['ulimit -f 1', 'ulimit: a limit of -f'],
     ['find . -newer later -ls', 'find: -ls'],
     ['jq --arg a --seq --stream .', 'jq: option --stream'],
-    ['jq cbrt', 'jq: cbrt/0'],
+    ['jq gamma', 'jq: gamma/0'],
     ['awk -W dump 1', 'awk: option -W dump'],
     ['tar cJf a b', 'tar: option -J'],
     ['sudo A=1 timeout $t bash -c "xargs perl"', 'perl'],
-    ["sh -c '[[ a ]]'", '[[ in sh, which is dash and not bash,'],
-    ['cat <<EOF\n  EOF', "a here-document without its last line `EOF'"],
+    ["dash -c '[[ a ]]'", '[[ in sh, which is dash and not bash,'],
+    ['ls "$folder" -i', 'ls: option -i'],
+    ['find $folder -mtime +$days -ls', 'find: -ls'],
+    ['trap /usr/bin/perl EXIT', 'perl'],
+    ['sed 1edate', "sed: the command `e'"],
+    ['ulimit -n 8', 'ulimit: a limit of -n below 256'],
   ])('is refused with its line before anything runs: %s', (script, what) => {
     expect(run(`echo ran\n${script}`)).toMatchObject({
       stdout: '',
@@ -29,16 +33,29 @@ describe('what is not offered', () => {
     });
   });
 
-  it.each(['p=perl; $p', 'TZ=Asia/Tokyo date', 'cat /proc/vmstat', 'bc <<< obase=2', 'f() { f; }; f'])(
-    'is refused when its turn comes: %s',
-    (script) => {
-      expect(run(script)).toMatchObject({ code: 127, complaints: [{ kind: 'not-modelled' }] });
-    },
-  );
+  it.each([
+    'p=perl; $p',
+    'chown stranger .',
+    'fallocate -l 2G a; cat a',
+    'TZ=Asia/Tokyo date',
+    'cat /proc/vmstat',
+    'bc <<< obase=2',
+    'f() { f; }; f',
+  ])('is refused when its turn comes: %s', (script) => {
+    expect(run(script)).toMatchObject({ code: 127, complaints: [{ kind: 'not-modelled' }] });
+  });
 
   it('is what another user may do with a file of root', () => {
-    expect(run('touch a; sudo -u app test -w a').complaints).toMatchObject([{ kind: 'not-modelled' }]);
-    expect(run('touch a; chown app a; sudo -u app test -w a').complaints).toEqual([]);
+    expect(run('touch a; sudo -u nobody test -w a').complaints).toMatchObject([{ kind: 'not-modelled' }]);
+    expect(run('touch a; useradd app; chown app a; sudo -u app test -w a').complaints).toEqual([]);
+  });
+
+  it('is not bash in sh, which runs with a notice that no redirection hides', () => {
+    expect(run("sh -c '[[ a ]] && echo yes' 2>/dev/null")).toMatchObject({
+      stdout: 'yes\n',
+      stderr: expect.stringContaining('sh runs as bash here for [['),
+      complaints: [],
+    });
   });
 
   it('may be a function of the script', () => {

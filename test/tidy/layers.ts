@@ -41,8 +41,8 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
     ],
   },
   // Checksums and gzip are pure functions of their bytes.
-  { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|gzip)/] },
-  { name: /^(yaml|smol-toml)$/, from: [/^src\/shell\/programs\/(yq|libraries)/] },
+  { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|archives\/gzip)/] },
+  { name: /^(fast-xml-parser|ini|pako|papaparse|smol-toml|yaml)$/, from: [/^src\/shell\/programs\/libraries/] },
   { name: /^node:module$/, from: [/^src\/shell\/programs\/libraries/] },
   // Nothing else can interrupt a regular expression.
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },

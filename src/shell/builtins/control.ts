@@ -3,11 +3,13 @@ import { signalName, signalNumber } from '../kernel/signals.ts';
 import { evaluate } from '../language/assign.ts';
 import { ExitShell, Failure, LeaveLoop, ReturnFromFunction } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
+import { framesOf } from '../language/parameters.ts';
 import { reportFailure, runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 import { toText } from '../text/bytes.ts';
 import { isZero } from '../text/integers.ts';
 import { singleQuoted } from '../text/quote.ts';
+import { pathOf } from './names.ts';
 
 function number(text: string | undefined, otherwise: number): number {
   if (text === undefined) return otherwise;
@@ -21,7 +23,7 @@ export function* exit(shell: Shell, [code]: readonly string[]): Steps<number> {
 
 function* codeOf(shell: Shell, name: string, text: string | undefined): Steps<number> {
   try {
-    return number(text, shell.status);
+    return number(text, (name === 'exit' ? shell.exitStatus : null) ?? shell.status);
   } catch (error) {
     yield* reportFailure(shell, [name], error);
     return shell.status;
@@ -29,7 +31,7 @@ function* codeOf(shell: Shell, name: string, text: string | undefined): Steps<nu
 }
 
 export function* leave(shell: Shell, [code]: readonly string[]): Steps<number> {
-  if (shell.calls.length === 0 && shell.sources === null) {
+  if (shell.frames.length === 0) {
     throw new Failure("can only `return' from a function or sourced script", 2);
   }
   throw new ReturnFromFunction(yield* codeOf(shell, 'return', code));
@@ -66,18 +68,18 @@ export function* source(shell: Shell, [path, ...args]: readonly string[]): Steps
   const text = toText(yield* shell.readAll(descriptor));
   shell.files[descriptor] = undefined;
   file.release();
-  const { positional, sources, guarded } = shell;
+  const { positional, frames, guarded } = shell;
   if (args.length > 0) shell.positional = args;
-  shell.sources = [path, ...(sources ?? [shell.name])];
+  shell.frames = [{ name: 'source', source: path, line: shell.ownLine }, ...frames];
   try {
-    shell.spend(shell.sources.length);
-    yield { call: shell.host.interpreter.evaluate(shell, text) };
+    shell.spend(shell.frames.length);
+    yield { call: shell.host.interpreter.evaluate(shell, text, true) };
   } catch (reason) {
     if (!(reason instanceof ReturnFromFunction)) throw reason;
     shell.status = reason.code;
     shell.guarded = guarded;
   } finally {
-    shell.sources = sources;
+    shell.frames = frames;
     if (args.length > 0) shell.positional = positional;
   }
   return shell.status;
@@ -86,6 +88,7 @@ export function* source(shell: Shell, [path, ...args]: readonly string[]): Steps
 /** `exec COMMAND`: the command takes the place of the shell. */
 export function* exec(shell: Shell, args: readonly string[]): Steps<number> {
   const words = args[0] === '-a' ? args.slice(2) : args[0] === '--' ? args.slice(1) : args;
+  if (shell.options.has('execfail') && pathOf(shell, words[0] ?? '') === null) return yield* runProgram(shell, words);
   shell.traps.delete('EXIT');
   shell.takenOver = true;
   shell.calls = [];
@@ -106,18 +109,30 @@ export function* trap(shell: Shell, args: readonly string[]): Steps<number> {
   const rest = args[0] === '--' ? args.slice(1) : args;
   if (rest.length === 0 || rest[0] === '-p') {
     const wanted = rest.slice(1).map(trapKey);
-    for (const [key, command] of shell.traps) {
+    const rank = (key: number | string): number =>
+      key === 'EXIT' ? 0 : typeof key === 'number' ? key : key.charCodeAt(0);
+    for (const [key, command] of [...(shell.parentTraps ?? shell.traps)].sort(
+      ([one], [other]) => rank(one) - rank(other),
+    )) {
       if (wanted.length > 0 && !wanted.includes(key)) continue;
       const name = typeof key === 'number' ? `SIG${signalName(key) ?? key}` : key;
       yield* shell.print(`trap -- ${singleQuoted(command)} ${name}\n`);
     }
     return 0;
   }
+  shell.parentTraps = null;
   const [command, ...names] = rest.length === 1 ? ['-', ...rest] : rest;
   for (const name of names) {
     const key = trapKey(name);
     if (command === '-') shell.traps.delete(key);
     else shell.traps.set(key, command as string);
   }
+  return 0;
+}
+
+export function* caller(shell: Shell, [depth]: readonly string[]): Steps<number> {
+  const [called, calling] = framesOf(shell).slice(number(depth, 0));
+  if (called === undefined || (depth !== undefined && calling === undefined)) return 1;
+  yield* shell.print(`${called.line} ${depth === undefined ? '' : `${calling?.name} `}${calling?.source ?? 'NULL'}\n`);
   return 0;
 }

@@ -1,3 +1,4 @@
+import { absolutePath } from '../kernel/file-tree.ts';
 import type { Steps } from '../kernel/process.ts';
 import { assign } from '../language/assign.ts';
 import { Failure, WrongUse } from '../language/leave.ts';
@@ -5,7 +6,7 @@ import { parameter } from '../language/parameters.ts';
 import type { Shell } from '../language/shell.ts';
 
 function enter(shell: Shell, to: string): void {
-  const path = shell.path(to);
+  const path = absolutePath(shell.directory, to);
   const node = shell.tree.find(path);
   if (node?.kind !== 'folder')
     throw new Failure(`${to}: ${node === null ? 'No such file or directory' : 'Not a directory'}`);
@@ -18,8 +19,11 @@ export function* cd(shell: Shell, args: readonly string[]): Steps<number> {
   const [to = parameter(shell, 'HOME') ?? '/', more] = args.filter((word) => !/^-[LPe]+$|^--$/.test(word));
   if (more !== undefined) throw new Failure('too many arguments');
   if (to !== '-') {
-    enter(shell, to || '.');
-    if (args.includes('-P')) {
+    const bases = /^\.{0,2}(\/|$)/.test(to) ? [] : shell.text('CDPATH').split(':');
+    const base = bases.find((each) => shell.tree.find(shell.path(`${each || '.'}/${to}`))?.kind === 'folder');
+    enter(shell, base ? `${base}/${to}` : to || '.');
+    if (base) yield* shell.print(`${shell.directory}\n`);
+    if (args.includes('-P') || shell.options.has('physical')) {
       shell.directory = shell.tree.place(shell.directory).path;
       assign(shell, 'PWD', null, shell.directory, false);
     }

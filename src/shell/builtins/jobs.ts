@@ -8,7 +8,7 @@ import type { Shell } from '../language/shell.ts';
 function jobOf(shell: Shell, text: string): Process | undefined {
   if (!text.startsWith('%')) return shell.jobs.get(Number(text));
   const jobs = [...shell.jobs.values()];
-  return /^%[%+]?$/.test(text) ? jobs.at(-1) : jobs[Number(text.slice(1)) - 1];
+  return /^%[%+]?$/.test(text) ? jobs.at(-1) : jobs.find(({ jobNumber }) => text === `%${jobNumber}`);
 }
 
 /** Waits until a process has ended, or until a signal comes for which there is a trap. */
@@ -63,7 +63,7 @@ export function* jobs(shell: Shell, args: readonly string[]): Steps<number> {
     yield* shell.print(
       args.some((word) => /^-\w*p/.test(word))
         ? `${job.pid}\n`
-        : `[${number}]${mark}  Running                 ${job.name} &\n`,
+        : `[${job.jobNumber}]${mark}  Running                 ${job.name} &\n`,
     );
   }
   return 0;

@@ -1,52 +1,86 @@
 import type { Steps } from '../kernel/process.ts';
 import { Failure } from '../language/leave.ts';
-import { scriptOf } from '../language/programs.ts';
+import { findsPrograms, scriptOf } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
+import { hashOrder } from '../language/variables.ts';
+import { readArguments } from '../programs/tool.ts';
+import { functionText } from '../syntax/print.ts';
 
-const KEYWORDS: readonly string[] = ['if', 'for', 'while', 'until', 'case', 'function', 'time', '[[', '{', '!'];
+export const KEYWORDS: readonly string[] =
+  'if then else elif fi case esac for select while until do done in function time { } ! [[ ]] coproc'.split(' ');
 
 type Kind = 'function' | 'builtin' | 'file' | 'keyword';
 
-function kindOf(shell: Shell, name: string): Kind | null {
-  if (shell.functions.has(name)) return 'function';
-  if (KEYWORDS.includes(name)) return 'keyword';
-  if (shell.host.builtins.has(name)) return 'builtin';
-  return pathOf(shell, name) === null ? null : 'file';
+function kindsOf(shell: Shell, name: string): Kind[] {
+  const holds = {
+    keyword: KEYWORDS.includes(name),
+    function: shell.functions.has(name),
+    builtin: shell.host.builtins.has(name),
+    file: pathOf(shell, name) !== null,
+  };
+  return (['keyword', 'function', 'builtin', 'file'] as const).filter((kind) => holds[kind]);
 }
 
 /** Where a program stands; null when there is none. */
 export function pathOf(shell: Shell, name: string): string | null {
   const script = scriptOf(shell, name);
   if (script !== null) return (shell.tree.get(shell.path(script)).mode & 0o111) === 0 ? null : script;
-  if (!shell.host.programs.has(name.replace(/^(?:\/usr)?\/s?bin\//, ''))) return null;
+  if (!findsPrograms(shell, name) || !shell.host.programs.has(name.replace(/^(?:\/usr)?\/s?bin\//, ''))) return null;
   return name.includes('/') ? name : `/usr/bin/${name}`;
 }
 
-/** Nothing is remembered; scripts use it to ask whether there is such a command. */
-export function hash(shell: Shell, args: readonly string[]): number {
-  const missing = args.find((name) => !name.startsWith('-') && kindOf(shell, name) === null);
-  if (missing !== undefined) throw new Failure(`${missing}: not found`);
-  return 0;
+export function* hash(shell: Shell, args: readonly string[]): Steps<number> {
+  const { options, operands } = readArguments({ name: 'hash', usage: '', letters: 'dlrtp:', wrong: 2 }, args);
+  const hashed = new Map(options.has('r') ? [] : shell.tables.hashed);
+  shell.tables = { ...shell.tables, hashed };
+  if (operands.length === 0 && !options.has('r')) {
+    if (!options.has('l')) yield* shell.print(hashed.size === 0 ? 'hash: hash table empty\n' : 'hits\tcommand\n');
+    for (const name of hashOrder(hashed.keys(), 256)) {
+      const { path, hits } = hashed.get(name) ?? {};
+      yield* shell.print(
+        options.has('l') ? `builtin hash -p ${path} ${name}\n` : `${String(hits).padStart(4)}\t${path}\n`,
+      );
+    }
+  }
+  let status = 0;
+  for (const name of operands) {
+    if (!options.has('d', 't', 'p') && (shell.functions.has(name) || shell.host.builtins.has(name))) continue;
+    const path = options.has('d', 't') ? hashed.get(name)?.path : (options.text('p') ?? pathOf(shell, name));
+    if (!path) status = yield* notFound(shell, 'hash', name);
+    else if (options.has('t')) yield* shell.print(`${operands.length > 1 ? `${name}\t` : ''}${path}\n`);
+    else if (options.has('d')) hashed.delete(name);
+    else hashed.set(name, { path, hits: 0 });
+  }
+  return status;
+}
+
+function* notFound(shell: Shell, builtin: string, name: string): Steps<number> {
+  yield* shell.warn(`${shell.name}: line ${shell.line}: ${builtin}: ${name}: not found`);
+  return 1;
 }
 
 export function* type(shell: Shell, args: readonly string[]): Steps<number> {
-  const option = args[0]?.startsWith('-') === true ? args[0] : '';
+  const { options, operands } = readArguments({ name: 'type', usage: '', letters: 'afptP', wrong: 2 }, args);
   let status = 0;
-  for (const name of option === '' ? args : args.slice(1)) {
-    const kind = option === '-P' && pathOf(shell, name) !== null ? 'file' : kindOf(shell, name);
-    if (kind === null) {
-      status = 1;
-      if (option === '') yield* shell.warn(`${shell.name}: line ${shell.line}: type: ${name}: not found`);
-    } else if (option === '-t') yield* shell.print(`${kind}\n`);
-    else if (option === '-p' || option === '-P') yield* shell.print(kind === 'file' ? `${pathOf(shell, name)}\n` : '');
-    else yield* shell.print(`${name} is ${described(shell, name, kind)}\n`);
+  for (const name of operands) {
+    const kinds = kindsOf(shell, name).filter((kind) =>
+      options.has('P') ? kind === 'file' : kind !== 'function' || !options.has('f'),
+    );
+    if (kinds.length === 0) status = options.has('t', 'p', 'P') ? 1 : yield* notFound(shell, 'type', name);
+    for (const kind of options.has('a') ? kinds : kinds.slice(0, 1)) {
+      if (options.has('t')) yield* shell.print(`${kind}\n`);
+      else if (options.has('p', 'P')) yield* shell.print(kind === 'file' ? `${pathOf(shell, name)}\n` : '');
+      else yield* shell.print(`${name} is ${described(shell, name, kind)}\n`);
+    }
   }
   return status;
 }
 
 function described(shell: Shell, name: string, kind: Kind): string {
-  if (kind === 'file') return pathOf(shell, name) as string;
-  return kind === 'function' ? 'a function' : `a shell ${kind}`;
+  if (kind === 'file')
+    return shell.tables.hashed.has(name) ? `hashed (${pathOf(shell, name)})` : `${pathOf(shell, name)}`;
+  const body = kind === 'function' ? shell.functions.get(name)?.command.body : undefined;
+  return body === undefined ? `a shell ${kind}` : `a function\n${functionText(name, body)}`;
 }
 
 /** `command -v NAME`, or a command past the function of its name. */
@@ -55,8 +89,8 @@ export function* command(shell: Shell, args: readonly string[]): Steps<number> {
   if (option === '-v' || option === '-V') {
     let found = false;
     for (const name of rest) {
-      const kind = kindOf(shell, name);
-      if (kind === null) continue;
+      const [kind] = kindsOf(shell, name);
+      if (kind === undefined) continue;
       found = true;
       const shown = kind === 'file' ? pathOf(shell, name) : name;
       yield* shell.print(option === '-v' ? `${shown}\n` : `${name} is ${described(shell, name, kind)}\n`);

@@ -1,6 +1,7 @@
 import type { Steps } from '../kernel/process.ts';
 import { assign, keyOf } from '../language/assign.ts';
 import { Failure, WrongUse } from '../language/leave.ts';
+import { demandUtc } from '../language/parameters.ts';
 import type { Shell } from '../language/shell.ts';
 import { unescapeEcho } from '../text/escapes.ts';
 import { formatText } from '../text/printf.ts';
@@ -31,6 +32,7 @@ export function* printf(shell: Shell, args: readonly string[]): Steps<number> {
   if (rest[0] !== '--' && /^-./.test(format ?? ''))
     throw new WrongUse('unknown-option', `${format?.slice(0, 2)}: invalid option`, 2);
   if (format === undefined) throw new Failure('usage: printf [-v var] format [arguments]', 2);
+  if (format.includes(')T')) demandUtc(shell);
   const { text, code, complaints } = formatText(format, values, shell.host.wallMs());
   for (const complaint of complaints) yield* shell.warn(`${shell.name}: line ${shell.line}: ${complaint}`);
   if (variable === undefined) yield* shell.print(text);

@@ -41,7 +41,7 @@ function readOptions(args: readonly string[], withValue: string, without: string
 
 export function* read(shell: Shell, args: readonly string[]): Steps<number> {
   const { raw, values, names } = readOptions(args, 'ptdnNaiu', 'resE');
-  const seconds = values.get('t');
+  const seconds = values.get('t') ?? (Number(shell.text('TMOUT')) > 0 ? shell.text('TMOUT') : undefined);
   if (!(Number(seconds ?? 0) >= 0)) throw new Failure(`${seconds}: invalid timeout specification`);
   if (Number(seconds) === 0) return shell.files[Number(values.get('u') ?? 0)]?.peek() === null ? 1 : 0;
   const exactly = values.get('N');
@@ -54,6 +54,11 @@ export function* read(shell: Shell, args: readonly string[]): Steps<number> {
   const delimiter = exactly === undefined ? delimiterOf(values.get('d')) : '';
   let record = yield* shell.readRecord(delimiter, limits);
   let { text } = record;
+  // -n counts characters.
+  while (record.end === 'full' && [...toText(text).replace(/[\udc80-\udcff]{1,3}$/u, '')].length < limits.bytesMax) {
+    record = yield* shell.readRecord(delimiter, { ...limits, bytesMax: 1 });
+    text += record.text;
+  }
   // A backslash at the end of a line joins the next one to it.
   while (!raw && record.end === 'delimiter' && /(?:^|[^\\])(?:\\\\)*\\$/.test(text)) {
     record = yield* shell.readRecord(delimiter, limits);

@@ -1,55 +1,9 @@
 import type { Steps } from '../kernel/process.ts';
-import { notModelled, WrongUse } from '../language/leave.ts';
+import { valueText } from '../language/declare.ts';
+import { WrongUse } from '../language/leave.ts';
+import { isOn, SET_LETTERS, SET_NAMES, SHOPT_NAMES, turn } from '../language/options.ts';
 import type { Shell } from '../language/shell.ts';
-import { escaped } from '../text/quote.ts';
-
-/** Options of `set` by letter. */
-const LETTERS: ReadonlyMap<string, string> = new Map([
-  ['a', 'allexport'],
-  ['b', 'notify'],
-  ['e', 'errexit'],
-  ['f', 'noglob'],
-  ['h', 'hashall'],
-  ['m', 'monitor'],
-  ['n', 'noexec'],
-  ['u', 'nounset'],
-  ['x', 'xtrace'],
-  ['B', 'braceexpand'],
-  ['C', 'noclobber'],
-  ['E', 'errtrace'],
-]);
-
-/** Options of `set -o` without a letter. */
-const NAMES: readonly string[] = [...LETTERS.values(), 'pipefail', 'history', 'vi', 'emacs'];
-
-/** Options of `shopt` that change something here, and those that say nothing to a script. */
-const SHOPTS: readonly string[] = [
-  'dotglob',
-  'extglob',
-  'failglob',
-  'globstar',
-  'inherit_errexit',
-  'lastpipe',
-  'nocasematch',
-  'nullglob',
-  'expand_aliases',
-  'huponexit',
-  'checkwinsize',
-  'cmdhist',
-  'histappend',
-  'interactive_comments',
-  'sourcepath',
-  'xpg_echo',
-  'nocaseglob',
-];
-
-/** What else `set` and `shopt` have. */
-const LACKING =
-  /^(?:[kptvHPT]|functrace|histexpand|keyword|onecmd|physical|posix|privileged|verbose|autocd|cdable_vars|cdspell|compat\d+|execfail|extdebug|globasciiranges|localvar_\w+|patsub_replacement|shift_verbose)$/;
-
-function wrongOption(name: string, message: string, code: number): WrongUse {
-  return LACKING.test(name) ? notModelled(`option ${name}`) : new WrongUse('unknown-option', message, code);
-}
+import { ansiQuoted, quotedIfNeeded } from '../text/quote.ts';
 
 /** Takes the options at the beginning of `set` or `bash`; answers what follows, or null when nothing does. */
 export function takeOptions(options: Set<string>, args: readonly string[]): readonly string[] | null {
@@ -60,57 +14,49 @@ export function takeOptions(options: Set<string>, args: readonly string[]): read
     if (!/^[-+]./.test(word)) break;
     const on = word.startsWith('-');
     for (const letter of word.slice(1)) {
-      const name = letter === 'o' ? args[++at] : LETTERS.get(letter);
-      if (name === undefined) throw wrongOption(letter, `-${letter}: invalid option`, 2);
-      if (!NAMES.includes(name)) throw wrongOption(name, `${name}: invalid option name`, 2);
-      if (name === 'braceexpand' && !on) throw notModelled('option +B');
-      if (on) options.add(name);
-      else options.delete(name);
+      const name = letter === 'o' ? args[++at] : SET_LETTERS.get(letter);
+      if (name === undefined) throw new WrongUse('unknown-option', `-${letter}: invalid option`, 2);
+      if (!SET_NAMES.includes(name)) throw new WrongUse('unknown-option', `${name}: invalid option name`, 2);
+      turn(options, name, on);
     }
   }
   return at < args.length ? args.slice(at) : null;
 }
 
 export function* set(shell: Shell, args: readonly string[]): Steps<number> {
-  if (args.length === 0) {
-    for (const name of shell.variables.names()) {
-      const { text } = shell.variables.entry(name) ?? {};
-      if (text !== undefined) yield* shell.print(`${name}=${escaped(text)}\n`);
-    }
-  } else if (args.length === 1 && args[0] === '-o') {
-    for (const name of [...NAMES].sort()) {
-      yield* shell.print(`${name.padEnd(15)}\t${shell.options.has(name) ? 'on' : 'off'}\n`);
-    }
-  } else if (args.length === 1 && args[0] === '+o') {
-    for (const name of [...NAMES].sort()) yield* shell.print(`set ${shell.options.has(name) ? '-' : '+'}o ${name}\n`);
-  } else {
-    const rest = takeOptions(shell.options, args);
-    if (rest !== null) shell.positional = rest;
+  if (args.length === 1 && /^[-+]o$/.test(args[0] ?? '')) return yield* shopt(shell, [args[0] === '-o' ? '-o' : '-po']);
+  if (args.length > 0) {
+    shell.positional = takeOptions(shell.options, args) ?? shell.positional;
+    return 0;
+  }
+  for (const name of shell.variables.names()) {
+    const variable = shell.variables.entry(name) ?? {};
+    const { text } = variable;
+    const value = text === undefined ? valueText(variable) : `=${text && (ansiQuoted(text) ?? quotedIfNeeded(text))}`;
+    if (value !== '') yield* shell.print(`${name}${value}\n`);
   }
   return 0;
 }
 
 export function demandShopt(args: readonly string[]): void {
-  const name = args.find((word) => LACKING.test(word));
-  if (name !== undefined) throw notModelled(`option ${name}`);
+  for (const name of args) turn(new Set(), name, args.includes('-s'));
 }
 
 export function* shopt(shell: Shell, args: readonly string[]): Steps<number> {
   const flags = args.filter((word) => word.startsWith('-')).join('');
   const names = args.filter((word) => !word.startsWith('-'));
+  const known = flags.includes('o') ? SET_NAMES : SHOPT_NAMES;
+  const wanted = /[su]/.test(flags) ? flags.includes('s') : null;
   let status = 0;
-  for (const name of names.length > 0 ? names : SHOPTS) {
-    if (!SHOPTS.includes(name) && !(flags.includes('o') && NAMES.includes(name))) {
-      throw wrongOption(name, `${name}: invalid shell option name`, 1);
-    }
-    if (flags.includes('s')) shell.options.add(name);
-    else if (flags.includes('u')) shell.options.delete(name);
-    else {
-      const isOn = shell.options.has(name);
-      if (!isOn && names.length > 0) status = 1;
-      const again = flags.includes('o') ? `set ${isOn ? '-' : '+'}o` : `shopt -${isOn ? 's' : 'u'}`;
+  for (const name of names.length > 0 ? names : known) {
+    if (!known.includes(name)) throw new WrongUse('unknown-option', `${name}: invalid shell option name`);
+    const on = isOn(shell.options, name);
+    if (wanted !== null && names.length > 0) turn(shell.options, name, wanted);
+    else if (on === (wanted ?? on)) {
+      if (!on && names.length > 0) status = 1;
+      const again = flags.includes('o') ? `set ${on ? '-' : '+'}o` : `shopt -${on ? 's' : 'u'}`;
       if (flags.includes('p')) yield* shell.print(`${again} ${name}\n`);
-      else if (!flags.includes('q')) yield* shell.print(`${name.padEnd(15)}\t${isOn ? 'on' : 'off'}\n`);
+      else if (!flags.includes('q')) yield* shell.print(`${name.padEnd(15)}\t${on ? 'on' : 'off'}\n`);
     }
   }
   return status;

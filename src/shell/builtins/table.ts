@@ -1,12 +1,13 @@
 import type { Steps } from '../kernel/process.ts';
 import { keyOf } from '../language/assign.ts';
 import { declare } from '../language/declare.ts';
+import { expandText } from '../language/expand.ts';
 import { Failure, notModelled } from '../language/leave.ts';
-import { parameter } from '../language/parameters.ts';
 import type { Command, Shell } from '../language/shell.ts';
 import { foreseen } from '../language/unoffered.ts';
-import { compgen } from './compgen.ts';
-import { breakLoop, continueLoop, evalText, exec, exit, leave, letValue, source, trap } from './control.ts';
+import { parseAssignment } from '../syntax/parse.ts';
+import { compgen, complete, compopt } from './compgen.ts';
+import { breakLoop, caller, continueLoop, evalText, exec, exit, leave, letValue, source, trap } from './control.ts';
 import { cd, dirs, popd, pushd, pwd } from './folders.ts';
 import { getopts } from './getopts.ts';
 import { disown, jobs, kill, wait } from './jobs.ts';
@@ -24,7 +25,7 @@ function shift(shell: Shell, [count = '1']: readonly string[]): number {
   return 0;
 }
 
-function unset(shell: Shell, args: readonly string[]): number {
+function* unset(shell: Shell, args: readonly string[]): Steps<number> {
   const onlyFunctions = args[0] === '-f';
   for (const text of args.filter((word) => !word.startsWith('-'))) {
     const [, name = text, subscript] = /^(\w+)\[(.*)\]$/s.exec(text) ?? [];
@@ -34,15 +35,14 @@ function unset(shell: Shell, args: readonly string[]): number {
     else if (variable.reference === true && subscript === undefined && args[0] !== '-n')
       shell.variables.delete(variable.text ?? name);
     else if (subscript === undefined || subscript === '@' || subscript === '*') shell.variables.delete(name);
-    else unsetElement(shell, name, subscript);
+    else yield* unsetElement(shell, name, subscript);
   }
   return 0;
 }
 
-function unsetElement(shell: Shell, name: string, subscript: string): void {
-  const variable = /^"?\$\{?(\w+)\}?"?$/.exec(subscript)?.[1];
-  if (variable === undefined && /[$`'"]/.test(subscript)) throw notModelled(`the subscript ${subscript}`);
-  const key = keyOf(shell, name, variable === undefined ? subscript : (parameter(shell, variable) ?? ''));
+function* unsetElement(shell: Shell, name: string, subscript: string): Steps<void> {
+  const written = parseAssignment(`${name}[${subscript}]=`)?.subscript;
+  const key = keyOf(shell, name, written ? yield* expandText(shell, written) : subscript);
   const { map, list } = shell.variables.own(name);
   map?.delete(String(key));
   if (list === undefined) return;
@@ -68,6 +68,10 @@ function without(lacks: RegExp, run: Command): Command {
   }, demand);
 }
 
+function running(run: Command, runs: NonNullable<Command['runs']>): Command {
+  return Object.assign((shell: Shell, args: readonly string[]) => run(shell, args), run, { runs });
+}
+
 const nothing: Command = () => 0;
 
 /** What bash does itself. What is left out stands in language/unoffered.ts. */
@@ -79,20 +83,23 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['[', bracket],
   ['break', breakLoop],
   ['builtin', builtin],
+  ['caller', caller],
   ['cd', cd],
-  ['command', command],
-  ['compgen', without(/^-(?![AGWev]$)/, compgen)],
+  ['command', running(command, (words) => ({ words }))],
+  ['compgen', compgen],
+  ['complete', complete],
+  ['compopt', compopt],
   ['continue', continueLoop],
   ['declare', declares('declare')],
   ['dirs', without(/\d/, dirs)],
   ['disown', disown],
   ['echo', echo],
-  ['eval', evalText],
-  ['exec', exec],
+  ['eval', running(evalText, (words) => ({ text: words.join(' ') }))],
+  ['exec', running(exec, (words) => ({ words }))],
   ['exit', exit],
   ['export', declares('export')],
   ['getopts', getopts],
-  ['hash', without(/[dlpt]/, hash)],
+  ['hash', hash],
   ['jobs', without(/[lnsx]/, jobs)],
   ['kill', kill],
   ['let', letValue],
@@ -112,7 +119,7 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['shopt', foreseen(shopt, demandShopt)],
   ['source', source],
   ['test', test],
-  ['trap', without(/^-l$/, trap)],
+  ['trap', running(without(/^-l$/, trap), ([text = '']) => ({ text }))],
   ['type', type],
   ['typeset', declares('typeset')],
   ['ulimit', foreseen(ulimit, readLimit)],

@@ -1,4 +1,5 @@
 import { notModelled } from '../language/leave.ts';
+import { compareText } from '../text/bytes.ts';
 import type { OpenFile, Pipe } from './open-file.ts';
 
 interface Attributes {
@@ -14,6 +15,8 @@ export interface FileNode extends Attributes {
   /** @throws FileProblem when the host refuses */
   replace(bytes: string): void;
   readonly sizeBytes: number;
+  /** Nobody knows when it was modified: `modifiedMs` is only something to show. */
+  readonly isUndated?: boolean;
 }
 
 export class LinkNode implements Attributes {
@@ -53,6 +56,8 @@ export class PlainFile implements FileNode {
   mode = 0o644;
   modifiedMs: number;
   links = 1;
+  /** Whether it takes no room on the disk. */
+  isSparse = false;
   private bytes: string;
 
   constructor(modifiedMs: number, bytes = '') {
@@ -65,6 +70,7 @@ export class PlainFile implements FileNode {
   }
 
   replace(bytes: string): void {
+    this.isSparse = false;
     this.bytes = bytes;
   }
 
@@ -75,8 +81,6 @@ export class PlainFile implements FileNode {
 
 /** A file too large to hold: it has a size, and no bytes until somebody replaces them. */
 export class BulkFile extends PlainFile {
-  /** Whether it takes no room on the disk. */
-  isSparse = false;
   private bulkBytes: number | null;
 
   constructor(modifiedMs: number, bulkBytes: number) {
@@ -91,7 +95,6 @@ export class BulkFile extends PlainFile {
 
   override replace(bytes: string): void {
     this.bulkBytes = null;
-    this.isSparse = false;
     super.replace(bytes);
   }
 
@@ -140,4 +143,35 @@ export class FolderNode implements Attributes {
   remove(name: string): void {
     this.entries.delete(name);
   }
+}
+
+/** What stands in /usr/bin for a program of ours. */
+export class ProgramFile extends BulkFile {
+  override mode = 0o755;
+}
+
+const PROGRAM_BYTES = 65_536;
+
+export class ProgramFolder extends FolderNode {
+  private readonly programs: ReadonlyMap<string, unknown>;
+
+  constructor(modifiedMs: number, programs: ReadonlyMap<string, unknown>) {
+    super(modifiedMs);
+    this.programs = programs;
+  }
+
+  override get(name: string): TreeNode | undefined {
+    return super.get(name) ?? (this.programs.has(name) ? new ProgramFile(this.modifiedMs, PROGRAM_BYTES) : undefined);
+  }
+
+  override names(): string[] {
+    return [...new Set([...super.names(), ...this.programs.keys()])].sort(compareText);
+  }
+}
+
+/** When a file was modified, for whoever decides by that. */
+export function timeOf(node: TreeNode): number {
+  if (node.kind === 'file' && node.isUndated === true)
+    throw notModelled('the time of a file that the simulated system writes');
+  return node.modifiedMs;
 }

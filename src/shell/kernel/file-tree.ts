@@ -63,6 +63,14 @@ export class FileTree {
     return place;
   }
 
+  /** As {@link absolutePath}, but `..` behind a link leads above its target. */
+  resolve(from: string, path: string): string {
+    if (!path.includes('..')) return absolutePath(from, path);
+    const step = (here: string, part: string): string =>
+      absolutePath(part === '..' && this.find(here) !== null ? this.place(here).path : here, part);
+    return path.split('/').reduce(step, path.startsWith('/') ? '/' : from);
+  }
+
   /** What stands at a path; null when there is nothing. */
   find(path: string, follow = true): TreeNode | null {
     try {
@@ -92,6 +100,7 @@ export class FileTree {
     const place = this.place(path);
     if (place.node?.kind === 'file') return place.node;
     if (place.node !== null) throw new FileProblem('Is a directory', path);
+    this.touch(place.folder as FolderNode);
     return Object.assign((place.folder as FolderNode).create(place.name, this.nowMs()), { mode: 0o666 & ~this.umask });
   }
 
@@ -135,6 +144,7 @@ export class FileTree {
     if (folder === null) throw new FileProblem('Device or resource busy', path);
     if (node.kind === 'folder' && node.isMounted) throw notModelled(`taking ${path} away like this`);
     folder.remove(name);
+    if (node.kind === 'file' && node.links > 1) node.links--;
     this.touch(folder);
   }
 

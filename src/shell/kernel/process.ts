@@ -41,8 +41,10 @@ export class Process extends Watched {
   /** Whether it stands in the kernel's queue. */
   isReady = false;
   isStopped = false;
-  /** Whether it runs in the background, or comes from a process of its host that does. */
-  isJob: boolean;
+  /** What `%2` names it by, in the shell that started it with `&`. */
+  jobNumber = 0;
+  /** Whether it stands for a daemon that each boot starts again. */
+  outlivesBoot = false;
   /** Steps within steps, the innermost last. */
   readonly segments: Steps<unknown>[] = [];
   /** To be thrown where it waits. */
@@ -53,7 +55,6 @@ export class Process extends Watched {
     this.pid = pid;
     this.parent = parent;
     this.host = host;
-    this.isJob = parent?.host === host && parent.isJob;
     this.name = name;
     this.startedUs = startedUs;
   }

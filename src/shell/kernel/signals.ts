@@ -1,22 +1,7 @@
-/** The signals that runbooks send, with their numbers on Linux. */
-const NUMBERS: readonly (readonly [string, number])[] = [
-  ['HUP', 1],
-  ['INT', 2],
-  ['QUIT', 3],
-  ['ABRT', 6],
-  ['KILL', 9],
-  ['USR1', 10],
-  ['SEGV', 11],
-  ['USR2', 12],
-  ['PIPE', 13],
-  ['ALRM', 14],
-  ['TERM', 15],
-  ['CHLD', 17],
-  ['CONT', 18],
-  ['STOP', 19],
-  ['TSTP', 20],
-  ['WINCH', 28],
-];
+/** Linux numbers them from 1. */
+const NAMES: readonly string[] =
+  `HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP
+  TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS`.split(/\s+/);
 
 export const SIGHUP = 1;
 export const SIGINT = 2;
@@ -27,18 +12,18 @@ export const SIGCONT = 18;
 export const SIGSTOP = 19;
 
 /** Without a trap these stop a process until SIGCONT, and those do nothing (signal(7)). */
-export const STOPPING: readonly number[] = [SIGSTOP, 20];
-export const HARMLESS: readonly number[] = [17, SIGCONT, 28];
+export const STOPPING: readonly number[] = [SIGSTOP, 20, 21, 22];
+export const HARMLESS: readonly number[] = [17, SIGCONT, 23, 28];
 
 /** Number of `TERM`, `SIGTERM`, `term` or `15`; null for anything else. */
 export function signalNumber(text: string): number | null {
   if (/^\d{1,2}$/.test(text)) return Number(text);
   const name = text.toUpperCase().replace(/^SIG/, '');
-  return NUMBERS.find(([each]) => each === name)?.[1] ?? null;
+  return NAMES.indexOf(name) + 1 || null;
 }
 
 export function signalName(number: number): string | null {
-  return NUMBERS.find(([, each]) => each === number)?.[0] ?? null;
+  return NAMES[number - 1] ?? null;
 }
 
 /** Ends the process in which it is thrown, as an unhandled signal does. No Error: it needs no stack. */

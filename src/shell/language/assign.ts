@@ -1,6 +1,7 @@
 import { compileExpression } from '../text/arithmetic.ts';
 import { ExpressionProblem, type Integer, readInteger } from '../text/integers.ts';
 import { AbandonLine, asFailure, notModelled } from './leave.ts';
+import { turn } from './options.ts';
 import { parameter, parameterElement } from './parameters.ts';
 import type { Shell } from './shell.ts';
 import type { Key, Variable } from './variables.ts';
@@ -22,8 +23,9 @@ export function evaluate(shell: Shell, text: string, depth = 0): Integer {
       },
     });
   } catch (error) {
-    if (error instanceof ExpressionProblem) throw new AbandonLine(error.message);
-    throw error;
+    if (!(error instanceof ExpressionProblem)) throw error;
+    if (error.message !== 'division by 0') throw new AbandonLine(error.message);
+    throw new AbandonLine(`${text.trimStart()}: ${error.message} (error token is "${text.replace(/.*[/%] */s, '')}")`);
   }
 }
 
@@ -50,11 +52,16 @@ function readNumber(shell: Shell, name: string, subscript: string | null, depth:
 
 /** What `set -u` says; it ends a script. */
 export function unbound(shell: Shell, name: string, isElement = false): AbandonLine {
-  return new AbandonLine(`${name}: unbound variable`, isElement ? 1 : codeOfMissing(shell), true);
+  return new AbandonLine(
+    `${/^\d/.test(name) ? '$' : ''}${name}: unbound variable`,
+    isElement ? 1 : codeOfMissing(shell),
+    true,
+  );
 }
 
 /** Exit code of a shell that ends over a missing value: `bash -c` has one of its own, its subshells have not. */
 export function codeOfMissing(shell: Shell): number {
+  if (shell.options.has('dash')) return 2;
   return shell.fromArgument && shell.depth === 0 && !shell.options.has('errexit') ? 127 : 1;
 }
 
@@ -66,6 +73,8 @@ export function keyOf(shell: Shell, name: string, subscript: string): Key {
 /** Sets a variable or one of its elements. @throws AbandonLine when it may not be written */
 export function assign(shell: Shell, name: string, key: Key | null, value: string, append: boolean): void {
   if (name === 'RANDOM') throw notModelled('a seed for RANDOM');
+  if (name === 'POSIXLY_CORRECT') turn(shell.options, 'posix', true);
+  if (name === 'PATH') shell.tables = { ...shell.tables, hashed: new Map() };
   shell.spend(value.length / CHARACTERS_PER_UNIT);
   const variable = shell.variables.own(name);
   if (variable.readonly === true) throw new AbandonLine(`${name}: readonly variable`);

@@ -1,4 +1,5 @@
 import type { Steps } from '../kernel/process.ts';
+import { sourcesOf } from '../syntax/print.ts';
 import type {
   CaseCommand,
   Command,
@@ -16,6 +17,7 @@ import { patternOf } from './globbing.ts';
 import { LeaveLoop } from './leave.ts';
 import { inSubshell, running } from './processes.ts';
 import type { Shell } from './shell.ts';
+import { trace } from './trace.ts';
 
 type Compound = Exclude<Command, { readonly kind: 'simple' | 'function' }>;
 
@@ -45,12 +47,18 @@ export function* runCompound(shell: Shell, command: Compound): Steps<void> {
     case 'case':
       return yield* choose(shell, command);
     case 'arithmetic':
-      shell.status = isZero(valueOrFailure(shell, yield* expandText(shell, command.expression))) ? 1 : 0;
+      shell.status = (yield* isTrue(shell, command.expression)) ? 0 : 1;
       return;
     case 'condition':
       shell.status = (yield* holds(shell, command.condition)) ? 0 : 1;
       return;
   }
+}
+
+function* isTrue(shell: Shell, expression: Word | null): Steps<boolean> {
+  const text = expression === null ? '1' : yield* expandText(shell, expression);
+  yield* trace(shell, `(( ${text} ))`);
+  return !isZero(valueOrFailure(shell, text));
 }
 
 function statements(shell: Shell, body: readonly Statement[]): Steps<void> {
@@ -99,6 +107,8 @@ function* loopOver(shell: Shell, { variable, words, body }: ForCommand): Steps<v
   // What `<(...)` has opened lasts as long as the loop.
   const substitutions = shell.substitutions.splice(0);
   for (const value of values) {
+    if (shell.options.has('xtrace'))
+      yield* trace(shell, `for ${variable} in ${words === null ? '"$@"' : sourcesOf(words)}`);
     assign(shell, variable, null, value, false);
     if (yield* round(shell, statements(shell, body))) break;
   }
@@ -107,15 +117,12 @@ function* loopOver(shell: Shell, { variable, words, body }: ForCommand): Steps<v
 
 function* count(shell: Shell, { parts, body }: CountingCommand): Steps<void> {
   const [first, condition, step] = parts;
-  const value = function* (expression: Word | null): Steps<boolean> {
-    return expression === null || !isZero(valueOrFailure(shell, yield* expandText(shell, expression)));
-  };
-  yield* value(first);
+  yield* isTrue(shell, first);
   let ran = false;
-  while (yield* value(condition)) {
+  while (yield* isTrue(shell, condition)) {
     ran = true;
     if (yield* round(shell, statements(shell, body))) return;
-    yield* value(step);
+    yield* isTrue(shell, step);
   }
   if (!ran) shell.status = 0;
 }
@@ -140,6 +147,7 @@ function* loopWhile(shell: Shell, { kind, condition, body }: LoopCommand): Steps
 }
 
 function* choose(shell: Shell, { word, items }: CaseCommand): Steps<void> {
+  yield* trace(shell, `case ${word.source} in`);
   const subject = yield* expandText(shell, word);
   let falls = false;
   let ran = false;

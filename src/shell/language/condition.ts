@@ -1,4 +1,5 @@
 import type { TreeNode } from '../kernel/file-nodes.ts';
+import { timeOf } from '../kernel/file-nodes.ts';
 import { PipeEnd } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
 import type { Condition } from '../syntax/tree.ts';
@@ -12,27 +13,30 @@ import { Failure } from './leave.ts';
 import { parameter, parameterElement, parameterList } from './parameters.ts';
 import { reportFailure } from './programs.ts';
 import type { Shell } from './shell.ts';
+import { trace } from './trace.ts';
 
 /** `[[ ... ]]` */
-export function* holds(shell: Shell, condition: Condition): Steps<boolean> {
+export function* holds(shell: Shell, condition: Condition, sign = ''): Steps<boolean> {
   switch (condition.kind) {
     case 'and':
       return (yield* holds(shell, condition.left)) && (yield* holds(shell, condition.right));
     case 'or':
       return (yield* holds(shell, condition.left)) || (yield* holds(shell, condition.right));
     case 'not':
-      return !(yield* holds(shell, condition.of));
-    case 'unary':
-      return holdsOf(shell, condition.operator, yield* expandText(shell, condition.word));
+      return !(yield* holds(shell, condition.of, '! '));
+    case 'unary': {
+      const text = yield* expandText(shell, condition.word);
+      yield* trace(shell, `[[ ${sign}${condition.operator} ${text || "''"} ]]`);
+      return holdsOf(shell, condition.operator, text);
+    }
     case 'binary': {
       const { operator } = condition;
       const left = yield* expandText(shell, condition.left);
-      if (operator === '=~') return matches(shell, left, yield* expandPattern(shell, condition.right));
-      if (operator === '=' || operator === '==' || operator === '!=') {
-        const pattern = yield* expandPattern(shell, condition.right);
-        return patternOf(shell, pattern).test(left) === (operator !== '!=');
-      }
-      const right = yield* expandText(shell, condition.right);
+      const isPattern = operator.includes('=');
+      const right = yield* (isPattern ? expandPattern : expandText)(shell, condition.right);
+      yield* trace(shell, `[[ ${sign}${left || "''"} ${operator} ${right || "''"} ]]`);
+      if (operator === '=~') return matches(shell, left, right);
+      if (isPattern) return patternOf(shell, right).test(left) === (operator !== '!=');
       const numbers = COMPARISONS.get(operator);
       if (numbers === undefined) return compares(shell, left, operator, right);
       try {
@@ -87,7 +91,7 @@ export function compares(shell: Shell, left: string, operator: string, right: st
   const other = shell.tree.find(shell.path(right));
   if (operator === '-ef') return one !== null && one === other;
   const [newer, older] = operator === '-nt' ? [one, other] : [other, one];
-  return newer !== null && (older === null || newer.modifiedMs > older.modifiedMs);
+  return newer !== null && (older === null || timeOf(newer) > timeOf(older));
 }
 
 function numberOf(text: string): Integer {
@@ -112,7 +116,6 @@ export function holdsOf(shell: Shell, operator: string, text: string): boolean {
   }
   if (text === '') return false;
   if (text === '/dev/stdin' && operator === '-p') return shell.files[0] instanceof PipeEnd;
-  if (operator === '-x' && shell.host.programs.has(/^(?:\/usr)?\/bin\/(.*)/.exec(text)?.[1] ?? '')) return true;
   if (/^\/dev\/(stdin|stdout|stderr|fd\/\d+)$/.test(text)) return 'ecrw'.includes(operator.charAt(1));
   const follows = operator !== '-L' && operator !== '-h';
   const node = shell.tree.find(shell.path(text), follows);

@@ -1,4 +1,6 @@
 import type { Steps } from '../kernel/process.ts';
+import { parseAssignment } from '../syntax/parse.ts';
+import { functionText } from '../syntax/print.ts';
 import type { ListItem } from '../syntax/tree.ts';
 import { compareText } from '../text/bytes.ts';
 import { doubleQuoted } from '../text/quote.ts';
@@ -94,7 +96,9 @@ function* store(
 ): Steps<void> {
   const { variables } = shell;
   // What `local a=("${a[@]}")` refers to is the outer one.
-  const values = list === null ? null : yield* expandList(shell, list);
+  const isQuotedList = (on.has('a') || on.has('A')) && /^\(.*\)$/s.test(value);
+  const items = isQuotedList ? (parseAssignment(`${name}=${value}`)?.list ?? null) : list;
+  const values = items === null ? null : yield* expandList(shell, items);
   if (local) {
     if (variables.entry(name)?.readonly === true && !variables.isLocal(name)) {
       throw new Failure(`${name}: readonly variable`);
@@ -102,17 +106,11 @@ function* store(
     variables.hide(name);
   }
   if (on.has('n') && !off.has('x')) {
-    if (value.includes('[') || value === name || variables.find(value) !== variables.entry(value)) {
-      throw notModelled('a reference to an element, to itself or to another reference');
-    }
-    variables.replace(name, { reference: true, text: value });
+    variables.replace(name, referenceTo(shell, name, value));
     return;
   }
   const variable = variables.own(name);
   setAttributes(variable, on, off);
-  if (on.has('a') || on.has('A')) {
-    if (/^\(.*\)$/s.test(value)) throw notModelled('a list within quotes');
-  }
   const isBare = append && value === '' && list === null;
   if (values !== null) {
     const literal = values.map(({ key, value: each }) => ({
@@ -122,6 +120,20 @@ function* store(
     yield* assignList(shell, name, literal, append);
   } else if (!isBare) assign(shell, name, subscript === null ? null : keyOf(shell, name, subscript), value, append);
   if (on.has('r')) variables.own(name).readonly = true;
+}
+
+function referenceTo(shell: Shell, name: string, target: string): Variable {
+  const [, text = target, subscript] = /^(\w+)\[(.*)\]$/.exec(target) ?? [];
+  for (
+    let next: Variable | undefined = { reference: true, text };
+    next?.reference === true;
+    next = shell.variables.entry(next.text ?? '')
+  )
+    if (next.text === name) throw notModelled('a reference to itself');
+  if (subscript === undefined) return { reference: true, text };
+  if (!(shell.variables.find(text)?.map === undefined ? /^\d+$/ : /^[\w.-]+$/).test(subscript))
+    throw notModelled(`a reference to ${target}`);
+  return { reference: true, text, key: subscript };
 }
 
 function literalWord(text: string): ListItem['value'] {
@@ -165,7 +177,7 @@ function* list(
   return status;
 }
 
-function valueText({ text, list: values, map }: Variable): string {
+export function valueText({ text, list: values, map }: Variable): string {
   if (values !== undefined) {
     const items: string[] = [];
     values.forEach((value, index) => void items.push(`[${index}]=${doubleQuoted(value)}`));
@@ -178,7 +190,7 @@ function valueText({ text, list: values, map }: Variable): string {
   return text === undefined ? '' : `=${doubleQuoted(text)}`;
 }
 
-/** `declare -f`, `declare -F` and `export -f`. A function is printed as it was written, where bash lays it out anew. */
+/** `declare -f`, `declare -F` and `export -f`. */
 function* functions(
   shell: Shell,
   builtin: string,
@@ -191,7 +203,7 @@ function* functions(
     if (known === undefined) status = 1;
     else if (builtin === 'export') shell.functions.set(name as string, { ...known, exported: true });
     else if (namesOnly) yield* shell.print(`${names.length > 0 ? '' : 'declare -f '}${name}\n`);
-    else yield* shell.print(`${name} () \n${known.command.text}\n`);
+    else yield* shell.print(`${functionText(known.command.name, known.command.body)}\n`);
   }
   return status;
 }

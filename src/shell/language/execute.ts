@@ -5,9 +5,10 @@ import type { Command, Pipeline, Statement } from '../syntax/tree.ts';
 import { runCompound } from './compound.ts';
 import { callFunction } from './functions.ts';
 import { AbandonLine, asFailure, ExitOnFailure, ExitShell, Failure, notModelled, Refused, WrongUse } from './leave.ts';
+import { isSpecial } from './options.ts';
 import { parameter } from './parameters.ts';
 import { ended, spawn } from './processes.ts';
-import { reportFailure, runProgram } from './programs.ts';
+import { hashed, reportFailure, runProgram } from './programs.ts';
 import { withRedirections } from './redirect.ts';
 import { ScriptInput } from './script-input.ts';
 import type { Interpreter, Shell } from './shell.ts';
@@ -33,7 +34,7 @@ function* runStatement(shell: Shell, statement: Statement): Steps<void> {
   if (statement.pipelines.length === 1 && pipeline?.commands.length === 1) child.last = pipeline.commands[0] as Command;
   const job = spawn(shell, statement.text, child, (each) => runList(each, statement));
   shell.lastJob = job.pid;
-  job.isJob = true;
+  job.jobNumber = ([...shell.jobs.values()].at(-1)?.jobNumber ?? 0) + 1;
   shell.jobs.set(job.pid, job);
   shell.status = 0;
 }
@@ -109,6 +110,7 @@ function* runPiped(shell: Shell, { commands, withErrors }: Pipeline): Steps<void
   for (const [index, command] of commands.entries()) {
     const isLast = index === commands.length - 1;
     if (isLast && lastHere) break;
+    arriveAt(shell, command);
     const child = shell.fork();
     child.last = command;
     if (input !== null) child.replaceFile(0, input);
@@ -156,12 +158,21 @@ function commandName(shell: Shell, command: Command): string {
   return first?.kind === 'word' ? (first.plain ?? shell.name) : shell.name;
 }
 
+function arriveAt(shell: Shell, { line }: Command): void {
+  if (!shell.linesHeld) shell.line = line;
+  if (!shell.ownLineHeld) shell.ownLine = line;
+}
+
 function* runCommand(shell: Shell, command: Command): Steps<void> {
-  if (!shell.linesHeld) shell.line = command.line;
+  arriveAt(shell, command);
   if (shell.process?.pending.length !== 0 || ++shell.uncharged >= COMMANDS_CHARGED) yield* pause(shell);
   shell.spend(1);
   if (command.kind === 'function') {
-    shell.functions.set(command.name, { command, exported: false });
+    shell.functions.set(command.name, {
+      command,
+      source: parameter(shell, 'BASH_SOURCE') ?? 'environment',
+      exported: false,
+    });
     shell.status = 0;
     return;
   }
@@ -197,7 +208,7 @@ function* runWords(shell: Shell, words: readonly string[], functions: boolean): 
   if (known !== undefined) return yield* callFunction(shell, known, words);
   const builtin = shell.host.builtins.get(name);
   if (builtin === undefined) {
-    shell.status = yield* runProgram(shell, words);
+    shell.status = yield* runProgram(shell, [hashed(shell, name), ...args]);
     return;
   }
   try {
@@ -205,18 +216,21 @@ function* runWords(shell: Shell, words: readonly string[], functions: boolean): 
     shell.status = typeof result === 'number' ? result : yield* result;
   } catch (error) {
     yield* reportFailure(shell, words, OWN_MISTAKES.includes(name) ? asFailure(error) : error);
+    if (shell.options.has('dash')) shell.status = 2;
+    if (functions && isSpecial(shell.options, name)) throw new ExitShell(shell.status);
   }
 }
 
-function* evaluateText(shell: Shell, text: string): Steps<void> {
-  const held = shell.linesHeld;
+function* evaluateText(shell: Shell, text: string, isFile = false): Steps<void> {
+  const { linesHeld, ownLine, ownLineHeld, level } = shell;
   const { statements, problem } = yield* readScript(shell, text, shell.line);
   if (statements.length === 0) shell.status = 0;
-  shell.linesHeld = true;
+  Object.assign(shell, { linesHeld: true, ownLineHeld: !isFile, level: level + 1 });
+  if (shell.options.has('verbose')) yield* shell.warn(text);
   try {
     yield* runStatements(shell, statements);
   } finally {
-    shell.linesHeld = held;
+    Object.assign(shell, { linesHeld, ownLine, ownLineHeld, level });
   }
   if (problem !== null) yield* reportFailure(shell, [], new WrongUse('syntax', problem.message, 2));
 }
@@ -225,6 +239,7 @@ function* evaluateText(shell: Shell, text: string): Steps<void> {
 function* readScript(shell: Shell, text: string, heldLine?: number): Steps<Script> {
   const script = shell.host.memo.get('script', text, () => parseScript(text));
   const refusal = refusalOf(shell, script);
+  if (script.warning !== null) yield* shell.warn(`${shell.name}: warning: ${script.warning}`);
   if (refusal === null) return script;
   pointAt(shell, text, refusal.line);
   shell.line = heldLine ?? shell.line;
@@ -243,14 +258,18 @@ function* runScript(shell: Shell, text: string): Steps<void> {
   const [input] = shell.files;
   shell.scriptInput = input;
   let abandoned = -1;
+  let readTo = 0;
   for (const statement of statements) {
     if (shell.options.has('noexec')) break;
+    if (shell.options.has('verbose'))
+      for (const line of text.split('\n').slice(readTo, statement.lastLine)) yield* shell.warn(line);
+    readTo = statement.lastLine;
     if (input instanceof ScriptInput && input.text === text) {
-      const next = statements.find(({ line }) => line > lastLineOf(statement));
+      const next = statements.find(({ line }) => line > statement.lastLine);
       if (!input.offers(statement.line, next?.line ?? Number.POSITIVE_INFINITY)) continue;
     }
     if (statement.line === abandoned) {
-      abandoned = lastLineOf(statement);
+      abandoned = statement.lastLine;
       continue;
     }
     try {
@@ -261,7 +280,7 @@ function* runScript(shell: Shell, text: string): Steps<void> {
       shell.status = reason.code;
       shell.guarded = 0;
       if (reason.endsScript && !shell.options.has('interactive')) throw new ExitShell(reason.code);
-      abandoned = lastLineOf(statement);
+      abandoned = statement.lastLine;
     }
   }
   if (problem === null) return;
@@ -271,10 +290,6 @@ function* runScript(shell: Shell, text: string): Steps<void> {
     ? new Failure(problem.message, 2)
     : new WrongUse('syntax', problem.message, 2);
   yield* reportFailure(shell, [], failure);
-}
-
-function lastLineOf({ line, text }: Statement): number {
-  return line + text.split('\n').length - 1;
 }
 
 export const INTERPRETER: Interpreter = {

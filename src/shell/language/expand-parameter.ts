@@ -6,6 +6,7 @@ import { assign, codeOfMissing, keyOf, unbound } from './assign.ts';
 import type { FieldBuilder } from './fields.ts';
 import { AbandonLine } from './leave.ts';
 import { changeCase, removePart, replacePart, sliceList, sliceText, transform } from './operations.ts';
+import { isOn } from './options.ts';
 import { parameter, parameterElement, parameterKeys, parameterList } from './parameters.ts';
 import type { Shell } from './shell.ts';
 import type { Key } from './variables.ts';
@@ -114,7 +115,7 @@ function* takeOther(
     return true;
   }
   if (kind === 'demand') {
-    const message = (yield* expander.expandText(shell, word)) || 'parameter null or not set';
+    const message = (yield* expander.expandText(shell, word)) || `parameter ${orEmpty ? 'null or ' : ''}not set`;
     throw new AbandonLine(`${subject.name}: ${message}`, codeOfMissing(shell), true);
   }
   if (kind === 'assign') {
@@ -170,8 +171,10 @@ function* changeOf(
     }
     case 'replace': {
       const pattern = yield* expander.expandPattern(shell, operation.pattern);
-      const by = yield* expander.expandPattern(shell, operation.by);
-      return replacePart(memo, pattern, operation.where, by);
+      const by = isOn(shell.options, 'patsub_replacement')
+        ? yield* expander.expandPattern(shell, operation.by)
+        : (yield* expander.expandText(shell, operation.by)).replace(/[\\&]/g, '\\$&');
+      return replacePart(memo, pattern, operation.where, by, shell.options.has('nocasematch') ? 'i' : '');
     }
     case 'case': {
       const pattern = operation.pattern === null ? null : yield* expander.expandPattern(shell, operation.pattern);

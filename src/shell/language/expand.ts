@@ -7,7 +7,7 @@ import { evaluate } from './assign.ts';
 import { expandParameter } from './expand-parameter.ts';
 import { FieldBuilder } from './fields.ts';
 import { pathsMatching } from './globbing.ts';
-import { AbandonLine } from './leave.ts';
+import { AbandonLine, notModelled } from './leave.ts';
 import { parameter } from './parameters.ts';
 import { ended, running, spawn } from './processes.ts';
 import type { Shell } from './shell.ts';
@@ -21,6 +21,8 @@ export function* expandFields(shell: Shell, word: Word, into: string[]): Steps<v
     into.push(word.plain);
     return;
   }
+  if (shell.options.has('no-braceexpand') && word.parts.some(({ kind }) => kind === 'braces'))
+    throw notModelled('braces under set +B');
   for (const parts of alternatives(word.parts)) {
     const builder = new FieldBuilder(parameter(shell, 'IFS') ?? ' \t\n');
     yield* expandParts(shell, parts, builder, false);
@@ -119,6 +121,7 @@ function addResult(builder: FieldBuilder, text: string, quoted: boolean): void {
 
 function homeOf(shell: Shell, user: string): string {
   if (user === '+') return shell.directory;
+  if (user === '-') return parameter(shell, 'OLDPWD') ?? '~-';
   if (user === '') return parameter(shell, 'HOME') ?? '/root';
   return user === 'root' ? '/root' : `~${user}`;
 }
@@ -137,7 +140,8 @@ function* substitute(shell: Shell, body: readonly Statement[]): Steps<string> {
   const reader = pipe.openReader();
   const child = shell.fork();
   child.replaceFile(1, pipe.openWriter());
-  if (!shell.options.has('inherit_errexit')) child.options.delete('errexit');
+  child.level++;
+  if (!shell.options.has('inherit_errexit') && !shell.options.has('dash')) child.options.delete('errexit');
   shell.substituted = yield* ended(spawn(shell, shell.name, child, running(body)));
   shell.status = shell.substituted;
   while (pipe.writers > 0) yield { on: [pipe.changed] };
@@ -167,7 +171,6 @@ function processFile(shell: Shell, body: readonly Statement[], direction: 'from'
   shell.substitutions.push({ descriptor, file: ours });
   const job = spawn(shell, shell.name, child, running(body));
   shell.lastJob = job.pid;
-  job.isJob = true;
   shell.pastJobs.set(job.pid, job);
   return `/dev/fd/${descriptor}`;
 }

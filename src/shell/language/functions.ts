@@ -1,7 +1,8 @@
 import type { Steps } from '../kernel/process.ts';
-import { ExitOnFailure, ExitShell, notModelled, ReturnFromFunction } from './leave.ts';
+import { AbandonLine, ExitOnFailure, ExitShell, notModelled, ReturnFromFunction } from './leave.ts';
 import { withRedirections } from './redirect.ts';
-import type { Shell, ShellFunction } from './shell.ts';
+import type { Shell } from './shell.ts';
+import type { ShellFunction } from './state.ts';
 
 /** Deeper than any runbook goes; bash itself ends with a crash at some tens of thousands. */
 const CALLS_MAX = 5_000;
@@ -9,14 +10,19 @@ const CALLS_MAX = 5_000;
 const CALLS_PER_STACK = 16;
 
 /** Calls a function; the first of `words` is its name. */
-export function* callFunction(shell: Shell, { command }: ShellFunction, words: readonly string[]): Steps<void> {
-  const { positional, calls, guarded, line, loops } = shell;
+export function* callFunction(shell: Shell, { command, source }: ShellFunction, words: readonly string[]): Steps<void> {
+  const { positional, calls, guarded, line, loops, frames, ownLine, ownLineHeld } = shell;
+  const deepest = Number(shell.text('FUNCNEST'));
+  if (deepest > 0 && calls.length >= deepest)
+    throw new AbandonLine(`${command.name}: maximum function nesting level exceeded (${deepest})`);
   if (calls.length > CALLS_MAX) {
     throw notModelled(`${command.name}: calling deeper than ${CALLS_MAX}`);
   }
   shell.calls = [...calls, command.name];
   shell.positional = words.slice(1);
   shell.loops = 0;
+  shell.frames = [{ name: command.name, source, line: ownLine }, ...frames];
+  shell.ownLineHeld = false;
   shell.variables.beginFunction();
   const hidden = hideTraps(shell);
   let keepsLocals = false;
@@ -34,7 +40,7 @@ export function* callFunction(shell: Shell, { command }: ShellFunction, words: r
     throw reason;
   } finally {
     if (!keepsLocals) shell.variables.endFunction();
-    Object.assign(shell, { positional, calls, line, loops });
+    Object.assign(shell, { positional, calls, line, loops, frames, ownLine, ownLineHeld });
     for (const [name, trap] of hidden) if (!shell.traps.has(name)) shell.traps.set(name, trap);
   }
 }
@@ -53,7 +59,9 @@ function* runBody(shell: Shell, command: ShellFunction['command']): Steps<void> 
 
 /** Takes away the traps that a function does not inherit, and answers them. */
 function hideTraps({ traps, options }: Shell): [number | string, string][] {
-  const hidden = [...traps].filter(([name]) => name === 'RETURN' || (name === 'ERR' && !options.has('errtrace')));
+  const hidden = [...traps].filter(
+    ([name]) => (name === 'RETURN' && !options.has('functrace')) || (name === 'ERR' && !options.has('errtrace')),
+  );
   for (const [name] of hidden) traps.delete(name);
   return hidden;
 }

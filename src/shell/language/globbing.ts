@@ -1,6 +1,7 @@
 import type { FolderNode } from '../kernel/file-nodes.ts';
 import { compareText } from '../text/bytes.ts';
 import { globSource } from '../text/patterns.ts';
+import { isOn } from './options.ts';
 import type { Shell } from './shell.ts';
 
 /** A shell pattern as a regular expression over the whole text. */
@@ -17,6 +18,10 @@ export function pathsMatching(shell: Shell, pattern: string): string[] {
     const isInner = index < parts.length - 1 || pattern.endsWith('/');
     found = found.flatMap((folder) => namesMatching(shell, folder, part, isInner));
   }
+  for (const ignored of shell.text('GLOBIGNORE').match(/(?:\[:\w+:\]|[^:])+/g) ?? [])
+    found = found.filter(
+      (path) => path.split('/').length !== ignored.split('/').length || !patternOf(shell, ignored).test(path),
+    );
   return parts.includes('**') ? found.filter((path) => path !== '').sort(compareText) : found;
 }
 
@@ -33,9 +38,8 @@ function namesMatching(shell: Shell, folder: string, part: string, isInner: bool
   if (part === '**' && shell.options.has('globstar')) return everythingBelow(folder, node, isInner);
   const flags = shell.options.has('nocaseglob') ? 'i' : '';
   const expression = shell.host.memo.get(`glob${flags}`, part, () => new RegExp(`^(?:${globSource(part)})$`, flags));
-  const hidden = shell.options.has('dotglob') || /^\\?\./.test(part);
-  return node
-    .names()
+  const hidden = shell.options.has('dotglob') || shell.text('GLOBIGNORE') !== '' || /^\\?\./.test(part);
+  return [...(part.startsWith('.') && !isOn(shell.options, 'globskipdots') ? ['.', '..'] : []), ...node.names()]
     .filter((name) => expression.test(name) && (hidden || !name.startsWith('.')))
     .filter((name) => !isInner || tree.find(shell.path(folder + name))?.kind === 'folder')
     .map((name) => folder + name + end);

@@ -22,6 +22,12 @@ export function openPath(shell: Shell, path: string, use: 'read' | 'write' | 'ap
   try {
     const node = tree.find(full);
     if (node === null && /^\/(proc|sys)\//.test(full)) throw notModelled(path);
+    if (
+      node === null &&
+      use === 'read' &&
+      /^\/etc\/(passwd|group|hosts|fstab|resolv\.conf|debian_version|services)$/.test(full)
+    )
+      throw notModelled(path);
     if (node?.kind === 'special' && node.pipe !== null && use === 'both') throw notModelled('<> on a named pipe');
     if (node?.kind === 'special') return node.open(use !== 'read');
     if (use === 'read') {

@@ -1,9 +1,9 @@
 import { unescapeAnsi } from '../text/escapes.ts';
 import type { Memo } from '../text/memo.ts';
 import { globSource } from '../text/patterns.ts';
-import { singleQuoted } from '../text/quote.ts';
+import { ansiQuoted, singleQuoted } from '../text/quote.ts';
 import { posixRegExp } from '../text/regex.ts';
-import { AbandonLine } from './leave.ts';
+import { AbandonLine, notModelled } from './leave.ts';
 import type { Shell } from './shell.ts';
 import type { Variable } from './variables.ts';
 
@@ -38,12 +38,13 @@ export function replacePart(
   pattern: string,
   where: 'first' | 'all' | 'front' | 'back',
   by: string,
+  flags: string,
 ): Change {
   if (pattern === '' && (where === 'first' || where === 'all')) return (value) => value;
-  const expression = memo.get(`replace-${where}`, pattern, () => {
+  const expression = memo.get(`replace-${where}${flags}`, pattern, () => {
     const source = `(?:${globSource(pattern)})`;
     const anchored = where === 'front' ? `^${source}` : where === 'back' ? `${source}$` : source;
-    return where === 'all' ? posixRegExp(`(?!(?<=.)$)${source}`, 'g') : posixRegExp(anchored);
+    return where === 'all' ? posixRegExp(`(?!(?<=.)$)${source}`, `g${flags}`) : posixRegExp(anchored, flags);
   });
   const replacement = (match: string): string => by.replace(/\\([\s\S])|&/g, (_, letter?: string) => letter ?? match);
   return (value) => value.replace(expression, replacement);
@@ -80,7 +81,11 @@ export function transform(shell: Shell, name: string, letter: string): Change {
   const variable = shell.variables.find(name);
   switch (letter) {
     case 'Q':
-      return singleQuoted;
+    case 'K':
+    case 'k':
+      if (letter !== 'Q' && (variable?.list ?? variable?.map) !== undefined)
+        throw notModelled(`@${letter} of an array`);
+      return (value) => ansiQuoted(value) ?? singleQuoted(value);
     case 'U':
       return (value) => value.toUpperCase();
     case 'L':
@@ -94,8 +99,25 @@ export function transform(shell: Shell, name: string, letter: string): Change {
     case 'E':
       return unescapeAnsi;
     default:
-      return (value) => value;
+      return (value) => value.replace(/\\.|[$`]/g, (sign) => promptPart(shell, sign));
   }
+}
+
+function promptPart({ host, inherited, directory }: Shell, sign: string): string {
+  const folder = directory.replace(/^\/root(?=\/|$)/, '~');
+  const parts: Record<string, string> = {
+    u: inherited.user,
+    h: host.name,
+    H: host.name,
+    w: folder,
+    W: folder.replace(/.*\/(?=.)/, ''),
+    n: '\n',
+    $: '#',
+    '\\': '\\',
+  };
+  const part = parts[sign.charAt(1)];
+  if (part === undefined) throw notModelled(`${sign} in a prompt`);
+  return part;
 }
 
 /** As `declare -p` shows them. */

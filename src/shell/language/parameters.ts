@@ -1,18 +1,8 @@
+import { notModelled } from './leave.ts';
+import { isOn, SET_LETTERS, SET_NAMES, SHOPT_NAMES } from './options.ts';
 import { Shell, type ShellHost } from './shell.ts';
+import type { Frame } from './state.ts';
 import { elementOf, type Key, keysOf, valuesOf } from './variables.ts';
-
-/** Letters of $-. */
-const LETTERS: readonly (readonly [string, string])[] = [
-  ['allexport', 'a'],
-  ['errexit', 'e'],
-  ['noglob', 'f'],
-  ['hashall', 'h'],
-  ['nounset', 'u'],
-  ['xtrace', 'x'],
-  ['braceexpand', 'B'],
-  ['noclobber', 'C'],
-  ['errtrace', 'E'],
-];
 
 /** A shell with the variables that bash sets itself. */
 export function freshShell(host: ShellHost): Shell {
@@ -24,6 +14,9 @@ export function freshShell(host: ShellHost): Shell {
     HOSTNAME: host.name,
     HOSTTYPE: 'x86_64',
     IFS: ' \t\n',
+    MACHTYPE: 'x86_64-pc-linux-gnu',
+    OPTERR: '1',
+    PATH: '/usr/local/bin:/usr/local/sbin:/usr/bin:/usr/sbin:/bin:/sbin:.',
     OPTIND: '1',
     OSTYPE: 'linux-gnu',
     PS4: '+ ',
@@ -32,7 +25,6 @@ export function freshShell(host: ShellHost): Shell {
   };
   for (const [name, text] of Object.entries(known)) shell.variables.replace(name, { text });
   shell.variables.replace('BASH_VERSINFO', { list: ['5', '2', '15', '1', 'release', 'x86_64-pc-linux-gnu'] });
-  for (const option of ['braceexpand', 'hashall']) shell.options.add(option);
   return shell;
 }
 
@@ -57,7 +49,7 @@ function special(shell: Shell, name: string): string | undefined {
       return shell.lastJob === 0 ? undefined : String(shell.lastJob);
     case '-':
       return (
-        LETTERS.map(([option, letter]) => (shell.options.has(option) ? letter : '')).join('') +
+        [...SET_LETTERS].map(([letter, option]) => (isOn(shell.options, option) ? letter : '')).join('') +
         (shell.fromArgument ? 'c' : '')
       );
     case '_':
@@ -65,7 +57,7 @@ function special(shell: Shell, name: string): string | undefined {
     case 'SECONDS':
       return String(Math.floor((kernel.nowUs - shell.startedUs) / 1_000_000));
     case 'LINENO':
-      return String(shell.line);
+      return String(shell.ownLine);
     case 'RANDOM':
       return String(host.draw32() & 32_767);
     case 'SRANDOM':
@@ -84,23 +76,31 @@ function special(shell: Shell, name: string): string | undefined {
       return shell.statement;
     case 'PWD':
       return shell.directory;
-    case 'FUNCNAME':
-    case 'PIPESTATUS':
-    case 'BASH_SOURCE':
-      return computedList(shell, name)[0];
+    case 'SHELLOPTS':
+    case 'BASHOPTS':
+      return (name === 'BASHOPTS' ? SHOPT_NAMES : SET_NAMES).filter((each) => isOn(shell.options, each)).join(':');
     default:
-      return undefined;
+      return computedList(shell, name)[0];
   }
+}
+
+/** With that of the script itself, where it is a file. */
+export function framesOf({ frames, fromArgument, name }: Shell): readonly Frame[] {
+  return fromArgument ? frames : [...frames, { name: 'main', source: name, line: 0 }];
 }
 
 function computedList(shell: Shell, name: string): string[] {
   switch (name) {
     case 'FUNCNAME':
-      return shell.calls.length === 0 ? [] : [...(shell.fromArgument ? [] : ['main']), ...shell.calls].reverse();
+      return shell.calls.length === 0 ? [] : framesOf(shell).map((frame) => frame.name);
     case 'PIPESTATUS':
       return (shell.pipeStatus ?? [shell.status]).map(String);
     case 'BASH_SOURCE':
-      return [...(shell.sources ?? (shell.fromArgument ? [] : [shell.name]))];
+      return framesOf(shell).map(({ source }) => source);
+    case 'BASH_LINENO':
+      return framesOf(shell).map(({ line }) => String(line));
+    case 'DIRSTACK':
+      return [shell.directory, ...shell.directories];
     default:
       return [];
   }
@@ -127,4 +127,10 @@ export function parameterElement(shell: Shell, name: string, key: Key): string |
   if (variable !== undefined) return elementOf(variable, key);
   const list = parameterList(shell, name);
   return list[Number(key) < 0 ? list.length + Number(key) : Number(key)];
+}
+
+/** Hosts have no tables of time zones. */
+export function demandUtc({ variables }: Shell): void {
+  const zone = variables.exported().get('TZ') ?? '';
+  if (!/^(?:Etc\/)?(?:UTC|GMT|)0?$/.test(zone)) throw notModelled(`the time zone ${zone}`);
 }

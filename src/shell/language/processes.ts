@@ -40,6 +40,7 @@ export function* finish(shell: Shell, body: (shell: Shell) => Steps<void>): Step
     shell.traps.delete('EXIT');
     shell.guarded = 0;
     const { status } = shell;
+    shell.exitStatus = status;
     try {
       yield* shell.host.interpreter.evaluate(shell, trap);
       shell.status = status;

@@ -1,3 +1,4 @@
+import { ProgramFile } from '../kernel/file-nodes.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import type { Process, Steps } from '../kernel/process.ts';
@@ -13,11 +14,29 @@ import { UNOFFERED_COMMANDS } from './unoffered.ts';
 /** Where programs stand; `/usr/bin/env` is `env`. */
 const PROGRAM_PATH = /^(?:\/usr)?(?:\/local)?\/s?bin\/([^/]+)$/;
 
+/** The mistakes behind which coreutils point to their help. */
+const HINTED = /^(?:(?:missing|extra) [\w ]*operand|invalid (?:time interval|floating point)).*$/;
+
+/** Whether a name can mean one of the host's programs: not once a script has taken their folders out of PATH. */
+export function findsPrograms(shell: Shell, name: string): boolean {
+  return name.includes('/') || /(?:^|:)(?:\/usr)?\/bin\/?(?::|$)/.test(shell.variables.find('PATH')?.text ?? '/bin');
+}
+
+/** Counts a call in the table of `hash`, and answers what is to run. */
+export function hashed(shell: Shell, name: string): string {
+  const usual = `/usr/bin/${name}`;
+  const known = shell.tables.hashed.get(name);
+  if (known === undefined && !shell.host.programs.has(name)) return name;
+  const { path = usual, hits = 0 } = known ?? {};
+  shell.tables = { ...shell.tables, hashed: new Map(shell.tables.hashed).set(name, { path, hits: hits + 1 }) };
+  return path === usual ? name : path;
+}
+
 /** Runs a program, or a script that stands among the files. The first of `words` names it. */
 export function* runProgram(shell: Shell, words: readonly string[]): Steps<number> {
   const [name = '', ...args] = words;
   const base = PROGRAM_PATH.exec(name)?.[1] ?? name;
-  const program = shell.host.programs.get(base);
+  const program = findsPrograms(shell, name) ? shell.host.programs.get(base) : undefined;
   const script = scriptOf(shell, name);
   if (script !== null) return yield* runScriptFile(shell, script, args);
   if (program === undefined && UNOFFERED_COMMANDS.has(base))
@@ -44,7 +63,8 @@ function* failed(shell: Shell, name: string, words: readonly string[], error: un
     return 1;
   }
   if (!(error instanceof Failure)) throw error;
-  const printed = `${name}: ${error.message}`;
+  const hint = HINTED.test(error.message) ? `\nTry '${name} --help' for more information.` : '';
+  const printed = `${name}: ${error.message}${hint}`;
   if (error instanceof WrongUse) complain(shell, error.kind, words, printed, error.code);
   yield* shell.warn(printed);
   return error.code;
@@ -83,11 +103,14 @@ function* unknownCommand(shell: Shell, words: readonly string[]): Steps<number> 
 
 /** An executable file: by its path, or by its name in a folder of PATH. */
 export function scriptOf(shell: Shell, name: string): string | null {
-  if (name.includes('/')) return shell.tree.find(absolutePath(shell.directory, name)) === null ? null : name;
+  if (name.includes('/')) {
+    const node = shell.tree.find(absolutePath(shell.directory, name));
+    return node === null || node instanceof ProgramFile ? null : name;
+  }
   for (const folder of shell.text('PATH').split(':')) {
-    if (folder === '/usr/bin' && shell.host.programs.has(name)) return null;
     const path = `${folder === '' ? '.' : folder}/${name}`;
     const node = shell.tree.find(absolutePath(shell.directory, path));
+    if (node instanceof ProgramFile) return null;
     if (node?.kind === 'file' && (node.mode & 0o111) !== 0) return path;
   }
   return null;
@@ -127,8 +150,10 @@ export function* runShell(
   for (const [key, value] of shell.variables.exported()) child.variables.replace(key, { text: value, exported: true });
   for (const [key, value] of shell.functions) if (value.exported) child.functions.set(key, value);
   for (const [signal, command] of shell.traps) if (command === '') child.traps.set(signal, command);
-  if (name === 'sh') child.options.add('dash');
+  if (name === 'sh' && options === undefined) child.options.add('dash');
   for (const option of options ?? []) child.options.add(option);
+  if (child.options.has('dash')) for (const own of ['BASH', 'BASH_VERSION']) child.variables.delete(own);
+  else child.variables.replace('SHLVL', { text: String(Number(shell.text('SHLVL')) + 1), exported: true });
   Object.assign(child, {
     directory: shell.directory,
     inherited: shell.inherited,

@@ -102,6 +102,8 @@ function* open(shell: Shell, redirection: Redirection, opened: OpenFile[]): Step
   const descriptor =
     redirection.variable === null ? redirection.descriptor : choose(shell, redirection.variable, target);
   if (descriptor === CLOSED) return;
+  if (descriptor !== null && descriptor >= Number(shell.inherited.limits.get('n')?.[0] ?? 1_024))
+    throw new Failure(`${descriptor}: Bad file descriptor`);
   if (operator === '<&' || operator === '>&') {
     if (!/^\d*-?$/.test(target)) {
       if (operator === '<&' || descriptor !== null) throw new Failure(`${target}: ambiguous redirect`);

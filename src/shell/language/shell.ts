@@ -5,10 +5,11 @@ import type { Kernel } from '../kernel/kernel.ts';
 import type { OpenFile } from '../kernel/open-file.ts';
 import type { Process, Steps, Watched } from '../kernel/process.ts';
 import { SIGKILL, Signalled } from '../kernel/signals.ts';
-import type { Command as CommandNode, FunctionCommand, Statement } from '../syntax/tree.ts';
+import type { Command as CommandNode, Statement } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
 import type { Memo } from '../text/memo.ts';
 import { type ComplaintKind, Failure } from './leave.ts';
+import type { Frame, Inherited, ReadRecord, ShellFunction, Tables } from './state.ts';
 import { Variables } from './variables.ts';
 
 /** Runs in a shell with its arguments and answers its exit code. */
@@ -47,6 +48,8 @@ export interface ShellHost {
   readonly builtins: ReadonlyMap<string, Command>;
   readonly interpreter: Interpreter;
   readonly memo: Memo;
+  /** Names of its users and groups. */
+  readonly users: Set<string>;
   /** Locks of flock, by the file that is locked. */
   readonly locks: Map<TreeNode, Watched>;
   /** Wall clock in ms since 1970. */
@@ -59,38 +62,18 @@ export interface ShellHost {
 export interface Interpreter {
   statements(shell: Shell, statements: readonly Statement[]): Steps<void>;
   command(shell: Shell, command: CommandNode): Steps<void>;
-  /** Runs a text in this shell, as `eval` does. */
-  evaluate(shell: Shell, text: string): Steps<void>;
+  /** Runs a text in this shell, as `eval` does, or `source` with a file. */
+  evaluate(shell: Shell, text: string, isFile?: boolean): Steps<void>;
   /** Runs the text of a whole script to its end, as a shell of its own does. */
   script(shell: Shell, text: string): Steps<void>;
   /** Runs a command by its words; `functions` says whether a function of that name comes first. */
   words(shell: Shell, words: readonly string[], functions: boolean): Steps<void>;
 }
 
-/** What a process hands on to the programs that it starts, beside variables and open files. */
-export interface Inherited {
-  readonly user: string;
-  readonly umask: number;
-  /** Soft and hard limits that `ulimit` has changed. */
-  readonly limits: ReadonlyMap<string, readonly [string, string]>;
-}
-
 /** Bytes read or written that count as much work as a command. */
 const BYTES_PER_UNIT = 128;
 /** What the C library gathers before it writes to a pipe or a file. */
 const BUFFER_BYTES = 4_096;
-
-export interface ShellFunction {
-  readonly command: FunctionCommand;
-  /** `export -f` */
-  readonly exported: boolean;
-}
-
-/** A record that was read, and how the reading ended. */
-export interface Record {
-  readonly text: string;
-  readonly end: 'delimiter' | 'end' | 'time' | 'full';
-}
 
 /** The state of one shell: of a script, or of a subshell that started as a copy of it. */
 export class Shell {
@@ -115,11 +98,16 @@ export class Shell {
   loops = 0;
   /** Names of the functions that run, the innermost last. */
   calls: readonly string[] = [];
-  /** Names of the files that are sourced, the innermost first. */
-  sources: readonly string[] | null = null;
+  /** The innermost first. */
+  frames: readonly Frame[] = [];
+  tables: Tables = { hashed: new Map(), completions: new Map() };
   readonly traps = new Map<number | string, string>();
   /** Traps whose commands run at this moment: they do not call themselves. */
   readonly inTrap = new Set<string>();
+  /** What `trap -p` shows in a subshell that has set none. */
+  parentTraps: ReadonlyMap<number | string, string> | null = null;
+  /** What a bare `exit` means within the EXIT trap. */
+  exitStatus: number | null = null;
   jobs = new Map<number, Process>();
   /** Jobs that have been waited for: their exit codes can still be asked. */
   readonly pastJobs = new Map<number, Process>();
@@ -131,6 +119,11 @@ export class Shell {
   statement = '';
   /** Whether lines are counted no further: within `eval`. */
   linesHeld = false;
+  /** $LINENO, which goes on within sourced files and functions, and whether a trap or `eval` holds it. */
+  ownLine = 1;
+  ownLineHeld = false;
+  /** Of substitutions and `eval`, for `set -x`. */
+  level = 1;
   /** $$: the process of the shell that was started as such. */
   pid = 0;
   depth = 0;
@@ -147,6 +140,8 @@ export class Shell {
   process: Process | null = null;
   /** Hears of each command that is wrong whatever the script makes of its exit code. */
   complain: (complaint: Complaint) => void = () => {};
+  /** Tells the reader of a step something of firedrill's own, past all redirections. */
+  notice: (text: string) => void = () => {};
   /** Whether another script has started this one. */
   isInner = false;
   inherited: Inherited = { user: 'root', umask: 0o022, limits: new Map() };
@@ -180,11 +175,13 @@ export class Shell {
     child.variables = this.variables.fork();
     for (const [name, value] of this.functions) child.functions.set(name, value);
     for (const option of this.options) child.options.add(option);
-    const { directory, directories, positional, name, status, guarded, calls, sources, lastJob, line } = this;
-    Object.assign(child, { directory, directories, positional, name, status, guarded, calls, sources, lastJob, line });
+    const { directory, directories, positional, name, status, guarded, calls, frames, lastJob, line } = this;
+    Object.assign(child, { directory, directories, positional, name, status, guarded, calls, frames, lastJob, line });
     const { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner } = this;
     Object.assign(child, { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner });
     Object.assign(child, { inherited: this.inherited, scriptInput: this.scriptInput, lastWord: this.lastWord });
+    const { tables, ownLine, ownLineHeld, level, notice } = this;
+    Object.assign(child, { tables, ownLine, ownLineHeld, level, notice, parentTraps: this.traps });
     child.depth = this.depth + 1;
     child.parentJobs = this.jobs.size > 0 ? this.jobs : this.parentJobs;
     child.files = this.files.slice();
@@ -196,7 +193,8 @@ export class Shell {
   }
 
   /** Gives a fresh shell the open files of the script that starts it, which also hears its complaints. */
-  startedBy({ files, line, complain }: Shell): void {
+  startedBy({ files, line, complain, notice }: Shell): void {
+    this.notice = notice;
     this.files = files.slice();
     for (const file of files) file?.hold();
     this.isInner = true;
@@ -224,7 +222,7 @@ export class Shell {
   /** A word as a path for the tree. The empty word names nothing, and a file with a slash behind it is no folder. */
   path(path: string): string {
     if (path === '') return '';
-    const full = absolutePath(this.directory, path);
+    const full = this.tree.resolve(this.directory, path);
     if (this.inherited.user !== 'root') this.doubtRights(full);
     return path.endsWith('/') && this.tree.find(full)?.kind === 'file' ? `${full}/.` : full;
   }
@@ -325,7 +323,7 @@ export class Shell {
   *readRecord(
     delimiter: string,
     { descriptor = 0, untilUs = Number.POSITIVE_INFINITY, bytesMax = Number.POSITIVE_INFINITY } = {},
-  ): Steps<Record> {
+  ): Steps<ReadRecord> {
     const file = this.files[descriptor];
     let text = '';
     if (file === undefined) return { text, end: 'end' };
@@ -340,6 +338,7 @@ export class Shell {
       const at = delimiter === '' ? -1 : bytes.indexOf(delimiter);
       const room = bytesMax - text.length;
       if ((at < 0 ? bytes.length : at) >= room) {
+        this.spend(room / BYTES_PER_UNIT);
         file.skip(room);
         return { text: text + bytes.slice(0, room), end: 'full' };
       }

@@ -1,13 +1,15 @@
 import type { Steps } from '../kernel/process.ts';
 import type { Assignment, SimpleCommand } from '../syntax/tree.ts';
-import { singleQuoted } from '../text/quote.ts';
+import { quotedIfNeeded } from '../text/quote.ts';
 import { assign, keyOf } from './assign.ts';
 import { assignList, type Declaration, declare } from './declare.ts';
 import { expandFields, expandText } from './expand.ts';
 import { asFailure } from './leave.ts';
+import { isSpecial } from './options.ts';
 import { reportFailure } from './programs.ts';
 import { keepRedirections, withRedirections } from './redirect.ts';
 import type { Shell } from './shell.ts';
+import { trace } from './trace.ts';
 
 /** A simple command: expands its words, opens its files, assigns its variables and runs it. */
 export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
@@ -17,7 +19,7 @@ export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
   const words = yield* expandWords(shell, command);
   const [name] = words;
   if (name === undefined) return yield* assignOnly(shell, command);
-  if (shell.options.has('xtrace')) yield* shell.warn(`${shell.text('PS4')}${words.map(traced).join(' ')}`);
+  if (shell.options.has('xtrace') && command.assignments.length === 0) yield* trace(shell, words.map(traced).join(' '));
   if (name === 'exec' && words.length === 1) return yield* keepRedirections(shell, redirections);
   if (redirections.length === 0) return yield* runAssigned(shell, command, words);
   // Files are opened before the command's own variables are set.
@@ -27,12 +29,19 @@ export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
 function* runAssigned(shell: Shell, command: SimpleCommand, words: readonly (string | Declaration)[]): Steps<void> {
   const { assignments } = command;
   const [name] = words;
-  const saved = assignments.length === 0 ? null : shell.variables.saveAll(assignments.map((each) => each.name));
+  const saved =
+    assignments.length === 0 || isSpecial(shell.options, name as string)
+      ? null
+      : shell.variables.saveAll(assignments.map((each) => each.name));
   for (const assignment of assignments) {
     const value = yield* expandText(shell, assignment.value);
     const before = assignment.append ? shell.text(assignment.name) : '';
-    shell.variables.replace(assignment.name, { text: before + value, exported: true });
+    yield* trace(shell, `${assignment.name}=${value && traced(value)}`);
+    if (shell.variables.find(assignment.name)?.readonly === true)
+      yield* shell.warn(`${shell.name}: line ${shell.line}: ${assignment.name}: readonly variable`);
+    else shell.variables.replace(assignment.name, { text: before + value, exported: true });
   }
+  if (shell.options.has('xtrace') && assignments.length > 0) yield* trace(shell, words.map(traced).join(' '));
   // The last program of a process takes its place, so that `kill` reaches it.
   if (shell.last === command && !isOwn(shell, name as string)) shell.takenOver = true;
   // The commands of a function must not close what its call was given.
@@ -100,22 +109,24 @@ function* assignOnly(shell: Shell, { assignments, redirections }: SimpleCommand)
 
 function* nothing(): Steps<void> {}
 
-function* assignOne(shell: Shell, { name, subscript, append, value, list }: Assignment): Steps<void> {
+function* assignOne(shell: Shell, { name, subscript, append, value, list, source }: Assignment): Steps<void> {
+  if (list !== null) yield* trace(shell, source);
   if (list !== null) return yield* assignList(shell, name, list, append);
   const text = yield* expandText(shell, value);
-  if (shell.options.has('xtrace')) yield* shell.warn(`${shell.text('PS4')}${name}=${traced(text)}`);
+  if (shell.options.has('xtrace')) yield* trace(shell, `${source.split('=')[0]}=${text && traced(text)}`);
   const key = subscript === null ? null : keyOf(shell, name, yield* expandText(shell, subscript));
   assign(shell, name, key, text, append);
 }
 
 function traced(word: string | Declaration): string {
-  if (typeof word !== 'string') return `${word.name}=${word.list === null ? traced(word.value) : '(...)'}`;
-  return word === '' || /[^\w@%+=:,./-]/.test(word) ? singleQuoted(word) : word;
+  if (typeof word === 'string') return quotedIfNeeded(word);
+  return word.list === null ? quotedIfNeeded(`${word.name}=${word.value}`) : word.name;
 }
 
 function* debugTrap(shell: Shell): Steps<void> {
   const trap = shell.traps.get('DEBUG');
-  if (trap === undefined || shell.inTrap.has('DEBUG') || shell.calls.length > 0) return;
+  if (trap === undefined || shell.inTrap.has('DEBUG') || (shell.calls.length > 0 && !shell.options.has('functrace')))
+    return;
   const { status } = shell;
   shell.inTrap.add('DEBUG');
   yield* shell.host.interpreter.evaluate(shell, trap);

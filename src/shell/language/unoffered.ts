@@ -7,16 +7,19 @@ import type { Command, Inner, Shell } from './shell.ts';
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
 /** Builtins of bash and programs of a Debian server that are not offered: their names are no slips of a runbook. */
-export const UNOFFERED_COMMANDS = words(`alias bg bind caller complete compopt enable fc fg help history suspend
-  times unalias apt-get b2sum base32 bunzip2 bzip2 chroot csplit dig dpkg factor fallocate findmnt fmt fsck fuser gawk
-  getconf getent git gpg groups hexdump host htop ip iptables killall last link logname logrotate lsblk lscpu lsof make man
-  mount mountpoint nano netstat nslookup parallel patch perl pr python python3 renice runuser screen service sftp
-  sha224sum sha384sum shred strace stty su sum sysctl taskset tc telnet time tmux tput traceroute tsort umount unlink unxz
-  unzip useradd vi vim w wget who xxd xz zip zstd`);
+export const UNOFFERED_COMMANDS = words(`adduser alias apt-cache apt-get at b2sum base32 basenc bg bind blkid
+  blockdev chattr chroot chrt csplit diff3 dig dir dos2unix dpkg dpkg-query e2fsck ed enable factor fc fdisk fg
+  findmnt fio fmt fsck fstrim fuser gawk gdb getconf getent getfacl getopt git gpg groupadd groups halt hd help
+  hexdump history host hostnamectl htop hwclock iconv ifconfig ip iptables killall last ldd link locale logname
+  logrotate losetup lsattr lsb_release lsblk lscpu lsmod lsof mail make man mkfs mknod modprobe mount mountpoint namei
+  nano netstat nft nsenter nslookup ntpdate parallel passwd patch perl pidstat pmap poweroff pr prlimit pstree pv
+  python python3 renice route run-parts runuser sar screen script sdiff service setfacl sftp sha224sum sha384sum shred
+  shutdown ssh-keygen ssh-keyscan strace stty su sum suspend swapoff swapon sysctl systemd-analyze systemd-cat
+  systemd-run taskset tc telnet time timedatectl times tmux tput tracepath traceroute tsort tune2fs ufw umount unalias
+  unlink unshare unxz unzip userdel usermod vi vim w wall wget whereis who xxd xz xzcat zdiff zip zless zstd`);
 
 /** Variables with a meaning to bash that they do not have here. */
-const VARIABLES = words(`BASH_ALIASES BASH_ARGC BASH_ARGV BASH_CMDS BASH_ENV BASH_LINENO BASH_XTRACEFD BASHOPTS CDPATH
-  DIRSTACK FUNCNEST GLOBIGNORE POSIXLY_CORRECT SHELLOPTS TMOUT`);
+const VARIABLES = words('BASH_ALIASES BASH_ARGC BASH_ARGV BASH_CMDS BASH_ENV');
 
 /** What bash has and dash, the `sh` of Debian, has not. */
 const BASH_BUILTINS = words('declare disown let mapfile popd pushd readarray shopt source typeset');
@@ -71,8 +74,6 @@ function ofScript(outer: Scope, { statements, problem }: Script): Refusal | null
 
 function ofSyntax(node: SyntaxNode): string | null {
   if (node.kind !== 'parameter' && node.kind !== 'assignment') return null;
-  // Scripts empty CDPATH so that it has no effect.
-  if (node.kind === 'assignment' && node.value.plain === '') return null;
   return VARIABLES.has(node.name) ? `the variable ${node.name}` : null;
 }
 
@@ -92,20 +93,41 @@ function ofCommand(scope: Scope, command: SimpleCommand): Refusal | null {
   return ofWords(scope, texts, document === undefined ? '' : `\n${textOf(document.target.parts)}`);
 }
 
-function ofWords(scope: Scope, [name = '', ...args]: readonly string[], input: string): Refusal | null {
+function ofWords(scope: Scope, [path = '', ...args]: readonly string[], input: string): Refusal | null {
+  const name = path.replace(/^(?:\/usr)?\/s?bin\//, '');
   const { shell, own, depth } = scope;
   const { builtins, programs, memo } = shell.host;
   if (own.includes(name) || shell.functions.has(name) || depth > DEPTH_MAX) return null;
   const known = builtins.get(name) ?? programs.get(name);
   if (known === undefined) return UNOFFERED_COMMANDS.has(name) ? { line: 1, what: name } : null;
-  const end = args.findIndex((word) => word.includes(COMPUTED));
-  const lacking = known.lacking?.(end < 0 ? args : args.slice(0, end), shell) ?? null;
+  const lacking = lackingOf(known, args, shell);
   if (lacking !== null) return { line: 1, what: `${name}: ${lacking}` };
   const inner = innerOf(known, args, input);
   if (inner === undefined) return null;
   if ('words' in inner) return ofWords({ ...scope, depth: depth + 1 }, inner.words, input);
   const script = memo.get('script', inner.text, () => parseScript(inner.text));
   return ofScript({ ...scope, depth: depth + 1, isDash: inner.isDash === true }, script);
+}
+
+function lackingOf({ lacking }: Command, args: readonly string[], shell: Shell): string | null {
+  if (lacking === undefined) return null;
+  const end = args.findIndex((word) => word.includes(COMPUTED));
+  if (end < 0) return lacking(args, shell);
+  // A 1 passes for a name, a number and a pattern. What is said of it, or of any value, may not hold of the real word.
+  const behind = lacking(
+    args.map((word) => word.replaceAll(COMPUTED, '1')),
+    shell,
+  );
+  return lacking(args.slice(0, end), shell) ?? (/^(?:option '?)?-[^1 ]+$/.test(behind ?? '') ? behind : null);
+}
+
+/** The first thing in a script that only bash has. */
+export function bashismOf({ statements }: Script): string | null {
+  return (
+    nodesOf(statements)
+      .map(([node]) => beyondDash(node))
+      .find((what) => what !== null) ?? null
+  );
 }
 
 function innerOf(command: Command, args: readonly string[], input: string): Inner | undefined {
@@ -127,7 +149,12 @@ function beyondDash(node: SyntaxNode): string | null {
       return '[[';
     case 'arithmetic':
     case 'counting':
-      return 'line' in node ? '((' : null;
+      return 'line' in node
+        ? '(('
+        : (/\*\*|\+\+|--/.exec(node.expression.parts.map((part) => ('text' in part ? part.text : ' ')).join(''))?.[0] ??
+            null);
+    case 'function':
+      return node.hasKeyword ? 'function' : null;
     case 'process':
       return '<( )';
     case 'braces':
@@ -140,6 +167,7 @@ function beyondDash(node: SyntaxNode): string | null {
     }
     case 'simple': {
       const [name = '', ...args] = node.words.map((each) => (each.kind === 'word' ? (each.plain ?? '') : ''));
+      if ([...node.assignments, ...node.words].some(({ source }) => /^(\w+=)?\$'/.test(source ?? ''))) return "$'...'";
       if (name === 'set' && args.includes('pipefail')) return 'pipefail';
       if ((name === '[' || name === 'test') && args.includes('==')) return '==';
       return BASH_BUILTINS.has(name) ? name : null;

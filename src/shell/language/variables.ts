@@ -11,6 +11,8 @@ export interface Variable {
   letters?: 'lower' | 'upper' | undefined;
   /** `declare -n`: its text names the variable that is meant. */
   reference?: boolean;
+  /** Of a reference to one element. */
+  key?: string;
 }
 
 /** Key of an element: an index, or a name in a map. */
@@ -26,16 +28,31 @@ export function valuesOf(variable: Variable): string[] {
 export function keysOf(variable: Variable): string[] {
   const keys: string[] = [];
   variable.list?.forEach((_, index) => void keys.push(String(index)));
-  if (variable.map !== undefined)
-    return [...variable.map.keys()].reverse().sort((one, other) => bucketOf(one) - bucketOf(other));
+  if (variable.map !== undefined) return hashOrder(variable.map.keys(), 1_024);
   return variable.text === undefined ? keys : ['0'];
 }
 
-/** bash walks a map by the 1,024 buckets of its hash table (FNV-1 over signed bytes), in each the newest key first. */
-function bucketOf(key: string): number {
-  let hash = 2_166_136_261;
-  for (const byte of toBytes(key)) hash = Math.imul(hash, 16_777_619) ^ ((byte.charCodeAt(0) << 24) >> 24);
-  return hash & 1_023;
+/** bash walks a table by its buckets (FNV-1 over signed bytes), in each the newest key first. */
+export function hashOrder(keys: Iterable<string>, buckets: number): string[] {
+  const bucketOf = (key: string): number => {
+    let hash = 2_166_136_261;
+    for (const byte of toBytes(key)) hash = Math.imul(hash, 16_777_619) ^ ((byte.charCodeAt(0) << 24) >> 24);
+    return hash & (buckets - 1);
+  };
+  return [...keys].reverse().sort((one, other) => bucketOf(one) - bucketOf(other));
+}
+
+/** One element, as a variable of its own. */
+function elementView(whole: Variable, key: string): Variable {
+  return {
+    get text(): string {
+      return elementOf(whole, key) as string;
+    },
+    set text(value: string) {
+      if (whole.map !== undefined) whole.map.set(key, value);
+      else whole.list = Object.assign(whole.list ?? [], { [key]: value });
+    },
+  };
 }
 
 export function elementOf(variable: Variable, key: Key): string | undefined {
@@ -74,6 +91,7 @@ export class Variables {
   /** For reading; follows a reference. */
   find(name: string): Variable | undefined {
     const entry = this.entries.get(name);
+    if (entry?.key !== undefined) return elementView(this.find(entry.text ?? '') ?? {}, entry.key);
     return entry?.reference === true && entry.text ? this.find(entry.text) : entry;
   }
 
@@ -85,6 +103,7 @@ export class Variables {
   /** For writing; made when there is none. */
   own(name: string): Variable {
     const entry = this.entries.get(name);
+    if (entry?.key !== undefined) return elementView(this.own(entry.text ?? ''), entry.key);
     if (entry?.reference === true && entry.text) return this.own(entry.text);
     if (entry?.owner === this.token) return entry;
     const mine: Entry = { ...entry, owner: this.token };

@@ -1,10 +1,12 @@
 import type { TreeNode } from '../kernel/file-nodes.ts';
+import { timeOf } from '../kernel/file-nodes.ts';
 import { absolutePath, type FileTree } from '../kernel/file-tree.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { baseName, everything } from './files.ts';
 import { readPath } from './inputs.ts';
+import { keepAttributes } from './modes.ts';
 import { type Options, tool } from './tool.ts';
 
 interface Transfer {
@@ -79,7 +81,7 @@ function* transfer(shell: Shell, name: 'cp' | 'mv', options: Options, operands: 
 function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer, from: string): Steps<string> {
   const { tree } = shell;
   const source = shell.path(from);
-  const follows = name === 'cp' && !options.has('a', 'd', 'P');
+  const follows = (name === 'cp' && !options.has('a', 'd', 'P', 'r', 'R')) || /\/\.?$/.test(from);
   const node =
     follows && source.startsWith('/dev/') ? tree.newFile(yield* readPath(shell, from)) : tree.find(source, follows);
   if (node === null) return `cannot stat '${from}': No such file or directory`;
@@ -95,17 +97,21 @@ function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer,
   if (name === 'mv' && old?.kind === 'folder' && old.names().length > 0)
     return `cannot move '${from}' to '${shown}': Directory not empty`;
   if (name === 'mv' && node.kind === 'folder' && node.isMounted) throw notModelled(`moving ${from}`);
-  if (old !== null && (options.has('n') || (options.has('u') && old.modifiedMs >= node.modifiedMs))) return '';
+  if (old !== null && (options.has('n') || (options.has('u') && timeOf(old) >= timeOf(node)))) return '';
   if (target === source || old === node) return `'${from}' and '${shown}' are the same file`;
   if (target.startsWith(`${source}/`))
     return `cannot ${name === 'cp' ? 'copy' : 'move'} a directory, '${from}', into itself, '${shown}'`;
   if (old?.kind === 'folder' && node.kind !== 'folder')
     return `cannot overwrite directory '${shown}' with non-directory`;
+  if (old?.kind === 'file' && node.kind === 'folder')
+    return `cannot overwrite non-directory '${shown}' with directory '${from}'`;
   if (old !== null && options.has('b', 'S'))
     tree.put(target + (options.text('S') ?? '~'), name === 'mv' ? old : tree.copy(old));
   if (name === 'mv') {
     tree.put(target, node);
+    const { links } = node;
     tree.remove(source);
+    node.links = links;
   } else copy(tree, node, target, options.has('p', 'a'));
   if (!options.has('v')) return '';
   if (name === 'mv') yield* shell.print(`renamed '${from}' -> '${shown}'\n`);
@@ -120,10 +126,11 @@ export function copy(tree: FileTree, node: TreeNode, target: string, keeps: bool
   if (node.kind === 'folder') {
     const folder = old?.kind === 'folder' ? old : tree.makeFolders(target);
     for (const name of node.names()) copy(tree, node.get(name) as TreeNode, `${target}/${name}`, keeps);
-    if (keeps) Object.assign(folder, { modifiedMs: node.modifiedMs, mode: node.mode });
+    if (keeps) keepAttributes(node, folder);
+    else if (old === null) folder.mode = node.mode & ~tree.umask;
   } else if (node.kind === 'file') {
     const file = tree.write(target, node.read());
-    if (old === null || keeps) file.mode = node.mode;
-    if (keeps) file.modifiedMs = node.modifiedMs;
+    if (keeps) keepAttributes(node, file);
+    else if (old === null) file.mode = node.mode & ~tree.umask;
   } else tree.put(target, node);
 }

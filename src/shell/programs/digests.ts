@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Steps } from '../kernel/process.ts';
+import { Failure } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { toBytes, toText } from '../text/bytes.ts';
 import { eachInput, readPath } from './inputs.ts';
@@ -85,12 +86,11 @@ export const base64 = tool(
   function* (shell, options, [path = '-']) {
     const bytes = yield* readPath(shell, path);
     if (options.has('d')) {
-      const compact = bytes.replace(/\s/g, '');
-      if (!/^[A-Za-z0-9+/]*={0,2}$/.test(compact)) {
-        yield* shell.warn('base64: invalid input');
-        return 1;
-      }
-      yield* shell.write(1, atob(compact));
+      const compact = bytes.replace(options.has('i') ? /[^A-Za-z\d+/=]/g : /\n/g, '');
+      // What stands before a mistake is printed.
+      const groups = compact.match(/[A-Za-z\d+/]{4}|[A-Za-z\d+/]{3}=?|[A-Za-z\d+/]{2}(?:==)?/gy) ?? [];
+      yield* shell.write(1, groups.map((group) => atob(group)).join(''));
+      if (4 * groups.length !== compact.length || groups.join('') !== compact) throw new Failure('invalid input');
       return 0;
     }
     const width = Number(options.text('w') ?? 76);

@@ -1,14 +1,15 @@
-import { BulkFile, SpecialNode, type TreeNode } from '../kernel/file-nodes.ts';
+import { BulkFile, PlainFile, SpecialNode, type TreeNode } from '../kernel/file-nodes.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import { Pipe } from '../kernel/open-file.ts';
 import type { Steps } from '../kernel/process.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { parseDate } from '../text/dates.ts';
 import { readSize } from './inputs.ts';
 import { changeMode, modeText } from './modes.ts';
 import { tool } from './tool.ts';
+import { demandUser } from './users.ts';
 
 /** Does something for each path; a path that does not work out is complained of, and the others are done. */
 function* eachPath(
@@ -23,7 +24,7 @@ function* eachPath(
       yield* act(path);
     } catch (error) {
       if (!(error instanceof FileProblem)) throw error;
-      yield* shell.warn(`${what} '${path}': ${error.reason}`);
+      yield* shell.warn(`${what} ${what.startsWith('mkdir') ? `‘${path}’` : `'${path}'`}: ${error.reason}`);
       status = 1;
     }
   }
@@ -145,6 +146,7 @@ export const rm = tool(
       const node = shell.tree.find(full, false);
       if (node === null && options.has('f')) return;
       if (/(^|\/)\.\.?\/*$/.test(path)) throw new FileProblem("refusing to remove '.' or '..' directory", path);
+      if (node?.kind === 'link' && path.endsWith('/')) throw notModelled('a link with a slash behind it');
       const mayGo = node?.kind !== 'folder' || options.has('r', 'R') || (options.has('d') && node.names().length === 0);
       if (!mayGo) throw new FileProblem('Is a directory', path);
       shell.tree.remove(full);
@@ -194,13 +196,13 @@ export const chmod = tool(
   },
 );
 
-/** A simulated host has no list of its users: every name is taken. */
 const owner = (name: string) =>
   tool(
     { name, usage: '[OPTION]... OWNER FILE...', letters: 'Rfh', names: { recursive: 'R' } },
     (shell, options, operands) => {
       const [user, group] = `${name === 'chgrp' ? ':' : ''}${operands[0]}`.split(':');
       if (operands.length < 2) throw new Failure('missing operand');
+      for (const each of [user, group]) if (each) demandUser(shell, each);
       // biome-ignore lint/correctness/useYield: takes no time
       return eachPath(shell, operands.slice(1), `${name}: cannot access`, function* (path) {
         for (const [, node] of everything(path, shell.tree.get(shell.path(path)))) {
@@ -250,15 +252,11 @@ function resize(shell: Shell, path: string, sizeAfter: (before: number) => numbe
   const full = shell.path(path);
   const file = shell.tree.file(full);
   const size = sizeAfter(file.sizeBytes);
+  const isHole = isSparse && file.sizeBytes === 0;
   if (size <= HELD_BYTES_MAX) shell.tree.write(full, size === 0 ? '' : file.read().slice(0, size).padEnd(size, '\0'));
-  else
-    shell.tree.put(
-      full,
-      Object.assign(new BulkFile(shell.host.wallMs(), size), {
-        mode: file.mode,
-        isSparse: isSparse && file.sizeBytes === 0,
-      }),
-    );
+  else shell.tree.put(full, Object.assign(new BulkFile(shell.host.wallMs(), size), { mode: file.mode }));
+  const resized = shell.tree.file(full);
+  if (resized instanceof PlainFile) resized.isSparse = isHole;
 }
 
 export const fallocate = tool(
@@ -295,6 +293,7 @@ export const mkfifo = tool(
   (shell, _, paths) => {
     demand(paths);
     for (const path of paths) {
+      if (shell.tree.find(shell.path(path)) !== null) throw new Failure(`cannot create fifo '${path}': File exists`);
       const pipe = new Pipe(shell.kernel, { named: true });
       const open = (writes: boolean) => (writes ? pipe.openWriter() : pipe.openReader());
       shell.tree.put(shell.path(path), new SpecialNode(shell.host.wallMs(), open, pipe));
@@ -312,6 +311,7 @@ export const install = tool(
   },
   (shell, options, operands) => {
     demand(operands);
+    for (const name of [...options.all('o'), ...options.all('g')]) demandUser(shell, name);
     const finish = (node: TreeNode): void => {
       changeMode(node, options.text('m') ?? '755');
       Object.assign(node, { owner: options.text('o') ?? 'root', group: options.text('g') ?? 'root' });

@@ -1,23 +1,16 @@
-import type { TreeNode } from '../kernel/file-nodes.ts';
+import { timeOf } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 import { foreseen } from '../language/unoffered.ts';
-import { formatTime, parseDate } from '../text/dates.ts';
+import { parseDate } from '../text/dates.ts';
 import { extendedSource, globSource } from '../text/patterns.ts';
 import { baseName } from './files.ts';
+import type { Found } from './find-format.ts';
+import { foundText } from './find-format.ts';
 import { sizeOf } from './listing.ts';
-
-/** A file that `find` looks at. */
-interface Found {
-  readonly path: string;
-  readonly node: TreeNode;
-  /** Below the folder that was named. */
-  readonly within: string;
-  readonly depth: number;
-  pruned: boolean;
-}
+import { changeMode, modeText } from './modes.ts';
 
 type Test = (found: Found) => Steps<boolean> | boolean;
 
@@ -25,13 +18,6 @@ type Test = (found: Found) => Steps<boolean> | boolean;
 const QUIT: unique symbol = Symbol('quit');
 
 const DAY_MS = 86_400_000;
-const TYPES: Readonly<Record<string, TreeNode['kind']>> = {
-  f: 'file',
-  d: 'folder',
-  l: 'link',
-  p: 'special',
-  c: 'special',
-};
 
 /** Reads the expression behind the folders. */
 class Expression {
@@ -136,26 +122,27 @@ class Expression {
         return ({ path }) => pattern.test(path);
       }
       case '-type': {
-        const kinds = this.next(option)
-          .split(',')
-          .map((letter) => TYPES[letter]);
-        return ({ node }) => kinds.includes(node.kind);
+        const letters = this.next(option).replace('f', '-');
+        return ({ node }) => letters.includes(modeText(node).charAt(0));
       }
       case '-empty':
         return ({ node }) =>
           node.kind === 'folder' ? node.names().length === 0 : node.kind === 'file' && node.sizeBytes === 0;
       case '-mtime':
-        return measured(this.next(option), ({ node }) => Math.floor((nowMs - node.modifiedMs) / DAY_MS));
-      case '-mmin':
-        return measured(this.next(option), ({ node }) => Math.ceil((nowMs - node.modifiedMs) / 60_000));
+        return measured(this.next(option), ({ node }) => Math.floor((nowMs - timeOf(node)) / DAY_MS));
+      case '-mmin': {
+        const text = this.next(option);
+        const whole = text.startsWith('-') ? Math.floor : Math.ceil;
+        return measured(text, ({ node }) => whole((nowMs - timeOf(node)) / 60_000));
+      }
       case '-newer': {
         const { modifiedMs } = this.shell.tree.get(this.shell.path(this.next(option)));
-        return ({ node }) => node.modifiedMs > modifiedMs;
+        return ({ node }) => timeOf(node) > modifiedMs;
       }
       case '-newermt': {
         const ms = parseDate(this.next(option), nowMs);
         if (ms === null) throw notModelled('this date of -newermt');
-        return ({ node }) => node.modifiedMs > ms;
+        return ({ node }) => timeOf(node) > ms;
       }
       case '-size':
         return sized(this.next(option));
@@ -184,6 +171,9 @@ class Expression {
       case '-depth':
         this.depthFirst = true;
         return () => true;
+      case '-false':
+        return () => false;
+      case '-true':
       case '-xdev':
       case '-mount':
         return () => true;
@@ -216,7 +206,7 @@ class Expression {
     }
     const format = option === '-printf' ? this.next(option) : option === '-print0' ? '%p\\0' : '%p\\n';
     return function* (found) {
-      yield* shell.print(printed(format, found));
+      yield* shell.print(foundText(format, found));
       return true;
     };
   }
@@ -253,7 +243,8 @@ const LACKS =
   '-amin -anewer -atime -cmin -cnewer -ctime -execdir -executable -fls -follow -fprint -fstype -gid -ilname -inum -ls -daystart -xtype -H -L -P -links -lname -nogroup -nouser -ok -okdir -readable -regextype -samefile -uid -used -writable';
 
 function unknown(option: string): never {
-  if (LACKS.split(' ').includes(option)) throw notModelled(option);
+  if (LACKS.split(' ').includes(option) || /^-(newer..|noleaf|ignore_readdir_race|fprint.|iwholename)$/.test(option))
+    throw notModelled(option);
   throw new WrongUse('unknown-option', `unknown predicate \`${option}'`);
 }
 
@@ -287,37 +278,13 @@ function sized(text: string): Test {
 }
 
 function permitted(text: string): Test {
-  const mask = Number.parseInt(text.replace(/^[-/]/, ''), 8);
+  const wanted = { kind: 'file' as const, mode: 0 };
+  changeMode(wanted, text.replace(/^[-/]/, ''));
+  const mask = wanted.mode;
   return ({ node }) => {
     if (text.startsWith('-')) return (node.mode & mask) === mask;
     return text.startsWith('/') ? (node.mode & mask) !== 0 : (node.mode & 0o7777) === mask;
   };
-}
-
-function printed(format: string, { path, node, within, depth }: Found): string {
-  const fields: Readonly<Record<string, string>> = {
-    p: path,
-    f: baseName(path),
-    h: path.includes('/') ? path.replace(/\/[^/]*$/, '') : '.',
-    P: within,
-    s: String(sizeOf(node)),
-    m: (node.mode & 0o7777).toString(8),
-    y: { file: 'f', folder: 'd', link: 'l', special: 'c' }[node.kind],
-    d: String(depth),
-    u: node.owner ?? 'root',
-    g: node.group ?? 'root',
-    '%': '%',
-    'T@': (node.modifiedMs / 1_000).toFixed(10),
-    'T+': formatTime('%F+%T.%N0', node.modifiedMs),
-  };
-  return format
-    .replace(/\\([nt0\\])/g, (_, letter: string) => ({ n: '\n', t: '\t', 0: '\0', '\\': '\\' })[letter] as string)
-    .replace(/%(T[\s\S]|.)/g, (whole, field: string) => {
-      const known = fields[field];
-      if (known !== undefined) return known;
-      if (!field.startsWith('T')) throw notModelled(`the field ${whole}`);
-      return formatTime(`%${field.slice(1)}${/T[ST]/.test(field) ? '.%N0' : ''}`, node.modifiedMs);
-    });
 }
 
 /** `find FOLDER... EXPRESSION` */
@@ -356,7 +323,7 @@ export const find = foreseen(function* (shell, args) {
       const node = shell.tree.find(shell.path(path), path.endsWith('/'));
       if (node !== null) yield* visit({ path, node, within: '', depth: 0, pruned: false });
       else {
-        yield* shell.warn(`find: '${path}': No such file or directory`);
+        yield* shell.warn(`find: ‘${path}’: No such file or directory`);
         status = 1;
       }
     }

@@ -6,9 +6,30 @@ import type { Command, Shell } from '../language/shell.ts';
 import { linesOf, toText } from '../text/bytes.ts';
 import { basicToExtended, escapeForRegExp, extendedSource, globSource, withoutClasses } from '../text/patterns.ts';
 import { posixRegExp } from '../text/regex.ts';
-import { plainBytes } from './gzip.ts';
+import { plainBytes } from './archives/gzip.ts';
 import { eachInput, readLine, readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
+
+/** What stands before `\K` has to be there and is not part of the match. */
+const PERL_ESCAPES: Readonly<Record<string, string>> = {
+  K: '(?<kept>)',
+  A: '(?<![^])',
+  z: '(?![^])',
+  Z: '(?![^])',
+  h: '[ \\t]',
+};
+
+function perlSource(pattern: string): string {
+  const source = withoutClasses(pattern)
+    .replace(/\\Q(.*?)(?:\\E|$)|\\x\{(\w{1,4})\}|\\(.)/gs, (all, quoted?: string, point?: string, letter = '') => {
+      if (point !== undefined) return `\\u${point.padStart(4, '0')}`;
+      return quoted === undefined ? (PERL_ESCAPES[letter] ?? all) : escapeForRegExp(quoted);
+    })
+    .replaceAll('(?P<', '(?<');
+  if (/\\[GHNRX]|\\p\w|\(\?[>Pimsx]|[*+]\+|\[[^\]]*\[ \\t\]/.test(source.replace(/\\[\\*+[]/g, '.')))
+    throw notModelled(`the expression ${pattern}`);
+  return source;
+}
 
 /** The patterns of a call as one expression. @throws Failure when one cannot be read */
 export function expressionOf(patterns: readonly string[], options: Options): RegExp {
@@ -20,11 +41,9 @@ export function expressionOf(patterns: readonly string[], options: Options): Reg
       if (kind === 'F') return escapeForRegExp(pattern);
       if (kind === 'E') return extendedSource(pattern);
       if (kind !== 'P') return extendedSource(basicToExtended(pattern));
-      if (pattern.startsWith('(?i)')) flags = 'i';
-      // What stands before \K has to be there and is not part of the match.
-      if (/\\[AhpQRzZ]|\(\?[>Pmsx]|[*+]\+/.test(pattern.replace(/\\[\\*+]/g, '')))
-        throw notModelled(`the expression ${pattern}`);
-      return withoutClasses(pattern.replace(/^\(\?i\)/, '')).replace('\\K', '(?<kept>)');
+      const [lead = ''] = /^\(\?[ims]+\)/.exec(pattern) ?? [];
+      flags += lead.replace(/[^ims]/g, '') + (/\\[pP]\{/.test(pattern) ? 'u' : '');
+      return perlSource(pattern.slice(lead.length));
     });
   const whole = sources.map((source) => {
     if (options.has('x')) return `^(?:${source})$`;
@@ -32,8 +51,11 @@ export function expressionOf(patterns: readonly string[], options: Options): Reg
   });
   try {
     const source = whole.length === 0 ? '(?!)' : whole.join('|');
-    return kind === 'P' ? new RegExp(source, `${flags}dgs`) : posixRegExp(source, `${flags}g`);
+    return kind === 'P'
+      ? new RegExp(source, [...new Set(`${flags}dg${options.has('z') ? '' : 's'}`)].join(''))
+      : posixRegExp(source, `${flags}g`);
   } catch {
+    if (flags.includes('u')) throw notModelled(`the expression ${patterns.join(' ')}`);
     throw new Failure(`Invalid regular expression: ${patterns.join(' ')}`, 2);
   }
 }
@@ -45,7 +67,7 @@ function filesBelow(shell: Shell, paths: readonly string[], options: Options): s
     options.all(letter).map((glob) => new RegExp(`^(?:${globSource(glob)})$`));
   const [only, never, skipped] = [named('include'), named('exclude'), named('skip')];
   const visit = (path: string, node: TreeNode | null): void => {
-    if (node?.kind === 'folder') {
+    if (node?.kind === 'folder' && options.has('r', 'R')) {
       if (path !== '.' && skipped.some((pattern) => pattern.test(path.replace(/^.*\//, '')))) return;
       for (const name of node.names()) visit(`${path.replace(/\/$/, '')}/${name}`, node.get(name) ?? null);
       return;
@@ -125,7 +147,7 @@ class Search {
       return;
     }
     const first = this.kept[0]?.number ?? number;
-    if (this.after + this.before > 0 && this.lastShown !== 0 && first > this.lastShown + 1)
+    if (this.options.has('A', 'B', 'C') && this.lastShown !== 0 && first > this.lastShown + 1)
       yield* this.shell.print('--\n');
     for (const each of this.kept.splice(0)) yield* this.show(each.number, each.text, '-');
     yield* this.show(number, text, ':');
@@ -204,10 +226,11 @@ const searcher = (unpacks: boolean, ...always: readonly string[]): Command =>
       }
       const recursive = options.has('r', 'R');
       const expression = expressionOf(patterns, options);
-      const paths = recursive ? filesBelow(shell, operands, options) : operands;
-      if (recursive && paths.length === 0) return 1;
+      const chooses = recursive || (operands.length > 0 && options.has('include', 'exclude'));
+      const paths = chooses ? filesBelow(shell, operands, options) : operands;
+      if (chooses && paths.length === 0) return 1;
       const isOneFile = operands.length === 1 && shell.tree.find(shell.path(operands[0] as string))?.kind !== 'folder';
-      const named = options.has('H') || (!options.has('h') && (paths.length > 1 || (recursive && !isOneFile)));
+      const named = options.has('H') || (!options.has('h') && (operands.length > 1 || (recursive && !isOneFile)));
       let found = false;
       const search = function* (path: string): Steps<void> {
         const name = path === '-' ? '(standard input)' : path;

@@ -10,6 +10,7 @@ import type { Shell } from '../language/shell.ts';
 const MISSING: ReadonlyMap<string, string> = new Map([
   ['head', "cannot open '$&' for reading"],
   ['tail', "cannot open '$&' for reading"],
+  ['tac', "failed to open '$&' for reading"],
   ['sort', 'cannot read: $&'],
 ]);
 
@@ -98,7 +99,7 @@ export function readSize(text: string): number {
 export function readDuration(text: string): number {
   if (text === 'infinity' || text === 'inf') return Number.POSITIVE_INFINITY;
   const found = /^((?:\d*\.?\d+|\d+\.)(?:e-?\d+)?)([smhd]?)$/.exec(text);
-  if (found === null) throw new Failure(`invalid time interval '${text}'`);
+  if (found === null) throw new Failure(`invalid time interval ‘${text}’`);
   const seconds = { '': 1, s: 1, m: 60, h: 3_600, d: 86_400 }[found[2] ?? ''] ?? 1;
   return Math.round(Number(found[1]) * seconds * 1_000_000);
 }

@@ -1,6 +1,12 @@
 import { createRequire } from 'node:module';
 
 interface Libraries {
+  'fast-xml-parser': typeof import('fast-xml-parser');
+  ini: typeof import('ini');
+  pako: typeof import('pako');
+  papaparse: typeof import('papaparse');
+  'smol-toml': typeof import('smol-toml');
+  'seek-bzip': { decode(input: Buffer, output: undefined, multistream: boolean): Buffer };
   yaml: typeof import('yaml');
 }
 

@@ -1,6 +1,6 @@
 import { FileHandle } from '../kernel/file-handle.ts';
 import type { Steps } from '../kernel/process.ts';
-import { notModelled } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { linesOf, toText } from '../text/bytes.ts';
 import { eachInput, readLine, readSize } from './inputs.ts';
@@ -24,7 +24,15 @@ export const cat = tool(
   function* (shell, options, paths) {
     const plain = !options.has('n', 'b', 's', 'E', 'T', 'A', 'e', 't', 'v');
     const marks = new LineMarks(options);
-    return yield* eachInput(shell, 'cat', paths, function* () {
+    return yield* eachInput(shell, 'cat', paths, function* (path) {
+      const [input, output] = shell.files;
+      if (
+        input instanceof FileHandle &&
+        output instanceof FileHandle &&
+        input.node === output.node &&
+        input.peek() !== ''
+      )
+        throw new Failure(`${path}: input file is output file`);
       for (let some = yield* shell.readSome(); some !== ''; some = yield* shell.readSome()) {
         yield* shell.write(
           1,
@@ -145,7 +153,8 @@ export const tail = tool(
       yield* shell.write(1, endOf(yield* shell.readAll(), options));
     });
     if (status !== 0 && paths.length === 1 && !options.has('F')) return status;
-    if (options.has('f', 'F') && paths.length > 0) yield* follow(shell, paths);
+    if (options.has('f', 'F') && paths.length > 0)
+      yield* follow(shell, paths, options.has('F') || options.text('f') === 'name');
     return status;
   },
 );
@@ -164,9 +173,10 @@ function endOf(all: string, options: Options): string {
 }
 
 /** Prints what comes to files until somebody ends it, or its reader has gone. */
-function* follow(shell: Shell, paths: readonly string[]): Steps<never> {
+function* follow(shell: Shell, paths: readonly string[], byName: boolean): Steps<never> {
+  const opened = new Map(paths.map((path) => [path, shell.tree.find(shell.path(path))]));
   const bytesOf = (path: string): string => {
-    const node = shell.tree.find(shell.path(path));
+    const node = byName ? shell.tree.find(shell.path(path)) : opened.get(path);
     return node?.kind === 'file' ? node.read() : '';
   };
   const seen = new Map(paths.map((path) => [path, bytesOf(path)]));
@@ -205,7 +215,7 @@ const COUNTS: readonly (readonly [string, (bytes: string) => number])[] = [
         0,
         ...toText(bytes)
           .split('\n')
-          .map((line) => line.length),
+          .map((line) => [...line].reduce((width, letter) => (letter === '\t' ? width | 7 : width) + 1, 0)),
       ),
   ],
 ];
@@ -271,13 +281,13 @@ export const nl = tool(
   function* (shell, options, paths) {
     const width = Number(options.text('w') ?? 6);
     const separator = options.text('s') ?? '\t';
-    if (!/^[at]$/.test(options.text('b') ?? 't')) throw notModelled(`-b ${options.text('b')}`);
+    if (!/^[atn]$/.test(options.text('b') ?? 't')) throw notModelled(`-b ${options.text('b')}`);
     const form = options.text('n') ?? 'rn';
     let number = Number(options.text('v') ?? 1);
     return yield* eachInput(shell, 'nl', paths, function* () {
       for (let line = yield* readLine(shell); line !== null; line = yield* readLine(shell)) {
-        if (line.text === '' && options.text('b') !== 'a') {
-          yield* shell.write(1, `${' '.repeat(width + separator.length)}\n`);
+        if (options.text('b') === 'n' || (line.text === '' && options.text('b') !== 'a')) {
+          yield* shell.write(1, `${' '.repeat(width + separator.length)}${line.text}\n`);
           continue;
         }
         const text = String(number);

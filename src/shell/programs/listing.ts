@@ -1,4 +1,4 @@
-import { BulkFile, type FolderNode, type TreeNode } from '../kernel/file-nodes.ts';
+import { type FolderNode, PlainFile, type TreeNode, timeOf } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
 import { notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
@@ -17,10 +17,16 @@ export function sizeOf(node: TreeNode): number {
   return node.kind === 'folder' ? FOLDER_BYTES : 0;
 }
 
+function linksOf(node: TreeNode): number {
+  return node.kind === 'folder'
+    ? 2 + node.names().filter((name) => node.get(name)?.kind === 'folder').length
+    : node.links;
+}
+
 /** Bytes on the disk, in whole blocks. */
 export function usedBytes(node: TreeNode): number {
   if (node.kind === 'folder') return FOLDER_BYTES;
-  if (node instanceof BulkFile && node.isSparse) return 0;
+  if (node instanceof PlainFile && node.isSparse) return 0;
   return node.kind === 'file' ? Math.ceil(node.sizeBytes / BLOCK_BYTES) * BLOCK_BYTES : 0;
 }
 
@@ -56,7 +62,7 @@ class Listing {
     const { options } = this;
     const by = options.last('tSU');
     const compare = ([one, left]: Entry, [other, right]: Entry): number => {
-      const order = by === 't' ? right.modifiedMs - left.modifiedMs : by === 'S' ? sizeOf(right) - sizeOf(left) : 0;
+      const order = by === 't' ? timeOf(right) - timeOf(left) : by === 'S' ? sizeOf(right) - sizeOf(left) : 0;
       return order || (by === 'U' ? 0 : compareText(one, other));
     };
     const sorted = [...entries].sort(compare);
@@ -67,7 +73,7 @@ class Listing {
     const { options, shell } = this;
     const sizes = entries.map(([, node]) => (options.has('h') ? humanSize(sizeOf(node)) : String(sizeOf(node))));
     const width = Math.max(0, ...sizes.map((size) => size.length));
-    const links = Math.max(0, ...entries.map(([, node]) => String(node.links).length));
+    const links = Math.max(0, ...entries.map(([, node]) => String(linksOf(node)).length));
     const named = (node: TreeNode, key: 'owner' | 'group'): string =>
       (node[key] ?? 'root').padEnd(Math.max(...entries.map(([, each]) => (each[key] ?? 'root').length)));
     for (const [index, [name, node]] of entries.entries()) {
@@ -76,7 +82,7 @@ class Listing {
       const owner =
         (options.has('g') ? '' : `${named(node, 'owner')} `) + (options.has('o') ? '' : `${named(node, 'group')} `);
       const details = long
-        ? `${modeText(node)} ${String(node.links).padStart(links)} ${owner}${(sizes[index] as string).padStart(width)} ${this.time(node)} `
+        ? `${modeText(node)} ${String(linksOf(node)).padStart(links)} ${owner}${(sizes[index] as string).padStart(width)} ${this.time(node)} `
         : '';
       const arrow = long && node.kind === 'link' ? ` -> ${node.target}` : '';
       yield* shell.print(`${details}${name}${this.mark(node)}${arrow}\n`);
@@ -106,8 +112,13 @@ class Listing {
     this.printed = true;
     if (titled) yield* shell.print(`${name}:\n`);
     const names = folder.names().filter((each) => options.has('a', 'A') || !each.startsWith('.'));
-    const entries = this.sort(names.map((each) => [each, folder.get(each) as TreeNode]));
-    if (options.has('a')) entries.unshift(['.', folder], ['..', folder]);
+    const dots: Entry[] = options.has('a')
+      ? [
+          ['.', folder],
+          ['..', shell.tree.get(shell.path(`${name}/..`))],
+        ]
+      : [];
+    const entries = this.sort([...dots, ...names.map((each): Entry => [each, folder.get(each) as TreeNode])]);
     if (options.has('l', 'g', 'o', 'full')) {
       const bytes = entries.reduce((sum, [, node]) => sum + usedBytes(node), 0);
       yield* shell.print(`total ${options.has('h') ? humanSize(bytes) : Math.floor(bytes / 1_024)}\n`);
@@ -182,8 +193,9 @@ function statField(path: string, node: TreeNode, letter: string): string | null 
     case 'o': return String(BLOCK_BYTES);
     case 'a': return (node.mode & 0o7777).toString(8);
     case 'A': return modeText(node);
-    case 'F': return kind[node.kind];
-    case 'h': return String(node.links);
+    case 'F': return modeText(node).startsWith('p') ? 'fifo' : kind[node.kind];
+    case 'f': return (node.mode | ('?pc?d???-?l'.indexOf(modeText(node).charAt(0)) << 12)).toString(16);
+    case 'h': return String(linksOf(node));
     case 'u':
     case 'g': return (node.owner ?? node.group ?? 'root') === 'root' ? '0' : null;
     case 'U': return node.owner ?? 'root';
@@ -196,7 +208,7 @@ function statField(path: string, node: TreeNode, letter: string): string | null 
     case 'X':
     case 'Y':
     case 'Z':
-    case 'W': return String(Math.floor(node.modifiedMs / 1_000));
+    case 'W': return String(Math.floor(timeOf(node) / 1_000));
     case '%': return '%';
     default: return null;
   }
@@ -252,7 +264,10 @@ export const du = tool(
     const unit = options.has('b') ? 1 : options.has('m') ? 1_048_576 : 1_024;
     const shown = (bytes: number): string => (options.has('h') ? humanSize(bytes) : String(Math.ceil(bytes / unit)));
     const deepest = options.has('s') ? 0 : Number(options.text('d') ?? Number.POSITIVE_INFINITY);
+    const seen = new Set<TreeNode>();
     const measure = function* (path: string, node: TreeNode, depth: number): Steps<number> {
+      if (seen.has(node)) return 0;
+      seen.add(node);
       let bytes = exact ? sizeOf(node) : usedBytes(node);
       if (node.kind === 'folder') {
         for (const name of node.names())

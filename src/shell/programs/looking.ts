@@ -38,12 +38,16 @@ export const tree = tool(
 const KINDS: readonly (readonly [RegExp, ...Kind])[] = [
   [/^$/, 'empty', 'inode/x-empty; charset=binary'],
   [/^.\x8b/s, 'gzip compressed data', 'application/gzip; charset=binary'],
-  [/^.{257}ustar/s, 'POSIX tar archive', 'application/x-tar; charset=binary'],
+  [/^.{257}ustar/s, 'POSIX tar archive (GNU)', 'application/x-tar; charset=binary'],
   [/^#!.*bash/, 'Bourne-Again shell script, ASCII text executable', 'text/x-shellscript; charset=us-ascii'],
   [/^#!\/bin\/sh/, 'POSIX shell script, ASCII text executable', 'text/x-shellscript; charset=us-ascii'],
+  [/^#!.*python/, 'Python script, ASCII text executable', 'text/x-script.python; charset=us-ascii'],
+  [/^<\?xml version="1.0"/, 'XML 1.0 document, ASCII text', 'text/xml; charset=us-ascii'],
+  [/^BZh9/, 'bzip2 compressed data, block size = 900k', 'application/x-bzip2; charset=binary'],
+  [/^([\t -~]*\r\n)+$/, 'ASCII text, with CRLF line terminators', 'text/plain; charset=us-ascii'],
   [/^\{\s*".*\}\s*$/s, 'JSON text data', 'application/json; charset=us-ascii'],
   [/^[\t -~]+$/, 'ASCII text, with no line terminators', 'text/plain; charset=us-ascii'],
-  [/^[\t\n -~]+$/, 'ASCII text', 'text/plain; charset=us-ascii'],
+  [/^(?!#!|[<[]|-----|(?:.*,.*,.*\n){2})[\t\n -~]+$/, 'ASCII text', 'text/plain; charset=us-ascii'],
 ];
 
 type Kind = readonly [words: string, mime: string];

@@ -20,7 +20,7 @@ const SEQ = {
 export const seq = foreseen(function* (shell, args) {
   const { options, words } = readSeq(args);
   const wrong = words.find((word) => Number.isNaN(Number(word)) || word === '');
-  if (wrong !== undefined) throw new Failure(`invalid floating point argument: '${wrong}'`);
+  if (wrong !== undefined) throw new Failure(`invalid floating point argument: ‘${wrong}’`);
   if (words.length === 0 || words.length > 3)
     throw new Failure(words.length === 0 ? 'missing operand' : `extra operand '${words[3]}'`);
   const numbers = words.map(Number);

@@ -4,26 +4,32 @@ import { type Steps, Watched } from '../kernel/process.ts';
 import { SIGKILL, SIGTERM, signalNumber } from '../kernel/signals.ts';
 import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
+import { turn } from '../language/options.ts';
 import { ended, spawn } from '../language/processes.ts';
+import type { ShellCall } from '../language/programs.ts';
 import { runProgram, runShell } from '../language/programs.ts';
 import type { Command, Inner, Shell } from '../language/shell.ts';
-import { foreseen } from '../language/unoffered.ts';
+import { bashismOf, foreseen } from '../language/unoffered.ts';
 import { LOGIN_ENVIRONMENT } from '../run-script.ts';
+import { parseScript } from '../syntax/parse.ts';
 import { toText } from '../text/bytes.ts';
 import { readDuration, readPath } from './inputs.ts';
 import { tool } from './tool.ts';
+import { demandUser } from './users.ts';
 
 /** `bash -c TEXT`, `bash FILE` and `bash -s`. */
 export const bash: Command = shellNamed('bash');
 
-/** The `sh` of Debian is dash: the same interpreter, which refuses what only bash has. */
+/** The same interpreter, which refuses what only bash has. */
+export const dash: Command = shellNamed('dash');
+/** dash, as on Debian; a script that needs bash gets bash, as on other systems, and a notice. */
 export const sh: Command = shellNamed('sh');
 
 function shellNamed(program: string): Command {
   const runs = (args: readonly string[], input: string): Inner => {
     const { at, asArgument, fromInput } = readShellCall(args, program);
     const text = asArgument ? (args[at] ?? '') : fromInput || at >= args.length ? input : '';
-    return { text, isDash: program === 'sh' };
+    return { text, isDash: program === 'dash' };
   };
   const start: Command = (shell, args) => startShell(shell, args, program);
   return Object.assign(
@@ -37,7 +43,7 @@ function readShellCall(
   args: readonly string[],
   program: string,
 ): { options: Set<string>; at: number; asArgument: boolean; fromInput: boolean } {
-  const options = new Set<string>(program === 'sh' ? ['dash'] : []);
+  const options = new Set<string>(program === 'bash' ? [] : ['dash']);
   let asArgument = false;
   let fromInput = false;
   let at = 0;
@@ -47,7 +53,8 @@ function readShellCall(
       at++;
       break;
     }
-    if (['--login', '--noprofile', '--norc'].includes(word)) continue;
+    if (word === '--posix') turn(options, 'posix', true);
+    if (['--help', '--posix', '--login', '--noprofile', '--norc'].includes(word)) continue;
     if (word.startsWith('--')) throw notModelled(`option '${word}'`);
     asArgument ||= word.includes('c');
     fromInput ||= word.includes('s');
@@ -60,14 +67,29 @@ function readShellCall(
 function* startShell(shell: Shell, args: readonly string[], program: string): Steps<number> {
   const { options, at, asArgument, fromInput } = readShellCall(args, program);
   const [first, ...others] = args.slice(at);
+  const start = (call: ShellCall): Steps<number> => {
+    // What dash starts, a job of cron above all, has nobody to read a notice.
+    const bashism = program === 'sh' && !shell.options.has('dash') ? bashismOf(parseScript(call.text)) : null;
+    if (bashism !== null) {
+      shell.notice(
+        `firedrill: line ${shell.line}: sh runs as bash here for ${bashism}; Debian's sh is dash, so write bash`,
+      );
+      options.delete('dash');
+    }
+    return runShell(shell, call);
+  };
+  if (args[0] === '--help') {
+    yield* shell.print(`Usage: ${program} [OPTION]... [-c TEXT | FILE] [ARG]...\n`);
+    return 0;
+  }
   if (asArgument) {
     if (first === undefined) throw new Failure('-c: option requires an argument', 2);
     const [name = program, ...rest] = others;
-    return yield* runShell(shell, { text: first, name, args: rest, options, fromArgument: true });
+    return yield* start({ text: first, name, args: rest, options, fromArgument: true });
   }
   if (fromInput || first === undefined) {
     const text = toText(yield* shell.readAll());
-    return yield* runShell(shell, { text, name: program, args: args.slice(at), options, fromInput: true });
+    return yield* start({ text, name: program, args: args.slice(at), options, fromInput: true });
   }
   let text: string;
   try {
@@ -76,7 +98,8 @@ function* startShell(shell: Shell, args: readonly string[], program: string): St
     if (error instanceof Failure) throw new Failure(error.message, 127);
     throw error;
   }
-  return yield* runShell(shell, { text, name: first, args: others, options });
+  if (text.includes('\r\n')) throw notModelled('a script with carriage returns');
+  return yield* start({ text, name: first, args: others, options });
 }
 
 function behindSettings(operands: readonly string[]): Inner {
@@ -224,6 +247,7 @@ export const sudo = tool(
   (shell, options, words) => {
     if (words.length === 0) throw new WrongUse('unknown-option', 'a command is missing');
     const user = options.text('u') ?? 'root';
+    demandUser(shell, user);
     const fresh = {
       ...LOGIN_ENVIRONMENT,
       USER: user,
@@ -288,7 +312,7 @@ class Lock extends Watched {
 export const flock = tool(
   {
     name: 'flock',
-    runs: ([, ...words]) => ({ words: words[0] === '-c' ? ['sh', ...words] : words }),
+    runs: ([, ...words]) => ({ words: words[0] === '-c' ? ['bash', ...words] : words }),
     usage: '[OPTION]... FILE|NUMBER [COMMAND]',
     letters: 'nxeuw:E:oc:',
     names: {
@@ -329,7 +353,8 @@ export const flock = tool(
       }
       lock.holder = file;
       const text = options.text('c') ?? (words[0] === '-c' ? words[1] : undefined);
-      if (text !== undefined) return yield* runShell(shell, { text, name: 'sh', args: [], fromArgument: true });
+      if (text !== undefined)
+        return yield* runProgram(shell, [shell.variables.exported().get('SHELL') ?? 'dash', '-c', text]);
       return isNumber ? 0 : yield* runProgram(shell, words);
     } finally {
       if (!isNumber) file.release();

@@ -1,5 +1,7 @@
 import { pathOf } from '../builtins/names.ts';
+import { timeOf } from '../kernel/file-nodes.ts';
 import { Failure, notModelled } from '../language/leave.ts';
+import { demandUtc } from '../language/parameters.ts';
 import type { Command, Shell } from '../language/shell.ts';
 import { toText } from '../text/bytes.ts';
 import { formatTime, parseDate } from '../text/dates.ts';
@@ -26,6 +28,11 @@ export const date = tool(
     name: 'date',
     usage: '[OPTION]... [+FORMAT]',
     letters: 'uRd:I?r:s:',
+    demand: (options, [format = '']) => {
+      if (options.has('s')) throw notModelled('option -s');
+      if (/%[7-9]?N/.test(format) && /\.\d{7}/.test(options.text('d') ?? ''))
+        throw notModelled('a time finer than microseconds');
+    },
     names: {
       utc: 'u',
       universal: 'u',
@@ -39,9 +46,7 @@ export const date = tool(
   },
   function* (shell, options, [format, extra]) {
     if (extra !== undefined) throw new Failure(`extra operand '${extra}'`);
-    const zone = shell.variables.exported().get('TZ') ?? '';
-    if (!/^(?:Etc\/)?(?:UTC|GMT|)0?$/.test(zone) && !options.has('u')) throw notModelled(`the time zone ${zone}`);
-    if (options.has('s')) throw notModelled('setting the clock');
+    if (!options.has('u')) demandUtc(shell);
     const nowMs = shell.host.wallMs();
     const text = options.text('d');
     const like = options.text('r');
@@ -49,11 +54,11 @@ export const date = tool(
       text !== undefined
         ? parseDate(text, nowMs)
         : like !== undefined
-          ? shell.tree.get(shell.path(like)).modifiedMs
+          ? timeOf(shell.tree.get(shell.path(like)))
           : nowMs;
     // GNU's grammar of dates is far larger than what is read here: with a digit in it, a text may well be one.
     if (ms === null && /\d/.test(text ?? '')) throw notModelled(`the date '${text}'`);
-    if (ms === null) throw new Failure(`invalid date '${text}'`);
+    if (ms === null) throw new Failure(`invalid date ‘${text}’`);
     if (format !== undefined && !format.startsWith('+')) throw new Failure(`invalid date '${format}'`);
     yield* shell.print(`${formatTime(format?.slice(1) ?? patternOf(), ms)}\n`);
     return 0;
@@ -135,12 +140,12 @@ export const tty = tool({ name: 'tty', usage: '[OPTION]...', letters: 's' }, fun
   return 1;
 });
 
-export const which = tool({ name: 'which', usage: '[-a] NAME...', letters: 'a' }, function* (shell, _, names) {
+export const which = tool({ name: 'which', usage: '[-as] NAME...', letters: 'as' }, function* (shell, options, names) {
   let status = 0;
   for (const name of names) {
     const path = pathOf(shell, name);
     if (path === null) status = 1;
-    else yield* shell.print(`${path}\n`);
+    else if (!options.has('s')) yield* shell.print(`${path}\n`);
   }
   return status;
 });
@@ -151,6 +156,7 @@ export const basename = tool(
     const [first, second] = operands;
     if (first === undefined) throw new Failure('missing operand');
     const many = options.has('a', 's');
+    if (!many && operands.length > 2) throw new Failure(`extra operand ‘${operands[2]}’`);
     const suffix = options.text('s') ?? (many ? '' : (second ?? ''));
     for (const path of many ? operands : [first]) {
       const name = baseName(path);

@@ -1,5 +1,7 @@
 import { BUILTINS } from '../builtins/table.ts';
 import type { Command } from '../language/shell.ts';
+import { bunzip2, bzcat, bzip2, gunzip, gzip, zcat } from './archives/gzip.ts';
+import { tar } from './archives/tar.ts';
 import { awk } from './awk/awk.ts';
 import { buffering } from './buffering.ts';
 import { cksum, expand, od, split } from './bytes.ts';
@@ -11,7 +13,6 @@ import { base64, md5sum, sha1sum, sha256sum, sha512sum } from './digests.ts';
 import { chgrp, chmod, chown, fallocate, install, mkdir, mkfifo, mktemp, rm, rmdir, touch, truncate } from './files.ts';
 import { find } from './find.ts';
 import { egrep, fgrep, grep, zgrep } from './grep.ts';
-import { gunzip, gzip, zcat } from './gzip.ts';
 import { join } from './join.ts';
 import { jq } from './jq/jq.ts';
 import { cat, head, nl, rev, tac, tail, wc } from './lines.ts';
@@ -23,6 +24,7 @@ import { df, pgrep, pkill, ps } from './processes.ts';
 import { rg } from './rg/rg.ts';
 import {
   bash,
+  dash,
   env,
   flock,
   ionice,
@@ -55,11 +57,11 @@ import {
   whoami,
   yes,
 } from './system.ts';
-import { tar } from './tar.ts';
 import { tee } from './tee.ts';
+import { useradd } from './users.ts';
 import { xargs } from './xargs.ts';
 import { yamllint } from './yamllint.ts';
-import { yq } from './yq.ts';
+import { yq } from './yq/yq.ts';
 
 /** Builtins that also stand in /usr/bin, for `env`, `xargs` and `timeout`. */
 const ALSO_PROGRAMS = ['[', 'echo', 'false', 'kill', 'printf', 'pwd', 'test', 'true'] as const;
@@ -82,6 +84,9 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['basename', basename],
   ['bash', bash],
   ['bc', bc],
+  ['bunzip2', bunzip2],
+  ['bzcat', bzcat],
+  ['bzip2', bzip2],
   ['cat', cat],
   ['chgrp', chgrp],
   ['chmod', chmod],
@@ -93,7 +98,7 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['comm', comm],
   ['cp', cp],
   ['cut', buffering(cut)],
-  ['dash', sh],
+  ['dash', dash],
   ['date', date],
   ['df', df],
   ['diff', diff],
@@ -102,18 +107,18 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['egrep', buffering(egrep, /^--line-b/)],
   ['env', env],
   ['envsubst', envsubst],
-  ['expand', expand],
+  ['expand', buffering(expand)],
   ['expr', expr],
   ['fallocate', fallocate],
   ['fgrep', buffering(fgrep, /^--line-b/)],
   ['file', file],
   ['find', find],
   ['flock', flock],
-  ['fold', fold],
+  ['fold', buffering(fold)],
   ['grep', buffering(grep, /^--line-b/)],
   ['gunzip', gunzip],
   ['gzip', gzip],
-  ['head', head],
+  ['head', buffering(head)],
   ['hostname', hostname],
   ['id', id],
   ['install', install],
@@ -132,19 +137,19 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['more', cat],
   ['mv', mv],
   ['nice', nice],
-  ['nl', nl],
+  ['nl', buffering(nl)],
   ['nohup', nohup],
   ['nproc', nproc],
   ['numfmt', numfmt],
   ['od', od],
-  ['paste', paste],
+  ['paste', buffering(paste)],
   ['pgrep', pgrep],
   ['pkill', pkill],
   ['printenv', printenv],
   ['ps', ps],
   ['readlink', readlink],
   ['realpath', realpath],
-  ['rev', rev],
+  ['rev', buffering(rev)],
   ['rg', buffering(rg, /^--line-b/)],
   ['rm', rm],
   ['rmdir', rmdir],
@@ -175,8 +180,9 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['truncate', truncate],
   ['tty', tty],
   ['uname', uname],
-  ['unexpand', unexpand],
+  ['unexpand', buffering(unexpand)],
   ['uniq', buffering(uniq)],
+  ['useradd', useradd],
   ['watch', watch],
   ['wc', wc],
   ['which', which],

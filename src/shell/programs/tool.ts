@@ -30,7 +30,11 @@ export interface ToolSpec {
 export class Options {
   private readonly given: readonly (readonly [string, string])[];
 
-  constructor(given: readonly (readonly [string, string])[]) {
+  /** Those that stand behind an operand. */
+  readonly late: readonly string[];
+
+  constructor(given: readonly (readonly [string, string])[], early = given.length) {
+    this.late = given.slice(early).map(([letter]) => letter);
     this.given = given;
   }
 
@@ -101,6 +105,7 @@ export function readArguments(spec: ToolSpec, words: readonly string[]): { optio
   const args = spec.spell?.(words) ?? words;
   const given: [string, string][] = [];
   const operands: string[] = [];
+  let early: number | undefined;
   for (let at = 0; at < args.length; at++) {
     const word = args[at] as string;
     if (word === '--') {
@@ -109,6 +114,7 @@ export function readArguments(spec: ToolSpec, words: readonly string[]): { optio
     }
     if (word === '-' || !word.startsWith('-')) {
       operands.push(word);
+      early ??= given.length;
       if (spec.stops !== true) continue;
       operands.push(...args.slice(at + 1));
       break;
@@ -121,7 +127,7 @@ export function readArguments(spec: ToolSpec, words: readonly string[]): { optio
       ? takeName(spec, given, word, args[at + 1])
       : takeLetters(spec, given, word, args[at + 1]);
   }
-  const options = new Options(given);
+  const options = new Options(given, early);
   spec.demand?.(options, operands);
   return { options, operands };
 }

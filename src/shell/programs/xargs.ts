@@ -7,7 +7,7 @@ import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 import { toText } from '../text/bytes.ts';
 import { unescapeFormat } from '../text/escapes.ts';
-import { readPath } from './inputs.ts';
+import { readLine, readPath } from './inputs.ts';
 import { tool } from './tool.ts';
 
 export const xargs = tool(
@@ -32,21 +32,31 @@ export const xargs = tool(
   function* (shell, options, words) {
     const command = words.length === 0 ? ['echo'] : words;
     const path = options.text('a');
-    const text = toText(path === undefined ? yield* shell.readAll() : yield* readPath(shell, path));
     const place = options.has('i') ? options.text('i') || '{}' : options.text('I');
     const delimiter = options.has('0') ? '\0' : options.text('d');
-    const rows = rowsOf(text, delimiter === undefined ? null : unescapeFormat(delimiter), place !== undefined);
-    const items = options.has('L') ? rows : rows.flat().map((item) => [item]);
-    const calls: string[][] = [];
-    if (place !== undefined)
-      for (const item of rows.flat()) calls.push(command.map((word) => word.split(place).join(item)));
-    else if (items.length > 0 || !options.has('r')) {
-      const count = options.count('n', 1) ?? options.count('L', 1) ?? Math.max(1, items.length);
-      for (let at = 0; at < Math.max(1, items.length); at += count)
-        calls.push([...command, ...items.slice(at, at + count).flat()]);
-    }
-    const together = options.has('P') ? Number(options.text('P')) || calls.length : 1;
-    return yield* runCalls(shell, calls, together, options.has('t'));
+    const end = delimiter === undefined ? null : unescapeFormat(delimiter);
+    const count =
+      place === undefined ? (options.count('n', 1) ?? options.count('L', 1) ?? Number.POSITIVE_INFINITY) : 1;
+    const items: string[][] = [];
+    const take = (bytes: string): void => {
+      for (const row of rowsOf(toText(bytes), end, place !== undefined))
+        items.push(...(options.has('L') ? [row] : row.map((item) => [item])));
+    };
+    if (path !== undefined) take(yield* readPath(shell, path));
+    let mayBeEmpty = place === undefined && !options.has('r');
+    // A call starts as soon as its items have come: the input may never end.
+    const next = function* (): Steps<string[] | null> {
+      while (items.length < count && path === undefined) {
+        const line = yield* readLine(shell, end ?? '\n');
+        if (line === null) break;
+        take(line.text + (end ?? '\n'));
+      }
+      if (items.length === 0 && !mayBeEmpty) return null;
+      mayBeEmpty = false;
+      const some = items.splice(0, count).flat();
+      return place === undefined ? [...command, ...some] : command.map((word) => word.split(place).join(some[0]));
+    };
+    return yield* runCalls(shell, next, Number(options.text('P') ?? 1) || Number.POSITIVE_INFINITY, options.has('t'));
   },
 );
 
@@ -68,7 +78,12 @@ function rowsOf(text: string, delimiter: string | null, whole: boolean): string[
 }
 
 /** Runs commands, so many at a time; 123 when one failed, and more for what is worse (xargs(1)). */
-function* runCalls(shell: Shell, calls: readonly string[][], together: number, verbose: boolean): Steps<number> {
+function* runCalls(
+  shell: Shell,
+  next: () => Steps<string[] | null>,
+  together: number,
+  verbose: boolean,
+): Steps<number> {
   const running = new Set<ReturnType<typeof spawn>>();
   let status = 0;
   const reap = function* (left: number): Steps<void> {
@@ -79,19 +94,18 @@ function* runCalls(shell: Shell, calls: readonly string[][], together: number, v
         continue;
       }
       running.delete(done);
-      if (done.status !== 0)
-        status = done.status === 255 ? 124 : pathOf(shell, calls[0]?.[0] ?? '') === null ? done.status : 123;
+      if (done.status !== 0) status = done.status === 255 ? 124 : pathOf(shell, done.name) === null ? done.status : 123;
     }
   };
-  for (const words of calls) {
+  for (let words = yield* next(); words !== null; words = yield* next()) {
     if (verbose) yield* shell.warn(words.join(' '));
     yield* reap(together - 1);
     if (status >= 124) break;
-    const child = shell.fork();
+    const [child, call] = [shell.fork(), words];
     child.replaceFile(0, new Device());
     running.add(
       spawn(shell, words[0] as string, child, function* (each) {
-        each.status = yield* runProgram(each, words);
+        each.status = yield* runProgram(each, call);
       }),
     );
   }

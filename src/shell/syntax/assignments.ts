@@ -17,9 +17,9 @@ export function readAssignment(source: Source): Assignment | null {
     return null;
   }
   const append = equals === '+=';
-  const base = { kind: 'assignment', name, subscript, append } as const;
-  if (source.take('(')) return { ...base, value: EMPTY_WORD, list: readList(source) };
-  return { ...base, value: word(readParts(source, VALUE)), list: null };
+  const list = source.take('(') ? readList(source) : null;
+  const value = list === null ? word(readParts(source, VALUE)) : EMPTY_WORD;
+  return { kind: 'assignment', source: source.text.slice(begin, source.at), name, subscript, append, value, list };
 }
 
 /** A subscript that stands within one line; null, and nothing read, when the bracket is only a character. */

@@ -57,7 +57,7 @@ export function readStatement(source: Source): Statement {
   ) {
     source.unexpected();
   }
-  return { line, text, background, pipelines, operators };
+  return { line, lastLine: line + text.split('\n').length - 1, text, background, pipelines, operators };
 }
 
 function readPipeline(source: Source): Pipeline {
@@ -110,12 +110,11 @@ function readFunction(source: Source, line: number): Command | null {
   return functionOf(source, line, found[1] as string);
 }
 
-function functionOf(source: Source, line: number, name: string): Command {
+function functionOf(source: Source, line: number, name: string, hasKeyword = false): Command {
   skipLines(source);
-  const begin = source.at;
   const body = readCommand(source);
   if (body.kind === 'simple') source.unexpected();
-  return { kind: 'function', line, redirections: [], name, body, text: source.text.slice(begin, source.at) };
+  return { kind: 'function', line, redirections: [], name, hasKeyword, body };
 }
 
 function readSimple(source: Source, line: number): Command {
@@ -147,9 +146,11 @@ function readSimple(source: Source, line: number): Command {
 
 function readCompound(source: Source, line: number): Command | null {
   const base = { line, redirections: [] };
+  const begin = source.at;
+  const within = (): string => source.text.slice(begin + 2, source.at - 2);
   if (source.peek() === '(') {
     const expression = source.peek(1) === '(' ? readExpression(source, 0) : null;
-    if (expression !== null) return { ...base, kind: 'arithmetic', expression };
+    if (expression !== null) return { ...base, kind: 'arithmetic', expression, source: within() };
     source.at++;
     return { ...base, kind: 'subshell', body: closed(source, ')') };
   }
@@ -160,7 +161,7 @@ function readCompound(source: Source, line: number): Command | null {
     case '{':
       return { ...base, kind: 'group', body: closed(source, '}') };
     case '[[':
-      return { ...base, kind: 'condition', condition: readCondition(source) };
+      return { ...base, kind: 'condition', condition: readCondition(source), source: within() };
     case 'if':
       return readIf(source, line);
     case 'while':
@@ -175,7 +176,7 @@ function readCompound(source: Source, line: number): Command | null {
     case 'function': {
       skipBlanks(source);
       const name = source.match(/([^\s;&|<>()]+)(?:[ \t]*\([ \t]*\))?/y) ?? source.unexpected();
-      return functionOf(source, line, name[1] as string);
+      return functionOf(source, line, name[1] as string, true);
     }
     case 'select':
     case 'coproc':
@@ -247,7 +248,7 @@ function readCounting(source: Source, line: number): Command {
   ) as [Word | null, Word | null, Word | null];
   skipBlanks(source);
   source.take(';');
-  return { kind: 'counting', line, redirections: [], parts, body: readDo(source) };
+  return { kind: 'counting', line, redirections: [], source: text, parts, body: readDo(source) };
 }
 
 function readCase(source: Source, line: number): Command {

@@ -82,7 +82,7 @@ function readOperation(source: Source, quoted: boolean): Operation {
       return { kind: 'case', to: here === '^' ? 'upper' : 'lower', all: twice, pattern };
     }
     case '@': {
-      const letter = source.match(/@([QUuLaAE])/y)?.[1];
+      const letter = source.match(/@([QUuLaAEPKk])/y)?.[1];
       return letter === undefined ? badSubstitution(source) : { kind: 'transform', letter };
     }
     default:

@@ -1,4 +1,4 @@
-import { type PendingDocument, type Source, SyntaxProblem, skipBlanks } from './source.ts';
+import { type PendingDocument, type Source, skipBlanks } from './source.ts';
 import { EMPTY_WORD, type Redirection, word } from './tree.ts';
 import { readQuoted, readWord } from './words.ts';
 
@@ -20,6 +20,7 @@ export function readRedirection(source: Source): Redirection | null {
   if (redirection.operator === '<<') {
     const [text = ''] = source.match(/(?:[^\s;&|<>()'"\\]|'[^']*'|"[^"]*"|\\[\s\S])+/y) ?? source.unexpected();
     const delimiter = text.replace(/'([^']*)'|"([^"]*)"|\\([\s\S])/g, (_, one, two, three) => one ?? two ?? three);
+    redirection.document = [written.slice(2) + (delimiter === text ? text : `'${delimiter}'`), ''];
     source.pending.push({ redirection, delimiter, quoted: delimiter !== text, stripTabs: written === '<<-', line });
     return redirection;
   }
@@ -34,17 +35,24 @@ export function readDocuments(source: Source): void {
   for (const document of documents) document.redirection.target = readDocument(source, document);
 }
 
-function readDocument(source: Source, { delimiter, quoted, stripTabs }: PendingDocument): Redirection['target'] {
+function readDocument(
+  source: Source,
+  { redirection, delimiter, quoted, stripTabs }: PendingDocument,
+): Redirection['target'] {
   const { line } = source;
   let text = '';
-  while (!source.ended) {
+  for (;;) {
+    if (source.ended) {
+      source.warning = `here-document at line ${line - 1} delimited by end-of-file (wanted \`${delimiter}')`;
+      break;
+    }
     const [whole = ''] = source.match(/[^\n]*\n?/y) ?? [];
     const row = stripTabs && (quoted || !text.endsWith('\\\n')) ? whole.replace(/^\t+/, '') : whole;
-    if (row.replace(/\n$/, '') === delimiter) return documentWord(source, text, quoted, line);
-    text += row;
+    if (row.replace(/\n$/, '') === delimiter) break;
+    text += row.replace(/\n?$/, '\n');
   }
-  // bash takes what there is, with a warning; a prompt asks for more.
-  throw new SyntaxProblem(`a here-document without its last line \`${delimiter}'`, line - 1, true, true);
+  redirection.document = [redirection.document?.[0] ?? '', `${text}${delimiter}\n`];
+  return documentWord(source, text, quoted, line);
 }
 
 function documentWord(source: Source, text: string, quoted: boolean, line: number): Redirection['target'] {

@@ -39,6 +39,7 @@ export class Source {
   at = 0;
   /** Here-documents whose lines begin after the present one. */
   pending: PendingDocument[] = [];
+  warning: string | null = null;
   readonly grammar: Grammar;
   private readonly firstLine: number;
   private countedTo = 0;

@@ -1,6 +1,7 @@
 /** The syntax tree of a bash script. Lines are those of the whole script, also within substitutions. */
 export interface Statement {
   readonly line: number;
+  readonly lastLine: number;
   /** The source, for `jobs`. */
   readonly text: string;
   readonly background: boolean;
@@ -22,6 +23,8 @@ export interface Pipeline {
 interface Base {
   readonly line: number;
   readonly redirections: readonly Redirection[];
+  /** Of `((`, `[[` and `for ((`: what stands between the brackets. */
+  readonly source?: string;
 }
 
 export interface SimpleCommand extends Base {
@@ -70,10 +73,10 @@ export interface IfCommand extends Base {
 
 export interface FunctionCommand extends Base {
   readonly kind: 'function';
+  /** `function name` */
+  readonly hasKeyword: boolean;
   readonly name: string;
   readonly body: Command;
-  /** The source of the body. */
-  readonly text: string;
 }
 
 export type Command =
@@ -101,10 +104,13 @@ export interface Redirection {
   readonly variable: string | null;
   /** Of a here-document its text, filled in once its lines have been read. */
   target: Word;
+  /** A here-document as it was written: what follows `<<`, and its lines with the last. */
+  document?: readonly [opening: string, lines: string];
 }
 
 export interface Assignment {
   readonly kind: 'assignment';
+  readonly source: string;
   readonly name: string;
   readonly subscript: Word | null;
   readonly append: boolean;
@@ -123,6 +129,8 @@ export interface Word {
   readonly parts: readonly WordPart[];
   /** The text when nothing in the word is expanded, else null. */
   readonly plain: string | null;
+  /** As it was written, where it is a whole word of a command. */
+  readonly source?: string;
 }
 
 export type WordPart =

@@ -21,7 +21,7 @@ const COMMAND_WORD: WordPlace = { ends: /[\s;&|<>()]/, braces: true };
 export function readWord(source: Source, place: WordPlace = COMMAND_WORD): Word | null {
   const begin = source.at;
   const parts = readParts(source, place);
-  return source.at === begin ? null : word(parts);
+  return source.at === begin ? null : { ...word(parts), source: source.text.slice(begin, source.at) };
 }
 
 export function readParts(source: Source, place: WordPlace): WordPart[] {
@@ -37,7 +37,7 @@ export function readParts(source: Source, place: WordPlace): WordPart[] {
   while (!source.ended) {
     const here = source.peek();
     if (mayTilde && here === '~') {
-      const user = source.match(/~([\w.-]*)(?=[/:\s;&|<>()}]|$)/y);
+      const user = source.match(/~(\+|[\w.-]*)(?=[/:\s;&|<>()}]|$)/y);
       if (user !== null) parts.push({ kind: 'tilde', user: user[1] ?? '' });
     }
     mayTilde = false;

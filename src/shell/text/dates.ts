@@ -60,7 +60,7 @@ function conversion(letter: string, ms: number): string | null {
     case 'M': return pad(minute);
     case 'S': return pad(second);
     case 's': return String(Math.floor(ms / 1_000));
-    case 'N': return pad(Math.floor((ms - Math.floor(ms / 1_000) * 1_000) * 1_000_000), 9);
+    case 'N': return pad(Math.min(999_999, Math.round((ms - Math.floor(ms / 1_000) * 1_000) * 1_000)) * 1_000, 9);
     case 'p': return hour < 12 ? 'AM' : 'PM';
     case 'P': return hour < 12 ? 'am' : 'pm';
     case 'a': return (DAYS[weekday(ms)] as string).slice(0, 3);
@@ -203,11 +203,11 @@ class DateText {
   /** `5 minutes ago`, `+1 day`, `next month` */
   private offset(): boolean {
     const found = this.cut(
-      /([-+]?) ?(\d+|next|last|) ?(sec|second|min|minute|hour|day|week|fortnight|month|year)s?( ago)?(?= )/,
+      /([-+]?) ?(\d+|next|last|this|) ?(sec|second|min|minute|hour|day|week|fortnight|month|year)s?( ago)?(?= )/,
     );
     if (found === null) return false;
     const [, sign, amount = '', unit = '', ago] = found;
-    const count = /^\d/.test(amount) ? Number(amount) : amount === 'last' ? -1 : 1;
+    const count = /^\d/.test(amount) ? Number(amount) : amount === 'last' ? -1 : Number(amount !== 'this');
     const by = count * (sign === '-' ? -1 : 1) * (ago === undefined ? 1 : -1);
     const unitMs = UNIT_MS.get(unit);
     if (unitMs !== undefined) this.ms += by * unitMs;

@@ -3,22 +3,25 @@ export function singleQuoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** `printf %q`: backslashes, or `$'...'` when a character cannot be seen. */
+export function quotedIfNeeded(text: string): string {
+  return text === '' || /^[#~]|[^\w@%+=:,.#~/\u0080-\uffff-]/.test(text) ? singleQuoted(text) : text;
+}
+
+/** `$'...'` when a character cannot be seen; else null. */
+export function ansiQuoted(text: string): string | null {
+  if (!/\p{Cc}/u.test(text)) return null;
+  const spelt = (letter: string): string =>
+    "abtnvfrE\\'"["\x07\b\t\n\v\f\r\x1b\\'".indexOf(letter)] ?? letter.charCodeAt(0).toString(8).padStart(3, '0');
+  return `$'${text.replace(/[\p{Cc}\\']/gu, (letter) => `\\${spelt(letter)}`)}'`;
+}
+
+/** `printf %q` */
 export function escaped(text: string): string {
   if (text === '') return "''";
-  if (/[\t\n\r]/.test(text) || text.includes('\u001b')) {
-    const inner = text
-      .replace(/[\\']/g, '\\$&')
-      .replaceAll('\n', '\\n')
-      .replaceAll('\u001b', '\\E')
-      .replaceAll('\t', '\\t')
-      .replaceAll('\r', '\\r');
-    return `$'${inner}'`;
-  }
-  return text.replace(/^[#~]|[^\w@%+=:#~./\u0080-\uffff-]/g, '\\$&');
+  return ansiQuoted(text) ?? text.replace(/^[#~]|[^\w@%+=:#~./\u0080-\uffff-]/g, '\\$&');
 }
 
 /** As `declare -p` prints a value. */
 export function doubleQuoted(text: string): string {
-  return `"${text.replace(/[\\"$`]/g, '\\$&')}"`;
+  return ansiQuoted(text) ?? `"${text.replace(/[\\"$`]/g, '\\$&')}"`;
 }

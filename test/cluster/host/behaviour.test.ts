@@ -11,7 +11,7 @@ describe('whose mistake it is', () => {
   it.each([
     ['iostat -p', 'iostat -Q'],
     ['curl --http2 replica-0', 'curl --htp2 replica-0'],
-    ['journalctl --disk-usage', 'journalctl --usage'],
+    ['journalctl --list-boots', 'journalctl --usage'],
     ['systemctl mask chrony', 'systemctl restrat chrony'],
     ['chronyc sourcestats', 'chronyc status'],
     ['kubectl drain node', 'kubectl restart pod'],

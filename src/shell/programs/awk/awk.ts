@@ -36,9 +36,15 @@ export const awk = foreseen(function* (shell, args) {
     shell,
     shell.host.memo.get('awk', program, () => compileAwk(toBytes(program))),
     args.slice(at).map(toBytes),
+    args.slice(0, at).some((word) => word.startsWith('-W')),
   );
   for (const [name, value] of settings) machine.cell(name).value = fromInput(unescapeAwk(toBytes(value)));
-  return yield* machine.run();
+  try {
+    return yield* machine.run();
+  } catch (error) {
+    if (error instanceof Failure) yield* machine.flush();
+    throw error;
+  }
 }, readFirstOption);
 
 function readFirstOption([word = '', next = '']: readonly string[]): void {

@@ -45,6 +45,7 @@ export interface Machine {
   formatted(values: readonly Value[]): string;
   printed(values: readonly Value[]): string;
   print(text: string, operator: string, name: string): Steps<void>;
+  leaveFile(): void;
   flush(): Steps<void>;
   readFrom(kind: 'input' | 'file' | 'command', name: string): Steps<string | number>;
   system(command: string): Steps<number>;

@@ -33,10 +33,10 @@ export class AwkMachine implements Machine {
   private random: number;
   private rounds = 0;
 
-  constructor(shell: Shell, program: Program, operands: readonly string[]) {
+  constructor(shell: Shell, program: Program, operands: readonly string[], isInteractive: boolean) {
     this.shell = shell;
     this.program = program;
-    this.streams = new AwkStreams(shell, this, operands);
+    this.streams = new AwkStreams(shell, this, isInteractive);
     this.random = shell.host.draw32();
     this.record = new AwkRecord(
       (text) => this.divide(text, this.separator, false),
@@ -221,6 +221,10 @@ export class AwkMachine implements Machine {
     return this.streams.print(text, operator, name);
   }
 
+  leaveFile(): void {
+    this.streams.leaveFile();
+  }
+
   flush(): Steps<void> {
     return this.streams.flush();
   }
@@ -288,7 +292,6 @@ export class AwkMachine implements Machine {
       if (typeof line === 'number') break;
       this.record.set(line);
       yield* all(rules);
-      if (this.streams.wantsFlush) yield* this.flush();
     }
     // `exit` within BEGIN or a rule still runs END, unless there is nothing to read for.
     if (reads || !exits) {

@@ -1,4 +1,5 @@
 import type { Steps } from '../../kernel/process.ts';
+import { Failure } from '../../language/leave.ts';
 import { type Code, evaluate, plain, type Run } from './code.ts';
 import { ExpressionReader } from './expressions.ts';
 import { readTokens, type Token } from './tokens.ts';
@@ -44,6 +45,8 @@ class ProgramReader extends ExpressionReader {
         functions.set(name, this.definition());
       } else rules.push(this.rule());
     }
+    const unknown = this.tokens.find(({ kind, text }) => kind === 'call' && !functions.has(text));
+    if (unknown !== undefined) throw new Failure(`function ${unknown.text} never defined`, 2);
     return { begin, end, rules, functions };
   }
 
@@ -188,6 +191,7 @@ class ProgramReader extends ExpressionReader {
         if (keyword === 'exit') machine.code = machine.number(result) & 255;
         else machine.returned = result;
       }
+      if (keyword === 'nextfile') machine.leaveFile();
       return (keyword === 'nextfile' ? 'next' : keyword) as 'next';
     };
   }

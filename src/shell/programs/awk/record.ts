@@ -1,3 +1,4 @@
+import { Failure } from '../../language/leave.ts';
 import { fromInput, toNumber, toText, type Value } from './values.ts';
 
 /** The record that is worked on, divided into fields when somebody asks for them. */
@@ -50,6 +51,7 @@ export class AwkRecord {
   }
 
   get(index: number): Value {
+    if (index < 0) throw new Failure(`run time error: negative field index $${index}`, 2);
     return index === 0 ? fromInput(this.text) : this.all[index - 1];
   }
 

@@ -10,7 +10,7 @@ import type { Machine } from './code.ts';
 import { unescapeAwk } from './tokens.ts';
 import { fromInput, toNumber } from './values.ts';
 
-/** How much is collected before it is written. */
+/** mawk writes so much at a time, and waits for as much input, unless it is `-W interactive`. */
 const PORTION = 4_096;
 
 interface Stream {
@@ -19,29 +19,33 @@ interface Stream {
   readonly process: Process | null;
   /** Records of an expression as RS: they cannot be told one by one. */
   rest: string[] | null;
+  /** What has been read and is no record yet. */
+  held?: string;
 }
 
 /** What a program of awk reads and writes: its input, files and commands. */
 export class AwkStreams {
   private readonly shell: Shell;
   private readonly machine: Machine;
-  private readonly operands: string[];
+  private readonly isInteractive: boolean;
+  /** Index of the next operand in ARGV. */
+  private next = 1;
   private readonly streams = new Map<string, Stream>();
   private input: Stream | null = null;
   /** Whether a file was named, so that the standard input is not read. */
   private named = false;
   private output = '';
 
-  constructor(shell: Shell, machine: Machine, operands: readonly string[]) {
+  constructor(shell: Shell, machine: Machine, isInteractive: boolean) {
     this.shell = shell;
     this.machine = machine;
-    this.operands = [...operands];
+    this.isInteractive = isInteractive;
   }
 
   *print(text: string, operator: string, name: string): Steps<void> {
-    if (operator === '') {
+    if (operator === '' || name === '/dev/stdout') {
       this.output += text;
-      if (this.output.length > 16 * PORTION) yield* this.flush();
+      if (this.isInteractive || this.output.length >= PORTION) yield* this.flush();
       return;
     }
     const stream = this.streams.get(name) ?? (yield* this.openTarget(operator, name));
@@ -74,9 +78,9 @@ export class AwkStreams {
     }
   }
 
-  /** Whether output waits while the input has nothing more: somebody may wait for it. */
-  get wantsFlush(): boolean {
-    return this.output.length > PORTION || (this.output !== '' && this.input?.file.peek() === null);
+  leaveFile(): void {
+    this.input?.file.release();
+    this.input = null;
   }
 
   *flush(): Steps<void> {
@@ -111,16 +115,14 @@ export class AwkStreams {
     const stream = this.streams.get(name);
     if (stream === undefined) return -1;
     this.streams.delete(name);
-    yield* this.flush();
     stream.file.release();
     return stream.process === null ? 0 : yield* ended(stream.process);
   }
 
   *end(): Steps<void> {
-    yield* this.flush();
     for (const name of [...this.streams.keys()]) yield* this.close(name);
-    this.input?.file.release();
-    this.input = null;
+    yield* this.flush();
+    this.leaveFile();
   }
 
   /** A record; 0 at the end, -1 for a file that cannot be read. */
@@ -140,9 +142,7 @@ export class AwkStreams {
       }
       this.streams.set(name, stream);
     }
-    const record = yield* this.readRecord(stream);
-    if (record !== null && kind === 'command') this.count('NR');
-    return record ?? 0;
+    return (yield* this.readRecord(stream)) ?? 0;
   }
 
   private count(name: string): void {
@@ -160,15 +160,19 @@ export class AwkStreams {
         this.count('FNR');
         return record;
       }
-      stream.file.release();
-      this.input = null;
+      this.leaveFile();
     }
   }
 
   /** Opens the next operand; one such as `x=1` is an assignment at its time. */
   private *openNext(): Steps<boolean> {
     for (;;) {
-      const operand = this.operands.shift();
+      const { machine } = this;
+      const operand =
+        this.next < toNumber(machine.cell('ARGC').value)
+          ? machine.text(machine.cell('ARGV').elements.get(this.next++))
+          : undefined;
+      if (operand === '') continue;
       if (operand === undefined) {
         if (this.named) return false;
         this.named = true;
@@ -196,6 +200,21 @@ export class AwkStreams {
     }
   }
 
+  private *readUpTo(stream: Stream, separator: string): Steps<string | null> {
+    const { shell, isInteractive } = this;
+    let held = stream.held ?? '';
+    while (!held.includes(separator)) {
+      const { text, end } = yield* isInteractive
+        ? shell.readRecord(separator)
+        : shell.readRecord('', { bytesMax: PORTION });
+      held += end === 'delimiter' ? text + separator : text;
+      if (end === 'end') break;
+    }
+    const at = held.indexOf(separator);
+    stream.held = at < 0 ? '' : held.slice(at + 1);
+    return at < 0 ? held || null : held.slice(0, at);
+  }
+
   private *readRecord(stream: Stream): Steps<string | null> {
     const separator = this.machine.readText('RS');
     const { shell } = this;
@@ -203,11 +222,7 @@ export class AwkStreams {
     shell.files = before.slice();
     shell.files[0] = stream.file;
     try {
-      if (separator.length === 1) {
-        const { text, end } = yield* shell.readRecord(separator);
-        // What follows the last separator is a record only when it is more than the end of a line.
-        return end === 'end' && (text === '' || (text === '\n' && separator !== '\n')) ? null : text;
-      }
+      if (separator.length === 1) return yield* this.readUpTo(stream, separator);
       if (stream.rest === null) {
         const all = yield* shell.readAll();
         const text = separator === '' ? all.replace(/^\n+/, '').replace(/\n+$/, '') : all.replace(/\n$/, '');

@@ -2,7 +2,7 @@ import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
 import { foreseen } from '../../language/unoffered.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
+import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import { readPath } from '../inputs.ts';
 import { FilterEvaluator } from './evaluate.ts';
 import { JqError, type Json, type JsonObject, jsonText, type Style } from './json.ts';
@@ -11,7 +11,7 @@ import { Halt } from './native.ts';
 import { parseDefinitions, parseJq } from './parser.ts';
 import { isTruth } from './place.ts';
 import { PRELUDE } from './prelude.ts';
-import type { Scope } from './scope.ts';
+import type { Position, Scope } from './scope.ts';
 import { demandFunctions } from './unknown.ts';
 
 /** Exit code for input that is no JSON, and for a filter that failed. */
@@ -25,6 +25,7 @@ interface Call {
   program: string | null;
   readonly operands: string[];
   readonly positional: Json[];
+  readonly position: Position;
 }
 
 const LONG: Readonly<Record<string, string>> = {
@@ -44,7 +45,15 @@ const LONG: Readonly<Record<string, string>> = {
 };
 
 function* readCall(shell: Shell, args: readonly string[]): Steps<Call> {
-  const call: Call = { flags: new Set(), values: new Map(), indent: 2, program: null, operands: [], positional: [] };
+  const call: Call = {
+    flags: new Set(),
+    values: new Map(),
+    indent: 2,
+    program: null,
+    operands: [],
+    positional: [],
+    position: { path: null, line: () => 0 },
+  };
   let positional: string | null = null;
   for (let at = 0; at < args.length; at++) {
     const word = args[at] as string;
@@ -70,8 +79,7 @@ function takeFlags(flags: Set<string>, word: string): void {
   const letters = word.startsWith('--') ? [LONG[word.slice(2)] ?? ''] : [...word.slice(1)];
   for (const letter of letters) {
     if (letter === '' || (letter.length === 1 && !'rRncejaSMCs'.includes(letter))) {
-      if (['--', '--seq', '--stream', '--version'].includes(word) || letter === 'L')
-        throw notModelled(`option ${word}`);
+      if (['--', '--seq', '--stream'].includes(word) || letter === 'L') throw notModelled(`option ${word}`);
       throw new WrongUse(
         'unknown-option',
         `Unknown option ${word}\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq`,
@@ -103,26 +111,39 @@ function allValues(text: string): Json[] {
   return values;
 }
 
-/** The values of the input, as the options want them. */
-function inputsOf(text: string, flags: ReadonlySet<string>): () => Json | undefined {
-  if (flags.has('R')) {
-    const lines: Json[] = flags.has('s') ? [text] : text === '' ? [] : text.replace(/\n$/, '').split('\n');
-    return () => lines.shift();
+type Input = readonly [path: string, text: string];
+
+function* valuesIn(inputs: readonly Input[], { flags, position }: Call): Generator<Json> {
+  for (const [path, text] of inputs) {
+    position.path = path === '-' ? '<stdin>' : path;
+    if (flags.has('R')) {
+      for (const [at, line] of linesOf(text).entries()) {
+        position.line = () => at + 1;
+        yield flags.has('s') ? line : line.replace(/\n$/, '');
+      }
+      continue;
+    }
+    const reader = new JsonReader(text);
+    position.line = () => reader.line;
+    for (let value = reader.next(); value !== undefined; value = reader.next()) yield value;
   }
-  const reader = new JsonReader(text);
-  if (!flags.has('s')) return () => reader.next();
-  let read = false;
+}
+
+/** The values of the input, as the options want them. */
+function inputsOf(inputs: readonly Input[], call: Call): () => Json | undefined {
+  const values = valuesIn(inputs, call);
+  let isRead = false;
   return () => {
-    if (read) return undefined;
-    read = true;
-    return allValues(text);
+    if (!call.flags.has('s') || isRead) return values.next().value;
+    isRead = true;
+    return call.flags.has('R') ? [...values].join('') : [...values];
   };
 }
 
 /** `jq` as Debian 12 has it (1.6). */
 export const jq = foreseen(function* (shell, args) {
-  if (args[0] === '--help') {
-    yield* shell.print('Usage: jq [OPTION]... FILTER [FILE]...\n');
+  if (args[0] === '--help' || args[0] === '--version') {
+    yield* shell.print(args[0] === '--version' ? 'jq-1.6\n' : 'Usage: jq [OPTION]... FILTER [FILE]...\n');
     return 0;
   }
   const call = yield* readCall(shell, args);
@@ -131,24 +152,25 @@ export const jq = foreseen(function* (shell, args) {
   const program = compiled(shell, text);
   const whole = flags.has('n') || flags.has('s') || flags.has('e') || /\b(?:inputs?|halt\w*)\b/.test(text);
   if (operands.length === 0 && !whole) return yield* follow(shell, call, program);
-  let input = '';
+  const inputs: Input[] = [];
   let status = 0;
   if (!flags.has('n') || /\binputs?\b/.test(text)) {
     for (const path of operands.length === 0 ? ['-'] : operands) {
       try {
-        input += toText(yield* readPath(shell, path));
+        inputs.push([path, toText(yield* readPath(shell, path))]);
       } catch (error) {
-        if (!(error instanceof Failure)) throw error;
+        if (!(error instanceof Failure) || error instanceof WrongUse) throw error;
         yield* shell.warn(`jq: error: Could not open file ${error.message}`);
         status = 2;
       }
     }
   }
-  return (yield* new JqRun(shell, call, inputsOf(input, flags)).run(program)) || status;
+  return (yield* new JqRun(shell, call, inputsOf(inputs, call)).run(program)) || status;
 }, readWrittenOut);
 
 function compiled(shell: Shell, text: string): ReturnType<typeof parseJq> {
   return shell.host.memo.get('jq', text, () => {
+    if (/\bas\b[^|]*\?\/\//.test(text)) throw notModelled('?//');
     const parsed = parseJq(text);
     demandFunctions(parsed, preludeOf(shell));
     return parsed;
@@ -175,7 +197,7 @@ function* follow(shell: Shell, call: Call, program: ReturnType<typeof parseJq>):
     const some = yield* shell.readSome();
     bytes += some;
     if (some !== '' && !(some.endsWith('\n') && (call.flags.has('R') || isComplete(bytes)))) continue;
-    if (bytes !== '') status = yield* new JqRun(shell, call, inputsOf(toText(bytes), call.flags)).run(program);
+    if (bytes !== '') status = yield* new JqRun(shell, call, inputsOf([['-', toText(bytes)]], call)).run(program);
     if (some === '') return status;
     bytes = '';
   }
@@ -218,6 +240,7 @@ class JqRun {
     const environment: JsonObject = new Map(shell.variables.exported());
     this.evaluator = new FilterEvaluator({
       input: next,
+      position: call.position,
       debug: (value) => {
         this.errors += `["DEBUG:",${jsonText(value)}]\n`;
       },
@@ -281,7 +304,8 @@ class JqRun {
     } catch (error) {
       if (!(error instanceof JqError)) throw error;
       yield* this.complain();
-      const where = flags.has('n') ? '<unknown>' : '<stdin>:1';
+      const { path, line } = this.call.position;
+      const where = path === null ? '<unknown>' : `${path}:${line()}`;
       const message =
         typeof error.value === 'string' ? `: ${error.value}` : ` (not a string): ${jsonText(error.value)}`;
       yield* this.shell.warn(`jq: error (at ${where})${message}`);

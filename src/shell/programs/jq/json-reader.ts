@@ -67,7 +67,10 @@ export class JsonReader {
     if (word === undefined)
       return this.fail(this.at >= this.text.length ? 'Unfinished JSON term' : 'Expected JSON value');
     if (NAMES.has(word)) return NAMES.get(word) as Json;
-    return NUMBER.test(word) ? Number(word) : this.fail('Invalid numeric literal');
+    if (NUMBER.test(word)) return Number(word);
+    // jq sees that a word has ended by the character behind it.
+    if (this.at + 1 < this.text.length) this.at++;
+    return this.fail(/^[tfn]/.test(word) ? 'Invalid literal' : 'Invalid numeric literal');
   }
 
   private string(): string {

@@ -16,13 +16,6 @@ function valuesOf(value: Json): Json[] {
   throw new JqError(`Cannot iterate over ${value === null ? 'null (null)' : shown(value)}`);
 }
 
-const math =
-  (compute: (value: number) => number): Pure =>
-  (input) => {
-    if (typeof input !== 'number') throw new JqError(`${shown(input)} number required`);
-    return compute(input);
-  };
-
 function lengthOf(value: Json): Json {
   if (value === null) return 0;
   if (typeof value === 'string') return [...value].length;
@@ -133,17 +126,6 @@ export const COLLECTIONS: Readonly<Record<string, Pure>> = {
     );
   },
   'type/0': typeOf,
-  'floor/0': math(Math.floor),
-  'ceil/0': math(Math.ceil),
-  'round/0': math((value) => Math.sign(value) * Math.round(Math.abs(value))),
-  'sqrt/0': math(Math.sqrt),
-  'fabs/0': math(Math.abs),
-  'log/0': math(Math.log),
-  'log2/0': math(Math.log2),
-  'log10/0': math(Math.log10),
-  'exp/0': math(Math.exp),
-  'exp2/0': math((value) => 2 ** value),
-  'exp10/0': math((value) => 10 ** value),
   'pow/2': (_, base, exponent) => Number(base) ** Number(exponent),
   'infinite/0': () => Number.POSITIVE_INFINITY,
   'nan/0': () => Number.NaN,

@@ -94,7 +94,9 @@ export const STRINGS: Readonly<Record<string, Pure>> = {
   'ascii_upcase/0': (input) => string(input, 'uppercased').replace(/[a-z]/g, (letter) => letter.toUpperCase()),
   'explode/0': (input) => [...string(input, 'exploded')].map((letter) => letter.codePointAt(0) as number),
   'implode/0': (input) =>
-    Array.isArray(input) ? String.fromCodePoint(...(input as number[])) : string(input, 'imploded'),
+    Array.isArray(input) && input.every((point) => Number.isInteger(point) && Number(point) >>> 0 <= 0x10ffff)
+      ? String.fromCodePoint(...(input as number[]))
+      : string(input, 'imploded'),
   'split/1': (input, separator = null) => {
     if (typeof input !== 'string' || typeof separator !== 'string')
       throw new JqError('split input and separator must be strings');

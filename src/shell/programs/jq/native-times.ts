@@ -1,5 +1,7 @@
 import { unixMsOf, wallParts } from '../../../sim/calendar.ts';
+import { notModelled } from '../../language/leave.ts';
 import { formatTime, parseDate } from '../../text/dates.ts';
+import { escapeForRegExp } from '../../text/patterns.ts';
 import { JqError, type Json } from './json.ts';
 import type { Pure } from './scope.ts';
 
@@ -30,10 +32,37 @@ function secondsOf(value: Json, name: string): number {
   return unixMsOf(year, month + 1, day, (hour * 60 + minute) * 60 + Math.floor(second)) / 1_000;
 }
 
-/** ISO 8601 and what `date -d` reads; the format only says that nothing else may follow. */
+const FIELDS: Readonly<Record<string, string>> = {
+  Y: '\\d{1,4}',
+  z: 'Z|[-+][\\d:]+',
+  Z: '\\S*',
+  s: '\\d+',
+  a: '[a-z]+',
+  A: '[a-z]+',
+  b: '[a-z]+',
+};
+
+/** As in jq 1.6, a zone is read and left out of account. */
 function parsed(input: Json, format: Json = null): Json[] {
-  if (typeof input !== 'string') throw new JqError('strptime/1 requires string inputs and arguments');
-  const ms = parseDate(input, 0);
+  if (typeof input !== 'string' || typeof format !== 'string')
+    throw new JqError('strptime/1 requires string inputs and arguments');
+  const spelt = format.replace('%F', '%Y-%m-%d').replace('%T', '%H:%M:%S').replace('%e', '%d').replace('%B', '%b');
+  if (/%[^YmdHMSzZsaAb]|(%.).*\1/.test(spelt) || !/%[ds]/.test(spelt)) throw notModelled(`the format ${format}`);
+  const source = spelt.replace(/%(.)|./g, (all, letter?: string) =>
+    letter === undefined ? escapeForRegExp(all) : ` *(?<${letter}>${FIELDS[letter] ?? '\\d\\d?'})`,
+  );
+  const {
+    Y = '1900',
+    m = '1',
+    b,
+    d,
+    H = '0',
+    M = '0',
+    S = '0',
+    s,
+  } = new RegExp(`^${source}$`, 'i').exec(input)?.groups ?? {};
+  const day = b === undefined ? `${Y}-${m}-${d}` : `${d} ${b} ${Y}`;
+  const ms = parseDate(s === undefined ? `${day} ${H}:${M.padStart(2, '0')}:${S.padStart(2, '0')}` : `@${s}`, 0);
   if (ms === null) throw new JqError(`date "${input}" does not match format "${format}"`);
   return brokenDown(ms / 1_000);
 }

@@ -1,9 +1,12 @@
 import { JqError, type Json, jsonText } from './json.ts';
 import { COLLECTIONS } from './native-collections.ts';
+import { MATH } from './native-math.ts';
 import { STRINGS } from './native-strings.ts';
 import { TIMES } from './native-times.ts';
+import { parseDefinitions } from './parser.ts';
 import { deletePaths, getPath, setPath } from './paths.ts';
 import { isTruth, type Place, plain } from './place.ts';
+import { PRELUDE } from './prelude.ts';
 import type { Evaluator, Pure, Scope } from './scope.ts';
 import type { Filter } from './syntax.ts';
 
@@ -94,10 +97,8 @@ const CONTROL: Readonly<Record<string, Native>> = {
     }
   },
   *'repeat/1'(evaluator, [step], scope, input) {
-    for (let { value } = input; ; ) {
-      value = firstOf(evaluator.values(step as Filter, scope, value));
-      yield plain(value);
-    }
+    // In this release the input stays what it was.
+    for (;;) yield* evaluator.run(step as Filter, scope, input);
   },
   *'range/2'(evaluator, [from, to], scope, input) {
     for (const begin of evaluator.values(from as Filter, scope, input.value)) {
@@ -123,6 +124,8 @@ const CONTROL: Readonly<Record<string, Native>> = {
     return [input];
   },
   'env/0': ({ surroundings }) => [plain(surroundings.environment)],
+  'input_filename/0': ({ surroundings }) => [plain(surroundings.position.path)],
+  'input_line_number/0': ({ surroundings }) => [plain(surroundings.position.line())],
   'now/0': ({ surroundings }) => [plain(surroundings.nowMs / 1_000)],
   'halt/0': () => {
     throw new Halt(0, '');
@@ -150,14 +153,16 @@ function* counted(from: number, to: number, by: number): Generator<Place> {
 const PATHS: Readonly<Record<string, Pure>> = {
   'setpath/2': (input, path = null, value = null) => setPath(input, asPath(path), value),
   'delpaths/1': (input, paths = null) => deletePaths(input, asPath(paths).map(asPath)),
-  'input_line_number/0': () => 0,
-  'input_filename/0': () => null,
+  'builtins/0': () => [
+    ...NATIVE.keys(),
+    ...parseDefinitions(PRELUDE).map(({ name, parameters }) => `${name}/${parameters.length}`),
+  ],
   'not/0': (input) => !isTruth(input),
 };
 
 export const NATIVE: ReadonlyMap<string, Native> = new Map<string, Native>([
   ...Object.entries(CONTROL),
-  ...Object.entries({ ...PATHS, ...COLLECTIONS, ...STRINGS, ...TIMES }).map(
+  ...Object.entries({ ...PATHS, ...COLLECTIONS, ...MATH, ...STRINGS, ...TIMES }).map(
     ([name, compute]) => [name, pure(compute)] as const,
   ),
 ]);

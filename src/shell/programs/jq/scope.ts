@@ -22,6 +22,7 @@ export interface Surroundings {
   debug(value: Json): void;
   /** Told of each step, so that a program without an end is ended. */
   works(): void;
+  readonly position: Position;
   readonly nowMs: number;
   readonly environment: JsonObject;
 }
@@ -37,3 +38,9 @@ export interface Evaluator {
 
 /** A function of values alone: it is called for each combination of its arguments. */
 export type Pure = (input: Json, ...args: readonly Json[]) => Json;
+
+/** How far the input has been read. */
+export interface Position {
+  path: string | null;
+  line: () => number;
+}

@@ -4,7 +4,7 @@ import { CompileProblem, type Definition, type Filter } from './syntax.ts';
 
 /** Functions of jq 1.6 that are not offered. */
 const LACKING =
-  /^(?:JOIN|a?(?:cos|sin|tan)[h2]?|bsearch|builtins|cbrt|combinations|f(?:max|min|mod|ormat|romstream|inites)|hypot|isfinite|nearbyint|normals|pow10|recurse_down|rint|scalars_or_empty|stderr|trunc|truncate_stream)$/;
+  /^(?:erfc?|format|[lt]?gamma(?:_r)?|get_\w+|[jy][01n]|modulemeta|next(?:after|toward)|pow10|scalars_or_empty|stderr)$/;
 
 export function unknownFunction(name: string, arity: number): WrongUse {
   return LACKING.test(name)

@@ -2,6 +2,7 @@ import type { TreeNode } from '../../kernel/file-nodes.ts';
 import { absolutePath } from '../../kernel/file-tree.ts';
 import { notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
+import { compareText } from '../../text/bytes.ts';
 import { globSource } from '../../text/patterns.ts';
 import { readSize } from '../inputs.ts';
 import type { Options } from '../tool.ts';
@@ -11,7 +12,11 @@ const TYPES = `c:*.{c,h,H} config:*.{cfg,conf,config,ini} cpp:*.{C,h,H,cpp,hpp,c
   go:*.go html:*.{ejs,htm,html} java:*.{java,jsp,jspx,properties} js:*.{js,jsx,vue} json:*.json log:*.log
   markdown:*.{markdown,md,mdown,mkdn} md:*.{markdown,md,mdown,mkdn} py:*.py ruby:*.{gemspec,rb,rbw} rust:*.rs
   sh:*.{bash,bashrc,csh,ksh,sh,tcsh,zsh} sh:{.,}{profile,bashrc,bash_profile} sql:*.{psql,sql} toml:*.toml ts:*.{ts,tsx}
-  txt:*.txt xml:*.{dtd,xhtml,xml,xsd,xsl,xslt} yaml:*.{yaml,yml}`;
+  txt:*.txt xml:*.{dtd,xhtml,xml,xsd,xsl,xslt} yaml:*.{yaml,yml} bat:*.{bat,cmd} clojure:*.{clj,cljc,cljs,cljx}
+  docker:*Dockerfile* graphql:*.{gql,graphql} ini:*.{cfg,conf,ini} kotlin:*.{kt,kts} lua:*.lua make:*.{mak,mk}
+  make:{GNUm,M,m}akefile perl:*.{PL,perl,pl,plh,plx,pm,t} php:*.{php,php3,php4,php5,phtml} proto:*.proto protobuf:*.proto
+  ps:*.{cdxml,ps1,ps1xml,psd1,psm1} rb:*.{gemspec,rake,rb} rst:*.rst scala:*.{sbt,scala} tex:*.{bib,cls,dtx,ins,ltx,sty,tex}
+  tf:*.tf zig:*.zig`;
 
 /** A line in the manner of gitignore(5). */
 interface Rule {
@@ -36,15 +41,44 @@ function ruleOf(line: string, folder: string, flags = ''): Rule {
   };
 }
 
-function typeRules(options: Options, letter: string): Rule[] {
+function typeRows(options: Options): string[] {
   const kept = TYPES.split(/\s+/).filter(
     (row) => !options.all('type-clear').some((name) => row.startsWith(`${name}:`)),
   );
-  const known = [...kept, ...options.all('type-add')];
+  return [...kept, ...options.all('type-add')];
+}
+
+export function typeList(options: Options): string {
+  const types = new Map<string, string[]>();
+  for (const row of typeRows(options)) {
+    const [name = '', glob = ''] = row.split(':');
+    types.set(name, [...(types.get(name) ?? []), ...spelledOut(glob)]);
+  }
+  return [...types]
+    .map(([name, globs]) => `${name}: ${globs.sort(compareText).join(', ')}\n`)
+    .sort(compareText)
+    .join('');
+}
+
+function spelledOut(glob: string): string[] {
+  const [braces = '', items] = /\{(.*?)\}/.exec(glob) ?? [];
+  return items?.split(',').flatMap((item) => spelledOut(glob.replace(braces, item))) ?? [glob];
+}
+
+/** The program of `--pre`, where it is meant for this file. */
+export function preprocessorOf(shell: Shell, options: Options, path: string): string | undefined {
+  const rules = options.all('pre-glob').map((glob) => ruleOf(glob, shell.directory));
+  const isLeftOut =
+    rules.findLast((rule) => rule.matches(shell.path(path), false))?.negated ?? rules.some(({ negated }) => !negated);
+  return path === '-' || isLeftOut ? undefined : options.text('pre');
+}
+
+function typeRules(options: Options, letter: string): Rule[] {
+  const known = typeRows(options);
   return options.all(letter).flatMap((name) => {
-    const rows = known.filter((row) => row.startsWith(`${name}:`));
+    const rows = known.filter((row) => name === 'all' || row.startsWith(`${name}:`));
     if (rows.length === 0) throw notModelled(`the type ${name}`);
-    return rows.map((row) => ruleOf(row.slice(name.length + 1), '/'));
+    return rows.map((row) => ruleOf(row.slice(row.indexOf(':') + 1), '/'));
   });
 }
 

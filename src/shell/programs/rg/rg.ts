@@ -3,12 +3,12 @@ import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
 import { toText } from '../../text/bytes.ts';
+import { plainBytes } from '../archives/gzip.ts';
 import { expressionOf } from '../grep.ts';
-import { plainBytes } from '../gzip.ts';
-import { eachInput, readPath } from '../inputs.ts';
+import { captured, eachInput, readPath } from '../inputs.ts';
 import { Options, type ToolSpec, tool } from '../tool.ts';
-import { filesOf } from './files.ts';
-import { linesSpanned, Search } from './search.ts';
+import { filesOf, preprocessorOf, typeList } from './files.ts';
+import { Search } from './search.ts';
 import { message, NO_TIME, Tally } from './tally.ts';
 
 const RG: ToolSpec = {
@@ -63,6 +63,8 @@ const RG: ToolSpec = {
     'only-matching': 'o',
     passthru: 'passthru',
     pcre2: 'P',
+    pre: 'pre:',
+    'pre-glob': 'pre-glob:',
     quiet: 'q',
     regexp: 'e',
     replace: 'r',
@@ -72,6 +74,7 @@ const RG: ToolSpec = {
     text: 'a',
     threads: 'j',
     'type-add': 'type-add:',
+    'type-list': 'types',
     'type-not': 'T',
     type: 't',
     unrestricted: 'u',
@@ -95,11 +98,9 @@ function* readExpression(shell: Shell, options: Options, operands: string[]): St
   const casing = options.last('isS');
   const folds = casing === 'i' || (casing === 'S' && !/(?<!\\)[A-Z]/.test(patterns.join()));
   const letters = ['P', ...[...'Fwx'].filter((letter) => options.has(letter)), ...(folds ? ['i'] : [])];
-  const { source, flags } = expressionOf(
-    patterns.map((pattern) => (options.has('F') ? pattern : pattern.replaceAll('(?P<', '(?<'))),
-    new Options(letters.map((letter) => [letter, ''])),
-  );
-  return new RegExp(source, options.has('U') ? `${options.has('dotall') ? flags : flags.replace('s', '')}m` : flags);
+  const { source, flags } = expressionOf(patterns, new Options(letters.map((letter) => [letter, ''])));
+  const dropped = options.has('dotall') || /^\(\?\w*s/.test(all) ? /m/g : /[ms]/g;
+  return new RegExp(source, options.has('U') ? `${flags.replace(dropped, '')}m` : flags);
 }
 
 function summary(options: Options, path: string, named: boolean, stats: Tally): string {
@@ -109,18 +110,20 @@ function summary(options: Options, path: string, named: boolean, stats: Tally): 
     return lines === 0 ? '' : message('end', { path: { text: path }, binary_offset: null, stats });
   if (options.has('l', 'without')) return options.has('l') === lines > 0 ? path + (options.has('0') ? '\0' : '\n') : '';
   if (!options.has('c', 'matches') || (lines === 0 && !options.has('zero'))) return '';
-  return `${named ? path + (options.has('0') ? '\0' : ':') : ''}${options.has('matches', 'o') ? matches : lines}\n`;
+  return `${named ? path + (options.has('0') ? '\0' : ':') : ''}${options.has('matches', 'o', 'U') ? matches : lines}\n`;
 }
 
 function demandModelled(options: Options): void {
   if (!['path', 'none'].includes(options.text('sort') ?? 'path')) throw notModelled('sorting by time');
   if (!['never', 'auto'].includes(options.text('color') ?? 'auto')) throw notModelled('colour');
-  if (options.has('U') && options.has('o', 'r', 'c', 'm', 'matches', 'column', 'vimgrep', 'json', 'stats'))
-    throw notModelled('counting or cutting out the matches of -U');
 }
 
 /** ripgrep 13 as it prints to a pipe. */
 export const rg = tool(RG, function* (shell, options, operands) {
+  if (options.has('types')) {
+    yield* shell.print(typeList(options));
+    return 0;
+  }
   if (options.has('files')) {
     const paths = filesOf(shell, options, operands);
     if (paths.length === 0) return 1;
@@ -139,13 +142,16 @@ export const rg = tool(RG, function* (shell, options, operands) {
   const status = yield* eachInput(shell, 'rg', paths, function* (path) {
     const name = path === '-' ? '<stdin>' : path;
     const { files } = shell;
-    const read = options.has('z', 'U') ? yield* shell.readAll() : null;
+    const program = preprocessorOf(shell, options, path);
+    const made = program ? yield* captured(shell, [program, path]) : null;
+    if (made?.code) throw new Failure(`${path}: preprocessor command failed`);
+    const read = made?.printed ?? (options.has('z', 'U') ? yield* shell.readAll() : null);
     const whole = read !== null && options.has('z') ? plainBytes(read) : read;
     const skipsBinary = !operands.includes(path) && !options.has('a') && options.all('u').length < 3;
     if (skipsBinary && (whole ?? files[0]?.peek())?.includes('\0')) return;
     if (whole !== null) shell.files = files.with(0, new TextInput(whole));
     try {
-      const tally = yield* search.run(name, options.has('U') ? linesSpanned(toText(whole ?? ''), expression) : null);
+      const tally = yield* search.run(name, options.has('U') ? [...toText(whole ?? '').matchAll(expression)] : null);
       if (tally.lines > 0 || !options.has('json')) total.add(tally);
       found ||= tally.lines > 0 !== options.has('without');
       yield* shell.print(summary(options, name, named, tally));

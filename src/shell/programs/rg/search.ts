@@ -1,7 +1,7 @@
 import type { Steps } from '../../kernel/process.ts';
 import { notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
+import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import { readLine } from '../inputs.ts';
 import type { Options } from '../tool.ts';
 import { message, Tally } from './tally.ts';
@@ -31,9 +31,9 @@ export class Search {
     this.named = named;
   }
 
-  /** Reads descriptor 0. `spanned` are the lines that matches of `-U` touch. */
-  *run(path: string, spanned: ReadonlySet<number> | null): Steps<Tally> {
-    const { shell, options } = this;
+  /** Reads descriptor 0. Under `-U`, `matches` are those in all of it. */
+  *run(path: string, matches: RegExpExecArray[] | null): Steps<Tally> {
+    const { options } = this;
     const most =
       options.has('q', 'l', 'without') && !options.has('stats')
         ? 1
@@ -41,19 +41,14 @@ export class Search {
     const tally = new Tally();
     this.tally = tally;
     const kept: Line[] = [];
-    for (let number = 1, owed = 0; tally.lines < most || owed > 0; number++) {
-      const read = yield* readLine(shell);
+    for (let number = 1, owed = 0, at = 0; tally.lines < most || owed > 0; ) {
+      const read = yield* this.read(matches, at);
       if (read === null) break;
-      const text = toText(read.text);
-      const line = {
-        number,
-        offset: tally.bytesSearched,
-        text,
-        end: read.ended ? '\n' : '',
-        found: [...text.matchAll(this.expression)],
-      };
-      tally.bytesSearched += read.text.length + line.end.length;
-      if (tally.lines < most && (spanned?.has(number) ?? line.found.length > 0) !== options.has('v')) {
+      const line = { ...read, number, offset: tally.bytesSearched };
+      number += line.text.split('\n').length;
+      at += line.text.length + 1;
+      tally.bytesSearched += toBytes(line.text + line.end).length;
+      if (tally.lines < most && line.found.length > 0 !== options.has('v')) {
         tally.lines++;
         tally.matches += line.found.length || 1;
         for (const each of kept.splice(0)) yield* this.show(path, each, '-');
@@ -63,6 +58,24 @@ export class Search {
       else if (kept.push(line) > this.around('B')) kept.shift();
     }
     return Object.assign(tally, { searches: 1, searchesWithMatch: Math.min(1, tally.lines) });
+  }
+
+  /** The line that begins `at` a character, and those into which its matches reach. */
+  private *read(matches: RegExpExecArray[] | null, at: number): Steps<Omit<Line, 'number' | 'offset'> | null> {
+    let read = yield* readLine(this.shell);
+    if (read === null) return null;
+    let text = toText(read.text);
+    const found = matches === null ? [...text.matchAll(this.expression)] : [];
+    while (matches?.[0] !== undefined && matches[0].index <= at + text.length) {
+      const match = matches.shift() as RegExpExecArray;
+      match.index -= at;
+      found.push(match);
+      while (match.index + match[0].length > text.length + 1) {
+        read = yield* readLine(this.shell);
+        text += `\n${toText(read?.text ?? '')}`;
+      }
+    }
+    return { text, found, end: read?.ended ? '\n' : '' };
   }
 
   private print(text: string): Steps<void> {
@@ -97,13 +110,13 @@ export class Search {
     if (heading && last?.path !== path) yield* this.print(`${last === null ? '' : '\n'}${path}\n`);
     else if (isApart && this.around('A') + this.around('B') > 0)
       yield* this.print(`${options.text('separator') ?? '--'}\n`);
-    this.last = { path, number: line.number };
+    this.last = { path, number: line.number + line.text.split('\n').length - 1 };
     const name = this.named && !heading ? path + (options.has('0') ? '\0' : mark) : '';
     for (const match of options.has('o', 'vimgrep') && line.found.length > 0 ? line.found : [line.found[0]])
-      yield* this.print(`${name}${this.fields(line, match).join(mark)}\n`);
+      for (const fields of this.rows(line, match)) yield* this.print(`${name}${fields.join(mark)}\n`);
   }
 
-  private fields({ number, offset, text, found }: Line, match: RegExpExecArray | undefined): (number | string)[] {
+  private rows({ number, offset, text, found }: Line, match: RegExpExecArray | undefined): (number | string)[][] {
     const { options } = this;
     const column = toBytes(text.slice(0, match?.index ?? 0)).length;
     const hasColumn = options.has('column', 'vimgrep') && !options.has('no-column');
@@ -112,27 +125,23 @@ export class Search {
         const name: string | undefined = bare ?? braced;
         return name === undefined ? '$' : (each[Number(name)] ?? each.groups?.[name] ?? '');
       }) ?? each[0];
-    return [
-      ...((options.last('nN') || (hasColumn ? 'n' : '')) === 'n' ? [number] : []),
-      ...(hasColumn && match !== undefined ? [column + 1] : []),
-      ...(options.has('b') ? [offset + (options.has('o') ? column : 0)] : []),
+    const shown =
       options.has('o') && match !== undefined
         ? replaced(match)
         : found.reduceRight(
             (all, each) => all.slice(0, each.index) + replaced(each) + all.slice(each.index + each[0].length),
             text,
-          ),
-    ];
+          );
+    return shown
+      .replace(/\n$/, '')
+      .split('\n', options.has('vimgrep') ? 1 : undefined)
+      .map((part, at) => [
+        ...((options.last('nN') || (hasColumn ? 'n' : '')) === 'n' ? [number + at] : []),
+        ...(hasColumn && match !== undefined ? [column + 1] : []),
+        ...(options.has('b')
+          ? [offset + (options.has('o') ? column : toBytes(linesOf(text).slice(0, at).join('')).length)]
+          : []),
+        part,
+      ]);
   }
-}
-
-/** The numbers of the lines that matches touch. */
-export function linesSpanned(text: string, expression: RegExp): Set<number> {
-  const numbers = new Set<number>();
-  let [number, at] = [1, 0];
-  for (const match of text.matchAll(expression)) {
-    for (; at < match.index; at++) if (text[at] === '\n') number++;
-    for (const more of match[0].slice(0, -1).split('\n').keys()) numbers.add(number + more);
-  }
-  return numbers;
 }

@@ -1,7 +1,7 @@
 import type { Steps } from '../../kernel/process.ts';
-import { Failure } from '../../language/leave.ts';
+import { Failure, notModelled } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
-import { toBytes, toText } from '../../text/bytes.ts';
+import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import type { SedInput } from './input.ts';
 import { substitute } from './replace.ts';
 import type { Address, SedCommand } from './script.ts';
@@ -25,6 +25,10 @@ export class Editor {
   /** Ranges that have begun: their last line, or true until an expression matches. */
   private readonly active = new Map<SedCommand, number | true>();
   private readonly written = new Set<string>();
+  /** Lines that `R` has still to add, by file. */
+  private readonly unread = new Map<string, string[]>();
+  /** Whether the last line was printed without its end, as it came. */
+  private owesEnd = false;
   private input: SedInput | null = null;
   private pattern = '';
   private hold = '';
@@ -44,6 +48,7 @@ export class Editor {
 
   *run(input: SedInput, write: (text: string) => Steps<void>): Steps<void> {
     this.input = input;
+    this.owesEnd = false;
     this.quits = false;
     for (let restarts = false; !this.quits; ) {
       if (!restarts && !(yield* this.readLine())) break;
@@ -75,7 +80,8 @@ export class Editor {
   }
 
   private print(text: string, ended = true): void {
-    this.output += text + (ended ? this.end : '');
+    this.output += (this.owesEnd ? this.end : '') + text + (ended ? this.end : '');
+    this.owesEnd = !ended;
   }
 
   private *cycle(): Steps<Next> {
@@ -186,19 +192,23 @@ export class Editor {
         return 'restart';
       }
       case 'p':
-        this.print(this.pattern);
+        this.print(this.pattern, this.ended);
         break;
       case 'P':
         this.print(this.pattern.split('\n')[0] as string);
         break;
       case '=':
-        this.output += `${this.line}\n`;
+      case 'F':
+        this.output += `${name === 'F' ? this.input?.path : this.line}\n`;
         break;
       case 'l':
-        this.print(`${this.pattern.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\t', '\\t')}$`);
+        this.print(
+          `${this.pattern.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\t', '\\t').replaceAll('\r', '\\r')}$`,
+        );
         break;
       case 'a':
         this.appended += text;
+        this.ended = true;
         break;
       case 'i':
         this.output += text;
@@ -206,13 +216,13 @@ export class Editor {
       case 'c':
         if (command.to === null || !this.active.has(command) || command.negated) this.output += text;
         return 'delete';
-      case 'r': {
-        const node = this.shell.tree.find(this.shell.path(text));
-        if (node?.kind === 'file') this.appended += toText(node.read());
+      case 'r':
+      case 'R':
+        this.appendFile(text, name === 'R');
         break;
-      }
       case 'w':
-        this.writeTo(text);
+      case 'W':
+        this.writeTo(text, name === 'W' ? this.pattern.split('\n')[0] : this.pattern);
         break;
       case 'q':
       case 'Q':
@@ -242,19 +252,27 @@ export class Editor {
     if (result === null) return;
     this.pattern = result;
     this.replaced = true;
-    if (substitution.prints) this.print(result);
+    if (substitution.prints) this.print(result, this.ended);
     if (substitution.file !== '') this.writeTo(substitution.file);
   }
 
-  private writeTo(path: string): void {
+  private appendFile(path: string, byLine: boolean): void {
+    if (/^\/dev\/(stdin|fd)/.test(path)) throw notModelled(`reading ${path}`);
+    const node = this.shell.tree.find(this.shell.path(path));
+    const text = node?.kind === 'file' ? toText(node.read()) : '';
+    if (!this.unread.has(path)) this.unread.set(path, linesOf(text));
+    this.appended += byLine ? (this.unread.get(path)?.shift() ?? '') : text;
+  }
+
+  private writeTo(path: string, text = this.pattern): void {
     if (path === '/dev/stdout') {
-      this.print(this.pattern);
+      this.print(text);
       return;
     }
     const { tree } = this.shell;
     const full = this.shell.path(path);
     const before = this.written.has(full) ? tree.read(full) : '';
     this.written.add(full);
-    tree.write(full, `${before}${toBytes(this.pattern)}\n`);
+    tree.write(full, `${before}${toBytes(text)}\n`);
   }
 }

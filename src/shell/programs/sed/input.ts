@@ -8,6 +8,7 @@ import { toText } from '../../text/bytes.ts';
 /** The lines of several files, one after the other, with a look at whether another follows. */
 export class SedInput {
   status = 0;
+  path = '-';
   private readonly shell: Shell;
   private readonly paths: string[];
   private readonly end: string;
@@ -62,6 +63,7 @@ export class SedInput {
         if (file === undefined) continue;
         if (file instanceof FolderHandle) throw new Failure(`${path}: Is a directory`);
         this.file = file;
+        this.path = path;
         return true;
       } catch (error) {
         if (!(error instanceof Failure)) throw error;

@@ -106,11 +106,16 @@ class Parser {
       case 'i':
       case 'c':
         return { ...base, text: this.addedText() };
+      case 'v':
       case ':':
       case 'b':
       case 't':
       case 'T':
         return { ...base, text: (this.match(/ *([^\n;}]*)/y)?.[1] ?? '').trim() };
+      case 'e':
+        throw notModelled("the command `e'");
+      case 'R':
+      case 'W':
       case 'r':
       case 'w':
         return { ...base, text: this.match(/ *([^\n]*)/y)?.[1] ?? '' };
@@ -180,8 +185,12 @@ class Parser {
     const file = this.match(/w *([^\n]*)/y)?.[1] ?? '';
     if (flags.includes('e')) throw notModelled("the flag `e'");
     if (this.match(/[ \t]*(?=[\n;}#]|$)/y) === null) this.fail("unknown option to `s'");
+    const expression = this.expression(source, flags.replace(/[^iIMm]/g, ''));
+    const groups = expression === null ? 9 : (new RegExp(`${expression.source}|`).exec('')?.length ?? 1) - 1;
+    for (const [reference, digit] of replacement.matchAll(/\\(.)/g))
+      if (Number(digit) > groups) this.fail(`invalid reference ${reference} on \`s' command's RHS`);
     return {
-      expression: this.expression(source, flags.replace(/[^iIMm]/g, '')),
+      expression,
       replacement,
       first: Number(/\d+/.exec(flags)?.[0] ?? 1),
       all: flags.includes('g'),
@@ -200,12 +209,13 @@ class Parser {
 
   /** `a text` on one line, or `a\` with lines behind it that end in a backslash as long as more follow. */
   private addedText(): string {
-    this.match(/[ \t]*(?:\\[ \t]*(?:\n|(?=[\s\S])))?/y);
+    this.match(/[ \t]*(?:\\\n?)?/y);
     let text = '';
     for (; this.at < this.text.length && this.text[this.at] !== '\n'; this.at++) {
-      if (this.text[this.at] === '\\') this.at++;
-      text += this.text[this.at] ?? '';
+      const isEscaped = this.text[this.at] === '\\';
+      const letter = this.text.charAt(isEscaped ? ++this.at : this.at);
+      text += (isEscaped && { n: '\n', t: '\t' }[letter]) || letter;
     }
-    return `${text}\n`;
+    return text === '' && this.text.endsWith('\\') ? '' : `${text}\n`;
   }
 }

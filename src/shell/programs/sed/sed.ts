@@ -12,6 +12,9 @@ export const sed = tool(
   {
     name: 'sed',
     usage: '[OPTION]... {script-only-if-no-other-script} [input-file]...',
+    demand: (options, [script = '']) => {
+      if (!options.has('f')) parseSed(options.has('e') ? options.all('e').join('\n') : script, options.has('E', 'r'));
+    },
     letters: 'nErsuzi?e:f:',
     names: {
       quiet: 'n',
@@ -35,6 +38,7 @@ export const sed = tool(
       if (script === undefined) throw new Failure('no script specified');
       scripts.push(script);
     }
+    if (options.has('i') && operands.length === 0) throw new Failure('no input files', 4);
     const commands = parseSed(scripts.join('\n'), options.has('E', 'r'));
     const editor = new Editor(shell, commands, { quiet: options.has('n'), end: options.has('z') ? '\0' : '\n' });
     const end = options.has('z') ? '\0' : '\n';
@@ -74,6 +78,7 @@ function* editInPlace(shell: Shell, options: Options, editor: Editor, input: Sed
     const kept = suffix.includes('*') ? full.replace(/[^/]*$/, (name) => suffix.replaceAll('*', name)) : full + suffix;
     tree.write(kept, node.read()).mode = node.mode;
   }
-  tree.write(full, toBytes(edited));
+  if (tree.find(full, false)?.kind === 'link' && !options.has('links')) tree.remove(full);
+  tree.write(full, toBytes(edited)).mode = node.mode;
   editor.quits = false;
 }

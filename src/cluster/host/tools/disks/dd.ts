@@ -27,15 +27,18 @@ function blockBytes(text: string | undefined): number {
   return Number(match[1]) * (match[2]?.toLowerCase() === 'k' ? 1_024 : match[2] === 'M' ? 1_048_576 : 1);
 }
 
+/** What the real one takes beside ours. */
+const LACKING = /^([cio]bs|conv|iflag|[io]?seek|skip|status)=/;
+
 /** `dd if=/dev/zero of=FILE bs=4k count=1000 oflag=dsync`. Its words go to stderr, as dd's do. */
-export const dd: OperatorCommand<HostFleet> = function* (argv, _stdin, ctx) {
+const write: OperatorCommand<HostFleet> = function* (argv, _stdin, ctx) {
   if (argv[0] === '--help') return { stdout: HELP, stderr: '', code: 0 };
   const { fleet } = ctx;
   const machine = ownMachine(fleet, ctx.onHost);
   const operands = operandsOf(argv);
   const known = ['if', 'of', 'bs', 'count', 'oflag'];
   const strange = operands === null ? '' : ([...operands.keys()].find((name) => !known.includes(name)) ?? '');
-  if (/^([cio]bs|conv|iflag|[io]?seek|skip|status)$/.test(strange)) return notModelled('dd', `${strange}=`);
+  if (LACKING.test(`${strange}=`)) return notModelled('dd', `${strange}=`);
   if (operands === null || strange !== '') return wrongUse(1, `dd: unrecognized operand\n${HELP}`);
   const of = operands.get('of') ?? '';
   const name = diskName(fleet, ctx.resolvePath?.(of) ?? of);
@@ -87,3 +90,7 @@ function report(of: string, written: number, count: number, bytes: number, us: n
   ];
   return { stdout: '', stderr: `${lines.join('\n')}\n`, code: full ? 1 : 0 };
 }
+
+export const dd: OperatorCommand<HostFleet> = Object.assign(write, {
+  lacking: (argv: readonly string[]) => argv.map((word) => LACKING.exec(word)?.[0]).find(Boolean) ?? null,
+});

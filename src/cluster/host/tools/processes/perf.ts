@@ -21,11 +21,11 @@ interface Sample {
 }
 
 /** `perf record`, `perf report` and `perf script`. */
-export const perf: OperatorCommand<HostFleet> = function* (argv, _stdin, ctx) {
+const profile: OperatorCommand<HostFleet> = function* (argv, _stdin, ctx) {
   const [verb, ...rest] = argv;
   if (verb === '--help' || verb === undefined) return ok(HELP);
   if (verb === 'record') return yield* record(rest, ctx);
-  if (!/^(script|report( --stdio)?)$/.test(argv.join(' '))) return notModelled('perf', argv.join(' '));
+  if (lacking(argv) !== null) return notModelled('perf', argv.join(' '));
   const samples = readSamples(ctx.readFile(FILE));
   if (samples === null) return failed(1, `perf ${verb}: ${FILE}: No such file or directory\n`);
   const total = samples.reduce((sum, { us }) => sum + us, 0);
@@ -118,3 +118,9 @@ function draw(lines: readonly string[]): CommandResult {
   );
   return ok(`<svg xmlns="http://www.w3.org/2000/svg" width="1200">\n${frames.join('')}</svg>\n`);
 }
+
+function lacking(argv: readonly string[]): string | null {
+  return /^(|--help|record.*|script|report( --stdio)?)$/s.test(argv.join(' ')) ? null : argv.join(' ');
+}
+
+export const perf: OperatorCommand<HostFleet> = Object.assign(profile, { lacking });

@@ -2,7 +2,7 @@ import { MS, SECOND } from '../../../../sim/time.ts';
 import type { Arguments } from '../../arguments.ts';
 import { ascending, clipped } from '../../columns.ts';
 import { ok } from '../../command.ts';
-import { type Call, gap, lines, sleep, type Tool, tool } from '../../tool.ts';
+import { type Call, gap, lines, rewording, sleep, type Tool, tool } from '../../tool.ts';
 import { clockText, two } from '../../wall-time.ts';
 import { type HostProcess, memoryOf, processTable, shortName } from './process-table.ts';
 
@@ -131,9 +131,4 @@ const list = tool(
 );
 
 /** `ps -aux` is `ps aux`, as with the real one. */
-export const ps: Tool = (argv, stdin, ctx) =>
-  list(
-    argv.map((word) => word.replace(/^-(au?xw*)$/, '$1')),
-    stdin,
-    ctx,
-  );
+export const ps: Tool = rewording((argv) => argv.map((word) => word.replace(/^-(au?xw*)$/, '$1')), list);

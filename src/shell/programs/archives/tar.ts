@@ -1,98 +1,39 @@
-import { LinkNode, type TreeNode } from '../kernel/file-nodes.ts';
-import { FileProblem } from '../kernel/file-problem.ts';
-import { absolutePath } from '../kernel/file-tree.ts';
-import type { Steps } from '../kernel/process.ts';
-import { Failure, notModelled } from '../language/leave.ts';
-import type { Shell } from '../language/shell.ts';
-import { toBytes, toText } from '../text/bytes.ts';
-import { formatTime } from '../text/dates.ts';
-import { escapeForRegExp, globSource } from '../text/patterns.ts';
-import { compress, expand } from './gzip.ts';
-import { readPath } from './inputs.ts';
-import { modeText } from './modes.ts';
-import { type Options, tool } from './tool.ts';
-
-const RECORD_BYTES = 512;
-/** Names longer than this need an extension of the format that is not written here. */
-const NAME_BYTES_MAX = 100;
-
-interface Entry {
-  /** Folders end with a slash. */
-  readonly name: string;
-  readonly node: TreeNode;
-}
-
-const octal = (value: number, width: number): string =>
-  `${Math.floor(value)
-    .toString(8)
-    .padStart(width - 1, '0')}\0`;
-
-/** One file in the format of POSIX ustar. */
-function packed({ name, node }: Entry): string {
-  const bytes = node.kind === 'file' ? node.read() : '';
-  const path = toBytes(name);
-  if (path.length > NAME_BYTES_MAX) throw notModelled(`a name of more than ${NAME_BYTES_MAX} bytes`);
-  const type = node.kind === 'folder' ? '5' : node.kind === 'link' ? '2' : '0';
-  const link = node.kind === 'link' ? node.target : '';
-  const [before, after] = [
-    path.padEnd(100, '\0') +
-      octal(node.mode & 0o7777, 8) +
-      octal(0, 8) +
-      octal(0, 8) +
-      octal(bytes.length, 12) +
-      octal(node.modifiedMs / 1_000, 12),
-    `${type}${link.padEnd(100, '\0')}ustar\x0000${'root'.padEnd(32, '\0')}${'root'.padEnd(32, '\0')}`,
-  ];
-  const sum = [...`${before}        ${after}`].reduce((total, letter) => total + letter.charCodeAt(0), 0);
-  const header = `${before}${sum.toString(8).padStart(6, '0')}\0 ${after}`.padEnd(RECORD_BYTES, '\0');
-  return header + bytes.padEnd(Math.ceil(bytes.length / RECORD_BYTES) * RECORD_BYTES, '\0');
-}
-
-function* unpacked(shell: Shell, archive: string): Generator<Entry> {
-  const field = (at: number, from: number, length: number): string =>
-    archive.slice(at + from, at + from + length).replace(/\0.*$/s, '');
-  for (let at = 0; at + RECORD_BYTES <= archive.length && archive[at] !== '\0'; ) {
-    if (field(at, 257, 5) !== 'ustar') throw new Failure('This does not look like a tar archive', 2);
-    const size = Number.parseInt(field(at, 124, 12), 8);
-    const modifiedMs = Number.parseInt(field(at, 136, 12), 8) * 1_000;
-    const type = field(at, 156, 1);
-    const bytes = archive.slice(at + RECORD_BYTES, at + RECORD_BYTES + size);
-    const node =
-      type === '5'
-        ? shell.tree.newFolder()
-        : type === '2'
-          ? new LinkNode(modifiedMs, field(at, 157, 100))
-          : shell.tree.newFile(bytes);
-    Object.assign(node, { mode: Number.parseInt(field(at, 100, 8), 8), modifiedMs });
-    yield { name: toText(field(at, 0, 100)), node };
-    at += RECORD_BYTES + Math.ceil(size / RECORD_BYTES) * RECORD_BYTES;
-  }
-}
+import type { TreeNode } from '../../kernel/file-nodes.ts';
+import { FileProblem } from '../../kernel/file-problem.ts';
+import { absolutePath } from '../../kernel/file-tree.ts';
+import type { Steps } from '../../kernel/process.ts';
+import { Failure, notModelled } from '../../language/leave.ts';
+import type { Shell } from '../../language/shell.ts';
+import { toText } from '../../text/bytes.ts';
+import { formatTime } from '../../text/dates.ts';
+import { escapeForRegExp, globSource } from '../../text/patterns.ts';
+import { readPath } from '../inputs.ts';
+import { keepAttributes, modeText } from '../modes.ts';
+import { type Options, tool } from '../tool.ts';
+import { fromBzip2, toBzip2 } from './bzip2.ts';
+import { compress, expand, plainBytes } from './gzip.ts';
+import type { Member } from './tar-format.ts';
+import { packed, RECORD_BYTES, unpacked } from './tar-format.ts';
 
 /** `tar -tv`: the time is local, and that is UTC here. */
-function line({ name, node }: Entry, long: boolean): string {
+function line({ name, node }: Member, long: boolean): string {
   if (!long) return `${name}\n`;
   const size = node.kind === 'file' ? node.sizeBytes : 0;
   const arrow = node.kind === 'link' ? ` -> ${node.target}` : '';
-  return `${modeText(node)} root/root ${String(size).padStart(9)} ${formatTime('%F %H:%M', node.modifiedMs)} ${name}${arrow}\n`;
+  const owner = `${node.owner ?? 'root'}/${node.group ?? 'root'}`;
+  return `${modeText(node)} ${owner} ${String(size).padStart(18 - owner.length)} ${formatTime('%F %H:%M', node.modifiedMs)} ${name}${arrow}\n`;
 }
-
-/** Only tar reads what `-j` writes, so the archive stands uncompressed behind the signature of bzip2. */
-const BZIP2 = 'BZh9\0';
 
 function wrapped(bytes: string, options: Options): string {
   const name = options.has('a') ? (options.text('f') ?? '') : '';
   if (/\.(?:t?xz|t?zst|t?lz|lzma|lzo|Z)$/.test(name)) throw notModelled(`the compression of ${name}`);
   if (options.has('z') || /\.t?gz$/.test(name)) return compress(bytes);
-  return options.has('j') || /\.t?bz2?$/.test(name) ? BZIP2 + bytes : bytes;
+  return options.has('j') || /\.t?bz2?$/.test(name) ? toBzip2(bytes) : bytes;
 }
 
 function unwrapped(bytes: string, options: Options): string {
-  if (options.has('j') && !bytes.startsWith('BZh')) throw new Failure('not a bzip2 file', 2);
-  if (options.has('z') || bytes.startsWith('\x1f\x8b')) return expand(bytes);
-  if (bytes.startsWith(BZIP2)) return bytes.slice(BZIP2.length);
-  if (/^BZh\d/.test(bytes)) throw notModelled('bzip2 data from elsewhere');
-  return bytes;
+  if (options.has('j') || /^BZh\d/.test(bytes)) return fromBzip2(bytes);
+  return options.has('z') ? expand(bytes) : plainBytes(bytes);
 }
 
 function* exclusions(shell: Shell, options: Options): Steps<RegExp[]> {
@@ -102,7 +43,7 @@ function* exclusions(shell: Shell, options: Options): Steps<RegExp[]> {
 }
 
 /** What the archive holds to which `-r` and `-u` add. */
-function present(shell: Shell, options: Options): Entry[] {
+function present(shell: Shell, options: Options): Member[] {
   if (!options.has('r', 'u')) return [];
   const file = options.text('f') ?? '-';
   if (file === '-') throw new Failure("Options '-Aru' are incompatible with '-f -'", 2);
@@ -115,12 +56,14 @@ function present(shell: Shell, options: Options): Entry[] {
 function* create(shell: Shell, options: Options, paths: readonly string[], from: string): Steps<number> {
   const excluded = yield* exclusions(shell, options);
   const before = present(shell, options);
-  const entries: Entry[] = [];
+  const entries: Member[] = [];
+  const inside = (name: string): string => (options.has('P') ? name : name.replace(/^(?:\/|\.\.\/)+/, ''));
   const add = (name: string, node: TreeNode): void => {
     if (excluded.some((pattern) => pattern.test(name))) return;
     const stored = node.kind === 'folder' ? `${name.replace(/\/$/, '')}/` : name;
     // An archive keeps whole seconds.
-    const isKept = (old: Entry): boolean => old.name === stored && old.node.modifiedMs + 1_000 > node.modifiedMs;
+    const isKept = (old: Member): boolean =>
+      old.name === inside(stored) && old.node.modifiedMs + 1_000 > node.modifiedMs;
     if (!options.has('u') || !before.some(isKept)) entries.push({ name: stored, node });
     if (node.kind !== 'folder') return;
     for (const each of node.names()) add(`${name.replace(/\/$/, '')}/${each}`, node.get(each) as TreeNode);
@@ -135,9 +78,9 @@ function* create(shell: Shell, options: Options, paths: readonly string[], from:
       continue;
     }
     if (path.startsWith('/') && !options.has('P')) yield* shell.warn("tar: Removing leading `/' from member names");
-    add(options.has('P') ? path : path.replace(/^\/+/, ''), node);
+    add(path, node);
   }
-  const bytes = [...before, ...entries].map(packed).join('') + '\0'.repeat(2 * RECORD_BYTES);
+  const bytes = packed([...before, ...entries.map(({ name, node }) => ({ name: inside(name), node }))]);
   const archive = wrapped(bytes, options);
   const file = options.text('f') ?? '-';
   if (file === '-') yield* shell.write(1, archive);
@@ -186,11 +129,13 @@ function* extract(shell: Shell, options: Options, wanted: readonly string[], to:
 /** Puts an extracted file where it belongs; the host's own folders decide what they take. */
 function place(shell: Shell, path: string, node: TreeNode): void {
   const { tree } = shell;
-  if (node.kind === 'folder') tree.makeFolders(path);
+  if (node.kind === 'folder') keepAttributes(node, tree.makeFolders(path));
   else {
-    tree.makeFolders(absolutePath(path, '..'));
+    const folder = tree.makeFolders(absolutePath(path, '..'));
+    const { modifiedMs } = folder;
     if (node.kind !== 'file') tree.put(path, node);
-    else Object.assign(tree.write(path, node.read()), { mode: node.mode, modifiedMs: node.modifiedMs });
+    else keepAttributes(node, tree.write(path, node.read()));
+    folder.modifiedMs = modifiedMs;
   }
 }
 
@@ -226,17 +171,27 @@ export const tar = tool(
       'to-stdout': 'O',
       'preserve-permissions': 'p',
     },
+    // These count only for the names behind them.
+    demand: (options) => {
+      if (options.all('C').length > 1) throw notModelled('a second -C');
+      if (options.has('c', 'r', 'u') && options.late.some((letter) => ['C', 'X', 'exclude'].includes(letter)))
+        throw notModelled('--exclude, -X or -C behind a name, for which it does not count,');
+    },
     wrong: 64,
   },
   function* (shell, options, paths) {
-    if (options.all('C').length > 1) throw notModelled('a second -C');
     for (const list of options.all('T')) paths.push(...(toText(yield* readPath(shell, list)).match(/.+/g) ?? []));
     try {
       return yield* act(shell, options, paths);
     } catch (error) {
       // Whatever keeps tar from its work is 2.
       if (error instanceof FileProblem) throw new Failure(`${error.path}: ${error.reason}`, 2);
-      throw error instanceof Failure && error.code === 1 ? new Failure(error.message, 2) : error;
+      throw error instanceof Failure && error.code === 1
+        ? new Failure(
+            `${error.message.replace(': No such', ': Cannot open$&')}\ntar: Error is not recoverable: exiting now`,
+            2,
+          )
+        : error;
     }
   },
 );

@@ -1,0 +1,37 @@
+import type { FunctionCommand } from '../syntax/tree.ts';
+
+/** What a process hands on to the programs that it starts, beside variables and open files. */
+export interface Inherited {
+  readonly user: string;
+  readonly umask: number;
+  /** Soft and hard limits that `ulimit` has changed. */
+  readonly limits: ReadonlyMap<string, readonly [string, string]>;
+}
+
+export interface ShellFunction {
+  readonly command: FunctionCommand;
+  /** The file that defined it. */
+  readonly source: string;
+  /** `export -f` */
+  readonly exported: boolean;
+}
+
+/** A record that was read, and how the reading ended. */
+export interface ReadRecord {
+  readonly text: string;
+  readonly end: 'delimiter' | 'end' | 'time' | 'full';
+}
+
+/** A function that runs, or a file that is sourced. */
+export interface Frame {
+  readonly name: string;
+  readonly source: string;
+  /** Where it was called. */
+  readonly line: number;
+}
+
+/** What `hash` and `complete` keep, by the name of a command. A change makes a new one, so subshells can share it. */
+export interface Tables {
+  readonly hashed: ReadonlyMap<string, { readonly path: string; readonly hits: number }>;
+  readonly completions: ReadonlyMap<string, readonly (readonly [option: string, value: string])[]>;
+}
