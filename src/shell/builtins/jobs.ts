@@ -63,7 +63,7 @@ export function* jobs(shell: Shell, args: readonly string[]): Steps<number> {
     yield* shell.print(
       args.some((word) => /^-\w*p/.test(word))
         ? `${job.pid}\n`
-        : `[${job.jobNumber}]${mark}  Running                 ${job.name} &\n`,
+        : `[${job.jobNumber}]${mark}  Running                 ${job.jobText}\n`,
     );
   }
   return 0;

@@ -43,6 +43,8 @@ export class Process extends Watched {
   isStopped = false;
   /** What `%2` names it by, in the shell that started it with `&`. */
   jobNumber = 0;
+  /** As `jobs` shows it. */
+  jobText = '';
   /** Whether it stands for a daemon that each boot starts again. */
   outlivesBoot = false;
   /** Steps within steps, the innermost last. */

@@ -83,6 +83,8 @@ export function assign(shell: Shell, name: string, key: Key | null, value: strin
     shell.startedUs = shell.kernel.nowUs - Number(evaluate(shell, value)) * 1_000_000;
     return;
   }
+  variable.isBare = false;
+  if (key === '') throw new AbandonLine(`${name}[]: bad array subscript`);
   if (shell.options.has('allexport')) variable.exported = true;
   const set = (old: string | undefined): string => finished(shell, variable, old ?? '', value, append);
   if (variable.map !== undefined) {

@@ -25,6 +25,7 @@ export function* assignList(shell: Shell, name: string, items: readonly ListItem
   const values = yield* expandList(shell, items);
   const variable = shell.variables.own(name);
   if (variable.readonly === true) throw new AbandonLine(`${name}: readonly variable`);
+  variable.isBare = false;
   if (variable.map !== undefined) {
     if (!append) variable.map = new Map();
     for (let index = 0; index < values.length; index++) {
@@ -141,6 +142,7 @@ function literalWord(text: string): ListItem['value'] {
 }
 
 function setAttributes(variable: Variable, on: ReadonlySet<string>, off: ReadonlySet<string>): void {
+  if ((variable.text ?? variable.list ?? variable.map) === undefined) variable.isBare = true;
   if (on.has('A') && variable.map === undefined) {
     variable.map = new Map();
     delete variable.text;
@@ -177,7 +179,8 @@ function* list(
   return status;
 }
 
-export function valueText({ text, list: values, map }: Variable): string {
+export function valueText({ text, list: values, map, isBare }: Variable): string {
+ if (isBare === true) return '';
   if (values !== undefined) {
     const items: string[] = [];
     values.forEach((value, index) => void items.push(`[${index}]=${doubleQuoted(value)}`));

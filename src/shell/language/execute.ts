@@ -1,3 +1,4 @@
+import { statementText } from '../syntax/print.ts';
 import { Device, type OpenFile, Pipe } from '../kernel/open-file.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import { parseScript, type Script } from '../syntax/parse.ts';
@@ -34,6 +35,7 @@ function* runStatement(shell: Shell, statement: Statement): Steps<void> {
   if (statement.pipelines.length === 1 && pipeline?.commands.length === 1) child.last = pipeline.commands[0] as Command;
   const job = spawn(shell, statement.text, child, (each) => runList(each, statement));
   shell.lastJob = job.pid;
+  job.jobText = statementText(statement, '');
   job.jobNumber = ([...shell.jobs.values()].at(-1)?.jobNumber ?? 0) + 1;
   shell.jobs.set(job.pid, job);
   shell.status = 0;

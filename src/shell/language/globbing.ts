@@ -35,7 +35,7 @@ function namesMatching(shell: Shell, folder: string, part: string, isInner: bool
   }
   const node = tree.find(shell.path(folder === '' ? '.' : folder));
   if (node?.kind !== 'folder') return [];
-  if (part === '**' && shell.options.has('globstar')) return everythingBelow(folder, node, isInner);
+  if (part === '**' && shell.options.has('globstar')) return everythingBelow(folder, node, isInner).with(0, folder);
   const flags = shell.options.has('nocaseglob') ? 'i' : '';
   const expression = shell.host.memo.get(`glob${flags}`, part, () => new RegExp(`^(?:${globSource(part)})$`, flags));
   const hidden = shell.options.has('dotglob') || shell.text('GLOBIGNORE') !== '' || /^\\?\./.test(part);

@@ -1,3 +1,4 @@
+import { AbandonLine } from './leave.ts';
 import type { Steps } from '../kernel/process.ts';
 import type { Assignment, SimpleCommand } from '../syntax/tree.ts';
 import { quotedIfNeeded } from '../text/quote.ts';
@@ -115,7 +116,12 @@ function* assignOne(shell: Shell, { name, subscript, append, value, list, source
   const text = yield* expandText(shell, value);
   if (shell.options.has('xtrace')) yield* trace(shell, `${source.split('=')[0]}=${text && traced(text)}`);
   const key = subscript === null ? null : keyOf(shell, name, yield* expandText(shell, subscript));
-  assign(shell, name, key, text, append);
+  try {
+    assign(shell, name, key, text, append);
+  } catch (error) {
+    // `set -e` sees this mistake, though not one in an expansion.
+    throw error instanceof AbandonLine && shell.options.has('errexit') ? new AbandonLine(error.message, 1, true) : error;
+  }
 }
 
 function traced(word: string | Declaration): string {

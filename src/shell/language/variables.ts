@@ -5,6 +5,8 @@ export interface Variable {
   text?: string;
   list?: string[];
   map?: Map<string, string>;
+  /** An array that was declared and has never been assigned to. */
+  isBare?: boolean;
   exported?: boolean;
   readonly?: boolean;
   integer?: boolean;

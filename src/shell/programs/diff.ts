@@ -164,6 +164,7 @@ function* compare(shell: Shell, options: Options, first: string, second: string,
     return 0;
   }
   if (options.has('q')) yield* shell.print(`Files ${first} and ${second} differ\n`);
+  else if ([...one, ...other].some((line) => line.includes('\0'))) yield* shell.print(`Binary files ${first} and ${second} differ\n`);
   else if (options.has('u', 'U')) {
     yield* shell.print(`${title}--- ${first}\t${stamp(shell, first)}\n+++ ${second}\t${stamp(shell, second)}\n`);
     yield* shell.print(unifiedText(hunks, one, other, Number(options.text('U') ?? 3)));
@@ -171,16 +172,19 @@ function* compare(shell: Shell, options: Options, first: string, second: string,
   return 1;
 }
 
-function* linesOf(shell: Shell, path: string): Steps<string[]> {
+/** Trouble is 2, since 1 says that files differ. */
+function* bytesOf(shell: Shell, path: string): Steps<string> {
   try {
-    const text = toText(yield* readPath(shell, path));
-    const lines = text.split('\n');
-    const open = lines.pop();
-    return open === '' ? lines : [...lines, `${open}\n\\ No newline at end of file`];
+    return yield* readPath(shell, path);
   } catch (error) {
-    if (error instanceof Failure) throw new Failure(error.message, 2);
-    throw error;
+    throw error instanceof Failure && error.code === 1 ? new Failure(error.message, 2) : error;
   }
+}
+
+function* linesOf(shell: Shell, path: string): Steps<string[]> {
+  const lines = toText(yield* bytesOf(shell, path)).split('\n');
+  const open = lines.pop();
+  return open === '' ? lines : [...lines, `${open}\n\\ No newline at end of file`];
 }
 
 function stamp(shell: Shell, path: string): string {
@@ -197,7 +201,7 @@ export const cmp = tool(
   },
   function* (shell, options, [first, second = '-']) {
     if (first === undefined) throw new Failure('missing operand', 2);
-    const [one, other] = [yield* readPath(shell, first), yield* readPath(shell, second)];
+    const [one, other] = [yield* bytesOf(shell, first), yield* bytesOf(shell, second)];
     if (one === other) return 0;
     let at = 0;
     while (at < one.length && at < other.length && one[at] === other[at]) at++;

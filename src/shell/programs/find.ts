@@ -23,7 +23,7 @@ const DAY_MS = 86_400_000;
 class Expression {
   depthMin = 0;
   depthMax = Number.POSITIVE_INFINITY;
-  /** Paths that could not be deleted. */
+  /** Paths that could not be deleted or entered. */
   readonly failures: string[] = [];
   /** Whether a folder comes after what is in it. */
   depthFirst = false;
@@ -302,6 +302,10 @@ export const find = foreseen(function* (shell, args) {
     const counts = depth >= expression.depthMin;
     if (counts && !expression.depthFirst) yield* asSteps(test(found));
     if (node.kind === 'folder' && !found.pruned && depth < expression.depthMax) {
+ if (shell.tree.find(shell.path(path)) === null) {
+ expression.failures.push(path);
+ return yield* shell.warn(`find: ‘${path}’: No such file or directory`);
+}
       for (const name of node.names()) {
         const child = node.get(name);
         if (child === undefined) continue;

@@ -19,7 +19,7 @@ const PERL_ESCAPES: Readonly<Record<string, string>> = {
   h: '[ \\t]',
 };
 
-function perlSource(pattern: string): string {
+export function perlSource(pattern: string): string {
   const source = withoutClasses(pattern)
     .replace(/\\Q(.*?)(?:\\E|$)|\\x\{(\w{1,4})\}|\\(.)/gs, (all, quoted?: string, point?: string, letter = '') => {
       if (point !== undefined) return `\\u${point.padStart(4, '0')}`;

@@ -33,6 +33,7 @@ export const ln = tool(
       if (options.has('s')) tree.put(path, new LinkNode(shell.host.wallMs(), target));
       else {
         const node = tree.get(shell.path(target));
+        if (node.kind === 'folder') throw new Failure(`${target}: hard link not allowed for directory`);
         node.links++;
         tree.put(path, node);
       }

@@ -1,3 +1,4 @@
+import { notModelled } from '../language/leave.ts';
 import { Failure } from '../language/leave.ts';
 import type { Command } from '../language/shell.ts';
 import { foreseen } from '../language/unoffered.ts';
@@ -64,6 +65,7 @@ export const bc = tool(
     let text = '';
     for (const path of paths) text += toText(yield* readPath(shell, path));
     text += toText(yield* shell.readAll());
+    if (/[^\n]$/.test(text)) throw notModelled('a last line without its end');
     for (const statement of text.replace(/\/\*[\s\S]*?\*\/|#[^\n]*/g, '').split(/[\n;]/)) {
       if (statement.trim() === 'quit') break;
       try {

@@ -95,7 +95,7 @@ function* startShell(shell: Shell, args: readonly string[], program: string): St
   try {
     text = toText(yield* readPath(shell, first));
   } catch (error) {
-    if (error instanceof Failure) throw new Failure(error.message, 127);
+    if (error instanceof Failure && error.code === 1) throw new Failure(error.message, 127);
     throw error;
   }
   if (text.includes('\r\n')) throw notModelled('a script with carriage returns');

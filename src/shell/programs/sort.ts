@@ -1,3 +1,5 @@
+import { readLine } from './inputs.ts';
+import { notModelled } from '../language/leave.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
@@ -39,7 +41,7 @@ function keyText(line: string, key: Key, separator: string | undefined): string 
     chosen[chosen.length - 1] = (chosen.at(-1) as string).slice(0, key.toCharacter);
   }
   const text = chosen.join(separator ?? '');
-  return (/[bnhgVM]/.test(key.order) ? text.replace(/^[ \t]+/, '') : text).slice(key.fromCharacter - 1);
+  return (key.order.includes('b') ? text.replace(/^[ \t]+/, '') : text).slice(key.fromCharacter - 1);
 }
 
 function numberOf(text: string): number {
@@ -54,27 +56,22 @@ function floatOf(text: string): number {
 
 /** `61G` as its suffix first, then the number: 64K comes before 61G. */
 function sizeOf(text: string): readonly [number, number] {
-  const found = /^\s*(-?\d*\.?\d+)([KMGTPEZY]?)/i.exec(text);
+  const found = /^\s*(-?\d*\.?\d+)([kKMGTPEZY]?)/.exec(text);
   const value = Number(found?.[1] ?? 0);
   return [value === 0 ? 0 : ' KMGTPEZY'.indexOf((found?.[2] || ' ').toUpperCase()), value];
 }
 
 /** Numbers within names count as numbers: v1.9 comes before v1.10. */
 export function compareVersions(one: string, other: string): number {
-  const parts = one.match(/\d+|\D+/g) ?? [];
-  const others = other.match(/\d+|\D+/g) ?? [];
-  for (let index = 0; index < Math.max(parts.length, others.length); index++) {
-    const left = parts[index];
-    const right = others[index];
-    if (left === undefined || right === undefined) return left === undefined ? -1 : 1;
-    const numbers = /^\d/.test(left) && /^\d/.test(right);
-    const order = numbers ? Number(left) - Number(right) : compareText(left, right);
-    if (order !== 0) return order;
-  }
-  return 0;
+  // A tilde comes before the end, that before letters, and those before other signs.
+  const keyOf = (text: string): string =>
+    `${text.replace(/(\D*)(\d*)/g, (_, signs: string, digits: string) => `${signs.replace(/[^a-z]/gi, (sign) => (sign === '~' ? '!' : `|${sign}`))}#${digits.padStart(40, '0')}`)}#`;
+  const stem = (text: string): string => text.replace(/(?<=.)(?:\.[a-z~][a-z\d~]*)+$/i, '');
+  return compareText(keyOf(stem(one)), keyOf(stem(other))) || compareText(keyOf(one), keyOf(other));
 }
 
-const MONTHS = 'JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC';
+const MONTHS: readonly string[] = 'JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC'.split(' ');
+const monthOf = (text: string): number => MONTHS.indexOf(text.trimStart().slice(0, 3).toUpperCase());
 
 function compareBy(order: string, one: string, other: string): number {
   if (order.includes('g')) return floatOf(one) - floatOf(other);
@@ -86,7 +83,7 @@ function compareBy(order: string, one: string, other: string): number {
   }
   if (order.includes('V')) return compareVersions(one, other);
   if (order.includes('M'))
-    return MONTHS.indexOf(one.slice(0, 3).toUpperCase()) - MONTHS.indexOf(other.slice(0, 3).toUpperCase());
+    return monthOf(one) - monthOf(other);
   return compareText(lettersOf(order, one), lettersOf(order, other));
 }
 
@@ -214,21 +211,25 @@ export const uniq = tool(
       const key = width === undefined ? rest : rest.slice(0, Number(width));
       return options.has('i') ? key.toLowerCase() : key;
     };
-    const groups: { readonly line: string; readonly key: string; count: number }[] = [];
-    const text = yield* readPath(shell, input);
-    for (const line of text === '' ? [] : text.replace(/\n$/, '').split('\n')) {
-      const last = groups.at(-1);
-      const key = keyOf(line);
-      if (last?.key === key) last.count++;
-      else groups.push({ line, key, count: 1 });
-    }
-    const shown = groups.filter(({ count }) => (count > 1 || !options.has('d')) && (count === 1 || !options.has('u')));
-    const printed = shown
-      .map(({ line, count }) => `${options.has('c') ? `${String(count).padStart(7)} ` : ''}${line}\n`)
-      .join('');
-    if (output === undefined) yield* shell.write(1, printed);
-    else shell.tree.write(shell.path(output), printed);
-    return 0;
+    const kept: string[] = [];
+    const show = function* (line: string, count: number): Steps<void> {
+      if (count === 0 || options.has(count === 1 ? 'd' : 'u')) return;
+      const text = `${options.has('c') ? `${String(count).padStart(7)} ` : ''}${line}\n`;
+      if (output === undefined) yield* shell.write(1, text);
+      else kept.push(text);
+    };
+    // Where nothing is counted a line goes out as it comes: the input may never end.
+    const counts = options.has('c', 'd', 'u');
+    return yield* eachInput(shell, 'uniq', [input], function* () {
+      let [first, count] = ['', 0];
+      for (let line = yield* readLine(shell); line !== null; line = yield* readLine(shell), count++) {
+        if (count > 0 && keyOf(line.text) === keyOf(first)) continue;
+        yield* counts ? show(first, count) : show(line.text, 1);
+        [first, count] = [line.text, 0];
+      }
+      if (counts) yield* show(first, count);
+      if (output !== undefined) shell.tree.write(shell.path(output), kept.join(''));
+    });
   },
 );
 
@@ -241,6 +242,7 @@ export const comm = tool(
     const other = lines(yield* readPath(shell, second));
     const indent = (columns: string): string =>
       [...columns].map((column) => (options.has(column) ? '' : '\t')).join('');
+    if (one.join('\n') !== other.join('\n') && [one, other].some((all) => all.some((line, at) => line < (all[at - 1] ?? '')))) throw notModelled('input that is not sorted');
     let out = '';
     for (let left = 0, right = 0; left < one.length || right < other.length; ) {
       const order =

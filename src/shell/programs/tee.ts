@@ -1,3 +1,4 @@
+import { WrongUse } from '../language/leave.ts';
 import { Failure } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
 import { tool } from './tool.ts';
@@ -17,7 +18,7 @@ export const tee = tool(
       try {
         files.push(openPath(shell, path, options.has('a') ? 'append' : 'write'));
       } catch (error) {
-        if (!(error instanceof Failure)) throw error;
+        if (!(error instanceof Failure) || error instanceof WrongUse) throw error;
         yield* shell.warn(`tee: ${error.message}`);
         status = 1;
       }

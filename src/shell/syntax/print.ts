@@ -13,7 +13,7 @@ function redirectionText({ operator, descriptor, variable, target, document }: R
 }
 
 /** Its here-documents follow it, so that it then ends with an end of line. */
-function statementText({ pipelines, operators, background }: Statement, indent: string): string {
+export function statementText({ pipelines, operators, background }: Statement, indent: string): string {
   let documents = '';
   const texts = pipelines.map(({ negated, timed, commands, withErrors }, at) => {
     documents += commands

@@ -23,14 +23,14 @@ import { ping } from './network/ping.ts';
 import { lsof, netstat, ss } from './network/sockets.ts';
 import { tcpdump, wireshark } from './network/tcpdump.ts';
 import { free, memtester } from './processes/memory.ts';
-import { mpstat } from './processes/mpstat.ts';
+import { mpstat, nproc } from './processes/mpstat.ts';
 import { flamegraph, perf, stackcollapse } from './processes/perf.ts';
 import { ps } from './processes/ps.ts';
 import { kill, pgrep, pidof, pkill } from './processes/signals.ts';
 import { top, uptime } from './processes/top.ts';
 import { vmstat } from './processes/vmstat.ts';
 import { chronyc } from './services/chronyc.ts';
-import { dmesg, journalctl } from './services/journal.ts';
+import { dmesg, journalctl, logger } from './services/journal.ts';
 import { apt, reboot } from './services/reboot.ts';
 import { systemctl } from './services/systemctl.ts';
 import { uuidgen } from './uuidgen.ts';
@@ -63,6 +63,7 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['journalctl', journalctl],
   ['kill', kill],
   ['kubectl', kubectl],
+  ['logger', logger],
   ['ls', ls],
   ['lsof', lsof],
   ['memtester', memtester],
@@ -70,6 +71,7 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['mtr', mtr],
   ['nc', nc],
   ['netstat', netstat],
+  ['nproc', nproc],
   ['nslookup', nslookup],
   ['openssl', openssl],
   ['perf', perf],

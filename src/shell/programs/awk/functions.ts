@@ -152,8 +152,7 @@ const CONVERSION = /%%|%([-+ #0]*)(\*|\d+)?(?:\.(\*|\d*))?(?:hh|h|ll|l)?([a-zA-Z
 export function formatted(machine: Machine, format: string, values: readonly Value[]): string {
   let next = 0;
   const take = (): Value => {
-    if (next >= values.length)
-      throw new Failure(`run time error: not enough arguments passed to printf("${format}")`, 2);
+    if (next >= values.length) throw new Failure(`run time error: not enough arguments passed to printf("${format}")`, 2);
     return values[next++];
   };
   return format.replace(CONVERSION, (whole, flags = '', width, precision, letter) => {

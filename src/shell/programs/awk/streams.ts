@@ -1,3 +1,4 @@
+import { WrongUse } from '../../language/leave.ts';
 import { type OpenFile, Pipe } from '../../kernel/open-file.ts';
 import type { Process, Steps } from '../../kernel/process.ts';
 import { Failure } from '../../language/leave.ts';
@@ -137,7 +138,7 @@ export class AwkStreams {
             ? this.start(name, 'read')
             : { file: this.open(name === '-' ? '/dev/stdin' : name, 'read'), process: null, rest: null };
       } catch (error) {
-        if (error instanceof Failure) return -1;
+        if (error instanceof Failure && !(error instanceof WrongUse)) return -1;
         throw error;
       }
       this.streams.set(name, stream);
@@ -190,7 +191,7 @@ export class AwkStreams {
       try {
         this.input = { file: this.open(operand === '-' ? '/dev/stdin' : operand, 'read'), process: null, rest: null };
       } catch (error) {
-        if (!(error instanceof Failure)) throw error;
+        if (!(error instanceof Failure) || error instanceof WrongUse) throw error;
         yield* this.flush();
         throw new Failure(`cannot open ${error.message.replace(/: /, ' (')})`, 2);
       }

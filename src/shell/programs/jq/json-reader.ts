@@ -12,7 +12,7 @@ export class JsonProblem {
 const SPACE = /[ \t\r\n]*/y;
 const WORD = /[^\s,:{}[\]"]+/y;
 const STRING = /"((?:[^"\\]|\\[\s\S])*)"/y;
-const NUMBER = /^-?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/;
+const NUMBER = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/;
 const NAMES: ReadonlyMap<string, Json> = new Map<string, Json>([
   ['null', null],
   ['true', true],
@@ -67,7 +67,8 @@ export class JsonReader {
     if (word === undefined)
       return this.fail(this.at >= this.text.length ? 'Unfinished JSON term' : 'Expected JSON value');
     if (NAMES.has(word)) return NAMES.get(word) as Json;
-    if (NUMBER.test(word)) return Number(word);
+    if (NUMBER.test(word) || word === 'NaN') return Number(word);
+    if (/^[-+]?inf(?:inity)?$/i.test(word)) return (word.startsWith('-') ? -1 : 1) * Number.POSITIVE_INFINITY;
     // jq sees that a word has ended by the character behind it.
     if (this.at + 1 < this.text.length) this.at++;
     return this.fail(/^[tfn]/.test(word) ? 'Invalid literal' : 'Invalid numeric literal');

@@ -56,25 +56,26 @@ function extreme(input: Json, keys: Json = null, sign = 1): Json {
 }
 
 function flat(input: Json, depth: number): Json[] {
-  return items(input, 'flattened').flatMap((item) =>
+  return valuesOf(input).flatMap((item) =>
     Array.isArray(item) && depth > 0 ? flat(item, depth - 1) : [item],
   );
 }
 
-function contains(one: Json, other: Json): boolean {
+function contains(one: Json, other: Json, isInner = true): boolean {
   if (isObject(one) && isObject(other)) {
     return [...other].every(([key, value]) => one.has(key) && contains(one.get(key) as Json, value));
   }
   if (Array.isArray(one) && Array.isArray(other))
     return other.every((item) => one.some((each) => contains(each, item)));
   if (typeof one === 'string' && typeof other === 'string') return one.includes(other);
-  if (typeOf(one) === typeOf(other)) return compareJson(one, other) === 0;
+  if (isInner || typeOf(one) === typeOf(other)) return compareJson(one, other) === 0;
   throw new JqError(`${shown(one)} and ${shown(other)} cannot have their containment checked`);
 }
 
 function has(value: Json, key: Json = null): boolean {
   if (isObject(value) && typeof key === 'string') return value.has(key);
   if (Array.isArray(value) && typeof key === 'number') return key >= 0 && key < value.length;
+  if (value === null) return false;
   throw new JqError(`Cannot check whether ${typeOf(value)} has a ${typeOf(key)} key`);
 }
 
@@ -102,7 +103,7 @@ export const COLLECTIONS: Readonly<Record<string, Pure>> = {
   'keys_unsorted/0': (input) =>
     isObject(input) ? [...input.keys()] : Array.isArray(input) ? input.map((_, index) => index) : noKeys(input),
   'has/1': has,
-  'contains/1': (input, other = null) => contains(input, other),
+  'contains/1': (input, other = null) => contains(input, other, false),
   'add/0': (input) => valuesOf(input).reduce<Json>((sum, value) => operate('+', sum, value), null),
   'any/0': (input) => valuesOf(input).some(isTruth),
   'all/0': (input) => valuesOf(input).every(isTruth),

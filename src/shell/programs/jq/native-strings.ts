@@ -1,3 +1,5 @@
+import { notModelled } from '../../language/leave.ts';
+import { perlSource } from '../grep.ts';
 import { toBytes } from '../../text/bytes.ts';
 import { isObject, JqError, type Json, type JsonObject, jsonText } from './json.ts';
 import { JsonProblem, JsonReader } from './json-reader.ts';
@@ -21,7 +23,11 @@ function toNumber(value: Json): Json {
 
 function parseJson(text: string): Json {
   try {
-    return new JsonReader(text).next() ?? null;
+    const reader = new JsonReader(text);
+ const value = reader.next();
+ if (value === undefined) throw new JsonProblem('Expected JSON value');
+ if (reader.next() !== undefined) throw new JsonProblem('Unexpected extra JSON values');
+ return value;
   } catch (error) {
     if (error instanceof JsonProblem) throw new JqError(`${error.message} (while parsing '${text}')`);
     throw error;
@@ -33,28 +39,20 @@ function regex(pattern: Json, flags: Json, always = ''): RegExp {
   const given = flags === null ? '' : string(flags, 'matched');
   const unknown = [...given].find((flag) => !'gimnpslx'.includes(flag));
   if (unknown !== undefined) throw new JqError(`${given} is not a valid modifier string`);
-  const source = string(pattern, 'matched')
-    .replace(/\(\?<([A-Za-z_]\w*)>/g, '(?<$1>')
-    .replace(/\[\[:(\w+):\]\]/g, (_, name: string) => CLASSES[name] ?? '');
+  const written = string(pattern, 'matched');
+  const folds = given.includes('i') || written.startsWith('(?i)');
+  if (/\\[hKpP]/.test(written)) throw notModelled(`the expression ${written}`);
+  const source = perlSource(written.replace(/^\(\?i\)/, ''));
   const extended = given.includes('x')
     ? source.replace(/\\\s|\s+|#[^\n]*/g, (part) => (part.startsWith('\\') ? part : ''))
     : source;
   try {
-    return new RegExp(extended, `${always}d${given.includes('i') ? 'i' : ''}${/[sp]/.test(given) ? 's' : ''}`);
+    return new RegExp(extended, `${always}d${folds ? 'i' : ''}${/[sp]/.test(given) ? 's' : ''}`);
   } catch {
     throw new JqError(`${source} (at offset 0) is not a valid regex: syntax error`);
   }
 }
 
-const CLASSES: Readonly<Record<string, string>> = {
-  digit: '\\d',
-  alpha: '[A-Za-z]',
-  alnum: '[A-Za-z0-9]',
-  space: '\\s',
-  upper: '[A-Z]',
-  lower: '[a-z]',
-  punct: '[!-/:-@[-`{-~]',
-};
 
 /** What `match` gives for each place where a pattern is found. */
 function matches(input: Json, pattern: Json, flags: Json): JsonObject[] {
@@ -103,10 +101,10 @@ export const STRINGS: Readonly<Record<string, Pure>> = {
     return splitText(input, separator);
   },
   'split/2': (input, pattern = null, flags = null) =>
-    string(input, 'split').split(new RegExp(regex(pattern, flags).source.replace(/\((?!\?)/g, '(?:'))),
+    string(input, 'split').split(new RegExp(regex(pattern, flags).source.replace(/\((?!\?)/g, '(?:'), regex(pattern, flags).flags)),
   'join/1': (input, separator = null) => {
-    if (!Array.isArray(input)) throw new JqError(`Cannot iterate over ${shown(input)}`);
-    return input
+    if (typeof input !== 'object' || input === null) throw new JqError(`Cannot iterate over ${shown(input)}`);
+    return [...input.values()]
       .map((item) => (item === null ? '' : typeof item === 'object' ? string(item, 'joined') : textOf(item)))
       .join(string(separator, 'joined'));
   },

@@ -6,7 +6,7 @@ export function textOf(value: Json): string {
   return typeof value === 'string' ? value : jsonText(value);
 }
 
-const HTML: Readonly<Record<string, string>> = { '<': '&lt;', '>': '&gt;', '&': '&amp;', "'": '&#39;', '"': '&quot;' };
+const HTML: Readonly<Record<string, string>> = { '<': '&lt;', '>': '&gt;', '&': '&amp;', "'": '&apos;', '"': '&quot;' };
 
 function row(value: Json, name: string, cell: (item: Json) => string, separator: string): string {
   if (!Array.isArray(value))
@@ -36,10 +36,7 @@ export function formatted(name: string, value: Json): string {
     case '@html':
       return textOf(value).replace(/[<>&'"]/g, (letter) => HTML[letter] as string);
     case '@uri':
-      return encodeURIComponent(textOf(value)).replace(
-        /[!'()*]/g,
-        (letter) => `%${letter.charCodeAt(0).toString(16).toUpperCase()}`,
-      );
+      return encodeURIComponent(textOf(value).toWellFormed());
     case '@csv':
       return row(value, 'csv', (item) => `"${(item as string).replaceAll('"', '""')}"`, ',');
     case '@tsv':
@@ -58,8 +55,8 @@ export function formatted(name: string, value: Json): string {
     case '@base64':
       return btoa(toBytes(textOf(value)));
     case '@base64d': {
-      const text = textOf(value);
-      if (!/^[A-Za-z0-9+/]*={0,2}$/.test(text))
+      const text = textOf(value).replace(/=.*/s, '');
+      if (!/^[A-Za-z0-9+/]*$/.test(text) || text.length % 4 === 1)
         throw new JqError(`${typeOf(value)} (${jsonText(value)}) is not valid base64 data`);
       return toText(atob(text));
     }

@@ -1,3 +1,4 @@
+import { WrongUse } from '../../language/leave.ts';
 import type { OpenFile } from '../../kernel/open-file.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure } from '../../language/leave.ts';
@@ -66,7 +67,7 @@ export class SedInput {
         this.path = path;
         return true;
       } catch (error) {
-        if (!(error instanceof Failure)) throw error;
+        if (!(error instanceof Failure) || error instanceof WrongUse) throw error;
         yield* this.shell.warn(`sed: can't read ${error.message}`);
         this.status = 2;
       }

@@ -54,3 +54,5 @@ export const mpstat = tool(
     return ok(`${repeatsHeader ? `\nAverage:${HEADER}\n` : ''}${rows('Average:', first)}`);
   },
 );
+
+export const nproc = tool({ name: 'nproc', about: 'The number of cores.', options: '--all' }, ({ machine }) => ok(`${coresOf(machine)}\n`));

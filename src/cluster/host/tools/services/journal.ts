@@ -2,7 +2,7 @@ import type { JournalLine } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND } from '../../../../sim/time.ts';
 import { fixed } from '../../columns.ts';
-import { type CommandResult, failed, ok } from '../../command.ts';
+import { type CommandResult, failed, ok, readingInput } from '../../command.ts';
 import type { HostFleet } from '../../host-fleet.ts';
 import { sizeBytes, spanUs } from '../../journald.ts';
 import { type Call, FOREVER_US, fail, gap, patternOf, type Steps, sleep, tool, until } from '../../tool.ts';
@@ -168,4 +168,18 @@ export const dmesg = tool(
     for (const line of machine.journal) show(line);
     return args.has('-w') ? yield* follow(machine, show) : ok('');
   },
+);
+
+const LOGGER = { name: 'logger', about: 'Adds to the journal.', options: '-t,--tag= -p,--priority= -s,--stderr -i', operands: '[MESSAGE...]' };
+
+export const logger = readingInput(
+  tool(LOGGER, ({ args, machine, stdin }) => {
+    const priority = priorityOf((args.text('-p') ?? 'notice').replace(/.*\./, '').replace(/^warn$/, 'warning').replace('error', 'err'));
+    const level = (['error', 'warn', 'info'] as const).find((each) => priority <= PRIORITY[each]) ?? 'debug';
+    const tag = args.text('-t') ?? 'root';
+    const messages = args.operands.length > 0 ? [args.operands.join(' ')] : (stdin.match(/.+/g) ?? []);
+    for (const text of messages) machine.logLine(tag, level, text);
+    return failed(0, args.has('-s') ? messages.map((text) => `${tag}: ${text}\n`).join('') : '');
+  }),
+  (argv) => argv.every((word, at) => word.startsWith('-') || /^(-[si]*[tp]|--tag|--priority)$/.test(argv[at - 1] ?? '')),
 );
