@@ -10,7 +10,10 @@ it.each([
   ['mkdir e; touch e/old; rsync -a d/ e; ls e; rsync -a --delete d/ e; ls e', 'a\nold\ns\na\ns\n'],
   ['rsync -a no e; echo $?; rsync -a d/ replica-1:x; ssh replica-1 cat x/s/b', '23\ntwo\n'],
   ['ssh replica-0 <<E\nssh replica-1 hostname\necho eaten\nE', 'replica-1\n'],
-  ['export A=1; sudo printenv A; sudo -E printenv A; sudo A=2 printenv A; useradd app; sudo -u app whoami', '1\n2\napp\n'],
+  [
+    'export A=1; sudo printenv A; sudo -E printenv A; sudo A=2 printenv A; useradd app; sudo -u app whoami',
+    '1\n2\napp\n',
+  ],
   ['timeout 11 watch -tn5 date +%S', '00\n05\n10\n'],
   ['(sleep 3; echo ready >> d/a) & tail -f d/a | grep -m1 ready; echo $SECONDS', 'ready\n3\n'],
   ['while sleep 1; do echo "[$SECONDS]"; done | jq --unbuffered ".[0]" | head -2', '1\n2\n'],

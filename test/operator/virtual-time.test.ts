@@ -37,7 +37,7 @@ describe('time in a shell (R22)', () => {
   });
 
   it.each([
-    ['date -d whenever', 1, "date: invalid date ‘whenever’\n"],
+    ['date -d whenever', 1, 'date: invalid date ‘whenever’\n'],
     ['sleep ten', 1, "sleep: invalid time interval ‘ten’\nTry 'sleep --help' for more information.\n"],
     ['timeout ten ls', 125, "timeout: invalid time interval ‘ten’\nTry 'timeout --help' for more information.\n"],
   ])('%s is an error', (script, code, stderr) => {

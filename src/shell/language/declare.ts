@@ -180,7 +180,7 @@ function* list(
 }
 
 export function valueText({ text, list: values, map, isBare }: Variable): string {
- if (isBare === true) return '';
+  if (isBare === true) return '';
   if (values !== undefined) {
     const items: string[] = [];
     values.forEach((value, index) => void items.push(`[${index}]=${doubleQuoted(value)}`));

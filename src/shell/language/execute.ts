@@ -1,7 +1,7 @@
-import { statementText } from '../syntax/print.ts';
 import { Device, type OpenFile, Pipe } from '../kernel/open-file.ts';
 import type { Process, Steps } from '../kernel/process.ts';
 import { parseScript, type Script } from '../syntax/parse.ts';
+import { statementText } from '../syntax/print.ts';
 import type { Command, Pipeline, Statement } from '../syntax/tree.ts';
 import { runCompound } from './compound.ts';
 import { callFunction } from './functions.ts';

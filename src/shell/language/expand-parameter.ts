@@ -44,7 +44,8 @@ export function* expandParameter(
     if (yield* takeOther(shell, subject, operation, builder, quoted, expander)) return;
   } else if (operation?.kind === 'length') {
     if (subject.list === null) demandSet(shell, subject);
-    else if (shell.variables.find(subject.name)?.isBare === true && shell.options.has('nounset')) throw new AbandonLine(`${subject.name}: unbound variable`);
+    else if (shell.variables.find(subject.name)?.isBare === true && shell.options.has('nounset'))
+      throw new AbandonLine(`${subject.name}: unbound variable`);
     subject.value = String(subject.list?.length ?? [...(subject.value ?? '')].length);
     subject.list = null;
   } else {

@@ -1,11 +1,10 @@
-import { AbandonLine } from './leave.ts';
 import type { Steps } from '../kernel/process.ts';
 import type { Assignment, SimpleCommand } from '../syntax/tree.ts';
 import { quotedIfNeeded } from '../text/quote.ts';
 import { assign, keyOf } from './assign.ts';
 import { assignList, type Declaration, declare } from './declare.ts';
 import { expandFields, expandText } from './expand.ts';
-import { asFailure } from './leave.ts';
+import { AbandonLine, asFailure } from './leave.ts';
 import { isSpecial } from './options.ts';
 import { reportFailure } from './programs.ts';
 import { keepRedirections, withRedirections } from './redirect.ts';
@@ -120,7 +119,9 @@ function* assignOne(shell: Shell, { name, subscript, append, value, list, source
     assign(shell, name, key, text, append);
   } catch (error) {
     // `set -e` sees this mistake, though not one in an expansion.
-    throw error instanceof AbandonLine && shell.options.has('errexit') ? new AbandonLine(error.message, 1, true) : error;
+    throw error instanceof AbandonLine && shell.options.has('errexit')
+      ? new AbandonLine(error.message, 1, true)
+      : error;
   }
 }
 

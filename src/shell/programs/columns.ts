@@ -33,7 +33,8 @@ export const cut = tool(
   function* (shell, options, paths) {
     const list = options.text('f') ?? options.text('c') ?? options.text('b');
     if (list === undefined) throw new Failure('you must specify a list of bytes, characters, or fields');
-    if (options.has('d', 's') && !options.has('f')) throw new Failure('an input delimiter may be specified only when operating on fields');
+    if (options.has('d', 's') && !options.has('f'))
+      throw new Failure('an input delimiter may be specified only when operating on fields');
     const chosen = readRanges(list);
     const keeps = (_: string, index: number): boolean => chosen(index + 1) !== options.has('complement');
     const delimiter = options.text('d')?.padEnd(1, '\0') ?? '\t';
@@ -224,7 +225,7 @@ export const tr = tool(
     stops: true,
   },
   function* (shell, options, [first, second, extra]) {
- if (extra !== undefined) throw new Failure(`extra operand ‘${extra}’`);
+    if (extra !== undefined) throw new Failure(`extra operand ‘${extra}’`);
     if (first === undefined) throw new Failure('missing operand');
     if (second === undefined && !options.has('d', 's')) throw new Failure(`missing operand after '${first}'`);
     if (second !== undefined && options.has('d') && !options.has('s')) throw new Failure(`extra operand '${second}'`);

@@ -164,7 +164,8 @@ function* compare(shell: Shell, options: Options, first: string, second: string,
     return 0;
   }
   if (options.has('q')) yield* shell.print(`Files ${first} and ${second} differ\n`);
-  else if ([...one, ...other].some((line) => line.includes('\0'))) yield* shell.print(`Binary files ${first} and ${second} differ\n`);
+  else if ([...one, ...other].some((line) => line.includes('\0')))
+    yield* shell.print(`Binary files ${first} and ${second} differ\n`);
   else if (options.has('u', 'U')) {
     yield* shell.print(`${title}--- ${first}\t${stamp(shell, first)}\n+++ ${second}\t${stamp(shell, second)}\n`);
     yield* shell.print(unifiedText(hunks, one, other, Number(options.text('U') ?? 3)));

@@ -302,10 +302,10 @@ export const find = foreseen(function* (shell, args) {
     const counts = depth >= expression.depthMin;
     if (counts && !expression.depthFirst) yield* asSteps(test(found));
     if (node.kind === 'folder' && !found.pruned && depth < expression.depthMax) {
- if (shell.tree.find(shell.path(path)) === null) {
- expression.failures.push(path);
- return yield* shell.warn(`find: ‘${path}’: No such file or directory`);
-}
+      if (shell.tree.find(shell.path(path)) === null) {
+        expression.failures.push(path);
+        return yield* shell.warn(`find: ‘${path}’: No such file or directory`);
+      }
       for (const name of node.names()) {
         const child = node.get(name);
         if (child === undefined) continue;

@@ -1,7 +1,6 @@
-import { WrongUse } from '../language/leave.ts';
 import { FileHandle } from '../kernel/file-handle.ts';
 import type { Steps } from '../kernel/process.ts';
-import { Failure, notModelled } from '../language/leave.ts';
+import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { linesOf, toText } from '../text/bytes.ts';
 import { eachInput, readLine, readSize } from './inputs.ts';
@@ -134,8 +133,8 @@ export const tail = tool(
     name: 'tail',
     // `+3` and `-50f` are old ways to write `-n +3` and `-f -n 50`, for one file only; `-0` marks them.
     demand: (options, paths) => {
- if (options.has('0') && paths.length > 1) throw new WrongUse('unknown-option', 'option used in invalid context');
-},
+      if (options.has('0') && paths.length > 1) throw new WrongUse('unknown-option', 'option used in invalid context');
+    },
     spell: (args) => args.map((word, at) => (at === 0 ? word.replace(/^([-+]\d+)(f?)$/, '-0$2n$1') : word)),
     usage: '[OPTION]... [FILE]...',
     letters: '0n:c:fFqvs:',

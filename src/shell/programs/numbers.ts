@@ -1,5 +1,4 @@
-import { notModelled } from '../language/leave.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Command } from '../language/shell.ts';
 import { foreseen } from '../language/unoffered.ts';
 import { toText } from '../text/bytes.ts';

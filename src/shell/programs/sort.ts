@@ -1,10 +1,8 @@
-import { readLine } from './inputs.ts';
-import { notModelled } from '../language/leave.ts';
 import type { Steps } from '../kernel/process.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { compareText } from '../text/bytes.ts';
-import { eachInput, readPath } from './inputs.ts';
+import { eachInput, readLine, readPath } from './inputs.ts';
 import { type Options, tool } from './tool.ts';
 
 /** Orders that a key may have, as letters. */
@@ -82,8 +80,7 @@ function compareBy(order: string, one: string, other: string): number {
     return unit - otherUnit || value - otherValue;
   }
   if (order.includes('V')) return compareVersions(one, other);
-  if (order.includes('M'))
-    return monthOf(one) - monthOf(other);
+  if (order.includes('M')) return monthOf(one) - monthOf(other);
   return compareText(lettersOf(order, one), lettersOf(order, other));
 }
 
@@ -242,7 +239,11 @@ export const comm = tool(
     const other = lines(yield* readPath(shell, second));
     const indent = (columns: string): string =>
       [...columns].map((column) => (options.has(column) ? '' : '\t')).join('');
-    if (one.join('\n') !== other.join('\n') && [one, other].some((all) => all.some((line, at) => line < (all[at - 1] ?? '')))) throw notModelled('input that is not sorted');
+    if (
+      one.join('\n') !== other.join('\n') &&
+      [one, other].some((all) => all.some((line, at) => line < (all[at - 1] ?? '')))
+    )
+      throw notModelled('input that is not sorted');
     let out = '';
     for (let left = 0, right = 0; left < one.length || right < other.length; ) {
       const order =

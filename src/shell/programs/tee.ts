@@ -1,5 +1,4 @@
-import { WrongUse } from '../language/leave.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, WrongUse } from '../language/leave.ts';
 import { openPath } from '../language/open.ts';
 import { tool } from './tool.ts';
 

@@ -148,13 +148,14 @@ const packer = (codec: Codec, ...always: readonly string[]): Command =>
           .filter(([, node]) => node.kind === 'file')
           .map(([each]) => each);
       const kindOf = (path: string): string | undefined => shell.tree.find(shell.path(path))?.kind;
-    const folders = options.has('r') ? [] : paths.filter((path) => kindOf(path) === 'folder');
-    for (const path of folders) yield* shell.warn(`${codec.name}: ${path} is a directory -- ignored`);
-    const warned = folders.length > 0 ? 2 : 0;
-    const found = (options.has('r') ? paths.flatMap(below) : paths.filter((path) => !folders.includes(path)))
-      .map((path) => (options.has('d', 't') && !kindOf(path) && kindOf(`${path}.gz`) ? `${path}.gz` : path));
-    if (found.length === 0 && paths.length > 0) return warned;
-    const status = yield* eachInput(shell, codec.name, found, function* (path) {
+      const folders = options.has('r') ? [] : paths.filter((path) => kindOf(path) === 'folder');
+      for (const path of folders) yield* shell.warn(`${codec.name}: ${path} is a directory -- ignored`);
+      const warned = folders.length > 0 ? 2 : 0;
+      const found = (options.has('r') ? paths.flatMap(below) : paths.filter((path) => !folders.includes(path))).map(
+        (path) => (options.has('d', 't') && !kindOf(path) && kindOf(`${path}.gz`) ? `${path}.gz` : path),
+      );
+      if (found.length === 0 && paths.length > 0) return warned;
+      const status = yield* eachInput(shell, codec.name, found, function* (path) {
         try {
           return yield* convert(shell, codec, path, options);
         } catch (error) {
@@ -163,9 +164,9 @@ const packer = (codec: Codec, ...always: readonly string[]): Command =>
             `${error.code === 1 ? '\n' : ''}${codec.name}: ${path === '-' ? 'stdin' : path}: ${error.message}`,
           );
           return error.code;
-}
-});
-return status || warned;
+        }
+      });
+      return status || warned;
     },
   );
 

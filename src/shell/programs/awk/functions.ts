@@ -148,15 +148,24 @@ function substitution([pattern, replacement, where]: readonly Code[], all: boole
 
 const CONVERSION = /%%|%([-+ #0]*)(\*|\d+)?(?:\.(\*|\d*))?(?:hh|h|ll|l)?([a-zA-Z])/g;
 
+export class ValuesMissing extends Failure {
+  /** What `printf` has written by then. */
+  readonly printed: string;
+
+  constructor(format: string, printed: string) {
+    super(`run time error: not enough arguments passed to printf("${format}")`, 2);
+    this.printed = printed;
+  }
+}
+
 /** `sprintf` on bytes. @throws Failure when values are missing */
 export function formatted(machine: Machine, format: string, values: readonly Value[]): string {
   let next = 0;
-  const take = (): Value => {
-    if (next >= values.length) throw new Failure(`run time error: not enough arguments passed to printf("${format}")`, 2);
-    return values[next++];
-  };
-  return format.replace(CONVERSION, (whole, flags = '', width, precision, letter) => {
+  const take = (): Value => values[next++];
+  return format.replace(CONVERSION, (whole, flags = '', width, precision, letter, at) => {
     if (whole === '%%') return '%';
+    if (next + whole.split('*').length > values.length)
+      throw new ValuesMissing(format, formatted(machine, format.slice(0, at), values));
     const wide = width === '*' ? machine.number(take()) : Number(width ?? 0);
     const exact = precision === '*' ? machine.number(take()) : precision === undefined ? undefined : Number(precision);
     const field = { flags, width: Math.abs(wide), precision: exact };

@@ -2,6 +2,7 @@ import type { Steps } from '../../kernel/process.ts';
 import { Failure } from '../../language/leave.ts';
 import { type Code, evaluate, plain, type Run } from './code.ts';
 import { ExpressionReader } from './expressions.ts';
+import { ValuesMissing } from './functions.ts';
 import { readTokens, type Token } from './tokens.ts';
 import { isTrue, type Value } from './values.ts';
 
@@ -244,9 +245,13 @@ class ProgramReader extends ExpressionReader {
     return function* (machine): Steps<'on'> {
       const values: Value[] = [];
       for (const item of list) values.push(yield* evaluate(item, machine));
-      const text = formats ? machine.formatted(values) : machine.printed(values);
       const name = target === null ? '' : machine.text(yield* evaluate(target, machine));
-      yield* machine.print(text, operator, name);
+      try {
+        yield* machine.print(formats ? machine.formatted(values) : machine.printed(values), operator, name);
+      } catch (error) {
+        if (error instanceof ValuesMissing) yield* machine.print(error.printed, operator, name);
+        throw error;
+      }
       return 'on';
     };
   }

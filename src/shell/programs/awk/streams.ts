@@ -1,7 +1,6 @@
-import { WrongUse } from '../../language/leave.ts';
 import { type OpenFile, Pipe } from '../../kernel/open-file.ts';
 import type { Process, Steps } from '../../kernel/process.ts';
-import { Failure } from '../../language/leave.ts';
+import { Failure, WrongUse } from '../../language/leave.ts';
 import { openPath } from '../../language/open.ts';
 import { ended, spawn } from '../../language/processes.ts';
 import { runShell } from '../../language/programs.ts';

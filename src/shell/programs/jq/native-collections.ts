@@ -1,4 +1,4 @@
-import { compareJson, isObject, JqError, type Json, type JsonObject, jsonText, sortedKeys, typeOf } from './json.ts';
+import { compareJson, isObject, JqError, type Json, type JsonObject, sortedKeys, typeOf } from './json.ts';
 import { operate } from './operators.ts';
 import { shown } from './paths.ts';
 import { isTruth } from './place.ts';
@@ -56,9 +56,7 @@ function extreme(input: Json, keys: Json = null, sign = 1): Json {
 }
 
 function flat(input: Json, depth: number): Json[] {
-  return valuesOf(input).flatMap((item) =>
-    Array.isArray(item) && depth > 0 ? flat(item, depth - 1) : [item],
-  );
+  return valuesOf(input).flatMap((item) => (Array.isArray(item) && depth > 0 ? flat(item, depth - 1) : [item]));
 }
 
 function contains(one: Json, other: Json, isInner = true): boolean {
@@ -87,11 +85,12 @@ function fromEntries(input: Json): JsonObject {
       const fields = isObject(entry) ? entry : new Map<string, Json>();
       return names.map((name) => fields.get(name)).find((value) => value !== undefined && isTruth(value));
     };
-    const key = field('key', 'k', 'name', 'Name', 'K', 'Key') ?? (isObject(entry) ? (entry.get('key') ?? null) : null);
+    const key = field('key', 'Key', 'name', 'Name') ?? null;
+    if (typeof key !== 'string') throw new JqError(`Cannot use ${shown(key)} as object key`);
     const value = isObject(entry)
-      ? (['value', 'v', 'Value', 'V'].map((name) => entry.get(name)).find((each) => each !== undefined) ?? null)
+      ? (['value', 'Value'].map((name) => entry.get(name)).find((each) => each !== undefined) ?? null)
       : null;
-    object.set(typeof key === 'string' ? key : jsonText(key), value);
+    object.set(key, value);
   }
   return object;
 }

@@ -1,6 +1,6 @@
 import { notModelled } from '../../language/leave.ts';
-import { perlSource } from '../grep.ts';
 import { toBytes } from '../../text/bytes.ts';
+import { perlSource } from '../grep.ts';
 import { isObject, JqError, type Json, type JsonObject, jsonText } from './json.ts';
 import { JsonProblem, JsonReader } from './json-reader.ts';
 import { splitText } from './operators.ts';
@@ -24,10 +24,10 @@ function toNumber(value: Json): Json {
 function parseJson(text: string): Json {
   try {
     const reader = new JsonReader(text);
- const value = reader.next();
- if (value === undefined) throw new JsonProblem('Expected JSON value');
- if (reader.next() !== undefined) throw new JsonProblem('Unexpected extra JSON values');
- return value;
+    const value = reader.next();
+    if (value === undefined) throw new JsonProblem('Expected JSON value');
+    if (reader.next() !== undefined) throw new JsonProblem('Unexpected extra JSON values');
+    return value;
   } catch (error) {
     if (error instanceof JsonProblem) throw new JqError(`${error.message} (while parsing '${text}')`);
     throw error;
@@ -52,7 +52,6 @@ function regex(pattern: Json, flags: Json, always = ''): RegExp {
     throw new JqError(`${source} (at offset 0) is not a valid regex: syntax error`);
   }
 }
-
 
 /** What `match` gives for each place where a pattern is found. */
 function matches(input: Json, pattern: Json, flags: Json): JsonObject[] {
@@ -101,7 +100,9 @@ export const STRINGS: Readonly<Record<string, Pure>> = {
     return splitText(input, separator);
   },
   'split/2': (input, pattern = null, flags = null) =>
-    string(input, 'split').split(new RegExp(regex(pattern, flags).source.replace(/\((?!\?)/g, '(?:'), regex(pattern, flags).flags)),
+    string(input, 'split').split(
+      new RegExp(regex(pattern, flags).source.replace(/\((?!\?)/g, '(?:'), regex(pattern, flags).flags),
+    ),
   'join/1': (input, separator = null) => {
     if (typeof input !== 'object' || input === null) throw new JqError(`Cannot iterate over ${shown(input)}`);
     return [...input.values()]

@@ -1,7 +1,6 @@
-import { WrongUse } from '../../language/leave.ts';
 import type { OpenFile } from '../../kernel/open-file.ts';
 import type { Steps } from '../../kernel/process.ts';
-import { Failure } from '../../language/leave.ts';
+import { Failure, WrongUse } from '../../language/leave.ts';
 import { FolderHandle, openPath } from '../../language/open.ts';
 import type { Shell } from '../../language/shell.ts';
 import { toText } from '../../text/bytes.ts';

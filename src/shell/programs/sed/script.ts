@@ -93,7 +93,8 @@ class Parser {
     const negated = this.match(/ *!+ */y) !== null;
     this.match(/ */y);
     const name = this.text.charAt(this.at++);
-    if (from?.kind === 'line' && from.line + from.step === 0 && to?.kind !== 'match') this.fail('invalid usage of line address 0');
+    if (from?.kind === 'line' && from.line + from.step === 0 && to?.kind !== 'match')
+      this.fail('invalid usage of line address 0');
     const base = { name, from, to, negated, text: '', substitution: null, letters: null, code: 0, end: 0 };
     switch (name) {
       case '{':
@@ -202,7 +203,9 @@ class Parser {
 
   private letters(): ReadonlyMap<string, string> {
     const delimiter = this.text.charAt(this.at++);
-    const read = (): string[] => [...this.delimited(delimiter, false).replaceAll('\\n', '\n').replaceAll('\\t', '\t').replaceAll('\\\\', '\\')];
+    const read = (): string[] => [
+      ...this.delimited(delimiter, false).replaceAll('\\n', '\n').replaceAll('\\t', '\t').replaceAll('\\\\', '\\'),
+    ];
     const [from, to] = [read(), read()];
     if (from.length !== to.length) this.fail("strings for `y' command are different lengths");
     return new Map(from.map((letter, index) => [letter, to[index] as string]));

@@ -55,4 +55,6 @@ export const mpstat = tool(
   },
 );
 
-export const nproc = tool({ name: 'nproc', about: 'The number of cores.', options: '--all' }, ({ machine }) => ok(`${coresOf(machine)}\n`));
+export const nproc = tool({ name: 'nproc', about: 'The number of cores.', options: '--all' }, ({ machine }) =>
+  ok(`${coresOf(machine)}\n`),
+);

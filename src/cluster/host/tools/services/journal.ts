@@ -170,16 +170,27 @@ export const dmesg = tool(
   },
 );
 
-const LOGGER = { name: 'logger', about: 'Adds to the journal.', options: '-t,--tag= -p,--priority= -s,--stderr -i', operands: '[MESSAGE...]' };
+const LOGGER = {
+  name: 'logger',
+  about: 'Adds to the journal.',
+  options: '-t,--tag= -p,--priority= -s,--stderr -i',
+  operands: '[MESSAGE...]',
+};
 
 export const logger = readingInput(
   tool(LOGGER, ({ args, machine, stdin }) => {
-    const priority = priorityOf((args.text('-p') ?? 'notice').replace(/.*\./, '').replace(/^warn$/, 'warning').replace('error', 'err'));
+    const priority = priorityOf(
+      (args.text('-p') ?? 'notice')
+        .replace(/.*\./, '')
+        .replace(/^warn$/, 'warning')
+        .replace('error', 'err'),
+    );
     const level = (['error', 'warn', 'info'] as const).find((each) => priority <= PRIORITY[each]) ?? 'debug';
     const tag = args.text('-t') ?? 'root';
     const messages = args.operands.length > 0 ? [args.operands.join(' ')] : (stdin.match(/.+/g) ?? []);
     for (const text of messages) machine.logLine(tag, level, text);
     return failed(0, args.has('-s') ? messages.map((text) => `${tag}: ${text}\n`).join('') : '');
   }),
-  (argv) => argv.every((word, at) => word.startsWith('-') || /^(-[si]*[tp]|--tag|--priority)$/.test(argv[at - 1] ?? '')),
+  (argv) =>
+    argv.every((word, at) => word.startsWith('-') || /^(-[si]*[tp]|--tag|--priority)$/.test(argv[at - 1] ?? '')),
 );
