@@ -46,7 +46,7 @@ export class Election<Command extends Payload> {
   }
 
   /** One whose removal is not known to be committed may still be needed as leader (dissertation §4.2.2). */
-  private mayRun(): boolean {
+  mayRun(): boolean {
     const { log, host, isChanging } = this.state;
     if (log.membership.voters.includes(host.id)) return true;
     return isChanging && log.membershipAt(log.membershipIndex - 1).voters.includes(host.id);

@@ -142,8 +142,9 @@ export class Leader<Command extends Payload> {
     state.append([{ index, term: state.term, command, membership }]);
     if (command === null) this.listPeers();
     for (const peer of this.peers) peer.replicate();
+    if (state.waives('leader-counts-synced')) this.durableIndex = index;
     state.ports.storage.whenDurable(() => {
-      this.durableIndex = index;
+      this.durableIndex = Math.max(this.durableIndex, index);
       if (!this.isOver) this.commit(index);
     });
     return index;

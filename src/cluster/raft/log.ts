@@ -58,6 +58,9 @@ export class RaftLog<Command extends Payload> {
 
   cutFrom(index: number): void {
     this.entries.length = index - this.base.index - 1;
+  }
+
+  revertMembershipsFrom(index: number): void {
     while (this.memberships.length > 1 && this.membershipIndex >= index) this.memberships.pop();
   }
 

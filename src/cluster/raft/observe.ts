@@ -19,6 +19,8 @@ export interface RaftObserver {
   onResign(host: number): void;
   /** `log` ends with the new entry. */
   onAppend(host: number, log: LogView): void;
+  /** Told by the storage itself, when the sync has returned. */
+  onSynced(host: number, entries: readonly Entry[]): void;
   onCut(host: number, fromIndex: number): void;
   /** It hands an entry to its state machine, being in `term`. */
   onCommit(host: number, term: number, entry: Entry, log: LogView): void;

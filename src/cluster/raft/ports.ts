@@ -16,6 +16,8 @@ export type Safeguard =
   | 'candidate-tries-again'
   | 'own-term-commits'
   | 'voters-commit'
+  | 'leader-counts-synced'
+  | 'cut-reverts-membership'
   | 'previous-term-checked'
   | 'cut-on-conflict-only'
   | 'commit-within-match'

@@ -118,6 +118,6 @@ export class Raft<Command extends Payload> {
     if (message.tag === TAG.append) follower.onAppend(from, message);
     else if (message.tag === TAG.heartbeat) follower.onHeartbeat(from, message);
     else if (message.tag === TAG.snapshot) follower.onSnapshot(from, message);
-    else this.election.run(true);
+    else if (this.election.mayRun()) this.election.run(true);
   }
 }

@@ -68,7 +68,10 @@ export class RaftState<Command extends Payload> {
     const { index } = entries[0]!;
     if (index <= log.lastIndex) {
       host.reached('log-conflict');
-      if (log.membershipIndex >= index) host.reached('membership-reverted');
+      if (log.membershipIndex >= index && !this.waives('cut-reverts-membership')) {
+        host.reached('membership-reverted');
+        log.revertMembershipsFrom(index);
+      }
       host.log('warn', () => `clearing log suffix: from=${index} to=${log.lastIndex}`);
       ports.observer.onCut(host.id, index);
       log.cutFrom(index);

@@ -125,6 +125,20 @@ export const MUTANTS: readonly Mutant[] = [
     'the copies of non-voters count towards a commit',
   ),
   mutant(
+    'raft-leader-counts-unsynced',
+    'leader-counts-synced',
+    'INV-QUORUM',
+    'Raft dissertation, 10.2.1',
+    'a leader counts its own copy before it is synced',
+  ),
+  mutant(
+    'raft-membership-outlives-cut',
+    'cut-reverts-membership',
+    'INV-MEMBERS',
+    'Raft dissertation, 4.1',
+    'a membership stays in force when its entry is replaced',
+  ),
+  mutant(
     'raft-read-without-majority',
     'majority-before-read',
     'INV-LIN',

@@ -7,7 +7,8 @@ import { Bench } from './kit.ts';
 describe.each([1, 3])('keys on %i servers', (servers) => {
   it('are put, swapped, deleted and expire', () => {
     const bench = new Bench({ servers });
-    const swap = (version: number) => bench.http('POST /keys/a/cas', { expected_version: version, new_value: 'grün' }).code;
+    const swap = (version: number) =>
+      bench.http('POST /keys/a/cas', { expected_version: version, new_value: 'grün' }).code;
     expect([swap(0), bench.http('PUT /keys/a', 'one').code, swap(2), swap(1)]).toEqual([409, 201, 409, 200]);
     bench.restart();
     bench.wait(4);

@@ -8,7 +8,8 @@ import { Bench, type Setup } from './kit.ts';
 const WAL = segmentFile(1);
 
 const bytesOf = (disk: Disk, file: string): Uint8Array => disk.peekCached(file, 0, disk.fileSizeBytes(file))!;
-const damage = (file: string, offsetBytes: number) => (disk: Disk) => disk.poke(file, offsetBytes, Uint8Array.of(255), true);
+const damage = (file: string, offsetBytes: number) => (disk: Disk) =>
+  disk.poke(file, offsetBytes, Uint8Array.of(255), true);
 
 function restoreAll(bench: Bench): void {
   const { cluster } = bench;
@@ -24,71 +25,149 @@ function restoreAll(bench: Bench): void {
 }
 
 /** What is done to a store of ten keys, and the count of keys that it leaves with the guard and without. -1: no start. */
-const CASES: readonly (readonly [guard: string, setup: Setup, sound: number, built: number, (bench: Bench) => number])[] = [
-  ['torn-tail-cut', {}, 12, 10, (bench) => {
-    bench.restart(0, (disk) => disk.poke(WAL, disk.fileSizeBytes(WAL), bytesOf(disk, WAL).subarray(0, 41), true));
-    bench.fill('b', 2);
-    bench.restart();
-    return bench.keys();
-  }],
-  ['damage-stops-replay', {}, -1, 9, (bench) => {
-    bench.restart(0, damage(WAL, 40));
-    return bench.keys();
-  }],
-  ['damage-stops-replay', { servers: 3 }, 10, 9, (bench) => {
-    bench.restart(1, damage(WAL, 40));
-    return bench.keys(1);
-  }],
-  ['older-snapshot-tried', {}, 10, -1, (bench) => {
-    bench.http('POST /admin/snapshot');
-    bench.restart(0, (disk) => disk.truncateFile(disk.files().at(-1)!, 50));
-    return bench.keys();
-  }],
-  ['failed-write-undone', {}, 5, 0, (bench) => {
-    bench.machine().disk.setFull('test', 100);
-    expect(bench.fill('b', 60)).toBeLessThan(60);
-    bench.machine().disk.setFill(0);
-    return bench.fill('c', 5);
-  }],
-  ['replay-by-sequence', {}, 22, 12, (bench) => {
-    restoreAll(bench);
-    bench.fill('b', 12);
-    bench.restart();
-    return bench.keys();
-  }],
-  ['new-log-resets-index', { servers: 3 }, 13, 10, (bench) => {
-    restoreAll(bench);
-    expect(bench.fill('b', 3)).toBe(3);
-    return bench.keys();
-  }],
-  ['restored-keys-replicated', { servers: 3 }, 10, 0, (bench) => {
-    restoreAll(bench);
-    return bench.keys(2);
-  }],
-  ['log-reopens-at-end', { servers: 3 }, 11, -1, (bench) => {
-    bench.restart(1);
-    bench.fill('b', 1);
-    bench.wait(1);
-    return bench.keys(1);
-  }],
-  ['join-once', { servers: 3 }, 10, -1, (bench) => {
-    bench.http('POST /cluster/leadership/transfer', { node_id: 'node2' });
-    bench.machine(0).stop('stop');
-    bench.restart(2);
-    return bench.keys(2);
-  }],
-  ['snapshot-keeps-versions', { servers: 3 }, 10, 0, (bench) => {
-    bench.fill('a', 10);
-    bench.http('POST /admin/snapshot');
-    bench.restart();
-    return [...bench.cluster.status(0)!.items.values()].filter(({ version }) => version === 2).length;
-  }],
-  ['ttl-stored', {}, 10, 11, (bench) => {
-    bench.http('PUT /keys/brief?ttl=500ms', 'value');
-    bench.restart();
-    bench.http('GET /keys/brief');
-    return bench.keys();
-  }],
+const CASES: readonly (readonly [
+  guard: string,
+  setup: Setup,
+  sound: number,
+  built: number,
+  (bench: Bench) => number,
+])[] = [
+  [
+    'torn-tail-cut',
+    {},
+    12,
+    10,
+    (bench) => {
+      bench.restart(0, (disk) => disk.poke(WAL, disk.fileSizeBytes(WAL), bytesOf(disk, WAL).subarray(0, 41), true));
+      bench.fill('b', 2);
+      bench.restart();
+      return bench.keys();
+    },
+  ],
+  [
+    'damage-stops-replay',
+    {},
+    -1,
+    9,
+    (bench) => {
+      bench.restart(0, damage(WAL, 40));
+      return bench.keys();
+    },
+  ],
+  [
+    'damage-stops-replay',
+    { servers: 3 },
+    10,
+    9,
+    (bench) => {
+      bench.restart(1, damage(WAL, 40));
+      return bench.keys(1);
+    },
+  ],
+  [
+    'older-snapshot-tried',
+    {},
+    10,
+    -1,
+    (bench) => {
+      bench.http('POST /admin/snapshot');
+      bench.restart(0, (disk) => disk.truncateFile(disk.files().at(-1)!, 50));
+      return bench.keys();
+    },
+  ],
+  [
+    'failed-write-undone',
+    {},
+    5,
+    0,
+    (bench) => {
+      bench.machine().disk.setFull('test', 100);
+      expect(bench.fill('b', 60)).toBeLessThan(60);
+      bench.machine().disk.setFill(0);
+      return bench.fill('c', 5);
+    },
+  ],
+  [
+    'replay-by-sequence',
+    {},
+    22,
+    12,
+    (bench) => {
+      restoreAll(bench);
+      bench.fill('b', 12);
+      bench.restart();
+      return bench.keys();
+    },
+  ],
+  [
+    'new-log-resets-index',
+    { servers: 3 },
+    13,
+    10,
+    (bench) => {
+      restoreAll(bench);
+      expect(bench.fill('b', 3)).toBe(3);
+      return bench.keys();
+    },
+  ],
+  [
+    'restored-keys-replicated',
+    { servers: 3 },
+    10,
+    0,
+    (bench) => {
+      restoreAll(bench);
+      return bench.keys(2);
+    },
+  ],
+  [
+    'log-reopens-at-end',
+    { servers: 3 },
+    11,
+    -1,
+    (bench) => {
+      bench.restart(1);
+      bench.fill('b', 1);
+      bench.wait(1);
+      return bench.keys(1);
+    },
+  ],
+  [
+    'join-once',
+    { servers: 3 },
+    10,
+    -1,
+    (bench) => {
+      bench.http('POST /cluster/leadership/transfer', { node_id: 'node2' });
+      bench.machine(0).stop('stop');
+      bench.restart(2);
+      return bench.keys(2);
+    },
+  ],
+  [
+    'snapshot-keeps-versions',
+    { servers: 3 },
+    10,
+    0,
+    (bench) => {
+      bench.fill('a', 10);
+      bench.http('POST /admin/snapshot');
+      bench.restart();
+      return [...bench.cluster.status(0)!.items.values()].filter(({ version }) => version === 2).length;
+    },
+  ],
+  [
+    'ttl-stored',
+    {},
+    10,
+    11,
+    (bench) => {
+      bench.http('PUT /keys/brief?ttl=500ms', 'value');
+      bench.restart();
+      bench.http('GET /keys/brief');
+      return bench.keys();
+    },
+  ],
 ];
 
 it.each(CASES)('%s, %j: %i keys with it and %i without', (guard, setup, sound, built, act) => {

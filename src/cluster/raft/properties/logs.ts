@@ -6,7 +6,7 @@ import type { LogView } from '../observe.ts';
 interface Seen {
   readonly entry: Entry;
   readonly previousTerm: number;
-  /** A bit for each host that has held it. */
+  /** A bit for each host that has synced it. */
   holders: number;
   /** Another at its index. */
   readonly rival: Seen | undefined;
@@ -27,10 +27,28 @@ export class Logs {
     this.report = report;
   }
 
-  onLog(host: number, log: LogView): void {
+  onLog(replica: number, log: LogView): void {
+    const { index, term } = log.base;
     // Servers that come back from a backup bring snapshots of entries that nobody here has seen.
-    this.commitIndex = Math.max(this.commitIndex, log.base.index);
-    for (let at = 0; at < log.entries.length; at++) this.onHeld(host, log, at);
+    if (this.committed.size === 0) this.commitIndex = Math.max(this.commitIndex, index);
+    if (index > this.commitIndex || (this.committed.get(index)?.entry.term ?? term) !== term) {
+      this.report('INV-SM', 'compacted-uncommitted', { replica, index, term });
+    }
+    for (let at = 0; at < log.entries.length; at++) this.onHeld(replica, log, at);
+    this.onSynced(replica, log.entries);
+  }
+
+  onSynced(host: number, entries: readonly Entry[]): void {
+    for (const entry of entries) {
+      const seen = this.find(entry);
+      if (seen !== undefined) seen.holders |= 1 << host;
+    }
+  }
+
+  /** A server whose log ends at the newest committed entry goes by the committed membership. */
+  onCaughtUp(replica: number, index: number, known: Membership): void {
+    if (index !== this.commitIndex || this.membership === null || isSameMembership(known, this.membership)) return;
+    this.report('INV-MEMBERS', 'other-membership', { replica, index, voters: known.voters.join() });
   }
 
   /** Equal content and an equal predecessor for each position give equal prefixes, by induction. */
@@ -40,10 +58,9 @@ export class Logs {
     const previousTerm = at === 0 ? base.term : entries[at - 1]!.term;
     const seen = this.find(entry);
     if (seen === undefined) {
-      this.seen.set(index, { entry, previousTerm, holders: 1 << replica, rival: this.seen.get(index), committedIn: 0 });
+      this.seen.set(index, { entry, previousTerm, holders: 0, rival: this.seen.get(index), committedIn: 0 });
       return;
     }
-    seen.holders |= 1 << replica;
     if (!isSame(seen.entry, entry)) this.report('INV-LOGMATCH', 'other-entry', { replica, index, term });
     else if (seen.previousTerm !== previousTerm) this.report('INV-LOGMATCH', 'other-prefix', { replica, index, term });
   }
@@ -81,7 +98,10 @@ export class Logs {
     this.committed.set(index, seen);
     this.commitIndex = index;
     this.membership = entry.membership ?? this.membership;
-    if (voters === null) return true;
+    if (voters === null) {
+      this.report('INV-QUORUM', 'committed-by-follower', { replica, index });
+      return true;
+    }
     let holders = 0;
     for (const host of voters) holders += (seen.holders >> host) & 1;
     if (holders * 2 <= voters.length) {
@@ -99,7 +119,12 @@ export class Logs {
 
 function isSame(one: Entry, other: Entry): boolean {
   if (one === other) return true;
-  const [left, right] = [one.membership, other.membership];
-  const isSameMembership = left === right || JSON.stringify(left) === JSON.stringify(right);
-  return one.term === other.term && one.command?.digest === other.command?.digest && isSameMembership;
+  const isSameCommand = one.command?.digest === other.command?.digest;
+  return one.term === other.term && isSameCommand && isSameMembership(one.membership, other.membership);
+}
+
+function isSameMembership(one: Membership | null, other: Membership | null): boolean {
+  return (
+    one === other || (one?.voters.join() === other?.voters.join() && one?.nonVoters.join() === other?.nonVoters.join())
+  );
 }

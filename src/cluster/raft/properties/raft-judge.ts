@@ -11,8 +11,8 @@ export const RAFT_MEANINGS = {
   'INV-LOGMATCH': 'two logs have an entry of one index and term, and differ there or before (Log Matching)',
   'INV-LEADER-COMPLETE': 'a leader was elected without a committed entry (Leader Completeness)',
   'INV-SM': 'a server applied another entry at an index, or came to another state by it (State Machine Safety)',
-  'INV-QUORUM': 'an entry was committed that no majority of the voters has held',
-  'INV-MEMBERS': 'the voters changed by more than one server at a time, or not as the operator meant them to',
+  'INV-QUORUM': 'an entry was committed that no majority of the voters has synced',
+  'INV-MEMBERS': 'the voters changed by more than one server at a time, or are not the ones that they should be',
 } as const;
 
 /** What a product's own properties want to hear of the protocol. */
@@ -76,12 +76,17 @@ export class RaftJudge implements RaftObserver {
     if (entry.membership !== null && this.elections.leads(host)) this.logs.onChange(host, entry);
   }
 
+  onSynced(host: number, entries: readonly Entry[]): void {
+    this.logs.onSynced(host, entries);
+  }
+
   onCut(host: number, fromIndex: number): void {
     this.elections.onCut(host, fromIndex);
   }
 
-  onCommit(host: number, term: number, entry: Entry, { membership }: LogView): void {
+  onCommit(host: number, term: number, entry: Entry, { membership, base, entries }: LogView): void {
     const voters = this.elections.leads(host) ? membership.voters : null;
     this.audience.onCommit(host, entry, this.logs.onCommit(host, term, entry, voters));
+    if (entry.index === base.index + entries.length) this.logs.onCaughtUp(host, entry.index, membership);
   }
 }

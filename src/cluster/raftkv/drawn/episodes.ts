@@ -118,6 +118,37 @@ export const straggler: Episode = (script, atUs) => {
   return 6 * SECOND;
 };
 
+/** A leader is cut off with many entries, and its successor compacts its log at once. */
+export const stranded: Episode = (script, atUs) => {
+  const { draw } = script;
+  script.isHasty = true;
+  script.settings.trailingLogs = draw.int(0, 1);
+  const label = script.cut(at(atUs), LEADER, AN_ELECTION);
+  script.add('operator.backup', next('term-established', label, draw.int(50, 400) * MS), REACHER, {});
+  return AN_ELECTION;
+};
+
+/** The leader is cut off for just so long that it resigns, and may well be elected again. An operator meets it then. */
+export const hiccup: Episode = (script, atUs) => {
+  const { draw } = script;
+  const label = script.cut(at(atUs), LEADER, draw.int(600, 1_200) * MS, draw.pick(['both', 'in', 'out']));
+  const trigger = following(label, draw.int(0, 400) * MS);
+  if (draw.chance(2, 3)) script.add('operator.transfer-lead', trigger, script.follower(), {});
+  else script.change(trigger, draw.pick([LEADER, script.follower()]), 1, 0);
+  return AN_ELECTION;
+};
+
+/** A server dies for good amid an election, and the rest have to agree with whatever terms and logs they have. */
+export const death: Episode = (script, atUs) => {
+  const away = script.cut(at(atUs), LEADER, TWO_ELECTIONS);
+  const label = script.add('host.dead', next(script.draw.pick(ELECTION_MARKS), away), REACHER, {});
+  script.isHasty = script.draw.chance(1, 2);
+  // What it has just sent dies with it.
+  script.cut(following(label), REACHER, SECOND);
+  script.end([away], following(label));
+  return AN_ELECTION;
+};
+
 /** Leadership is handed over, again and again, between hosts whose clocks and links differ. */
 export const handover: Episode = (script, atUs) => {
   const { draw } = script;
@@ -205,7 +236,7 @@ export const decay: Episode = (script, atUs) => {
   return 3 * SECOND;
 };
 
-/** A backup, and the way back to it. Packets of the old cluster must be gone by then, so no other episode joins it. */
+/** A backup, and the way back to it. */
 export const restore: Episode = (script, atUs) => {
   const { draw } = script;
   const first = { kind: 'hosts', hosts: [0] } as const;

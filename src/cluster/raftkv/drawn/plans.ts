@@ -8,15 +8,18 @@ import {
   bareMajority,
   blackout,
   contest,
+  death,
   decay,
   type Episode,
   handover,
+  hiccup,
   relay,
   reshuffle,
   restore,
   rivalChanges,
   sleeper,
   straggler,
+  stranded,
   succession,
   weather,
   wrongTime,
@@ -30,22 +33,31 @@ function episodesFor(voters: number): readonly Episode[] {
   if (voters === 1) return [weather, wrongTime, badWrite, badWrite, badWrite];
   const weights = [
     [weather, 2],
-    [relay, 4],
+    [relay, 6],
     [contest, 2],
-    [succession, 2],
+    [succession, 3],
     [bareMajority, 2],
     [blackout, 1],
     [straggler, 3],
     [handover, 2],
     [sleeper, 1],
+    [hiccup, 1],
+    [stranded, 1],
     [wrongTime, 1],
     [reshuffle, 2],
     // Two changes of one server each can leave majorities that do not meet only where the size is even.
-    [rivalChanges, voters % 2 === 0 ? 12 : 1],
+    [rivalChanges, voters % 2 === 0 ? 16 : 1],
     [badWrite, 1],
     [decay, 1],
   ] as const;
   return weights.flatMap(([episode, weight]) => new Array<Episode>(weight).fill(episode));
+}
+
+/** Two stay alone: no packet of the old cluster may outlast a restore, and no change of voters may count on the dead. */
+function drawEpisodes(draw: Stream, voters: number): readonly Episode[] {
+  if (draw.chance(1, voters === 1 ? 4 : 20)) return [restore];
+  if (voters > 2 && draw.chance(1, 25)) return [death];
+  return draw.shuffle(episodesFor(voters)).slice(0, draw.pick([1, 1, 2]));
 }
 
 /** Swarm testing: each feature is off in many plans, so that none hides what another does. */
@@ -79,8 +91,7 @@ export function drawPlan(seed: number, replicaCount?: number): RunPlan {
   const draw = stream(seed, 'cluster');
   const script = new Script(stream(seed, 'faults'), replicaCount ?? draw.pick([1, 3, 3, 3, 3, 4, 5]));
   const { voters, faults } = script;
-  const restores = draw.chance(1, voters === 1 ? 4 : 20);
-  const episodes = restores ? [restore] : draw.shuffle(episodesFor(voters)).slice(0, draw.pick([1, 1, 2]));
+  const episodes = drawEpisodes(draw, voters);
   const faultPhaseUs = episodes.reduce((atUs, episode) => atUs + episode(script, atUs), FIRST_FAULT_US);
   const { spares } = script;
   const clientCount = draw.int(2, 4);
@@ -109,6 +120,7 @@ export function drawPlan(seed: number, replicaCount?: number): RunPlan {
       bodyBytesMin: 8,
       bodyBytesMax: 40,
       readPer65536: draw.pick([32_768, 45_000]),
+      ...(script.isHasty && { readPer65536: 10_000, retryUs: 100 * MS }),
     },
     faults,
     faultPhaseUs,

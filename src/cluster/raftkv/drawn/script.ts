@@ -14,6 +14,8 @@ export const TWO_ELECTIONS: Us = 6 * SECOND;
 export class Script extends FaultScript<'operator.transfer-lead' | 'operator.restore-all'> {
   readonly voters: number;
   spares = 0;
+  /** Clients mostly write, and give up early, so that a leader which is cut off collects many entries. */
+  isHasty = false;
   readonly settings: Partial<typeof SETTINGS> = {};
 
   constructor(draw: Stream, voters: number) {

@@ -82,6 +82,7 @@ export class StoreJudge implements StoreObserver {
     const { key } = write;
     this.applied = write;
     if (store.index === 0) truth.write(write);
+    if (store.index > truth.lastIndex) this.report('INV-SM', 'applied-uncommitted', { replica: host, key });
     if (truth.knows(store.index) && !isSameItem(truth.at(key, store.index), store.items.get(key))) {
       this.report('INV-SM', 'other-state', this.about(host, key, store.index, store.items.get(key)));
     }

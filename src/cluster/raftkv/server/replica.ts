@@ -1,5 +1,4 @@
 import type { Entry, Snapshot } from '../../raft/entry.ts';
-import type { RaftObserver } from '../../raft/observe.ts';
 import type { RaftOptions, Recovered, StateMachine } from '../../raft/ports.ts';
 import { Raft } from '../../raft/raft.ts';
 import type { RaftStatus } from '../cluster.ts';
@@ -14,7 +13,6 @@ import { Changes } from './changes.ts';
 
 export interface RaftSetup {
   readonly options: RaftOptions;
-  readonly observer: RaftObserver;
   readonly storage: RaftStorage;
   readonly recovered: Recovered<Command>;
 }
@@ -43,8 +41,8 @@ export class Replica implements StateMachine<Command> {
   private heldIndex: number;
   private isSnapshotting = false;
 
-  constructor(context: Context, store: Store, { options, observer, storage, recovered }: RaftSetup) {
-    const { host, guards } = context;
+  constructor(context: Context, store: Store, { options, storage, recovered }: RaftSetup) {
+    const { host, guards, raftObserver: observer } = context;
     this.context = context;
     this.store = store;
     this.storage = storage;

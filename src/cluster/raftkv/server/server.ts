@@ -1,7 +1,6 @@
 import type { DiskOp, Host, Message, Process } from '../../../sim/api.ts';
 import { NOBODY } from '../../raft/entry.ts';
 import type { RaftMessage } from '../../raft/messages.ts';
-import type { RaftObserver } from '../../raft/observe.ts';
 import { RAFT_TIMER, type RaftOptions } from '../../raft/ports.ts';
 import type { Installation, Status } from '../cluster.ts';
 import { configProblem, HTTP_PORT, RAFT_PORT } from '../config.ts';
@@ -22,10 +21,10 @@ import { Replica, restoreStore } from './replica.ts';
 const LEADER_TIMEOUTS = 30;
 
 /** What all servers of a run share. */
-export interface Surroundings extends Pick<Context, 'guards' | 'observer' | 'slab' | 'startWallMs' | 'serverCount'> {
+export interface Surroundings
+  extends Pick<Context, 'guards' | 'observer' | 'raftObserver' | 'slab' | 'startWallMs' | 'serverCount'> {
   readonly timing: Pick<RaftOptions, 'electionTimeoutUs' | 'heartbeatUs' | 'leaseUs'>;
   readonly blockBytes: number;
-  readonly raftObserver: RaftObserver;
   readonly tcp: Tcp;
   readonly meter: Meter;
 }
@@ -44,13 +43,25 @@ export class Server implements Process {
   private readonly problem: string;
 
   constructor(host: Host, installation: Installation, around: Surroundings) {
-    const { guards, observer, slab, startWallMs, serverCount } = around;
+    const { guards, observer, raftObserver, slab, startWallMs, serverCount } = around;
     const launched = installation.launch?.() ?? installation.config;
     const config = typeof launched === 'string' ? installation.config : launched;
     const files = new Files(host, around.blockBytes);
     const { walVersion } = installation;
     const counters = { ...NOTHING_COUNTED };
-    this.context = { host, files, config, walVersion, startWallMs, serverCount, guards, counters, observer, slab };
+    this.context = {
+      host,
+      files,
+      config,
+      walVersion,
+      startWallMs,
+      serverCount,
+      guards,
+      counters,
+      observer,
+      raftObserver,
+      slab,
+    };
     this.problem = typeof launched === 'string' ? launched : configProblem(config);
     this.store = new Store(this.context);
     this.installation = installation;
@@ -131,7 +142,7 @@ export class Server implements Process {
     const recovered = origin === 'member' ? found : yield* beginLog(context, store, storage, found);
     if (recovered.snapshot !== null) yield* restoreStore(context, store, recovered.snapshot);
     const options = { ...around.timing, appendEntriesMax, trailingLogs, chunkBytes };
-    this.replica = new Replica(context, store, { options, observer: around.raftObserver, storage, recovered });
+    this.replica = new Replica(context, store, { options, storage, recovered });
     return origin;
   }
 

@@ -1,4 +1,5 @@
 import type { Host } from '../../../sim/api.ts';
+import type { RaftObserver } from '../../raft/observe.ts';
 import type { Safeguard } from '../../raft/ports.ts';
 import type { ByteSlab } from '../../storage/slab.ts';
 import type { Counters } from '../cluster.ts';
@@ -19,6 +20,7 @@ export interface Context {
   readonly guards: Guards<Guard | Safeguard>;
   readonly counters: Counters;
   readonly observer: StoreObserver;
+  readonly raftObserver: RaftObserver;
   readonly slab: ByteSlab;
 }
 

@@ -65,13 +65,13 @@ export class RaftLogFile {
   }
 
   *append(entries: readonly Entry<Command>[]): Task<FileError> {
-    const { files, guards, slab } = this.context;
+    const { host, files, guards, slab, raftObserver } = this.context;
     const first = this.sequence + 1;
     const records = entries.map((entry, at) => this.recordOf(entry, first + at, first));
     const bytes = encodeRecords(records, slab);
     const error = yield* files.write(RAFT_LOG, this.sizeBytes, bytes);
     if (error !== '') {
-      const isPartial = this.context.host.fileSizeBytes(RAFT_LOG) > this.sizeBytes;
+      const isPartial = host.fileSizeBytes(RAFT_LOG) > this.sizeBytes;
       if (isPartial && guards.waives('failed-write-undone')) this.isAstray = true;
       else if (!this.isAstray) yield* files.cut(RAFT_LOG, this.sizeBytes);
       return error;
@@ -79,7 +79,10 @@ export class RaftLogFile {
     this.sequence += entries.length;
     this.sizeBytes += bytes.length;
     if (guards.waives('log-synced')) files.syncSomeTime(RAFT_LOG);
-    else yield* files.sync(RAFT_LOG);
+    else {
+      yield* files.sync(RAFT_LOG);
+      raftObserver.onSynced(host.id, entries);
+    }
     return '';
   }
 
