@@ -1,6 +1,7 @@
 import type { CommandContext, CommandResult, OperatorCommand, Wait } from '../cluster/host/command.ts';
 import type { Reach } from '../engine/reach.ts';
 import { absolutePath } from '../shell/kernel/file-tree.ts';
+import { Device } from '../shell/kernel/open-file.ts';
 import type { Steps } from '../shell/kernel/process.ts';
 import { complain, runProgram } from '../shell/language/programs.ts';
 import type { Command, Shell, ShellHost } from '../shell/language/shell.ts';
@@ -46,6 +47,7 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
       if (stderr !== '') yield* shell.warn(stderr);
       if (exec === undefined) return code;
       return yield* runOnHost(shell, hostOf(exec.host), function* (there) {
+        if (exec.withoutInput === true) there.files.splice(0, 1, new Device())[0]?.release();
         there.status = yield* runProgram(there, exec.argv);
       });
     };

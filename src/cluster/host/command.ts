@@ -6,7 +6,7 @@ export interface CommandResult {
   /** Why the step fails in which the command stands, whatever its script makes of the exit code. */
   readonly complaint?: 'unknown-command' | 'unknown-option' | 'not-modelled' | 'refused';
   /** A program that goes on in this one's place, with its input and output, and gives the exit code (`kubectl exec`). */
-  readonly exec?: { readonly host: string; readonly argv: readonly string[] };
+  readonly exec?: { readonly host: string; readonly argv: readonly string[]; readonly withoutInput?: boolean };
 }
 
 /**

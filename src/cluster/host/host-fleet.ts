@@ -3,6 +3,7 @@ import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { Certificate } from './certificate.ts';
 import type { Wait } from './command.ts';
+import type { Compose } from './compose.ts';
 import { type Firewall, isDropped } from './firewall.ts';
 import type { Journald } from './journald.ts';
 import type { StatefulSet } from './stateful-set.ts';
@@ -113,6 +114,7 @@ export interface HostFleet {
   readonly ports: readonly number[];
   readonly cloud: Cloud | null;
   readonly docker: Docker | null;
+  readonly compose?: Compose;
   /** Where Kubernetes runs the servers. */
   readonly statefulSet: StatefulSet | null;
   /** The machine that a name means on `onHost`; null when it does not resolve. */

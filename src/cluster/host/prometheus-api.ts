@@ -19,3 +19,10 @@ export function queryAnswer(
   }));
   return jsonAnswer(200, { status: 'success', data: { resultType: 'vector', result } });
 }
+
+/** `/api/v1/alerts`, with those that fire. */
+export function alertsAnswer(records: readonly { name: string; severity: string; resolvedUs: number }[]): HttpAnswer {
+  const firing = records.filter(({ resolvedUs }) => resolvedUs < 0);
+  const alerts = firing.map(({ name, severity }) => ({ labels: { alertname: name, severity }, state: 'firing' }));
+  return jsonAnswer(200, { status: 'success', data: { alerts } });
+}

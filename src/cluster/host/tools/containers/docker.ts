@@ -1,25 +1,23 @@
-import { mixString } from '../../../../sim/mix.ts';
 import { MS, SECOND, type Us } from '../../../../sim/time.ts';
 import { tabbed } from '../../columns.ts';
 import { type CommandResult, failed, ok } from '../../command.ts';
 import { type Document, documentText, valueAt } from '../../documents.ts';
 import { type Docker, ownMachine } from '../../host-fleet.ts';
-import { type Call, fail, gap, lines, type Steps, sleep, suite, type Tool, type ToolSpec, tool } from '../../tool.ts';
+import { type Call, gap, lines, type Steps, sleep, suite, type Tool, type ToolSpec, tool } from '../../tool.ts';
 import { isoText } from '../../wall-time.ts';
 import { MIB, memoryOf, serverPid, serverProcess } from '../processes/process-table.ts';
 import { serviceUnit } from '../services/units.ts';
+import { COMPOSE_VERBS, STOP_TIMEOUT_US } from './docker-compose.ts';
+import { type Container, containerOf, containersOf, daemonError, idOf } from './docker-containers.ts';
 import { execIn } from './exec.ts';
 import { containerLogs } from './logs.ts';
 
 const PULL_US: Us = 8 * SECOND;
 const EXIT_CODES = { '': 0, stop: 0, exit: 0, crash: 1, assertion: 1, 'oom-kill': 137, 'power-loss': 255 } as const;
 
-const dockerOf = ({ fleet }: Call): Docker => fleet.docker as Docker;
+const dockerOf = ({ args, fleet }: Call): Docker => fleet.docker ?? gap(args, 'an image of a compose project');
 const tagsOf = (call: Call): Set<string> => dockerOf(call).tags.get(call.machine.id) as Set<string>;
-const imageOf = (call: Call): string => `${dockerOf(call).image}:${dockerOf(call).runningTag(call.machine.id)}`;
-const idOf = (name: string): string =>
-  [1, 2].map((half) => (mixString(half, name) >>> 8).toString(16).padStart(6, '0')).join('');
-const stateOf = ({ machine }: Call): string => (machine.isUp ? 'running' : 'exited');
+const stateOf = ({ machine }: Container): string => (machine.isUp ? 'running' : 'exited');
 
 function spanText(us: Us): string {
   const [seconds, minutes, hours] = [
@@ -57,23 +55,32 @@ function listing(call: Call, titles: Document, usual: string, rows: readonly Doc
   );
 }
 
-function ps(call: Call): CommandResult {
-  const { args, fleet, machine } = call;
-  const passes = args.all('-f').every((filter) => {
-    const [, name, value = ''] = /^(name|status)=([\w-]+)$/.exec(filter) ?? gap(args, `the filter ${filter}`);
-    return name === 'name' ? fleet.unit.includes(value) : value === stateOf(call);
-  });
+function psRow({ fleet }: Call, container: Container): Document {
+  const { machine } = container;
   const span = spanText(fleet.world.nowUs - machine.startedUs);
-  const row = {
+  return {
     ID: idOf(machine.name),
-    Image: imageOf(call),
-    Command: `"${fleet.program}"`,
+    Image: container.image,
+    Command: `"${container.command}"`,
     RunningFor: `${span} ago`,
     Status: machine.isUp ? `Up ${span}` : `Exited (${EXIT_CODES[machine.stopCause]})`,
-    State: stateOf(call),
+    State: stateOf(container),
     Ports: '',
-    Names: fleet.unit,
+    Names: container.name,
   };
+}
+
+function ps(call: Call): CommandResult {
+  const { args } = call;
+  const filters = args
+    .all('-f')
+    .map((filter) => /^(name|status)=([\w-]+)$/.exec(filter) ?? gap(args, `the filter ${filter}`));
+  const showsAll = args.has('-a') || args.all('-f').includes('status=exited');
+  const shown = containersOf(call).filter(
+    (each) =>
+      (each.machine.isUp || showsAll) &&
+      filters.every(([, key, value = '']) => (key === 'name' ? each.name.includes(value) : value === stateOf(each))),
+  );
   const titles = {
     ID: 'CONTAINER ID',
     Image: 'IMAGE',
@@ -84,8 +91,12 @@ function ps(call: Call): CommandResult {
     Ports: 'PORTS',
     Names: 'NAMES',
   };
-  const shown = passes && (machine.isUp || args.has('-a') || args.all('-f').includes('status=exited'));
-  return listing(call, titles, 'ID Image Command RunningFor Status Ports Names', shown ? [row] : []);
+  return listing(
+    call,
+    titles,
+    'ID Image Command RunningFor Status Ports Names',
+    shown.map((each) => psRow(call, each)),
+  );
 }
 
 /** Age and size of an image are nominal. */
@@ -122,43 +133,54 @@ function* pull(call: Call): Steps {
 }
 
 function inspect(call: Call): CommandResult {
-  const { args, fleet, machine } = call;
+  const { args, fleet } = call;
+  const container = containerOf(call);
+  const { machine, name, image } = container;
   const state = {
-    Status: stateOf(call),
+    Status: stateOf(container),
     Running: machine.isUp,
     OOMKilled: machine.stopCause === 'oom-kill',
     Pid: machine.isUp ? serverPid(machine) : 0,
     ExitCode: EXIT_CODES[machine.stopCause],
     StartedAt: isoText(fleet.startWallMs + machine.startedWallUs / MS),
   };
-  const document = { Id: idOf(machine.name), State: state, Name: `/${fleet.unit}`, Config: { Image: imageOf(call) } };
+  const document = { Id: idOf(machine.name), State: state, Name: `/${name}`, Config: { Image: image } };
   const format = args.text('-f');
   return ok(format === undefined ? documentText([document]) : `${fill(call, format, document)}\n`);
 }
 
 /** Traffic and threads are not accounted by container. */
-function* stats(call: Call): Steps {
-  const { args, fleet, machine } = call;
-  if (!args.has('--no-stream')) gap(args, 'a screen without --no-stream');
-  const beforeUs = serverProcess(fleet, machine)?.cpuUs ?? 0;
-  yield sleep(SECOND);
-  const { cpuUs = 0, bytes = 0 } = serverProcess(fleet, machine) ?? {};
-  const { total } = memoryOf(machine);
+function statsRow({ fleet }: Call, { name, machine, service }: Container, cpuBeforeUs: number): Document {
+  const server = serverProcess(fleet, machine);
+  const { bytes, cores } = service?.usage() ?? {
+    bytes: server?.bytes ?? 0,
+    cores: ((server?.cpuUs ?? 0) - cpuBeforeUs) / SECOND,
+  };
+  const total = service?.limits.memoryBytes ?? memoryOf(machine).total;
   const size = (count: number): string =>
     count < 1_024 * MIB
       ? `${Number((count / MIB).toPrecision(4))}MiB`
       : `${Number((count / MIB / 1_024).toPrecision(4))}GiB`;
   const percent = (share: number): string => `${Math.max(0, share * 100).toFixed(2)}%`;
-  const row = {
+  return {
     ID: idOf(machine.name),
-    Name: fleet.unit,
-    CPUPerc: percent((cpuUs - beforeUs) / SECOND),
+    Name: name,
+    CPUPerc: percent(cores),
     MemUsage: `${size(bytes)} / ${size(total)}`,
     MemPerc: percent(bytes / total),
     NetIO: '--',
     BlockIO: '--',
     PIDs: '--',
   };
+}
+
+function* stats(call: Call): Steps {
+  const { args, fleet } = call;
+  const named = args.operands.map((word) => containerOf(call, word));
+  if (!args.has('--no-stream')) gap(args, 'a screen without --no-stream');
+  const cpuBeforeUs = serverProcess(fleet, call.machine)?.cpuUs ?? 0;
+  yield sleep(SECOND);
+  const shown = named.length > 0 ? named : containersOf(call).filter(({ machine }) => machine.isUp);
   const titles = {
     ID: 'CONTAINER ID',
     Name: 'NAME',
@@ -173,43 +195,41 @@ function* stats(call: Call): Steps {
     call,
     titles,
     'ID Name CPUPerc MemUsage MemPerc NetIO BlockIO PIDs',
-    machine.isUp || args.operands.length > 0 ? [row] : [],
+    shown.map((each) => statsRow(call, each, cpuBeforeUs)),
   );
 }
 
 function* control(call: Call): Steps {
-  const { args, fleet, machine } = call;
+  const { args, fleet } = call;
   const starts = args.name !== 'docker stop';
-  const { runningTag, nextTag } = dockerOf(call);
-  // A real container keeps its image; here every start takes the one that the unit names.
-  if (starts && runningTag(machine.id) !== nextTag(machine.id)) gap(args, 'a container whose unit names another image');
-  const unit = serviceUnit(fleet, machine, (args.number('-t') ?? 10) * SECOND);
-  if (args.name !== 'docker start') yield* unit.stop(args.name);
-  if (starts) unit.start();
+  for (const { machine } of args.operands.map((word) => containerOf(call, word))) {
+    // A real container keeps its image; here every start takes the one that the unit names.
+    if (starts && fleet.docker?.runningTag(machine.id) !== fleet.docker?.nextTag(machine.id))
+      gap(args, 'a container whose unit names another image');
+    const unit = serviceUnit(fleet, machine, (args.number('-t') ?? STOP_TIMEOUT_US / SECOND) * SECOND);
+    if (args.name !== 'docker start') yield* unit.stop(args.name);
+    if (starts) unit.start();
+  }
   return ok(lines(args.operands));
 }
 
 function exec(call: Call): CommandResult {
   const [name, ...argv] = call.args.operands;
-  return call.machine.isUp
-    ? execIn(call, call.machine, argv)
-    : failed(1, `Error response from daemon: Container ${name} is not running\n`);
+  const { machine } = containerOf(call);
+  if (!machine.isUp) daemonError(`Container ${name} is not running`);
+  const result = execIn(call, machine, argv);
+  return result.exec === undefined
+    ? result
+    : { ...result, exec: { ...result.exec, withoutInput: !call.args.has('-i') } };
 }
 
-/** A subcommand. Its first operand, where that is a CONTAINER, must be the one that the host has. */
 function verb(spec: ToolSpec, body: (call: Call) => Steps | CommandResult): readonly [string, Tool] {
-  const command = tool({ ...spec, name: `docker ${spec.name}` }, (call) => {
-    const name = spec.operands?.includes('CONTAINER') === true ? call.args.operands[0] : undefined;
-    const known =
-      name === undefined || name === call.fleet.unit || (name !== '' && idOf(call.machine.name).startsWith(name));
-    return known ? body(call) : fail(1, `Error response from daemon: No such container: ${name}`);
-  });
-  return [spec.name, command];
+  return [spec.name, tool({ ...spec, name: `docker ${spec.name}` }, body)];
 }
 
 const client = suite('docker', '', [
   verb(
-    { name: 'ps', about: 'The container of the service.', options: '-a,--all -q,--quiet -f,--filter= --format=' },
+    { name: 'ps', about: 'The containers of this host.', options: '-a,--all -q,--quiet -f,--filter= --format=' },
     ps,
   ),
   verb(
@@ -226,14 +246,14 @@ const client = suite('docker', '', [
       name: 'stats',
       about: 'CPU and memory, over a second.',
       options: '--no-stream --format=',
-      operands: '[CONTAINER]',
+      operands: '[CONTAINER...]',
     },
     stats,
   ),
-  verb({ name: 'start', about: 'Starts the server.', operands: 'CONTAINER' }, control),
-  verb({ name: 'stop', about: 'Stops the server.', options: '-t,--time=', operands: 'CONTAINER' }, control),
+  verb({ name: 'start', about: 'Starts the server.', operands: 'CONTAINER...' }, control),
+  verb({ name: 'stop', about: 'Stops the server.', options: '-t,--time=', operands: 'CONTAINER...' }, control),
   verb(
-    { name: 'restart', about: 'Stops and starts the server.', options: '-t,--time=', operands: 'CONTAINER' },
+    { name: 'restart', about: 'Stops and starts the server.', options: '-t,--time=', operands: 'CONTAINER...' },
     control,
   ),
   verb(
@@ -253,13 +273,15 @@ const client = suite('docker', '', [
       options: '-n,--tail= --since= -t,--timestamps -f,--follow',
       operands: 'CONTAINER',
     },
-    (call) => containerLogs(call, call.machine, () => true),
+    (call) => containerLogs(call, containerOf(call).machine, () => true),
   ),
+  ...COMPOSE_VERBS,
 ]);
 
 /** Installed where the plan lets Docker run the servers. */
 export const docker: Tool = function* (argv, stdin, ctx) {
-  const installed = ctx.fleet.docker?.tags.has(ownMachine(ctx.fleet, ctx.onHost).id) === true;
+  const machine = ownMachine(ctx.fleet, ctx.onHost);
+  const installed = ctx.fleet.docker?.tags.has(machine.id) === true || ctx.fleet.compose?.host === machine;
   if (installed || argv.slice(0, 2).includes('--help')) return yield* client(argv, stdin, ctx);
   return { ...failed(127, 'docker: command not found\n'), complaint: 'unknown-command' };
 };

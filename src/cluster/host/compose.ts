@@ -1,0 +1,78 @@
+import type { Machine } from '../../sim/host/machine.ts';
+import type { LinkOptions } from '../../sim/network/link.ts';
+import type { Network } from '../../sim/network/network.ts';
+import { isolateOne } from '../../sim/network/partition.ts';
+
+/** `docker update` changes them while the container runs. */
+export interface Limits {
+  memoryBytes: number;
+  cpus: number;
+}
+
+/** A container of a project is a host of the world, and has that host's name. */
+export interface ComposeService {
+  /** Its name in the compose file, and so its alias in the network. */
+  readonly service: string;
+  readonly image: string;
+  readonly command: string;
+  readonly machine: Machine;
+  readonly limits: Limits;
+  usage(): { readonly bytes: number; readonly cores: number };
+  /** Puts back the files of its image. */
+  recreated?(): void;
+}
+
+/** A project of Docker Compose: containers on one host, and the bridge network between them. */
+export class Compose {
+  readonly host: Machine;
+  readonly networkName: string;
+  readonly services: readonly ComposeService[];
+  /** The containers that are attached, with the names that they have beside their own. */
+  readonly aliases: Map<Machine, readonly string[]>;
+  private readonly network: Network;
+
+  constructor(network: Network, host: Machine, networkName: string, services: readonly ComposeService[]) {
+    this.network = network;
+    this.host = host;
+    this.networkName = networkName;
+    this.services = services;
+    this.aliases = new Map(services.map(({ machine, service }) => [machine, [service]]));
+  }
+
+  /** Docker's DNS, which knows only what runs and is attached. */
+  resolve(name: string, from: Machine): Machine | null {
+    if (!this.aliases.has(from)) return null;
+    for (const [machine, aliases] of this.aliases) {
+      if (machine.isUp && (machine.name === name || aliases.includes(name))) return machine;
+    }
+    return null;
+  }
+
+  /** The endpoint goes, and with it its aliases and whatever was wrong with it. */
+  disconnect(machine: Machine): void {
+    if (!this.aliases.delete(machine)) return;
+    this.network.restore(endpointOf(machine));
+    this.network.cut(endpointOf(machine), this.linksOf(machine));
+  }
+
+  connect(machine: Machine, aliases: readonly string[]): void {
+    this.aliases.set(machine, aliases);
+    this.network.heal(endpointOf(machine));
+  }
+
+  /** Makes a container's links worse, until it is disconnected or the returned function is called. */
+  degrade(machine: Machine, changes: Partial<LinkOptions>, label = endpointOf(machine)): () => void {
+    this.network.restore(label);
+    this.network.degrade(label, this.linksOf(machine), changes);
+    return () => this.network.restore(label);
+  }
+
+  private linksOf({ id }: Machine): ReturnType<typeof isolateOne> {
+    const others = this.services.map(({ machine }) => machine.id).filter((other) => other !== id);
+    return isolateOne(id, others, 'both');
+  }
+}
+
+function endpointOf({ name }: Machine): string {
+  return `endpoint of ${name}`;
+}

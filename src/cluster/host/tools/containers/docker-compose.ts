@@ -1,0 +1,147 @@
+import { SECOND, type Us } from '../../../../sim/time.ts';
+import { tabbed } from '../../columns.ts';
+import { ok } from '../../command.ts';
+import type { Compose } from '../../compose.ts';
+import { documentText } from '../../documents.ts';
+import { addressOf, type HostFleet } from '../../host-fleet.ts';
+import { type Call, fail, gap, lines, sleep, type Tool, tool } from '../../tool.ts';
+import type { Unit } from '../../unit.ts';
+import { MIB } from '../processes/process-table.ts';
+import { serviceUnit } from '../services/units.ts';
+import { containerOf, daemonError, idOf } from './docker-containers.ts';
+
+export const STOP_TIMEOUT_US: Us = 10 * SECOND;
+/** Our own round figures. */
+const BUILD_US: Us = 180 * SECOND;
+const DAEMON_US: Us = 20 * SECOND;
+
+const composeOf = ({ args, fleet }: Call): Compose => fleet.compose ?? gap(args, 'a host without a compose project');
+
+const network = tool(
+  {
+    name: 'docker network',
+    about: "The project's bridge: ls, inspect, connect, disconnect.",
+    options: '--alias=',
+    operands: 'VERB [NETWORK] [CONTAINER]',
+  },
+  (call) => {
+    const { args } = call;
+    const compose = composeOf(call);
+    const { networkName, aliases } = compose;
+    const [verb = '', name, container = ''] = args.operands;
+    if (verb === 'ls') {
+      return ok(
+        tabbed(
+          [
+            ['NETWORK ID', 'NAME', 'DRIVER', 'SCOPE'],
+            [idOf(networkName), networkName, 'bridge', 'local'],
+          ],
+          10,
+        ),
+      );
+    }
+    if (!['inspect', 'connect', 'disconnect'].includes(verb)) gap(args, verb);
+    if (name !== networkName) daemonError(`network ${name} not found`);
+    if (verb === 'inspect') {
+      const attached = [...aliases.keys()].filter(({ isUp }) => isUp);
+      const entries = attached.map((each) => [
+        idOf(each.name),
+        { Name: each.name, IPv4Address: `${addressOf(each)}/24` },
+      ]);
+      return ok(documentText([{ Name: networkName, Driver: 'bridge', Containers: Object.fromEntries(entries) }]));
+    }
+    const { machine } = containerOf(call, container);
+    if (verb === 'connect') {
+      if (aliases.has(machine)) daemonError(`endpoint with name ${machine.name} already exists in network ${name}`);
+      compose.connect(machine, args.list('--alias'));
+    } else {
+      if (!aliases.has(machine)) daemonError(`container ${idOf(machine.name)} is not connected to network ${name}`);
+      compose.disconnect(machine);
+    }
+    return ok('');
+  },
+);
+
+const update = tool(
+  {
+    name: 'docker update',
+    about: 'Changes the limits of a container while it runs. There is no swap.',
+    options: '-m,--memory= --memory-swap= --cpus=',
+    operands: 'CONTAINER',
+  },
+  (call) => {
+    const { args } = call;
+    const { limits } = containerOf(call).service ?? gap(args, 'a container outside a compose project');
+    const [memory, cpus = limits.cpus] = [args.text('-m'), args.number('--cpus')];
+    if (cpus === 0) gap(args, 'no limit');
+    if (memory !== undefined) {
+      const [, count, unit] = /^([1-9]\d*)([mg])b?$/.exec(memory.toLowerCase()) ?? gap(args, `the size ${memory}`);
+      limits.memoryBytes = Number(count) * MIB * (unit === 'g' ? 1_024 : 1);
+    }
+    limits.cpus = cpus;
+    return ok(lines(args.operands));
+  },
+);
+
+const up = tool(
+  {
+    name: 'docker compose',
+    about: 'up -d: starts services. A container that is made anew has the files of its image, and its alias.',
+    options: '-d,--detach --build --force-recreate',
+    operands: 'VERB [SERVICE...]',
+  },
+  function* (call) {
+    const { args, fleet } = call;
+    const compose = composeOf(call);
+    const [verb = '', ...names] = args.operands;
+    if (verb !== 'up' || !args.has('-d')) gap(args, verb === 'up' ? 'up without -d' : verb);
+    const named = names.map(
+      (name) => compose.services.find(({ service }) => service === name) ?? fail(1, `no such service: ${name}`),
+    );
+    if (args.has('--build')) yield sleep(BUILD_US);
+    for (const { machine, service, recreated } of names.length > 0 ? named : compose.services) {
+      const unit = serviceUnit(fleet, machine, STOP_TIMEOUT_US);
+      if (args.has('--force-recreate')) {
+        yield* unit.stop(args.name);
+        compose.disconnect(machine);
+        compose.connect(machine, [service]);
+        recreated?.();
+      }
+      unit.start();
+    }
+    return ok('');
+  },
+);
+
+export const COMPOSE_VERBS: readonly (readonly [string, Tool])[] = [
+  ['network', network],
+  ['update', update],
+  ['compose', up],
+];
+
+/** For `systemctl restart docker`: endpoints are made anew, and all containers come back but those stopped by hand. */
+export function daemonUnit(fleet: HostFleet, compose: Compose): Unit {
+  const machines = compose.services.map(({ machine }) => machine);
+  return {
+    name: 'docker',
+    description: 'Docker Application Container Engine',
+    folder: '/lib/systemd/system',
+    state: 'active',
+    result: 'success',
+    enabled: true,
+    restart: 'always',
+    pid: 0,
+    start() {},
+    *stop(command) {
+      if (!command.endsWith('restart')) gap({ name: 'systemctl' }, 'a stopped Docker daemon');
+      const units = machines.filter(({ enabled }) => enabled).map((each) => serviceUnit(fleet, each, STOP_TIMEOUT_US));
+      for (const unit of units) yield* unit.stop(command);
+      yield sleep(DAEMON_US);
+      for (const [machine, aliases] of [...compose.aliases]) {
+        compose.disconnect(machine);
+        compose.connect(machine, aliases);
+      }
+      for (const unit of units) unit.start();
+    },
+  };
+}
