@@ -20,6 +20,8 @@ export interface Operations {
    * through; `answered`: a client has had an answer since then.
    */
   lack(answered: boolean): Lack | null;
+  /** For how long a system that has recovered is watched before it is asked again, where a relapse takes time to show. */
+  readonly watchUs?: Us;
   /** Starts what runs around the servers, which have just been started. */
   start?(): void;
   /** Restarts the healed servers cleanly, before the cold restart. Returns what did not come back; '' when all did. */

@@ -95,8 +95,13 @@ function awaitRecovery({ engine, operations }: Stage, zeroUs: Us): Us {
   const late = plan.mttrUs > 0 && world.nowUs > zeroUs + plan.mttrUs;
   const untilUs = plan.mttrUs === 0 || late ? world.nowUs + subject.restUsMax : zeroUs + plan.mttrUs;
   const lack = (): Lack | null => operations.lack(engine.acknowledged > acknowledged);
-  const recovered = engine.advanceUntil(() => lack() === null, sliceOf(engine), untilUs);
+  const recoversBy = (atUs: Us): boolean => engine.advanceUntil(() => lack() === null, sliceOf(engine), atUs);
+  let recovered = recoversBy(untilUs);
   const afterUs = world.nowUs - zeroUs;
+  const { watchUs } = operations;
+  if (recovered && watchUs !== undefined) {
+    recovered = engine.advance(world.nowUs + watchUs) && recoversBy(world.nowUs + watchUs);
+  }
   if (engine.running) engine.tell({ kind: 'recovery', afterUs, lack: recovered ? null : lack() });
   return recovered && !late ? afterUs : -1;
 }
@@ -116,7 +121,11 @@ function awaitAlerts({ engine, monitor, paging }: Stage, zeroUs: Us): void {
   // At least until the time allowed for recovery is over: what heals by itself may take that long.
   const lookBackUs = Math.max(CLEAR_US, monitor.longestRangeUs + MINUTE);
   const untilUs = Math.max(world.nowUs + lookBackUs, zeroUs + plan.mttrUs);
-  const cleared = engine.advanceUntil(() => !monitor.firing().some((id) => paging.includes(id)), sliceOf(engine), untilUs);
+  const cleared = engine.advanceUntil(
+    () => !monitor.firing().some((id) => paging.includes(id)),
+    sliceOf(engine),
+    untilUs,
+  );
   if (engine.running) engine.tell({ kind: 'alerts-over', cleared });
 }
 
