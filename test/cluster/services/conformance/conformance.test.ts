@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Failure } from '../../../../src/cluster/services/runtime/failure.ts';
 import { attempt, retry } from '../../../../src/cluster/services/runtime/tasks.ts';
 import { SECOND } from '../../../../src/sim/time.ts';
+import { clickhouseTable, icebergTable, objects } from './analytic-stores.ts';
 import { FAULTS } from './faults.ts';
 import { type Breach, type Store, trial } from './kit.ts';
 import { postgresAlone, postgresPromoted, redisList } from './stores.ts';
@@ -20,6 +21,9 @@ describe('an acknowledged write is there once and whole after each fault', () =>
     ['Redis with appendfsync always', list],
     ['Redis with appendfsync everysec, but for a second', { ...redisList({ persistence: 'aof' }), forgetsUs: SECOND }],
     ['Redis, up to its snapshot', { ...redisList({ persistence: 'rdb', saveUs: 2 * SECOND }), forgetsUs: 2 * SECOND }],
+    ['ClickHouse', clickhouseTable()],
+    ['the object store', objects()],
+    ['an Iceberg table', icebergTable()],
   ])('%s', (_store, store) => {
     const outcomes = CASES.flatMap(({ name, fault, seed }) => {
       const { breaches, writes } = trial(store, fault, seed);
@@ -53,6 +57,8 @@ describe('the kit catches', () => {
     ['an AOF without fsync', 'lost', redisList({ persistence: 'aof-always', rules: { syncs: no } })],
     ['everysec taken for always', 'lost', redisList({ persistence: 'aof' })],
     ['snapshots that are rarer than promised', 'lost', { ...redisList({ persistence: 'rdb' }), forgetsUs: 2 * SECOND }],
+    ['an insert without fsync', 'lost', clickhouseTable({ syncs: no })],
+    ['a commit by a rename that overwrites', 'lost', icebergTable({ syncs: () => true, refusesTakenKey: no })],
     ['a blind retry', 'twice', { ...list, write: retrying }],
     ['a write in two parts', 'half', { ...list, write: oneByOne }],
     ['a timeout told as a refusal', 'refused but there', { ...list, write: denying }],
