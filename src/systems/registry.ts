@@ -6,6 +6,7 @@ export const SYSTEMS: readonly [System, ...System[]] = [
   // The first is meant where none is named.
   (await import('../cluster/kimberlite/system.ts')).KIMBERLITE,
   (await import('../cluster/raftkv/system.ts')).RAFTKV,
+  (await import('../cluster/offload/system.ts')).OFFLOAD,
 ];
 
 export const FIRST_SYSTEM: System = SYSTEMS[0];

@@ -1,0 +1,35 @@
+import type { Machine } from '../../sim/host/machine.ts';
+import type { ComposeService, Limits } from '../host/compose.ts';
+import { MIB } from '../host/tools/processes/process-table.ts';
+import { ClickHouse } from '../services/clickhouse/server.ts';
+import { Spark } from '../services/spark/container.ts';
+import { HOST } from './layout.ts';
+
+/** The project's compose file: host, service, image, command, MiB, cores. */
+const CONTAINERS = [
+  [HOST.clickhouse, 'clickhouse', 'clickhouse/clickhouse-server:24.3', 'clickhouse-server', 8_192, 4],
+  [HOST.database, 'prefect-db', 'postgres:15', 'postgres', 1_024, 1],
+  [HOST.spark, 'spark-iceberg', 'k2-spark-iceberg', './entrypoint.sh', 4_096, 2],
+  [HOST.prefect, 'prefect-server', 'prefecthq/prefect:3.6.12', 'prefect server start', 1_024, 1],
+  [HOST.worker, 'prefect-worker', 'k2-prefect-worker', 'prefect worker start', 512, 0.5],
+] as const;
+
+/** Shown of a container whose memory nobody accounts. */
+const NOMINAL_BYTES = 128 * MIB;
+
+function usageOf({ process: running }: Machine, { cpus }: Limits): ReturnType<ComposeService['usage']> {
+  if (running instanceof Spark) return { bytes: running.usedBytes, cores: running.applications.length > 0 ? cpus : 0 };
+  if (!(running instanceof ClickHouse)) return { bytes: running === null ? 0 : NOMINAL_BYTES, cores: 0 };
+  return { bytes: running.usedBytes, cores: running.queries.some(({ finished }) => finished === null) ? cpus : 0 };
+}
+
+/** Those among the machines that are containers. */
+export function containersAmong(machines: readonly Machine[]): ComposeService[] {
+  return CONTAINERS.flatMap(([host, service, image, command, mebibytes, cpus]) => {
+    const machine = machines.find(({ id }) => id === host);
+    const limits = { memoryBytes: mebibytes * MIB, cpus };
+    return machine === undefined
+      ? []
+      : [{ service, image, command, machine, limits, usage: () => usageOf(machine, limits) }];
+  });
+}

@@ -1,0 +1,28 @@
+import type { Us } from '../../sim/time.ts';
+import type { ClickHouseEvent } from '../services/clickhouse/server.ts';
+import type { ObjectStoreEvent } from '../services/object-store/server.ts';
+
+export interface WatermarkRow {
+  readonly table: string;
+  readonly atUs: Us | null;
+}
+
+/** `recovery`: PostgreSQL has started, and shows what it has found. */
+export type Writer = 'job' | 'operator' | 'fault' | 'recovery';
+
+/** What the processes announce to the judges. */
+export type PipelineEvent =
+  | ClickHouseEvent
+  | ObjectStoreEvent
+  /** All rows, oldest first; null when the job could not read the table. */
+  | {
+      readonly kind: 'watermarks';
+      readonly writer: Writer;
+      readonly deletes: boolean;
+      readonly rows: readonly WatermarkRow[] | null;
+    }
+  | { readonly kind: 'dumped'; readonly text: string }
+  /** A job has read its watermark; has told its caller of success; has ended. */
+  | { readonly kind: 'job-began' | 'job-succeeded' | 'job-ended'; readonly table: string; readonly pid: number }
+  /** A scheduler's loop, or a flow run. */
+  | { readonly kind: 'scheduling-began' | 'scheduling-ended' | 'process-ended'; readonly host: number };

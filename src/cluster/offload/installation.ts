@@ -1,0 +1,224 @@
+import type { Engine } from '../../engine/engine.ts';
+import { MUTANT_FIRED } from '../../engine/marks.ts';
+import type { BuildOptions } from '../../engine/system.ts';
+import { worldOf } from '../../engine/world-of.ts';
+import type { Host, Process } from '../../sim/api.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
+import type { World } from '../../sim/world.ts';
+import { Compose, type ComposeService } from '../host/compose.ts';
+import type { OtherProcess } from '../host/host-fleet.ts';
+import { ClickHouse } from '../services/clickhouse/server.ts';
+import { ObjectStore } from '../services/object-store/server.ts';
+import type { PostgresEvent } from '../services/postgres/options.ts';
+import { Postgres } from '../services/postgres/server.ts';
+import { PREFECT_SCHEMA, PrefectServer } from '../services/prefect/server.ts';
+import { failureOf } from '../services/runtime/failure.ts';
+import { installSockets } from '../services/runtime/sockets.ts';
+import { Spark } from '../services/spark/container.ts';
+import { containersAmong } from './containers.ts';
+import type { PipelineEvent, WatermarkRow, Writer } from './events.ts';
+import { DAY, HOST, HOSTS, INTERVAL_US, TABLES, type Table, UNIT } from './layout.ts';
+import { Feed, type Market } from './pipeline/feed.ts';
+import { Job } from './pipeline/job.ts';
+import { Scheduler } from './pipeline/scheduler.ts';
+import { type Files, loginOf, type Site } from './pipeline/site.ts';
+import { JOB_USER, WATERMARK_SQL, watermarkSchema } from './pipeline/watermarks.ts';
+import type { Bug, Guard } from './rules.ts';
+import type { Settings } from './settings.ts';
+
+/** A process of the Docker host that is none of the pipeline's. */
+export interface Neighbour extends OtherProcess {
+  readonly takes: 'cores' | 'port' | 'bandwidth';
+}
+
+/** The name under which a fault logs in to the database. */
+export const FAULT_APPLICATION = 'damage';
+const PREFECT_APPLICATION = 'prefect-server';
+
+/** The pipeline's services in a world: what runs where, and how they find each other. */
+export class Installation implements Site {
+  readonly world: World;
+  readonly compose: Compose;
+  readonly settings: Settings;
+  readonly profile: string;
+  readonly startWallMs: number;
+  readonly tables: readonly Table[];
+  readonly market: Market;
+  readonly servers: readonly number[];
+  /** Where the supervised scheduler runs. */
+  readonly schedulerHost: number;
+  readonly neighbours = new Set<Neighbour>();
+  files: Files | null = null;
+  private readonly engine: Engine;
+  private readonly claims = new Map<string, { readonly host: number; readonly by: Process | null }>();
+
+  constructor(engine: Engine, options: BuildOptions) {
+    const { plan } = engine;
+    this.engine = engine;
+    this.settings = options.settings as Settings;
+    this.profile = plan.profile;
+    this.startWallMs = plan.startWallMs;
+    this.tables = TABLES.slice(0, this.settings.tables);
+    this.market = {
+      seed: plan.seed | 0,
+      isOpen: true,
+      percent: 100,
+      lateUs: 0,
+      onProduced: () => engine.invokes(),
+      onStored: () => engine.returns(HOST.feed),
+    };
+    const hasPrefect = this.settings.scheduler === 'prefect';
+    this.schedulerHost = hasPrefect ? HOST.worker : HOST.docker;
+    this.servers = [
+      HOST.clickhouse,
+      HOST.database,
+      HOST.spark,
+      HOST.warehouse,
+      ...(hasPrefect ? [HOST.prefect] : []),
+      this.schedulerHost,
+    ];
+    const withProgram = [...this.servers, HOST.feed, ...(hasPrefect ? [] : [HOST.terminal])];
+    const programs = HOSTS.map(({ name }, id) => ({
+      name,
+      factory: withProgram.includes(id) ? (host: Host) => this.programOf(host) : null,
+    }));
+    this.world = worldOf(plan, options, programs, UNIT);
+    installSockets(this.world);
+    const containers = containersAmong(this.servers.map((host) => this.machine(host)));
+    this.compose = new Compose(this.world.network, this.machine(HOST.docker), this.settings.network, containers);
+  }
+
+  machine(host: number): Machine {
+    return this.world.machines[host] as Machine;
+  }
+
+  container(host: number): ComposeService {
+    return this.compose.services.find(({ machine }) => machine.id === host) as ComposeService;
+  }
+
+  /** The host's process, if it is of that kind and has started. */
+  open<Kind extends { isOpen: boolean }>(host: number, kind: new (...args: never[]) => Kind): Kind | null {
+    const running = this.machine(host).process;
+    return running instanceof kind && running.isOpen ? running : null;
+  }
+
+  /** The scheduler that answers on the port of the metrics. */
+  exporting(): Scheduler | null {
+    const host = this.claims.get('port')?.host;
+    const scheduler = host === undefined || this.machine(host).paused ? null : this.open(host, Scheduler);
+    return scheduler?.isExporting === true ? scheduler : null;
+  }
+
+  hasNeighbour(takes: Neighbour['takes']): boolean {
+    return [...this.neighbours].some((each) => each.takes === takes);
+  }
+
+  has(guard: Guard): boolean {
+    return !this.engine.plan.guardsOff.includes(guard);
+  }
+
+  isPlanted(bug: Bug): boolean {
+    if (this.engine.plan.mutant !== bug) return false;
+    this.world.mark(MUTANT_FIRED, -1);
+    return true;
+  }
+
+  resolve(name: string, from: Host): number {
+    return this.compose.resolve(name, this.machine(from.id))?.id ?? -1;
+  }
+
+  claim(what: 'port' | 'lock', { id }: Host): boolean {
+    const holder = this.claims.get(what);
+    if (holder !== undefined && this.machine(holder.host).process === holder.by) return false;
+    if (what === 'port' && this.hasNeighbour('port')) return false;
+    this.claims.set(what, { host: id, by: this.machine(id).process });
+    return true;
+  }
+
+  tell(event: PipelineEvent): void {
+    this.engine.tell<PipelineEvent>(event);
+  }
+
+  private programOf(host: Host): Process {
+    const { startWallMs } = this;
+    const observe = (event: PipelineEvent): void => this.tell(event);
+    const unless = (bug: Bug) => (): boolean => !this.isPlanted(bug);
+    // The catalogue's times of a start. When a run begins, the containers are up already.
+    const startUs = (seconds: number): Us => (host.incarnation === 1 ? 0 : seconds * SECOND);
+    switch (host.id) {
+      case HOST.clickhouse: {
+        const dayUs = this.isPlanted('offload-ttl-in-minutes') ? MINUTE : DAY;
+        const tables = this.tables.map((table) => ({ ...table, ttlUs: (table.ttlUs / DAY) * dayUs }));
+        const rules = { syncs: unless('offload-insert-unsynced') };
+        const { limits } = this.container(host.id);
+        return new ClickHouse(host, {
+          startWallMs,
+          startUs: startUs(10),
+          database: 'k2',
+          tables,
+          limits,
+          rules,
+          observe,
+        });
+      }
+      case HOST.database:
+        return new Postgres(host, {
+          startWallMs,
+          startUs: startUs(4),
+          database: 'prefect',
+          superusers: ['prefect'],
+          schema: watermarkSchema(this) + (this.settings.scheduler === 'prefect' ? PREFECT_SCHEMA : ''),
+          observe: (event) => this.tellWatermarks(event),
+        });
+      case HOST.spark:
+        return new Spark(host, {
+          startUs: startUs(30),
+          limits: this.container(host.id).limits,
+          program: (application) => new Job(this, application).run(),
+          isStarved: () => this.hasNeighbour('cores'),
+        });
+      case HOST.warehouse:
+        return new ObjectStore(host, {
+          observe,
+          rules: { syncs: unless('offload-warehouse-unsynced'), refusesTakenKey: unless('offload-rename-overwrites') },
+        });
+      case HOST.prefect:
+        return new PrefectServer(host, {
+          startWallMs,
+          startUs: startUs(15),
+          deployment: 'iceberg-offload-main/iceberg-offload-15min',
+          intervalUs: INTERVAL_US,
+          database: loginOf(this, host, 'prefect', PREFECT_APPLICATION),
+        });
+      case HOST.feed:
+        return new Feed(host, this, this.market);
+      default:
+        return new Scheduler(host, this);
+    }
+  }
+
+  private tellWatermarks(event: PostgresEvent): void {
+    let writer: Writer = 'recovery';
+    if (event.kind === 'postgres-committed') {
+      if (event.application === PREFECT_APPLICATION) return;
+      writer = event.application === JOB_USER ? 'job' : event.application === FAULT_APPLICATION ? 'fault' : 'operator';
+    }
+    const deletes = event.kind === 'postgres-committed' && event.changes.some(({ after }) => after === null);
+    this.tell({ kind: 'watermarks', writer, deletes, rows: this.watermarks() });
+  }
+
+  /** The committed rows, while PostgreSQL runs. */
+  watermarks(): WatermarkRow[] | null {
+    try {
+      const { rows } = (this.machine(HOST.database).process as Postgres).peek(
+        WATERMARK_SQL[this.settings.schema].all,
+        [],
+      );
+      return rows.map(([table, atUs]) => ({ table: String(table), atUs: typeof atUs === 'number' ? atUs : null }));
+    } catch (thrown) {
+      failureOf(thrown);
+      return null;
+    }
+  }
+}

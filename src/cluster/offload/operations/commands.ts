@@ -1,0 +1,161 @@
+import { HOUR, SECOND } from '../../../sim/time.ts';
+import { failed, type OperatorCommand, ok, wrongUse } from '../../host/command.ts';
+import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { ownMachine } from '../../host/host-fleet.ts';
+import { PEOPLE } from '../../host/people.ts';
+import { type Call, gap, type Steps, sleep, tool } from '../../host/tool.ts';
+import { follow, messageOf } from '../../host/tools/services/journal.ts';
+import { HOST_TOOLS } from '../../host/tools/table.ts';
+import { clickhouseClient } from '../../services/clickhouse/client-tool.ts';
+import { POSTGRES_TOOLS } from '../../services/postgres/tools/table.ts';
+import { prefect } from '../../services/prefect/cli.ts';
+import { runApplication, sparkSql } from '../../services/spark/tools.ts';
+import { HOST, PATH, type Table } from '../layout.ts';
+import { PACKAGES } from '../pipeline/config.ts';
+import { Job } from '../pipeline/job.ts';
+import { audit, compact, expire } from '../pipeline/maintenance.ts';
+import type { Fleet } from './fleet.ts';
+
+type Command = OperatorCommand<Fleet>;
+
+const JOB: CommandUsage = {
+  command: 'offload_generic.py',
+  about: 'Moves the rows of one table that lie above its watermark into the cold table.',
+  flags: [
+    { name: 'source-table', kind: 'text', help: 'table of ClickHouse', required: true },
+    { name: 'target-table', kind: 'text', help: 'cold.SOURCE', required: true },
+    { name: 'timestamp-col', kind: 'text', help: 'column of the event time' },
+    { name: 'sequence-col', kind: 'text', help: 'column of the sequence' },
+    { name: 'layer', kind: 'text', help: 'bronze, silver or gold' },
+    { name: 'buffer-minutes', kind: 'integer', help: 'younger rows are left alone (5)' },
+  ],
+  positionals: [],
+  positionalsMin: 0,
+};
+
+const MAINTENANCE: CommandUsage = {
+  command: 'iceberg_maintenance.py',
+  about: 'Does one of compact, expire and audit for every cold table.',
+  flags: [{ name: 'audit-window-hours', kind: 'integer', help: 'how far back the audit counts (24)' }],
+  positionals: ['ACTION'],
+  positionalsMin: 1,
+};
+
+function* runJob({ args, fleet: { site }, machine }: Call<Fleet>, argv: readonly string[]): Steps {
+  const parsed = parseFlags(JOB, argv);
+  if (!parsed.ok) return parsed.result;
+  const { flags } = parsed;
+  const table = site.tables.find(({ name }) => name === flags.text('source-table'));
+  const usual = {
+    'target-table': `cold.${table?.name}`,
+    'timestamp-col': table?.timeColumn,
+    'sequence-col': table?.sequenceColumn,
+  };
+  for (const name of ['target-table', 'timestamp-col', 'sequence-col'] as const) {
+    if (table !== undefined && flags.has(name) && flags.text(name) !== usual[name])
+      gap(args, `another --${name} than ${usual[name]}`);
+  }
+  const words = ['python3', PATH.job, ...argv.flatMap((word) => word.split('='))];
+  return yield* runApplication(machine, words, (application) => new Job(site, application).run());
+}
+
+function* runMaintenance({ fleet: { site }, machine }: Call<Fleet>, argv: readonly string[]): Steps {
+  const parsed = parseFlags(MAINTENANCE, argv);
+  if (!parsed.ok) return parsed.result;
+  const [word = ''] = parsed.flags.positionals;
+  const action = new Map([
+    ['audit', audit],
+    ['compact', compact],
+    ['expire', expire],
+  ]).get(word);
+  if (action === undefined) return wrongUse(2, `${MAINTENANCE.command}: ${word} is none of compact, expire, audit\n`);
+  const windowUs = (parsed.flags.integer('audit-window-hours') ?? 24) * HOUR;
+  return yield* runApplication(machine, ['python3', PATH.maintenance, ...argv], function* (application) {
+    for (const { name } of site.tables) yield* action(site, application, name, windowUs);
+  });
+}
+
+/** A scheduler in a terminal is a whole scheduler, for as long as its command lives. */
+function* runScheduler({ args, fleet, print }: Call<Fleet>): Steps {
+  const terminal = fleet.site.machine(HOST.terminal);
+  if (terminal.isUp) gap(args, 'a second scheduler in a terminal');
+  terminal.start();
+  try {
+    yield* follow(
+      terminal,
+      (line) => print(`${messageOf(line)}\n`),
+      () => terminal.isUp,
+    );
+    return failed(1, '');
+  } finally {
+    terminal.stop('stop');
+  }
+}
+
+const python = tool<Fleet>(
+  { name: 'python3', about: "Runs one of the pipeline's programs.", operands: 'FILE [ARGUMENT...]', stops: true },
+  (call) => {
+    const [file = '', ...argv] = call.args.operands;
+    const path = call.resolvePath?.(file) ?? file;
+    if (call.readFile(path) === null)
+      return failed(2, `python3: can't open file '${path}': [Errno 2] No such file or directory\n`);
+    if (path === PATH.job) return runJob(call, argv);
+    if (path === PATH.maintenance) return runMaintenance(call, argv);
+    return path === PATH.scheduler ? runScheduler(call) : gap(call.args, `the program ${path}`);
+  },
+);
+
+const pip = tool(
+  { name: 'pip', about: "Installs the scheduler's packages.", operands: 'install PACKAGE...' },
+  function* ({ args, writeFile }) {
+    const [verb = '', ...words] = args.operands;
+    if (verb !== 'install') gap(args, verb);
+    yield sleep(10 * SECOND);
+    for (const word of words) {
+      const name =
+        PACKAGES.find((known) => known === word.replace('-binary', '').replace('-', '_')) ??
+        gap(args, `the package ${word}`);
+      writeFile(`${PATH.packages}/${name}/__init__.py`, '');
+    }
+    return ok(`Successfully installed ${words.join(' ')}\n`);
+  },
+);
+
+/** A program that only the images of these containers have. */
+function installedIn(hosts: readonly number[], name: string, command: Command): readonly [string, Command] {
+  const there: Command = function* (argv, stdin, ctx) {
+    if (hosts.includes(ownMachine(ctx.fleet, ctx.onHost).id)) return yield* command(argv, stdin, ctx);
+    return { ...failed(127, `${name}: command not found\n`), complaint: 'unknown-command' };
+  };
+  return [name, Object.assign(there, command)];
+}
+
+/** The judge of backups reads what was dumped. */
+function witnessed(pgDump: Command): Command {
+  return function* (argv, stdin, ctx) {
+    const { site } = ctx.fleet;
+    const result = yield* pgDump(
+      site.isPlanted('offload-dump-without-rows') ? ['--schema-only', ...argv] : argv,
+      stdin,
+      ctx,
+    );
+    const file = argv.includes('-f') ? ctx.readFile(argv[argv.indexOf('-f') + 1] ?? '') : null;
+    site.tell({ kind: 'dumped', text: file ?? result.stdout });
+    return result;
+  };
+}
+
+export function commandsOf(tables: readonly Table[]): ReadonlyMap<string, Command> {
+  return new Map<string, Command>([
+    ...HOST_TOOLS,
+    ...PEOPLE,
+    ...POSTGRES_TOOLS.map(([name, each]) =>
+      installedIn([HOST.database], name, name === 'pg_dump' ? witnessed(each) : each),
+    ),
+    installedIn([HOST.clickhouse], 'clickhouse-client', clickhouseClient),
+    installedIn([HOST.prefect, HOST.worker], 'prefect', prefect),
+    installedIn([HOST.spark], 'spark-sql', sparkSql(HOST.warehouse, 'cold', tables)),
+    ['python3', python],
+    ['pip', pip],
+  ]);
+}

@@ -1,0 +1,108 @@
+import type { Engine } from '../../../engine/engine.ts';
+import type { IncidentLog } from '../../../engine/operations.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
+import { MS } from '../../../sim/time.ts';
+import type { Compose } from '../../host/compose.ts';
+import type { HttpAnswer, HttpRequest, NetworkDevice, OtherProcess } from '../../host/host-fleet.ts';
+import { metricsText } from '../../host/metrics-text.ts';
+import type { Staffed } from '../../host/people.ts';
+import { PeopleLog } from '../../host/people-log.ts';
+import { PlainFleet } from '../../host/plain-fleet.ts';
+import { alertsAnswer, queryAnswer } from '../../host/prometheus-api.ts';
+import { daemonUnit } from '../../host/tools/containers/docker-compose.ts';
+import type { Unit } from '../../host/unit.ts';
+import { CLICKHOUSE_PORT } from '../../services/clickhouse/protocol.ts';
+import { ClickHouse } from '../../services/clickhouse/server.ts';
+import { POSTGRES_PORT } from '../../services/postgres/protocol.ts';
+import { PREFECT_PORT } from '../../services/prefect/protocol.ts';
+import { PrefectServer } from '../../services/prefect/server.ts';
+import { sparkProcesses } from '../../services/spark/tools.ts';
+import type { Installation } from '../installation.ts';
+import { HOST, METRICS_PORT, UNIT } from '../layout.ts';
+
+const PROMETHEUS_PORT = 9090;
+
+const page = (body: string, code = 200): HttpAnswer => ({ code, contentType: 'text/plain', body });
+const NOT_FOUND = page('not found\n', 404);
+
+/** The Docker host and its containers, as an operator's tools see them. */
+export class Fleet extends PlainFleet implements Staffed {
+  readonly site: Installation;
+  readonly compose: Compose;
+  readonly people: PeopleLog;
+  readonly mend: (label: string) => boolean;
+  private readonly log: IncidentLog;
+
+  constructor(engine: Engine, site: Installation, log: IncidentLog) {
+    super(site.world, {
+      startWallMs: site.startWallMs,
+      unit: UNIT,
+      program: 'scheduler.py',
+      dataDirectory: '/var/lib/docker',
+      servers: site.servers.filter((host) => host === HOST.docker),
+      ports: [METRICS_PORT],
+    });
+    this.site = site;
+    this.compose = site.compose;
+    this.people = new PeopleLog(site.world);
+    this.mend = (label) => engine.mend(label);
+    this.log = log;
+  }
+
+  /** The operator works on the Docker host. */
+  override resolve(name: string): string | null {
+    return name === 'operator' ? this.compose.host.name : super.resolve(name);
+  }
+
+  override machineOf(name: string, onHost: string): Machine | null {
+    const asker = this.compose.services.find(({ machine }) => machine.name === onHost)?.machine;
+    const needsDns = asker !== undefined && name !== onHost && !/^(localhost|[\d.]+)$/.test(name);
+    return needsDns ? this.compose.resolve(name, asker) : super.machineOf(name, onHost);
+  }
+
+  override listens(machine: Machine, port: number): boolean {
+    if (port === POSTGRES_PORT) return machine.id === HOST.database && machine.isUp;
+    return this.server(machine, port) !== null || (port !== METRICS_PORT && super.listens(machine, port));
+  }
+
+  override http(machine: Machine, port: number, request: HttpRequest): HttpAnswer | null {
+    return this.server(machine, port)?.(request) ?? null;
+  }
+
+  processes(machine: Machine): readonly OtherProcess[] {
+    return machine.id === HOST.docker ? [...this.site.neighbours] : sparkProcesses(machine);
+  }
+
+  interfaces({ id }: Machine): readonly NetworkDevice[] {
+    return id === HOST.docker ? [{ name: 'docker0', address: '172.17.0.1/16' }] : [];
+  }
+
+  units({ id }: Machine, usual: Unit[]): Unit[] {
+    return id === HOST.docker ? [...usual, daemonUnit(this, this.compose)] : usual;
+  }
+
+  private prometheus(request: HttpRequest): HttpAnswer {
+    if (request.path === '/api/v1/alerts') return alertsAnswer(this.log.alerts());
+    const nowMs = this.startWallMs + Math.floor(this.world.nowUs / MS);
+    return request.path === '/api/v1/query' ? queryAnswer(request, nowMs, this.log.query) : NOT_FOUND;
+  }
+
+  /** Every port of HTTP is published on the Docker host, too. */
+  private server({ id }: Machine, port: number): ((request: HttpRequest) => HttpAnswer) | null {
+    const { site } = this;
+    const isAsked = (host: number, its: number): boolean => port === its && (id === host || id === HOST.docker);
+    const only =
+      (wanted: string, body: string) =>
+      ({ path }: HttpRequest) =>
+        path === wanted ? page(body) : NOT_FOUND;
+    if (isAsked(HOST.monitor, PROMETHEUS_PORT)) return (request) => this.prometheus(request);
+    if (isAsked(HOST.clickhouse, CLICKHOUSE_PORT))
+      return site.open(HOST.clickhouse, ClickHouse) && only('/ping', 'Ok.\n');
+    if (isAsked(HOST.prefect, PREFECT_PORT))
+      return site.open(HOST.prefect, PrefectServer) && only('/api/health', 'true');
+    if (!isAsked(site.schedulerHost, METRICS_PORT)) return null;
+    const exporter = site.exporting()?.exporter;
+    if (exporter !== undefined) return () => page(metricsText(exporter.all()));
+    return site.hasNeighbour('port') ? () => NOT_FOUND : null;
+  }
+}
