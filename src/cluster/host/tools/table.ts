@@ -2,7 +2,7 @@ import { type OperatorCommand, readingInput } from '../command.ts';
 import type { HostFleet } from '../host-fleet.ts';
 import { aws } from './aws/aws.ts';
 import { docker } from './containers/docker.ts';
-import { kubectl } from './containers/kubectl.ts';
+import { kubectl } from './containers/kubectl/kubectl.ts';
 import { dd } from './disks/dd.ts';
 import { df } from './disks/df.ts';
 import { iostat } from './disks/iostat.ts';

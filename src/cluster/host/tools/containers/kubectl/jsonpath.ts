@@ -1,5 +1,5 @@
-import { parseDocument, valueAt } from '../../documents.ts';
-import { gap } from '../../tool.ts';
+import { parseDocument, valueAt } from '../../../documents.ts';
+import { gap } from '../../../tool.ts';
 
 // kubectl's JSONPath is a template language of its own (`range`, texts, `\.`), which no JSONPath library reads.
 const KUBECTL = { name: 'kubectl' } as const;

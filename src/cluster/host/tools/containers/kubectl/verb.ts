@@ -1,0 +1,45 @@
+import { MS, type Us } from '../../../../../sim/time.ts';
+import { type CommandResult, failed } from '../../../command.ts';
+import { type Call, fail, type Steps, sleep, suite, type Tool, type ToolSpec, tool } from '../../../tool.ts';
+import { parseDurationUs } from '../../../wall-time.ts';
+import { namespaceOf } from './look-up.ts';
+import type { Api, ApiCall } from './api.ts';
+
+export const SHARED = '-n,--namespace=';
+
+export type Connect = (call: Call) => Api;
+/** A subcommand of kubectl; with an API it gives a row of its suite. */
+export type Verb = (connect: Connect) => readonly [string, Tool];
+
+/** Each takes the time of a call to the API. */
+export function verb(spec: ToolSpec, body: (call: ApiCall) => Steps | CommandResult, word = spec.name.replace(/.* /, '')): Verb {
+  const whole = { ...spec, name: `kubectl ${spec.name}`, options: `${spec.options ?? ''} ${SHARED}` };
+  return (connect) => [
+    word,
+    tool(whole, function* (call) {
+      yield sleep(200 * MS);
+      const result = body({ ...call, api: connect(call) });
+      return 'code' in result ? result : yield* result;
+    }),
+  ];
+}
+
+export function group(word: string, verbs: readonly Verb[]): Verb {
+  return (connect) => [word, suite(`kubectl ${word}`, SHARED, verbs.map((each) => each(connect)))];
+}
+
+export function nothingFound(call: Call): CommandResult {
+  return failed(
+    0,
+    call.args.has('-A') ? 'No resources found\n' : `No resources found in ${namespaceOf(call)} namespace.\n`,
+  );
+}
+
+export function timeoutUsOf({ args }: Call): Us | undefined {
+  const text = args.text('--timeout');
+  if (text === undefined) return undefined;
+  return (
+    (/^0$|[hms]$/.test(text) ? parseDurationUs(text) : null) ??
+    fail(1, `error: invalid argument "${text}" for "--timeout" flag`)
+  );
+}

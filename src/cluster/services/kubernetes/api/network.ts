@@ -1,0 +1,80 @@
+import { type Document, valueAt } from '../../../host/documents.ts';
+import { addressOf } from '../../../host/host-fleet.ts';
+import { type Call, gap } from '../../../host/tool.ts';
+import type { Resource } from '../../../host/tools/containers/kubectl/api.ts';
+import { age, head, only } from '../../../host/tools/containers/kubectl/resources.ts';
+import type { Kubernetes } from '../kubernetes.ts';
+import type { Policy, PolicyRule, Service } from '../objects.ts';
+import { APP_LABEL, invalid, metadataOf, set, soleAt } from './fields.ts';
+
+export function clusterIp({ services }: Kubernetes, service: Service): string {
+  return `10.96.0.${20 + services.indexOf(service)}`;
+}
+
+export function serviceOf(call: Call, cluster: Kubernetes, service: Service): Resource {
+  const { name, app, port } = service;
+  const address = clusterIp(cluster, service);
+  const endpoints = cluster.endpoints(name).map((machine) => `${addressOf(machine)}:${port}`);
+  return {
+    name,
+    document: { ...head(call, 'Service', metadataOf(name)), spec: { clusterIP: address, ports: [{ port }], selector: { [APP_LABEL]: app } } },
+    cells: [name, 'ClusterIP', address, '<none>', `${port}/TCP`, age(call, 0), selectorText(app)],
+    describe: () => [`Selector:      ${selectorText(app)}`, `IP:            ${address}`, `Endpoints:     ${endpoints.join(',')}`],
+    patch: (patch) => set(service, 'app', String(soleAt(call, patch, 'spec', 'selector', APP_LABEL) ?? app)),
+  };
+}
+
+const selectorText = (app: string): string => (app === '' ? '<none>' : `${APP_LABEL}=${app}`);
+const selectorOf = (app: string): Document => ({ podSelector: app === '' ? {} : { matchLabels: { [APP_LABEL]: app } } });
+
+export function policyManifest({ name, app, ingress, egress }: Policy): Document {
+  const rulesOf = (rules: readonly PolicyRule[] | undefined, side: string): Document[] | undefined =>
+    rules?.map(({ apps, ports }) => ({ [side]: apps.map(selectorOf), ports: ports.map((port) => ({ port })) }));
+  const policyTypes = [...(ingress === undefined ? [] : ['Ingress']), ...(egress === undefined ? [] : ['Egress'])];
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: metadataOf(name),
+    spec: { ...selectorOf(app), policyTypes, ingress: rulesOf(ingress, 'from'), egress: rulesOf(egress, 'to') },
+  };
+}
+
+export function readPolicy(call: Call, name: string, manifest: unknown): Policy {
+  const spec = valueAt(manifest, 'spec');
+  const list = (value: unknown, field: string): unknown[] => {
+    const found = valueAt(value, field) ?? [];
+    return Array.isArray(found) ? found : invalid(found, `${field} must be a list`);
+  };
+  const appOf = (selector: unknown): string => String(soleAt(call, selector, 'matchLabels', APP_LABEL) ?? '');
+  const rulesOf = (direction: string, side: string): PolicyRule[] =>
+    list(spec, direction).map((rule) => ({
+      apps: list(rule, side).map((peer) => appOf(only(call, peer, 'podSelector'))),
+      ports: list(rule, 'ports').map((port) => Number(only(call, port, 'port', 'protocol')) || gap(call.args, 'a port without a number')),
+    }));
+  const [ingress, egress, types] = [rulesOf('ingress', 'from'), rulesOf('egress', 'to'), list(spec, 'policyTypes')];
+  return {
+    name,
+    app: appOf(only(call, spec, 'podSelector', 'policyTypes', 'ingress', 'egress')),
+    ...(types.length === 0 || types.includes('Ingress') ? { ingress } : {}),
+    ...((types.length === 0 ? egress.length > 0 : types.includes('Egress')) ? { egress } : {}),
+  };
+}
+
+export function policyOf(call: Call, cluster: Kubernetes, policy: Policy): Resource {
+  const { name, app } = policy;
+  const told = (direction: 'ingress' | 'egress', side: string): string[] => {
+    const rules = policy[direction]?.flatMap(({ apps, ports }) => [`    To Port: ${ports.join(', ') || '<any>'}`, `    ${side}: ${apps.map(selectorText).join(', ') || '<any>'}`]);
+    if (rules === undefined) return [`  Not affecting ${direction} traffic`];
+    return [`  Allowing ${direction} traffic:`, ...(rules.length > 0 ? rules : ['    <none>'])];
+  };
+  return {
+    name,
+    document: policyManifest(policy),
+    cells: [name, selectorText(app), age(call, 0)],
+    describe: () => ['Spec:', `  PodSelector:     ${selectorText(app)}`, ...told('ingress', 'From'), ...told('egress', 'To')],
+    remove() {
+      cluster.policies.remove(name);
+      return () => true;
+    },
+  };
+}

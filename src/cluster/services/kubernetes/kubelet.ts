@@ -1,0 +1,79 @@
+import type { Machine } from '../../../sim/host/machine.ts';
+import { SECOND, type Us } from '../../../sim/time.ts';
+import type { Kubernetes } from './kubernetes.ts';
+import type { Pod } from './objects.ts';
+
+/** A container that keeps dying waits twice as long each time; ten minutes of life make that forgotten. */
+const BACKOFF_US: Us = 10 * SECOND;
+const BACKOFF_US_MAX: Us = 300 * SECOND;
+const BACKOFF_FORGET_US: Us = 600 * SECOND;
+/** Readiness: first after 5 s, lost after three failures 5 s apart. Liveness: three failures 10 s apart. */
+const READY_FIRST_US: Us = 5 * SECOND;
+const UNREADY_US: Us = 15 * SECOND;
+const DEAD_US: Us = 30 * SECOND;
+
+/** One look of a kubelet at a pod. */
+export function tend(cluster: Kubernetes, pod: Pod): void {
+  const { machine, phase } = pod;
+  const { nowUs } = cluster.world;
+  if (machine !== null && !machine.powered) {
+    // A host that is gone confirms nothing, not even a deletion.
+    pod.ready &&= nowUs - pod.readyUs < UNREADY_US;
+  } else if (phase === 'Terminating') {
+    if (machine?.isUp === true && nowUs < pod.dueUs) return;
+    machine?.stop('stop');
+    pod.workload.pods = pod.workload.pods.filter((each) => each !== pod);
+  } else if (machine === null) return;
+  else if (phase !== 'Running') {
+    if (nowUs >= pod.dueUs) start(cluster, pod, machine);
+  } else if (machine.isUp) probe(cluster, pod, machine);
+  else backOff(cluster, pod, machine);
+}
+
+export function start(cluster: Kubernetes, pod: Pod, machine: Machine): void {
+  const { image } = pod.template;
+  if (!cluster.containers.exists(image)) {
+    pod.phase = 'ImagePullBackOff';
+    cluster.note(pod, 'Warning', 'Failed', `Failed to pull image "${image}": not found`);
+    return;
+  }
+  pod.phase = 'Running';
+  pod.liveUs = cluster.world.nowUs;
+  cluster.note(pod, 'Normal', 'Started', `Started container ${pod.workload.container}`);
+  machine.start();
+}
+
+function probe(cluster: Kubernetes, pod: Pod, machine: Machine): void {
+  const { nowUs } = cluster.world;
+  if (!machine.paused) pod.liveUs = nowUs;
+  if (!machine.paused && cluster.containers.isReady(machine)) {
+    pod.readyUs = nowUs;
+    if (pod.ready || nowUs - machine.startedUs < READY_FIRST_US) return;
+    pod.ready = true;
+    machine.reached('pod-ready');
+  } else if (nowUs - pod.liveUs >= DEAD_US) {
+    cluster.note(pod, 'Warning', 'Unhealthy', 'Liveness probe failed');
+    machine.stop('crash');
+  } else if (pod.ready && nowUs - pod.readyUs >= UNREADY_US) {
+    cluster.note(pod, 'Warning', 'Unhealthy', 'Readiness probe failed');
+    pod.ready = false;
+  }
+}
+
+function backOff(cluster: Kubernetes, pod: Pod, machine: Machine): void {
+  const { nowUs } = cluster.world;
+  const hasBooted = machine.stopCause === 'power-loss';
+  if (hasBooted || nowUs - machine.startedUs > BACKOFF_FORGET_US) pod.deaths = 0;
+  pod.phase = 'CrashLoopBackOff';
+  pod.ready = false;
+  pod.restarts++;
+  pod.diedUs = nowUs;
+  pod.lastState = machine.stopCause === 'oom-kill' ? 'OOMKilled' : 'Error';
+  if (hasBooted) {
+    pod.dueUs = machine.boot.answersUs;
+    return;
+  }
+  pod.dueUs = nowUs + Math.min(BACKOFF_US * (1 << Math.min(pod.deaths++, 5)), BACKOFF_US_MAX);
+  cluster.note(pod, 'Warning', 'BackOff', `Back-off restarting failed container ${pod.workload.container}`);
+  machine.reached('pod-backs-off');
+}
