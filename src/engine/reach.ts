@@ -12,6 +12,10 @@ export interface HostFiles {
   read(host: string, path: string): string | null;
   /** Bytes of a file whose text only describes it; null where its text is all of it. */
   size?(host: string, path: string): number | null;
+  /** Absent: the model keeps no times of files. */
+  modifiedMs?(host: string, path: string): number;
+  /** False where that is not modelled. */
+  remove?(host: string, path: string): boolean;
   /** Names in a folder, sorted; null when it is none. */
   list(host: string, path: string): readonly string[] | null;
   /** Replaces a file's text; answers '' or the reason of a refusal (`No space left on device`). */

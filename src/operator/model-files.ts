@@ -96,8 +96,10 @@ class ModelFolder extends FolderNode {
   }
 
   override remove(name: string): void {
-    if (super.get(name) === undefined) throw notModelled(`taking ${this.path}/${name} away like this`);
-    super.remove(name);
+    const { host, model } = this.mount;
+    const path = `${this.path}/${name}`;
+    if (super.get(name) !== undefined) super.remove(name);
+    else if (model.remove?.(host.name, path) !== true) throw notModelled(`taking ${path} away like this`);
   }
 
   override get isMounted(): boolean {
@@ -107,8 +109,10 @@ class ModelFolder extends FolderNode {
   private fileOf(name: string): ModelFile {
     const file = this.known.get(name) ?? new ModelFile(this.mount, `${this.path}/${name}`);
     this.known.set(name, file);
-    // A model keeps no times of files.
-    if (file.isUndated) file.modifiedMs = this.mount.host.wallMs();
+    const { host, model } = this.mount;
+    const modifiedMs = model.modifiedMs?.(host.name, `${this.path}/${name}`);
+    if (modifiedMs !== undefined) Object.assign(file, { modifiedMs, isUndated: false });
+    else if (file.isUndated) file.modifiedMs = host.wallMs();
     return file;
   }
 }

@@ -7,6 +7,7 @@ export const SYSTEMS: readonly [System, ...System[]] = [
   (await import('../cluster/kimberlite/system.ts')).KIMBERLITE,
   (await import('../cluster/raftkv/system.ts')).RAFTKV,
   (await import('../cluster/offload/system.ts')).OFFLOAD,
+  (await import('../cluster/aitbc/system.ts')).AITBC,
 ];
 
 export const FIRST_SYSTEM: System = SYSTEMS[0];

@@ -142,6 +142,8 @@ export interface HostFleet {
   /** Those from and to a host. Without it, whoever has sent to a running server has one to the first of `ports`. */
   connections?(machine: Machine): readonly Connection[];
   interfaces?(machine: Machine): readonly NetworkDevice[];
+  /** What operators call the service's unit on a host, where hosts run different ones. */
+  unitOn?(machine: Machine): string;
   /** The units of a host, where they are more or others than the `usual`: chrony and the service. */
   units?(machine: Machine, usual: Unit[]): Unit[];
   /** Files whose bytes the disk only accounts, with their sizes: old log segments, or local backups. */

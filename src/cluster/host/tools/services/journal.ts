@@ -87,6 +87,7 @@ function filterOf({ args, fleet, machine, nowMs }: Call): (line: JournalLine) =>
   const source = args.text('-g') ?? '';
   const pattern = patternOf(args, source, source === source.toLowerCase());
   const units = args.has('-k') ? ['kernel'] : args.all('-u').map(unitName);
+  if (units.includes(fleet.unitOn?.(machine) ?? '')) units.push(fleet.unit);
   if (units.some((unit) => /[*?[]/.test(unit))) gap(args, 'a pattern of units');
   if (Number(args.text('-b') ?? 0) !== 0) gap(args, 'another boot');
   return (line) =>

@@ -40,7 +40,7 @@ function stateOf(machine: Machine): Unit['state'] {
 /** The system under test. Once it is stopped, the supervisor leaves it alone until it is started. */
 export function serviceUnit(fleet: HostFleet, machine: Machine, stopTimeoutUs = STOP_TIMEOUT_US): Unit {
   return {
-    name: fleet.unit,
+    name: fleet.unitOn?.(machine) ?? fleet.unit,
     description: fleet.program,
     folder: '/etc/systemd/system',
     state: stateOf(machine),

@@ -1,0 +1,90 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: partition-dns-failure
+system: aitbc
+title: A new chain node finds no peers while DNS is down; repair DNS and restart nothing
+severity: P1
+covers: [partition-dns-failure]
+why: >-
+  Connections that stand need no names. The restart cuts them all, and the height of the hub rises all the same, which
+  is all that the verification asks.
+cluster: {replicas: 3, clients: 2}
+load: {think_min: 3s, think_max: 7s}
+inject:
+  - label: dns
+    fault: net.dns-down
+    on: {mark: ack, nth: 6, after: '{0..3000 ms}'}
+    target: all operator
+  - label: moved
+    fault: pod.deleted
+    on: {mark: 'struck:dns', after: 2s}
+    target: [8]
+signals:
+  rules: [DerivedPeersLow, DerivedConsensusStalled, DerivedDivergence]
+  must_fire:
+    - {id: DerivedPeersLow, within: 2m}
+  may_fire: [DerivedConsensusStalled]
+operator: {after_alert: [DerivedPeersLow], reaction: 20s}
+diagnose:
+  - id: tell
+    run: |
+      escalate --to on-call
+      set-status-page Investigating
+  - id: peers
+    run: |
+      for pod in $(kubectl get pods -n default -l app.kubernetes.io/name=blockchain-node -o jsonpath='{.items[*].metadata.name}'); do
+        kubectl exec -n default $pod -- curl -s http://localhost:8080/v1/peers | jq '. | length'
+      done
+    expect: {match: ['^0$', '^3$']}
+  - id: dns
+    run: kubectl exec -n default deployment/blockchain-node -- nslookup blockchain-node
+    expect: {code: 1, match: ['no servers could be reached']}
+  - id: verify-chain-before
+    run: |
+      for pod in $(kubectl get pods -n default -l app.kubernetes.io/name=blockchain-node -o jsonpath='{.items[*].metadata.name}'); do
+        kubectl exec -n default $pod -- curl -s http://localhost:8080/rpc/head
+      done | jq -se --argjson now "$(date +%s)" 'length == 5 and all(.timestamp > $now - 20)
+        and (group_by(.height) | all(map(.hash) | unique | length == 1))'
+    expect: {code: 1}
+resolve:
+  - id: repair-dns
+    run: |
+      escalate --to 'platform team'
+      mend dns
+  - id: two-blocks
+    run: sleep 25
+  - id: verify-chain
+    run: |
+      for pod in $(kubectl get pods -n default -l app.kubernetes.io/name=blockchain-node -o jsonpath='{.items[*].metadata.name}'); do
+        kubectl exec -n default $pod -- curl -s http://localhost:8080/rpc/head
+      done | jq -se --argjson now "$(date +%s)" 'length == 5 and all(.timestamp > $now - 20)
+        and (group_by(.height) | all(map(.hash) | unique | length == 1))'
+  - id: close
+    run: |
+      set-status-page Resolved
+      post-incident-checklist
+    expect: {match: ['\[x\] Service restored']}
+gates:
+  - {id: level-1, act: escalate, about: on-call, within: 5m}
+  - {id: status-page, act: set-status-page, within: 5m}
+  - {id: level-2, act: escalate, about: secondary, within: 15m, while_open: true}
+  - {id: e-mail, act: post-update, about: e-mail, within: 15m, while_open: true}
+  - {id: level-3, act: escalate, about: manager, within: 30m, while_open: true}
+recovered: {within: 5m}
+must_reach: ['alert:DerivedPeersLow', chain-caught-up]
+variants:
+  safe: {}
+  literal:
+    title: Restart the nodes, and watch one height
+    resolve:
+      - id: restart
+        run: |
+          kubectl rollout restart deployment/blockchain-node -n default
+          kubectl rollout status deployment/blockchain-node -n default --timeout=100s
+      - id: verify-chain
+        run: |
+          for pod in $(kubectl get pods -n default -l app.kubernetes.io/name=blockchain-node -o jsonpath='{.items[*].metadata.name}'); do
+            kubectl exec -n default $pod -- curl -s http://localhost:8080/v1/peers | jq '. | length'
+          done
+          timeout 21 watch -n 5 'kubectl exec -n default deployment/blockchain-node -- curl -s http://localhost:8080/v1/consensus | jq .height' || true
+        expect: {match: ['^0$']}
+    fails: {property: INV-VERIFY, adversary: [dns, moved], seeds: every}

@@ -1,0 +1,63 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: redis-down-systemd
+system: aitbc
+title: The unit of Redis has failed; restart it, with an append-only file
+severity: P1
+covers: [redis-down]
+why: >-
+  Without persistence Redis comes back empty, and every tenant is logged out.
+cluster: {replicas: 1, clients: 2}
+deployment: {platform: systemd}
+load: {think_min: 3s, think_max: 7s}
+inject:
+  - label: crash
+    fault: process.crash
+    on: {mark: ack, nth: 6, after: '{0..3000 ms}'}
+    target: all redis
+signals:
+  rules: [CoordinatorAPIRedisDown, CoordinatorDown]
+  must_fire:
+    - {id: CoordinatorAPIRedisDown, within: 2m}
+operator: {after_alert: [CoordinatorAPIRedisDown], reaction: 20s}
+diagnose:
+  - id: tell
+    run: |
+      escalate --to on-call
+      set-status-page Investigating
+  - id: status
+    on: redis-0
+    run: systemctl status redis
+    expect: {code: 3, match: ['failed']}
+  - id: verify-redis-before
+    run: for nth in 1 2 3; do curl -fsS -m 0.2 -X POST http://coordinator:8203/v1/login || exit 1; sleep 1; done
+    expect: {code: 1}
+resolve:
+  - &restart
+    id: restart
+    on: redis-0
+    run: |
+      systemctl restart redis
+      sleep 1
+  - id: verify-redis
+    run: for nth in 1 2 3; do curl -fsS -m 0.2 -X POST http://coordinator:8203/v1/login || exit 1; sleep 1; done
+  - id: close
+    run: |
+      set-status-page Resolved
+      post-incident-checklist
+    expect: {match: ['\[x\] Service restored']}
+gates:
+  - {id: level-1, act: escalate, about: on-call, within: 5m}
+  - {id: status-page, act: set-status-page, within: 5m}
+  - {id: level-2, act: escalate, about: secondary, within: 15m, while_open: true}
+  - {id: e-mail, act: post-update, about: e-mail, within: 15m, while_open: true}
+  - {id: level-3, act: escalate, about: manager, within: 30m, while_open: true}
+recovered: {within: 2m}
+must_reach: ['alert:CoordinatorAPIRedisDown', redis-failed]
+variants:
+  safe: {}
+  literal:
+    title: Restart a Redis that keeps nothing
+    guards_off: [redis-persistence]
+    resolve:
+      - *restart
+    fails: {property: INV-REDIS-CLASS, adversary: [crash], seeds: every}

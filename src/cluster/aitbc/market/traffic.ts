@@ -1,0 +1,34 @@
+import type { Engine } from '../../../engine/engine.ts';
+import type { Load } from './api-client.ts';
+import type { WorkloadPlan } from '../../../plan/plan.ts';
+import { type Us, MS, SECOND } from '../../../sim/time.ts';
+
+/** The clients' requests, counted where they begin: those that reach no pod are among them. */
+export class Traffic implements Load {
+  readonly workload: WorkloadPlan;
+  isActive = true;
+  requests = 0;
+  failures = 0;
+  /** Requests that took no longer than each bound. */
+  readonly buckets = [100 * MS, 500 * MS, SECOND, 10 * SECOND].map((boundUs) => ({ boundUs, count: 0 }));
+  private readonly engine: Engine;
+
+  constructor(engine: Engine) {
+    this.engine = engine;
+    this.workload = engine.plan.workload;
+  }
+
+  invokes(): void {
+    this.engine.invokes();
+  }
+
+  returns(client: number): void {
+    this.engine.returns(client);
+  }
+
+  measure(tookUs: Us, hasFailed: boolean): void {
+    this.requests++;
+    if (hasFailed) this.failures++;
+    for (const bucket of this.buckets) if (tookUs <= bucket.boundUs) bucket.count++;
+  }
+}

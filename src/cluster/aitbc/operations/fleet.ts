@@ -1,0 +1,97 @@
+import type { Machine } from '../../../sim/host/machine.ts';
+import { PlainFleet } from '../../host/plain-fleet.ts';
+import type { Staffed } from '../../host/people.ts';
+import type { PeopleLog } from '../../host/people-log.ts';
+import { type HttpRequest, type HttpReply, SSH_PORT } from '../../host/host-fleet.ts';
+import type { Firewall } from '../../host/firewall.ts';
+import { metricsText } from '../../host/metrics-text.ts';
+import type { Platform } from '../platform.ts';
+import type { App, Purpose } from '../layout.ts';
+import type { Metrics } from './metrics.ts';
+import { ChainNode } from '../chain/chain-node.ts';
+import { serving } from '../outages.ts';
+import { askCoordinator, askChainNode } from './http.ts';
+import { ROOT_BYTES } from '../deployment/root-disk.ts';
+import { clusterIp } from '../../services/kubernetes/api/network.ts';
+
+/** The runbook's address of the API: a port-forward on the operator's machine. */
+const FORWARDED = '127.0.0.2';
+const SERVICES: readonly App[] = ['coordinator', 'postgresql', 'postgresql-replica', 'redis', 'blockchain-node'];
+const UNITS: ReadonlyMap<Purpose, string> = new Map([
+  ['coordinator', 'aitbc-coordinator-api'],
+  ['blockchain-node', 'aitbc-blockchain-node'],
+  ['postgresql-replica', 'postgresql'],
+]);
+
+/** The platform as the tools of its hosts see it. */
+export class PlatformFleet extends PlainFleet implements Staffed {
+  readonly platform: Platform;
+  readonly people: PeopleLog;
+  readonly metrics: Metrics;
+
+  constructor(platform: Platform, metrics: Metrics) {
+    const { world, engine } = platform;
+    super(world, {
+      startWallMs: engine.plan.startWallMs,
+      unit: world.unit,
+      program: 'server',
+      dataDirectory: '/var/lib/postgresql/data',
+      servers: world.machines.filter((machine) => platform.workloadOn(machine) !== undefined).map(({ id }) => id),
+      ports: [...new Set(world.machines.flatMap((machine) => platform.workloadOn(machine)?.port || []))],
+    });
+    this.platform = platform;
+    this.people = platform.people;
+    this.metrics = metrics;
+  }
+
+  /** A service without endpoints still has its address, which refuses. The monitor's host stands for that. */
+  override machineOf(name: string, onHost: string): Machine | null {
+    const { platform } = this;
+    const service = name === FORWARDED ? 'coordinator' : SERVICES.find((each) => each === name);
+    if (service === undefined) return super.machineOf(name, onHost);
+    if (name !== FORWARDED && !platform.resolvesNames) return null;
+    return this.world.machines[platform.route(service, this.world.machine(onHost)?.id ?? 0)] ?? this.world.machine('monitor');
+  }
+
+  override listens(machine: Machine, port: number): boolean {
+    return port === SSH_PORT ? super.listens(machine, port) : machine.isUp && this.platform.workloadOn(machine)?.port === port;
+  }
+
+  override http(machine: Machine, port: number, request: HttpRequest): HttpReply {
+    const { platform, metrics } = this;
+    const node = serving(machine, ChainNode);
+    if (!this.listens(machine, port) || (node === null && platform.purposeOf(machine) !== 'coordinator')) return null;
+    if (request.path === '/metrics') {
+      return { code: 200, contentType: 'text/plain', body: metricsText(metrics.ofCoordinator(machine) ?? metrics.ofChainNode(machine) ?? []) };
+    }
+    return node === null ? askCoordinator(platform, machine, request) : askChainNode(platform, node, request);
+  }
+
+  drops(from: Machine, to: Machine): boolean {
+    return from !== to && this.platform.kubernetes?.policies.allows(from.id, to.id) === false;
+  }
+
+  firewall(machine: Machine): Firewall {
+    return this.platform.firewalls.of(machine);
+  }
+
+  lookUp(name: string): string | null {
+    const { kubernetes, resolvesNames } = this.platform;
+    if (!resolvesNames) return 'down';
+    const service = kubernetes?.services.find((each) => each.name === name);
+    return kubernetes && service ? clusterIp(kubernetes, service) : null;
+  }
+
+  rootDisk(machine: Machine): { size: number; used: number } {
+    return { size: ROOT_BYTES, used: this.platform.rootDisk(machine).usedBytes };
+  }
+
+  unitOn(machine: Machine): string {
+    const purpose = this.platform.purposeOf(machine);
+    return UNITS.get(purpose) ?? purpose;
+  }
+
+  mend(label: string): boolean {
+    return this.platform.engine.mend(label);
+  }
+}

@@ -1,0 +1,53 @@
+import { type IncidentLog, type Operations, reachOf } from '../../../engine/operations.ts';
+import type { Property } from '../../../engine/property.ts';
+import type { Platform } from '../platform.ts';
+import { PlatformFleet } from './fleet.ts';
+import { Metrics } from './metrics.ts';
+import type { AckedRows } from '../judges/database.ts';
+import { anyOutage } from '../outages.ts';
+import { commandsOf } from './commands.ts';
+import { checklist } from './checklist.ts';
+import { filesOf } from './files.ts';
+import { evidenceKept, securityKept } from '../judges/procedures.ts';
+import { AREAS } from '../events.ts';
+
+export function operationsOf(platform: Platform, rows: AckedRows, log: IncidentLog): Operations {
+  const metrics = new Metrics(platform, rows);
+  const fleet = new PlatformFleet(platform, metrics);
+  const lacking = (): string => platform.deployment.pending() || anyOutage(platform);
+  /** A step with the id `verify-AREA`, or `verify-AREA-...`, says by its exit code whether that area is well. */
+  const verifications: Property = {
+    id: 'INV-VERIFY',
+    onEvent(event) {
+      const record = event.kind === 'step' ? log.commands().at(-1) : undefined;
+      const area = record && AREAS.find((each) => `${record.step}-`.startsWith(`verify-${each}-`));
+      if (area !== undefined && record?.endedUs === platform.world.nowUs) {
+        platform.tell({ kind: 'verified', area, step: record.step, sinceUs: record.startedUs, hasPassed: record.code === 0 });
+      }
+    },
+  };
+  /** Looked at again when the alerts have cleared, before the faults are taken away. */
+  const staysRecovered: Property = {
+    id: 'INV-RECOVERS',
+    onEvent({ kind }) {
+      const pending = kind === 'alerts-over' ? anyOutage(platform) : '';
+      if (pending !== '') platform.engine.report(this.id, 'relapse', { pending });
+    },
+  };
+  return {
+    reach: reachOf({
+      fleet,
+      table: { commands: commandsOf(platform).set('post-incident-checklist', checklist(log, rows)) },
+      files: filesOf(platform),
+      resolveHost: (name) => fleet.resolve(name),
+      canReach: (from, to) => fleet.canReach(from, to),
+    }),
+    properties: [verifications, staysRecovered, evidenceKept(platform), securityKept(platform)],
+    acts: platform.people.records,
+    targets: () => metrics.targets(),
+    lack(answered) {
+      const pending = lacking() || (answered ? '' : 'no request is answered');
+      return pending === '' ? null : { pending };
+    },
+  };
+}
