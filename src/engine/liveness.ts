@@ -56,7 +56,8 @@ export function awaitVoters(engine: Engine): boolean {
 export function chooseCore({ subject, plan: { seed } }: Engine): readonly number[] {
   const all = subject.members;
   if (mix2(seed | 0, DOMAIN.core, 0, 0) % 2 === 0) return all;
-  const recoverable = subject.survey?.() ?? (() => false);
+  const recoverable = subject.survey?.();
+  if (recoverable === undefined) return all;
   const sets: number[][] = [];
   for (let mask = 1; mask < 1 << all.length; mask++) {
     const set = all.filter((_host, index) => (mask & (1 << index)) !== 0);

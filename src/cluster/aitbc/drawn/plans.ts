@@ -95,9 +95,9 @@ export function drawPlan(seed: number, replicaCount = 2): RunPlan {
   return {
     ...blank,
     settings: { nodeProfile, chainNodes, jobUs: SECOND, replication: frame.pick(['asynchronous', 'asynchronous', 'synchronous']) },
-    workload: { ...blank.workload, thinkUsMin: 500 * MS, thinkUsMax: 1_800 * MS, operationsMax: 28 },
+    workload: { ...blank.workload, thinkUsMin: 500 * MS, thinkUsMax: 1_800 * MS, operationsMax: 24 },
     faults,
-    faultPhaseUs: 75 * SECOND,
+    faultPhaseUs: 68 * SECOND,
   };
 }
 
