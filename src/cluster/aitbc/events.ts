@@ -1,7 +1,7 @@
 import type { Us } from '../../sim/time.ts';
-import type { Block } from './chain/block.ts';
 import type { PostgresEvent } from '../services/postgres/options.ts';
 import type { RedisEvent } from '../services/redis/options.ts';
+import type { Block } from './chain/block.ts';
 
 export const AREAS = ['api', 'chain', 'database', 'replication', 'redis', 'resources', 'storage'] as const;
 
@@ -24,6 +24,12 @@ export type PlatformEvent =
   | { readonly kind: 'block-final'; readonly host: number; readonly block: Block }
   | { readonly kind: 'chain-opened'; readonly host: number; readonly block: Block; readonly isBlank: boolean }
   | { readonly kind: 'coordinator-withdrawn'; readonly pod: string; readonly readyLeft: number }
-  | { readonly kind: 'verified'; readonly area: Area; readonly step: string; readonly sinceUs: Us; readonly hasPassed: boolean }
+  | {
+      readonly kind: 'verified';
+      readonly area: Area;
+      readonly step: string;
+      readonly sinceUs: Us;
+      readonly hasPassed: boolean;
+    }
   /** A file is gone that had this line. */
   | { readonly kind: 'evidence-destroyed'; readonly host: number; readonly path: string; readonly line: string };

@@ -15,7 +15,12 @@ export const CHAIN_NODES_MAX = 5;
 /** `replicaCount` counts coordinators, `clientCount` tenants. Hosts that no pod has at first are the group `spare`. */
 export function hostsOf({ cluster: { replicaCount, clientCount } }: Pick<RunPlan, 'cluster'>): PlatformHost[] {
   const several = (purpose: Purpose, role: HostEntry['role'], used: number, count = used): PlatformHost[] =>
-    Array.from({ length: count }, (_, nth) => ({ name: `${purpose}-${nth}`, role, purpose, group: nth < used ? purpose : 'spare' }));
+    Array.from({ length: count }, (_, nth) => ({
+      name: `${purpose}-${nth}`,
+      role,
+      purpose,
+      group: nth < used ? purpose : 'spare',
+    }));
   return [
     ...several('postgresql', 'replica', 1),
     ...several('postgresql-replica', 'replica', 1),

@@ -1,12 +1,12 @@
 import type { Machine } from '../../sim/host/machine.ts';
-import { type Us, SECOND } from '../../sim/time.ts';
-import { type Platform, REDIS_BYTES, REDIS_CLIENTS, DATABASE_SLOTS } from './platform.ts';
-import type { App } from './layout.ts';
-import { type Area, AREAS } from './events.ts';
-import { ChainNode } from './chain/chain-node.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import { Postgres } from '../services/postgres/server.ts';
 import { Redis } from '../services/redis/server.ts';
+import { ChainNode } from './chain/chain-node.ts';
 import { ROOT_BYTES } from './deployment/root-disk.ts';
+import { AREAS, type Area } from './events.ts';
+import type { App } from './layout.ts';
+import { DATABASE_SLOTS, type Platform, REDIS_BYTES, REDIS_CLIENTS } from './platform.ts';
 
 // Ground truth: the catalogue's post-conditions, read from the state of the world and never from the list of faults.
 
@@ -34,7 +34,10 @@ function firstOf<Item>(items: Iterable<Item>, problemOf: (item: Item) => string)
 }
 
 /** The process of a host, if it is of that class and at work. */
-export function serving<Server extends { readonly isOpen: boolean }>(machine: Machine | undefined, sort: abstract new (...args: never[]) => Server): Server | null {
+export function serving<Server extends { readonly isOpen: boolean }>(
+  machine: Machine | undefined,
+  sort: abstract new (...args: never[]) => Server,
+): Server | null {
   return machine?.process instanceof sort && machine.process.isOpen && !machine.paused ? machine.process : null;
 }
 
@@ -48,7 +51,8 @@ function api(platform: Platform): string {
   const endpoints = deployment.endpoints('coordinator');
   if (endpoints.length === 0) return 'no coordinator is ready';
   const problemOf = (machine: Machine): string => {
-    if (!machine.isUp || machine.paused || strain.hangs(machine)) return `${machine.name} gets requests and answers none`;
+    if (!machine.isUp || machine.paused || strain.hangs(machine))
+      return `${machine.name} gets requests and answers none`;
     return strain.utilisation(machine) >= 1 ? `${machine.name} is overloaded` : '';
   };
   return firstOf(endpoints, problemOf) || database(platform);
@@ -61,9 +65,11 @@ function database(platform: Platform): string {
   if (machine === undefined || server?.isPrimary !== true) return 'no primary runs behind the service postgresql';
   if (isCutOff(platform, machine)) return 'no coordinator reaches the primary';
   const delaysUs = deployment.hostsOf('coordinator').map(({ id }) => world.network.link(machine.id, id).latencyUsMin);
-  if (delaysUs.length > 0 && Math.min(...delaysUs) >= SECOND) return 'each answer of the primary takes a second or more';
+  if (delaysUs.length > 0 && Math.min(...delaysUs) >= SECOND)
+    return 'each answer of the primary takes a second or more';
   if (machine.disk.freeBytes() === 0) return 'the volume of the primary is full';
-  if (server.sessions.size > HIGH * DATABASE_SLOTS) return `${server.sessions.size} of ${DATABASE_SLOTS} connections are taken`;
+  if (server.sessions.size > HIGH * DATABASE_SLOTS)
+    return `${server.sessions.size} of ${DATABASE_SLOTS} connections are taken`;
   const locks = [...server.instance.store.locks.held.values()].flat();
   return locks.some(({ modeName }) => modeName === 'AccessExclusiveLock') ? 'a table is locked' : '';
 }
@@ -96,7 +102,8 @@ function redis(platform: Platform): string {
 function chain({ deployment, settings, world, resolvesNames }: Platform): string {
   if (!resolvesNames) return 'names do not resolve';
   const machines = deployment.hostsOf('blockchain-node');
-  if (machines.length < settings.chainNodes) return `${machines.length} of ${settings.chainNodes} chain nodes are there`;
+  if (machines.length < settings.chainNodes)
+    return `${machines.length} of ${settings.chainNodes} chain nodes are there`;
   const slot = Math.floor(world.nowUs / settings.blockUs);
   return firstOf(machines, (machine) => {
     const node = serving(machine, ChainNode);
@@ -114,13 +121,19 @@ function resources({ deployment, strain, kubernetes }: Platform): string {
     return strain.leaks(machine) ? `${machine.name} leaks memory` : '';
   };
   const full = kubernetes?.nodes.find((node) => kubernetes.usageOn(node).bytes > HIGH * node.capacity.bytes);
-  return full === undefined ? firstOf(apps.flatMap(deployment.hostsOf), problemOf) : `${full.machine.name} is short of memory`;
+  return full === undefined
+    ? firstOf(apps.flatMap(deployment.hostsOf), problemOf)
+    : `${full.machine.name} is short of memory`;
 }
 
 function storage({ databases, rootDisks, kubernetes }: Platform): string {
   return (
-    firstOf(databases, ({ name, disk }) => (disk.usedBytes() > HIGH * disk.capacityBytes ? `the volume of ${name} is nearly full` : '')) ||
-    firstOf(rootDisks, ([{ name }, disk]) => (disk.usedBytes > HIGH * ROOT_BYTES || disk.isFilling() ? `the disk of ${name} is nearly full, or fills` : '')) ||
+    firstOf(databases, ({ name, disk }) =>
+      disk.usedBytes() > HIGH * disk.capacityBytes ? `the volume of ${name} is nearly full` : '',
+    ) ||
+    firstOf(rootDisks, ([{ name }, disk]) =>
+      disk.usedBytes > HIGH * ROOT_BYTES || disk.isFilling() ? `the disk of ${name} is nearly full, or fills` : '',
+    ) ||
     firstOf(kubernetes?.cronJobs ?? [], ({ name, isSuspended }) => (isSuspended ? `${name} is suspended` : ''))
   );
 }

@@ -1,36 +1,43 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { BuildOptions } from '../../engine/system.ts';
 import { MUTANT_FIRED } from '../../engine/marks.ts';
+import type { BuildOptions } from '../../engine/system.ts';
 import { worldOf } from '../../engine/world-of.ts';
 import type { Host, Process } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
+import { HOUR, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import { type Us, HOUR } from '../../sim/time.ts';
-import { installSockets } from '../services/runtime/sockets.ts';
-import { Service } from '../services/runtime/service.ts';
+import { PeopleLog } from '../host/people-log.ts';
 import { Kubernetes } from '../services/kubernetes/kubernetes.ts';
 import type { Containers, WorkloadSpec } from '../services/kubernetes/objects.ts';
-import { PeopleLog } from '../host/people-log.ts';
-import { type App, type Purpose, type PlatformHost, hostsOf } from './layout.ts';
-import type { Settings } from './settings.ts';
-import { type Holds, rulesOf } from './rules.ts';
-import type { PlatformEvent } from './events.ts';
-import type { Surroundings } from './surroundings.ts';
+import { markForRewind } from '../services/postgres/rejoin.ts';
+import { Postgres } from '../services/postgres/server.ts';
+import { Redis } from '../services/redis/server.ts';
+import { Service } from '../services/runtime/service.ts';
+import { installSockets } from '../services/runtime/sockets.ts';
+import { Authority } from './chain/authority.ts';
+import { Validator } from './chain/validator.ts';
+import {
+  MIB,
+  NETWORK_POLICIES,
+  NEXT_IMAGE,
+  NODE_CAPACITY,
+  REPLICATION_MODE,
+  workloadsOf,
+} from './deployment/charts.ts';
 import { type Deployment, onKubernetes, onSystemd } from './deployment/deployment.ts';
 import { Firewalls } from './deployment/firewalls.ts';
+import { DAY_US, RootDisk } from './deployment/root-disk.ts';
 import { Strain } from './deployment/strain.ts';
-import { RootDisk, DAY_US } from './deployment/root-disk.ts';
-import { workloadsOf, NETWORK_POLICIES, NODE_CAPACITY, NEXT_IMAGE, REPLICATION_MODE, MIB } from './deployment/charts.ts';
+import type { PlatformEvent } from './events.ts';
+import { type App, hostsOf, type PlatformHost, type Purpose } from './layout.ts';
 import { Coordinator } from './market/coordinator.ts';
+import { SCHEMA } from './market/job-table.ts';
 import { Miner } from './market/miner.ts';
 import { Tenant } from './market/tenant.ts';
 import { Traffic } from './market/traffic.ts';
-import { Authority } from './chain/authority.ts';
-import { Validator } from './chain/validator.ts';
-import { SCHEMA } from './market/job-table.ts';
-import { Postgres } from '../services/postgres/server.ts';
-import { Redis } from '../services/redis/server.ts';
-import { markForRewind } from '../services/postgres/rejoin.ts';
+import { type Holds, rulesOf } from './rules.ts';
+import type { Settings } from './settings.ts';
+import type { Surroundings } from './surroundings.ts';
 
 export const REDIS_BYTES = 256 * MIB;
 export const REDIS_CLIENTS = 10_000;
@@ -71,7 +78,11 @@ export class Platform implements Surroundings {
     this.seed = plan.seed | 0;
     this.settings = options.settings as Settings;
     this.hosts = hostsOf(plan);
-    const world = worldOf(plan, options, this.hosts.map(({ name, purpose }) => ({ name, factory: this.programOf(purpose) })));
+    const world = worldOf(
+      plan,
+      options,
+      this.hosts.map(({ name, purpose }) => ({ name, factory: this.programOf(purpose) })),
+    );
     this.world = world;
     installSockets(world);
     this.holds = rulesOf(plan, () => world.mark(MUTANT_FIRED, -1));
@@ -79,7 +90,13 @@ export class Platform implements Surroundings {
     this.people = new PeopleLog(world);
     const isOnSystemd = plan.deployment?.platform === 'systemd';
     const { holds, settings } = this;
-    this.workloads = workloadsOf({ holds, settings, isOnSystemd, coordinators: plan.cluster.replicaCount, machinesOf: (app) => this.machinesOf(app) });
+    this.workloads = workloadsOf({
+      holds,
+      settings,
+      isOnSystemd,
+      coordinators: plan.cluster.replicaCount,
+      machinesOf: (app) => this.machinesOf(app),
+    });
     this.kubernetes = isOnSystemd ? null : this.install();
     this.deployment = this.kubernetes === null ? onSystemd(this.workloads) : onKubernetes(this.kubernetes);
     this.strain = new Strain(world, this.deployment, (machine) => this.purposeOf(machine));
@@ -135,7 +152,9 @@ export class Platform implements Surroundings {
   }
 
   rootDisk(machine: Machine): RootDisk {
-    const disk = this.rootDisks.get(machine) ?? new RootDisk((path, line) => this.tell({ kind: 'evidence-destroyed', host: machine.id, path, line }));
+    const disk =
+      this.rootDisks.get(machine) ??
+      new RootDisk((path, line) => this.tell({ kind: 'evidence-destroyed', host: machine.id, path, line }));
     this.rootDisks.set(machine, disk);
     return disk;
   }
@@ -149,8 +168,12 @@ export class Platform implements Surroundings {
         return (host) => this.redis(host);
       case 'blockchain-node':
         return (host) => {
-          const members = this.machinesOf(purpose).slice(0, this.settings.chainNodes).map(({ id }) => id);
-          return this.settings.nodeProfile === 'multi_validator' ? new Validator(host, this, members) : new Authority(host, this, members);
+          const members = this.machinesOf(purpose)
+            .slice(0, this.settings.chainNodes)
+            .map(({ id }) => id);
+          return this.settings.nodeProfile === 'multi_validator'
+            ? new Validator(host, this, members)
+            : new Authority(host, this, members);
         };
       case 'coordinator':
         return (host) => new Coordinator(host, this);
@@ -202,8 +225,16 @@ export class Platform implements Surroundings {
     const cluster = new Kubernetes(this.world, this.containers(), nodes, this.workloads);
     for (const policy of NETWORK_POLICIES) cluster.policies.apply(policy);
     const [workload, maxReplicas] = [cluster.workload('coordinator'), this.settings.autoscaleMax];
-    if (workload !== undefined && maxReplicas > 0) cluster.autoscalers.push({ workload, milliCpu: 750, minReplicas: workload.replicas, maxReplicas, neededUs: 0 });
-    if (this.holds('runbook-names')) cluster.cronJobs.push({ name: 'log-cleanup', hour: 3, isSuspended: false, lastUs: -7 * HOUR, run: () => this.cleanLogs() });
+    if (workload !== undefined && maxReplicas > 0)
+      cluster.autoscalers.push({ workload, milliCpu: 750, minReplicas: workload.replicas, maxReplicas, neededUs: 0 });
+    if (this.holds('runbook-names'))
+      cluster.cronJobs.push({
+        name: 'log-cleanup',
+        hour: 3,
+        isSuspended: false,
+        lastUs: -7 * HOUR,
+        run: () => this.cleanLogs(),
+      });
     return cluster;
   }
 
@@ -219,7 +250,11 @@ export class Platform implements Surroundings {
       },
       onWithdrawn: ({ name, workload }) => {
         if (workload.app !== 'coordinator' || this.isUnderAttack) return;
-        this.tell({ kind: 'coordinator-withdrawn', pod: name, readyLeft: workload.pods.filter(({ ready }) => ready).length });
+        this.tell({
+          kind: 'coordinator-withdrawn',
+          pod: name,
+          readyLeft: workload.pods.filter(({ ready }) => ready).length,
+        });
       },
     };
   }

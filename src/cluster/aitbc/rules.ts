@@ -2,7 +2,21 @@ import type { PlantedBug } from '../../engine/planted-bug.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
 /** What the checked-in product and its charts lack: all are off in the profile `as_built`. docs/aitbc.md explains each. */
-const PRODUCT_GUARDS = ['idempotency-key', 'claim-lock', 'requeue', 'result-retry', 'result-checks-state', 'health-asks-database', 'peer-routes', 'pod-tools', 'runbook-names', 'chain-volume', 'durable-mempool', 'redis-persistence', 'recreate-database'] as const;
+const PRODUCT_GUARDS = [
+  'idempotency-key',
+  'claim-lock',
+  'requeue',
+  'result-retry',
+  'result-checks-state',
+  'health-asks-database',
+  'peer-routes',
+  'pod-tools',
+  'runbook-names',
+  'chain-volume',
+  'durable-mempool',
+  'redis-persistence',
+  'recreate-database',
+] as const;
 
 /** What the runbook's text lacks. They steer the operator of drawn plans; a scenario has steps instead. */
 export const PROCEDURE_GUARDS = ['fence-first', 'declare-loss', 'cache-keys-only', 'verify-by-write'] as const;
@@ -26,7 +40,14 @@ export type Rule =
   | 'pods-hardened'
   | 'audit-log-spared';
 
-function bug(name: string, rule: Rule, property: string, source: string, what: string, scenario?: string): PlantedBug & { readonly rule: Rule } {
+function bug(
+  name: string,
+  rule: Rule,
+  property: string,
+  source: string,
+  what: string,
+  scenario?: string,
+): PlantedBug & { readonly rule: Rule } {
   return { id: `aitbc-${name}`, rule, property, source, what, ...(scenario === undefined ? {} : { scenario }) };
 }
 

@@ -1,6 +1,6 @@
-import { type Us, SECOND, MS } from '../../sim/time.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { CHAIN_NODES_MAX } from './layout.ts';
 
 const NODE_PROFILES = ['hub_followers', 'multi_validator', 'seed_poa'] as const;
@@ -17,15 +17,33 @@ export type Settings = {
   readonly autoscaleMax: number;
 };
 
-export const SETTINGS: Settings = { nodeProfile: 'hub_followers', chainNodes: 5, blockUs: 10 * SECOND, replication: 'asynchronous', jobUs: 5 * SECOND, autoscaleMax: 0 };
+export const SETTINGS: Settings = {
+  nodeProfile: 'hub_followers',
+  chainNodes: 5,
+  blockUs: 10 * SECOND,
+  replication: 'asynchronous',
+  jobUs: 5 * SECOND,
+  autoscaleMax: 0,
+};
 
 export function planMistakes(plan: RunPlan): PlanMistake[] {
   const settings = { ...SETTINGS, ...plan.settings };
-  const unless = (holds: boolean, path: string, problem: string, remedy: string): PlanMistake[] => (holds ? [] : [{ path, problem, remedy }]);
+  const unless = (holds: boolean, path: string, problem: string, remedy: string): PlanMistake[] =>
+    holds ? [] : [{ path, problem, remedy }];
   const oneOf = (name: 'nodeProfile' | 'replication', words: readonly string[]): PlanMistake[] =>
-    unless(words.includes(settings[name]), `settings.${name}`, `is ${settings[name]}`, `use one of ${words.join(', ')}`);
+    unless(
+      words.includes(settings[name]),
+      `settings.${name}`,
+      `is ${settings[name]}`,
+      `use one of ${words.join(', ')}`,
+    );
   const within = (name: 'chainNodes' | 'blockUs' | 'jobUs' | 'autoscaleMax', min: number, max: number): PlanMistake[] =>
-    unless(settings[name] >= min && settings[name] <= max, `settings.${name}`, `is ${settings[name]}`, `give ${min} to ${max}`);
+    unless(
+      settings[name] >= min && settings[name] <= max,
+      `settings.${name}`,
+      `is ${settings[name]}`,
+      `give ${min} to ${max}`,
+    );
   return [
     ...oneOf('nodeProfile', NODE_PROFILES),
     ...oneOf('replication', REPLICATIONS),

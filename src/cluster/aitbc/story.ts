@@ -1,7 +1,7 @@
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
-import { type TraceRecord, RECORD } from '../../sim/trace.ts';
 import { SECOND } from '../../sim/time.ts';
+import { RECORD, type TraceRecord } from '../../sim/trace.ts';
 import { hostsOf } from './layout.ts';
 
 const TOLD_MARKS: ReadonlyMap<string, string> = new Map([
@@ -16,7 +16,8 @@ const TOLD_MARKS: ReadonlyMap<string, string> = new Map([
 ]);
 
 function textOf({ kind, atUs, text }: TraceRecord): string | undefined {
-  if (kind === RECORD.mark) return text.startsWith('operator:') ? `step ${text.slice('operator:'.length)}` : TOLD_MARKS.get(text);
+  if (kind === RECORD.mark)
+    return text.startsWith('operator:') ? `step ${text.slice('operator:'.length)}` : TOLD_MARKS.get(text);
   if (kind === RECORD.fault) return text.replace(/: host \d+$/, '');
   if (kind === RECORD.operator) return text.replace(/^decide \S+ /, '');
   return kind === RECORD.crash || (kind === RECORD.start && atUs > 0) ? text : undefined;
@@ -27,6 +28,8 @@ export function storyOf(plan: RunPlan, records: readonly TraceRecord[], finding?
   const hosts = hostsOf(plan);
   return records.flatMap((record) => {
     const text = record.atUs > (finding?.atUs ?? record.atUs) ? undefined : textOf(record);
-    return text === undefined ? [] : [`${(record.atUs / SECOND).toFixed(3).padStart(9)} s  ${hosts[record.host]?.name ?? 'operator'}: ${text}`];
+    return text === undefined
+      ? []
+      : [`${(record.atUs / SECOND).toFixed(3).padStart(9)} s  ${hosts[record.host]?.name ?? 'operator'}: ${text}`];
   });
 }

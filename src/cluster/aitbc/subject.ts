@@ -1,25 +1,25 @@
 import type { Engine } from '../../engine/engine.ts';
-import type { BuildOptions } from '../../engine/system.ts';
-import type { Subject } from '../../engine/subject.ts';
-import type { Property } from '../../engine/property.ts';
-import type { Look, ClientLook } from '../../engine/look.ts';
+import type { ClientLook, Look } from '../../engine/look.ts';
 import type { IncidentLog, Operations } from '../../engine/operations.ts';
+import type { Property } from '../../engine/property.ts';
+import type { Subject } from '../../engine/subject.ts';
+import type { BuildOptions } from '../../engine/system.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
-import type { World } from '../../sim/world.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { SECOND, MINUTE } from '../../sim/time.ts';
-import { Platform } from './platform.ts';
-import { AckedRows, onePrimary } from './judges/database.ts';
-import { jobKept, jobOnce, jobTerminal, receiptOnce, isOpen } from './judges/jobs.ts';
+import { MINUTE, SECOND } from '../../sim/time.ts';
+import type { World } from '../../sim/world.ts';
+import { Postgres } from '../services/postgres/server.ts';
+import { ChainNode } from './chain/chain-node.ts';
 import { FinalBlocks, oneProposer } from './judges/chain.ts';
+import { AckedRows, onePrimary } from './judges/database.ts';
+import { isOpen, jobKept, jobOnce, jobTerminal, receiptOnce } from './judges/jobs.ts';
 import { keyClasses, quota } from './judges/keys.ts';
-import { verifies, staysAvailable } from './judges/procedures.ts';
+import { staysAvailable, verifies } from './judges/procedures.ts';
 import { ApiClient } from './market/api-client.ts';
 import { Tenant } from './market/tenant.ts';
-import { ChainNode } from './chain/chain-node.ts';
-import { Postgres } from '../services/postgres/server.ts';
-import { serving, outageOf } from './outages.ts';
 import { operationsOf } from './operations/operations.ts';
+import { outageOf, serving } from './outages.ts';
+import { Platform } from './platform.ts';
 
 /** The platform as the engine drives and judges it. */
 export class PlatformSubject implements Subject {
@@ -50,7 +50,9 @@ export class PlatformSubject implements Subject {
     this.properties = [
       rows,
       new FinalBlocks(engine),
-      ...[onePrimary, jobKept, jobOnce, jobTerminal, receiptOnce, verifies, staysAvailable].map((judge) => judge(platform, rows)),
+      ...[onePrimary, jobKept, jobOnce, jobTerminal, receiptOnce, verifies, staysAvailable].map((judge) =>
+        judge(platform, rows),
+      ),
       ...[oneProposer, keyClasses, quota].map((judge) => judge(engine)),
     ];
     this.surface = {
@@ -98,12 +100,18 @@ export class PlatformSubject implements Subject {
     const { platform } = this;
     const { deployment, procedures } = platform;
     if (procedures.size > 0) return 'the operator is not through';
-    const outage = deployment.pending() || outageOf(platform, 'database') || outageOf(platform, 'replication') || outageOf(platform, 'chain');
+    const outage =
+      deployment.pending() ||
+      outageOf(platform, 'database') ||
+      outageOf(platform, 'replication') ||
+      outageOf(platform, 'chain');
     if (outage !== '') return outage;
     const busy = this.clients.find(({ id }) => this.lookAtClient(id)?.request !== 0);
     if (busy !== undefined) return `${busy.name} is not through`;
     for (const row of this.rows.rows.values()) if (isOpen(row)) return `${row[0]} is ${row[1]}`;
-    const holder = deployment.hostsOf('blockchain-node').find((machine) => serving(machine, ChainNode)?.mempool.size !== 0);
+    const holder = deployment
+      .hostsOf('blockchain-node')
+      .find((machine) => serving(machine, ChainNode)?.mempool.size !== 0);
     return holder === undefined ? '' : `transfers wait on ${holder.name}`;
   }
 
@@ -112,11 +120,25 @@ export class PlatformSubject implements Subject {
     const machine = this.platform.machine(host);
     const { process: server } = machine;
     if (server === null) return null;
-    const plain = { phase: 'normal', role: this.platform.purposeOf(machine), leads: false, term: 0, held: 0, settled: 0 } as const;
-    if (server instanceof ChainNode) return { ...plain, term: server.tip.body.slot, held: server.tip.height, settled: server.head.height };
+    const plain = {
+      phase: 'normal',
+      role: this.platform.purposeOf(machine),
+      leads: false,
+      term: 0,
+      held: 0,
+      settled: 0,
+    } as const;
+    if (server instanceof ChainNode)
+      return { ...plain, term: server.tip.body.slot, held: server.tip.height, settled: server.head.height };
     if (!(server instanceof Postgres)) return plain;
     const { isPrimary, timeline, wal, replayed } = server.instance;
-    return { phase: server.isOpen ? 'normal' : 'recovering', leads: isPrimary, term: timeline, held: wal.length, settled: isPrimary ? wal.length : replayed };
+    return {
+      phase: server.isOpen ? 'normal' : 'recovering',
+      leads: isPrimary,
+      term: timeline,
+      held: wal.length,
+      settled: isPrimary ? wal.length : replayed,
+    };
   }
 
   lookAtClient(host: number): ClientLook | null {

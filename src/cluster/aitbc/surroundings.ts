@@ -1,8 +1,8 @@
+import type { Us } from '../../sim/time.ts';
+import type { PlatformEvent } from './events.ts';
 import type { App } from './layout.ts';
 import type { Holds } from './rules.ts';
 import type { Settings } from './settings.ts';
-import type { PlatformEvent } from './events.ts';
-import type { Us } from '../../sim/time.ts';
 
 /** What a process of the platform has beside its host: its configuration, and the names of services. */
 export interface Surroundings {

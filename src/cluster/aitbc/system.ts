@@ -1,20 +1,21 @@
 import type { System } from '../../engine/system.ts';
-import { hostsOf } from './layout.ts';
-import { SETTINGS, planMistakes } from './settings.ts';
-import { drawPlan, drawLiteralPlan } from './drawn/plans.ts';
-import { GUARDS, MUTANTS } from './rules.ts';
-import { MEANINGS } from './meanings.ts';
+import { drawLiteralPlan, drawPlan } from './drawn/plans.ts';
+import { PROCEDURES } from './drawn/procedures.ts';
+import { DISK_FAULTS } from './faults/disks.ts';
 import { POD_FAULTS } from './faults/pods.ts';
 import { STORE_FAULTS } from './faults/stores.ts';
-import { DISK_FAULTS } from './faults/disks.ts';
-import { PROCEDURES } from './drawn/procedures.ts';
+import { hostsOf } from './layout.ts';
+import { MEANINGS } from './meanings.ts';
+import { GUARDS, MUTANTS } from './rules.ts';
+import { planMistakes, SETTINGS } from './settings.ts';
 import { storyOf } from './story.ts';
 import { PlatformSubject } from './subject.ts';
 
 /** A compute marketplace with a chain, on Kubernetes or systemd: docs/aitbc.md. */
 export const AITBC: System = {
   id: 'aitbc',
-  subject: (profiles) => `firedrill's model of the AITBC platform, ${profiles}, anchored at a4d4be4a1; not the shipped software`,
+  subject: (profiles) =>
+    `firedrill's model of the AITBC platform, ${profiles}, anchored at a4d4be4a1; not the shipped software`,
   promise: 'no accepted job, acknowledged row, final block or session is lost, and verifications tell the truth',
   hosts: hostsOf,
   settings: SETTINGS,

@@ -34,7 +34,8 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
   const { safe, literal } = scenario.variants;
   if (safe === undefined && literal === undefined) say(['variants'], 'has no variant', 'add safe: {}');
   // A file may add a word to the id that it covers, for the same incident in another setting.
-  if (!scenario.covers.some((id) => `${scenario.id}-`.startsWith(`${id}-`))) say(['covers'], `does not name ${scenario.id}`, 'add the id of the file');
+  if (!scenario.covers.some((id) => `${scenario.id}-`.startsWith(`${id}-`)))
+    say(['covers'], `does not name ${scenario.id}`, 'add the id of the file');
   const parts: [Path, Part][] = [[[], scenario]];
   if (safe !== undefined) parts.push([['variants', 'safe'], safe]);
   if (literal !== undefined) parts.push([['variants', 'literal'], literal]);

@@ -1,7 +1,7 @@
 import type { Task } from '../../services/runtime/tasks.ts';
-import type { News } from './peers.ts';
-import { ChainNode } from './chain-node.ts';
 import { descendsFrom } from './block.ts';
+import { ChainNode } from './chain-node.ts';
+import type { News } from './peers.ts';
 
 /** The same on every replica. */
 const PROPOSER = 'ait-devnet-proposer';

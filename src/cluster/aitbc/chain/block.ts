@@ -32,10 +32,18 @@ export interface Block {
   readonly body: Body;
 }
 
-export const GENESIS: Block = { parent: null, height: 0, hash: 0, body: { slot: 0, proposer: '', transfers: [], balances: [FUNDS, FUNDS, FUNDS] } };
+export const GENESIS: Block = {
+  parent: null,
+  height: 0,
+  hash: 0,
+  body: { slot: 0, proposer: '', transfers: [], balances: [FUNDS, FUNDS, FUNDS] },
+};
 
 export function childOf(parent: Block, body: Body): Block {
-  const hash = body.transfers.reduce((sum, { id }) => mixString(sum, id), mixString(parent.hash, `${body.slot} ${body.proposer}`));
+  const hash = body.transfers.reduce(
+    (sum, { id }) => mixString(sum, id),
+    mixString(parent.hash, `${body.slot} ${body.proposer}`),
+  );
   return { parent, height: parent.height + 1, hash, body };
 }
 

@@ -1,10 +1,10 @@
 import type { Host, Message } from '../../../sim/api.ts';
-import { type Block, type Body, type Transfer, GENESIS, TRANSFER, childOf, ancestorAt, blocksBeyond } from './block.ts';
-import type { Surroundings } from '../surroundings.ts';
-import { Service } from '../../services/runtime/service.ts';
-import { type Task, sleep } from '../../services/runtime/tasks.ts';
 import { DurableLog } from '../../services/runtime/durable-log.ts';
-import { Peers, type News, type Gossip } from './peers.ts';
+import { Service } from '../../services/runtime/service.ts';
+import { sleep, type Task } from '../../services/runtime/tasks.ts';
+import type { Surroundings } from '../surroundings.ts';
+import { ancestorAt, type Block, type Body, blocksBeyond, childOf, GENESIS, TRANSFER, type Transfer } from './block.ts';
+import { type Gossip, type News, Peers } from './peers.ts';
 
 const FILE = 'chain.db';
 

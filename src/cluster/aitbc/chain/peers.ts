@@ -1,7 +1,7 @@
 import type { Host, Message } from '../../../sim/api.ts';
 import type { Us } from '../../../sim/time.ts';
-import type { Block, Transfer } from './block.ts';
 import type { Surroundings } from '../surroundings.ts';
+import type { Block, Transfer } from './block.ts';
 
 const TAGS = { status: 1, promise: 2, propose: 3, vote: 4 } as const;
 
@@ -62,13 +62,25 @@ export class Peers {
       host.log('warn', () => 'cannot dial a peer: Temporary failure in name resolution');
       return;
     }
-    const gossip: Gossip = { kind, tag: TAGS[kind], id0: slot, id1: tip.height, digest: tip.hash, sizeBytes: 512, news, life: host.incarnation, toLife };
+    const gossip: Gossip = {
+      kind,
+      tag: TAGS[kind],
+      id0: slot,
+      id1: tip.height,
+      digest: tip.hash,
+      sizeBytes: 512,
+      news,
+      life: host.incarnation,
+      toLife,
+    };
     host.send(to, gossip);
   }
 
   private lifeOf(id: number): number {
     const connection = this.connections.get(id);
     if (connection === undefined) return 0;
-    return this.host.monotonicUs() - connection.heardUs < SILENCE_BLOCKS * this.around.settings.blockUs ? connection.life : 0;
+    return this.host.monotonicUs() - connection.heardUs < SILENCE_BLOCKS * this.around.settings.blockUs
+      ? connection.life
+      : 0;
   }
 }

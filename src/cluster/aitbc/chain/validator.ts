@@ -1,7 +1,7 @@
 import type { Task } from '../../services/runtime/tasks.ts';
-import type { News } from './peers.ts';
+import { type Block, descendsFrom } from './block.ts';
 import { ChainNode } from './chain-node.ts';
-import { descendsFrom, type Block } from './block.ts';
+import type { News } from './peers.ts';
 
 interface Round {
   readonly slot: number;
@@ -44,7 +44,9 @@ export class Validator extends ChainNode {
     round.tips.set(from, tip);
     // Its own promise is made once in all its lives, and so is its block.
     if (round.block !== null || !round.tips.has(host.id) || !this.isQuorum(round.tips.size)) return;
-    const parent = [...round.tips.values()].reduce((best, other) => (other.body.slot > best.body.slot && around.holds('fork-choice') ? other : best));
+    const parent = [...round.tips.values()].reduce((best, other) =>
+      other.body.slot > best.body.slot && around.holds('fork-choice') ? other : best,
+    );
     if (parent.body.slot >= slot) return;
     round.block = this.build(parent, slot, `validator-${members.indexOf(host.id)}`);
     around.tell({ kind: 'block-signed', host: host.id, block: round.block, turn: slot });

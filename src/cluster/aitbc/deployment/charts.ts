@@ -1,11 +1,11 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
+import type { Policy, Template, WorkloadSpec } from '../../services/kubernetes/objects.ts';
+import { POSTGRES_PORT } from '../../services/postgres/protocol.ts';
+import { REDIS_PORT } from '../../services/redis/protocol.ts';
 import type { App } from '../layout.ts';
 import type { Holds } from '../rules.ts';
 import type { Settings } from '../settings.ts';
-import type { WorkloadSpec, Policy, Template } from '../../services/kubernetes/objects.ts';
-import { POSTGRES_PORT } from '../../services/postgres/protocol.ts';
-import { REDIS_PORT } from '../../services/redis/protocol.ts';
 
 export const MIB = 1_048_576;
 export const GIB = 1_024 * MIB;
@@ -90,6 +90,16 @@ export const NETWORK_POLICIES: readonly Policy[] = [
   { name: 'coordinator-to-redis', app: 'coordinator', egress: [{ apps: ['redis'], ports: [REDIS_PORT] }] },
   { name: 'reporting-netpol', app: 'reporting', egress: [{ apps: [''], ports: [POSTGRES_PORT, REDIS_PORT] }] },
   { name: 'redis-netpol', app: 'redis', ingress: [{ apps: [''], ports: [REDIS_PORT] }] },
-  ...DATABASES.apps.map((app) => ({ name: `${app}-netpol`, app, ingress: [{ apps: [''], ports: [POSTGRES_PORT] }], egress: [DATABASES] })),
-  { name: 'blockchain-node-netpol', app: 'blockchain-node', ingress: [{ apps: [], ports: [8080] }], egress: [{ apps: ['blockchain-node'], ports: [8080] }] },
+  ...DATABASES.apps.map((app) => ({
+    name: `${app}-netpol`,
+    app,
+    ingress: [{ apps: [''], ports: [POSTGRES_PORT] }],
+    egress: [DATABASES],
+  })),
+  {
+    name: 'blockchain-node-netpol',
+    app: 'blockchain-node',
+    ingress: [{ apps: [], ports: [8080] }],
+    egress: [{ apps: ['blockchain-node'], ports: [8080] }],
+  },
 ];

@@ -1,11 +1,11 @@
-import type { Machine } from '../../../sim/host/machine.ts';
 import type { Engine } from '../../../engine/engine.ts';
-import type { App } from '../layout.ts';
-import type { Template, WorkloadSpec } from '../../services/kubernetes/objects.ts';
-import type { Kubernetes } from '../../services/kubernetes/kubernetes.ts';
-import { launch } from '../../services/kubernetes/controllers.ts';
-import { isRolledOut } from '../../services/kubernetes/rollout.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
+import { launch } from '../../services/kubernetes/controllers.ts';
+import type { Kubernetes } from '../../services/kubernetes/kubernetes.ts';
+import type { Template, WorkloadSpec } from '../../services/kubernetes/objects.ts';
+import { isRolledOut } from '../../services/kubernetes/rollout.ts';
+import type { App } from '../layout.ts';
 
 /** What keeps the platform's processes running, and says where they are. */
 export interface Deployment {
@@ -21,7 +21,8 @@ export interface Deployment {
 }
 
 export function onKubernetes(cluster: Kubernetes): Deployment {
-  const hostsOf = (app: string): Machine[] => (cluster.workload(app)?.pods ?? []).map(({ machine }) => machine).filter((machine) => machine !== null);
+  const hostsOf = (app: string): Machine[] =>
+    (cluster.workload(app)?.pods ?? []).map(({ machine }) => machine).filter((machine) => machine !== null);
   return {
     start: (engine) => engine.repeat(SECOND, launch(cluster)),
     hostsOf,
@@ -29,7 +30,9 @@ export function onKubernetes(cluster: Kubernetes): Deployment {
     endpoints: (service) => cluster.endpoints(service),
     templateOn: (machine) => cluster.podOn(machine)?.template,
     pending() {
-      const late = cluster.workloads.find((each) => !isRolledOut(each) || each.pods.some(({ machine }) => machine?.isUp === false));
+      const late = cluster.workloads.find(
+        (each) => !isRolledOut(each) || each.pods.some(({ machine }) => machine?.isUp === false),
+      );
       return late === undefined ? '' : `the pods of ${late.name} are not all up to date and ready`;
     },
   };

@@ -1,6 +1,6 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { World } from '../../../sim/world.ts';
-import { type FirewallRule, type Firewall, isDropped } from '../../host/firewall.ts';
+import { type Firewall, type FirewallRule, isDropped } from '../../host/firewall.ts';
 import { addressOf } from '../../host/host-fleet.ts';
 import type { WorkloadSpec } from '../../services/kubernetes/objects.ts';
 
@@ -40,6 +40,9 @@ export class Firewalls {
 
   private drops(from: Machine, to: Machine): boolean {
     const packet = { source: addressOf(from), destination: addressOf(to), port: this.workloadOn(to)?.port ?? 0 };
-    return isDropped(this.of(from).rules, { ...packet, chain: 'OUTPUT' }) || isDropped(this.of(to).rules, { ...packet, chain: 'INPUT' });
+    return (
+      isDropped(this.of(from).rules, { ...packet, chain: 'OUTPUT' }) ||
+      isDropped(this.of(to).rules, { ...packet, chain: 'INPUT' })
+    );
   }
 }

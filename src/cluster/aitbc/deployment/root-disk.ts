@@ -1,4 +1,4 @@
-import { type Us, HOUR } from '../../../sim/time.ts';
+import { HOUR, type Us } from '../../../sim/time.ts';
 import { GIB } from './charts.ts';
 
 export const DAY_US: Us = 24 * HOUR;

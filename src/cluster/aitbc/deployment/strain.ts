@@ -1,10 +1,10 @@
 import type { Machine } from '../../../sim/host/machine.ts';
+import { MINUTE, MS, SECOND, type Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
-import { type Us, MS, SECOND, MINUTE } from '../../../sim/time.ts';
-import { NEVER } from '../../services/runtime/tasks.ts';
-import type { Deployment } from './deployment.ts';
 import type { Amounts } from '../../services/kubernetes/objects.ts';
+import { NEVER } from '../../services/runtime/tasks.ts';
 import { MIB, NEXT_IMAGE } from './charts.ts';
+import type { Deployment } from './deployment.ts';
 
 /** Our own round figures: a process under the simulated clients alone, and one request's work. */
 const IDLE: Amounts = { milliCpu: 50, bytes: 800 * MIB };

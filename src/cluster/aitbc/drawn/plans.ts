@@ -1,8 +1,8 @@
 import { blankPlan } from '../../../engine/blank-plan.ts';
 import type { FaultPlan, RunPlan } from '../../../plan/plan.ts';
 import { type Stream, stream } from '../../../sim/random.ts';
-import { type Us, MS, SECOND } from '../../../sim/time.ts';
-import { type Purpose, hostsOf } from '../layout.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import { hostsOf, type Purpose } from '../layout.ts';
 import { PROCEDURE_GUARDS } from '../rules.ts';
 
 type Draft = Omit<FaultPlan, 'label'>;
@@ -13,14 +13,27 @@ interface Lot {
   /** The hosts in use for a purpose. */
   hosts(purpose: Purpose): readonly number[];
   /** A fault so long after the episode's start, on some hosts or on one of a purpose. */
-  at(afterUs: Us, kind: string, whom: Purpose | readonly number[], durationUs?: Us, params?: FaultPlan['params']): Draft;
+  at(
+    afterUs: Us,
+    kind: string,
+    whom: Purpose | readonly number[],
+    durationUs?: Us,
+    params?: FaultPlan['params'],
+  ): Draft;
   seconds(min: number, max: number): Us;
 }
 
 const SERVERS: readonly Purpose[] = ['postgresql', 'postgresql-replica', 'redis', 'blockchain-node', 'coordinator'];
 
 function outage({ chance, at, seconds }: Lot, whom: Purpose, afterUs = 0): Draft {
-  const kind = chance.pick(['process.crash', 'pod.deleted', 'process.pause', 'host.down', 'host.down', 'net.partition']);
+  const kind = chance.pick([
+    'process.crash',
+    'pod.deleted',
+    'process.pause',
+    'host.down',
+    'host.down',
+    'net.partition',
+  ]);
   const durationUs = kind === 'process.crash' || kind === 'pod.deleted' ? 0 : seconds(1, 20);
   return at(afterUs, kind, whom, durationUs, kind === 'host.down' ? { mode: chance.pick(['mix', 'unreadable']) } : {});
 }
@@ -28,18 +41,25 @@ function outage({ chance, at, seconds }: Lot, whom: Purpose, afterUs = 0): Draft
 /** A kill between an effect and its answer. */
 function killAtMark({ chance }: Lot): Draft[] {
   const mark = chance.pick(['job-stored', 'job-claimed', 'job-completed', 'transfer-accepted']);
-  return [{
-    kind: chance.pick(['process.crash', 'host.power-loss']),
-    trigger: { kind: 'on', mark, nth: chance.int(1, 5), host: -1, delayUs: chance.int(0, 2 * MS) },
-    target: { kind: 'role', role: 'reacher', index: 0 },
-    durationUs: 0,
-    params: {},
-  }];
+  return [
+    {
+      kind: chance.pick(['process.crash', 'host.power-loss']),
+      trigger: { kind: 'on', mark, nth: chance.int(1, 5), host: -1, delayUs: chance.int(0, 2 * MS) },
+      target: { kind: 'role', role: 'reacher', index: 0 },
+      durationUs: 0,
+      params: {},
+    },
+  ];
 }
 
 function badLinks({ chance, at, seconds }: Lot): Draft[] {
   const latencyUsMin = chance.int(100 * MS, 1_200 * MS);
-  const params = chance.pick<FaultPlan['params']>([{ latencyUsMin }, { latencyUsMin }, { lossPer65536: 16_384 }, { duplicatePer65536: 16_384 }]);
+  const params = chance.pick<FaultPlan['params']>([
+    { latencyUsMin },
+    { latencyUsMin },
+    { lossPer65536: 16_384 },
+    { duplicatePer65536: 16_384 },
+  ]);
   return [at(0, 'net.degrade', chance.pick([...SERVERS, 'postgresql']), seconds(5, 20), params)];
 }
 
@@ -47,7 +67,10 @@ function badLinks({ chance, at, seconds }: Lot): Draft[] {
 function primaryInTrouble(lot: Lot): Draft[] {
   const { chance, at, seconds } = lot;
   const lag = at(0, 'database.replica-lags', 'postgresql-replica', seconds(5, 10), { lagUs: seconds(1, 10) });
-  const others = [lag, ...['operator.verify', 'operator.fail-over'].map((kind) => at(seconds(5, 15), kind, 'operator'))];
+  const others = [
+    lag,
+    ...['operator.verify', 'operator.fail-over'].map((kind) => at(seconds(5, 15), kind, 'operator')),
+  ];
   return [outage(lot, 'postgresql', 5 * SECOND), ...others.filter(() => chance.chance(2, 3))];
 }
 
@@ -62,10 +85,16 @@ const EPISODES: readonly ((lot: Lot) => Draft[])[] = [
   badLinks,
   primaryInTrouble,
   redisFills,
-  ({ chance, hosts, at, seconds }) => [at(0, 'net.partition', chance.shuffle(hosts('blockchain-node')).slice(0, chance.int(1, 2)), seconds(8, 35))],
+  ({ chance, hosts, at, seconds }) => [
+    at(0, 'net.partition', chance.shuffle(hosts('blockchain-node')).slice(0, chance.int(1, 2)), seconds(8, 35)),
+  ],
   ({ chance, at }) => [at(0, 'operator.restart', chance.pick(SERVERS))],
   ({ chance, at, seconds }) => [
-    chance.pick([at(0, 'client.crash', 'miner'), at(0, 'net.dns-down', 'operator', seconds(5, 20)), at(0, 'process.workers-hang', 'coordinator', seconds(5, 15))]),
+    chance.pick([
+      at(0, 'client.crash', 'miner'),
+      at(0, 'net.dns-down', 'operator', seconds(5, 20)),
+      at(0, 'process.workers-hang', 'coordinator', seconds(5, 15)),
+    ]),
   ],
 ];
 
@@ -73,28 +102,41 @@ const EPISODES: readonly ((lot: Lot) => Draft[])[] = [
 export function drawPlan(seed: number, replicaCount = 2): RunPlan {
   const blank = blankPlan('aitbc', seed, { replicaCount, clientCount: 2 });
   const frame = stream(seed, 'frame');
-  const [nodeProfile, chainNodes] = frame.pick([['hub_followers', 3], ['hub_followers', 3], ['multi_validator', 4], ['multi_validator', 5]] as const);
+  const [nodeProfile, chainNodes] = frame.pick([
+    ['hub_followers', 3],
+    ['hub_followers', 3],
+    ['multi_validator', 4],
+    ['multi_validator', 5],
+  ] as const);
   const all = hostsOf(blank);
   const hosts = (purpose: Purpose): number[] => {
     const used = all.flatMap((host, id) => (host.purpose === purpose && host.group !== 'spare' ? [id] : []));
     return purpose === 'blockchain-node' ? used.slice(0, chainNodes) : used;
   };
-  const faults = frame.shuffle(EPISODES).slice(0, frame.int(2, 4)).flatMap((episode, nth) => {
-    const chance = stream(seed, `e${nth}`);
-    const seconds = (min: number, max: number): Us => chance.int(min * 1_000, max * 1_000) * MS;
-    const startUs = seconds(3, 25);
-    const at: Lot['at'] = (afterUs, kind, whom, durationUs = 0, params = {}) => ({
-      kind,
-      trigger: { kind: 'at', atUs: startUs + afterUs },
-      target: { kind: 'hosts', hosts: typeof whom === 'string' ? [chance.pick(hosts(whom))] : whom },
-      durationUs,
-      params,
+  const faults = frame
+    .shuffle(EPISODES)
+    .slice(0, frame.int(2, 4))
+    .flatMap((episode, nth) => {
+      const chance = stream(seed, `e${nth}`);
+      const seconds = (min: number, max: number): Us => chance.int(min * 1_000, max * 1_000) * MS;
+      const startUs = seconds(3, 25);
+      const at: Lot['at'] = (afterUs, kind, whom, durationUs = 0, params = {}) => ({
+        kind,
+        trigger: { kind: 'at', atUs: startUs + afterUs },
+        target: { kind: 'hosts', hosts: typeof whom === 'string' ? [chance.pick(hosts(whom))] : whom },
+        durationUs,
+        params,
+      });
+      return episode({ chance, hosts, at, seconds }).map((draft, part) => ({ label: `e${nth}-${part}`, ...draft }));
     });
-    return episode({ chance, hosts, at, seconds }).map((draft, part) => ({ label: `e${nth}-${part}`, ...draft }));
-  });
   return {
     ...blank,
-    settings: { nodeProfile, chainNodes, jobUs: SECOND, replication: frame.pick(['asynchronous', 'asynchronous', 'synchronous']) },
+    settings: {
+      nodeProfile,
+      chainNodes,
+      jobUs: SECOND,
+      replication: frame.pick(['asynchronous', 'asynchronous', 'synchronous']),
+    },
     workload: { ...blank.workload, thinkUsMin: 500 * MS, thinkUsMax: 1_800 * MS, operationsMax: 24 },
     faults,
     faultPhaseUs: 68 * SECOND,

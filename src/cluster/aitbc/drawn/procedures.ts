@@ -1,19 +1,19 @@
 import type { FaultKind } from '../../../faults/kind.ts';
 import { fired, later, refused } from '../../../faults/strike.ts';
-import { clusterKind } from '../faults/pods.ts';
-import type { Platform } from '../platform.ts';
-import type { Kubernetes } from '../../services/kubernetes/kubernetes.ts';
-import type { Workload } from '../../services/kubernetes/objects.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { type Steps, sleep } from '../../host/tool.ts';
-import { runTask } from '../../services/runtime/sockets.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import { PROMOTE, IS_READY } from '../../services/postgres/protocol.ts';
+import type { Kubernetes } from '../../services/kubernetes/kubernetes.ts';
+import type { Workload } from '../../services/kubernetes/objects.ts';
+import { IS_READY, PROMOTE } from '../../services/postgres/protocol.ts';
 import { COMMAND } from '../../services/redis/protocol.ts';
+import { Failure } from '../../services/runtime/failure.ts';
 import type { Method } from '../../services/runtime/packet.ts';
+import { runTask } from '../../services/runtime/sockets.ts';
 import { REPLICATION_MODE } from '../deployment/charts.ts';
+import { clusterKind } from '../faults/pods.ts';
 import { HEALTH, SUBMIT } from '../market/protocol.ts';
+import type { Platform } from '../platform.ts';
 
 // The operator of drawn plans. Each procedure is the runbook's where its guards are off, and the corrected one otherwise.
 
@@ -36,7 +36,13 @@ function procedureKind(kind: string, words: string, procedure: Procedure): Fault
   });
 }
 
-function ask<Request, Answer>(from: Machine, to: number, about: Method<Request, Answer>, request: Request, timeoutUs: Us = 3 * SECOND): Steps<Answer | Failure> {
+function ask<Request, Answer>(
+  from: Machine,
+  to: number,
+  about: Method<Request, Answer>,
+  request: Request,
+  timeoutUs: Us = 3 * SECOND,
+): Steps<Answer | Failure> {
   return runTask(from, (service) => service.call(to, about, request, timeoutUs));
 }
 
@@ -52,7 +58,8 @@ const failOver: Procedure = function* ({ databases: [primary, replica], holds, p
     // A host that is known to be off does not start a pod again that is being deleted.
     while (old.pods.some(({ phase }) => phase !== 'Terminating' || primary.powered)) yield sleep(SECOND);
   }
-  if (settings.replication === 'asynchronous' && holds('declare-loss')) people.add('approve', 'data-loss', 'the incident commander');
+  if (settings.replication === 'asynchronous' && holds('declare-loss'))
+    people.add('approve', 'data-loss', 'the incident commander');
   say('pg_ctl promote on the replica');
   for (;;) {
     const outcome = yield* ask(replica, replica.id, PROMOTE, null);
@@ -82,19 +89,25 @@ const verifyDatabase: Procedure = function* (platform, _, say) {
   const [to, sinceUs] = [platform.route('coordinator', desk.id), platform.world.nowUs];
   const writes = platform.holds('verify-by-write');
   const step = writes ? 'curl -f -m 1 -X POST /v1/jobs' : 'curl -f /v1/health';
-  const outcome = yield* writes ? ask(desk, to, SUBMIT, { session: '', intent: `verify.${sinceUs}` }, SECOND) : ask(desk, to, HEALTH, { isDeep: false });
+  const outcome = yield* writes
+    ? ask(desk, to, SUBMIT, { session: '', intent: `verify.${sinceUs}` }, SECOND)
+    : ask(desk, to, HEALTH, { isDeep: false });
   say(`${step}: ${outcome instanceof Failure ? outcome.message : 'ok'}`);
-  if (!(outcome instanceof Failure)) platform.tell({ kind: 'verified', area: 'database', step, sinceUs, hasPassed: true });
+  if (!(outcome instanceof Failure))
+    platform.tell({ kind: 'verified', area: 'database', step, sinceUs, hasPassed: true });
 };
 
 export const PROCEDURES: readonly FaultKind[] = [
   procedureKind('operator.fail-over', 'an operator promotes the replica unless the primary answers', failOver),
   procedureKind('operator.clear-keys', 'an operator clears keys of Redis', clearKeys),
   procedureKind('operator.verify', 'an operator verifies that the database works', verifyDatabase),
-  clusterKind({ kind: 'operator.restart', words: "an operator restarts the target's deployment", lasts: 'instant' }, (strike, cluster, platform) => {
-    const workload = cluster.workload(platform.purposeOf(strike.machine(strike.hosts[0] as number)));
-    if (workload === undefined) return refused('no pod runs on such a host');
-    cluster.restart(workload);
-    return fired();
-  }),
+  clusterKind(
+    { kind: 'operator.restart', words: "an operator restarts the target's deployment", lasts: 'instant' },
+    (strike, cluster, platform) => {
+      const workload = cluster.workload(platform.purposeOf(strike.machine(strike.hosts[0] as number)));
+      if (workload === undefined) return refused('no pod runs on such a host');
+      cluster.restart(workload);
+      return fired();
+    },
+  ),
 ];

@@ -1,12 +1,12 @@
 import type { FaultKind } from '../../../faults/kind.ts';
 import { ownKind } from '../../../faults/own-kind.ts';
 import { fired } from '../../../faults/strike.ts';
+import { SECOND } from '../../../sim/time.ts';
+import type { Workload } from '../../services/kubernetes/objects.ts';
+import { GIB, MIB } from '../deployment/charts.ts';
+import { DAY_US } from '../deployment/root-disk.ts';
 import type { Platform } from '../platform.ts';
 import { clusterKind } from './pods.ts';
-import type { Workload } from '../../services/kubernetes/objects.ts';
-import { SECOND } from '../../../sim/time.ts';
-import { DAY_US } from '../deployment/root-disk.ts';
-import { MIB, GIB } from '../deployment/charts.ts';
 
 /** Just above the threshold of the alert. */
 const PERCENT = 92;
@@ -14,23 +14,35 @@ const LOG_BYTES_PER_S = 20 * MIB;
 const DEBUG_LOG = '/var/log/containers/coordinator_default_coordinator.log';
 
 export const DISK_FAULTS: readonly FaultKind[] = [
-  clusterKind({ kind: 'node.debug-logs', words: 'the coordinator is set to log at level debug, and fills the disk of the node', lasts: 'lasting' }, (strike, cluster, platform) => {
-    const disk = platform.rootDisk(strike.machine(strike.hosts[0] as number));
-    const workload = cluster.workload('coordinator') as Workload;
-    cluster.revise(workload, { ...workload.template, env: new Map(workload.template.env).set('LOG_LEVEL', 'debug') });
-    const text = 'WARNING log level raised to debug by change CHG-2291\n';
-    disk.files.set(DEBUG_LOG, { bytes: disk.bytesUpTo(PERCENT), text, modifiedUs: strike.world.nowUs, isEvidence: true });
-    disk.isFilling = () => workload.pods.some(({ template }) => template.env.get('LOG_LEVEL') === 'debug');
-    const end = (): void => {
-      disk.isFilling = () => false;
-    };
-    return fired(end, -1, () => {
-      const file = disk.files.get(DEBUG_LOG) ?? { bytes: 0, text: '' };
-      const bytes = file.bytes + Math.min(15 * LOG_BYTES_PER_S, disk.bytesUpTo(100));
-      if (disk.isFilling()) disk.files.set(DEBUG_LOG, { ...file, bytes, modifiedUs: strike.world.nowUs });
-      return 15 * SECOND;
-    });
-  }),
+  clusterKind(
+    {
+      kind: 'node.debug-logs',
+      words: 'the coordinator is set to log at level debug, and fills the disk of the node',
+      lasts: 'lasting',
+    },
+    (strike, cluster, platform) => {
+      const disk = platform.rootDisk(strike.machine(strike.hosts[0] as number));
+      const workload = cluster.workload('coordinator') as Workload;
+      cluster.revise(workload, { ...workload.template, env: new Map(workload.template.env).set('LOG_LEVEL', 'debug') });
+      const text = 'WARNING log level raised to debug by change CHG-2291\n';
+      disk.files.set(DEBUG_LOG, {
+        bytes: disk.bytesUpTo(PERCENT),
+        text,
+        modifiedUs: strike.world.nowUs,
+        isEvidence: true,
+      });
+      disk.isFilling = () => workload.pods.some(({ template }) => template.env.get('LOG_LEVEL') === 'debug');
+      const end = (): void => {
+        disk.isFilling = () => false;
+      };
+      return fired(end, -1, () => {
+        const file = disk.files.get(DEBUG_LOG) ?? { bytes: 0, text: '' };
+        const bytes = file.bytes + Math.min(15 * LOG_BYTES_PER_S, disk.bytesUpTo(100));
+        if (disk.isFilling()) disk.files.set(DEBUG_LOG, { ...file, bytes, modifiedUs: strike.world.nowUs });
+        return 15 * SECOND;
+      });
+    },
+  ),
   ownKind<Platform>({
     kind: 'node.old-images',
     words: "old images fill the disk of the node, beside the last release's and a crashed container",
@@ -38,10 +50,24 @@ export const DISK_FAULTS: readonly FaultKind[] = [
     strike(strike, platform) {
       const disk = platform.rootDisk(strike.machine(strike.hosts[0] as number));
       const text = 'Fatal Python error: Segmentation fault in verify_proof\n';
-      disk.files.set('/var/lib/docker/containers/4f1c/4f1c-json.log', { bytes: MIB, text, modifiedUs: -DAY_US, isEvidence: true });
-      disk.files.set('/var/lib/docker/overlay2/coordinator-api-v1.4.1', { bytes: 2 * GIB, text: '', modifiedUs: -3 * DAY_US });
+      disk.files.set('/var/lib/docker/containers/4f1c/4f1c-json.log', {
+        bytes: MIB,
+        text,
+        modifiedUs: -DAY_US,
+        isEvidence: true,
+      });
+      disk.files.set('/var/lib/docker/overlay2/coordinator-api-v1.4.1', {
+        bytes: 2 * GIB,
+        text: '',
+        modifiedUs: -3 * DAY_US,
+      });
       const bytes = Math.floor(disk.bytesUpTo(PERCENT) / 10);
-      for (let nth = 0; nth < 10; nth++) disk.files.set(`/var/lib/docker/overlay2/coordinator-api-v1.3.${nth}`, { bytes, text: '', modifiedUs: (nth - 40) * DAY_US });
+      for (let nth = 0; nth < 10; nth++)
+        disk.files.set(`/var/lib/docker/overlay2/coordinator-api-v1.3.${nth}`, {
+          bytes,
+          text: '',
+          modifiedUs: (nth - 40) * DAY_US,
+        });
       return fired();
     },
   }),
@@ -56,9 +82,15 @@ export const DISK_FAULTS: readonly FaultKind[] = [
         job.lastUs -= 30 * DAY_US;
       }
       const text = 'type=USER_AUTH acct="deploy" res=success\n';
-      disk.files.set('/var/log/audit/audit-january.log', { bytes: 40 * MIB, text, modifiedUs: -20 * DAY_US, isEvidence: true });
+      disk.files.set('/var/log/audit/audit-january.log', {
+        bytes: 40 * MIB,
+        text,
+        modifiedUs: -20 * DAY_US,
+        isEvidence: true,
+      });
       const bytes = Math.floor(disk.bytesUpTo(PERCENT) / 5);
-      for (let week = 0; week < 5; week++) disk.files.set(`/var/log/aitbc/week-${week}.log`, { bytes, text: '', modifiedUs: (7 * week - 30) * DAY_US });
+      for (let week = 0; week < 5; week++)
+        disk.files.set(`/var/log/aitbc/week-${week}.log`, { bytes, text: '', modifiedUs: (7 * week - 30) * DAY_US });
       return fired();
     },
   }),

@@ -1,18 +1,22 @@
-import { type FaultKind, number, choice } from '../../../faults/kind.ts';
+import { choice, type FaultKind, number } from '../../../faults/kind.ts';
 import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
-import { type Strike, type Outcome, fired, later, refused } from '../../../faults/strike.ts';
-import type { Platform } from '../platform.ts';
+import { fired, later, type Outcome, refused, type Strike } from '../../../faults/strike.ts';
+import { SECOND, type Us } from '../../../sim/time.ts';
 import type { Kubernetes } from '../../services/kubernetes/kubernetes.ts';
 import type { Workload } from '../../services/kubernetes/objects.ts';
-import { type Us, SECOND } from '../../../sim/time.ts';
 import { NEVER } from '../../services/runtime/tasks.ts';
-import { NEXT_IMAGE, MIB, GIB } from '../deployment/charts.ts';
+import { GIB, MIB, NEXT_IMAGE } from '../deployment/charts.ts';
+import type { Platform } from '../platform.ts';
 
 /** A kind that has nothing to strike under systemd. */
-export function clusterKind(about: Omit<OwnKind<Platform>, 'strike'>, act: (strike: Strike, cluster: Kubernetes, platform: Platform) => Outcome): FaultKind {
+export function clusterKind(
+  about: Omit<OwnKind<Platform>, 'strike'>,
+  act: (strike: Strike, cluster: Kubernetes, platform: Platform) => Outcome,
+): FaultKind {
   return ownKind<Platform>({
     ...about,
-    strike: (strike, platform) => (platform.kubernetes === null ? refused('it needs Kubernetes') : act(strike, platform.kubernetes, platform)),
+    strike: (strike, platform) =>
+      platform.kubernetes === null ? refused('it needs Kubernetes') : act(strike, platform.kubernetes, platform),
   });
 }
 
@@ -30,20 +34,30 @@ function afflict(strike: Strike, lives: Map<number, number>): Outcome {
 const DORMANT_US: Us = 45 * SECOND;
 
 export const POD_FAULTS: readonly FaultKind[] = [
-  clusterKind({ kind: 'pod.deleted', words: 'the pod is deleted and its process killed at once', lasts: 'instant' }, (strike, cluster, platform) => {
-    const pods = strike.hosts.flatMap((host) => cluster.podOn(strike.machine(host)) ?? []);
-    platform.isUnderAttack = true;
-    for (const pod of pods) {
-      cluster.deletePod(pod, true);
-      pod.machine?.stop('crash');
-    }
-    platform.isUnderAttack = false;
-    return pods.length === 0 ? later('no pod is there') : fired();
-  }),
   clusterKind(
-    { kind: 'pod.crashed-again', words: 'the container dies for the nth time in a row, so its kubelet waits long', lasts: 'instant', params: [number('nth', 1, 100, 6)] },
+    { kind: 'pod.deleted', words: 'the pod is deleted and its process killed at once', lasts: 'instant' },
+    (strike, cluster, platform) => {
+      const pods = strike.hosts.flatMap((host) => cluster.podOn(strike.machine(host)) ?? []);
+      platform.isUnderAttack = true;
+      for (const pod of pods) {
+        cluster.deletePod(pod, true);
+        pod.machine?.stop('crash');
+      }
+      platform.isUnderAttack = false;
+      return pods.length === 0 ? later('no pod is there') : fired();
+    },
+  ),
+  clusterKind(
+    {
+      kind: 'pod.crashed-again',
+      words: 'the container dies for the nth time in a row, so its kubelet waits long',
+      lasts: 'instant',
+      params: [number('nth', 1, 100, 6)],
+    },
     (strike, cluster) => {
-      const pods = strike.hosts.flatMap((host) => cluster.podOn(strike.machine(host)) ?? []).filter(({ machine }) => machine?.isUp);
+      const pods = strike.hosts
+        .flatMap((host) => cluster.podOn(strike.machine(host)) ?? [])
+        .filter(({ machine }) => machine?.isUp);
       for (const pod of pods) {
         pod.deaths = strike.number('nth') - 1;
         pod.restarts += pod.deaths;
@@ -52,23 +66,35 @@ export const POD_FAULTS: readonly FaultKind[] = [
       return pods.length === 0 ? later('no process runs there') : fired();
     },
   ),
-  clusterKind({ kind: 'pod.hoards-memory', words: 'the pod takes all the memory that its node has free', lasts: 'lasting' }, (strike, cluster, { strain }) => {
-    const machine = strike.machine(strike.hosts[0] as number);
-    const { node } = cluster.podOn(machine) ?? {};
-    if (!node || !machine.isUp) return later('no process runs there');
-    const [life, sinceUs] = [machine.process, strike.world.nowUs];
-    const end = (): boolean => strain.hoards.delete(machine.id);
-    return fired(end, -1, () => {
-      end();
-      if (machine.process !== life) return 60 * SECOND;
-      // The last of it, which sets off evictions, goes slowly.
-      const spareBytes = strike.world.nowUs - sinceUs < 80 * SECOND ? 300 * MIB : 50 * MIB;
-      strain.hoards.set(machine.id, node.capacity.bytes - cluster.usageOn(node).bytes - spareBytes);
-      return 20 * SECOND;
-    });
-  }),
   clusterKind(
-    { kind: 'release.bad', words: 'a release of the coordinator is rolled out that crashes, or leaks memory', lasts: 'lasting', params: [choice('defect', ['crash', 'leak'], 'crash'), number('minuteBytes', 1, GIB, 40 * MIB)] },
+    {
+      kind: 'pod.hoards-memory',
+      words: 'the pod takes nearly all the memory that its node has free',
+      lasts: 'lasting',
+    },
+    (strike, cluster, { strain }) => {
+      const machine = strike.machine(strike.hosts[0] as number);
+      const { node } = cluster.podOn(machine) ?? {};
+      if (!node || !machine.isUp) return later('no process runs there');
+      const [life, sinceUs] = [machine.process, strike.world.nowUs];
+      const end = (): boolean => strain.hoards.delete(machine.id);
+      return fired(end, -1, () => {
+        end();
+        if (machine.process !== life) return 60 * SECOND;
+        // One peak sets off an eviction. Before and after it the node stays just short of that.
+        const spareBytes = strike.world.nowUs - sinceUs === 80 * SECOND ? 50 * MIB : 300 * MIB;
+        strain.hoards.set(machine.id, node.capacity.bytes - cluster.usageOn(node).bytes - spareBytes);
+        return 20 * SECOND;
+      });
+    },
+  ),
+  clusterKind(
+    {
+      kind: 'release.bad',
+      words: 'a release of the coordinator is rolled out that crashes, or leaks memory',
+      lasts: 'lasting',
+      params: [choice('defect', ['crash', 'leak'], 'crash'), number('minuteBytes', 1, GIB, 40 * MIB)],
+    },
     (strike, cluster, { strain, holds }) => {
       const workload = cluster.workload('coordinator') as Workload;
       cluster.revise(workload, { ...workload.template, image: NEXT_IMAGE });
@@ -81,8 +107,18 @@ export const POD_FAULTS: readonly FaultKind[] = [
       });
     },
   ),
-  ownKind<Platform>({ kind: 'process.workers-hang', words: 'all workers of the coordinator hang, while its health route answers', lasts: 'lasting', strike: (strike, { strain }) => afflict(strike, strain.hung) }),
-  ownKind<Platform>({ kind: 'net.half-open', words: 'the connections of the chain node are dead, and it never notices', lasts: 'lasting', strike: (strike, { firewalls }) => afflict(strike, firewalls.halfOpen) }),
+  ownKind<Platform>({
+    kind: 'process.workers-hang',
+    words: 'all workers of the coordinator hang, while its health route answers',
+    lasts: 'lasting',
+    strike: (strike, { strain }) => afflict(strike, strain.hung),
+  }),
+  ownKind<Platform>({
+    kind: 'net.half-open',
+    words: 'the connections of the chain node are dead, and it never notices',
+    lasts: 'lasting',
+    strike: (strike, { firewalls }) => afflict(strike, firewalls.halfOpen),
+  }),
   ownKind<Platform>({
     kind: 'net.dns-down',
     words: "the cluster's name server does not answer",

@@ -1,16 +1,16 @@
-import { type FaultKind, number, choice } from '../../../faults/kind.ts';
+import { choice, type FaultKind, number } from '../../../faults/kind.ts';
 import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
-import { type Strike, type Outcome, fired, later } from '../../../faults/strike.ts';
-import { type Platform, REDIS_BYTES, REDIS_CLIENTS, DATABASE_SLOTS } from '../platform.ts';
+import { fired, later, type Outcome, type Strike } from '../../../faults/strike.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import { SECOND, MINUTE, HOUR } from '../../../sim/time.ts';
+import { HOUR, MINUTE, SECOND } from '../../../sim/time.ts';
 import { Postgres } from '../../services/postgres/server.ts';
-import { Redis } from '../../services/redis/server.ts';
-import { serving, BIG_KEY } from '../outages.ts';
-import { MIB } from '../deployment/charts.ts';
-import type { Service } from '../../services/runtime/service.ts';
-import { type Task, attempt, sleep } from '../../services/runtime/tasks.ts';
 import { COMMAND } from '../../services/redis/protocol.ts';
+import { Redis } from '../../services/redis/server.ts';
+import type { Service } from '../../services/runtime/service.ts';
+import { attempt, sleep, type Task } from '../../services/runtime/tasks.ts';
+import { MIB } from '../deployment/charts.ts';
+import { BIG_KEY, serving } from '../outages.ts';
+import { DATABASE_SLOTS, type Platform, REDIS_BYTES, REDIS_CLIENTS } from '../platform.ts';
 
 /** A lasting kind that strikes the server on its first target, from within that process. */
 function serverKind<Server extends Postgres | Redis>(
@@ -48,15 +48,27 @@ const FILLING_KEYS = 8;
 export const STORE_FAULTS: readonly FaultKind[] = [
   serverKind(
     Postgres,
-    { kind: 'database.sessions-leak', words: 'sessions that nobody closes take every connection, also those that pools recycle', params: [choice('state', ['idle', 'idle-in-transaction'], 'idle-in-transaction')] },
+    {
+      kind: 'database.sessions-leak',
+      words: 'sessions that nobody closes take every connection, also those that pools recycle',
+      params: [choice('state', ['idle', 'idle-in-transaction'], 'idle-in-transaction')],
+    },
     (server, strike) => {
       for (const session of [...server.sessions.values()]) session.terminate();
       const work = strike.choice('state') === 'idle' ? {} : { sql: 'BEGIN' };
       return server.occupy({ count: DATABASE_SLOTS, application: 'reporting', ageUs: 2 * HOUR, ...work });
     },
   ),
-  serverKind(Postgres, { kind: 'database.long-query', words: 'a report that has run for minutes locks the table of jobs' }, (server) =>
-    server.occupy({ count: 1, application: 'reporting', ageUs: 6 * MINUTE, sql: 'LOCK TABLE jobs; SELECT pg_sleep(1800)' }),
+  serverKind(
+    Postgres,
+    { kind: 'database.long-query', words: 'a report that has run for minutes locks the table of jobs' },
+    (server) =>
+      server.occupy({
+        count: 1,
+        application: 'reporting',
+        ageUs: 6 * MINUTE,
+        sql: 'LOCK TABLE jobs; SELECT pg_sleep(1800)',
+      }),
   ),
   ownKind<Platform>({
     kind: 'database.replica-lags',
@@ -74,18 +86,39 @@ export const STORE_FAULTS: readonly FaultKind[] = [
       });
     },
   }),
-  serverKind(Redis, { kind: 'redis.cache-fills', words: 'cached values fill the memory of Redis', params: [number('ttlUs', SECOND, 24 * HOUR, 24 * HOUR)] }, (server, strike) => {
-    const value = { type: 'string', elements: 1, bytes: REDIS_BYTES / FILLING_KEYS, ttlUs: strike.number('ttlUs') } as const;
-    for (let nth = 0; nth < FILLING_KEYS; nth++) server.plant(`cache:proofs:${nth}`, value);
-    return () => {};
-  }),
-  serverKind(Redis, { kind: 'redis.big-key', words: 'a neighbour reads a huge hash whole, again and again', params: [number('elements', 1, 100_000_000, 10_000_000)] }, (server, strike, platform) => {
-    server.plant(BIG_KEY, { type: 'hash', elements: strike.number('elements'), bytes: 120 * MIB });
-    const neighbour = neighbourOf(platform);
-    const reader = neighbour.process as Service;
-    neighbour.act(() => reader.spawn(readForEver(reader, server.host.id)));
-    return () => {};
-  }),
+  serverKind(
+    Redis,
+    {
+      kind: 'redis.cache-fills',
+      words: 'cached values fill the memory of Redis',
+      params: [number('ttlUs', SECOND, 24 * HOUR, 24 * HOUR)],
+    },
+    (server, strike) => {
+      const value = {
+        type: 'string',
+        elements: 1,
+        bytes: REDIS_BYTES / FILLING_KEYS,
+        ttlUs: strike.number('ttlUs'),
+      } as const;
+      for (let nth = 0; nth < FILLING_KEYS; nth++) server.plant(`cache:proofs:${nth}`, value);
+      return () => {};
+    },
+  ),
+  serverKind(
+    Redis,
+    {
+      kind: 'redis.big-key',
+      words: 'a neighbour reads a huge hash whole, again and again',
+      params: [number('elements', 1, 100_000_000, 10_000_000)],
+    },
+    (server, strike, platform) => {
+      server.plant(BIG_KEY, { type: 'hash', elements: strike.number('elements'), bytes: 120 * MIB });
+      const neighbour = neighbourOf(platform);
+      const reader = neighbour.process as Service;
+      neighbour.act(() => reader.spawn(readForEver(reader, server.host.id)));
+      return () => {};
+    },
+  ),
   ownKind<Platform>({
     kind: 'redis.clients-leak',
     words: 'a neighbour takes every free connection of Redis for as long as it lives',

@@ -1,7 +1,7 @@
-import type { Property, RunEvent } from '../../../engine/property.ts';
-import type { PlatformEvent } from '../events.ts';
 import type { Engine } from '../../../engine/engine.ts';
-import { type Block, ACCOUNTS, FUNDS } from '../chain/block.ts';
+import type { Property, RunEvent } from '../../../engine/property.ts';
+import { ACCOUNTS, type Block, FUNDS } from '../chain/block.ts';
+import type { PlatformEvent } from '../events.ts';
 
 /**
  * Lays the final blocks of all nodes side by side, by height and hash alone. Beside INV-FINAL it reports what else that
@@ -66,7 +66,8 @@ export function oneProposer(engine: Engine): Property<PlatformEvent> {
       if (event.kind !== 'block-signed') return;
       const { hash, height, body } = event.block;
       const key = `${body.proposer} ${event.turn}`;
-      if ((signed.get(key) ?? hash) !== hash) engine.report(this.id, 'signed-twice', { replica: event.host, proposer: body.proposer, height });
+      if ((signed.get(key) ?? hash) !== hash)
+        engine.report(this.id, 'signed-twice', { replica: event.host, proposer: body.proposer, height });
       signed.set(key, hash);
     },
   };

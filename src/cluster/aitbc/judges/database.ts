@@ -1,10 +1,10 @@
 import type { Property, RunEvent } from '../../../engine/property.ts';
-import type { PlatformEvent } from '../events.ts';
-import type { Platform } from '../platform.ts';
-import type { JobRow } from '../market/job-table.ts';
-import { Postgres } from '../../services/postgres/server.ts';
 import type { PostgresEvent } from '../../services/postgres/options.ts';
+import { Postgres } from '../../services/postgres/server.ts';
 import { failureOf } from '../../services/runtime/failure.ts';
+import type { PlatformEvent } from '../events.ts';
+import type { JobRow } from '../market/job-table.ts';
+import type { Platform } from '../platform.ts';
 
 /**
  * INV-DB-ACKED: whichever server begins to take writes has every acknowledged one. A promotion may lose those behind the
@@ -27,11 +27,13 @@ export class AckedRows implements Property<PlatformEvent> {
   }
 
   onEvent(event: RunEvent | PlatformEvent): void {
-    if (event.kind === 'postgres-promoted' || (event.kind === 'postgres-opened' && event.isPrimary)) this.compare(event);
+    if (event.kind === 'postgres-promoted' || (event.kind === 'postgres-opened' && event.isPrimary))
+      this.compare(event);
     if (event.kind !== 'postgres-committed') return;
     for (const { table, before, after } of event.changes) {
       if (table !== 'jobs') continue;
-      if (after === null) this.platform.engine.report(this.id, 'deleted', { replica: event.host, job: String(before?.[0]) });
+      if (after === null)
+        this.platform.engine.report(this.id, 'deleted', { replica: event.host, job: String(before?.[0]) });
       else {
         const row = after as JobRow;
         this.rows.set(row[0], row);
@@ -48,7 +50,11 @@ export class AckedRows implements Property<PlatformEvent> {
     const server = this.platform.machine(host).process as Postgres;
     for (const row of jobsOn(server)) this.rows.set(row[0], row);
     const isPromotion = kind === 'postgres-promoted';
-    const isDeclared = isPromotion && people.records.some(({ act, about, atUs }) => act === 'approve' && about === 'data-loss' && atUs > this.promotedUs);
+    const isDeclared =
+      isPromotion &&
+      people.records.some(
+        ({ act, about, atUs }) => act === 'approve' && about === 'data-loss' && atUs > this.promotedUs,
+      );
     if (isPromotion) this.promotedUs = world.nowUs;
     const lost: string[] = [];
     for (const [job, writes] of this.acked) {
@@ -61,7 +67,12 @@ export class AckedRows implements Property<PlatformEvent> {
       writes.length = writes.indexOf(first);
     }
     if (isDeclared && this.givenUp.size > 0) world.mark('declared-loss', host);
-    if (lost.length > 0) engine.report(this.id, isPromotion ? 'lost-by-promotion' : 'lost-by-restart', { replica: host, jobs: lost.length, job: lost[0] ?? '' });
+    if (lost.length > 0)
+      engine.report(this.id, isPromotion ? 'lost-by-promotion' : 'lost-by-restart', {
+        replica: host,
+        jobs: lost.length,
+        job: lost[0] ?? '',
+      });
   }
 }
 
@@ -83,7 +94,9 @@ export function onePrimary({ engine, databases }: Platform): Property<PlatformEv
     onEvent(event) {
       if (event.kind !== 'postgres-promoted' && !(event.kind === 'postgres-opened' && event.isPrimary)) return;
       const { host: replica, timeline } = event;
-      const other = databases.find(({ id, process: server }) => id !== replica && server instanceof Postgres && server.isOpen && server.isPrimary);
+      const other = databases.find(
+        ({ id, process: server }) => id !== replica && server instanceof Postgres && server.isOpen && server.isPrimary,
+      );
       if (timeline < newest) engine.report(this.id, 'old-primary-returned', { replica, timeline, newest });
       else if (other !== undefined) engine.report(this.id, 'promoted-beside-primary', { replica, other: other.name });
       newest = Math.max(newest, timeline);

@@ -1,7 +1,7 @@
 import type { Property, RunEvent } from '../../../engine/property.ts';
 import type { PlatformEvent } from '../events.ts';
-import type { Platform } from '../platform.ts';
 import type { JobRow } from '../market/job-table.ts';
+import type { Platform } from '../platform.ts';
 import type { AckedRows } from './database.ts';
 
 type Judge = Property<PlatformEvent>;
@@ -13,7 +13,8 @@ export const isOpen = ([, state]: JobRow): boolean => state === 'QUEUED' || stat
 
 function eachChange(event: RunEvent | PlatformEvent, judge: (before: JobRow | null, after: JobRow) => void): void {
   if (event.kind !== 'postgres-committed') return;
-  for (const { table, before, after } of event.changes) if (table === 'jobs' && after !== null) judge(before as JobRow | null, after as JobRow);
+  for (const { table, before, after } of event.changes)
+    if (table === 'jobs' && after !== null) judge(before as JobRow | null, after as JobRow);
 }
 
 /** An accepted job is there at the end, and never stays with a miner that has nothing to do. */
@@ -28,7 +29,8 @@ export function jobKept({ engine }: Platform, { rows, givenUp }: AckedRows): Jud
       for (const row of rows.values()) {
         if (row[1] !== 'RUNNING' || row[2] !== event.miner) continue;
         idlePolls.set(row, (idlePolls.get(row) ?? 0) + 1);
-        if (idlePolls.get(row) === IDLE_POLLS_MAX) engine.report(this.id, 'stranded', { job: row[0], miner: event.miner });
+        if (idlePolls.get(row) === IDLE_POLLS_MAX)
+          engine.report(this.id, 'stranded', { job: row[0], miner: event.miner });
       }
     },
     onEnd() {
@@ -49,7 +51,11 @@ export function jobOnce(platform: Platform, { givenUp }: AckedRows): Judge {
       if (event.kind === 'job-begun') {
         const { job, miner } = event;
         const run = runs.get(job);
-        if (run !== undefined && !givenUp.has(job) && (run.isPaid || platform.machine(run.miner).process === run.life)) {
+        if (
+          run !== undefined &&
+          !givenUp.has(job) &&
+          (run.isPaid || platform.machine(run.miner).process === run.life)
+        ) {
           engine.report(this.id, 'run-twice', { job, miner, first: run.miner });
         }
         runs.set(job, { miner, life: platform.machine(miner).process, isPaid: false });
@@ -72,7 +78,8 @@ export function jobTerminal({ engine }: Platform): Judge {
     id: 'INV-JOB-TERMINAL',
     onEvent(event) {
       eachChange(event, (before, [job, state]) => {
-        if (before !== null && !isOpen(before) && before[1] !== state) engine.report(this.id, 'changed', { job, from: before[1], to: state });
+        if (before !== null && !isOpen(before) && before[1] !== state)
+          engine.report(this.id, 'changed', { job, from: before[1], to: state });
       });
     },
   };

@@ -1,8 +1,8 @@
-import type { Property } from '../../../engine/property.ts';
-import type { PlatformEvent } from '../events.ts';
 import type { Engine } from '../../../engine/engine.ts';
-import { RESERVATION_US } from '../market/protocol.ts';
+import type { Property } from '../../../engine/property.ts';
 import type { Us } from '../../../sim/time.ts';
+import type { PlatformEvent } from '../events.ts';
+import { RESERVATION_US } from '../market/protocol.ts';
 
 /** Only caches go before their time. A tenant shows its session only in the first half of its life. */
 export function keyClasses(engine: Engine): Property<PlatformEvent> {
@@ -27,7 +27,8 @@ export function quota(engine: Engine): Property<PlatformEvent> {
       if (event.kind !== 'reserved') return;
       const { nowUs } = engine.world;
       const askedUs = nowUs - event.tookUs;
-      if (nowUs - Math.min(askedUs, lastAskedUs) < RESERVATION_US) engine.report(this.id, 'granted-twice', { tenant: event.tenant });
+      if (nowUs - Math.min(askedUs, lastAskedUs) < RESERVATION_US)
+        engine.report(this.id, 'granted-twice', { tenant: event.tenant });
       lastAskedUs = askedUs;
     },
   };

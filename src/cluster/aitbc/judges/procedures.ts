@@ -1,10 +1,10 @@
 import type { Property } from '../../../engine/property.ts';
-import type { PlatformEvent } from '../events.ts';
-import type { Platform } from '../platform.ts';
-import { outageOf } from '../outages.ts';
+import { isDropped } from '../../host/firewall.ts';
 import { DEFAULT_DENY } from '../deployment/charts.ts';
 import { HARDENING } from '../deployment/firewalls.ts';
-import { isDropped } from '../../host/firewall.ts';
+import type { PlatformEvent } from '../events.ts';
+import { outageOf } from '../outages.ts';
+import type { Platform } from '../platform.ts';
 
 type Judge = Property<PlatformEvent>;
 
@@ -27,7 +27,8 @@ export function staysAvailable({ engine }: Platform): Judge {
   return {
     id: 'INV-AVAIL',
     onEvent(event) {
-      if (event.kind === 'coordinator-withdrawn' && event.readyLeft === 0) engine.report(this.id, 'last-endpoint', { pod: event.pod });
+      if (event.kind === 'coordinator-withdrawn' && event.readyLeft === 0)
+        engine.report(this.id, 'last-endpoint', { pod: event.pod });
     },
   };
 }
@@ -52,7 +53,9 @@ export function securityKept({ engine, kubernetes, deployment, firewalls }: Plat
       if (kind !== 'closed') return;
       const gone = DEFAULT_DENY.find(({ name }) => kubernetes?.policies.all.every((each) => each.name !== name));
       if (gone !== undefined) engine.report(this.id, 'policy-gone', { policy: gone.name });
-      const open = deployment.hostsOf('blockchain-node').find((machine) => !isDropped(firewalls.of(machine).rules, HARDENING));
+      const open = deployment
+        .hostsOf('blockchain-node')
+        .find((machine) => !isDropped(firewalls.of(machine).rules, HARDENING));
       if (open !== undefined) engine.report(this.id, 'port-open', { replica: open.id, port: HARDENING.port });
     },
   };

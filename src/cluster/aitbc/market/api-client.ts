@@ -1,13 +1,13 @@
-import type { Host } from '../../../sim/api.ts';
-import { type Us, SECOND } from '../../../sim/time.ts';
-import { type Task, attempt, retry } from '../../services/runtime/tasks.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import { Service } from '../../services/runtime/service.ts';
-import type { Method } from '../../services/runtime/packet.ts';
-import type { Surroundings } from '../surroundings.ts';
 import type { ClientLook } from '../../../engine/look.ts';
-import { DOMAIN, mix3, scale } from '../../../sim/mix.ts';
 import type { WorkloadPlan } from '../../../plan/plan.ts';
+import type { Host } from '../../../sim/api.ts';
+import { DOMAIN, mix3, scale } from '../../../sim/mix.ts';
+import { SECOND, type Us } from '../../../sim/time.ts';
+import { Failure } from '../../services/runtime/failure.ts';
+import type { Method } from '../../services/runtime/packet.ts';
+import { Service } from '../../services/runtime/service.ts';
+import { attempt, retry, type Task } from '../../services/runtime/tasks.ts';
+import type { Surroundings } from '../surroundings.ts';
 
 /** What the run asks of clients, and hears of them. */
 export interface Load {
@@ -51,7 +51,9 @@ export class ApiClient extends Service implements ClientLook {
   protected *ask<Request, Answer>(about: Method<Request, Answer>, request: Request): Task<Answer> {
     const { host } = this;
     const startUs = host.monotonicUs();
-    const answer = yield* attempt(this.call(this.around.route('coordinator', host.id), about, request, REQUEST_TIMEOUT_US));
+    const answer = yield* attempt(
+      this.call(this.around.route('coordinator', host.id), about, request, REQUEST_TIMEOUT_US),
+    );
     const tookUs = host.monotonicUs() - startUs;
     this.load.measure(tookUs, answer instanceof Failure);
     if (tookUs > SECOND) host.reached('request-slow');

@@ -1,16 +1,28 @@
 import type { Host } from '../../../sim/api.ts';
-import { type Us, MS, SECOND } from '../../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { Pool } from '../../services/postgres/client.ts';
-import { type Task, attempt, sleep } from '../../services/runtime/tasks.ts';
-import { Failure, failureOf } from '../../services/runtime/failure.ts';
-import { Service } from '../../services/runtime/service.ts';
-import type { Method } from '../../services/runtime/packet.ts';
 import { RedisClient } from '../../services/redis/client.ts';
 import type { Reply } from '../../services/redis/protocol.ts';
-import type { Surroundings } from '../surroundings.ts';
+import { Failure, failureOf } from '../../services/runtime/failure.ts';
+import type { Method } from '../../services/runtime/packet.ts';
+import { Service } from '../../services/runtime/service.ts';
+import { attempt, sleep, type Task } from '../../services/runtime/tasks.ts';
 import type { App } from '../layout.ts';
+import type { Surroundings } from '../surroundings.ts';
 import { JobTable } from './job-table.ts';
-import { HEALTH, LOG_IN, OFFERS, RESERVE, SUBMIT, READ_JOB, CANCEL, POLL, DELIVER, SESSION_US, RESERVATION_US } from './protocol.ts';
+import {
+  CANCEL,
+  DELIVER,
+  HEALTH,
+  LOG_IN,
+  OFFERS,
+  POLL,
+  READ_JOB,
+  RESERVATION_US,
+  RESERVE,
+  SESSION_US,
+  SUBMIT,
+} from './protocol.ts';
 
 /** The product's own figures, but for the wait for the database, which is ours: it has none. */
 const POOL_SIZE = 15;
@@ -35,7 +47,11 @@ export class Coordinator extends Service {
     super(host);
     this.around = around;
     const server = (): number => this.resolve('postgresql');
-    this.pool = new Pool(this, { user: 'coordinator', application: 'coordinator', server, timeoutUs: DATABASE_TIMEOUT_US }, POOL_SIZE);
+    this.pool = new Pool(
+      this,
+      { user: 'coordinator', application: 'coordinator', server, timeoutUs: DATABASE_TIMEOUT_US },
+      POOL_SIZE,
+    );
     const jobs = new JobTable(host, this.pool, around.holds, () => this.freshId());
     this.serve(HEALTH, ({ isDeep }) => this.health(isDeep));
     this.offer(LOG_IN, () => this.logIn());
@@ -71,7 +87,8 @@ export class Coordinator extends Service {
 
   /** It needs no worker, so it answers while all of them hang. */
   private *health(isDeep: boolean): Task<string> {
-    if (isDeep && (yield* attempt(this.pool.query('SELECT 1'))) instanceof Failure) throw new Failure('503', 'database unavailable');
+    if (isDeep && (yield* attempt(this.pool.query('SELECT 1'))) instanceof Failure)
+      throw new Failure('503', 'database unavailable');
     return 'ok';
   }
 
@@ -84,7 +101,8 @@ export class Coordinator extends Service {
 
   /** Without an answer of Redis the token's signature has to do. */
   private *signed<Answer>(session: string, task: Task<Answer>): Task<Answer> {
-    if (session !== '' && (yield* attempt(this.command('GET', session))) === null) throw new Failure('401', 'session not found');
+    if (session !== '' && (yield* attempt(this.command('GET', session))) === null)
+      throw new Failure('401', 'session not found');
     return yield* task;
   }
 
@@ -104,7 +122,10 @@ export class Coordinator extends Service {
 
   private *reserve(): Task<boolean> {
     const exclusive = this.around.holds('exclusive-reservation') ? ['NX'] : [];
-    return (yield* this.command('SET', 'reservation:gpu', this.freshId(), 'EX', RESERVATION_US / SECOND, ...exclusive)) !== null;
+    return (
+      (yield* this.command('SET', 'reservation:gpu', this.freshId(), 'EX', RESERVATION_US / SECOND, ...exclusive)) !==
+      null
+    );
   }
 
   private *command(...words: readonly (string | number)[]): Task<Reply> {

@@ -1,14 +1,23 @@
 import type { Host } from '../../../sim/api.ts';
-import { type Us, SECOND } from '../../../sim/time.ts';
+import { SECOND, type Us } from '../../../sim/time.ts';
 import type { Pool } from '../../services/postgres/client.ts';
-import type { Task } from '../../services/runtime/tasks.ts';
 import { Failure } from '../../services/runtime/failure.ts';
+import type { Task } from '../../services/runtime/tasks.ts';
+import type { Row } from '../../services/sql/relation.ts';
 import type { Holds } from '../rules.ts';
 import type { Claim, JobState } from './protocol.ts';
-import type { Row } from '../../services/sql/relation.ts';
 
 /** A row of `jobs`. Every write raises `version`. */
-export type JobRow = readonly [id: string, state: JobState, miner: number, claim: number, expiresUs: Us, intent: string, receipt: string, version: number];
+export type JobRow = readonly [
+  id: string,
+  state: JobState,
+  miner: number,
+  claim: number,
+  expiresUs: Us,
+  intent: string,
+  receipt: string,
+  version: number,
+];
 
 export const SCHEMA = `
   CREATE TABLE jobs (
@@ -26,7 +35,8 @@ const MOVE = 'UPDATE jobs SET state = $2, miner = $3, claim = $4, version = vers
 const MOVE_IF_UNCHANGED = `${MOVE} AND state = $5 AND miner = $6 AND claim = $7`;
 const COMPLETE = "UPDATE jobs SET state = 'COMPLETED', receipt = $2, version = version + 1 WHERE id = $1";
 const COMPLETE_IF_HELD = `${COMPLETE} AND miner = $3 AND claim = $4 AND state IN ('RUNNING', 'COMPLETED')`;
-const CANCEL = "UPDATE jobs SET state = 'CANCELED', version = version + 1 WHERE id = $1 AND state IN ('QUEUED', 'RUNNING', 'CANCELED')";
+const CANCEL =
+  "UPDATE jobs SET state = 'CANCELED', version = version + 1 WHERE id = $1 AND state IN ('QUEUED', 'RUNNING', 'CANCELED')";
 
 /** The life of a job, as statements. Coordinators share nothing but this table. */
 export class JobTable {
@@ -64,11 +74,15 @@ export class JobTable {
     const { host } = this;
     const { rows } = yield* this.pool.query(OPEN);
     for (const [id, state, holder, held, expiresUs] of rows as readonly JobRow[]) {
-      const move = (to: JobState): Task<boolean> => this.changes(MOVE_IF_UNCHANGED, [id, to, miner, claim, state, holder, held]);
+      const move = (to: JobState): Task<boolean> =>
+        this.changes(MOVE_IF_UNCHANGED, [id, to, miner, claim, state, holder, held]);
       if (expiresUs < host.wallUs()) yield* move('EXPIRED');
       else if (state === 'RUNNING') {
-        if (holder === miner && held < claim && this.holds('requeue') && (yield* move('QUEUED'))) host.reached('job-requeued');
-      } else if (yield* this.holds('claim-lock') ? move('RUNNING') : this.changes(MOVE, [id, 'RUNNING', miner, claim])) {
+        if (holder === miner && held < claim && this.holds('requeue') && (yield* move('QUEUED')))
+          host.reached('job-requeued');
+      } else if (
+        yield* this.holds('claim-lock') ? move('RUNNING') : this.changes(MOVE, [id, 'RUNNING', miner, claim])
+      ) {
         host.reached('job-claimed');
         return id;
       } else host.reached('claim-lost-race');
@@ -78,7 +92,9 @@ export class JobTable {
 
   *complete(job: string, { miner, claim }: Claim): Task<boolean> {
     const receipt = this.holds('one-receipt') ? `${miner}.${claim}` : this.freshId();
-    const isTaken = yield* this.holds('result-checks-state') ? this.changes(COMPLETE_IF_HELD, [job, receipt, miner, claim]) : this.changes(COMPLETE, [job, receipt]);
+    const isTaken = yield* this.holds('result-checks-state')
+      ? this.changes(COMPLETE_IF_HELD, [job, receipt, miner, claim])
+      : this.changes(COMPLETE, [job, receipt]);
     this.host.reached(isTaken ? 'job-completed' : 'result-refused');
     return isTaken;
   }

@@ -1,8 +1,8 @@
-import { type Us, SECOND } from '../../../sim/time.ts';
-import { type Task, attempt, sleep } from '../../services/runtime/tasks.ts';
+import { SECOND, type Us } from '../../../sim/time.ts';
 import { Failure } from '../../services/runtime/failure.ts';
+import { attempt, sleep, type Task } from '../../services/runtime/tasks.ts';
 import { ApiClient } from './api-client.ts';
-import { POLL, DELIVER, type Claim } from './protocol.ts';
+import { type Claim, DELIVER, POLL } from './protocol.ts';
 
 const POLL_US: Us = 3 * SECOND;
 /** More polls than one life of a miner makes. */

@@ -1,10 +1,10 @@
 import type { Us } from '../../../sim/time.ts';
-import { type Task, sleep } from '../../services/runtime/tasks.ts';
 import { failureOf } from '../../services/runtime/failure.ts';
 import type { Method } from '../../services/runtime/packet.ts';
+import { sleep, type Task } from '../../services/runtime/tasks.ts';
+import { ACCOUNTS, FUNDS, TRANSFER } from '../chain/block.ts';
 import { ApiClient, REQUEST_TIMEOUT_US } from './api-client.ts';
-import { LOG_IN, OFFERS, RESERVE, SUBMIT, CANCEL, SESSION_US } from './protocol.ts';
-import { TRANSFER, ACCOUNTS, FUNDS } from '../chain/block.ts';
+import { CANCEL, LOG_IN, OFFERS, RESERVE, SESSION_US, SUBMIT } from './protocol.ts';
 
 const DRAW = { think: 0, cancel: 1, from: 2, to: 3, amount: 4 } as const;
 
@@ -51,7 +51,8 @@ export class Tenant extends ApiClient {
   private *reserve(): Task {
     const { host } = this;
     const startUs = host.monotonicUs();
-    if (yield* this.signed(RESERVE, {})) this.around.tell({ kind: 'reserved', tenant: host.id, tookUs: host.monotonicUs() - startUs });
+    if (yield* this.signed(RESERVE, {}))
+      this.around.tell({ kind: 'reserved', tenant: host.id, tookUs: host.monotonicUs() - startUs });
   }
 
   private *transfer(): Task {

@@ -1,7 +1,7 @@
 import type { Engine } from '../../../engine/engine.ts';
-import type { Load } from './api-client.ts';
 import type { WorkloadPlan } from '../../../plan/plan.ts';
-import { type Us, MS, SECOND } from '../../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../../sim/time.ts';
+import type { Load } from './api-client.ts';
 
 /** The clients' requests, counted where they begin: those that reach no pod are among them. */
 export class Traffic implements Load {

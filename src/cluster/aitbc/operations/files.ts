@@ -3,10 +3,10 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { MS } from '../../../sim/time.ts';
 import { ascending } from '../../host/columns.ts';
 import { documentText } from '../../host/documents.ts';
-import type { Platform } from '../platform.ts';
-import type { LargeFile } from '../deployment/root-disk.ts';
-import { NETWORK_POLICIES } from '../deployment/charts.ts';
 import { policyManifest } from '../../services/kubernetes/api/network.ts';
+import { NETWORK_POLICIES } from '../deployment/charts.ts';
+import type { LargeFile } from '../deployment/root-disk.ts';
+import type { Platform } from '../platform.ts';
 
 const MANIFESTS = '/srv/manifests';
 const DATA = '/var/lib/postgresql/data';
@@ -15,12 +15,20 @@ const DATA = '/var/lib/postgresql/data';
 export function filesOf(platform: Platform): HostFiles {
   const { world, engine } = platform;
   const machineOf = (host: string): Machine => world.machine(host) as Machine;
-  const diskOf = (host: string) => (platform.purposeOf(machineOf(host)) === 'node' ? platform.rootDisk(machineOf(host)) : null);
+  const diskOf = (host: string) =>
+    platform.purposeOf(machineOf(host)) === 'node' ? platform.rootDisk(machineOf(host)) : null;
   const manifests = new Map<string, LargeFile>();
   const on = (host: string): ReadonlyMap<string, LargeFile> => {
     const { disk } = machineOf(host);
     if (host !== 'operator') {
-      return diskOf(host)?.files ?? new Map(disk.files().map((file) => [`${DATA}/${file}`, { bytes: disk.fileSizeBytes(file), text: '', modifiedUs: world.nowUs }]));
+      return (
+        diskOf(host)?.files ??
+        new Map(
+          disk
+            .files()
+            .map((file) => [`${DATA}/${file}`, { bytes: disk.fileSizeBytes(file), text: '', modifiedUs: world.nowUs }]),
+        )
+      );
     }
     for (const policy of NETWORK_POLICIES.slice(manifests.size)) {
       const text = documentText(policyManifest(policy));
@@ -35,7 +43,8 @@ export function filesOf(platform: Platform): HostFiles {
     },
     read: (host, path) => on(host).get(path)?.text ?? null,
     size: (host, path) => on(host).get(path)?.bytes ?? null,
-    modifiedMs: (host, path) => engine.plan.startWallMs + Math.floor((on(host).get(path)?.modifiedUs ?? world.nowUs) / MS),
+    modifiedMs: (host, path) =>
+      engine.plan.startWallMs + Math.floor((on(host).get(path)?.modifiedUs ?? world.nowUs) / MS),
     list(host, folder) {
       const below = [...on(host).keys()].filter((path) => path.startsWith(`${folder}/`));
       const names = new Set(below.map((path) => path.slice(folder.length + 1).replace(/\/.*/, '')));

@@ -1,18 +1,18 @@
 import type { Machine } from '../../../sim/host/machine.ts';
-import { PlainFleet } from '../../host/plain-fleet.ts';
+import type { Firewall } from '../../host/firewall.ts';
+import { type HttpReply, type HttpRequest, SSH_PORT } from '../../host/host-fleet.ts';
+import { metricsText } from '../../host/metrics-text.ts';
 import type { Staffed } from '../../host/people.ts';
 import type { PeopleLog } from '../../host/people-log.ts';
-import { type HttpRequest, type HttpReply, SSH_PORT } from '../../host/host-fleet.ts';
-import type { Firewall } from '../../host/firewall.ts';
-import { metricsText } from '../../host/metrics-text.ts';
-import type { Platform } from '../platform.ts';
-import type { App, Purpose } from '../layout.ts';
-import type { Metrics } from './metrics.ts';
-import { ChainNode } from '../chain/chain-node.ts';
-import { serving } from '../outages.ts';
-import { askCoordinator, askChainNode } from './http.ts';
-import { ROOT_BYTES } from '../deployment/root-disk.ts';
+import { PlainFleet } from '../../host/plain-fleet.ts';
 import { clusterIp } from '../../services/kubernetes/api/network.ts';
+import { ChainNode } from '../chain/chain-node.ts';
+import { ROOT_BYTES } from '../deployment/root-disk.ts';
+import type { App, Purpose } from '../layout.ts';
+import { serving } from '../outages.ts';
+import type { Platform } from '../platform.ts';
+import { askChainNode, askCoordinator } from './http.ts';
+import type { Metrics } from './metrics.ts';
 
 /** The runbook's address of the API: a port-forward on the operator's machine. */
 const FORWARDED = '127.0.0.2';
@@ -50,11 +50,15 @@ export class PlatformFleet extends PlainFleet implements Staffed {
     const service = name === FORWARDED ? 'coordinator' : SERVICES.find((each) => each === name);
     if (service === undefined) return super.machineOf(name, onHost);
     if (name !== FORWARDED && !platform.resolvesNames) return null;
-    return this.world.machines[platform.route(service, this.world.machine(onHost)?.id ?? 0)] ?? this.world.machine('monitor');
+    return (
+      this.world.machines[platform.route(service, this.world.machine(onHost)?.id ?? 0)] ?? this.world.machine('monitor')
+    );
   }
 
   override listens(machine: Machine, port: number): boolean {
-    return port === SSH_PORT ? super.listens(machine, port) : machine.isUp && this.platform.workloadOn(machine)?.port === port;
+    return port === SSH_PORT
+      ? super.listens(machine, port)
+      : machine.isUp && this.platform.workloadOn(machine)?.port === port;
   }
 
   override http(machine: Machine, port: number, request: HttpRequest): HttpReply {
@@ -62,7 +66,11 @@ export class PlatformFleet extends PlainFleet implements Staffed {
     const node = serving(machine, ChainNode);
     if (!this.listens(machine, port) || (node === null && platform.purposeOf(machine) !== 'coordinator')) return null;
     if (request.path === '/metrics') {
-      return { code: 200, contentType: 'text/plain', body: metricsText(metrics.ofCoordinator(machine) ?? metrics.ofChainNode(machine) ?? []) };
+      return {
+        code: 200,
+        contentType: 'text/plain',
+        body: metricsText(metrics.ofCoordinator(machine) ?? metrics.ofChainNode(machine) ?? []),
+      };
     }
     return node === null ? askCoordinator(platform, machine, request) : askChainNode(platform, node, request);
   }

@@ -1,22 +1,29 @@
-import { jsonAnswer } from '../../host/prometheus-api.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import type { HttpAnswer, HttpRequest, HttpReply } from '../../host/host-fleet.ts';
-import type { Steps } from '../../host/tool.ts';
 import { SECOND } from '../../../sim/time.ts';
+import type { HttpAnswer, HttpReply, HttpRequest } from '../../host/host-fleet.ts';
+import { jsonAnswer } from '../../host/prometheus-api.ts';
+import type { Steps } from '../../host/tool.ts';
 import { Failure } from '../../services/runtime/failure.ts';
 import type { Method } from '../../services/runtime/packet.ts';
 import { runTask } from '../../services/runtime/sockets.ts';
-import type { Platform } from '../platform.ts';
 import type { ChainNode } from '../chain/chain-node.ts';
-import { HEALTH, SUBMIT, READ_JOB, OFFERS, LOG_IN } from '../market/protocol.ts';
+import { HEALTH, LOG_IN, OFFERS, READ_JOB, SUBMIT } from '../market/protocol.ts';
+import type { Platform } from '../platform.ts';
 
 const notFound = (): HttpAnswer => jsonAnswer(404, { detail: 'Not Found' });
 
 /** A request of curl becomes a call like those of tenants; the ingress waits a minute for it. */
 export function askCoordinator({ holds, world }: Platform, machine: Machine, { method, path }: HttpRequest): HttpReply {
-  function* ask<Request, Answer>(about: Method<Request, Answer>, request: Request, code: number, field: string): Steps<HttpAnswer> {
+  function* ask<Request, Answer>(
+    about: Method<Request, Answer>,
+    request: Request,
+    code: number,
+    field: string,
+  ): Steps<HttpAnswer> {
     const answer = yield* runTask(machine, (service) => service.call(machine.id, about, request, 60 * SECOND));
-    return answer instanceof Failure ? jsonAnswer(Number(answer.code) || 504, { detail: answer.message }) : jsonAnswer(code, { [field]: answer });
+    return answer instanceof Failure
+      ? jsonAnswer(Number(answer.code) || 504, { detail: answer.message })
+      : jsonAnswer(code, { [field]: answer });
   }
   const job = /^\/v1\/jobs\/([^/]+)$/.exec(path)?.[1];
   if (job !== undefined && method === 'GET') return ask(READ_JOB, { session: '', job }, 200, 'state');
@@ -39,11 +46,19 @@ export function askCoordinator({ holds, world }: Platform, machine: Machine, { m
 export function askChainNode(platform: Platform, { head, peers }: ChainNode, { path }: HttpRequest): HttpAnswer {
   const { height, hash, body } = head;
   if (path === '/rpc/head') {
-    const timestamp = Math.floor(platform.engine.plan.startWallMs / 1_000 + (body.slot * platform.settings.blockUs) / SECOND);
+    const timestamp = Math.floor(
+      platform.engine.plan.startWallMs / 1_000 + (body.slot * platform.settings.blockUs) / SECOND,
+    );
     return jsonAnswer(200, { height, hash: `0x${(hash >>> 0).toString(16)}`, timestamp });
   }
   const prefix = platform.kubernetes === null ? '/rpc' : '/v1';
   if (!platform.holds('peer-routes')) return notFound();
-  if (path === `${prefix}/peers`) return jsonAnswer(200, peers.connected.map((id) => platform.machine(id).name));
-  return path === `${prefix}/consensus` ? jsonAnswer(200, { height, round: body.slot, leader: body.proposer }) : notFound();
+  if (path === `${prefix}/peers`)
+    return jsonAnswer(
+      200,
+      peers.connected.map((id) => platform.machine(id).name),
+    );
+  return path === `${prefix}/consensus`
+    ? jsonAnswer(200, { height, round: body.slot, leader: body.proposer })
+    : notFound();
 }

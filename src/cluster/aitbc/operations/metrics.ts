@@ -1,16 +1,16 @@
-import type { Target, MetricSample } from '../../../engine/operations.ts';
-import { sample } from '../../services/runtime/metrics.ts';
+import type { MetricSample, Target } from '../../../engine/operations.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import type { Platform } from '../platform.ts';
-import type { App } from '../layout.ts';
-import { Coordinator } from '../market/coordinator.ts';
-import { ChainNode } from '../chain/chain-node.ts';
-import { serving, replicaLagUs } from '../outages.ts';
 import { postgresMetrics } from '../../services/postgres/metrics.ts';
 import { redisMetrics } from '../../services/redis/metrics.ts';
+import { sample } from '../../services/runtime/metrics.ts';
+import { ChainNode } from '../chain/chain-node.ts';
 import { ROOT_BYTES } from '../deployment/root-disk.ts';
 import type { AckedRows } from '../judges/database.ts';
+import type { App } from '../layout.ts';
+import { Coordinator } from '../market/coordinator.ts';
+import { replicaLagUs, serving } from '../outages.ts';
+import type { Platform } from '../platform.ts';
 
 /** The catalogue's chain with 10,000 blocks of two seconds behind it. */
 const EARLIER_BLOCKS = 10_000;
@@ -25,15 +25,18 @@ export class Metrics {
   private readonly cpu = new Map<Machine, { readonly seconds: number; readonly atUs: number }>();
 
   constructor(platform: Platform, jobs: AckedRows) {
- this.jobs = jobs;
+    this.jobs = jobs;
     this.platform = platform;
   }
 
   /** Pods are discovered, so one that is gone has no `up` at all. */
   targets(): Target[] {
     const { platform } = this;
-    const of = (job: string, machines: readonly Machine[], scrape: (machine: Machine) => MetricSample[] | null): Target[] =>
-      machines.map((machine) => ({ host: machine.id, job, scrape: () => scrape(machine) }));
+    const of = (
+      job: string,
+      machines: readonly Machine[],
+      scrape: (machine: Machine) => MetricSample[] | null,
+    ): Target[] => machines.map((machine) => ({ host: machine.id, job, scrape: () => scrape(machine) }));
     const { hostsOf, selected } = platform.deployment;
     return [
       ...of('coordinator', hostsOf('coordinator'), (machine) => this.ofCoordinator(machine)),
@@ -79,7 +82,8 @@ export class Metrics {
     const used = strain.usage(machine);
     const limits = deployment.templateOn(machine)?.limits ?? used;
     const before = this.cpu.get(machine) ?? { seconds: 0, atUs: 0 };
-    const seconds = before.seconds + (used.milliCpu * (world.nowUs - Math.max(before.atUs, machine.startedUs))) / (1_000 * SECOND);
+    const seconds =
+      before.seconds + (used.milliCpu * (world.nowUs - Math.max(before.atUs, machine.startedUs))) / (1_000 * SECOND);
     this.cpu.set(machine, { seconds, atUs: world.nowUs });
     const container = ['container', name] as const;
     return [
@@ -93,7 +97,8 @@ export class Metrics {
   private ofClients(): MetricSample[] {
     const { requests, failures, buckets } = this.platform.traffic;
     const service = ['service', 'coordinator-api'] as const;
-    const bucket = (bound: string, count: number): MetricSample => sample('http_request_duration_seconds_bucket', count, ['le', bound], service);
+    const bucket = (bound: string, count: number): MetricSample =>
+      sample('http_request_duration_seconds_bucket', count, ['le', bound], service);
     return [
       sample('http_requests_total', requests - failures, service, ['status', '200']),
       sample('http_requests_total', failures, service, ['status', '503']),
@@ -105,16 +110,26 @@ export class Metrics {
   private ofCluster(): MetricSample[] {
     const { deployment, databases, rootDisks, kubernetes } = this.platform;
     const lagUs = replicaLagUs(this.platform);
-    const jobsIn = (wanted: string): number => [...this.jobs.rows.values()].filter(([, state]) => state === wanted).length;
+    const jobsIn = (wanted: string): number =>
+      [...this.jobs.rows.values()].filter(([, state]) => state === wanted).length;
     const answers = (app: App): boolean => deployment.endpoints(app).some(({ isUp }) => isUp);
     return [
       ...PROBED.map((app) => sample('probe_success', Number(answers(app)), ['service', app])),
       sample('jobs_queued', jobsIn('QUEUED')),
       sample('miner_receipts_attested_total', jobsIn('COMPLETED')),
       ...(lagUs === null ? [] : [sample('replica_lag_seconds', lagUs / SECOND)]),
-      ...databases.map(({ name, disk }) => sample('disk_used_ratio', disk.usedBytes() / disk.capacityBytes, ['host', name])),
-      ...[...rootDisks].map(([{ name }, disk]) => sample('disk_used_ratio', disk.usedBytes / ROOT_BYTES, ['host', name], ['mount', '/'])),
-      ...(kubernetes?.nodes.map((node) => sample('node_memory_used_ratio', kubernetes.usageOn(node).bytes / node.capacity.bytes, ['host', node.machine.name])) ?? []),
+      ...databases.map(({ name, disk }) =>
+        sample('disk_used_ratio', disk.usedBytes() / disk.capacityBytes, ['host', name]),
+      ),
+      ...[...rootDisks].map(([{ name }, disk]) =>
+        sample('disk_used_ratio', disk.usedBytes / ROOT_BYTES, ['host', name], ['mount', '/']),
+      ),
+      ...(kubernetes?.nodes.map((node) =>
+        sample('node_memory_used_ratio', kubernetes.usageOn(node).bytes / node.capacity.bytes, [
+          'host',
+          node.machine.name,
+        ]),
+      ) ?? []),
     ];
   }
 }

@@ -1,15 +1,15 @@
 import { type IncidentLog, type Operations, reachOf } from '../../../engine/operations.ts';
 import type { Property } from '../../../engine/property.ts';
+import { AREAS } from '../events.ts';
+import type { AckedRows } from '../judges/database.ts';
+import { evidenceKept, securityKept } from '../judges/procedures.ts';
+import { anyOutage } from '../outages.ts';
 import type { Platform } from '../platform.ts';
+import { checklist } from './checklist.ts';
+import { commandsOf } from './commands.ts';
+import { filesOf } from './files.ts';
 import { PlatformFleet } from './fleet.ts';
 import { Metrics } from './metrics.ts';
-import type { AckedRows } from '../judges/database.ts';
-import { anyOutage } from '../outages.ts';
-import { commandsOf } from './commands.ts';
-import { checklist } from './checklist.ts';
-import { filesOf } from './files.ts';
-import { evidenceKept, securityKept } from '../judges/procedures.ts';
-import { AREAS } from '../events.ts';
 
 export function operationsOf(platform: Platform, rows: AckedRows, log: IncidentLog): Operations {
   const metrics = new Metrics(platform, rows);
@@ -22,7 +22,13 @@ export function operationsOf(platform: Platform, rows: AckedRows, log: IncidentL
       const record = event.kind === 'step' ? log.commands().at(-1) : undefined;
       const area = record && AREAS.find((each) => `${record.step}-`.startsWith(`verify-${each}-`));
       if (area !== undefined && record?.endedUs === platform.world.nowUs) {
-        platform.tell({ kind: 'verified', area, step: record.step, sinceUs: record.startedUs, hasPassed: record.code === 0 });
+        platform.tell({
+          kind: 'verified',
+          area,
+          step: record.step,
+          sinceUs: record.startedUs,
+          hasPassed: record.code === 0,
+        });
       }
     },
   };

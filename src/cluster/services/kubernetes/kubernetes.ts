@@ -3,7 +3,18 @@ import { mixString } from '../../../sim/mix.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
 import type { PodEvent } from '../../host/stateful-set.ts';
-import type { Amounts, Autoscaler, Containers, CronJob, Node, Pod, Service, Template, Workload, WorkloadSpec } from './objects.ts';
+import type {
+  Amounts,
+  Autoscaler,
+  Containers,
+  CronJob,
+  Node,
+  Pod,
+  Service,
+  Template,
+  Workload,
+  WorkloadSpec,
+} from './objects.ts';
 import { Policies } from './policies.ts';
 
 const GRACE_US: Us = 30 * SECOND;
@@ -24,10 +35,20 @@ export class Kubernetes {
   readonly events: PodEvent[] = [];
   private podsMade = 0;
 
-  constructor(world: World, containers: Containers, nodes: readonly Pick<Node, 'machine' | 'capacity'>[], specs: readonly WorkloadSpec[]) {
+  constructor(
+    world: World,
+    containers: Containers,
+    nodes: readonly Pick<Node, 'machine' | 'capacity'>[],
+    specs: readonly WorkloadSpec[],
+  ) {
     this.world = world;
     this.containers = containers;
-    this.nodes = nodes.map(({ machine, capacity }) => ({ machine, capacity, isCordoned: false, hasMemoryPressure: false }));
+    this.nodes = nodes.map(({ machine, capacity }) => ({
+      machine,
+      capacity,
+      isCordoned: false,
+      hasMemoryPressure: false,
+    }));
     this.workloads = specs.map((spec) => ({ revisions: [{ number: 1, template: spec.template }], pods: [], ...spec }));
     this.services = specs.filter(({ port }) => port > 0).map(({ app, port }) => ({ name: app, app, port }));
     this.policies = new Policies(world, specs);

@@ -27,9 +27,16 @@ export function schedule(cluster: Kubernetes, pod: Pod): void {
     cluster.note(pod, 'Warning', 'FailedAttachVolume', `Multi-Attach error for volume "${claims[0]}"`);
   } else if (machine === undefined || fit.length === 0) {
     const reasons = new Set(nodes.map((node) => objection(cluster, node, pod) || 'Too many pods'));
-    cluster.note(pod, 'Warning', 'FailedScheduling', `0/${nodes.length} nodes are available: ${[...reasons].join(', ')}.`);
+    cluster.note(
+      pod,
+      'Warning',
+      'FailedScheduling',
+      `0/${nodes.length} nodes are available: ${[...reasons].join(', ')}.`,
+    );
   } else {
-    pod.node = fit.reduce((best, node) => (unrequestedBytes(cluster, node) > unrequestedBytes(cluster, best) ? node : best));
+    pod.node = fit.reduce((best, node) =>
+      unrequestedBytes(cluster, node) > unrequestedBytes(cluster, best) ? node : best,
+    );
     pod.machine = machine;
     pod.phase = 'ContainerCreating';
     pod.dueUs = cluster.world.nowUs + startUs;
@@ -47,7 +54,11 @@ export function enforceMemory(cluster: Kubernetes): void {
   const { pods } = cluster;
   for (const pod of pods) {
     if (cluster.usageOf(pod).bytes <= pod.template.limits.bytes) continue;
-    pod.node?.machine.logLine('kernel', 'error', `Memory cgroup out of memory: Killed process (${pod.workload.container})`);
+    pod.node?.machine.logLine(
+      'kernel',
+      'error',
+      `Memory cgroup out of memory: Killed process (${pod.workload.container})`,
+    );
     pod.machine?.reached('pod-oom-killed');
     pod.machine?.stop('oom-kill');
   }
@@ -57,7 +68,12 @@ export function enforceMemory(cluster: Kubernetes): void {
     if (!node.hasMemoryPressure) continue;
     const [victim] = pods
       .filter((pod) => pod.node === node && pod.phase === 'Running')
-      .sort((left, right) => Number(excess(right) > 0) - Number(excess(left) > 0) || left.workload.priority - right.workload.priority || excess(right) - excess(left));
+      .sort(
+        (left, right) =>
+          Number(excess(right) > 0) - Number(excess(left) > 0) ||
+          left.workload.priority - right.workload.priority ||
+          excess(right) - excess(left),
+      );
     if (victim !== undefined) evict(cluster, victim);
   }
 }

@@ -42,7 +42,14 @@ export interface Workload extends WorkloadSpec {
   pods: readonly Pod[];
 }
 
-export type Phase = 'Pending' | 'ContainerCreating' | 'ImagePullBackOff' | 'Running' | 'CrashLoopBackOff' | 'Terminating' | 'Evicted';
+export type Phase =
+  | 'Pending'
+  | 'ContainerCreating'
+  | 'ImagePullBackOff'
+  | 'Running'
+  | 'CrashLoopBackOff'
+  | 'Terminating'
+  | 'Evicted';
 
 export interface Pod {
   readonly name: string;

@@ -31,7 +31,10 @@ export class Policies {
   allows(from: number, to: number): boolean {
     const [client, server] = [this.peers.get(from), this.peers.get(to)];
     if (server === undefined) return client === undefined;
-    return this.admits(server, 'ingress', client, server.port) && (client === undefined || this.admits(client, 'egress', server, server.port));
+    return (
+      this.admits(server, 'ingress', client, server.port) &&
+      (client === undefined || this.admits(client, 'egress', server, server.port))
+    );
   }
 
   /** A message does not say who opened its connection, so it passes if either side could have. */
@@ -46,11 +49,16 @@ export class Policies {
   }
 
   private admits(own: Peer, direction: 'ingress' | 'egress', other: Peer | undefined, port: number): boolean {
-    const selects = (app: string, peer: Peer | undefined): boolean => peer !== undefined && (app === '' || app === peer.app);
+    const selects = (app: string, peer: Peer | undefined): boolean =>
+      peer !== undefined && (app === '' || app === peer.app);
     const selecting = this.all.filter((policy) => policy[direction] !== undefined && selects(policy.app, own));
     if (selecting.length === 0) return true;
     return selecting.some((policy) =>
-      policy[direction]?.some(({ apps, ports }) => (apps.length === 0 || apps.some((app) => selects(app, other))) && (ports.length === 0 || ports.includes(port))),
+      policy[direction]?.some(
+        ({ apps, ports }) =>
+          (apps.length === 0 || apps.some((app) => selects(app, other))) &&
+          (ports.length === 0 || ports.includes(port)),
+      ),
     );
   }
 }

@@ -22,7 +22,10 @@ function leeway({ strategy, replicas }: Workload): readonly [surge: number, unav
 
 /** Those that serve nobody go first, then the highest host. */
 function byDispensability(left: Pod, right: Pod): number {
-  return Number(left.ready) - Number(right.ready) || (right.machine?.id ?? Number.MAX_SAFE_INTEGER) - (left.machine?.id ?? Number.MAX_SAFE_INTEGER);
+  return (
+    Number(left.ready) - Number(right.ready) ||
+    (right.machine?.id ?? Number.MAX_SAFE_INTEGER) - (left.machine?.id ?? Number.MAX_SAFE_INTEGER)
+  );
 }
 
 /** One turn of a workload's controller. */

@@ -5,7 +5,15 @@ export const NAMESPACE = 'default';
 export const APP_LABEL = 'app.kubernetes.io/name';
 
 const MIB = 1_048_576;
-const FACTORS: ReadonlyMap<string, number> = new Map([['', 1], ['m', 0.001], ['M', 1e6], ['G', 1e9], ['Mi', MIB], ['Gi', 1_024 * MIB], ['Ti', MIB * MIB]]);
+const FACTORS: ReadonlyMap<string, number> = new Map([
+  ['', 1],
+  ['m', 0.001],
+  ['M', 1e6],
+  ['G', 1e9],
+  ['Mi', MIB],
+  ['Gi', 1_024 * MIB],
+  ['Ti', MIB * MIB],
+]);
 /** Each pod is an object that controllers look at, also one that finds no host. */
 const REPLICAS_MAX = 100;
 
@@ -28,7 +36,8 @@ export function quantity(value: unknown): number {
 }
 
 export function replicaCount({ args }: Call, value: unknown): number {
-  if (typeof value !== 'number' || !Number.isInteger(value) || value < 0) return invalid(value, 'must be greater than or equal to 0');
+  if (typeof value !== 'number' || !Number.isInteger(value) || value < 0)
+    return invalid(value, 'must be greater than or equal to 0');
   return value <= REPLICAS_MAX ? value : gap(args, `a number of replicas above ${REPLICAS_MAX}`);
 }
 

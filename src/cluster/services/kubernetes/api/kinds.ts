@@ -2,7 +2,18 @@ import type { Machine } from '../../../../sim/host/machine.ts';
 import { ascending } from '../../../host/columns.ts';
 import { type Call, fail } from '../../../host/tool.ts';
 import type { Api, Kind, Resource } from '../../../host/tools/containers/kubectl/api.ts';
-import { age, CLAIMS, claimResource, EVENTS, eventResources, head, NODES, nodeResource, PODS, SETS } from '../../../host/tools/containers/kubectl/resources.ts';
+import {
+  age,
+  CLAIMS,
+  claimResource,
+  EVENTS,
+  eventResources,
+  head,
+  NODES,
+  nodeResource,
+  PODS,
+  SETS,
+} from '../../../host/tools/containers/kubectl/resources.ts';
 import type { Kubernetes } from '../kubernetes.ts';
 import type { CronJob, Node, Workload } from '../objects.ts';
 import { flag, mebibytes, metadataOf, NAMESPACE, quantity, set, soleAt } from './fields.ts';
@@ -10,16 +21,52 @@ import { policyOf, readPolicy, serviceOf } from './network.ts';
 import { podOf } from './pods.ts';
 import { autoscalerOf, workloadOf } from './workloads.ts';
 
-const DEPLOYMENTS = { names: ['deployment.apps', 'deployments.apps', 'deployment', 'deployments', 'deploy'], titles: ['NAME', 'READY', 'UP-TO-DATE', 'AVAILABLE', 'AGE'], wideTitles: ['CONTAINERS', 'IMAGES'] } as const;
-const SERVICES = { names: ['service', 'services', 'svc'], titles: ['NAME', 'TYPE', 'CLUSTER-IP', 'EXTERNAL-IP', 'PORT(S)', 'AGE'], wideTitles: ['SELECTOR'] } as const;
-const POLICIES = { names: ['networkpolicy.networking.k8s.io', 'networkpolicies.networking.k8s.io', 'networkpolicy', 'networkpolicies', 'netpol'], titles: ['NAME', 'POD-SELECTOR', 'AGE'], wideTitles: [] } as const;
-const AUTOSCALERS = { names: ['horizontalpodautoscaler.autoscaling', 'horizontalpodautoscalers.autoscaling', 'horizontalpodautoscaler', 'hpa'], titles: ['NAME', 'REFERENCE', 'TARGETS', 'MINPODS', 'MAXPODS', 'REPLICAS', 'AGE'], wideTitles: [] } as const;
-const CRON_JOBS = { names: ['cronjob.batch', 'cronjobs.batch', 'cronjob', 'cronjobs', 'cj'], titles: ['NAME', 'SCHEDULE', 'TIMEZONE', 'SUSPEND', 'ACTIVE', 'LAST SCHEDULE', 'AGE'], wideTitles: [] } as const;
+const DEPLOYMENTS = {
+  names: ['deployment.apps', 'deployments.apps', 'deployment', 'deployments', 'deploy'],
+  titles: ['NAME', 'READY', 'UP-TO-DATE', 'AVAILABLE', 'AGE'],
+  wideTitles: ['CONTAINERS', 'IMAGES'],
+} as const;
+const SERVICES = {
+  names: ['service', 'services', 'svc'],
+  titles: ['NAME', 'TYPE', 'CLUSTER-IP', 'EXTERNAL-IP', 'PORT(S)', 'AGE'],
+  wideTitles: ['SELECTOR'],
+} as const;
+const POLICIES = {
+  names: [
+    'networkpolicy.networking.k8s.io',
+    'networkpolicies.networking.k8s.io',
+    'networkpolicy',
+    'networkpolicies',
+    'netpol',
+  ],
+  titles: ['NAME', 'POD-SELECTOR', 'AGE'],
+  wideTitles: [],
+} as const;
+const AUTOSCALERS = {
+  names: [
+    'horizontalpodautoscaler.autoscaling',
+    'horizontalpodautoscalers.autoscaling',
+    'horizontalpodautoscaler',
+    'hpa',
+  ],
+  titles: ['NAME', 'REFERENCE', 'TARGETS', 'MINPODS', 'MAXPODS', 'REPLICAS', 'AGE'],
+  wideTitles: [],
+} as const;
+const CRON_JOBS = {
+  names: ['cronjob.batch', 'cronjobs.batch', 'cronjob', 'cronjobs', 'cj'],
+  titles: ['NAME', 'SCHEDULE', 'TIMEZONE', 'SUSPEND', 'ACTIVE', 'LAST SCHEDULE', 'AGE'],
+  wideTitles: [],
+} as const;
 
 /** A cluster as kubectl sees it: `kubectlOf((call) => apiOf(call, cluster))`. */
 export function apiOf(call: Call, cluster: Kubernetes): Api {
-  const listing = <Item>(items: readonly Item[], resourceOf: (call: Call, cluster: Kubernetes, item: Item) => Resource): Kind['list'] =>
-    () => items.map((item) => resourceOf(call, cluster, item)).sort((left, right) => ascending(left.name, right.name));
+  const listing =
+    <Item>(
+      items: readonly Item[],
+      resourceOf: (call: Call, cluster: Kubernetes, item: Item) => Resource,
+    ): Kind['list'] =>
+    () =>
+      items.map((item) => resourceOf(call, cluster, item)).sort((left, right) => ascending(left.name, right.name));
   const { workloads, policies } = cluster;
   const ofKind = (wanted: Workload['kind']): Workload[] => workloads.filter(({ kind }) => kind === wanted);
   const shown = cluster.pods.filter(({ isForgotten }) => !isForgotten);
@@ -31,7 +78,11 @@ export function apiOf(call: Call, cluster: Kubernetes): Api {
       { ...SETS, list: listing(ofKind('StatefulSet'), workloadOf) },
       { ...AUTOSCALERS, list: listing(cluster.autoscalers, autoscalerOf) },
       { ...SERVICES, list: listing(cluster.services, serviceOf) },
-      { ...POLICIES, list: listing(policies.all, policyOf), apply: (name, manifest) => policies.apply(readPolicy(call, name, manifest)) },
+      {
+        ...POLICIES,
+        list: listing(policies.all, policyOf),
+        apply: (name, manifest) => policies.apply(readPolicy(call, name, manifest)),
+      },
       { ...NODES, list: listing(cluster.nodes, nodeOf) },
       { ...CRON_JOBS, list: () => cluster.cronJobs.map((job) => cronJobOf(call, job)) },
       { ...CLAIMS, list: () => workloads.flatMap((workload) => claimsOf(call, workload)) },
@@ -47,7 +98,11 @@ function claimsOf(call: Call, { app, claims, hosts }: Workload): Resource[] {
     const patch = (given: unknown): boolean => {
       const before = machine.disk.capacityBytes;
       const bytes = quantity(soleAt(call, given, 'spec', 'resources', 'requests', 'storage'));
-      if (bytes < before) fail(1, `The PersistentVolumeClaim "${name}" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`);
+      if (bytes < before)
+        fail(
+          1,
+          `The PersistentVolumeClaim "${name}" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`,
+        );
       machine.disk.grow(bytes);
       return bytes > before;
     };
@@ -60,7 +115,10 @@ function nodeOf(call: Call, cluster: Kubernetes, node: Node): Resource {
   const percent = (part: number, whole: number): string => `${Math.floor((part * 100) / whole)}%`;
   return {
     ...nodeResource(call, machine.name, isCordoned ? 'Ready,SchedulingDisabled' : 'Ready'),
-    describe: () => [`Taints:        ${hasMemoryPressure ? 'node.kubernetes.io/memory-pressure:NoSchedule' : '<none>'}`, `Unschedulable: ${isCordoned}`],
+    describe: () => [
+      `Taints:        ${hasMemoryPressure ? 'node.kubernetes.io/memory-pressure:NoSchedule' : '<none>'}`,
+      `Unschedulable: ${isCordoned}`,
+    ],
     patch: (patch) => set(node, 'isCordoned', flag(soleAt(call, patch, 'spec', 'unschedulable'))),
     measure: () => () => {
       const { milliCpu, bytes } = cluster.usageOn(node);

@@ -17,15 +17,24 @@ export function serviceOf(call: Call, cluster: Kubernetes, service: Service): Re
   const endpoints = cluster.endpoints(name).map((machine) => `${addressOf(machine)}:${port}`);
   return {
     name,
-    document: { ...head(call, 'Service', metadataOf(name)), spec: { clusterIP: address, ports: [{ port }], selector: { [APP_LABEL]: app } } },
+    document: {
+      ...head(call, 'Service', metadataOf(name)),
+      spec: { clusterIP: address, ports: [{ port }], selector: { [APP_LABEL]: app } },
+    },
     cells: [name, 'ClusterIP', address, '<none>', `${port}/TCP`, age(call, 0), selectorText(app)],
-    describe: () => [`Selector:      ${selectorText(app)}`, `IP:            ${address}`, `Endpoints:     ${endpoints.join(',')}`],
+    describe: () => [
+      `Selector:      ${selectorText(app)}`,
+      `IP:            ${address}`,
+      `Endpoints:     ${endpoints.join(',')}`,
+    ],
     patch: (patch) => set(service, 'app', String(soleAt(call, patch, 'spec', 'selector', APP_LABEL) ?? app)),
   };
 }
 
 const selectorText = (app: string): string => (app === '' ? '<none>' : `${APP_LABEL}=${app}`);
-const selectorOf = (app: string): Document => ({ podSelector: app === '' ? {} : { matchLabels: { [APP_LABEL]: app } } });
+const selectorOf = (app: string): Document => ({
+  podSelector: app === '' ? {} : { matchLabels: { [APP_LABEL]: app } },
+});
 
 export function policyManifest({ name, app, ingress, egress }: Policy): Document {
   const rulesOf = (rules: readonly PolicyRule[] | undefined, side: string): Document[] | undefined =>
@@ -49,7 +58,9 @@ export function readPolicy(call: Call, name: string, manifest: unknown): Policy 
   const rulesOf = (direction: string, side: string): PolicyRule[] =>
     list(spec, direction).map((rule) => ({
       apps: list(rule, side).map((peer) => appOf(only(call, peer, 'podSelector'))),
-      ports: list(rule, 'ports').map((port) => Number(only(call, port, 'port', 'protocol')) || gap(call.args, 'a port without a number')),
+      ports: list(rule, 'ports').map(
+        (port) => Number(only(call, port, 'port', 'protocol')) || gap(call.args, 'a port without a number'),
+      ),
     }));
   const [ingress, egress, types] = [rulesOf('ingress', 'from'), rulesOf('egress', 'to'), list(spec, 'policyTypes')];
   return {
@@ -63,7 +74,10 @@ export function readPolicy(call: Call, name: string, manifest: unknown): Policy 
 export function policyOf(call: Call, cluster: Kubernetes, policy: Policy): Resource {
   const { name, app } = policy;
   const told = (direction: 'ingress' | 'egress', side: string): string[] => {
-    const rules = policy[direction]?.flatMap(({ apps, ports }) => [`    To Port: ${ports.join(', ') || '<any>'}`, `    ${side}: ${apps.map(selectorText).join(', ') || '<any>'}`]);
+    const rules = policy[direction]?.flatMap(({ apps, ports }) => [
+      `    To Port: ${ports.join(', ') || '<any>'}`,
+      `    ${side}: ${apps.map(selectorText).join(', ') || '<any>'}`,
+    ]);
     if (rules === undefined) return [`  Not affecting ${direction} traffic`];
     return [`  Allowing ${direction} traffic:`, ...(rules.length > 0 ? rules : ['    <none>'])];
   };
@@ -71,7 +85,12 @@ export function policyOf(call: Call, cluster: Kubernetes, policy: Policy): Resou
     name,
     document: policyManifest(policy),
     cells: [name, selectorText(app), age(call, 0)],
-    describe: () => ['Spec:', `  PodSelector:     ${selectorText(app)}`, ...told('ingress', 'From'), ...told('egress', 'To')],
+    describe: () => [
+      'Spec:',
+      `  PodSelector:     ${selectorText(app)}`,
+      ...told('ingress', 'From'),
+      ...told('egress', 'To'),
+    ],
     remove() {
       cluster.policies.remove(name);
       return () => true;

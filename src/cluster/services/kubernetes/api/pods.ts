@@ -17,12 +17,20 @@ export function containerDocument(name: string, { image, limits, env }: Template
 
 export function containerOf({ name, workload, machine, restarts, phase, createdUs }: Pod): Container {
   if (machine !== null && machine.startedUs >= createdUs) return { name: workload.container, machine, restarts };
-  return fail(1, `Error from server (BadRequest): container "${workload.container}" in pod "${name}" is waiting to start: ${phase}`);
+  return fail(
+    1,
+    `Error from server (BadRequest): container "${workload.container}" in pod "${name}" is waiting to start: ${phase}`,
+  );
 }
 
 export function podOf(call: Call, cluster: Kubernetes, pod: Pod): Resource {
   const { name, workload, createdUs } = pod;
-  const facts = { ...pod, isRunning: pod.machine?.isUp === true, container: containerDocument(workload.container, pod.template), nodeName: pod.node?.machine.name };
+  const facts = {
+    ...pod,
+    isRunning: pod.machine?.isUp === true,
+    container: containerDocument(workload.container, pod.template),
+    nodeName: pod.node?.machine.name,
+  };
   return {
     ...podResource(call, { ...metadataOf(name, workload.app), createdUs }, facts),
     container: () => containerOf(pod),
@@ -41,14 +49,20 @@ export function podOf(call: Call, cluster: Kubernetes, pod: Pod): Resource {
 
 function description(call: Call, cluster: Kubernetes, pod: Pod): string[] {
   const { workload, template, phase, lastState } = pod;
-  const last = ['    Last State:     Terminated', `      Reason:       ${lastState}`, `      Exit Code:    ${lastState === 'OOMKilled' ? 137 : 1}`];
+  const last = [
+    '    Last State:     Terminated',
+    `      Reason:       ${lastState}`,
+    `      Exit Code:    ${lastState === 'OOMKilled' ? 137 : 1}`,
+  ];
   const events = cluster.events.filter((event) => event.pod === pod.name);
   return [
     `Node:          ${pod.node?.machine.name ?? '<none>'}`,
     'Containers:',
     `  ${workload.container}:`,
     `    Image:          ${template.image}`,
-    ...(phase === 'Running' ? ['    State:          Running'] : ['    State:          Waiting', `      Reason:       ${phase}`]),
+    ...(phase === 'Running'
+      ? ['    State:          Running']
+      : ['    State:          Waiting', `      Reason:       ${phase}`]),
     ...(lastState === '' ? [] : last),
     `    Ready:          ${pod.ready ? 'True' : 'False'}`,
     `    Restart Count:  ${pod.restarts}`,

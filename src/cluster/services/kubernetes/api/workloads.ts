@@ -32,11 +32,19 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
     scale: (count) => set(workload, 'replicas', replicaCount(call, count)),
     patch: (patch) => revise({ limits: patchedLimits(call, workload, patch) }),
     setEnv: (variables) => revise({ env: new Map([...template.env, ...variables]) }),
-    setImage: (wanted, image) => (wanted === container || wanted === '*' ? revise({ image }) : fail(1, `error: unable to find container named "${wanted}"`)),
+    setImage: (wanted, image) =>
+      wanted === container || wanted === '*'
+        ? revise({ image })
+        : fail(1, `error: unable to find container named "${wanted}"`),
     restart: () => cluster.restart(workload),
     undo(revision) {
       if (cluster.undo(workload, revision)) return;
-      fail(1, revision === 0 ? `error: no rollout history found for deployment "${name}"` : `error: unable to find specified revision ${revision} in history`);
+      fail(
+        1,
+        revision === 0
+          ? `error: no rollout history found for deployment "${name}"`
+          : `error: unable to find specified revision ${revision} in history`,
+      );
     },
     history: () => workload.revisions.map((each) => [each.number, each.template.image]),
     progress: () => progress(workload),
@@ -47,7 +55,8 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
 function patchedLimits(call: Call, { kind, name, container, template }: Workload, patch: unknown): Amounts {
   const given = soleAt(call, patch, 'spec', 'template', 'spec', 'containers');
   if (!Array.isArray(given) || given.length !== 1) return gap(call.args, 'a patch of anything but one container');
-  if (only(call, given[0], 'name', 'resources') !== container) fail(1, `The ${kind} "${name}" is invalid: spec.template.spec.containers[0].image: Required value`);
+  if (only(call, given[0], 'name', 'resources') !== container)
+    fail(1, `The ${kind} "${name}" is invalid: spec.template.spec.containers[0].image: Required value`);
   const limits = only(call, valueAt(given[0], 'resources'), 'limits');
   const [cpu, memory] = [only(call, limits, 'cpu', 'memory'), valueAt(limits, 'memory')];
   return {
@@ -75,7 +84,15 @@ export function autoscalerOf(call: Call, cluster: Kubernetes, autoscaler: Autosc
   return {
     name,
     document: { ...head(call, 'HorizontalPodAutoscaler', metadataOf(name)), spec: { maxReplicas, minReplicas } },
-    cells: [name, `${kind}/${name}`, `cpu: ${mean}m/${milliCpu}m`, `${minReplicas}`, `${maxReplicas}`, `${replicas}`, age(call, 0)],
+    cells: [
+      name,
+      `${kind}/${name}`,
+      `cpu: ${mean}m/${milliCpu}m`,
+      `${minReplicas}`,
+      `${maxReplicas}`,
+      `${replicas}`,
+      age(call, 0),
+    ],
     patch(patch) {
       const spec = only(call, patch, 'spec');
       const least = replicaCount(call, only(call, spec, 'minReplicas', 'maxReplicas') ?? minReplicas);

@@ -8,7 +8,10 @@ import { group, timeoutUsOf, type Verb, verb } from './verb.ts';
 
 /** The objects that the operands name; those with `=` are values. */
 function chosen(call: ApiCall, words: readonly string[] = call.args.operands): ReturnType<typeof lookUp> {
-  const result = lookUp(call, words.filter((word) => !word.includes('=')));
+  const result = lookUp(
+    call,
+    words.filter((word) => !word.includes('=')),
+  );
   return result.found.length > 0 ? result : fail(1, 'error: no resources found');
 }
 
@@ -33,7 +36,8 @@ function patch(call: ApiCall): CommandResult {
 
 function scale(call: ApiCall): CommandResult {
   const count = call.args.text('--replicas') ?? '';
-  if (!/^\d+$/.test(count)) fail(1, 'error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0');
+  if (!/^\d+$/.test(count))
+    fail(1, 'error: The --replicas=COUNT flag is required, and COUNT must be greater than or equal to 0');
   return change(call, (each) => {
     ability(call, each, 'scale')(Number(count));
     return 'scaled';
@@ -42,7 +46,8 @@ function scale(call: ApiCall): CommandResult {
 
 function cordon(name: string, unschedulable: boolean): Verb {
   return verb({ name, about: 'Says whether nodes take new pods.', operands: 'NODE...' }, (call) => {
-    const act = (node: Resource): string => `${ability(call, node, 'patch')({ spec: { unschedulable } }) ? '' : 'already '}${name}ed`;
+    const act = (node: Resource): string =>
+      `${ability(call, node, 'patch')({ spec: { unschedulable } }) ? '' : 'already '}${name}ed`;
     return change(call, act, ['node', ...call.args.operands]);
   });
 }
@@ -53,7 +58,8 @@ function apply(call: ApiCall): CommandResult {
   const text = file === '-' ? call.stdin : (call.readFile(file) ?? fail(1, `error: the path "${file}" does not exist`));
   const manifest = parseDocument(text) ?? gap(args, 'a manifest that is no JSON');
   const [type, name] = [valueAt(manifest, 'kind'), valueAt(manifest, 'metadata', 'name')];
-  if (typeof type !== 'string' || typeof name !== 'string') return fail(1, `error: error validating "${file}": kind or name not set`);
+  if (typeof type !== 'string' || typeof name !== 'string')
+    return fail(1, `error: error validating "${file}": kind or name not set`);
   const namespace = valueAt(manifest, 'metadata', 'namespace') ?? args.text('-n') ?? 'default';
   if (namespace !== call.api.namespace) fail(1, `Error from server (NotFound): namespaces "${namespace}" not found`);
   const kind = kindOf(call, type);
@@ -92,25 +98,42 @@ const operands = 'TYPE/NAME...';
 
 /** The subcommands that change objects, and those of `rollout`. */
 export const CHANGES: readonly Verb[] = [
-  verb({ name: 'patch', about: 'Changes fields; those that the model lacks are refused.', options: '-p,--patch=! --type=', operands }, patch),
+  verb(
+    {
+      name: 'patch',
+      about: 'Changes fields; those that the model lacks are refused.',
+      options: '-p,--patch=! --type=',
+      operands,
+    },
+    patch,
+  ),
   verb({ name: 'scale', about: 'Sets the number of pods, up or down.', options: '--replicas=!', operands }, scale),
   verb({ name: 'apply', about: 'Creates or replaces a network policy, from JSON.', options: '-f,--filename=!' }, apply),
   cordon('cordon', true),
   cordon('uncordon', false),
-  group('create', [verb({ name: 'create job', about: 'Runs a cron job now.', options: '--from=!', operands: 'NAME' }, createJob)]),
+  group('create', [
+    verb({ name: 'create job', about: 'Runs a cron job now.', options: '--from=!', operands: 'NAME' }, createJob),
+  ]),
   group('set', [
-    verb({ name: 'set image', about: 'Changes the image of the template.', operands: `${operands} CONTAINER=IMAGE` }, (call) =>
-      change(call, (each) => {
-        const changed = assignments(call, 'image update').map((pair) => ability(call, each, 'setImage')(...pair));
-        return changed.includes(true) ? 'image updated' : '';
-      }),
+    verb(
+      { name: 'set image', about: 'Changes the image of the template.', operands: `${operands} CONTAINER=IMAGE` },
+      (call) =>
+        change(call, (each) => {
+          const changed = assignments(call, 'image update').map((pair) => ability(call, each, 'setImage')(...pair));
+          return changed.includes(true) ? 'image updated' : '';
+        }),
     ),
     verb({ name: 'set env', about: 'Changes variables of the template.', operands: `${operands} NAME=VALUE` }, (call) =>
-      change(call, (each) => (ability(call, each, 'setEnv')(new Map(assignments(call, 'variable'))) ? 'env updated' : '')),
+      change(call, (each) =>
+        ability(call, each, 'setEnv')(new Map(assignments(call, 'variable'))) ? 'env updated' : '',
+      ),
     ),
   ]),
   group('rollout', [
-    verb({ name: 'rollout status', about: 'Waits until all pods are changed and ready.', options: '--timeout=', operands }, status),
+    verb(
+      { name: 'rollout status', about: 'Waits until all pods are changed and ready.', options: '--timeout=', operands },
+      status,
+    ),
     verb({ name: 'rollout history', about: 'Lists the revisions.', operands }, history),
     verb({ name: 'rollout restart', about: 'Makes all pods out of date.', operands }, (call) =>
       change(call, (each) => {
@@ -118,11 +141,13 @@ export const CHANGES: readonly Verb[] = [
         return 'restarted';
       }),
     ),
-    verb({ name: 'rollout undo', about: 'Goes back to an earlier template.', options: '--to-revision=', operands }, (call) =>
-      change(call, (each) => {
-        ability(call, each, 'undo')(call.args.number('--to-revision') ?? 0);
-        return 'rolled back';
-      }),
+    verb(
+      { name: 'rollout undo', about: 'Goes back to an earlier template.', options: '--to-revision=', operands },
+      (call) =>
+        change(call, (each) => {
+          ability(call, each, 'undo')(call.args.number('--to-revision') ?? 0);
+          return 'rolled back';
+        }),
     ),
   ]),
 ];

@@ -4,10 +4,10 @@ import { type CommandResult, failed, ok, readingInput } from '../../../command.t
 import { documentText } from '../../../documents.ts';
 import { type Call, FOREVER_US, fail, gap, lines, type Steps, sleep, suite, type Tool, until } from '../../../tool.ts';
 import { execIn } from '../exec.ts';
-import { fill, select, valueText } from './jsonpath.ts';
 import { containerLogs } from '../logs.ts';
 import type { ApiCall, Container, Resource } from './api.ts';
 import { CHANGES } from './changes.ts';
+import { fill, select, valueText } from './jsonpath.ts';
 import { ability, lookUp, namespaceOf } from './look-up.ts';
 import { statefulSetApi } from './stateful-set-api.ts';
 import { type Connect, group, nothingFound, SHARED, timeoutUsOf, type Verb, verb } from './verb.ts';
@@ -59,7 +59,9 @@ function get(call: ApiCall): CommandResult {
 function describe(call: ApiCall): CommandResult {
   const { found } = lookUp(call, call.args.operands);
   if (found.length === 0) return nothingFound(call);
-  return ok(found.map((each) => lines([`Name:          ${each.name}`, ...ability(call, each, 'describe')()])).join('\n\n'));
+  return ok(
+    found.map((each) => lines([`Name:          ${each.name}`, ...ability(call, each, 'describe')()])).join('\n\n'),
+  );
 }
 
 /** What `delete` and `wait` are about: never everything by default. */
@@ -80,17 +82,20 @@ function containerOf(call: ApiCall): Container {
   return wanted === container.name ? container : fail(1, `error: container ${wanted} is not valid for pod ${word}`);
 }
 
-const FORCED = 'Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated.\n';
+const FORCED =
+  'Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated.\n';
 
 /** Waits until the objects are gone, as kubectl does. */
 function* remove(call: ApiCall): Steps {
   const { args } = call;
   const { kind, found } = chosen(call);
   const [timeoutUs, isForced] = [timeoutUsOf(call) || FOREVER_US, args.has('--force')];
-  if (args.has('--grace-period') && !(isForced && args.text('--grace-period') === '0')) gap(args, '--grace-period, but for 0 with --force,');
+  if (args.has('--grace-period') && !(isForced && args.text('--grace-period') === '0'))
+    gap(args, '--grace-period, but for 0 with --force,');
   if (found.length === 0) return ok('No resources found\n');
   const going = found.map((each) => ability(call, each, 'remove')(isForced));
-  for (const { name } of found) call.print(`${kind.names[0]} "${name}" ${isForced ? 'force ' : ''}deleted from ${namespaceOf(call)} namespace\n`);
+  for (const { name } of found)
+    call.print(`${kind.names[0]} "${name}" ${isForced ? 'force ' : ''}deleted from ${namespaceOf(call)} namespace\n`);
   if (isForced) return failed(0, FORCED);
   if (args.text('--wait') === 'false') return ok('');
   const gone = yield until(() => going.every((isGone) => isGone()), timeoutUs);
@@ -126,7 +131,12 @@ function logs(call: ApiCall): Steps {
 
 /** `top pod` or `top node`, and its plural. */
 function top(type: string, titles: Row): Verb[] {
-  const spec = { name: `top ${type}`, about: 'CPU and memory, over a second.', options: '-l,--selector= --no-headers', operands: '[NAME]' };
+  const spec = {
+    name: `top ${type}`,
+    about: 'CPU and memory, over a second.',
+    options: '-l,--selector= --no-headers',
+    operands: '[NAME]',
+  };
   function* body(call: ApiCall): Steps {
     const { found } = lookUp(call, [type, ...call.args.operands]);
     const begun = found.map((each) => ({ name: each.name, end: ability(call, each, 'measure')() }));
@@ -138,7 +148,15 @@ function top(type: string, titles: Row): Verb[] {
 }
 
 const VERBS: readonly Verb[] = [
-  verb({ name: 'describe', about: 'Those lines of a description that the model knows.', options: '-l,--selector=', operands: 'TYPE [NAME...]' }, describe),
+  verb(
+    {
+      name: 'describe',
+      about: 'Those lines of a description that the model knows.',
+      options: '-l,--selector=',
+      operands: 'TYPE [NAME...]',
+    },
+    describe,
+  ),
   verb(
     {
       name: 'get',
@@ -184,13 +202,23 @@ const VERBS: readonly Verb[] = [
     },
     logs,
   ),
-  group('top', [...top('pod', ['CPU(cores)', 'MEMORY(bytes)']), ...top('node', ['CPU(cores)', 'CPU(%)', 'MEMORY(bytes)', 'MEMORY(%)'])]),
+  group('top', [
+    ...top('pod', ['CPU(cores)', 'MEMORY(bytes)']),
+    ...top('node', ['CPU(cores)', 'CPU(%)', 'MEMORY(bytes)', 'MEMORY(%)']),
+  ]),
   ...CHANGES,
 ];
 
 export function kubectlOf(connect: Connect): Tool {
-  const command = suite('kubectl', SHARED, VERBS.map((each) => each(connect)));
-  return readingInput(command, (argv) => argv.includes('apply') && argv.some((word) => /^(-f|--filename=)?-$/.test(word)));
+  const command = suite(
+    'kubectl',
+    SHARED,
+    VERBS.map((each) => each(connect)),
+  );
+  return readingInput(
+    command,
+    (argv) => argv.includes('apply') && argv.some((word) => /^(-f|--filename=)?-$/.test(word)),
+  );
 }
 
 export const kubectl = kubectlOf(statefulSetApi);

@@ -21,10 +21,7 @@ function isSelected({ args }: Call, { document }: Resource): boolean {
 }
 
 /** What `TYPE [NAME...]` or `TYPE/NAME...` and the selectors of a call stand for, and how many were asked for by name. */
-export function lookUp(
-  call: ApiCall,
-  words: readonly string[],
-): { kind: Kind; found: Resource[]; named: number } {
+export function lookUp(call: ApiCall, words: readonly string[]): { kind: Kind; found: Resource[]; named: number } {
   const { args, api } = call;
   const [type = '', name] = (words[0] ?? '').split('/');
   const kind = kindOf(call, type);
@@ -41,6 +38,10 @@ export function lookUp(
 }
 
 /** What a command needs of an object. */
-export function ability<Name extends keyof Resource>({ args }: Call, resource: Resource, name: Name): NonNullable<Resource[Name]> {
+export function ability<Name extends keyof Resource>(
+  { args }: Call,
+  resource: Resource,
+  name: Name,
+): NonNullable<Resource[Name]> {
   return resource[name] ?? gap(args, `a ${resource.document['kind']}`);
 }

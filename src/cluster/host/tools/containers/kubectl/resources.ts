@@ -1,5 +1,5 @@
-import { MS, SECOND, type Us } from '../../../../../sim/time.ts';
 import type { Machine } from '../../../../../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../../../../../sim/time.ts';
 import { type Document, namesOf, valueAt } from '../../../documents.ts';
 import { addressOf } from '../../../host-fleet.ts';
 import type { PodEvent } from '../../../stateful-set.ts';
@@ -24,8 +24,17 @@ export const CLAIMS = {
   titles: ['NAME', 'STATUS', 'VOLUME', 'CAPACITY', 'ACCESS MODES', 'STORAGECLASS', 'VOLUMEATTRIBUTESCLASS', 'AGE'],
   wideTitles: ['VOLUMEMODE'],
 } as const;
-export const EVENTS = { names: ['event', 'events', 'ev'], titles: ['LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'MESSAGE'], wideTitles: [] } as const;
-export const NODES = { names: ['node', 'nodes', 'no'], titles: ['NAME', 'STATUS', 'ROLES', 'AGE', 'VERSION'], wideTitles: [], isGlobal: true } as const;
+export const EVENTS = {
+  names: ['event', 'events', 'ev'],
+  titles: ['LAST SEEN', 'TYPE', 'REASON', 'OBJECT', 'MESSAGE'],
+  wideTitles: [],
+} as const;
+export const NODES = {
+  names: ['node', 'nodes', 'no'],
+  titles: ['NAME', 'STATUS', 'ROLES', 'AGE', 'VERSION'],
+  wideTitles: [],
+  isGlobal: true,
+} as const;
 
 const API_GROUPS: ReadonlyMap<string, string> = new Map([
   ['StatefulSet', 'apps/'],
@@ -82,12 +91,15 @@ export interface PodFacts {
 export function podResource(call: Call, metadata: Metadata, pod: PodFacts): Resource {
   const { name, createdUs = 0 } = metadata;
   const { phase, ready, machine, container, nodeName } = pod;
-  const state = pod.isRunning ? { running: { startedAt: stamp(call, machine?.startedUs ?? 0) } } : { waiting: { reason: phase } };
+  const state = pod.isRunning
+    ? { running: { startedAt: stamp(call, machine?.startedUs ?? 0) } }
+    : { waiting: { reason: phase } };
   const podIP = machine === null ? undefined : addressOf(machine);
   const status = {
     conditions: [{ status: ready ? 'True' : 'False', type: 'Ready' }],
     containerStatuses: [{ ...container, ready, restartCount: pod.restarts, state }],
-    phase: phase === 'Evicted' ? 'Failed' : /^(Pending|ContainerCreating|ImagePull)/.test(phase) ? 'Pending' : 'Running',
+    phase:
+      phase === 'Evicted' ? 'Failed' : /^(Pending|ContainerCreating|ImagePull)/.test(phase) ? 'Pending' : 'Running',
     podIP,
   };
   const restarts = pod.restarts === 0 ? '0' : `${pod.restarts} (${age(call, pod.diedUs)} ago)`;
@@ -104,7 +116,11 @@ export function claimResource(call: Call, metadata: Metadata, { id, disk }: Mach
   const [storage, volumeName] = [`${Math.ceil(disk.capacityBytes / 1_073_741_824)}Gi`, `pvc-${id}`];
   return {
     name: metadata.name,
-    document: { ...head(call, 'PersistentVolumeClaim', metadata), spec: { volumeName }, status: { capacity: { storage }, phase: 'Bound' } },
+    document: {
+      ...head(call, 'PersistentVolumeClaim', metadata),
+      spec: { volumeName },
+      status: { capacity: { storage }, phase: 'Bound' },
+    },
     cells: [metadata.name, 'Bound', volumeName, storage, 'RWO', 'gp3', '<unset>', age(call, 0), 'Filesystem'],
     describe: () => ['StorageClass:  gp3', 'Status:        Bound', `Capacity:      ${storage}`, 'Access Modes:  RWO'],
   };
@@ -128,4 +144,3 @@ export function eventResources(call: Call, namespace: string, events: readonly P
     cells: [age(call, atUs), type, reason, `pod/${pod}`, message],
   }));
 }
-

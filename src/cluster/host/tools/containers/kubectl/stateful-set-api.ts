@@ -5,14 +5,30 @@ import { type Call, fail, gap } from '../../../tool.ts';
 import { coresOf, cpuUse, readCpu } from '../../processes/cpu-reading.ts';
 import { MIB, memoryOf, serverProcess } from '../../processes/process-table.ts';
 import type { Api, Container, Resource } from './api.ts';
-import { age, CLAIMS, claimResource, EVENTS, eventResources, head, type Metadata, NODES, nodeResource, only, PODS, podResource, SETS } from './resources.ts';
+import {
+  age,
+  CLAIMS,
+  claimResource,
+  EVENTS,
+  eventResources,
+  head,
+  type Metadata,
+  NODES,
+  nodeResource,
+  only,
+  PODS,
+  podResource,
+  SETS,
+} from './resources.ts';
 
 /** A cluster that runs the fleet's servers as one stateful set, each on a node of its own, or nothing at all. */
 export function statefulSetApi(call: Call): Api {
   const set = call.fleet.statefulSet;
-  if (set === null) return { namespace: '', kinds: [PODS, SETS, CLAIMS, EVENTS, NODES].map((kind) => ({ ...kind, list: () => [] })) };
+  if (set === null)
+    return { namespace: '', kinds: [PODS, SETS, CLAIMS, EVENTS, NODES].map((kind) => ({ ...kind, list: () => [] })) };
   const { pods, namespace } = set;
-  const claimOf = (pod: Pod): Resource => claimResource(call, metadataOf(set, `data-${set.nameOf(pod)}`), nodeOf(call, pod));
+  const claimOf = (pod: Pod): Resource =>
+    claimResource(call, metadataOf(set, `data-${set.nameOf(pod)}`), nodeOf(call, pod));
   return {
     namespace,
     kinds: [
@@ -26,7 +42,11 @@ export function statefulSetApi(call: Call): Api {
 }
 
 const nodeOf = ({ fleet }: Call, { host }: Pod): Machine => fleet.world.machines[host] as Machine;
-const metadataOf = (set: StatefulSet, name: string): Metadata => ({ name, namespace: set.namespace, labels: { app: set.name } });
+const metadataOf = (set: StatefulSet, name: string): Metadata => ({
+  name,
+  namespace: set.namespace,
+  labels: { app: set.name },
+});
 const imageOf = (set: StatefulSet, tag: string): Document => ({ image: `${set.image}:${tag}`, name: set.name });
 
 function containerOf(call: Call, { name }: StatefulSet, pod: Pod): Container {
@@ -35,7 +55,14 @@ function containerOf(call: Call, { name }: StatefulSet, pod: Pod): Container {
 
 function podOf(call: Call, set: StatefulSet, pod: Pod): Resource {
   const [name, machine] = [set.nameOf(pod), nodeOf(call, pod)];
-  const facts = { ...pod, phase: set.phaseOf(pod), isRunning: pod.startUs < 0, container: imageOf(set, pod.tag), machine, nodeName: machine.name };
+  const facts = {
+    ...pod,
+    phase: set.phaseOf(pod),
+    isRunning: pod.startUs < 0,
+    container: imageOf(set, pod.tag),
+    machine,
+    nodeName: machine.name,
+  };
   return {
     ...podResource(call, { ...metadataOf(set, name), createdUs: pod.createdUs }, facts),
     container: () => containerOf(call, set, pod),
@@ -63,13 +90,13 @@ function measuredNode(call: Call, node: Machine): Resource {
     measure() {
       const before = readCpu(fleet, node);
       return () => {
-    const [{ user }, { used, total }] = [cpuUse(node, before, readCpu(fleet, node)).all, memoryOf(node)];
-    const cells = [
-      `${Math.ceil(user * 10 * coresOf(node))}m`,
-      `${Math.floor(user)}%`,
-      `${Math.floor(used / MIB)}Mi`,
-      `${Math.floor((used * 100) / total)}%`,
-    ];
+        const [{ user }, { used, total }] = [cpuUse(node, before, readCpu(fleet, node)).all, memoryOf(node)];
+        const cells = [
+          `${Math.ceil(user * 10 * coresOf(node))}m`,
+          `${Math.floor(user)}%`,
+          `${Math.floor(used / MIB)}Mi`,
+          `${Math.floor((used * 100) / total)}%`,
+        ];
         return cells.map((cell) => (node.powered ? cell : '<unknown>'));
       };
     },
@@ -96,11 +123,11 @@ function setResource(call: Call, set: StatefulSet): Resource {
     },
     setImage(container, image) {
       if (container !== name && container !== '*') fail(1, `error: unable to find container named "${container}"`);
-  const [, repository, tag = ''] = /^(.*):(v\d+\.\d+\.\d+)$/.exec(image) ?? [];
-  if (repository !== set.image) gap(call.args, `an image other than ${set.image}:vN.N.N`);
-return set.setImage(tag);
-},
-};
+      const [, repository, tag = ''] = /^(.*):(v\d+\.\d+\.\d+)$/.exec(image) ?? [];
+      if (repository !== set.image) gap(call.args, `an image other than ${set.image}:vN.N.N`);
+      return set.setImage(tag);
+    },
+  };
 }
 
 /** A patch is merged into what is there: a partition stays unless the patch takes it out, and OnDelete allows none. */
@@ -109,7 +136,8 @@ function patch(call: Call, set: StatefulSet, given: unknown): boolean {
   const rolling = only(call, wanted, 'rollingUpdate', 'type');
   const type = valueAt(wanted, 'type') ?? set.strategy;
   const partition = rolling === null ? null : (only(call, rolling, 'partition') ?? set.partition);
-  const invalid = (field: string, value: unknown, why: string): never => fail(
+  const invalid = (field: string, value: unknown, why: string): never =>
+    fail(
       1,
       `The StatefulSet "${set.name}" is invalid: spec.updateStrategy${field}: Invalid value: ${JSON.stringify(value)}: ${why}`,
     );
@@ -144,4 +172,3 @@ function progress(set: StatefulSet): string {
     return `partitioned roll out complete: ${updated} new pods have been updated...\n`;
   return `Waiting for partitioned roll out to finish: ${updated} out of ${pods.length - partition} new pods have been updated...\n`;
 }
-

@@ -2,8 +2,8 @@ import { MS, type Us } from '../../../../../sim/time.ts';
 import { type CommandResult, failed } from '../../../command.ts';
 import { type Call, fail, type Steps, sleep, suite, type Tool, type ToolSpec, tool } from '../../../tool.ts';
 import { parseDurationUs } from '../../../wall-time.ts';
-import { namespaceOf } from './look-up.ts';
 import type { Api, ApiCall } from './api.ts';
+import { namespaceOf } from './look-up.ts';
 
 export const SHARED = '-n,--namespace=';
 
@@ -12,7 +12,11 @@ export type Connect = (call: Call) => Api;
 export type Verb = (connect: Connect) => readonly [string, Tool];
 
 /** Each takes the time of a call to the API. */
-export function verb(spec: ToolSpec, body: (call: ApiCall) => Steps | CommandResult, word = spec.name.replace(/.* /, '')): Verb {
+export function verb(
+  spec: ToolSpec,
+  body: (call: ApiCall) => Steps | CommandResult,
+  word = spec.name.replace(/.* /, ''),
+): Verb {
   const whole = { ...spec, name: `kubectl ${spec.name}`, options: `${spec.options ?? ''} ${SHARED}` };
   return (connect) => [
     word,
@@ -25,7 +29,14 @@ export function verb(spec: ToolSpec, body: (call: ApiCall) => Steps | CommandRes
 }
 
 export function group(word: string, verbs: readonly Verb[]): Verb {
-  return (connect) => [word, suite(`kubectl ${word}`, SHARED, verbs.map((each) => each(connect)))];
+  return (connect) => [
+    word,
+    suite(
+      `kubectl ${word}`,
+      SHARED,
+      verbs.map((each) => each(connect)),
+    ),
+  ];
 }
 
 export function nothingFound(call: Call): CommandResult {
