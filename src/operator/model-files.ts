@@ -48,6 +48,7 @@ class ModelFile implements FileNode {
   }
 
   get isUndated(): boolean {
+    if (this.mount.model.modifiedMs !== undefined) return false;
     return this.written === null || this.written !== this.read();
   }
 
@@ -111,7 +112,7 @@ class ModelFolder extends FolderNode {
     this.known.set(name, file);
     const { host, model } = this.mount;
     const modifiedMs = model.modifiedMs?.(host.name, `${this.path}/${name}`);
-    if (modifiedMs !== undefined) Object.assign(file, { modifiedMs, isUndated: false });
+    if (modifiedMs !== undefined) file.modifiedMs = modifiedMs;
     else if (file.isUndated) file.modifiedMs = host.wallMs();
     return file;
   }

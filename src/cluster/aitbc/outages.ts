@@ -13,8 +13,9 @@ import { DATABASE_SLOTS, type Platform, REDIS_BYTES, REDIS_CLIENTS } from './pla
 /** Post-conditions ask for usage below this share. */
 const HIGH = 0.8;
 const LAG_US_MAX: Us = 5 * SECOND;
-/** The neighbour's hash, which it reads whole. */
-export const BIG_KEY = 'report:usage';
+const WAIT_US_MAX: Us = 5 * SECOND;
+/** What Redis goes through in the 10 ms that a command may take. */
+const ELEMENTS_MAX = 20_000;
 
 /** What is wrong in an area now, in one line; '' when nothing is. */
 export function outageOf(platform: Platform, area: Area): string {
@@ -70,7 +71,13 @@ function database(platform: Platform): string {
   if (machine.disk.freeBytes() === 0) return 'the volume of the primary is full';
   if (server.sessions.size > HIGH * DATABASE_SLOTS)
     return `${server.sessions.size} of ${DATABASE_SLOTS} connections are taken`;
-  const locks = [...server.instance.store.locks.held.values()].flat();
+  const { instance } = server;
+  if (instance.setting('default_transaction_read_only') === 'on') return 'the primary is read-only';
+  for (const { waitsFor, queryStartedUs } of server.sessions.values()) {
+    const isHeldUp = waitsFor?.[0] === 'Lock' || waitsFor?.[1] === 'SyncRep';
+    if (isHeldUp && instance.nowUs() - queryStartedUs > WAIT_US_MAX) return 'statements wait for a lock or a standby';
+  }
+  const locks = [...instance.store.locks.held.values()].flat();
   return locks.some(({ modeName }) => modeName === 'AccessExclusiveLock') ? 'a table is locked' : '';
 }
 
@@ -85,6 +92,8 @@ export function replicaLagUs({ databases }: Platform): Us | null {
 function replication(platform: Platform): string {
   const lagUs = replicaLagUs(platform);
   if (lagUs === null) return 'there is no primary with a replica';
+  const streams = platform.databases.some((machine) => (serving(machine, Postgres)?.receiver.sender ?? -1) >= 0);
+  if (!streams) return 'the replica does not stream';
   return lagUs > LAG_US_MAX ? 'the replica lags' : '';
 }
 
@@ -96,7 +105,8 @@ function redis(platform: Platform): string {
   if (isCutOff(platform, machine)) return 'no coordinator reaches Redis';
   if (server.clients.count > HIGH * REDIS_CLIENTS) return 'Redis has too many clients';
   if (server.keyspace.liveBytes() > HIGH * REDIS_BYTES) return 'Redis is short of memory';
-  return server.keys().includes(BIG_KEY) ? `reads of ${BIG_KEY} block Redis` : '';
+  const big = server.keys().find((key) => (server.keyspace.peek(key)?.bulk?.elements ?? 0) > ELEMENTS_MAX);
+  return big === undefined ? '' : `reads of ${big} block Redis`;
 }
 
 function chain({ deployment, settings, world, resolvesNames }: Platform): string {

@@ -20,6 +20,8 @@ export interface Body {
   /** The block interval in which it was made, counted by the wall clock. */
   readonly slot: number;
   readonly proposer: string;
+  /** Stands for the local time in a real header, by which the blocks of twins differ. */
+  readonly nonce: number;
   readonly transfers: readonly Transfer[];
   readonly balances: readonly number[];
 }
@@ -36,13 +38,13 @@ export const GENESIS: Block = {
   parent: null,
   height: 0,
   hash: 0,
-  body: { slot: 0, proposer: '', transfers: [], balances: [FUNDS, FUNDS, FUNDS] },
+  body: { slot: 0, proposer: '', nonce: 0, transfers: [], balances: [FUNDS, FUNDS, FUNDS] },
 };
 
 export function childOf(parent: Block, body: Body): Block {
   const hash = body.transfers.reduce(
     (sum, { id }) => mixString(sum, id),
-    mixString(parent.hash, `${body.slot} ${body.proposer}`),
+    mixString(parent.hash, `${body.slot} ${body.proposer} ${body.nonce}`),
   );
   return { parent, height: parent.height + 1, hash, body };
 }

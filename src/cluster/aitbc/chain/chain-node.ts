@@ -79,7 +79,7 @@ export abstract class ChainNode extends Service {
       balances[from] = (balances[from] ?? 0) - amount;
       balances[to] = (balances[to] ?? 0) + amount;
     }
-    return childOf(parent, { slot, proposer, transfers, balances });
+    return childOf(parent, { slot, proposer, nonce: this.host.id, transfers, balances });
   }
 
   /** Makes tip, final block and promise durable. */

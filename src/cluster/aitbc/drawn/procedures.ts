@@ -49,17 +49,22 @@ function ask<Request, Answer>(
 const failOver: Procedure = function* ({ databases: [primary, replica], holds, people, settings }, cluster, say) {
   const old = cluster.workload('postgresql') as Workload;
   const service = cluster.services.find(({ app }) => app === old.app);
-  if (service === undefined || (yield* ask(replica, primary.id, IS_READY, null)) === true) return;
+  if (service === undefined) return;
+  // Who knows that a promotion loses rows first gives the primary a little time to come back.
+  const declares = settings.replication === 'asynchronous' && holds('declare-loss');
+  for (const pauseUs of declares ? [0, 2 * SECOND, 2 * SECOND] : [0]) {
+    yield sleep(pauseUs);
+    if (!((yield* ask(replica, primary.id, IS_READY, null, SECOND)) instanceof Failure)) return;
+  }
   say('pg_isready: no response from the primary');
   const fences = holds('fence-first');
   if (fences) {
     say('kubectl scale deployment/postgresql --replicas=0');
     old.replicas = 0;
-    // A host that is known to be off does not start a pod again that is being deleted.
+    // A host that its power controller shows as off does not start a pod again that is being deleted.
     while (old.pods.some(({ phase }) => phase !== 'Terminating' || primary.powered)) yield sleep(SECOND);
   }
-  if (settings.replication === 'asynchronous' && holds('declare-loss'))
-    people.add('approve', 'data-loss', 'the incident commander');
+  if (declares) people.add('approve', 'data-loss', 'the incident commander');
   say('pg_ctl promote on the replica');
   for (;;) {
     const outcome = yield* ask(replica, replica.id, PROMOTE, null);

@@ -9,7 +9,7 @@ import { Redis } from '../../services/redis/server.ts';
 import type { Service } from '../../services/runtime/service.ts';
 import { attempt, sleep, type Task } from '../../services/runtime/tasks.ts';
 import { MIB } from '../deployment/charts.ts';
-import { BIG_KEY, serving } from '../outages.ts';
+import { serving } from '../outages.ts';
 import { DATABASE_SLOTS, type Platform, REDIS_BYTES, REDIS_CLIENTS } from '../platform.ts';
 
 /** A lasting kind that strikes the server on its first target, from within that process. */
@@ -33,6 +33,8 @@ function serverKind<Server extends Postgres | Redis>(
     },
   });
 }
+
+const BIG_KEY = 'report:usage';
 
 const neighbourOf = (platform: Platform): Machine => platform.machinesOf('reporting')[0] as Machine;
 

@@ -14,7 +14,10 @@ export function verifies(platform: Platform): Judge {
   return {
     id: 'INV-VERIFY',
     onEvent(event) {
-      if (event.kind !== 'verified' || engine.disturbedUs > event.sinceUs) return;
+      if (event.kind !== 'verified') return;
+      const isJudged = engine.disturbedUs <= event.sinceUs;
+      platform.world.mark(isJudged ? 'verification-judged' : 'verification-disturbed', -1);
+      if (!isJudged) return;
       const { step, hasPassed } = event;
       const outage = outageOf(platform, event.area);
       if (hasPassed && outage !== '') engine.report(this.id, 'passes-during-outage', { step, outage });
