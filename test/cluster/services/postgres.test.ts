@@ -148,6 +148,14 @@ describe('sessions', () => {
 });
 
 describe('a server', () => {
+  it.each([
+    ['SELECT max() FROM t', '42883'],
+    ['INSERT INTO t (id, id) VALUES (1, 2)', '42701'],
+    ['ALTER TABLE IF EXISTS u ADD n int', []],
+  ])('answers %s', (sql, answer) => {
+    expect(new Database([postgres()]).ask(sql)).toEqual(answer);
+  });
+
   it('stops on a full volume and does not start until there is room', () => {
     const { db } = twoSessions();
     const { disk } = db.host(0);
@@ -208,6 +216,7 @@ describe('a server', () => {
   });
 
   it.each([
+    ['UPDATE t SET n[1] = 1', 'SET of a part of a column'],
     ['VACUUM t', 'VACUUM'],
     ['CREATE VIEW v AS SELECT 1', 'CREATE VIEW'],
     ['SELECT random()', 'the function random()'],

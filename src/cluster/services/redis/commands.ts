@@ -38,7 +38,7 @@ export const KEY_COMMANDS: ReadonlyMap<string, Command> = new Map<string, Comman
   ['keys', [2, 'reads', matching]],
   ['scan', [-2, 'reads', (keys, _cursor, ...options) => ['0', matching(keys, scanPattern(options))]]],
   ['dbsize', [1, 'reads', (keys) => keys.keys().length]],
-  ['expire', [3, 'writes', (keys, key, seconds) => expire(keys, key, keys.nowUs() + integerOf(seconds) * SECOND)]],
+  ['expire', [-3, 'writes', expireAfter]],
   ['persist', [2, 'writes', (keys, key) => (keys.peek(key)?.expiresUs === null ? 0 : expire(keys, key, null))]],
   ['ttl', [2, 'reads', (keys, key) => timeLeft(keys, key, SECOND)]],
   ['pttl', [2, 'reads', (keys, key) => timeLeft(keys, key, MS)]],
@@ -58,7 +58,7 @@ export const KEY_COMMANDS: ReadonlyMap<string, Command> = new Map<string, Comman
   ['sismember', [3, 'reads', (keys, key, member = '') => Number(itemOf(keys, key, 'set').texts.includes(member))]],
   ['smembers', [2, 'reads', (keys, key) => itemOf(keys, key, 'set').texts]],
   ['rpush', [-3, 'grows', push]],
-  ['lpop', [2, 'writes', pop]],
+  ['lpop', [-2, 'writes', pop]],
   ['lrange', [4, 'reads', range]],
 ]);
 
@@ -129,6 +129,11 @@ function scanPattern(options: readonly string[]): string {
   return given.find(([name]) => /^match$/i.test(name))?.[1] ?? '*';
 }
 
+function expireAfter(keys: Keyspace, key: string, seconds?: string, option?: string): number {
+  if (option !== undefined) unmodelled(`EXPIRE with ${option}`);
+  return expire(keys, key, keys.nowUs() + integerOf(seconds) * SECOND);
+}
+
 function expire(keys: Keyspace, key: string, expiresUs: Us | null): number {
   const item = keys.use(key);
   if (item !== undefined) keys.set(key, { ...item, expiresUs });
@@ -155,7 +160,8 @@ function push(keys: Keyspace, key: string, ...added: string[]): number {
   return lengthOf(itemOf(keys, key, 'list'));
 }
 
-function pop(keys: Keyspace, key: string): Reply {
+function pop(keys: Keyspace, key: string, count?: string): Reply {
+  if (count !== undefined) unmodelled('LPOP with a count');
   const [first = null, ...rest] = itemOf(keys, key, 'list').texts;
   edit(keys, key, 'list', () => rest);
   return first;

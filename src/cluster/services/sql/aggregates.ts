@@ -28,6 +28,9 @@ export function aggregateCall(name: string, call: FuncCall, scope: Scope): Expre
 }
 
 function foldOf(name: string, call: FuncCall, scope: Scope): Fold {
+  const given = call.args?.length ?? Number(name === 'count');
+  if (given !== (name === 'string_agg' ? 2 : 1))
+    refuse('42883', `function ${name} with ${given} arguments does not exist`);
   const [argument = constant(true, 'boolean'), separator] = (call.args ?? []).map((node) => scope.compile(node));
   const filter = scope.condition(call.agg_filter);
   const order = sortKeys(call.agg_order, (node) => scope.compile(node));

@@ -44,6 +44,7 @@ export function define({ tree, text }: Statement, store: Store, scope: Scope): R
   if (!('AlterTableStmt' in tree))
     return unmodelled(/^(create|alter|drop) \w+/i.exec(text)?.[0].toUpperCase() ?? wordsOf(kindOf(tree)));
   const name = nameOf(tree.AlterTableStmt.relation);
+  if (tree.AlterTableStmt.missing_ok === true && store.current.table(name) === undefined) return done('ALTER TABLE');
   return redefine('ALTER TABLE', name, () => altered(store.table(name).definition, tree.AlterTableStmt));
 }
 

@@ -49,7 +49,8 @@ export function compileModification(
 /** SET: the row as it is to be. */
 function assignments(list: readonly Node[], writer: Writer, scope: Scope): (frame: Frame) => Row {
   const sets = list.map((node) => {
-    const { name, val } = inner(node, 'ResTarget');
+    const { name, val, indirection } = inner(node, 'ResTarget');
+    if (indirection !== undefined) unmodelled('SET of a part of a column');
     const index = columnIndex(writer.definition, name);
     return { index, value: writer.assignment(index, val, scope) };
   });
@@ -104,6 +105,7 @@ function proposedRows({ cols, selectStmt }: InsertStmt, { writer, outer }: Targe
   const { definition } = writer;
   const all = definition.columns.map((_column, at) => at);
   const listed = cols?.map((node) => columnIndex(definition, inner(node, 'ResTarget').name)) ?? all;
+  if (new Set(listed).size < listed.length) refuse('42701', 'column specified more than once');
   const whole = <Given>(given: readonly Given[], value: (index: number, each: Given, at: number) => Expression) => {
     if (given.length > listed.length) refuse('42601', 'INSERT has more expressions than target columns');
     if (cols && given.length < listed.length) refuse('42601', 'INSERT has more target columns than expressions');
