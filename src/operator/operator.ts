@@ -113,7 +113,8 @@ function clockOf(engine: Engine): ShellClock {
     wallMs: (host) => plan.startWallMs + Math.floor((world.machine(host)?.clock.wallUs() ?? world.nowUs) / 1_000),
     bootedUs: (host) => {
       const machine = world.machine(host);
-      return machine?.powered === true ? machine.boot.atUs : null;
+      if (!machine) return 0;
+      return machine.powered ? machine.boot.atUs : null;
     },
     advance: (untilUs) => engine.advance(untilUs),
   };

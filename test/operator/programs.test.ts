@@ -33,6 +33,7 @@ it.each([
     '[{"a":1,"b":"x"}]\na\r\n1\n',
   ],
   ['printf -- "---\na: 1\n" | yamllint -; echo $?; echo "a: [" | yamllint - | grep -c "(syntax)"', '0\n1\n'],
+  ['echo "a: {b: {c: 1}}" > y; yq ".a.b.c | parent" y; yq ".a.b | parents | length" y', 'c: 1\n2\n'],
   ['fallocate -l 2G a; truncate -s 2G b; du -h a b; find . -size +1G', '2.0G\ta\n0\tb\n./a\n./b\n'],
   ['echo "a: {b: x}" > y; yq .a.b y; yq -i .c=1 y; yq -o json -c . y', 'x\n{"a":{"b":"x"},"c":1}\n'],
 ])('%s', (script, stdout) => {

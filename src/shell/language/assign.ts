@@ -67,7 +67,13 @@ export function codeOfMissing(shell: Shell): number {
 
 /** The key that a subscript means: its text for a map, an index otherwise. */
 export function keyOf(shell: Shell, name: string, subscript: string): Key {
-  return shell.variables.find(name)?.map === undefined ? Number(evaluate(shell, subscript)) : subscript;
+  if (shell.variables.find(name)?.map !== undefined) return subscript;
+  try {
+    return Number(evaluate(shell, subscript));
+  } catch (error) {
+    // This mistake ends `bash -c`, and only the line of a file.
+    throw error instanceof AbandonLine && shell.fromArgument ? new AbandonLine(error.message, error.code, true) : error;
+  }
 }
 
 /** Sets a variable or one of its elements. @throws AbandonLine when it may not be written */

@@ -1,4 +1,4 @@
-import { Failure, notModelled } from '../language/leave.ts';
+import { notModelled } from '../language/leave.ts';
 import { eachInput, readPath, readSize } from './inputs.ts';
 import { tool } from './tool.ts';
 
@@ -32,10 +32,10 @@ function characterText(byte: string): string {
 
 /** The formats of `-t` and the letters that stand for some of them. */
 function formOf(type: string): Form {
-  const found = /^([acdoux])([1248]?)$/.exec(type);
-  if (found === null) throw new Failure(`invalid type string '${type}'`);
+  const found = /^([coux])([124]?)$/.exec(type);
+  if (found === null) throw notModelled(`the type ${type}`);
   const [, kind = '', size] = found;
-  if (kind === 'a' || kind === 'c') return { bytes: 1, show: characterText };
+  if (kind === 'c') return { bytes: 1, show: characterText };
   const bytes = Number(size || 4);
   const base = kind === 'x' ? 16 : kind === 'o' ? 8 : 10;
   const width = kind === 'x' ? bytes * 2 : Math.ceil((bytes * 8) / (kind === 'o' ? 3 : Math.log2(10)));
@@ -62,12 +62,13 @@ export const od = tool(
     });
     const skipped = Number(options.text('j') ?? 0);
     bytes = bytes.slice(skipped, skipped + Number(options.text('N') ?? bytes.length));
-    const type =
-      options.text('t') ?? (options.has('c') ? 'c' : options.has('x') ? 'x2' : options.has('b') ? 'o1' : 'o2');
-    const form = formOf(type.replace(/z$/, ''));
+    const short = Object.entries({ c: 'c', x: 'x2', b: 'o1', o: 'o2' }).filter(([letter]) => options.has(letter));
+    const [type = 'o2', second] = [...options.all('t'), ...short.map(([, each]) => each)];
+    if (second !== undefined) throw notModelled('a second type');
+    const form = formOf(type);
     const radix = { d: 10, x: 16, o: 8 }[options.text('A') ?? 'o'];
     const address = (at: number): string =>
-      radix === undefined ? '' : (at + skipped).toString(radix).padStart(7, '0');
+      radix === undefined ? '' : (at + skipped).toString(radix).padStart(radix === 16 ? 6 : 7, '0');
     let before = '';
     let starred = false;
     for (let at = 0; at < bytes.length; at += ROW) {

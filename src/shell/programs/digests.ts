@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { Steps } from '../kernel/process.ts';
-import { Failure } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { toBytes, toText } from '../text/bytes.ts';
 import { eachInput, readPath } from './inputs.ts';
-import { tool } from './tool.ts';
+import { type Options, tool } from './tool.ts';
 
 function digest(algorithm: string, bytes: string): string {
   return createHash(algorithm).update(bytes, 'latin1').digest('hex');
@@ -29,10 +29,9 @@ const sum = (name: string, algorithm: string) =>
       },
     },
     (shell, options, paths) => {
-      if (options.has('c'))
-        return check(shell, name, algorithm, paths, options.has('quiet', 'status'), options.has('status'));
+      if (options.has('c')) return check(shell, name, algorithm, paths, options);
       return eachInput(shell, name, paths, function* (path) {
-        yield* shell.print(`${digest(algorithm, yield* shell.readAll())}  ${path}\n`);
+        yield* shell.print(`${digest(algorithm, yield* shell.readAll())} ${options.has('b') ? '*' : ' '}${path}\n`);
       });
     },
   );
@@ -42,18 +41,26 @@ function* check(
   name: string,
   algorithm: string,
   paths: readonly string[],
-  quiet: boolean,
-  silent: boolean,
+  options: Options,
 ): Steps<number> {
+  const [quiet, silent] = [options.has('quiet', 'status'), options.has('status')];
+  const form = new RegExp(`^([\\da-f]{${digest(algorithm, '').length}}) [ *]?(.+)$`, 'i');
   let wrong = 0;
   let missing = 0;
-  const status = yield* eachInput(shell, name, paths, function* () {
-    for (const line of toText(yield* shell.readAll()).split('\n')) {
-      const found = /^([\da-f]+) [ *](.*)$/.exec(line);
-      if (found === null) continue;
+  const status = yield* eachInput(shell, name, paths, function* (list) {
+    const lines = (toText(yield* shell.readAll()).match(/^[^#\n].*/gm) ?? []).map((line) => form.exec(line));
+    const proper = lines.filter((found) => found !== null);
+    if (proper.length === 0) throw new Failure(`${list}: no properly formatted checksum lines found`);
+    if (options.has('strict') && proper.length < lines.length) throw notModelled('--strict with a malformed line');
+    const wanted = proper.filter(
+      ([, , path = '']) => !options.has('missing') || shell.tree.find(shell.path(path)) !== null,
+    );
+    if (wanted.length === 0) throw new Failure(`${list}: no file was verified`);
+    for (const found of wanted) {
       const [, expected, path = ''] = found;
+      if (path === '-') throw notModelled('a check of the standard input');
       const node = shell.tree.find(shell.path(path));
-      const matches = node?.kind === 'file' && digest(algorithm, node.read()) === expected;
+      const matches = node?.kind === 'file' && digest(algorithm, node.read()) === expected?.toLowerCase();
       if (node === null) {
         missing++;
         yield* shell.warn(`${name}: ${path}: No such file or directory`);

@@ -200,7 +200,9 @@ const owner = (name: string) =>
   tool(
     { name, usage: '[OPTION]... OWNER FILE...', letters: 'Rfh', names: { recursive: 'R' } },
     (shell, options, operands) => {
-      const [user, group] = `${name === 'chgrp' ? ':' : ''}${operands[0]}`.split(':');
+      const [user, group] = `${name === 'chgrp' ? ':' : ''}${operands[0]}`
+        .split(':')
+        .map((each) => each.replace(/^0$/, 'root'));
       if (operands.length < 2) throw new Failure('missing operand');
       for (const each of [user, group]) if (each) demandUser(shell, each);
       // biome-ignore lint/correctness/useYield: takes no time

@@ -57,6 +57,12 @@ class Expression {
     return word;
   }
 
+  private value(option: string, form: RegExp): string {
+    const word = this.next(option);
+    if (!form.test(word)) throw new Failure(`invalid argument \`${word}' to \`${option}'`);
+    return word;
+  }
+
   private either(): Test {
     let test = this.all();
     while (this.words[this.at] === '-o' || this.words[this.at] === '-or') {
@@ -122,7 +128,7 @@ class Expression {
         return ({ path }) => pattern.test(path);
       }
       case '-type': {
-        const letters = this.next(option).replace('f', '-');
+        const letters = this.value(option, /^[bcdflps](,[bcdflps])*$/).replace('f', '-');
         return ({ node }) => letters.includes(modeText(node).charAt(0));
       }
       case '-empty':
@@ -163,10 +169,10 @@ class Expression {
     const { shell } = this;
     switch (option) {
       case '-maxdepth':
-        this.depthMax = Number(this.next(option));
+        this.depthMax = Number(this.value(option, /^\d+$/));
         return () => true;
       case '-mindepth':
-        this.depthMin = Number(this.next(option));
+        this.depthMin = Number(this.value(option, /^\d+$/));
         return () => true;
       case '-depth':
         this.depthFirst = true;

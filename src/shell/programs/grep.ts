@@ -39,6 +39,8 @@ export function expressionOf(patterns: readonly string[], options: Options): Reg
     .flatMap((pattern) => pattern.split('\n'))
     .map((pattern) => {
       if (kind === 'F') return escapeForRegExp(pattern);
+      if (/^[^[]*(?<!\\)\[:\w+:\]/.test(pattern))
+        throw new Failure('character class syntax is [[:space:]], not [:space:]', 2);
       if (kind === 'E') return extendedSource(pattern);
       if (kind !== 'P') return extendedSource(basicToExtended(pattern));
       const [lead = ''] = /^\(\?[ims]+\)/.exec(pattern) ?? [];

@@ -242,6 +242,11 @@ export const wc = tool(
       isPiped ||= !(shell.files[0] instanceof FileHandle);
       rows.push({ values: counts.map(([, count]) => count(all)), name: paths.length === 0 ? '' : path });
     });
+    for (const [at, name] of paths.entries()) {
+      if (shell.tree.find(shell.path(name))?.kind !== 'folder') continue;
+      rows.splice(at, 0, { values: counts.map(() => 0), name });
+      isPiped = true;
+    }
     if (paths.length > 1) {
       const sums = counts.map((_, column) => rows.reduce((sum, { values }) => sum + (values[column] as number), 0));
       rows.push({ values: sums, name: 'total' });

@@ -1,6 +1,6 @@
 import { type FolderNode, PlainFile, type TreeNode, timeOf } from '../kernel/file-nodes.ts';
 import type { Steps } from '../kernel/process.ts';
-import { notModelled } from '../language/leave.ts';
+import { Failure, notModelled } from '../language/leave.ts';
 import type { Shell } from '../language/shell.ts';
 import { compareText } from '../text/bytes.ts';
 import { formatTime } from '../text/dates.ts';
@@ -222,6 +222,7 @@ export const stat = tool(
     names: { format: 'c', printf: 'printf:', dereference: 'L' },
   },
   function* (shell, options, paths) {
+    if (paths.length === 0) throw new Failure('missing operand');
     const printf = options.text('printf');
     const format = options.text('c') ?? printf ?? STAT;
     let status = 0;

@@ -95,6 +95,7 @@ type Compare = (one: string, other: string) => number;
 
 function comparison(options: Options): { byKeys: Compare; whole: Compare } {
   const common = [...ORDERS].filter((letter) => options.has(letter)).join('');
+  if (common.replace(/[^nhgVM]/g, '').length > 1) throw new Failure(`options '-${common}' are incompatible`, 2);
   const separator = options.text('t')?.replace('\\0', '\0');
   if (separator !== undefined && separator.length > 1) throw new Failure(`multi-character tab '${separator}'`, 2);
   const keys = options.all('k').map((text) => readKey(text, common));

@@ -97,7 +97,7 @@ function readOperand(source: Source, quoted: boolean): Word {
 
 /** Patterns keep their quotes even within double quotes. */
 function readPattern(source: Source, ends = /\}/): Word {
-  return word(readParts(source, { ends, tildes: 'none' }));
+  return word(readParts(source, { ends, tildes: 'first' }));
 }
 
 function readReplacement(source: Source): Operation {

@@ -128,7 +128,7 @@ class Printer {
       if (!(error instanceof ExpressionProblem)) throw error;
     }
     this.complaints.push(`printf: ${text}: invalid number`);
-    return Number(/^[-+]?\d{1,15}/.exec(text)?.[0] ?? 0);
+    return Number.parseInt(text.slice(0, 15), /^[-+]?0/.test(text) ? 8 : 10) || 0;
   }
 
   private float(): number {

@@ -38,7 +38,9 @@ export function compress(bytes: string, { name = '', modifiedMs = 0, level = 6 }
 export function expand(bytes: string): string {
   try {
     return gunzipSync(Buffer.from(bytes, 'latin1')).toString('latin1');
-  } catch {
+  } catch (error) {
+    if (bytes.startsWith('\x1f\x8b') && String(error).includes('header check'))
+      throw notModelled('garbage behind compressed data');
     throw new Failure(bytes.startsWith('\x1f\x8b') ? 'unexpected end of file' : 'not in gzip format');
   }
 }

@@ -28,6 +28,8 @@ export function toNumber(value: Value): number {
   if (typeof value === 'number') return value;
   if (value === undefined) return 0;
   if (value instanceof Strnum) return value.value;
+  if (/^\s*[-+]?nan/i.test(value)) return Number.NaN;
+  if (/^\s*[-+]?inf/i.test(value)) return (/^\s*-/.test(value) ? -1 : 1) * Number.POSITIVE_INFINITY;
   const leading = LEADING.exec(value)?.[0].trim() ?? '0';
   return /^[-+]/.test(leading) ? Number(leading.slice(1)) * (leading.startsWith('-') ? -1 : 1) : Number(leading);
 }

@@ -12,7 +12,7 @@ import { parseDefinitions, parseJq } from './parser.ts';
 import { isTruth } from './place.ts';
 import { PRELUDE } from './prelude.ts';
 import type { Position, Scope } from './scope.ts';
-import { demandFunctions } from './unknown.ts';
+import { demandFunctions, demandVariables } from './unknown.ts';
 
 /** Exit code for input that is no JSON, and for a filter that failed. */
 const BAD_INPUT = 4;
@@ -150,6 +150,7 @@ export const jq = foreseen(function* (shell, args) {
   const { flags, operands } = call;
   const text = call.program ?? operands.shift() ?? '.';
   const program = compiled(shell, text);
+  if (text.includes('$')) demandVariables(program, call.values.keys());
   const whole = flags.has('n') || flags.has('s') || flags.has('e') || /\b(?:inputs?|halt\w*)\b/.test(text);
   if (operands.length === 0 && !whole) return yield* follow(shell, call, program);
   const inputs: Input[] = [];

@@ -28,3 +28,23 @@ function filtersIn(value: unknown): Filter[] {
   if (typeof value !== 'object' || value === null) return [];
   return [...('kind' in value ? [value as Filter] : []), ...Object.values(value).flatMap(filtersIn)];
 }
+
+/** The same for a variable that nothing in the program binds. @throws WrongUse */
+export function demandVariables(program: Filter, given: Iterable<string>): void {
+  const used = filtersIn(program).flatMap((filter) => (filter.kind === 'variable' ? [filter.name] : []));
+  const known = ['ARGS', 'ENV', '__loc__', ...given, ...boundIn(program)];
+  const unknown = used.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new CompileProblem(`$${unknown} is not defined at <top-level>, line 1:\n$${unknown}`);
+}
+
+/** The names in patterns and parameters. */
+function boundIn(value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return [];
+  const { kind = 'name', name, parameters = [] } = value as Partial<Definition> & { kind?: string };
+  return [
+    ...(kind === 'name' && name ? [name] : []),
+    ...parameters.map((each) => each.slice(1)),
+    ...Object.values(value).flatMap(boundIn),
+  ];
+}

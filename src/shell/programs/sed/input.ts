@@ -61,14 +61,14 @@ export class SedInput {
       try {
         const file = path === '-' ? this.shell.files[0]?.hold() : openPath(this.shell, path, 'read');
         if (file === undefined) continue;
-        if (file instanceof FolderHandle) throw new Failure(`${path}: Is a directory`);
+        if (file instanceof FolderHandle) throw new Failure(`${path}: Is a directory`, 4);
         this.file = file;
         this.path = path;
         return true;
       } catch (error) {
         if (!(error instanceof Failure) || error instanceof WrongUse) throw error;
         yield* this.shell.warn(`sed: can't read ${error.message}`);
-        this.status = 2;
+        this.status = Math.max(2, error.code);
       }
     }
     return false;

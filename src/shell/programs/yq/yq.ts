@@ -6,7 +6,8 @@ import { FORMATS } from './formats.ts';
 
 /** What yq knows and jq 1.6 does not. */
 const DEFINITIONS = `def abs: fabs; def ltrim: sub("^[ \\t\\r\\n]+"; ""); def rtrim: sub("[ \\t\\r\\n]+$"; ""); def trim: ltrim | rtrim;
-  def pick(f): . as $all | reduce path(f) as $at (null; setpath($at; $all | getpath($at)));`;
+  def pick(f): . as $all | reduce path(f) as $at (null; setpath($at; $all | getpath($at)));
+  . as $root | def root: $root;`;
 
 /** A filter of jq over YAML. It prints YAML, as the `yq` does that goes with Kubernetes; Debian's wants `-y` for that. */
 export const yq = tool(
@@ -56,7 +57,11 @@ export const yq = tool(
       .filter((letter) => options.has(letter))
       .map((letter) => `-${letter}`);
     const layout = writer === undefined ? ['--indent', String(options.count('I') ?? 2)] : ['-c'];
-    const { code, printed } = yield* captured(shell, ['jq', ...flags, ...layout, DEFINITIONS + filter], toBytes(input));
+    const { code, printed } = yield* captured(
+      shell,
+      ['jq', ...flags, ...layout, DEFINITIONS + withParents(filter)],
+      toBytes(input),
+    );
     const written = (json: string): string =>
       writer === undefined ? json : writer.write(JSON.parse(json), options) + (options.has('j') ? '' : '\n');
     const bytes = toBytes(
@@ -67,6 +72,18 @@ export const yq = tool(
     return code;
   },
 );
+
+/** Values of jq do not know where they stand, so `PATH | parent` is answered from the path. */
+function withParents(filter: string): string {
+  const [, path, plural, levels = '1', rest] = /^(.*?)\|\s*parent(s)?\b(?:\((\d+)\))?(.*)$/s.exec(filter) ?? [];
+  if (path === undefined) return filter;
+  if (path.split(/[([{]/).length !== path.split(/[)\]}]/).length) throw notModelled('parent within brackets');
+  return withParents(
+    plural === undefined
+      ? `getpath(path(${path}) | .[:length - ${levels}])${rest}`
+      : `path(${path}) as $at | [getpath($at[:range($at | length - 1; -1; -1)])]${rest}`,
+  );
+}
 
 function formatName(options: Options, letter: string): string | undefined {
   return options.text(letter)?.replace(/^=/, '');
