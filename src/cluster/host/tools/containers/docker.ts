@@ -279,9 +279,11 @@ const client = suite('docker', '', [
 ]);
 
 /** Installed where the plan lets Docker run the servers. */
-export const docker: Tool = function* (argv, stdin, ctx) {
+const whereInstalled: Tool = function* (argv, stdin, ctx) {
   const machine = ownMachine(ctx.fleet, ctx.onHost);
   const installed = ctx.fleet.docker?.tags.has(machine.id) === true || ctx.fleet.compose?.host === machine;
   if (installed || argv.slice(0, 2).includes('--help')) return yield* client(argv, stdin, ctx);
   return { ...failed(127, 'docker: command not found\n'), complaint: 'unknown-command' };
 };
+
+export const docker: Tool = Object.assign(whereInstalled, client);
