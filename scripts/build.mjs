@@ -13,7 +13,7 @@ execFileSync(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', 
 });
 const main = `${root}dist/cli/main.js`;
 if (existsSync(main)) chmodSync(main, 0o755);
-(await import('../dist/cli/scenarios/prebuilt.js')).prebuild();
+(await import(`${new URL('../dist/', import.meta.url)}cli/scenarios/prebuilt.js`)).prebuild();
 
 const page = await build({
   absWorkingDir: root,

@@ -6,11 +6,10 @@ import { UserError } from '../../plan/user-error.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
 import { drawnId } from '../../systems/drawn.ts';
-import { checkProfile } from '../../systems/profiles.ts';
 import { systemOf, usualSystem } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
-import { SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
+import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
 import type { FuzzOptions } from './options.ts';
 
 /** Seeds of a campaign that was given neither a range nor a time: half a minute on two cores. */

@@ -3,7 +3,7 @@ import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { planWithout, type Without } from '../../plan/without.ts';
-import { checkProfile, profilesOf } from '../../systems/profiles.ts';
+import { profilesOf } from '../../systems/profiles.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
 
 /** The seed of a run for which none was given: fixed, so that CI sees the same runs every time. */
@@ -92,6 +92,14 @@ export function checkSelection(selection: Selection, source: ScenarioSource): vo
   }
   if (selection.profiles === 'all') return;
   for (const profile of selection.profiles ?? []) checkProfile(profile, systems);
+}
+
+/** Throws a `UserError` unless one of the systems has the profile. */
+export function checkProfile(profile: string, systems: readonly string[]): void {
+  const known = [...new Set(systems.flatMap(profilesOf))];
+  if (known.includes(profile)) return;
+  const whose = [...new Set(systems)].join(', ');
+  throw new UserError(`--profile ${profile} is no profile of ${whose}`, `use one of ${known.join(', ')}`);
 }
 
 /** For whoever asks for all scenarios: without some of them the answer must not be green. */
