@@ -1,15 +1,13 @@
 import { expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { INCIDENT_REPORTS } from '../../src/cluster/kimberlite/commands/incident-report.ts';
 import { fieldText, type IncidentFacts, type IncidentReport } from '../../src/cluster/kimberlite/fleet/incident.ts';
 import { reportProblems } from '../../src/cluster/kimberlite/judges/incident-audit.ts';
 import type { Variant } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
-import { loadScenarios } from '../../src/scenarios/format/load.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 
 const FACTS: IncidentFacts = {
   scenario: 'pir-template-generated',
@@ -70,7 +68,7 @@ it('a bug report says how to run it again', () => {
 });
 
 it('the command line in the bug report of a rehearsal runs to the same violation', async () => {
-  const scenarios = loadScenarios(SCENARIO_ROOT, knownNames());
+  const scenarios = kimberliteScenarios();
   const run = async (id: string, variant: string, seed: number): Promise<RunResult> => {
     const scenario = scenarios.find((each) => each.id === id) as Scenario;
     return (await runPlan(toPlan(scenario, variant as Variant, seed), { recording: false })).result;

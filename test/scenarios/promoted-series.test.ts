@@ -1,17 +1,15 @@
 import { expect, it } from 'vitest';
 import type { SeriesStore } from '../../src/alerts/series.ts';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
 import type { KimberliteSubject } from '../../src/cluster/kimberlite/subject/subject.ts';
 import type { Engine } from '../../src/engine/engine.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
-import { loadScenarios } from '../../src/scenarios/format/load.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import type { Monitor } from '../../src/scenarios/rehearsal/monitor.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { SECOND } from '../../src/sim/time.ts';
 import { query } from '../alerts/kit.ts';
+import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 
 /** Series of a job that an instant query finds at this moment, by metric. */
 function found(monitor: Monitor, job: string, nowUs: number): string[] {
@@ -24,7 +22,7 @@ function found(monitor: Monitor, job: string, nowUs: number): string[] {
 
 // Service discovery goes by the role: Prometheus ends the series of a target that has left its configuration.
 it('a promoted standby leaves nothing of its former job behind', async () => {
-  const scenario = loadScenarios(SCENARIO_ROOT, knownNames()).find(({ id }) => id === 'scn2-b-dr-failover');
+  const scenario = kimberliteScenarios().find(({ id }) => id === 'scn2-b-dr-failover');
   let simulation: Simulation | null = null;
   const looks: { promoted: boolean; series: string[] }[] = [];
   const watcher = {

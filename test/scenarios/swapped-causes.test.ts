@@ -1,11 +1,9 @@
 import { expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { planWithout } from '../../src/plan/without.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
-import { loadScenarios } from '../../src/scenarios/format/load.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 
 const SEED = 3;
 
@@ -25,7 +23,7 @@ const SWAPS: readonly (readonly [diagnosis: string, cause: string, noticedBy: st
   ['perf-throughput-batch-1000', 'perf-throughput-network', 'batch-size'],
 ];
 
-const scenarios = loadScenarios(SCENARIO_ROOT, knownNames());
+const scenarios = kimberliteScenarios();
 
 function planOf(id: string): RunPlan {
   const scenario = scenarios.find((each) => each.id === id);

@@ -1,15 +1,13 @@
 import { expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { OperatorPlan, OperatorStep, RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
-import { loadScenarios } from '../../src/scenarios/format/load.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 
 /** The rehearsal whose last step reverts the emergency setting, with that step changed or left out. */
 async function rehearse(revert: (step: OperatorStep) => OperatorStep[], guardsOff: string[] = []): Promise<RunResult> {
-  const scenario = loadScenarios(SCENARIO_ROOT, knownNames()).find(({ id }) => id === 'scn3-network');
+  const scenario = kimberliteScenarios().find(({ id }) => id === 'scn3-network');
   if (scenario === undefined) throw new Error('no scenario scn3-network');
   const plan = toPlan(scenario, 'safe', 5);
   const operator = plan.operator as OperatorPlan;

@@ -1,14 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { isExpected } from '../../src/plan/expected.ts';
 import type { RunPlan, Variant } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { planWithout } from '../../src/plan/without.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
-import { loadScenarios } from '../../src/scenarios/format/load.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 
 const SEED = 3;
 
@@ -44,7 +42,7 @@ function variants(scenario: Scenario): Variant[] {
   return (['safe', 'literal'] as const).filter((variant) => scenario.variants[variant] !== undefined);
 }
 
-const scenarios = loadScenarios(SCENARIO_ROOT, knownNames()).filter(({ id }) => HERE.has(id));
+const scenarios = kimberliteScenarios().filter(({ id }) => HERE.has(id));
 
 it('all of the ten are there', () => {
   expect(scenarios).toHaveLength(HERE.size);

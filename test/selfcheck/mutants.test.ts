@@ -1,20 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
 import { MUTANT_FIRED } from '../../src/engine/marks.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
-import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
-import { loadScenarios } from '../../src/scenarios/format/load.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 import { killingPlans } from '../support/pinned-plans.ts';
 
 const KILLS = killingPlans();
 
 /** The safe variant of a rehearsal. */
 function rehearsalPlan(id: string, seed: number): RunPlan {
-  const scenario = loadScenarios(SCENARIO_ROOT, knownNames()).find((each) => each.id === id);
+  const scenario = kimberliteScenarios().find((each) => each.id === id);
   return toPlan(scenario as Scenario, 'safe', seed);
 }
 
