@@ -69,8 +69,10 @@ function withoutTitle(id, plan) {
 }
 
 const known = loadScenarios(SCENARIO_ROOT, knownNames()).filter(({ variants }) => variants.safe !== undefined);
+// Titles and reasons are on record for these alone.
+const usual = known.filter(({ system }) => system === 'kimberlite');
 const chosen =
-  positionals.length > 0 ? known.filter(({ id }) => positionals.includes(id)) : values.titles ? known : drawn(known);
+  positionals.length > 0 ? known.filter(({ id }) => positionals.includes(id)) : values.titles ? usual : drawn(usual);
 const cases = [];
 for (const scenario of chosen) {
   const plan = toPlan(scenario, 'safe', Number(values.seed));

@@ -98,7 +98,7 @@ console.log(failed === 0 ? 'promtool agrees with our evaluator' : `${failed} run
 process.exitCode = failed === 0 ? 0 : 1;
 
 function loaded() {
-  return loadScenarios(SCENARIO_ROOT, knownNames());
+  return loadScenarios(`${SCENARIO_ROOT}kimberlite`, knownNames());
 }
 
 /** Place of an id in the lot: whatever is added, the others keep their order. */
