@@ -52,6 +52,8 @@ export interface FileStatus {
   readonly mtimeMs: number;
 }
 
+export type RealKind = 'file' | 'folder' | null;
+
 /** Calls of the file system. Paths are absolute and normal; a position of -1 is the file's own. A string is an errno. */
 export interface FileCalls {
   open(path: string, flags: number): number | string;
@@ -108,6 +110,8 @@ export interface Syscalls {
   /** Null when the port is taken. */
   listen(at: Address, accept: (end: StreamEnd) => StreamEvents): Bound | null;
   bind(port: number, receive: (from: Address, bytes: Uint8Array) => void): DatagramPort | null;
+  /** What the real machine has at a path of which the host's disk has never heard. */
+  onlyReal(path: string): RealKind;
   fileNow(call: FileCall): unknown;
   fileLater(call: FileCall, done: (result: unknown) => void): void;
   /** `site` is a file and line of the program, or ''. */
@@ -119,7 +123,7 @@ export interface Syscalls {
   invoke(input: string): (output: string) => void;
   exit(code: number): void;
   crash(error: string, code: string, site: string): void;
-  refuse(what: string, site: string): void;
+  refuse(what: string, site: string, remedy?: string): void;
   /** Sends a signal to a program of this host; false when there is none. '' only asks. */
   kill(pid: number, signal: string): boolean;
   /** The source of a place in a script: `bank.ts:12:3`; null outside the program. */
@@ -136,6 +140,8 @@ export interface Guest {
   call(action: () => void): void;
   /** After promises were drained: does what is left of the turn. True when they must be drained again. */
   settle(): boolean;
+  /** Whether promises may have queued work since this was last asked. */
+  takeStirred(): boolean;
   onSettled(promise: Promise<unknown>): void;
   signal(name: string): void;
   /** Undoes what the program did to the realm. False when that is not possible. */

@@ -15,6 +15,7 @@ import { MS } from '../../sim/time.ts';
 import { Course } from '../run/course.ts';
 import type { Calm } from '../run/draw.ts';
 import type { Program, SystemDefinition } from './definition.ts';
+import type { GivenFile } from './files.ts';
 
 /** Errors that faults cause. To die of one and be restarted is a way to handle it. */
 const FROM_FAULTS = /^(EIO|ENOSPC|EPIPE|ECONNRESET|ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|UND_ERR_(SOCKET|\w+_TIMEOUT))$/;
@@ -22,10 +23,12 @@ const FROM_FAULTS = /^(EIO|ENOSPC|EPIPE|ECONNRESET|ECONNREFUSED|ETIMEDOUT|EHOSTU
 const UPGRADE_STEP_US = 100 * MS;
 /** A service that has failed counts as back when it has stayed up for so long. */
 const STEADY_US = 500 * MS;
+const DO_WITHOUT = 'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated';
 
 export interface Compiled extends Program {
   readonly image: Image;
   readonly upgrade: Image | null;
+  readonly given: readonly GivenFile[];
 }
 
 interface Upgrade {
@@ -60,7 +63,7 @@ export class ProgramsCourse extends Course implements Surroundings {
     this.upgradeUs = calm === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), calm.fromUs, calm.untilUs);
     this.installations = hosts.map((programs, host) => ({
       units: programs.map((program) => this.install(host, program)),
-      inodes: new Inodes(),
+      inodes: this.fill(host, programs.flatMap(({ given }) => given)),
       accepted: new Set(),
     }));
     if (calm === null) this.upgrades.length = 0;
@@ -112,12 +115,12 @@ export class ProgramsCourse extends Course implements Surroundings {
     this.engine.report('INV-RECOVERS', `${unit.image.name} exits with ${code}`, { on: this.machine(host).name });
   }
 
-  refused(host: number, what: string, site: string): void {
+  refused(host: number, what: string, site: string, remedy = DO_WITHOUT): void {
     const problem = `${site}: ${what} is not simulated (host ${this.machine(host).name}, seed ${this.engine.plan.seed})`;
     this.evidence.abandon(
       new UserError(
         problem,
-        'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated',
+remedy
       ),
     );
   }
@@ -141,16 +144,25 @@ export class ProgramsCourse extends Course implements Surroundings {
     return posix.resolve(HOME, file);
   }
 
+  private fill(host: number, given: readonly GivenFile[]): Inodes {
+    const { disk } = this.machine(host);
+    const inodes = new Inodes();
+    for (const [path, content] of given) {
+      inodes.claimed.add(path);
+      if (content === 'absent') continue;
+      disk.createFile(content === 'folder' ? `${path}/` : path, 0);
+      if (content === 'folder') disk.syncNames();
+      else disk.poke(path, 0, content, true);
+    }
+    return inodes;
+  }
+
   private install(
     host: number,
-    { image, upgrade, env = {}, args = [], files = {}, restart, restartMs = 100 }: Compiled,
+    { image, upgrade, env = {}, args = [], restart, restartMs = 100 }: Compiled,
   ): Unit {
-    const { disk, name } = this.machine(host);
+    const { name } = this.machine(host);
     const isService = host < this.servers.length;
-    for (const [file, content] of Object.entries(files)) {
-      disk.createFile(this.nameOnDisk(file), 0);
-      disk.poke(this.nameOnDisk(file), 0, Buffer.from(content), true);
-    }
     const unit = {
       image,
       env,

@@ -10,8 +10,11 @@ export interface Program {
   /** All of `process.env`: nothing of the real environment gets in. */
   readonly env?: Readonly<Record<string, string>>;
   readonly args?: readonly string[];
-  /** What its host's disk holds at first, by path. Relative paths begin at `/app`, the working folder. */
-  readonly files?: Readonly<Record<string, string | Uint8Array>>;
+  /**
+   * What its host's disk holds at first, by path from `/app`, the working folder. A URL copies a real file or folder, null
+   * says that a real one is absent here, and a path that ends in a slash is an empty folder.
+   */
+  readonly files?: Readonly<Record<string, string | Uint8Array | URL | null>>;
   /** After it has ended by itself. `on-failure` for services, `no` for clients, unless given. */
   readonly restart?: 'no' | 'on-failure' | 'always';
   /** 100 unless given. */

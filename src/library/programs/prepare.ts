@@ -9,6 +9,7 @@ import { checkForm, formOf, milliseconds } from '../run/form.ts';
 import { systemFrom } from '../run/system.ts';
 import { type Compiled, ProgramsCourse } from './course.ts';
 import type { Entry, Program, SystemDefinition } from './definition.ts';
+import { givenFiles } from './files.ts';
 
 const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
 const programsOf = (part: unknown) => [part].flat().map((each) => (isEntry(each) ? { entry: each } : each) as Program);
@@ -20,7 +21,7 @@ const PROGRAM = z.strictObject({
   entry: ENTRY,
   env: z.record(z.string(), z.string()).optional(),
   args: z.array(z.string()).optional(),
-  files: z.record(z.string(), z.union([z.string(), z.instanceof(Uint8Array)])).optional(),
+  files: z.record(z.string(), z.union([z.string(), z.instanceof(Uint8Array), z.instanceof(URL), z.null()])).optional(),
   restart: z.enum(['no', 'on-failure', 'always']).optional(),
   restartMs: milliseconds.min(1).optional(),
   upgradeTo: ENTRY.optional(),
@@ -43,6 +44,7 @@ export async function preparePrograms(name: string, definition: SystemDefinition
   };
   const compiled = async (program: Program): Promise<Compiled> => ({
     ...program,
+    given: givenFiles(program),
     image: await imageOf(program.entry),
     upgrade: program.upgradeTo === undefined ? null : await imageOf(program.upgradeTo),
   });

@@ -62,6 +62,17 @@ export function drawPlan(
   return { ...blank, faults, rarities: true, faultPhaseUs: calm.untilUs + 2 * faultMsMax * MS };
 }
 
+/** The plan with its timed faults moved into the first half of the work that a run of it has shown. */
+export function hastened(plan: RunPlan, { fromUs, untilUs }: Calm): RunPlan {
+  const spanUs = Math.max(1, Math.floor((untilUs - fromUs) / 2));
+  const faults = plan.faults.map((fault) => {
+    const { trigger } = fault;
+    if (trigger.kind !== 'at' || trigger.atUs < fromUs) return fault;
+    return { ...fault, trigger: { ...trigger, atUs: fromUs + ((trigger.atUs - fromUs) % spanUs) } };
+  });
+  return { ...plan, faults };
+}
+
 /** The first fault comes early enough to strike even where clients are quicker than in the calm run. */
 function triggerOf(draw: Stream, { fromUs, untilUs, marks }: Calm, isFirst: boolean): Trigger {
   if (isFirst || marks.length === 0 || draw.chance(1, 2)) {

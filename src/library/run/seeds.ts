@@ -11,6 +11,7 @@ import { decisionText } from '../../report/story.ts';
 import { prepared } from '../../systems/defined.ts';
 import type { DefinedSystem } from '../definition.ts';
 import { type Explored, type ExploreOptions, type Replayed, RunFailure } from '../results.ts';
+import { hastened } from './draw.ts';
 import { checkForm } from './form.ts';
 import { runOn } from './system.ts';
 
@@ -29,6 +30,13 @@ function systemOf(defined: DefinedSystem): Promise<System> {
   return system;
 }
 
+/** Clients that draw their own pauses may be done before the first fault. Then the seed runs again, with earlier ones. */
+async function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
+  const run = await runOn(system, system.draw(seed), { recording });
+  const { reason, plan } = run.result;
+  return reason === 'vacuous' ? runOn(system, hastened(plan, run.course.calm), { recording }) : run;
+}
+
 export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptions): Promise<Explored> {
   checkForm('explore', OPTIONS, options);
   const { seeds = 100, firstSeed = 1, shrinkRuns = 150, mustReach = [] } = options;
@@ -38,7 +46,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   const beganMs = performance.now();
   let [passed, events] = [0, 0];
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-    const { result } = await runOn(system, system.draw(seed >>> 0), { recording: false });
+    const { result } = await runSeed(system, seed >>> 0, false);
     if (result.verdict === 'failed') throw await failureOf(system, result, shrinkRuns);
     if (result.verdict === 'passed') passed++;
     else if (result.reason !== 'vacuous') throw new Error(`seed ${seed} proves nothing: ${explanation(result)}`);
@@ -67,7 +75,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
 export async function replaySeed(defined: DefinedSystem, seed: number): Promise<Replayed> {
   checkForm('replay: seed', SEED, seed);
   const system = await systemOf(defined);
-  const { result, records, course } = await runOn(system, system.draw(seed), { recording: true });
+  const { result, records, course } = await runSeed(system, seed, true);
   const [finding] = result.findings;
   return {
     verdict: result.verdict,

@@ -6,6 +6,7 @@ import { refuse, refusing } from './runtime/errors.ts';
 import { console, onUncaught } from './runtime/process.ts';
 import { queueMicrotask, watchPromises } from './runtime/rejections.ts';
 import { formatStack } from './runtime/sites.ts';
+import { keepWhenUsed, watchDefinitions } from './runtime/snapshot.ts';
 import { timers } from './runtime/timers.ts';
 import { AbortController, AbortSignal, CustomEvent, DOMException, Event, EventTarget } from './web/abort.ts';
 import { fetch } from './web/fetch.ts';
@@ -14,6 +15,10 @@ import { Request, Response } from './web/messages.ts';
 
 const REFUSED =
   'Blob File FormData WebSocket MessageChannel MessagePort MessageEvent BroadcastChannel PerformanceObserver CompressionStream DecompressionStream TextEncoderStream TextDecoderStream';
+
+/** Globals to which nothing but their name leads. */
+const RARE =
+  'Intl WebAssembly Temporal Atomics SharedArrayBuffer Float16Array DisposableStack AsyncDisposableStack EvalError CustomEvent WeakRef FinalizationRegistry crypto performance';
 
 export function guarded(action: () => void): void {
   try {
@@ -37,7 +42,9 @@ export function installGlobals(outside: typeof globalThis): void {
     queueMicrotask: (action: () => void) => queueMicrotask(() => guarded(action)),
     structuredClone: (value: unknown) => adopt(outside.structuredClone(value)),
   });
-  for (const name of REFUSED.split(' ')) Reflect.set(globalThis, name, refusing(name));
+  for (const name of REFUSED.split(' ')) {
+ Reflect.set(globalThis, name, refusing(name));
+ keepWhenUsed([name]);}
   Math.random = random;
   Object.assign(Error, { prepareStackTrace: formatStack, stackTraceLimit: 30 });
   Object.assign(Atomics, { wait: refusing('Atomics.wait'), waitAsync: refusing('Atomics.waitAsync') });
@@ -46,6 +53,12 @@ export function installGlobals(outside: typeof globalThis): void {
   compileAtOnce();
   recogniseErrors(outside);
   watchPromises();
+  watchDefinitions();
+  keepWhenUsed(Object.keys(webStreams));
+  for (const name of RARE.split(' ')) keepWhenUsed([name]);
+  // undici defines these for good, after which the realm could serve no other life.
+  for (const name of ['globalDispatcher.1', 'globalDispatcher.2', 'globalOrigin.1'])
+    Object.defineProperty(globalThis, Symbol.for(`undici.${name}`), { value: undefined, writable: true });
 }
 
 function compileAtOnce(): void {

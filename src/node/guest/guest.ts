@@ -6,21 +6,22 @@ import { events } from './library/events.ts';
 import { makeModule } from './modules.ts';
 import { coded, refuse, refusing } from './runtime/errors.ts';
 import { Life, life, setLife } from './runtime/life.ts';
-import { currentProcess, exit, onSignal, onUncaught } from './runtime/process.ts';
-import { nextUnhandled, onSettled, probeSettled } from './runtime/rejections.ts';
-import { Snapshot } from './runtime/snapshot.ts';
+import { currentProcess, exit, onSignal, onUncaught, Process } from './runtime/process.ts';
+import { nextUnhandled, onSettled, takeStirred } from './runtime/rejections.ts';
+import { keep, restoreAll } from './runtime/snapshot.ts';
 
 /** Node's exit code when nothing is left to do while a top-level `await` still waits. */
 const UNSETTLED = 13;
 
+const { set } = Reflect;
+
 /** The event loop of the program that lives in this realm, a turn at a time. */
 export class EventLoop implements Guest {
   readonly onSettled = onSettled;
+  readonly takeStirred = takeStirred;
   readonly signal = onSignal;
   private readonly real: (name: string) => object;
   private readonly modules = new Map<string, object>();
-  private readonly known = new Set<unknown>();
-  private readonly snapshots: Snapshot[] = [];
   private missing: readonly string[] = [];
   private isLoaded = false;
   private isLeaving = false;
@@ -28,9 +29,10 @@ export class EventLoop implements Guest {
   constructor(outside: typeof globalThis, real: (name: string) => object) {
     this.real = real;
     installGlobals(outside);
-    this.snapshots.push(new Snapshot(globalThis, this.known));
-    // A program can get at the classes of these without importing them.
-    for (const name of ['events', 'stream', 'net']) this.load(name);
+    keep(globalThis);
+ keep(Process);
+    // `process` leads to these without an import.
+    for (const name of ['events', 'stream']) this.load(name);
   }
 
   begin(host: Syscalls, main: Main, missing: readonly string[]): void {
@@ -41,7 +43,7 @@ export class EventLoop implements Guest {
     stream.setDefaultHighWaterMark(false, 65_536);
     stream.setDefaultHighWaterMark(true, 16);
     const getBuiltinModule = (name: string) => (isBuiltin(name) ? this.load(name) : undefined);
-    Reflect.set(globalThis, 'process', Object.assign(currentProcess(), { getBuiltinModule }));
+    set(globalThis, 'process', Object.assign(currentProcess(), { getBuiltinModule }));
     const require = Object.assign((name: string) => this.load(name), {
       cache: {},
       resolve: refusing('require.resolve'),
@@ -61,7 +63,6 @@ export class EventLoop implements Guest {
 
   settle(): boolean {
     if (life.ticks.length > 0 && !life.isOver) return this.goOn(() => {});
-    if (probeSettled()) return true;
     const unhandled = nextUnhandled();
     if (life.isOver) return unhandled !== undefined;
     if (unhandled !== undefined) {
@@ -78,9 +79,10 @@ export class EventLoop implements Guest {
   }
 
   end(): boolean {
-    let isWhole = true;
-    for (let index = 0; index < this.snapshots.length; index++) isWhole &&= this.snapshots[index]!.restore();
-    if (isWhole) for (const storage of life.storages) storage.disable();
+    // Each life has its own; the global object is the dearest to restore.
+    set(globalThis, 'process', undefined);
+    const isWhole = restoreAll();
+    for (let at = 0; at < life.borrowed.length; at++) life.borrowed[at]!.close();
     setLife(undefined);
     return isWhole;
   }
@@ -101,7 +103,9 @@ export class EventLoop implements Guest {
     if (made === undefined) {
       made = makeModule(name, this.real, (other) => this.load(other));
       this.modules.set(name, made);
-      this.snapshots.push(new Snapshot(made, this.known));
+      keep(made);
+      // Requests and responses lead to sockets.
+      if (name === 'http') this.load('net');
     }
     return made;
   }

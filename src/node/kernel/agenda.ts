@@ -7,11 +7,14 @@ interface Entry extends Closable {
   action: (() => void) | null;
 }
 
+const SWEEP_MIN = 32;
+
 /** Any number of timers on one timer of a host. Those that are due together fire in the order in which they were set. */
 export class Agenda {
   private readonly host: Host;
-  /** The next one stands last: most new entries are due soon. Closed ones stay until they get there. */
-  private readonly entries: Entry[] = [];
+  /** The next one stands last: most new entries are due soon. Closed ones stay until they get there, or are swept. */
+  private entries: Entry[] = [];
+  private sweepAt = SWEEP_MIN;
   private armedFor: Entry | undefined;
 
   constructor(host: Host) {
@@ -19,6 +22,11 @@ export class Agenda {
   }
 
   after(delayUs: Us, action: () => void): Closable {
+    // A timeout that is put off with every packet leaves a closed entry each time.
+    if (this.entries.length >= this.sweepAt) {
+      this.entries = this.entries.filter((each) => each.action !== null);
+      this.sweepAt = SWEEP_MIN + 2 * this.entries.length;
+    }
     const { entries } = this;
     const entry: Entry = { dueUs: this.host.monotonicUs() + delayUs, action, close };
     let low = 0;

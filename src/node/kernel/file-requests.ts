@@ -18,6 +18,10 @@ export class FileRequests {
     this.files = files;
   }
 
+  knows(path: string): boolean {
+    return this.files.knows(path);
+  }
+
   now(owner: Owner, call: FileCall): unknown {
     const [name, ...args] = call;
     const result: unknown = Reflect.apply(this.files[name], this.files, args);

@@ -14,6 +14,8 @@ export interface OpenFile {
 /** Number and time of change of each name. They are kept beside the disk, and no fault touches them. */
 export class Inodes {
   readonly byName = new Map<string, { ino: number; mtimeMs: number }>();
+  /** Paths that the definition names and folders that programs made: what is absent there is meant to be. */
+  readonly claimed = new Set<string>();
   count = 0;
 }
 
@@ -34,6 +36,14 @@ export class Files implements FileCalls {
       // A file that was synced has brought its folders along.
       else for (let path = parentOf(name); this.nameOf(path) === null; path = parentOf(path)) this.create(`${path}/`);
     }
+  }
+
+  /** Whether a path is, was or was said not to be on this disk. */
+  knows(path: string): boolean {
+    const { byName, claimed } = this.inodes;
+    if (this.nameOf(path) !== null || byName.has(path)) return true;
+    for (let above = path; above !== '/'; above = parentOf(above)) if (claimed.has(above)) return true;
+    return false;
   }
 
   open(path: string, flags: number): number | string {
@@ -153,7 +163,9 @@ export class Files implements FileCalls {
   }
 
   mkdir(path: string): undefined | string {
-    return this.nameOf(path) === null ? (this.checkParent(path) ?? this.create(`${path}/`)) : 'EEXIST';
+    if (this.nameOf(path) !== null) return 'EEXIST';
+    this.inodes.claimed.add(path);
+    return this.checkParent(path) ?? this.create(`${path}/`);
   }
 
   rmdir(path: string): undefined | string {

@@ -11,6 +11,7 @@ import {
   type FileCall,
   HOME,
   LOOPBACK,
+  type RealKind,
   type StreamEnd,
   type StreamEvents,
   type Syscalls,
@@ -19,6 +20,7 @@ import type { Agenda } from './agenda.ts';
 import type { FileRequests } from './file-requests.ts';
 import type { Owner } from './owner.ts';
 import { addressOf } from './packet.ts';
+import { realKindAt } from './real-files.ts';
 import type { Sockets } from './sockets.ts';
 import { ASKED, HELD, type Surroundings, type Unit } from './unit.ts';
 
@@ -135,6 +137,10 @@ export class Program implements Syscalls, Owner {
     return this.host.sockets.bind(this, port, receive);
   }
 
+  onlyReal(path: string): RealKind {
+    return this.host.files.knows(path) ? null : realKindAt(path, this.unit.image.folder);
+  }
+
   fileNow(call: FileCall): unknown {
     return this.isAlive ? this.host.files.now(this, call) : 'EIO';
   }
@@ -193,8 +199,8 @@ export class Program implements Syscalls, Owner {
     this.exit(1);
   }
 
-  refuse(what: string, site: string): void {
-    if (this.isAlive) this.host.around.refused(this.host.machine.id, what, site || this.name);
+  refuse(what: string, site: string, remedy?: string): void {
+    if (this.isAlive) this.host.around.refused(this.host.machine.id, what, site || this.name, remedy);
     this.exit(1);
   }
 

@@ -22,7 +22,7 @@ export interface Surroundings {
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void;
   /** A program has ended with a code other than 0, and nobody had told it to stop. */
   failed(host: number, unit: Unit, code: number): void;
-  refused(host: number, what: string, site: string): void;
+  refused(host: number, what: string, site: string, remedy?: string): void;
   violated(host: number, name: string, detail: string, site: string): void;
   invoke(host: number, input: unknown): (output: unknown) => void;
 }

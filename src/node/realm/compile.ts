@@ -36,6 +36,7 @@ export async function compile(file: string, substitutes: Readonly<Record<string,
   let sources: SourceMap | undefined;
   return {
     name: basename(entry),
+    folder: dirname(entry),
     digest: hash('sha256', code),
     guest,
     script: new Script(`(function (require, __entry) {${strict}${PRELUDE} return (async () => {\n${code}\n})()})`, {

@@ -4,6 +4,8 @@ import type { Script } from 'node:vm';
 export interface Image {
   /** The entry file's own name. */
   readonly name: string;
+  /** Where it stands on the real machine. */
+  readonly folder: string;
   readonly digest: string;
   /** Evaluates to a `Main`. */
   readonly script: Script;

@@ -110,8 +110,12 @@ export class Realm {
     try {
       if (hasBegun) guest.call(action);
       else action();
-      do DRAIN.runInContext(context);
-      while (guest.settle());
+      do {
+        // To enter the context costs as much as all the rest of a small event.
+        if (!guest.takeStirred()) continue;
+        DRAIN.runInContext(context);
+        guest.takeStirred();
+      } while (guest.settle());
     } finally {
       entered = null;
     }

@@ -1,7 +1,7 @@
 import { OPEN } from '../../syscalls.ts';
 import { abortError, coded } from '../runtime/errors.ts';
 import { print } from '../runtime/process.ts';
-import { absolute, call, type Path, type Steps } from './steps.ts';
+import { placed, sought, call, type Path, type Steps } from './steps.ts';
 
 /** The operations of `node:fs` on what files hold. */
 
@@ -46,7 +46,10 @@ function flagsOf(flags: string | number): number {
   );
 }
 
-const open = (path: Path, flags?: string | number | null) => call('open', absolute(path), flagsOf(flags ?? 'r'));
+export const pathToOpen = (path: Path, flags: string | number): string =>
+  flagsOf(flags) & OPEN.O_CREAT ? placed(path) : sought(path);
+
+const open = (path: Path, flags?: string | number | null) => call('open', pathToOpen(path, flags ?? 'r'), flagsOf(flags ?? 'r'));
 
 function* using<Result>(file: File, flags: string | number, use: (fd: number) => Steps<Result>): Steps<Result> {
   const given: unknown = typeof file === 'number' ? file : Object(file).fd;

@@ -7,7 +7,7 @@ import { here, note } from '../runtime/sites.ts';
 import { PROMISIFIED } from '../runtime/timers.ts';
 import { bytesOf, CONTENTS } from './contents.ts';
 import { Dirent, NAMES, Stats } from './names.ts';
-import { absolute, type Path, runLater, runNow, type Steps } from './steps.ts';
+import { sought, type Path, runLater, runNow, type Steps } from './steps.ts';
 import { createReadStream, createWriteStream, ReadStream, WriteStream } from './streams.ts';
 
 /** The three faces of each operation: synchronous, with a callback, with a promise. */
@@ -150,7 +150,7 @@ export const fs: Record<string, unknown> = {
   WriteStream,
   createReadStream,
   createWriteStream,
-  existsSync: (path?: Path) => Boolean(path) && typeof life.host.fileNow(['stat', absolute(path as Path)]) !== 'string',
+  existsSync: (path?: Path) => Boolean(path) && typeof life.host.fileNow(['stat', sought(path as Path)]) !== 'string',
   exists: (path: Path, callback: Callback) => withCallback('access', [path, (error: unknown) => callback(!error)]),
 };
 

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { FileStatus } from '../../syscalls.ts';
 import { coded } from '../runtime/errors.ts';
 import { life } from '../runtime/life.ts';
-import { absolute, call, fileError, type Path, type Steps } from './steps.ts';
+import { absolute, placed, sought, call, fileError, type Path, type Steps } from './steps.ts';
 
 /** The operations of `node:fs` on names and folders. There is one user, who may do everything, and there are no links. */
 
@@ -28,7 +28,7 @@ for (const kind of ['SymbolicLink', 'Socket', 'FIFO', 'BlockDevice', 'CharacterD
 
 export class Stats extends Dirent {}
 
-const fileOf = (file: Path | number): string | number => (typeof file === 'number' ? file : absolute(file));
+const fileOf = (file: Path | number): string | number => (typeof file === 'number' ? file : sought(file));
 
 function* stat(
   file: Path | number,
@@ -79,7 +79,7 @@ function* mkdir(path: Path, options?: { recursive?: boolean }): Steps<string | u
 }
 
 function* readdir(path: Path, options?: { withFileTypes?: boolean; recursive?: boolean }): Steps<unknown[]> {
-  const whole = absolute(path);
+  const whole = sought(path, 'folder');
   const names = [...(yield* call('scandir', whole))];
   if (!options?.withFileTypes && !options?.recursive) return names;
   const entries: Dirent[] = [];
@@ -93,7 +93,7 @@ function* readdir(path: Path, options?: { withFileTypes?: boolean; recursive?: b
 }
 
 function* rm(path: Path, options?: { recursive?: boolean; force?: boolean }): Steps {
-  const whole = absolute(path);
+  const whole = (options?.force ? absolute : sought)(path);
   const status = (yield ['stat', whole]) as FileStatus | string;
   let error: unknown = status;
   if (typeof status !== 'string' && status.isFolder) {
@@ -122,8 +122,8 @@ export const NAMES = {
   readdir,
   rm,
   rmdir: (path: Path) => call('rmdir', absolute(path)),
-  unlink: (path: Path) => call('unlink', absolute(path)),
-  rename: (path: Path, to: Path) => call('rename', absolute(path), absolute(to)),
+  unlink: (path: Path) => call('unlink', sought(path)),
+  rename: (path: Path, to: Path) => call('rename', sought(path), placed(to)),
   *realpath(path: Path): Steps<string> {
     yield* access(path);
     return absolute(path);

@@ -1,6 +1,6 @@
 import { Readable, Writable } from 'node:stream';
 import type { Callback } from '../runtime/life.ts';
-import { CONTENTS, type Options, optionsOf } from './contents.ts';
+import { CONTENTS, type Options, optionsOf, pathToOpen } from './contents.ts';
 import { type Path, runLater, type Steps } from './steps.ts';
 
 /** Functions, not classes: `graceful-fs`, which very many packages use, calls them on objects of its own. */
@@ -25,6 +25,8 @@ interface FileStream extends Readable {
 }
 
 function fieldsOf(path: Path, { fd, flags, flush, start }: StreamOptions, usualFlags: string): object {
+  // It is opened a tick later, when the program's line is no longer on the stack.
+  if (fd === undefined || fd === null) pathToOpen(path, flags ?? usualFlags);
   return { path, fd: (typeof fd === 'object' ? fd?.fd : fd) ?? null, flags: flags ?? usualFlags, flush, pos: start };
 }
 

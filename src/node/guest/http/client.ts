@@ -1,6 +1,6 @@
 import { urlToHttpOptions } from 'node:url';
 import type { Socket, SocketOptions } from '../io/socket.ts';
-import { abortError, refuse } from '../runtime/errors.ts';
+import { abortError, refuse, stackless } from '../runtime/errors.ts';
 import { type Callback, carry, nextTick } from '../runtime/life.ts';
 import { note, recordedSite } from '../runtime/sites.ts';
 import { Agent, usual } from './agent.ts';
@@ -112,7 +112,7 @@ export class ClientRequest extends OutgoingMessage {
   }
 
   #follow(signal: AbortSignal): void {
-    const abort = (): void => void this.destroy(abortError(signal));
+    const abort = (): void => void this.destroy(stackless(() => abortError(signal)));
     if (signal.aborted) abort();
     signal.addEventListener('abort', abort);
     this.once('close', () => signal.removeEventListener('abort', abort));

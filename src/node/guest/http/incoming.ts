@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { HTTPParser } from 'http-parser-js';
 import type { Socket } from '../io/socket.ts';
-import { coded } from '../runtime/errors.ts';
+import { coded, stackless } from '../runtime/errors.ts';
 import type { Callback } from '../runtime/life.ts';
 
 Reflect.set(HTTPParser, 'encoding', 'latin1');
@@ -52,7 +52,7 @@ export class IncomingMessage extends Readable {
   }
 }
 
-export const connectionReset = (message: string): Error => coded('ECONNRESET', message);
+export const connectionReset = (message: string): Error => stackless(() => coded('ECONNRESET', message));
 
 interface Head {
   readonly headers: string[];

@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream';
 import type { StreamEnd, StreamEvents } from '../../syscalls.ts';
-import { coded, refuse, systemError } from '../runtime/errors.ts';
+import { coded, refuse, stackless, systemError } from '../runtime/errors.ts';
 import { type Callback, carry, Hold, life } from '../runtime/life.ts';
 import { note, recordedSite } from '../runtime/sites.ts';
 import { setImmediate, setTimeout, type Timeout } from '../runtime/timers.ts';
@@ -198,9 +198,9 @@ export class Socket extends Duplex {
       onDrain: () => this.#drain(),
       onError: carry((code: string) => {
         const { remoteAddress: address, remotePort: port } = this;
-        const error = this.connecting
+        const error = stackless(() => this.connecting
           ? systemError(code, 'connect', `connect ${code} ${address}:${port}`, { address, port })
-          : systemError(code, code === 'EPIPE' ? 'write' : 'read');
+          : systemError(code, code === 'EPIPE' ? 'write' : 'read'));
         if (this.isNarrated) note(() => error.message, site);
         this.destroy(error);
       }),

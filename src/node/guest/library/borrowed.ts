@@ -130,7 +130,8 @@ export function hooksModule(): object {
   class AsyncLocalStorage extends hooks.AsyncLocalStorage<unknown> {
     constructor(options?: object) {
       super(options);
-      life.storages.push(this);
+      life.hasStorages = true;
+      life.borrowed.push({ close: () => this.disable() });
     }
   }
   return completed('node:async_hooks', { AsyncLocalStorage, AsyncResource: hooks.AsyncResource }, hooks);

@@ -28,6 +28,16 @@ export function coded(code: string, message: string, Kind: new (message: string)
   return Object.assign(new Kind(message), { code });
 }
 
+/** For errors that the network or a timer causes: no line of the program is on the stack, and to take it is dear. */
+export function stackless(make: () => Error): Error {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = make();
+  Error.stackTraceLimit = stackTraceLimit;
+  error.stack = String(error);
+  return error;
+}
+
 export function systemError(code: string, syscall: string, message = `${syscall} ${code}`, more: object = {}): Error {
   return Object.assign(new Error(message), { errno: -(ERRNO[code]?.[0] ?? 0), code, syscall }, more);
 }
@@ -43,16 +53,16 @@ export function checkCallback(callback: unknown): void {
 }
 
 /** Ends the run, whether the program catches this or not: what followed would prove nothing. */
-export function refuse(what: string): never {
-  life.host.refuse(what, here());
+export function refuse(what: string, remedy?: string): never {
+  life.host.refuse(what, here(), remedy);
   life.isOver = true;
   throw new Error(`${what} is not simulated`);
 }
 
 /** Stands for a function or class that may be imported and extended, but not called. */
-export function refusing(what: string): () => never {
+export function refusing(what: string, remedy?: string): () => never {
   return function refused() {
-    refuse(what);
+    refuse(what, remedy);
   };
 }
 

@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { HOME, type Syscalls } from '../../syscalls.ts';
+import { type Closable, HOME, type Syscalls } from '../../syscalls.ts';
 
 /** Code under `guest` is bundled and runs inside a realm. Whatever it remembers of a program hangs from its life. */
 export class Life {
@@ -13,7 +13,9 @@ export class Life {
   folder = HOME;
   /** Readings of a clock in this turn. */
   readings = 0;
-  readonly storages: { disable(): void }[] = [];
+  hasStorages = false;
+  /** What it holds of the real process, to be let go at its end. */
+  readonly borrowed: Closable[] = [];
   readonly values = new Map<unknown, unknown>();
 
   constructor(host: Syscalls) {
@@ -41,7 +43,7 @@ export type Callback = (...args: unknown[]) => unknown;
 
 /** Lets a callback see the stores of `AsyncLocalStorage` that its caller saw. */
 export function carry<Action extends (...args: never[]) => unknown>(action: Action): Action {
-  return life.storages.length === 0 ? action : (AsyncResource.bind(action as () => unknown) as Action);
+  return life.hasStorages ? (AsyncResource.bind(action as () => unknown) as Action) : action;
 }
 
 export function nextTick<Args extends unknown[]>(action: (...args: Args) => void, ...args: Args): void {

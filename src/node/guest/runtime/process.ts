@@ -85,9 +85,17 @@ const FUNCTIONS = {
   ),
 };
 
+/** What is the same in every life. */
+export class Process extends EventEmitter {}
+Object.defineProperties(Object.assign(Process.prototype, FUNCTIONS), {
+  stdout: { get: stdout },
+  stderr: { get: stderr },
+  stdin: { get: stdin },
+});
+
 export const currentProcess = perLife(() => {
   const { env, argv, pid } = life.host;
-  const process = Object.assign(new EventEmitter(), FUNCTIONS, {
+  return Object.assign(new Process(), {
     env: { ...env },
     argv: ['/usr/bin/node', ...argv],
     execArgv: [],
@@ -104,7 +112,6 @@ export const currentProcess = perLife(() => {
     exitCode: undefined as number | undefined,
     [Symbol.toStringTag]: 'process',
   });
-  return Object.defineProperties(process, { stdout: { get: stdout }, stderr: { get: stderr }, stdin: { get: stdin } });
 });
 
 function endWith(code: number): void {

@@ -28,7 +28,18 @@ let isOurLook = false;
 let settled: Promise<unknown>[] = [];
 const rejected: [reason: unknown, promise: Promise<unknown>][] = [];
 
+/** Work joins the queue of promises only when one settles or gets a listener. */
+let isStirred = false;
+const DONE = Promise.resolve();
+
+export function takeStirred(): boolean {
+  const was = isStirred;
+  isStirred = false;
+  return was;
+}
+
 function hear(promise: object): void {
+  isStirred = true;
   if (!isOurLook && !Heard.is(promise)) new Heard(promise);
 }
 
@@ -64,18 +75,17 @@ export function watchPromises(): void {
 }
 
 export function onSettled(promise: Promise<unknown>): void {
-  if (!Heard.is(promise)) settled.push(promise);
+  isStirred = true;
+  if (!Heard.is(promise) && settled.push(promise) === 1) queueMicrotask(probeSettled);
 }
 
-/** Listens to those that still have no listener; true when there was one, so that promises must be drained again. */
-export function probeSettled(): boolean {
-  if (settled.length === 0) return false;
+/** Listens to those that still have no listener. */
+function probeSettled(): void {
   const unheard = settled.filter((promise) => !Heard.is(promise));
   settled = [];
   isOurLook = true;
   for (const promise of unheard) new Heard(then.call(promise, undefined, (reason) => rejected.push([reason, promise])));
   isOurLook = false;
-  return unheard.length > 0;
 }
 
 export function nextUnhandled(): (typeof rejected)[number] | undefined {
@@ -84,5 +94,5 @@ export function nextUnhandled(): (typeof rejected)[number] | undefined {
 }
 
 export function queueMicrotask(action: () => void): void {
-  new Heard(then.call(resolve.call(NativePromise, undefined), action));
+  new Heard(then.call(DONE, action));
 }

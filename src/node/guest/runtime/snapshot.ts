@@ -3,74 +3,120 @@
  * (globals, prototypes, `fs.close`), so it is written down first and put back afterwards.
  */
 
-const { ownKeys, getOwnPropertyDescriptor, defineProperty, deleteProperty, getPrototypeOf, isExtensible } = Reflect;
+const { apply, ownKeys, getOwnPropertyDescriptor, defineProperty, deleteProperty, getPrototypeOf, isExtensible } = Reflect;
 const { is } = Object;
 
+type Key = string | symbol;
+
 interface Kept {
-  readonly object: object;
+  readonly object: Record<Key, unknown>;
   readonly prototype: object | null;
-  readonly keys: readonly (string | symbol)[];
+  readonly keys: readonly Key[];
   readonly properties: readonly PropertyDescriptor[];
+  /** What an assignment can change. */
+  readonly writableKeys: readonly Key[];
+  readonly values: readonly unknown[];
+  isRedefined: boolean;
 }
 
-export class Snapshot {
-  private readonly kept: Kept[] = [];
-  /** The plain functions of the root, and how many properties each has: a package may mark one as wrapped. */
-  private readonly functions: readonly object[];
-  private readonly counts: readonly number[];
+const kept: Kept[] = [];
+const byObject = new Map<unknown, Kept>();
+const keptOf = byObject.get.bind(byObject);
 
-  /** Keeps `root` and the objects, classes and prototypes below it, but not what is `known`. */
-  constructor(root: object, known: Set<unknown>) {
-    this.keep(root, known);
-    const members = Object.values(Object.getOwnPropertyDescriptors(root)).filter(({ enumerable }) => enumerable);
-    this.functions = members
-      .map(({ value }) => value)
-      .filter((value) => value instanceof Function && !known.has(value));
-    this.counts = this.functions.map((each) => ownKeys(each).length);
-  }
-
-  /** False when something cannot be undone. It calls no method that a program could have replaced. */
-  restore(): boolean {
-    let isWhole = true;
-    for (let index = 0; index < this.kept.length; index++) isWhole = restore(this.kept[index]!) && isWhole;
-    return isWhole && this.functions.every((each, index) => ownKeys(each).length === this.counts[index]);
-  }
-
-  private keep(object: object | null, known: Set<unknown>): void {
-    // What is borrowed from outside is not ours to put back.
-    const isOurs = object === Object.prototype || object instanceof Object;
-    if (object === null || !isOurs || known.has(object) || !isExtensible(object)) return;
-    known.add(object);
-    const keys = ownKeys(object);
-    const properties = keys.map((key) => getOwnPropertyDescriptor(object, key) as PropertyDescriptor);
-    this.kept.push({ object, prototype: getPrototypeOf(object), keys, properties });
-    this.keep(getPrototypeOf(object), known);
-    for (const { value } of properties) {
-      const isClass = typeof value === 'function' && /^_?[A-Z]/.test(value.name);
-      if (isClass || typeof value === 'object') this.keep(value, known);
-    }
+/** Writes down a module or the global object, with its functions and the objects, classes and prototypes below it. */
+export function keep(root: object): void {
+  keepTree(root);
+  for (const { value, enumerable } of Object.values(Object.getOwnPropertyDescriptors(root))) {
+    if (enumerable && value instanceof Function) keepOne(value);
   }
 }
 
-function restore({ object, prototype, keys, properties }: Kept): boolean {
-  if (!isExtensible(object) || getPrototypeOf(object) !== prototype) return false;
+/** Whatever is kept is looked at after each life, so a global that few programs use is kept once one does. */
+export function keepWhenUsed(names: readonly string[]): void {
+  const values = names.map((name) => Reflect.get(globalThis, name));
+  for (const [at, name] of names.entries()) {
+    if (values[at] === undefined) continue;
+    Object.defineProperty(globalThis, name, {
+      get() {
+        if (keptOf(values[at]) === undefined) for (const value of values) keepTree(value);
+        return values[at];
+      },
+      set: (value) => Object.defineProperty(globalThis, name, { value, writable: true }),
+    });
+  }
+}
+
+/** To compare descriptors is dear, and only these functions can change more of a property than its value. */
+export function watchDefinitions(): void {
+  const definers = [
+    [Object, 'defineProperty'],
+    [Object, 'defineProperties'],
+    [Reflect, 'defineProperty'],
+    [Object.prototype, '__defineGetter__'],
+    [Object.prototype, '__defineSetter__'],
+  ] as const;
+  for (const [owner, name] of definers) {
+    const define = Reflect.get(owner, name);
+    const isMethod = owner === Object.prototype;
+    Reflect.set(owner, name, function (this: unknown, ...args: unknown[]) {
+      const changed = keptOf(isMethod ? this : args[0]);
+      if (changed !== undefined) changed.isRedefined = true;
+      return apply(define, this, args);
+    });
+  }
+}
+
+/** False when something cannot be undone. It calls no method that a program could have replaced. */
+export function restoreAll(): boolean {
+  for (let index = 0; index < kept.length; index++) {
+    const each = kept[index]!;
+    if (!isExtensible(each.object) || getPrototypeOf(each.object) !== each.prototype) return false;
+    if (!isUnchanged(each) && !restore(each)) return false;
+  }
+  return true;
+}
+
+function keepTree(object: unknown): void {
+  const made = keepOne(object);
+  if (made === undefined) return;
+  keepTree(made.prototype);
+  for (const { value } of made.properties) {
+    const isClass = typeof value === 'function' && /^_?[A-Z]/.test(value.name);
+    if (isClass || typeof value === 'object') keepTree(value);
+  }
+}
+
+function keepOne(value: unknown): Kept | undefined {
+  const object = value as Kept['object'];
+  // What is borrowed from outside is not ours to put back.
+  const isOurs = value === Object.prototype || value instanceof Object;
+  if (!isOurs || keptOf(object) !== undefined || !isExtensible(object)) return undefined;
+  const keys = ownKeys(object);
+  const properties = keys.map((key) => getOwnPropertyDescriptor(object, key) as PropertyDescriptor);
+  const writableKeys = keys.filter((_, at) => properties[at]!.writable);
+  const values = writableKeys.map((key) => object[key]);
+  const made = { object, prototype: getPrototypeOf(object), keys, properties, writableKeys, values, isRedefined: false };
+  kept.push(made);
+  byObject.set(object, made);
+  return made;
+}
+
+function isUnchanged({ object, keys, writableKeys, values, isRedefined }: Kept): boolean {
+  const present = ownKeys(object);
+  if (isRedefined || present.length !== keys.length) return false;
+  for (let at = 0; at < keys.length; at++) if (present[at] !== keys[at]) return false;
+  for (let at = 0; at < values.length; at++) if (!is(object[writableKeys[at]!], values[at])) return false;
+  return true;
+}
+
+function restore(changed: Kept): boolean {
+  const { object, keys, properties } = changed;
   const present = ownKeys(object);
   let at = 0;
+  changed.isRedefined = false;
   for (let index = 0; index < present.length; index++) {
     const key = present[index]!;
-    if (key !== keys[at]) {
-      if (!deleteProperty(object, key)) return false;
-      continue;
-    }
-    const was = properties[at++]!;
-    const now = getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
-    const isSame =
-      is(now.value, was.value) &&
-      now.get === was.get &&
-      now.writable === was.writable &&
-      now.enumerable === was.enumerable &&
-      now.configurable === was.configurable;
-    if (!isSame && !defineProperty(object, key, was)) return false;
+    if (!(key === keys[at] ? defineProperty(object, key, properties[at++]!) : deleteProperty(object, key))) return false;
   }
   return at === keys.length;
 }

@@ -1,3 +1,4 @@
+import { stackless } from '../runtime/errors.ts';
 import { type Callback, nextTick } from '../runtime/life.ts';
 import { setTimeout } from '../runtime/timers.ts';
 
@@ -99,7 +100,7 @@ export class AbortSignal extends EventTarget {
   static timeout(ms: number): AbortSignal {
     const signal = new AbortSignal();
     setTimeout(() => {
-      abort(signal, new DOMException('The operation was aborted due to timeout', 'TimeoutError'));
+      abort(signal, stackless(() => new DOMException('The operation was aborted due to timeout', 'TimeoutError')));
     }, ms).unref();
     return signal;
   }

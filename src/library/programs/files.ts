@@ -1,0 +1,32 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { HOME } from '../../node/syscalls.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import type { Program } from './definition.ts';
+
+/** An absolute path, and what a host's disk has there at first. */
+export type GivenFile = readonly [path: string, content: Uint8Array | 'folder' | 'absent'];
+
+/** A program's `files`. Real ones are read here, once for all runs. */
+export function givenFiles({ files = {} }: Program): GivenFile[] {
+  return Object.entries(files).flatMap(([name, content]): GivenFile[] => {
+    const path = posix.resolve(HOME, name);
+    if (content === null) return [[path, 'absent']];
+    if (!(content instanceof URL)) return [[path, name.endsWith('/') ? 'folder' : Buffer.from(content)]];
+    try {
+      return copied(path, fileURLToPath(content));
+    } catch (error) {
+      throw new UserError(
+        `files: cannot copy ${content} to ${name}: ${systemReason(error)}`,
+        "name a file or folder as new URL('./config.json', import.meta.url)",
+      );
+    }
+  });
+}
+
+function copied(path: string, real: string): GivenFile[] {
+  if (!statSync(real).isDirectory()) return [[path, readFileSync(real)]];
+  const names = readdirSync(real).sort((left, right) => (left < right ? -1 : 1));
+  return [[path, 'folder'], ...names.flatMap((name) => copied(posix.join(path, name), join(real, name)))];
+}
