@@ -9,10 +9,18 @@ function register(writesBack: boolean) {
   return defineProtocol({
     services: { a: replica, b: replica, c: replica },
     clients: { alice: client, bob: client, carol: client },
-    always(replicas, fail) {
-      const [first, ...others] = replicas.map(({ durable }) => durable);
-      if (others.some((other) => other?.stamp === first?.stamp && other?.value !== first?.value))
-        fail('one stamp, two values');
+    properties: {
+      'a stamp stands for one value': {
+        when: 'always',
+        holds(replicas) {
+          const kept = [...replicas.values()].map(({ durable }) => durable);
+          return kept.every((one) => kept.every((other) => one?.stamp !== other?.stamp || one?.value === other?.value));
+        },
+      },
+      'a replica is down amid the work': {
+        when: 'sometimes',
+        holds: (replicas, { history }) => replicas.size < 3 && history.at(-1)?.returnSeq === Infinity,
+      },
     },
     atEnd: ({ check, history }) => check(history),
   });

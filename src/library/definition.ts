@@ -24,14 +24,26 @@ export const DISK_ERRORS = ['disk.fsync-error', 'disk.write-error', 'disk.short-
 /** A kind of fault, as docs/fault-model.md describes it. */
 export type Fault = (typeof USUAL_FAULTS)[number] | (typeof DISK_ERRORS)[number];
 
+/** A fault at a time of your choice. What else it has (which packets, how slow) is drawn from the seed. */
+export interface Strike {
+  readonly fault: Fault;
+  /** A service. */
+  readonly host: string;
+  readonly atMs: number;
+  /** 1,000 unless given. A crash or a power loss takes no time. */
+  readonly forMs?: number;
+}
+
 /** Says what is wrong. Failures of one `name` count as the same; the story follows the values in `details`. */
 export type Fail = (name: string, details?: Readonly<Record<string, unknown>>) => void;
 
 /** Operations of clients, in the order of their calls. */
 export type History<Input = unknown, Output = unknown> = readonly Operation<Input, Output>[];
 
-/** What a run has left behind, after the services have lost power for the last time and come back. */
-export interface Outcome {
+/** The simulated world as checks see it, from outside and without changing it. */
+export interface World {
+  /** True time, which no host knows. */
+  readonly nowUs: number;
   /** The lines that a host has printed, in all its lives. */
   logs(host: string): string[];
   /** What a file would hold after a power loss, as UTF-8; '' when it would not exist. */
@@ -39,12 +51,16 @@ export interface Outcome {
   /** The same as bytes; null when it would not exist. */
   durableBytes(host: string, file: string): Uint8Array | null;
   readonly history: History;
+}
+
+/** The world after the services have lost power for the last time and come back. */
+export interface Outcome extends World {
   /** Fails the run unless the history is linearizable. The model is `keyValueModel()` unless one is given. */
   check<State, Input, Output>(history: History, model?: SequentialModel<State, Input, Output>): void;
   readonly fail: Fail;
 }
 
-/** A system whose hosts each run a `Part`. Keys are host names: lower-case letters, digits, dots and dashes. */
+/** The contract of a system whose hosts each run a `Part`. Keys are host names: lower-case letters, digits, dots and dashes. */
 export interface Definition<Part> {
   /** Its name in plans and reports; `app` unless given. */
   readonly name?: string;
@@ -56,6 +72,8 @@ export interface Definition<Part> {
   readonly auditors?: Readonly<Record<string, Part>>;
   /** `USUAL_FAULTS` unless given. Without `host.power-loss` the last restart syncs the disks first. */
   readonly faults?: readonly Fault[];
+  /** Faults of every run, beside the drawn ones; with `faults: []` the only ones. A run lasts until they are over. */
+  readonly strikes?: readonly Strike[];
   /** The longest fault; 8,000 unless given. Make it longer than your leases and timeouts. */
   readonly faultMsMax?: number;
   /** For how long faults strike at least; 10,000 in a system without clients, else until the clients have ended. */

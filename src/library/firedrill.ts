@@ -4,7 +4,8 @@ import type { DefinedSystem } from './definition.ts';
 import type { ProtocolDefinition } from './protocols/definition.ts';
 
 export type { Operation, SequentialModel } from '../histories/sequential-model.ts';
-export type { DiskOp, Host, Message, Process } from '../sim/api.ts';
+export type { DiskOp, Host, LogLevel, Message, Process } from '../sim/api.ts';
+export type { Us } from '../sim/time.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from './check.ts';
 export {
   type DefinedSystem,
@@ -14,10 +15,12 @@ export {
   type Fault,
   type History,
   type Outcome,
+  type Strike,
   USUAL_FAULTS,
+  type World,
 } from './definition.ts';
 export { explore, replay } from './explore.ts';
-export { type Context, message, type ProtocolDefinition, type Start } from './protocols/definition.ts';
+export { type Context, message, type Property, type ProtocolDefinition, type Start } from './protocols/definition.ts';
 export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
 
 /** A system of state machines: no promises, no realms, and packets that may be lost, doubled or late. */

@@ -12,7 +12,9 @@ export {
   type Fault,
   type History,
   type Outcome,
+  type Strike,
   USUAL_FAULTS,
+  type World,
 } from './definition.ts';
 export { explore, replay } from './explore.ts';
 export { always, operation, sometimes } from './probes.ts';

@@ -130,6 +130,19 @@ export interface Syscalls {
   locate(script: string, line: number, column: number): string | null;
 }
 
+/** Whose `node:http` and `fetch` a program gets: ours, or those of the Node that runs the simulation. */
+export type HttpKind = 'portable' | 'node';
+
+/** A file of Node's own library, compiled within a realm. */
+export type NodeSource = (
+  exports: object,
+  require: unknown,
+  module: object,
+  process: object,
+  internalBinding: unknown,
+  primordials: object,
+) => void;
+
 /** A bundled program: it evaluates all its modules anew at each call. */
 export type Main = (require: (name: string) => unknown, entry: string) => Promise<void>;
 
@@ -140,8 +153,6 @@ export interface Guest {
   call(action: () => void): void;
   /** After promises were drained: does what is left of the turn. True when they must be drained again. */
   settle(): boolean;
-  /** Whether promises may have queued work since this was last asked. */
-  takeStirred(): boolean;
   onSettled(promise: Promise<unknown>): void;
   signal(name: string): void;
   /** Undoes what the program did to the realm. False when that is not possible. */

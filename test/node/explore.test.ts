@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { defineProtocol } from '../../src/library/firedrill.ts';
+import { defineProtocol, type Host, type Property } from '../../src/library/firedrill.ts';
 import {
   always,
   checkHistory,
@@ -43,12 +43,57 @@ describe('a run fails', () => {
     expect((await runAlone(program(''), { atEnd: () => expect(1).toBe(2) })).reason).toContain('expected 1 to be 2');
   });
 
-  it('by a property or an exception of a state machine', async () => {
-    const judged = defineProtocol({ services: { s: () => ({}) }, always: (up, fail) => up.length > 0 && fail('runs') });
-    await expect(explore(judged)).rejects.toMatchObject({ seed: 1, failure: 'runs' });
+  it('by an exception of a state machine', async () => {
     const throwing = defineProtocol({ services: { s: () => ({ onStart: () => JSON.parse('') }) } });
     await expect(explore(throwing)).rejects.toThrow(/crash at explore.test.ts:\d+.*SyntaxError/);
   });
+});
+
+describe('a state machine that counts seconds', () => {
+  function counter(host: Host) {
+    const wait = () => host.setTimer(0, 1_000_000, 1_000_000, 0);
+    return {
+      seconds: 0,
+      onStart: wait,
+      onTimer() {
+        this.seconds++;
+        wait();
+      },
+    };
+  }
+  const judged = (when: Property<never>['when'], fact: (seconds: number, nowUs: number) => boolean, more = {}) =>
+    explore(
+      defineProtocol({
+        services: { s: counter },
+        faults: [],
+        timeoutMs: 20_000,
+        ...more,
+        properties: { claim: { when, holds: (up, { nowUs }) => fact(up.get('s')?.seconds ?? 0, nowUs) } },
+      }),
+      { seeds: 1 },
+    );
+
+  it.each([
+    ['always', (seconds: number) => seconds < 11, (seconds: number) => seconds < 5, 'fails: claim'],
+    ['eventually', (seconds: number) => seconds > 25, (seconds: number) => seconds > 35, 'fails: claim'],
+    ['sometimes', (seconds: number) => seconds === 5, (seconds: number) => seconds === 25, 'reached "claim"'],
+  ] as const)('is judged %s', async (when, right, wrong, message) => {
+    expect((await judged(when, right)).passed).toBe(1);
+    await expect(judged(when, wrong)).rejects.toThrow(message);
+  });
+
+  it('is struck when the definition says', async () => {
+    const strikes = [{ fault: 'process.crash', host: 's', atMs: 3_500 }];
+    const keepsUp = (seconds: number, nowUs: number) => nowUs > 9e6 || seconds >= nowUs / 1e6 - 1;
+    await judged('always', keepsUp);
+    await expect(judged('always', keepsUp, { strikes })).rejects.toThrow('FAULT process.crash');
+  });
+});
+
+it('a seed whose clients end before its faults gets earlier ones', async () => {
+  const c = program('setTimeout(() => {}, 1 + 1e5 * Math.random() ** 4)');
+  const system = defineSystem({ services: { s: program('') }, clients: { c }, faults: ['process.crash'] });
+  expect(await explore(system, { seeds: 20 })).toMatchObject({ passed: 20, vacuous: 0 });
 });
 
 it('a case that no run reaches is no success', async () => {
@@ -70,6 +115,11 @@ it.each<[object, RegExp]>([
   [{ services: { c: 'a.ts', My_Bank: 'a.ts' } }, /My_Bank is no host name.*two hosts are called c/s],
   [{ services: { s: { entry: 'a.ts', env: { PORT: 1 } } } }, /services.s.0.env.PORT/],
   [{ services: { s: 'missing.ts' } }, /missing.ts: there is no such file/],
+  [{ strikes: [{ fault: 'host.down', host: 'c', atMs: 1 }] }, /c is no service/],
+  [
+    { services: { s: { entry: 'a.ts', files: { a: new URL('absent', import.meta.url) } } } },
+    /cannot copy .*absent to a/,
+  ],
   [{ faults: ['fire'] }, /faults.0: .*net.partition/],
   [{ atEnd: async () => {} }, /atEnd returns a promise/],
   [{ atEnd: ({ logs }) => logs('nobody') } satisfies Partial<SystemDefinition>, /no host nobody/],
@@ -98,11 +148,14 @@ it('an operation with an unknown outcome may take effect late', () => {
   expect([Infinity, 1].map((end) => checkHistory(history(end)).verdict)).toEqual(['linearizable', 'illegal']);
 });
 
-it('runs are the same in used and new realms, recorded or not', async () => {
+it.each([
+  ['portable', 8],
+  ['node', 3],
+] as const)('runs with http: %s are the same in used and new realms, recorded or not', async (http, seeds) => {
   const file = (name: string) => join(import.meta.dirname, '../../examples/shop', name);
   const shop = () =>
-    defineSystem({ services: { bank: file('bank-corrected.ts') }, clients: { alice: file('alice.ts') } });
+    defineSystem({ http, services: { bank: file('bank-corrected.ts') }, clients: { alice: file('alice.ts') } });
   const hash = createHash('sha256');
-  for (let seed = 1; seed <= 8; seed++) hash.update((await replay(shop(), seed)).hash);
-  expect((await explore(shop(), { seeds: 8 })).hash).toBe(hash.digest('hex').slice(0, 16));
+  for (let seed = 1; seed <= seeds; seed++) hash.update((await replay(shop(), seed)).hash);
+  expect((await explore(shop(), { seeds })).hash).toBe(hash.digest('hex').slice(0, 16));
 });

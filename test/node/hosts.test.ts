@@ -99,10 +99,12 @@ describe('programs', () => {
     'globalThis.left = 1; Array.prototype.left = 1; fs.left = 1; process.env.left = 1; JSON.parse = null; Buffer.left = 1',
     'Object.defineProperty(globalThis, "left", { value: 1 })',
     'delete JSON.parse',
+    'Intl.left = 1; Object.getPrototypeOf(process).left = 1; Object.defineProperty(fs.close, "left", { value: 1 })',
+    'let n = 0; const { parse } = JSON; Object.defineProperty(JSON, "parse", { get: () => n++ ? null : parse })',
     'fs.close.left = 1; setTimeout.left = 1; fetch.left = 1',
   ])('find nothing of an earlier life: %s', async (change) => {
     const entry = program(`import fs from 'node:fs';
-      console.log([globalThis, [], fs, process.env, Buffer, fs.close, setTimeout, fetch].some((each) => each.left), typeof JSON.parse); ${change}`);
+      console.log([globalThis, Intl, process, [], fs, process.env, Buffer, fs.close, setTimeout, fetch].some((each) => each.left), typeof JSON.parse); ${change}`);
     expect((await runAlone(entry)).logs('c')).toEqual(['false function']);
   });
 

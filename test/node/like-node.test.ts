@@ -6,7 +6,12 @@ import { folder, runAlone } from './programs.ts';
 
 const PROGRAMS = join(import.meta.dirname, '../fixtures/node/like-node');
 
-it.each(readdirSync(PROGRAMS))('%s prints what it prints in Node', async (name) => {
+const NAMES = readdirSync(PROGRAMS);
+
+it.each([
+  ...NAMES.map((name) => [name, 'portable'] as const),
+  ...[...NAMES.filter((name) => name.startsWith('http')), '../undici.mjs'].map((name) => [name, 'node'] as const),
+])('%s prints what it prints in Node, with http: %s', async (name, http) => {
   const entry = join(PROGRAMS, name);
   const real = execFileSync(process.execPath, [entry], {
     cwd: folder(),
@@ -14,6 +19,6 @@ it.each(readdirSync(PROGRAMS))('%s prints what it prints in Node', async (name) 
     env: { TZ: 'UTC' },
     timeout: 50_000,
   });
-  const { logs, reason } = await runAlone(entry);
+  const { logs, reason } = await runAlone(entry, { http });
   expect([...logs('c'), reason]).toEqual(real.split('\n'));
 });

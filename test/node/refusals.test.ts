@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { dirname } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { folder, program, runAlone } from './programs.ts';
 
@@ -26,8 +27,18 @@ describe.each([
   it('neither reads nor writes a real file', async () => {
     const real = program('real', 'data');
     const [path, parent] = [real, dirname(real)].map((each) => JSON.stringify(each));
-    const reading = await runAlone(program(`${load('fs')}\nit.readFileSync(${path})`, file));
-    expect(reading.reason).toMatch(new RegExp(`${file}:2.*ENOENT.*data.*simulated disk`));
+    for (const call of [
+      `readFileSync(${path})`,
+      `promises.readFile(${path}).catch(() => {})`,
+      `createReadStream(${path})`,
+      `existsSync('${file}')`,
+      `readdirSync(${parent})`,
+      `writeFileSync(${path}, 'x')`,
+    ]) {
+      await expect(runAlone(program(`${load('fs')}\ntry { it.${call} } catch {}`, file))).rejects.toThrow(
+        new RegExp(`^${file}:2: the real f.* (${dirname(real)}|${file}).* is not simulated.*files: `, 's'),
+      );
+    }
     const writing = await runAlone(
       program(`${load('fs')} it.mkdirSync(${parent}, { recursive: true }); it.writeFileSync(${path}, 'x')`, file),
     );
@@ -48,7 +59,16 @@ describe.each([
   });
 });
 
+it('`files` copies a real file or folder, or says that it is absent', async () => {
+  const real = program('real', 'data');
+  const entry = program(`import fs from 'node:fs';
+    console.log(fs.readFileSync('a') + fs.readFileSync('b/data'), fs.existsSync('main.mjs'), fs.readdirSync('/etc'))`);
+  const files = { a: pathToFileURL(real), b: pathToFileURL(dirname(real)), 'main.mjs': null, '/etc/': '' };
+  expect((await runAlone(entry, { clients: { c: { entry, files } } })).logs('c')).toEqual(['realreal false []']);
+});
+
 it.each([
+  ['new FormData()', 'FormData'],
   ['require("./addon.node")', 'the native addon ./addon.node'],
   ['require(process.title)', 'loading a module whose name is computed (node)'],
   ['for (const end = Date.now() + 1; Date.now() < end; );', 'waiting for the clock in a loop'],

@@ -23,7 +23,8 @@ const FROM_FAULTS = /^(EIO|ENOSPC|EPIPE|ECONNRESET|ECONNREFUSED|ETIMEDOUT|EHOSTU
 const UPGRADE_STEP_US = 100 * MS;
 /** A service that has failed counts as back when it has stayed up for so long. */
 const STEADY_US = 500 * MS;
-const DO_WITHOUT = 'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated';
+const DO_WITHOUT =
+  'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated';
 
 export interface Compiled extends Program {
   readonly image: Image;
@@ -63,7 +64,10 @@ export class ProgramsCourse extends Course implements Surroundings {
     this.upgradeUs = calm === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), calm.fromUs, calm.untilUs);
     this.installations = hosts.map((programs, host) => ({
       units: programs.map((program) => this.install(host, program)),
-      inodes: this.fill(host, programs.flatMap(({ given }) => given)),
+      inodes: this.fill(
+        host,
+        programs.flatMap(({ given }) => given),
+      ),
       accepted: new Set(),
     }));
     if (calm === null) this.upgrades.length = 0;
@@ -75,6 +79,10 @@ export class ProgramsCourse extends Course implements Surroundings {
   }
 
   override start(): void {
+    // What programs throw stays in their realms, so this one is ours, and no verdict.
+    this.world.onException = (_, error) => {
+      throw error;
+    };
     super.start();
     if (this.upgrades.length > 0) this.engine.appoint(this.upgradeUs, () => this.upgrade());
   }
@@ -117,12 +125,7 @@ export class ProgramsCourse extends Course implements Surroundings {
 
   refused(host: number, what: string, site: string, remedy = DO_WITHOUT): void {
     const problem = `${site}: ${what} is not simulated (host ${this.machine(host).name}, seed ${this.engine.plan.seed})`;
-    this.evidence.abandon(
-      new UserError(
-        problem,
-remedy
-      ),
-    );
+    this.evidence.abandon(new UserError(problem, remedy));
   }
 
   violated(host: number, name: string, detail: string, site: string): void {
@@ -157,10 +160,7 @@ remedy
     return inodes;
   }
 
-  private install(
-    host: number,
-    { image, upgrade, env = {}, args = [], restart, restartMs = 100 }: Compiled,
-  ): Unit {
+  private install(host: number, { image, upgrade, env = {}, args = [], restart, restartMs = 100 }: Compiled): Unit {
     const { name } = this.machine(host);
     const isService = host < this.servers.length;
     const unit = {

@@ -30,6 +30,11 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
    * (ENOSPC, ECONNRESET and their like). A client's always do, unless it has `restart`.
    */
   readonly failOnCrash?: 'any' | 'unexpected' | 'none';
+  /**
+   * Whose `node:http` and `fetch` programs get. `portable`, the default, is firedrill's: fast, and the same on every Node.
+   * `node` is the code of the Node that runs the test, with its llhttp and undici: a seed then holds for that version.
+   */
+  readonly http?: 'portable' | 'node';
   /** Files to take in the place of packages that cannot run here, such as native addons. */
   readonly substitutes?: Readonly<Record<string, Entry>>;
 }

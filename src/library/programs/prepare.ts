@@ -27,6 +27,7 @@ const PROGRAM = z.strictObject({
   upgradeTo: ENTRY.optional(),
 });
 const FORM = formOf(z.preprocess(programsOf, z.array(PROGRAM).min(1).max(100)), {
+  http: z.enum(['portable', 'node']),
   failOnCrash: z.enum(['any', 'unexpected', 'none']),
   substitutes: z.record(z.string(), ENTRY),
 });
@@ -39,7 +40,7 @@ export async function preparePrograms(name: string, definition: SystemDefinition
   const images = new Map<string, Promise<Image>>();
   const imageOf = (entry: Entry): Promise<Image> => {
     const path = pathOf(entry);
-    if (!images.has(path)) images.set(path, compile(path, substitutes));
+    if (!images.has(path)) images.set(path, compile(path, substitutes, definition.http ?? 'portable'));
     return images.get(path)!;
   };
   const compiled = async (program: Program): Promise<Compiled> => ({

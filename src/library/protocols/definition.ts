@@ -1,6 +1,6 @@
 import type { Host, Message, Process } from '../../sim/api.ts';
 import { mixString } from '../../sim/mix.ts';
-import type { Definition, Fail } from '../definition.ts';
+import type { Definition, World } from '../definition.ts';
 
 /** What a state machine gets beside its host. */
 export interface Context {
@@ -17,11 +17,21 @@ export interface Context {
 /** Makes the state machine of one life of a host. It must take time, chance and storage from `host` alone. */
 export type Start<Machine = Partial<Process>> = (host: Host, context: Context) => Machine;
 
+/** A claim about the state machines of the services that are up, by host. It must not change them. */
+export interface Property<Service> {
+  /**
+   * `always`: after every event of a service. `eventually`: at some time within `timeoutMs` after faults and clients have
+   * ended. `sometimes`: after some event of some run, or `explore` has proved too little.
+   */
+  readonly when: 'always' | 'eventually' | 'sometimes';
+  holds(services: ReadonlyMap<string, Service>, world: World): boolean;
+}
+
 /** Hosts that each run a state machine. */
 export interface ProtocolDefinition<Service extends Partial<Process>> extends Definition<Start> {
   readonly services: Readonly<Record<string, Start<Service>>>;
-  /** A property, judged after every event of a service. It sees those that run, and must not change them. */
-  always?(services: readonly Service[], fail: Fail): void;
+  /** By the names under which they fail. */
+  readonly properties?: Readonly<Record<string, Property<Service>>>;
 }
 
 /** A message for `Host.send`. Its body must be JSON, and is copied. */

@@ -10,8 +10,8 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
-import { type Definition, USUAL_FAULTS } from '../definition.ts';
-import type { Calm } from './draw.ts';
+import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
+import { type Calm, endOf } from './draw.ts';
 import { Evidence } from './evidence.ts';
 
 /** What services get to begin listening before their clients start. */
@@ -34,6 +34,7 @@ export abstract class Course implements Subject {
   readonly properties = [];
   readonly restUsMax: Us;
   readonly evidence: Evidence;
+  protected readonly view: View;
   protected readonly engine: Engine;
   private readonly definition: Definition<unknown>;
   private readonly clients: readonly number[];
@@ -48,6 +49,7 @@ export abstract class Course implements Subject {
     this.engine = engine;
     this.definition = definition;
     this.evidence = new Evidence(engine);
+    this.view = this.evidence.view((file) => this.nameOnDisk(file));
     this.world = worldOf(engine.plan, options, hosts);
     this.servers = this.members = clientHosts.splice(0, Object.keys(definition.services).length);
     this.clients = clientHosts.slice(0, Object.keys(definition.clients ?? {}).length);
@@ -79,7 +81,7 @@ export abstract class Course implements Subject {
 
   drive(): string {
     const { engine, evidence } = this;
-    if (this.work() && this.restart()) evidence.atEnd(this.definition, (file) => this.nameOnDisk(file));
+    if (this.work() && this.converges() && this.restart()) evidence.atEnd(this.definition, this.view);
     if (evidence.mistake !== null) throw evidence.mistake;
     return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
       ? 'no fault struck before the clients had ended'
@@ -129,20 +131,25 @@ export abstract class Course implements Subject {
     return this.evidence.isUndecided;
   }
 
+  /** Waits for what must come about after the faults. */
+  protected converges(): boolean {
+    return true;
+  }
+
   protected machine(host: number): Machine {
     return this.world.machines[host] as Machine;
   }
 
   private work(): boolean {
     const { engine, world, clients } = this;
-    const { durationMs = clients.length === 0 ? 10_000 : 0, settleMs = 0 } = this.definition;
-    engine.advance(durationMs * MS);
+    const { durationMs = clients.length === 0 ? 10_000 : 0, settleMs = 0, strikes = [] } = this.definition;
+    engine.advance(Math.max(durationMs * MS, ...strikes.map(endOf)));
     // Faults run their time: cut short by shrinking, one would seem to end in the story while it still holds requests.
     const { faults, faultPhaseUs } = engine.plan;
     const ends = faults.map(
       ({ trigger, durationUs }) => (trigger.kind === 'at' ? trigger.atUs : faultPhaseUs) + durationUs,
     );
-    this.waitFor(clients, Math.max(faultPhaseUs, ...ends));
+    this.waitFor(() => this.pending(clients) === '', Math.max(faultPhaseUs, ...ends));
     if (engine.running) heal(engine);
     const haveEnded = this.demand(clients, 'client-does-not-end');
     this.workedUs = Math.max(this.workedUs, world.nowUs);
@@ -168,16 +175,16 @@ export abstract class Course implements Subject {
 
   private demand(hosts: readonly number[], site: string): boolean {
     const { engine } = this;
-    this.waitFor(hosts, this.world.nowUs + this.restUsMax);
+    this.waitFor(() => this.pending(hosts) === '', this.world.nowUs + this.restUsMax);
     const pending = this.pending(hosts);
     if (engine.running && pending !== '') engine.report('INV-RECOVERS', site, { pending });
     return engine.running && pending === '';
   }
 
   /** Looks often at first, so that short work is measured well, and not at all while nothing happens. */
-  private waitFor(hosts: readonly number[], untilUs: Us): void {
+  protected waitFor(isOver: () => boolean, untilUs: Us): void {
     const { engine, world } = this;
-    for (let sliceUs = 100; engine.running && world.nowUs < untilUs && this.pending(hosts) !== ''; sliceUs += 100) {
+    for (let sliceUs = 100; engine.running && world.nowUs < untilUs && !isOver(); sliceUs += 100) {
       const nextUs = world.queue.peekUs();
       engine.advance(nextUs < 0 ? untilUs : Math.min(untilUs, nextUs + Math.min(sliceUs, SLICE_US)));
     }

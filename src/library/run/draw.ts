@@ -2,7 +2,7 @@ import { drawParams, type KindRecipe, RECIPES } from '../../faults/swarm-recipes
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../definition.ts';
+import { type Definition, type Strike, USUAL_FAULTS } from '../definition.ts';
 
 /** What a run without faults has shown: faults are drawn where the system is at work. */
 export interface Calm {
@@ -10,6 +10,33 @@ export interface Calm {
   readonly untilUs: Us;
   /** How often each host reached each mark. */
   readonly marks: readonly { readonly mark: string; readonly host: number; readonly count: number }[];
+}
+
+const STRIKE_MS = 1_000;
+
+export const endOf = ({ atMs, forMs = STRIKE_MS }: Strike): Us => (atMs + forMs) * MS;
+
+/** The plan with the faults that the definition lays down. */
+export function withStrikes(plan: RunPlan, { strikes = [], services }: Definition<unknown>): RunPlan {
+  if (strikes.length === 0) return plan;
+  const draw = stream(plan.seed, 'strikes');
+  const faults = strikes.map(({ fault, host, atMs, forMs = STRIKE_MS }, index): FaultPlan => {
+    const recipe = draw.pick(RECIPES.filter(({ kind }) => kind === fault));
+    return {
+      label: `s${index + 1}`,
+      kind: fault,
+      trigger: { kind: 'at', atUs: atMs * MS },
+      target: { kind: 'hosts', hosts: [Object.keys(services).indexOf(host)] },
+      durationUs: recipe.durationUs === 0 ? 0 : forMs * MS,
+      // As if it were the only service: a partition then cuts this host off, whatever shape was drawn.
+      params: paramsOf(draw, recipe, 1),
+    };
+  });
+  return {
+    ...plan,
+    faults: [...plan.faults, ...faults],
+    faultPhaseUs: Math.max(plan.faultPhaseUs, ...strikes.map(endOf)),
+  };
 }
 
 /** The blank plan with faults of a few kinds, by the engine's recipes. */
@@ -62,12 +89,12 @@ export function drawPlan(
   return { ...blank, faults, rarities: true, faultPhaseUs: calm.untilUs + 2 * faultMsMax * MS };
 }
 
-/** The plan with its timed faults moved into the first half of the work that a run of it has shown. */
+/** The plan with its drawn, timed faults moved into the first half of the work that a run of it has shown. */
 export function hastened(plan: RunPlan, { fromUs, untilUs }: Calm): RunPlan {
   const spanUs = Math.max(1, Math.floor((untilUs - fromUs) / 2));
   const faults = plan.faults.map((fault) => {
     const { trigger } = fault;
-    if (trigger.kind !== 'at' || trigger.atUs < fromUs) return fault;
+    if (trigger.kind !== 'at' || trigger.atUs < fromUs || !fault.label.startsWith('f')) return fault;
     return { ...fault, trigger: { ...trigger, atUs: fromUs + ((trigger.atUs - fromUs) % spanUs) } };
   });
   return { ...plan, faults };

@@ -3,7 +3,7 @@ import { NEVER_RETURNED, type Operation } from '../../histories/sequential-model
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { checkHistory } from '../check.ts';
-import type { Definition, Fail, Outcome } from '../definition.ts';
+import type { Definition, Fail, Outcome, World } from '../definition.ts';
 
 /** What a run leaves for the user's checks, and the way from those to findings. */
 export class Evidence {
@@ -82,19 +82,29 @@ export class Evidence {
     }
   }
 
-  atEnd(definition: Definition<unknown>, nameOnDisk: (file: string) => string): void {
-    const fail = this.failing('INV-AT-END');
-    const durableBytes: Outcome['durableBytes'] = (host, file) => {
+  view(nameOnDisk: (file: string) => string): World {
+    const { engine } = this;
+    const durableBytes: World['durableBytes'] = (host, file) => {
       const { disk } = this.machine(host);
       const size = disk.durableSizeBytes(nameOnDisk(file));
       return size < 0 ? null : disk.peekDurable(nameOnDisk(file), 0, size);
     };
-    const outcome: Outcome = {
-      fail,
+    return {
+      get nowUs() {
+        return engine.world.nowUs;
+      },
       history: this.history,
       logs: (host) => this.logs(this.machine(host).id),
       durableBytes,
       durable: (host, file) => Buffer.from(durableBytes(host, file) ?? []).toString(),
+    };
+  }
+
+  atEnd(definition: Definition<unknown>, world: World): void {
+    const fail = this.failing('INV-AT-END');
+    const outcome: Outcome = {
+      ...world,
+      fail,
       check: (history, model) => {
         if (this.history.length === 0)
           throw new UserError(

@@ -11,12 +11,16 @@ export const callable = z.custom((value) => typeof value === 'function', 'expect
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   const hosts = z.record(z.string(), part);
+  const fault = z.enum([...USUAL_FAULTS, ...DISK_ERRORS]);
   const optional = z.object({
     ...more,
     name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected lower-case letters, digits and dashes'),
     clients: hosts,
     auditors: hosts,
-    faults: z.array(z.enum([...USUAL_FAULTS, ...DISK_ERRORS])),
+    faults: z.array(fault),
+    strikes: z.array(
+      z.strictObject({ fault, host: z.string(), atMs: milliseconds, forMs: milliseconds.min(1).optional() }),
+    ),
     faultMsMax: milliseconds.min(1),
     durationMs: milliseconds,
     settleMs: milliseconds,
@@ -25,7 +29,9 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   });
   return z
     .strictObject({ ...optional.partial().shape, services: hosts })
-    .superRefine(({ services, clients, auditors }, context) => {
+    .superRefine(({ services, clients, auditors, strikes = [] }, context) => {
+      for (const { host } of strikes)
+        if (!Object.hasOwn(services, host)) context.addIssue(`strikes: ${host} is no service`);
       const names = [services, clients, auditors].flatMap((each) => Object.keys(each ?? {}));
       if (Object.keys(services).length === 0) context.addIssue('there is no service');
       if (names.length > HOSTS_MAX) context.addIssue(`there are more than ${HOSTS_MAX} hosts`);

@@ -58,7 +58,7 @@ function nearest(lines: readonly Line[], { property, site, args }: Finding): num
   const words = lines.map(({ text }) => wordsOf(text));
   const clues = [...wordsOf(site).filter((word) => /\d/.test(word)), ...wordsOf(Object.values(args).join(' '))];
   const named = [...new Set(clues)].map((word) => [...lines.keys()].filter((at) => words[at]!.includes(word)));
-  const clued = named.filter(({ length }) => length <= Math.min(LINES_MAX / 2, lines.length / 3)).flat();
+  const clued = named.filter(({ length }) => length <= Math.min(LINES_MAX, lines.length / 3)).flat();
   const befell = [...lines.keys()].filter((at) => lines[at]!.site === '');
   const distanceOf = (at: number, anchors: readonly number[]): number =>
     Math.min(...anchors.map((anchor) => Math.abs(at - anchor)));

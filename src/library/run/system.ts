@@ -9,7 +9,7 @@ import { HOUR } from '../../sim/time.ts';
 import { lend } from '../../systems/registry.ts';
 import type { Definition } from '../definition.ts';
 import { type Course, partsOf } from './course.ts';
-import { type Calm, drawPlan } from './draw.ts';
+import { type Calm, drawPlan, withStrikes } from './draw.ts';
 import { storyLines } from './story.ts';
 
 /** Events bound a run; time need not, and a definition may ask for days. */
@@ -40,7 +40,7 @@ export async function systemFrom(
     id,
     subject: () => `the code of ${id} on simulated hosts`,
     hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
-    draw: (seed) => drawPlan(blank(seed), definition, calm as Calm),
+    draw: (seed) => withStrikes(drawPlan(blank(seed), definition, calm as Calm), definition),
     guards: [],
     mutants: [],
     meanings: {},

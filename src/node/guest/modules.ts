@@ -2,30 +2,32 @@ import { METHODS, STATUS_CODES, validateHeaderName, validateHeaderValue } from '
 import { builtinModules } from 'node:module';
 import { BlockList, isIP, isIPv4, isIPv6 } from 'node:net';
 import stream from 'node:stream';
-import * as webStreams from 'web-streams-polyfill';
 import { constants, fs, fsPromises } from './fs/fs.ts';
 import { Agent, usual } from './http/agent.ts';
 import { ClientRequest } from './http/client.ts';
-import { IncomingMessage } from './http/incoming.ts';
+import { HEAD_BYTES_MAX, IncomingMessage } from './http/incoming.ts';
 import { OutgoingMessage } from './http/outgoing.ts';
 import { Server as HttpServer, ServerResponse } from './http/server.ts';
 import { dgram } from './io/dgram.ts';
 import { dns, dnsPromises } from './io/dns.ts';
 import { Server } from './io/server.ts';
 import { connect, Socket } from './io/socket.ts';
-import { assertModule, hooksModule, pathModule, urlModule, utilModule, zlibModule } from './library/borrowed.ts';
+import { assertModule, hooksModule, pathModule, urlModule, utilModule } from './library/borrowed.ts';
 import { cryptoModule } from './library/crypto.ts';
+import { diagnostics } from './library/diagnostics.ts';
 import { events } from './library/events.ts';
-import { diagnostics, os } from './library/machine.ts';
+import { os } from './library/machine.ts';
 import { createInterface } from './library/readline.ts';
-import { Buffer } from './library/values.ts';
-import { performance } from './runtime/clocks.ts';
+import { adopt, Buffer } from './library/values.ts';
+import { zlibModule } from './library/zlib.ts';
+import { idleMeters, performance } from './runtime/clocks.ts';
 import { borrowed, completed, refusing } from './runtime/errors.ts';
 import { type Callback, life } from './runtime/life.ts';
 import { console } from './runtime/process.ts';
 import { here } from './runtime/sites.ts';
 import { timerPromises, timers } from './runtime/timers.ts';
-import { consumers, fromWeb, toWeb } from './web/streams.ts';
+import { Blob, File } from './web/blob.ts';
+import { consumers, fromWeb, tee, toWeb, webStreams } from './web/streams.ts';
 
 type Load = (name: string) => object;
 
@@ -37,7 +39,7 @@ for (const kind of ['Writable', 'Duplex'] as const) {
 const http = {
   METHODS: [...METHODS],
   STATUS_CODES: { ...STATUS_CODES },
-  maxHeaderSize: 16_384,
+  maxHeaderSize: HEAD_BYTES_MAX,
   validateHeaderName,
   validateHeaderValue,
   Agent,
@@ -87,7 +89,12 @@ const probes = {
 
 /** Modules of which this is offered; every other function that Node has in them is refused. */
 const PARTS: Readonly<Record<string, (real: object, own: Load) => object>> = {
-  buffer: (real) => ({ ...borrowed(real, 'kMaxLength kStringMaxLength isUtf8 isAscii atob btoa transcode'), Buffer }),
+  buffer: (real) => ({
+    ...borrowed(real, 'kMaxLength kStringMaxLength isUtf8 isAscii atob btoa transcode'),
+    Buffer,
+    Blob,
+    File,
+  }),
   dgram: () => dgram,
   diagnostics_channel: () => diagnostics,
   dns: (_, own) => ({ ...dns, promises: own('dns/promises') }),
@@ -100,12 +107,17 @@ const PARTS: Readonly<Record<string, (real: object, own: Load) => object>> = {
   module: (_, own) => ({ builtinModules: [...builtinModules], createRequire: () => own }),
   net: () => net,
   os: () => os,
-  perf_hooks: () => ({ performance }),
+  perf_hooks: () => ({ performance, ...idleMeters }),
   readline: () => ({ createInterface }),
   'readline/promises': () => ({ createInterface }),
   stream: () => stream,
   'stream/consumers': () => consumers,
-  'stream/web': () => ({ ...webStreams }),
+  'stream/web': () => ({ ...webStreams, ReadableStreamTee: tee }),
+  v8: (real) => ({
+    ...borrowed(real, 'serialize'),
+    deserialize: (bytes: unknown) => adopt(Object(real).deserialize(bytes)),
+    getHeapSpaceStatistics: () => [],
+  }),
   tty: () => ({ isatty: () => false }),
   worker_threads: () => ({
     isMainThread: true,

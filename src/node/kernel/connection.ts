@@ -39,7 +39,7 @@ export class Connection implements StreamEnd {
   private readonly owner: Owner;
   private state: 'connecting' | 'open' | 'gone' = 'open';
   /** Written in this event. */
-  private written: Uint8Array[] = [];
+  private readonly written: Uint8Array[] = [];
   /** Segments that the peer has not read, from number `confirmed` on; an empty one is the end. */
   private readonly unconfirmed: Uint8Array[] = [];
   private confirmed = 0;
@@ -47,7 +47,8 @@ export class Connection implements StreamEnd {
   private bufferedBytes = 0;
   private isFull = false;
   private hasEnded = false;
-  private readonly arrived = new Map<number, Uint8Array>();
+  /** Segments from number `read` on, with gaps. */
+  private readonly arrived: (Uint8Array | undefined)[] = [];
   private read = 0;
   private hasPeerEnded = false;
   private isReading = true;
@@ -82,7 +83,8 @@ export class Connection implements StreamEnd {
 
   write(bytes: Uint8Array): boolean {
     if (this.hasEnded || this.state === 'gone' || bytes.length === 0) return true;
-    if (this.written.push(Buffer.from(bytes)) === 1) this.wire.due.push(this);
+    this.written.push(Buffer.from(bytes));
+    if (this.wire.due.at(-1) !== this) this.wire.due.push(this);
     this.bufferedBytes += bytes.length;
     this.isFull = this.bufferedBytes > BUFFER_BYTES;
     return !this.isFull;
@@ -142,7 +144,7 @@ export class Connection implements StreamEnd {
     if (this.idleUs > 0) this.keepAlive(this.idleUs);
     if (packet.read > this.confirmed) this.confirm(packet.read);
     const isSegment = kind === 'data' || kind === 'fin';
-    if (isSegment && packet.sequence >= this.read) this.arrived.set(packet.sequence, packet.bytes);
+    if (isSegment && packet.sequence >= this.read) this.arrived[packet.sequence - this.read] = packet.bytes;
     if (isSegment || kind === 'probe') this.owesAck = true;
     this.deliver();
   }
@@ -166,8 +168,7 @@ export class Connection implements StreamEnd {
   private cutSegments(): void {
     const { written, unconfirmed } = this;
     if (written.length === 0) return;
-    this.written = [];
-    let bytes = written.length === 1 ? written[0]! : Buffer.concat(written);
+    let bytes = written.length === 1 ? written.pop()! : Buffer.concat(written.splice(0));
     // TCP keeps no boundaries: a program that takes one `data` for one message must be found out.
     const key = Math.imul(this.flow.connection, 65_599) + this.confirmed + unconfirmed.length;
     const isSplit = bytes.length > 1 && this.wire.host.may('split-segment', key | 0);
@@ -188,9 +189,10 @@ export class Connection implements StreamEnd {
     this.wire.due.push(this);
     while (this.state === 'open' && (this.isReading || this.events === null)) {
       const { events } = this;
-      const bytes = this.arrived.get(this.read);
+      const bytes = this.arrived[0];
       if (bytes === undefined) return;
-      this.arrived.delete(this.read++);
+      this.arrived.shift();
+      this.read++;
       this.owesAck = true;
       if (bytes.length === 0) this.hasPeerEnded = true;
       if (events !== null) this.owner.enter(() => (bytes.length === 0 ? events.onEnd() : events.onData(bytes)));

@@ -5,11 +5,12 @@ import { basename, dirname, extname, join } from 'node:path';
 import { Script } from 'node:vm';
 import { type BuildFailure, build, type Loader, type Metafile, type Plugin } from 'esbuild';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { HOME } from '../syscalls.ts';
+import { HOME, type HttpKind } from '../syscalls.ts';
 import type { Image } from './image.ts';
 import { loadGuest } from './realm.ts';
 
-const SCRIPT = 'firedrill:program';
+/** By this name Node keeps quiet about deprecated calls, as it does for the packages in it. */
+const SCRIPT = 'firedrill:/node_modules/program';
 const FROM_REALM = new RegExp(`^(node:.*|firedrill/(node|probes)|${builtinModules.join('|')})$|\\.node$`);
 
 /** All modules seem to stand in one folder, and only the entry file takes itself for the main one. */
@@ -18,8 +19,15 @@ const PRELUDE = `const __load = require, __dirname = '${HOME}', __meta = (filena
   __entryMeta = __meta(__entry, true), __otherMeta = __meta('${HOME}/module.js', false),
   __filename = __entry;`.replaceAll('\n', '');
 
+/** esbuild's helper that copies a module for each `import` of it. The realm has copies of its own ones ready. */
+const TO_NAMESPACE = /^var __toESM = \(mod, .*?\) =>/m;
+
 /** Bundles an entry file with its packages: what a module remembers then belongs to one life. */
-export async function compile(file: string, substitutes: Readonly<Record<string, string>>): Promise<Image> {
+export async function compile(
+  file: string,
+  substitutes: Readonly<Record<string, string>>,
+  http: HttpKind,
+): Promise<Image> {
   let entry: string;
   try {
     entry = realpathSync(file);
@@ -39,10 +47,14 @@ export async function compile(file: string, substitutes: Readonly<Record<string,
     folder: dirname(entry),
     digest: hash('sha256', code),
     guest,
-    script: new Script(`(function (require, __entry) {${strict}${PRELUDE} return (async () => {\n${code}\n})()})`, {
-      filename: SCRIPT,
-      lineOffset: -1,
-    }),
+    http,
+    script: new Script(
+      `(function (require, __entry) {${strict}${PRELUDE} return (async () => {\n${code.replace(TO_NAMESPACE, '$& __load.namespaceOf(mod) ??')}\n})()})`,
+      {
+        filename: SCRIPT,
+        lineOffset: -1,
+      },
+    ),
     missing: imports.map(({ path }) => path),
     locate(script, line, column) {
       if (script !== SCRIPT) return null;

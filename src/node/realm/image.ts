@@ -1,4 +1,5 @@
 import type { Script } from 'node:vm';
+import type { HttpKind } from '../syscalls.ts';
 
 /** A program with all its packages, compiled once for any number of lives. */
 export interface Image {
@@ -11,6 +12,7 @@ export interface Image {
   readonly script: Script;
   /** What a realm needs before it. */
   readonly guest: Script;
+  readonly http: HttpKind;
   /** Optional packages that it asks for and that are not installed. */
   readonly missing: readonly string[];
   locate(script: string, line: number, column: number): string | null;

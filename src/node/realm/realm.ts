@@ -6,6 +6,7 @@ import { type Context, constants, createContext, Script } from 'node:vm';
 import { build } from 'esbuild';
 import type { Guest, Main, Syscalls } from '../syscalls.ts';
 import type { Image } from './image.ts';
+import { nodeSources } from './node-sources.ts';
 
 /** Pure classes and functions that a realm shares with the outside. */
 const SHARED =
@@ -94,7 +95,7 @@ export class Realm {
     const { EventLoop } = image.guest.runInContext(context)({}, real);
     this.context = context;
     this.image = image;
-    this.guest = new EventLoop(globalThis, real);
+    this.guest = new EventLoop(globalThis, real, image.http === 'node' ? nodeSources(context) : null);
     this.main = image.script.runInContext(context);
   }
 
@@ -110,12 +111,8 @@ export class Realm {
     try {
       if (hasBegun) guest.call(action);
       else action();
-      do {
-        // To enter the context costs as much as all the rest of a small event.
-        if (!guest.takeStirred()) continue;
-        DRAIN.runInContext(context);
-        guest.takeStirred();
-      } while (guest.settle());
+      do DRAIN.runInContext(context);
+      while (guest.settle());
     } finally {
       entered = null;
     }

@@ -1,7 +1,8 @@
+import { parseEnv } from 'node:util';
 import { OPEN } from '../../syscalls.ts';
 import { abortError, coded } from '../runtime/errors.ts';
-import { print } from '../runtime/process.ts';
-import { placed, sought, call, type Path, type Steps } from './steps.ts';
+import { currentProcess, print } from '../runtime/process.ts';
+import { call, type Path, placed, runNow, type Steps, sought } from './steps.ts';
 
 /** The operations of `node:fs` on what files hold. */
 
@@ -49,7 +50,8 @@ function flagsOf(flags: string | number): number {
 export const pathToOpen = (path: Path, flags: string | number): string =>
   flagsOf(flags) & OPEN.O_CREAT ? placed(path) : sought(path);
 
-const open = (path: Path, flags?: string | number | null) => call('open', pathToOpen(path, flags ?? 'r'), flagsOf(flags ?? 'r'));
+const open = (path: Path, flags?: string | number | null) =>
+  call('open', pathToOpen(path, flags ?? 'r'), flagsOf(flags ?? 'r'));
 
 function* using<Result>(file: File, flags: string | number, use: (fd: number) => Steps<Result>): Steps<Result> {
   const given: unknown = typeof file === 'number' ? file : Object(file).fd;
@@ -98,16 +100,23 @@ function* readFile(file: File, options?: Options | BufferEncoding): Steps<Buffer
   return encoding ? bytes.toString(encoding) : bytes;
 }
 
-function writeFile(file: File, data: unknown, options?: Options | BufferEncoding): Steps {
-  const { encoding, flag = 'w', flush, signal } = optionsOf(options);
-  const bytes = bytesOf(data, encoding);
-  return using(file, flag, function* (fd) {
-    for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
-      if (signal?.aborted) throw abortError(signal);
-      yield* write(fd, bytes.subarray(at, at + CHUNK_BYTES));
-    }
-    if (flush) yield* call('fsync', fd);
-  });
+function* writeAll(fd: number, bytes: Buffer, { flush, signal }: Options): Steps {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
+    if (signal?.aborted) throw abortError(signal);
+    yield* write(fd, bytes.subarray(at, at + CHUNK_BYTES));
+  }
+  if (flush) yield* call('fsync', fd);
+}
+
+function writeFile(file: File, data: unknown, given?: Options | BufferEncoding): Steps {
+  const options = optionsOf(given);
+  const bytes = bytesOf(data, options.encoding);
+  return using(file, options.flag ?? 'w', (fd) => writeAll(fd, bytes, options));
+}
+
+export function loadEnvFile(path: Path = '.env'): void {
+  for (const [name, value] of Object.entries(parseEnv(String(runNow(readFile(path))))))
+    currentProcess().env[name] ??= value as string;
 }
 
 export const CONTENTS = {

@@ -7,7 +7,7 @@ import { here, note } from '../runtime/sites.ts';
 import { PROMISIFIED } from '../runtime/timers.ts';
 import { bytesOf, CONTENTS } from './contents.ts';
 import { Dirent, NAMES, Stats } from './names.ts';
-import { sought, type Path, runLater, runNow, type Steps } from './steps.ts';
+import { type Path, runLater, runNow, type Steps, sought } from './steps.ts';
 import { createReadStream, createWriteStream, ReadStream, WriteStream } from './streams.ts';
 
 /** The three faces of each operation: synchronous, with a callback, with a promise. */

@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import type { FileStatus } from '../../syscalls.ts';
-import { coded } from '../runtime/errors.ts';
+import { coded, refuse } from '../runtime/errors.ts';
 import { life } from '../runtime/life.ts';
-import { absolute, placed, sought, call, fileError, type Path, type Steps } from './steps.ts';
+import { CONTENTS } from './contents.ts';
+import { absolute, call, fileError, type Path, placed, type Steps, sought } from './steps.ts';
 
 /** The operations of `node:fs` on names and folders. There is one user, who may do everything, and there are no links. */
 
@@ -107,7 +108,19 @@ function* rm(path: Path, options?: { recursive?: boolean; force?: boolean }): St
   if (typeof error === 'string' && !(error === 'ENOENT' && options?.force)) throw fileError(error, 'rm', whole);
 }
 
+function* cp(from: Path, to: Path, options?: { recursive?: boolean }): Steps {
+  for (const name of Object.keys(options ?? {})) if (name !== 'recursive') refuse(`the option ${name} of node:fs.cp`);
+  const [source, target] = [sought(sought(from), 'folder'), absolute(to)];
+  const { isFolder } = yield* call('stat', source);
+  if (isFolder && !options?.recursive) throw coded('ERR_FS_EISDIR', `Path is a directory: ${from}`);
+  if (`${target}/`.startsWith(`${source}/`)) throw coded('ERR_FS_CP_EINVAL', `Cannot copy ${from} into itself`);
+  yield* mkdir(isFolder ? target : posix.dirname(target), { recursive: true });
+  if (!isFolder) yield* CONTENTS.copyFile(source, target);
+  else for (const name of yield* call('scandir', source)) yield* cp(`${source}/${name}`, `${target}/${name}`, options);
+}
+
 export const NAMES = {
+  cp,
   stat,
   lstat: stat,
   fstat: stat,

@@ -18,12 +18,7 @@ export function absolute(path: Path): string {
       TypeError,
     );
   }
-  const whole = posix.resolve(
-    life.folder,
-    path instanceof URL ? fileURLToPath(path, { windows: false }) : String(path),
-  );
-  if (/^\/(dev|proc|sys)\//.test(whole)) refuse(`the file ${whole}`);
-  return whole;
+  return posix.resolve(life.folder, path instanceof URL ? fileURLToPath(path, { windows: false }) : String(path));
 }
 
 /** As {@link absolute}. To answer ENOENT for what the program would find on the real machine would test another program. */
@@ -41,7 +36,10 @@ export function sought(path: Path, kind: 'file' | 'folder' = 'file'): string {
 export function placed(path: Path): string {
   const whole = absolute(path);
   if (life.host.onlyReal(posix.dirname(whole)) !== 'folder') return whole;
-  return refuse(`the real folder of ${path}`, `give the program an empty one with files: { '${posix.dirname(whole)}/': '' }`);
+  return refuse(
+    `the real folder of ${path}`,
+    `give the program an empty one with files: { '${posix.dirname(whole)}/': '' }`,
+  );
 }
 
 /** Makes a call, and throws as Node does when it fails. */

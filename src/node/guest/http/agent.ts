@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { connect, type Socket, type SocketOptions } from '../io/socket.ts';
-import { perLife } from '../runtime/life.ts';
+import { nextTick, perLife } from '../runtime/life.ts';
 
 interface AgentOptions {
   readonly keepAlive?: boolean;
@@ -11,8 +11,11 @@ interface AgentOptions {
 
 interface Asker {
   onSocket(socket: Socket): void;
+  emit(event: string, error?: Error): unknown;
   reusedSocket: boolean;
 }
+
+type Created = (error: Error | null, socket: Socket) => void;
 
 /** A pool of connections by host and port. A request gives its socket back by the event `free`, as in Node. */
 export class Agent extends EventEmitter {
@@ -36,8 +39,34 @@ export class Agent extends EventEmitter {
     return `${host}:${port}:`;
   }
 
-  createConnection(options: SocketOptions): Socket {
+  /** This and the next four are there for subclasses, as in Node. */
+  createConnection(options: SocketOptions, _?: Created): Socket | undefined {
     return connect(options);
+  }
+
+  createSocket(_: Asker, options: SocketOptions, created: Created): void {
+    let isCreated = false;
+    const once: Created = (error, socket) => {
+      if (isCreated) return;
+      isCreated = true;
+      created(error, socket);
+    };
+    const socket = this.createConnection(options, once);
+    if (socket) once(null, socket);
+  }
+
+  keepSocketAlive(socket: Socket): boolean {
+    socket.unref();
+    return true;
+  }
+
+  reuseSocket(socket: Socket, request: Asker): void {
+    request.reusedSocket = true;
+    socket.ref().setTimeout(this.options.timeout ?? 0);
+  }
+
+  removeSocket(socket: Socket): void {
+    socket.emit('agentRemove');
   }
 
   addRequest(request: Asker, options: SocketOptions): void {
@@ -49,10 +78,13 @@ export class Agent extends EventEmitter {
       (this.requests[name] ??= []).push(request);
       return;
     }
-    request.reusedSocket = free.length > 0;
-    const socket = free.pop() ?? this.#open(options, busy, free);
-    busy.push(socket.ref().setTimeout(this.options.timeout ?? 0));
-    request.onSocket(socket);
+    const socket = free.pop();
+    if (socket === undefined) this.#open(request, options, busy, free);
+    else {
+      this.reuseSocket(socket, request);
+      busy.push(socket);
+      request.onSocket(socket);
+    }
   }
 
   destroy(): void {
@@ -60,13 +92,21 @@ export class Agent extends EventEmitter {
       socket.destroy();
   }
 
-  #open(options: SocketOptions, busy: Socket[], free: Socket[]): Socket {
-    const { keepAlive } = this;
-    const socket = this.createConnection({
-      ...options,
-      keepAlive,
-      keepAliveInitialDelay: this.options.keepAliveMsecs ?? 1_000,
-    });
+  #open(request: Asker, options: SocketOptions, busy: Socket[], free: Socket[]): void {
+    const { timeout, keepAliveMsecs: keepAliveInitialDelay = 1_000 } = this.options;
+    const { host, port } = options;
+    this.createSocket(
+      request,
+      { host, port, timeout, keepAlive: this.keepAlive, keepAliveInitialDelay },
+      (error, socket) => {
+        if (error) return nextTick(() => request.emit('error', error));
+        busy.push(this.#watch(socket, options, busy, free));
+        request.onSocket(socket);
+      },
+    );
+  }
+
+  #watch(socket: Socket, options: SocketOptions, busy: Socket[], free: Socket[]): Socket {
     const release = (isKept: boolean): void => {
       for (const list of [busy, free]) if (list.includes(socket)) list.splice(list.indexOf(socket), 1);
       if (isKept) free.push(socket);
@@ -75,9 +115,11 @@ export class Agent extends EventEmitter {
     };
     socket.on('free', (announcedMs: number = Infinity) => {
       const idleMs = Math.min(this.options.timeout || Infinity, announcedMs - 1_000);
-      if (!keepAlive || idleMs <= 0) return void socket.destroy();
-      socket.unref().setTimeout(Number.isFinite(idleMs) ? idleMs : 0);
+      if (!this.keepAlive || idleMs <= 0) return void socket.destroy();
+      socket.setTimeout(Number.isFinite(idleMs) ? idleMs : 0);
+      if (!this.keepSocketAlive(socket)) return void socket.destroy();
       release(true);
+      this.emit('free', socket, options);
     });
     socket.on('timeout', () => free.includes(socket) && socket.destroy());
     socket.on('error', () => {});

@@ -1,11 +1,11 @@
 import { urlToHttpOptions } from 'node:url';
 import type { Socket, SocketOptions } from '../io/socket.ts';
-import { abortError, refuse, stackless } from '../runtime/errors.ts';
+import { abortError, coded, refuse, stackless } from '../runtime/errors.ts';
 import { type Callback, carry, nextTick } from '../runtime/life.ts';
 import { note, recordedSite } from '../runtime/sites.ts';
 import { Agent, usual } from './agent.ts';
 import { connectionReset, FOLLOWS, type IncomingMessage, readMessages } from './incoming.ts';
-import { type HeaderList, OutgoingMessage } from './outgoing.ts';
+import { type HeaderList, OutgoingMessage, refuseOptions } from './outgoing.ts';
 
 interface RequestOptions extends SocketOptions {
   readonly protocol?: string;
@@ -46,6 +46,9 @@ export class ClientRequest extends OutgoingMessage {
     this.host = options.hostname || options.host || 'localhost';
     this.method = (options.method || 'GET').toUpperCase();
     this.path = options.path || '/';
+    if (/[^!-\xff]/.test(this.path))
+      throw coded('ERR_UNESCAPED_CHARACTERS', 'Request path contains unescaped characters', TypeError);
+    refuseOptions(options, ['joinDuplicateHeaders', 'uniqueHeaders']);
     this.useChunkedEncodingByDefault = !/^(GET|HEAD|DELETE|OPTIONS|TRACE|CONNECT)$/.test(this.method);
     this.agent = agent === false ? new Agent() : (agent ?? (createConnection ? undefined : usual().agent));
     this.shouldKeepAlive = this.agent?.keepAlive ?? false;
@@ -79,7 +82,7 @@ export class ClientRequest extends OutgoingMessage {
       onUpgrade: (response, rest) => {
         this.#letGo();
         socket.emit('agentRemove');
-        if (!this.emit('upgrade', response, socket, rest)) socket.destroy();
+        if (!this.emit(this.method === 'CONNECT' ? 'connect' : 'upgrade', response, socket, rest)) socket.destroy();
         this._close();
       },
     });
@@ -126,9 +129,10 @@ export class ClientRequest extends OutgoingMessage {
   }
 
   #onResponse(response: IncomingMessage): number {
-    if (response.upgrade) return FOLLOWS.otherProtocol;
+    if (response.upgrade || this.method === 'CONNECT') return FOLLOWS.otherProtocol;
     if (Number(response.statusCode) < 200) {
-      this.emit(response.statusCode === 100 ? 'continue' : 'information', response);
+      if (response.statusCode === 100) this.emit('continue');
+      this.emit('information', response);
       return FOLLOWS.nothing;
     }
     const { socket } = response;

@@ -5,13 +5,19 @@ import { coded, stackless } from '../runtime/errors.ts';
 import type { Callback } from '../runtime/life.ts';
 
 Reflect.set(HTTPParser, 'encoding', 'latin1');
+HTTPParser.methods.push('QUERY' as never);
+
+export const HEAD_BYTES_MAX = 16_384;
+/** Of these a second line is dropped. */
+const SINGLE =
+  /^(age|(proxy-)?authorization|content-(length|type)|etag|expires|from|host|if-(un)?modified-since|last-modified|location|max-forwards|referer|retry-after|server|user-agent)$/;
 
 export class IncomingMessage extends Readable {
   readonly socket: Socket;
   headers: Record<string, string | string[]> = {};
   rawHeaders: string[] = [];
   trailers = {};
-  rawTrailers = [];
+  rawTrailers: string[] = [];
   httpVersion = '1.1';
   httpVersionMajor = 1;
   httpVersionMinor = 1;
@@ -31,6 +37,13 @@ export class IncomingMessage extends Readable {
 
   get connection(): Socket {
     return this.socket;
+  }
+
+  get headersDistinct(): Record<string, string[]> {
+    const { rawHeaders: raw } = this;
+    const distinct = Object.create(null);
+    for (let at = 0; at < raw.length; at += 2) (distinct[raw[at]!.toLowerCase()] ??= []).push(raw[at + 1]);
+    return distinct;
   }
 
   setTimeout(ms: number, callback?: Callback): this {
@@ -65,19 +78,30 @@ interface Head {
   readonly shouldKeepAlive: boolean;
 }
 
+function joined(raw: readonly string[]): IncomingMessage['headers'] {
+  const headers: IncomingMessage['headers'] = {};
+  for (let at = 0; at < raw.length; at += 2) {
+    const name = raw[at]!.toLowerCase();
+    const value = raw[at + 1]!;
+    if (name === 'set-cookie') headers[name] = [...(headers[name] ?? []), value];
+    else if (!Object.hasOwn(headers, name)) headers[name] = value;
+    else if (!SINGLE.test(name)) headers[name] += `${name === 'cookie' ? ';' : ','} ${value}`;
+  }
+  return headers;
+}
+
+/** What llhttp rejects and our parser lets pass, by its code. */
+function flawOf({ headers, rawHeaders, url }: IncomingMessage): string | null {
+  if (rawHeaders.reduce((sum, { length }) => sum + length, url.length) >= HEAD_BYTES_MAX) return 'HPE_HEADER_OVERFLOW';
+  const length = headers['content-length'];
+  const isSound = length === undefined || (/^\d+$/.test(`${length}`) && headers['transfer-encoding'] === undefined);
+  return isSound ? null : 'HPE_INVALID_CONTENT_LENGTH';
+}
+
 function messageOf(socket: Socket, head: Head): IncomingMessage {
   const message = new IncomingMessage(socket);
-  const { headers } = message;
   message.rawHeaders = head.headers;
-  for (let at = 0; at < head.headers.length; at += 2) {
-    const name = head.headers[at]!.toLowerCase();
-    const value = head.headers[at + 1]!;
-    if (name === 'set-cookie') headers[name] = [...(headers[name] ?? []), value];
-    else
-      headers[name] = Object.hasOwn(headers, name)
-        ? `${headers[name]}${name === 'cookie' ? ';' : ','} ${value}`
-        : value;
-  }
+  message.headers = joined(head.headers);
   message.method = HTTPParser.methods[head.method ?? -1] ?? null;
   message.url = head.url ?? '';
   message.statusCode = head.statusCode ?? null;
@@ -103,9 +127,13 @@ export function readMessages(socket: Socket, kind: 'REQUEST' | 'RESPONSE', reade
   const parser = new HTTPParser(kind);
   let message: IncomingMessage;
   let follows: number = FOLLOWS.body;
+  let flaw: string | null = null;
+  parser[HTTPParser.kOnHeaders] = (raw: string[]) =>
+    Object.assign(message, { rawTrailers: raw, trailers: joined(raw) });
   parser[HTTPParser.kOnHeadersComplete] = (head: Head) => {
     message = messageOf(socket, head);
-    return (follows = reader.onHead(message));
+    flaw = flawOf(message);
+    return (follows = flaw === null ? reader.onHead(message) : FOLLOWS.otherProtocol);
   };
   parser[HTTPParser.kOnBody] = (bytes: Buffer) => void (message.push(bytes) || socket.pause());
   parser[HTTPParser.kOnMessageComplete] = () => {
@@ -116,6 +144,7 @@ export function readMessages(socket: Socket, kind: 'REQUEST' | 'RESPONSE', reade
   const onData = (bytes: Buffer): void => {
     const used = parser.execute(bytes);
     if (typeof used !== 'number') reader.onError(used);
+    else if (flaw !== null) reader.onError(coded(flaw, 'Parse Error'));
     else if (follows === FOLLOWS.otherProtocol) {
       stop();
       Object.assign(socket, { readableFlowing: null, isNarrated: true });

@@ -2,7 +2,7 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { Stream } from 'node:stream';
 import { bytesOf } from '../fs/contents.ts';
 import { glimpse, type Socket } from '../io/socket.ts';
-import { coded, refuse } from '../runtime/errors.ts';
+import { coded, refuse, TAKE_NODES } from '../runtime/errors.ts';
 import { type Callback, nextTick } from '../runtime/life.ts';
 import { note } from '../runtime/sites.ts';
 
@@ -26,6 +26,7 @@ export abstract class OutgoingMessage extends Stream {
   readonly #headers = new Map<string, [string, HeaderValue]>();
   #length: number | null = null;
   #isHeadSent = false;
+  #trailer = '';
   /** Written before there was a socket. */
   readonly #waiting: [Buffer, Callback | undefined][] = [];
 
@@ -45,6 +46,10 @@ export abstract class OutgoingMessage extends Stream {
     return this.finished;
   }
 
+  get writableLength(): number {
+    return this.socket?.writableLength ?? 0;
+  }
+
   setHeader(name: string, value: HeaderValue): this {
     this._checkUnsent('set');
     validateHeaderName(name);
@@ -59,7 +64,8 @@ export abstract class OutgoingMessage extends Stream {
   }
 
   appendHeader(name: string, value: HeaderValue): this {
-    return this.setHeader(name, this.hasHeader(name) ? [this.getHeader(name), value].flat().map(String) : value);
+    const [first, values] = this.#headers.get(name.toLowerCase()) ?? [];
+    return this.setHeader(first ?? name, first === undefined ? value : [values, value].flat().map(String));
   }
 
   getHeader(name: string): HeaderValue | undefined {
@@ -83,8 +89,12 @@ export abstract class OutgoingMessage extends Stream {
     return Object.fromEntries([...this.#headers].map(([name, [, value]]) => [name, value]));
   }
 
-  addTrailers(): void {
-    refuse('a trailer of HTTP');
+  getRawHeaderNames(): string[] {
+    return [...this.#headers.values()].map(([name]) => name);
+  }
+
+  addTrailers(trailers: Record<string, string> | [string, string][]): void {
+    this.#trailer = linesOf(Array.isArray(trailers) ? trailers : Object.entries(trailers));
   }
 
   flushHeaders(): void {
@@ -167,16 +177,12 @@ export abstract class OutgoingMessage extends Stream {
   }
 
   protected _storeHeader(firstLine: string, always = '', ifKeptAlive = ''): void {
-    let head = `${firstLine}\r\n`;
-    for (const [name, value] of this.#headers.values()) {
-      for (const each of Array.isArray(value) ? value : [value]) head += `${name}: ${each}\r\n`;
-    }
-    head += always;
+    let head = `${firstLine}\r\n${linesOf(this.#headers.values())}${always}`;
     if (this.hasHeader('connection')) this.shouldKeepAlive = !/close/i.test(String(this.getHeader('connection')));
     else head += this.shouldKeepAlive ? `Connection: keep-alive\r\n${ifKeptAlive}` : 'Connection: close\r\n';
     if (this.hasHeader('transfer-encoding')) this.chunkedEncoding = this._hasBody;
     else if (this._hasBody && this.useChunkedEncodingByDefault && !this.hasHeader('content-length')) {
-      this.chunkedEncoding = this.#length === null;
+      this.chunkedEncoding = this.#length === null || this.hasHeader('trailer');
       head += this.chunkedEncoding ? 'Transfer-Encoding: chunked\r\n' : `Content-Length: ${this.#length}\r\n`;
     }
     this._header = `${head}\r\n`;
@@ -187,7 +193,7 @@ export abstract class OutgoingMessage extends Stream {
     if (!this.#isHeadSent) note(() => `${this._told()} ${glimpse(bytes)}`.trimEnd());
     let text = this._hasBody ? bytes.toString('latin1') : '';
     if (this.chunkedEncoding && text !== '') text = `${text.length.toString(16)}\r\n${text}\r\n`;
-    if (this.chunkedEncoding && isLast) text += '0\r\n\r\n';
+    if (this.chunkedEncoding && isLast) text += `0\r\n${this.#trailer}\r\n`;
     if (!this.#isHeadSent) text = this._header + text;
     this.#isHeadSent = true;
     return this.#put(Buffer.from(text, 'latin1'), callback);
@@ -206,6 +212,20 @@ export abstract class OutgoingMessage extends Stream {
     });
     return false;
   }
+}
+
+export function linesOf(headers: Iterable<[string, HeaderValue]>): string {
+  let lines = '';
+  for (const [name, value] of headers) {
+    if (!Array.isArray(value)) lines += `${name}: ${value}\r\n`;
+    else for (const each of /^cookie$/i.test(name) ? [value.join('; ')] : value) lines += `${name}: ${each}\r\n`;
+  }
+  return lines;
+}
+
+/** An option that was passed over in silence would test another program. */
+export function refuseOptions(options: object, names: readonly string[]): void {
+  for (const name of names) if (Reflect.get(options, name)) refuse(`the option ${name} of node:http`, TAKE_NODES);
 }
 
 function contentOf(args: unknown[]): [Buffer, Callback | undefined] {

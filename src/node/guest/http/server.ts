@@ -1,19 +1,48 @@
 import { STATUS_CODES } from 'node:http';
 import { Server as TcpServer } from '../io/server.ts';
 import type { Socket } from '../io/socket.ts';
+import { monotonicUs, unixMs } from '../runtime/clocks.ts';
 import { coded } from '../runtime/errors.ts';
 import { type Callback, nextTick } from '../runtime/life.ts';
+import { type Timeout, timers } from '../runtime/timers.ts';
 import { connectionReset, FOLLOWS, type IncomingMessage, readMessages } from './incoming.ts';
-import { type HeaderList, OutgoingMessage } from './outgoing.ts';
+import { type HeaderList, type HeaderValue, linesOf, OutgoingMessage, refuseOptions } from './outgoing.ts';
 
 /** Node closes an idle connection so much later than it has announced. */
 const GRACE_MS = 1_000;
+const STATUS_OF_ERRORS: Readonly<Record<string, number>> = { HPE_HEADER_OVERFLOW: 431, ERR_HTTP_REQUEST_TIMEOUT: 408 };
+
+interface ServerOptions {
+  readonly keepAliveTimeout?: number;
+  readonly headersTimeout?: number;
+  readonly requestTimeout?: number;
+  readonly connectionsCheckingInterval?: number;
+  readonly requireHostHeader?: boolean;
+}
+
+/** What a server knows of a connection. */
+interface Served {
+  /** The responses that it still owes, in their order. */
+  readonly owed: ServerResponse[];
+  /** The latest request; null while its head is awaited. */
+  request: IncomingMessage | null;
+  beganUs: number;
+}
+
+let date = { second: 0, line: '' };
+
+function dateLine(): string {
+  const second = Math.floor(unixMs() / 1_000);
+  if (date.second !== second) date = { second, line: `Date: ${new Date(second * 1_000).toUTCString()}\r\n` };
+  return date.line;
+}
 
 export class ServerResponse extends OutgoingMessage {
   readonly req: IncomingMessage;
   statusCode = 200;
   statusMessage: string | undefined;
   sendDate = true;
+  awaitsContinue = false;
   _keepAliveTimeout = 0;
 
   constructor(request: IncomingMessage) {
@@ -33,16 +62,30 @@ export class ServerResponse extends OutgoingMessage {
       typeof reason === 'string' ? reason : this.statusMessage || (STATUS_CODES[status] ?? 'unknown');
     this._takeHeaders(typeof reason === 'object' ? reason : headers);
     if (status === 204 || status === 304 || status < 200) this._hasBody = false;
+    if (this.awaitsContinue) this.shouldKeepAlive = false;
     this._storeHeader(
       `HTTP/1.1 ${status} ${this.statusMessage}`,
-      this.sendDate && !this.hasHeader('date') ? `Date: ${new Date().toUTCString()}\r\n` : '',
+      this.sendDate && !this.hasHeader('date') ? dateLine() : '',
       this._keepAliveTimeout > 0 ? `Keep-Alive: timeout=${Math.floor(this._keepAliveTimeout / 1_000)}\r\n` : '',
     );
     return this;
   }
 
-  writeContinue(): void {
-    this._withSocket((socket) => socket.write('HTTP/1.1 100 Continue\r\n\r\n'));
+  writeContinue(callback?: Callback): void {
+    this.awaitsContinue = false;
+    this.#inform(100, '', callback);
+  }
+
+  writeProcessing(callback?: Callback): void {
+    this.#inform(102, '', callback);
+  }
+
+  writeEarlyHints({ link, ...others }: Record<string, HeaderValue>, callback?: Callback): void {
+    if (link) this.#inform(103, linesOf(Object.entries({ Link: [link].flat().join(', '), ...others })), callback);
+  }
+
+  #inform(status: number, lines: string, callback: Callback | undefined): void {
+    this._withSocket((socket) => socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines}\r\n`, callback));
   }
 
   _implicitHeader(): void {
@@ -57,13 +100,31 @@ export class ServerResponse extends OutgoingMessage {
 export class Server extends TcpServer {
   timeout = 0;
   keepAliveTimeout: number;
-  /** The responses that each connection still owes, in their order. */
-  readonly #owed = new Map<Socket, ServerResponse[]>();
+  headersTimeout: number;
+  requestTimeout: number;
+  requireHostHeader: boolean;
+  maxRequestsPerSocket = 0;
+  readonly #served = new Map<Socket, Served>();
+  #checks: Timeout | undefined;
 
-  constructor(options?: { keepAliveTimeout?: number } | Callback, listener?: Callback) {
-    super({ allowHalfOpen: true });
-    const onRequest = typeof options === 'function' ? options : listener;
-    this.keepAliveTimeout = Object(options).keepAliveTimeout ?? 5_000;
+  constructor(first?: ServerOptions | Callback, listener?: Callback) {
+    const [options, onRequest] = typeof first === 'function' ? [{}, first] : [first ?? {}, listener];
+    super({ ...options, allowHalfOpen: true });
+    refuseOptions(options, [
+      'IncomingMessage',
+      'ServerResponse',
+      'maxHeaderSize',
+      'joinDuplicateHeaders',
+      'uniqueHeaders',
+      'shouldUpgradeCallback',
+    ]);
+    this.keepAliveTimeout = options.keepAliveTimeout ?? 5_000;
+    this.requestTimeout = options.requestTimeout ?? 300_000;
+    this.headersTimeout = options.headersTimeout ?? Math.min(60_000, this.requestTimeout);
+    this.requireHostHeader = options.requireHostHeader ?? true;
+    this.on('listening', () => {
+      this.#checks = timers.setInterval(() => this.#expire(), options.connectionsCheckingInterval ?? 30_000).unref();
+    });
     if (onRequest !== undefined) this.on('request', onRequest);
     this.on('connection', (socket) => this.#serve(socket));
   }
@@ -74,27 +135,45 @@ export class Server extends TcpServer {
   }
 
   override close(callback?: Callback): this {
+    this.#checks?.close();
     this.closeIdleConnections();
     return super.close(callback);
   }
 
   closeIdleConnections(): void {
-    for (const [socket, owed] of this.#owed) if (owed.length === 0) socket.destroy();
+    for (const [socket, { owed, request }] of this.#served)
+      if (owed.length === 0 && (request?.complete || socket.bytesRead === 0)) socket.destroy();
   }
 
   closeAllConnections(): void {
-    for (const socket of this.#owed.keys()) socket.destroy();
+    for (const socket of this.#served.keys()) socket.destroy();
+  }
+
+  #expire(): void {
+    for (const [socket, { request, beganUs }] of this.#served) {
+      const limitMs = (request === null && this.headersTimeout) || this.requestTimeout;
+      if (!request?.complete && limitMs > 0 && monotonicUs() - beganUs > limitMs * 1_000)
+        socket.emit('error', coded('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'));
+    }
   }
 
   #serve(socket: Socket): void {
+    refuseOptions(this, ['maxRequestsPerSocket']);
     const owed: ServerResponse[] = [];
-    this.#owed.set(socket, owed);
+    const served: Served = { owed, request: null, beganUs: monotonicUs() };
+    this.#served.set(socket, served);
     const listeners = {
+      data: () => {
+        if (!served.request?.complete) return;
+        served.request = null;
+        served.beganUs = monotonicUs();
+      },
       end: () => socket.end(),
       error: (error: Error) => {
         if (this.emit('clientError', error, socket)) return;
+        const status = STATUS_OF_ERRORS[Object(error).code] ?? 400;
         if (socket.writable && !owed[0]?.headersSent)
-          socket.write('HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n');
+          socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`);
         socket.destroy();
       },
       timeout: () => {
@@ -102,23 +181,23 @@ export class Server extends TcpServer {
         if (!heard.includes(true)) socket.destroy();
       },
       close: () => {
-        this.#owed.delete(socket);
+        this.#served.delete(socket);
         for (const response of owed) {
           response.req.destroy(connectionReset('aborted'));
           response._close();
         }
       },
     };
+    for (const [name, listener] of Object.entries(listeners)) socket.on(name, listener);
     readMessages(socket, 'REQUEST', {
-      onHead: (request) => this.#onRequest(request, owed),
+      onHead: (request) => this.#onRequest((served.request = request), owed),
       onError: listeners.error,
       onUpgrade: (request, rest) => {
         for (const [name, listener] of Object.entries(listeners)) socket.off(name, listener);
-        this.#owed.delete(socket);
+        this.#served.delete(socket);
         this.emit(upgradeEvent(request), request, socket, rest);
       },
     });
-    for (const [name, listener] of Object.entries(listeners)) socket.on(name, listener);
     socket.setTimeout(this.timeout);
   }
 
@@ -137,12 +216,21 @@ export class Server extends TcpServer {
       else if (owed.length > 0) owed[0]?.assignSocket(socket);
       else if (this.keepAliveTimeout > 0) socket.setTimeout(this.keepAliveTimeout + GRACE_MS);
     });
-    if (request.headers['expect'] === '100-continue') {
-      if (this.emit('checkContinue', request, response)) return FOLLOWS.body;
-      response.writeContinue();
-    }
-    this.emit('request', request, response);
+    this.#dispatch(request, response);
     return FOLLOWS.body;
+  }
+
+  #dispatch(request: IncomingMessage, response: ServerResponse): void {
+    const { host, expect } = request.headers;
+    if (host === undefined && this.requireHostHeader && request.httpVersionMinor === 1)
+      response.writeHead(400, { Connection: 'close' }).end();
+    else if (expect === undefined) this.emit('request', request, response);
+    else if (/100-continue/i.test(`${expect}`)) {
+      response.awaitsContinue = true;
+      if (this.emit('checkContinue', request, response)) return;
+      response.writeContinue();
+      this.emit('request', request, response);
+    } else if (!this.emit('checkExpectation', request, response)) response.writeHead(417).end();
   }
 }
 

@@ -7,7 +7,14 @@ import { endpointOf, Socket, type SocketOptions } from './socket.ts';
 
 const ANY = '0.0.0.0';
 
-export class Server extends EventEmitter {
+/** A base class that can make an existing object the instance. */
+function Emitter(this: object, existing = this): object {
+  Reflect.apply(EventEmitter, existing, []);
+  return existing;
+}
+Emitter.prototype = EventEmitter.prototype;
+
+export class Server extends (Emitter as unknown as new (existing?: object) => EventEmitter) {
   maxConnections: number | undefined;
   readonly #options: SocketOptions;
   readonly #hold = new Hold();
@@ -15,8 +22,8 @@ export class Server extends EventEmitter {
   #address = ANY;
   #connections = 0;
 
-  constructor(options?: SocketOptions | Callback, listener?: Callback) {
-    super();
+  constructor(options?: SocketOptions | Callback, listener?: Callback, existing?: object) {
+    super(existing);
     this.#options = typeof options === 'function' ? {} : (options ?? {});
     const onConnection = typeof options === 'function' ? options : listener;
     if (onConnection !== undefined) this.on('connection', onConnection);
@@ -61,6 +68,10 @@ export class Server extends EventEmitter {
     this.#hold.setActive(false);
     this.#closeIfEmpty();
     return this;
+  }
+
+  [Symbol.asyncDispose](): Promise<unknown> {
+    return new Promise((resolve) => this.close(resolve));
   }
 
   getConnections(callback: Callback): void {

@@ -43,6 +43,10 @@ export function glimpse(bytes: Uint8Array): string {
   return `${text.trimEnd().replace(/\r?\n/g, '\\n')}${bytes.length > text.length ? '...' : ''}`;
 }
 
+/** Of a message of HTTP the first line and the body say most. */
+const withoutHeaders = (bytes: Buffer): Buffer =>
+  Buffer.from(bytes.toString('latin1').replace(/^(.*HTTP\/1\.1.*)\r\n(.+\r\n)*\r\n/, '$1 '), 'latin1');
+
 export class Socket extends Duplex {
   connecting = false;
   bytesRead = 0;
@@ -91,6 +95,10 @@ export class Socket extends Duplex {
     return this.writable ? 'writeOnly' : 'closed';
   }
 
+  get bufferSize(): number {
+    return this.writableLength;
+  }
+
   address(): object {
     return { address: this.localAddress, family: 'IPv4', port: this.localPort };
   }
@@ -137,13 +145,17 @@ export class Socket extends Duplex {
   }
 
   override _write(bytes: Buffer, _: unknown, done: Done): void {
-    if (this.isNarrated) note(() => `sends ${glimpse(bytes)}`);
+    if (this.isNarrated && bytes.length > 0) note(() => `sends ${glimpse(withoutHeaders(bytes))}`);
     this.#idle?.refresh();
     this.bytesWritten += bytes.length;
     if (this.#end === null) done(coded('ERR_SOCKET_CLOSED', 'Socket is closed'));
     else if (!this.#end.write(bytes)) this.#drained = done;
     else if (this.connecting) this.once('connect', done);
     else done();
+  }
+
+  override _writev(parts: { chunk: Buffer }[], done: Done): void {
+    this._write(Buffer.concat(parts.map(({ chunk }) => chunk)), null, done);
   }
 
   override _final(done: Done): void {
@@ -198,9 +210,11 @@ export class Socket extends Duplex {
       onDrain: () => this.#drain(),
       onError: carry((code: string) => {
         const { remoteAddress: address, remotePort: port } = this;
-        const error = stackless(() => this.connecting
-          ? systemError(code, 'connect', `connect ${code} ${address}:${port}`, { address, port })
-          : systemError(code, code === 'EPIPE' ? 'write' : 'read'));
+        const error = stackless(() =>
+          this.connecting
+            ? systemError(code, 'connect', `connect ${code} ${address}:${port}`, { address, port })
+            : systemError(code, code === 'EPIPE' ? 'write' : 'read'),
+        );
         if (this.isNarrated) note(() => error.message, site);
         this.destroy(error);
       }),

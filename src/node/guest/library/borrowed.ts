@@ -1,14 +1,12 @@
 import assert from 'node:assert';
 import hooks from 'node:async_hooks';
 import { posix } from 'node:path';
-import { Transform } from 'node:stream';
 import url from 'node:url';
 import util from 'node:util';
-import zlib from 'node:zlib';
 import { borrowed, checkCallback, completed } from '../runtime/errors.ts';
 import { type Callback, life, nextTick } from '../runtime/life.ts';
 import { currentProcess } from '../runtime/process.ts';
-import { deferred, PROMISIFIED } from '../runtime/timers.ts';
+import { PROMISIFIED } from '../runtime/timers.ts';
 import { adopt } from './values.ts';
 
 /** Modules that are Node's own but for what makes a promise, waits, or looks at the real process. */
@@ -97,33 +95,6 @@ export function assertModule(real: typeof assert.strict | typeof assert = assert
     rejects: awaiting(real.throws),
     doesNotReject: awaiting(real.doesNotThrow),
   });
-}
-
-export function zlibModule(): object {
-  const offered = borrowed(zlib, 'crc32');
-  for (const name of [
-    'gzip',
-    'gunzip',
-    'deflate',
-    'inflate',
-    'deflateRaw',
-    'inflateRaw',
-    'unzip',
-    'brotliCompress',
-    'brotliDecompress',
-  ] as const) {
-    const later = deferred(zlib[`${name}Sync`]);
-    offered[name] = later;
-    offered[`${name}Sync`] = zlib[`${name}Sync`];
-    offered[`create${name[0]?.toUpperCase()}${name.slice(1)}`] = (options?: object) => {
-      const parts: Buffer[] = [];
-      return new Transform({
-        transform: (bytes, _, done) => done(void parts.push(bytes)),
-        flush: (done) => later(Buffer.concat(parts), options, done),
-      });
-    };
-  }
-  return completed('node:zlib', offered, zlib);
 }
 
 export function hooksModule(): object {

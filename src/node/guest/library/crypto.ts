@@ -4,6 +4,7 @@ import { bytesOf } from '../fs/contents.ts';
 import { borrowed, coded, completed, refusing } from '../runtime/errors.ts';
 import { type Callback, life } from '../runtime/life.ts';
 import { deferred, timerPromises } from '../runtime/timers.ts';
+import { checkSigningKey, sign, subtleSignatures } from './signatures.ts';
 
 /** 53 bits, as `Math.random` may have. */
 export function random(): number {
@@ -41,7 +42,7 @@ const nowOrLater =
     typeof args.at(-1) === 'function' ? deferred(compute)(...args) : compute(...args);
 
 /** Node's hashes and ciphers are streams of the real event loop: ours only lend their arithmetic. */
-function streaming(name: 'createHash' | 'createHmac' | 'createCipheriv' | 'createDecipheriv'): Callback {
+function streaming(name: `create${'Hash' | 'Hmac' | 'Cipheriv' | 'Decipheriv' | 'Sign' | 'Verify'}`): Callback {
   const wrap = (inner: Record<string, Callback>): Transform => {
     const stream = new Transform({
       transform(bytes, _, done) {
@@ -55,6 +56,8 @@ function streaming(name: 'createHash' | 'createHmac' | 'createCipheriv' | 'creat
       'digest',
       'final',
       'copy',
+      'sign',
+      'verify',
       'setAAD',
       'getAuthTag',
       'setAuthTag',
@@ -62,6 +65,7 @@ function streaming(name: 'createHash' | 'createHmac' | 'createCipheriv' | 'creat
     ]) {
       if (!(method in inner)) continue;
       Reflect.set(stream, method, (...args: unknown[]) => {
+        if (method === 'sign') checkSigningKey(args[0]);
         const result = inner[method]?.(...args);
         if (method === 'copy') return wrap(result as typeof inner);
         return result === inner ? stream : result;
@@ -74,10 +78,11 @@ function streaming(name: 'createHash' | 'createHmac' | 'createCipheriv' | 'creat
 
 const subtle = {
   ...Object.fromEntries(
-    'encrypt decrypt sign verify generateKey deriveKey deriveBits importKey exportKey wrapKey unwrapKey'
+    'encrypt decrypt generateKey deriveKey deriveBits exportKey wrapKey unwrapKey'
       .split(' ')
       .map((name) => [name, refusing(`crypto.subtle.${name}`)]),
   ),
+  ...subtleSignatures,
   async digest(algorithm: string | { name: string }, data: unknown) {
     const hash = real.createHash(Object(algorithm).name ?? algorithm).update(viewOf(data));
     return timerPromises.setImmediate(new Uint8Array(hash.digest()).buffer);
@@ -100,6 +105,10 @@ export function cryptoModule(): object {
     randomFill: deferred(fill),
     pbkdf2: deferred(real.pbkdf2Sync),
     scrypt: deferred(real.scryptSync),
+    sign: nowOrLater(sign),
+    verify: nowOrLater(real.verify),
+    createSign: streaming('createSign'),
+    createVerify: streaming('createVerify'),
     createHash: streaming('createHash'),
     createHmac: streaming('createHmac'),
     createCipheriv: streaming('createCipheriv'),

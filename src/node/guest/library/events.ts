@@ -64,10 +64,25 @@ function on(source: Source, name: string, options: Options = {}): AsyncIterable<
   return queue.on('close', () => stops.map((stop) => stop()))[Symbol.asyncIterator]();
 }
 
+const errorMonitor = Symbol('events.errorMonitor');
+const captureRejectionSymbol = Symbol.for('nodejs.rejection');
+const { emit, listenerCount } = EventEmitter.prototype;
+
+Object.assign(EventEmitter.prototype, {
+  emit(this: EventEmitter, name: string, ...args: unknown[]) {
+    if (name === 'error') emit.call(this, errorMonitor, ...args);
+    return emit.call(this, name, ...args);
+  },
+  listenerCount(this: EventEmitter, name: string, listener?: Callback) {
+    return listener ? this.listeners(name).filter((each) => each === listener).length : listenerCount.call(this, name);
+  },
+});
+
 export const events = Object.assign(EventEmitter, {
   once,
   on,
-  errorMonitor: Symbol('events.errorMonitor'),
+  errorMonitor,
+  captureRejectionSymbol,
   setMaxListeners() {},
   getMaxListeners: (source: Source) => (source instanceof EventTarget ? 0 : source.getMaxListeners()),
   getEventListeners: (source: Source, name: string) =>

@@ -1,7 +1,7 @@
 import { LOOPBACK } from '../../syscalls.ts';
 import { monotonicUs } from '../runtime/clocks.ts';
-import { ERRNO, refusing } from '../runtime/errors.ts';
-import { type Callback, life } from '../runtime/life.ts';
+import { ERRNO } from '../runtime/errors.ts';
+import { life } from '../runtime/life.ts';
 import { SIGNALS } from '../runtime/process.ts';
 
 /** What packages ask about their surroundings while they load: one small Linux, the same everywhere. */
@@ -38,25 +38,5 @@ export const os = {
         internal: false,
       },
     ],
-  }),
-};
-
-const channel = (name: string) => ({
-  name,
-  hasSubscribers: false,
-  publish() {},
-  subscribe: refusing('node:diagnostics_channel.subscribe'),
-});
-const untraced = (action: Callback, _: unknown, self: unknown, ...args: unknown[]) => action.apply(self, args);
-
-/** Packages may publish; nobody can listen. */
-export const diagnostics = {
-  channel,
-  hasSubscribers: () => false,
-  tracingChannel: (name: string) => ({
-    ...channel(name),
-    ...Object.fromEntries(['start', 'end', 'asyncStart', 'asyncEnd', 'error'].map((each) => [each, channel(each)])),
-    traceSync: untraced,
-    tracePromise: untraced,
   }),
 };

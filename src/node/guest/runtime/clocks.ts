@@ -25,6 +25,25 @@ export const performance = {
   eventLoopUtilization: () => ({ idle: uptimeMs(), active: 0, utilization: 0 }),
 };
 
+/** For libraries of metrics: code takes no time here, so the loop is never late and no collection is seen. */
+export const idleMeters = {
+  monitorEventLoopDelay: () => ({
+    ...{ count: 0, min: 0, max: 0, mean: 0, stddev: 0 },
+    enable: () => true,
+    disable: () => true,
+    reset() {},
+    percentile: () => 0,
+  }),
+  PerformanceObserver: function observer() {
+    return {
+      observe({ type, entryTypes = [type] }: { type?: string; entryTypes?: unknown[] }) {
+        if (entryTypes.some((each) => each !== 'gc')) refuse(`a PerformanceObserver of ${entryTypes}`);
+      },
+      disconnect() {},
+    };
+  },
+};
+
 const NativeDate = Date;
 
 /** A text without a zone means UTC. */

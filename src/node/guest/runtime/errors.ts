@@ -52,6 +52,9 @@ export function checkCallback(callback: unknown): void {
   throw coded('ERR_INVALID_ARG_TYPE', 'The "callback" argument must be of type function', TypeError);
 }
 
+/** The remedy for what our HTTP lacks. */
+export const TAKE_NODES = "say http: 'node' in the definition, for Node's own node:http and fetch";
+
 /** Ends the run, whether the program catches this or not: what followed would prove nothing. */
 export function refuse(what: string, remedy?: string): never {
   life.host.refuse(what, here(), remedy);

@@ -75,13 +75,16 @@ const FUNCTIONS = {
   umask: () => 0o022,
   getuid: () => 1_000,
   getgid: () => 1_000,
-  memoryUsage: () => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 }),
+  geteuid: () => 1_000,
+  getegid: () => 1_000,
+  getActiveResourcesInfo: () => [],
+  setSourceMapsEnabled() {},
+  memoryUsage: Object.assign(() => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 }), {
+    rss: () => 0,
+  }),
   cpuUsage: () => ({ user: 0, system: 0 }),
   ...Object.fromEntries(
-    ['binding', 'dlopen', 'execve', 'loadEnvFile', 'setuid', 'setgid'].map((name) => [
-      name,
-      refusing(`process.${name}`),
-    ]),
+    ['binding', 'dlopen', 'execve', 'setuid', 'setgid'].map((name) => [name, refusing(`process.${name}`)]),
   ),
 };
 
@@ -106,9 +109,10 @@ export const currentProcess = perLife(() => {
     platform: 'linux',
     arch: 'x64',
     version: `v${VERSION}`,
-    versions: { node: VERSION },
+    versions: { node: VERSION, v8: '12.4.254.21' },
     release: { name: 'node' },
     features: {},
+    config: { variables: {} },
     exitCode: undefined as number | undefined,
     [Symbol.toStringTag]: 'process',
   });
@@ -143,6 +147,7 @@ export function onSignal(name: string): void {
 export function onUncaught(error: unknown, origin = 'uncaughtException'): void {
   if (life.isOver) return;
   try {
+    currentProcess().emit('uncaughtExceptionMonitor', error, origin);
     if (currentProcess().emit('uncaughtException', error, origin)) return;
     tellExit(1);
   } catch (second) {

@@ -27,19 +27,9 @@ const { resolve } = Promise;
 let isOurLook = false;
 let settled: Promise<unknown>[] = [];
 const rejected: [reason: unknown, promise: Promise<unknown>][] = [];
-
-/** Work joins the queue of promises only when one settles or gets a listener. */
-let isStirred = false;
 const DONE = Promise.resolve();
 
-export function takeStirred(): boolean {
-  const was = isStirred;
-  isStirred = false;
-  return was;
-}
-
 function hear(promise: object): void {
-  isStirred = true;
   if (!isOurLook && !Heard.is(promise)) new Heard(promise);
 }
 
@@ -74,8 +64,8 @@ export function watchPromises(): void {
   });
 }
 
+/** The look comes within the same draining: to enter the context again costs a fifth of a small event. */
 export function onSettled(promise: Promise<unknown>): void {
-  isStirred = true;
   if (!Heard.is(promise) && settled.push(promise) === 1) queueMicrotask(probeSettled);
 }
 

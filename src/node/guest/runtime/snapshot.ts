@@ -3,7 +3,8 @@
  * (globals, prototypes, `fs.close`), so it is written down first and put back afterwards.
  */
 
-const { apply, ownKeys, getOwnPropertyDescriptor, defineProperty, deleteProperty, getPrototypeOf, isExtensible } = Reflect;
+const { apply, ownKeys, getOwnPropertyDescriptor, defineProperty, deleteProperty, getPrototypeOf, isExtensible } =
+  Reflect;
 const { is } = Object;
 
 type Key = string | symbol;
@@ -23,11 +24,22 @@ const kept: Kept[] = [];
 const byObject = new Map<unknown, Kept>();
 const keptOf = byObject.get.bind(byObject);
 
+/** A package may mark a plain function as wrapped. There are hundreds, so each is kept only just before that happens. */
+const markable = new Set<unknown>();
+const isMarkable = markable.has.bind(markable);
+const MARKABLE = new Proxy(Object.create(Function.prototype), {
+  set(target, key, value, receiver) {
+    if (isMarkable(receiver)) keepOne(receiver);
+    return Reflect.set(target, key, value, receiver);
+  },
+});
+
 /** Writes down a module or the global object, with its functions and the objects, classes and prototypes below it. */
 export function keep(root: object): void {
   keepTree(root);
   for (const { value, enumerable } of Object.values(Object.getOwnPropertyDescriptors(root))) {
-    if (enumerable && value instanceof Function) keepOne(value);
+    if (enumerable && value instanceof Function && keptOf(value) === undefined)
+      markable.add(Object.setPrototypeOf(value, MARKABLE));
   }
 }
 
@@ -59,7 +71,9 @@ export function watchDefinitions(): void {
     const define = Reflect.get(owner, name);
     const isMethod = owner === Object.prototype;
     Reflect.set(owner, name, function (this: unknown, ...args: unknown[]) {
-      const changed = keptOf(isMethod ? this : args[0]);
+      const object = isMethod ? this : args[0];
+      if (isMarkable(object)) keepOne(object);
+      const changed = keptOf(object);
       if (changed !== undefined) changed.isRedefined = true;
       return apply(define, this, args);
     });
@@ -95,7 +109,15 @@ function keepOne(value: unknown): Kept | undefined {
   const properties = keys.map((key) => getOwnPropertyDescriptor(object, key) as PropertyDescriptor);
   const writableKeys = keys.filter((_, at) => properties[at]!.writable);
   const values = writableKeys.map((key) => object[key]);
-  const made = { object, prototype: getPrototypeOf(object), keys, properties, writableKeys, values, isRedefined: false };
+  const made = {
+    object,
+    prototype: getPrototypeOf(object),
+    keys,
+    properties,
+    writableKeys,
+    values,
+    isRedefined: false,
+  };
   kept.push(made);
   byObject.set(object, made);
   return made;
@@ -116,7 +138,8 @@ function restore(changed: Kept): boolean {
   changed.isRedefined = false;
   for (let index = 0; index < present.length; index++) {
     const key = present[index]!;
-    if (!(key === keys[at] ? defineProperty(object, key, properties[at++]!) : deleteProperty(object, key))) return false;
+    if (!(key === keys[at] ? defineProperty(object, key, properties[at++]!) : deleteProperty(object, key)))
+      return false;
   }
   return at === keys.length;
 }

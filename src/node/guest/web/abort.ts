@@ -50,6 +50,13 @@ export class CustomEvent extends Event {
   }
 }
 
+export class MessageEvent extends Event {
+  constructor(type: string, options?: { cancelable?: boolean }) {
+    super(type, options);
+    Object.assign(this, { data: null, origin: '', lastEventId: '' }, options);
+  }
+}
+
 type Listener = Callback | { handleEvent: Callback };
 
 export class EventTarget {
@@ -100,7 +107,10 @@ export class AbortSignal extends EventTarget {
   static timeout(ms: number): AbortSignal {
     const signal = new AbortSignal();
     setTimeout(() => {
-      abort(signal, stackless(() => new DOMException('The operation was aborted due to timeout', 'TimeoutError')));
+      abort(
+        signal,
+        stackless(() => new DOMException('The operation was aborted due to timeout', 'TimeoutError')),
+      );
     }, ms).unref();
     return signal;
   }

@@ -1,8 +1,9 @@
-import { Readable } from 'node:stream';
+import { pipeline, Readable } from 'node:stream';
 import { Agent } from '../http/agent.ts';
 import { ClientRequest } from '../http/client.ts';
 import type { IncomingMessage } from '../http/incoming.ts';
-import { coded, refuse } from '../runtime/errors.ts';
+import { codecStream } from '../library/zlib.ts';
+import { coded, refuse, TAKE_NODES } from '../runtime/errors.ts';
 import { perLife } from '../runtime/life.ts';
 import { Headers } from './headers.ts';
 import { Body, type Content, Request, type RequestInit, Response } from './messages.ts';
@@ -11,6 +12,13 @@ import { Body, type Content, Request, type RequestInit, Response } from './messa
 const CONNECT_MS = 10_000;
 const SILENCE_MS = 300_000;
 const REDIRECTS_MAX = 20;
+const USUAL_HEADERS = Object.entries({
+  accept: '*/*',
+  'accept-language': '*',
+  'sec-fetch-mode': 'cors',
+  'user-agent': 'node',
+  'accept-encoding': 'gzip, deflate',
+});
 const agent = perLife(() => new Agent({ keepAlive: true, keepAliveMsecs: 60_000, timeout: 4_000 }));
 
 const failure = (cause: Error, message = 'fetch failed'): Error => {
@@ -20,11 +28,11 @@ const failure = (cause: Error, message = 'fetch failed'): Error => {
 
 function exchange(url: URL, { method, headers, signal }: Request, content: Content): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    if (url.protocol !== 'http:')
-      refuse(url.protocol === 'https:' ? `TLS (${url.origin})` : `fetch of ${url.protocol}`);
+    if (url.protocol === 'https:') refuse(`TLS (${url.origin})`);
+    if (url.protocol !== 'http:') refuse(`fetch of ${url.protocol}`, TAKE_NODES);
     const { hostname, port, pathname, search } = url;
     const request = new ClientRequest({ hostname, port, path: pathname + search, method, signal, agent: agent() });
-    request.setHeader('accept', '*/*').setHeader('user-agent', 'node').setHeaders(headers);
+    request.setHeaders(USUAL_HEADERS).setHeaders(headers);
     request.on('response', resolve).on('error', reject);
     request.on('socket', (socket) => {
       socket.setTimeout(socket.connecting ? CONNECT_MS : SILENCE_MS);
@@ -44,20 +52,26 @@ function exchange(url: URL, { method, headers, signal }: Request, content: Conte
   });
 }
 
-async function* streamed(message: IncomingMessage, { signal }: Request): AsyncGenerator<Buffer> {
+async function* streamed(message: IncomingMessage, { signal }: Request): AsyncGenerator<Uint8Array> {
   try {
     message.socket.ref();
-    yield* message;
+    for await (const bytes of message) yield new Uint8Array(bytes);
   } catch (error) {
     throw signal.aborted ? signal.reason : failure(error as Error, 'terminated');
   }
 }
 
+async function* decoded(content: Buffer | AsyncIterable<unknown>, coding: string): AsyncGenerator<Uint8Array> {
+  const decoder = codecStream(coding === 'br' ? 'BrotliDecompress' : 'Unzip');
+  for await (const bytes of pipeline(Readable.from(content), decoder, () => {})) yield new Uint8Array(bytes);
+}
+
 function responseOf(message: IncomingMessage, request: Request): Response {
   const status = message.statusCode as number;
-  if (/gzip|deflate|br/.test(String(message.headers['content-encoding']))) refuse('a compressed answer to fetch');
   // What has arrived whole frees its connection, whether anybody reads it or not. The rest keeps nobody alive unread.
-  const content = message.complete ? (message.read() ?? Buffer.alloc(0)) : streamed(message, request);
+  let content = message.complete ? (message.read() ?? Buffer.alloc(0)) : streamed(message, request);
+  const coding = String(message.headers['content-encoding']);
+  if (/^(gzip|deflate|br)$/.test(coding)) content = decoded(content, coding);
   if (!message.complete) message.socket.unref();
   const hasBody = request.method !== 'HEAD' && status !== 204 && status !== 304;
   const response = new Response(hasBody ? content : null, { status, statusText: message.statusMessage ?? '' });
@@ -67,7 +81,7 @@ function responseOf(message: IncomingMessage, request: Request): Response {
 }
 
 export async function fetch(input: Request | URL | string, init?: RequestInit): Promise<Response> {
-  if (Object(init).dispatcher !== undefined) refuse('the option dispatcher of the global fetch');
+  if (Object(init).dispatcher !== undefined) refuse('the option dispatcher of the global fetch', TAKE_NODES);
   let request = new Request(input, init);
   for (let hops = 0; ; hops++) {
     const { signal, redirect, method } = request;

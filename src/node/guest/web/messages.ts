@@ -1,7 +1,8 @@
 import { ReadableStream } from 'web-streams-polyfill';
 import { bytesOf } from '../fs/contents.ts';
-import { refuse } from '../runtime/errors.ts';
+import { refuse, TAKE_NODES } from '../runtime/errors.ts';
 import { AbortSignal } from './abort.ts';
+import { Blob } from './blob.ts';
 import { Headers, type HeadersInit } from './headers.ts';
 import { consumers, toWeb } from './streams.ts';
 
@@ -18,7 +19,10 @@ export class Body {
     if (body === null || body === undefined) this.#content = null;
     else if (body instanceof ArrayBuffer) this.#content = Buffer.from(body.slice(0));
     else if (ArrayBuffer.isView(body)) this.#content = Buffer.from(bytesOf(body));
-    else if (Symbol.asyncIterator in Object(body)) this.#content = body as AsyncIterable<unknown>;
+    else if (body instanceof Blob) {
+      if (body.type !== '' && !this.#headers.has('content-type')) this.#headers.set('content-type', body.type);
+      this.#content = Buffer.from(Blob.bytesOf(body));
+    } else if (Symbol.asyncIterator in Object(body)) this.#content = body as AsyncIterable<unknown>;
     else {
       const type = body instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain';
       if (!this.#headers.has('content-type')) this.#headers.set('content-type', `${type};charset=UTF-8`);
@@ -27,13 +31,13 @@ export class Body {
   }
 
   static take(body: Body): Content {
-    if (body.#isUsed) throw new TypeError('Body is unusable: Body has already been read');
+    if (body.bodyUsed) throw new TypeError('Body is unusable: Body has already been read');
     body.#isUsed = body.#content !== null;
     return body.#content;
   }
 
   static copy(body: Body): Content {
-    if (body.#isUsed) throw new TypeError('Body has already been consumed.');
+    if (body.bodyUsed) throw new TypeError('Body has already been consumed.');
     if (body.#content === null || Buffer.isBuffer(body.#content)) return body.#content;
     const [kept, given] = (body.body as ReadableStream).tee();
     body.#content = kept;
@@ -47,11 +51,13 @@ export class Body {
   get body(): ReadableStream | null {
     const content = this.#content;
     if (content === null || content instanceof ReadableStream) return content;
-    return (this.#content = toWeb(Buffer.isBuffer(content) ? [content] : content));
+    return (this.#content = toWeb(
+      Buffer.isBuffer(content) ? [new Uint8Array(content)].filter(({ length }) => length > 0) : content,
+    ));
   }
 
   get bodyUsed(): boolean {
-    return this.#isUsed;
+    return this.#isUsed || (this.#content instanceof ReadableStream && Reflect.get(this.#content, '_disturbed'));
   }
 
   async text(): Promise<string> {
@@ -70,12 +76,12 @@ export class Body {
     return (await this.bytes()).buffer;
   }
 
-  blob(): never {
-    refuse('Blob');
+  async blob(): Promise<Blob> {
+    return new Blob([await this.#read()], { type: this.#headers.get('content-type') ?? '' });
   }
 
   formData(): never {
-    refuse('FormData');
+    refuse('FormData', TAKE_NODES);
   }
 
   #read(): Buffer | Promise<Buffer> {
@@ -92,6 +98,14 @@ export interface RequestInit {
   readonly redirect?: string;
 }
 
+function hrefOf(text: string): string {
+  try {
+    return new URL(text).href;
+  } catch (cause) {
+    throw new TypeError(`Failed to parse URL from ${text}`, { cause });
+  }
+}
+
 export class Request extends Body {
   readonly url: string;
   readonly method: string;
@@ -102,7 +116,7 @@ export class Request extends Body {
     const base = input instanceof Request ? input : undefined;
     const body = init.body ?? (base && Body.take(base));
     super(body, init.headers ?? base?.headers);
-    this.url = base?.url ?? new URL(String(input)).href;
+    this.url = base?.url ?? hrefOf(String(input));
     this.method = (init.method ?? base?.method ?? 'GET').toUpperCase();
     this.signal = init.signal ?? base?.signal ?? new AbortSignal();
     this.redirect = init.redirect ?? base?.redirect ?? 'follow';
@@ -141,6 +155,10 @@ export class Response extends Body {
     const response = new Response(bytesOf(JSON.stringify(value)), init);
     if (!response.headers.has('content-type')) response.headers.set('content-type', 'application/json');
     return response;
+  }
+
+  static error(): Response {
+    return Object.assign(new Response(), { status: 0, type: 'error' });
   }
 
   static redirect(location: URL | string, status = 302): Response {
