@@ -16,7 +16,7 @@ for (let n = 1; n <= 5; n++) {
   await publisher.publishAsync('numbers', `${n}`, { qos: 2 });
   console.log(n);
 }
-for (let waits = 0; new Set(heard).size < 5 && waits < 600; waits++) await sleep(waits);
+for (let waits = 0; new Set(heard).size < 5 && waits < 280; waits++) await sleep(waits);
 always('none is missing', new Set(heard).size === 5, heard);
 always('none comes twice', heard.length === 5, heard);
 process.exit();

@@ -8,7 +8,7 @@ export async function count(get, put) {
       await put(++n, 'x'.repeat(300 * (1 + (n % 4))));
       console.log(`kept ${n}`);
     } catch (error) {
-      if (!/EIO|ENOSPC/.test(error.code)) throw error;
+      if (!/EIO|ENOSPC/.test(String(error))) throw error;
     }
   }
 }

@@ -13,7 +13,7 @@ function asking(...args: string[]): SystemDefinition {
 const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
   ['node-tcp', 1, asking('tcp', '10000')],
   ['node-http', 1, asking('http', '1000')],
-  ['node-shop', 40, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
+  ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
 ];
 
 /** Ordinary Node programs: two long runs, and short ones under faults. Each is bundled when it is measured. */

@@ -109,7 +109,7 @@ class ProtocolCourse extends Course {
         this.engine.report('INV-ALWAYS', name, { brokenOn: this.machine(host).name });
       if (!this.unmet.has(name) || !this.holds(name, property)) continue;
       this.unmet.delete(name);
-      this.machine(host).reached(HELD + name);
+      this.world.mark(HELD + name, host);
     }
   }
 

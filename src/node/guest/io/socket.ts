@@ -39,7 +39,8 @@ export function endpointOf(args: readonly unknown[]): [SocketOptions & { port: n
 /** The beginning of what is sent or written, for the story. */
 export function glimpse(bytes: Uint8Array): string {
   const text = Buffer.from(bytes.subarray(0, 72)).toString('latin1');
-  if (/[^\t\r\n -~]/.test(text)) return `${bytes.length} B`;
+  if (/[^\t\r\n -~]/.test(text))
+    return `${bytes.length} B (${Buffer.from(bytes.subarray(0, 8)).toString('hex')}${bytes.length > 8 ? '...' : ''})`;
   return `${text.trimEnd().replace(/\r?\n/g, '\\n')}${bytes.length > text.length ? '...' : ''}`;
 }
 
@@ -201,7 +202,7 @@ export class Socket extends Duplex {
       onData: carry((bytes: Uint8Array) => {
         this.#idle?.refresh();
         this.bytesRead += bytes.length;
-        if (!this.push(Buffer.from(bytes))) this.#end?.setReading(false);
+        if (!this.push(bytes)) this.#end?.setReading(false);
       }),
       onEnd: () => {
         this.push(null);

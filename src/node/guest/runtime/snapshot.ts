@@ -5,7 +5,7 @@
 
 const { apply, ownKeys, getOwnPropertyDescriptor, defineProperty, deleteProperty, getPrototypeOf, isExtensible } =
   Reflect;
-const { is } = Object;
+const { is, hasOwn, keys: namesOf, getOwnPropertySymbols: symbolsOf } = Object;
 
 type Key = string | symbol;
 
@@ -17,6 +17,11 @@ interface Kept {
   /** What an assignment can change. */
   readonly writableKeys: readonly Key[];
   readonly values: readonly unknown[];
+  /** What only `delete` can. */
+  readonly fixedKeys: readonly Key[];
+  /** Where an assignment adds a property. Both lists together cost a third of `ownKeys`. */
+  readonly names: readonly string[];
+  readonly symbolCount: number;
   isRedefined: boolean;
 }
 
@@ -116,6 +121,9 @@ function keepOne(value: unknown): Kept | undefined {
     properties,
     writableKeys,
     values,
+    fixedKeys: keys.filter((_, at) => !properties[at]!.writable && properties[at]!.configurable),
+    names: namesOf(object),
+    symbolCount: symbolsOf(object).length,
     isRedefined: false,
   };
   kept.push(made);
@@ -123,10 +131,11 @@ function keepOne(value: unknown): Kept | undefined {
   return made;
 }
 
-function isUnchanged({ object, keys, writableKeys, values, isRedefined }: Kept): boolean {
-  const present = ownKeys(object);
-  if (isRedefined || present.length !== keys.length) return false;
-  for (let at = 0; at < keys.length; at++) if (present[at] !== keys[at]) return false;
+function isUnchanged({ object, names, symbolCount, fixedKeys, writableKeys, values, isRedefined }: Kept): boolean {
+  const present = namesOf(object);
+  if (isRedefined || present.length !== names.length || symbolsOf(object).length !== symbolCount) return false;
+  for (let at = 0; at < names.length; at++) if (present[at] !== names[at]) return false;
+  for (let at = 0; at < fixedKeys.length; at++) if (!hasOwn(object, fixedKeys[at]!)) return false;
   for (let at = 0; at < values.length; at++) if (!is(object[writableKeys[at]!], values[at])) return false;
   return true;
 }

@@ -3,7 +3,7 @@ import { Agent } from '../http/agent.ts';
 import { ClientRequest } from '../http/client.ts';
 import type { IncomingMessage } from '../http/incoming.ts';
 import { codecStream } from '../library/zlib.ts';
-import { coded, refuse, TAKE_NODES } from '../runtime/errors.ts';
+import { coded, refuse, stackless, TAKE_NODES } from '../runtime/errors.ts';
 import { perLife } from '../runtime/life.ts';
 import { Headers } from './headers.ts';
 import { Body, type Content, Request, type RequestInit, Response } from './messages.ts';
@@ -23,7 +23,9 @@ const agent = perLife(() => new Agent({ keepAlive: true, keepAliveMsecs: 60_000,
 
 const failure = (cause: Error, message = 'fetch failed'): Error => {
   const isHangUp = cause.message === 'socket hang up' || cause.message === 'aborted';
-  return new TypeError(message, { cause: isHangUp ? coded('UND_ERR_SOCKET', 'other side closed') : cause });
+  return new TypeError(message, {
+    cause: isHangUp ? stackless(() => coded('UND_ERR_SOCKET', 'other side closed')) : cause,
+  });
 };
 
 function exchange(url: URL, { method, headers, signal }: Request, content: Content): Promise<IncomingMessage> {
