@@ -209,7 +209,7 @@ describe('the local engine', () => {
     expect(one).toHaveLength(4);
     expect(two).toEqual(one);
     expect(one!.every(({ verdict, traceHash }) => verdict === 'passed' && traceHash.length === 16)).toBe(true);
-  }, 30_000);
+  });
 
   it('collects coverage for plans that are handed in, not for seeds', async () => {
     const engine = new LocalEngine({ jobs: 1, worker: workerEntry(), watchdogMs: 60_000 });
@@ -224,5 +224,5 @@ describe('the local engine', () => {
     expect(plain!.result.coverage).toBeUndefined();
     expect(plain!.result.traceHash).toBe(covered!.result.traceHash);
     expect(await plansOf(source, 1)).toEqual([swarmPlan(40)]);
-  }, 30_000);
+  });
 });

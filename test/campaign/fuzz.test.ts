@@ -264,7 +264,7 @@ describe('firedrill fuzz', () => {
     expect(resumed.report.session.runs).toBe(500 - length);
     expect(resumed.report.summary).toEqual(undisturbed.report.summary);
     expect(stored(path)).toEqual(stored(whole));
-  }, 60_000);
+  });
 
   it('hears Ctrl-C and ends its workers', async () => {
     const path = database();
@@ -273,7 +273,7 @@ describe('firedrill fuzz', () => {
     pressed.process.kill('SIGINT');
     expect(await pressed.ended).toBe('0');
     expect(pressed.said()).toContain('PARTIAL, interrupted; go on with --resume');
-  }, 60_000);
+  });
 
   it('goes on for a time, and leaves an incomplete generation out of its figures', async () => {
     const path = database();

@@ -82,7 +82,7 @@ describe.runIf(process.platform === 'linux')('a parent that is killed', () => {
     expect(workers.map((pid) => residentBytes(pid) > 0)).toEqual([true, true]);
     parent.kill('SIGKILL');
     await expect.poll(() => workers.map(residentBytes), { timeout: 30_000 }).toEqual([0, 0]);
-  }, 90_000);
+  });
 });
 
 describe('resident memory', () => {

@@ -49,10 +49,10 @@ it('run names the faults that excuse a run, and writes a bundle whose replay nam
   const replayed = await typed('replay', /firedrill replay (\S+)/.exec(ran)?.[1] ?? '');
   expect(replayed).toContain(EXCUSE);
   expect(replayed).toContain('reproduced: hash');
-}, 60_000);
+});
 
 it('the terminal view names them', async () => {
   const recording = await recordRun(PLAN, runPlan, { expectedHash: null });
   expect(plainText(headerLines(recording, 0, null, 80))).toContain('inconclusive (excused by zeros-0 +2)');
   expect(recording.facts.explanation).toContain(EXCUSE);
-}, 60_000);
+});

@@ -197,20 +197,20 @@ describe('a configuration fails by what happens', () => {
     const [, minusOne] = readGateConfig('cluster-size: 3\n', 'c.yaml').probes(1);
     const { run } = await minusOne!(async (plan, options) => runPlan({ ...plan, faults: [] }, options));
     expect(run).toMatchObject({ verdict: 'inconclusive', reason: 'vacuous' });
-  }, 60_000);
+  });
 
   it('an election timeout below the round trip leaves no primary alone', async () => {
     const text = 'election-timeout-ms: 100\nheartbeat-interval-ms: 50\nnetwork: {rtt-ms: 300}\n';
     expect(await probed(text)).toMatch(/^config-/);
-  }, 60_000);
+  });
 
   it('without fsync acknowledged operations are not durable', async () => {
     expect(await probed('fsync: false\n')).toBe('config-steady: failed INV-DURABLE-ACK');
-  }, 60_000);
+  });
 
   it("the product's defaults pass", async () => {
     expect(
       await probed('heartbeat-interval-ms: 100\nelection-timeout-ms: 1000\nfsync: true\nnetwork: {rtt-ms: 1}\n'),
     ).toBe('');
-  }, 60_000);
+  });
 });

@@ -14,7 +14,7 @@ const command = (line: string) => firedrill(...line.split(' '), '--reports', rep
 test.each([
   ['run swarm --profile as_built_seekfix', 'is no profile of kimberlite'],
   ['fuzz --system offload --profile as_built', 'use one of intended, as_written'],
-  ['fuzz --system raftkv --variant literal', 'have no literal form'],
+  ['fuzz --system raftkv --variant literal', 'have one form only'],
   ['fuzz --system offload --variant literal --strategy swarm', 'leave out --strategy'],
 ])('%s is refused', async (line, told) => {
   expect(await command(line)).toMatchObject({ code: 64, err: expect.stringContaining(told) });

@@ -81,4 +81,4 @@ it('the command line in the bug report of a rehearsal runs to the same violation
   expect(fieldText(report, 'Observed')).toMatch(/^assertion failed: commit_number <= op_number/);
   expect(second.traceHash).toBe(first.traceHash);
   expect(second.commands.find(({ step }) => step === 'report')?.stdout).toBe(report);
-}, 60_000);
+});

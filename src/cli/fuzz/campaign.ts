@@ -1,12 +1,12 @@
 import { REHEARSED } from '../../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
 import { type Asked, resumable } from '../../campaign/resume.ts';
-import { DEFAULT_STRATEGY, LITERAL, strategyOf } from '../../campaign/strategy.ts';
+import { DEFAULT_STRATEGY, LITERAL } from '../../campaign/strategy.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
-import { drawnId } from '../../systems/drawn.ts';
-import { systemOf, usualSystem } from '../../systems/registry.ts';
+import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
+import { usualSystem } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
 import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
@@ -115,10 +115,14 @@ async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
 
 function drawnCase(id: string, system: string, { variant, strategy, profile }: FuzzOptions): Chosen {
   if (profile !== undefined) checkProfile(profile, [system]);
-  if (variant === 'literal') {
-    if (strategy !== null) throw new UserError('the literal form is drawn in one way only', 'leave out --strategy');
-    // Refuses a system without one before a campaign is stored.
-    strategyOf(LITERAL, { system: systemOf(system) });
+  if (variant !== null && systemDrawnAs(id)?.drawLiteral === undefined) {
+    throw new UserError(
+      `no run is left: the drawn plans of ${system} have one form only`,
+      'leave out --variant, or name a --scenario',
+    );
+  }
+  if (variant === 'literal' && strategy !== null) {
+    throw new UserError('the literal form is drawn in one way only', 'leave out --strategy');
   }
   const name = variant === 'literal' ? LITERAL : (strategy ?? DEFAULT_STRATEGY);
   return { system, scenarios: [id], variants: ['swarm'], strategy: name };
