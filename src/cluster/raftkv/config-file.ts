@@ -40,7 +40,10 @@ export const CONFIG_KEYS: readonly (readonly [key: string, field: keyof Config, 
 const UNSET: Config = { ...CONFIG_DEFAULT, raftEnabled: 0, nodeId: 'node1', bootstrap: 0, joinAddr: '' };
 
 export function configText(config: Config): string {
-  const document = new Document({ server: { http_addr: `:${HTTP_PORT}` }, storage: { data_dir: DATA_DIRECTORY } });
+  const document = new Document({
+    server: { http_addr: `0.0.0.0:${HTTP_PORT}` },
+    storage: { data_dir: DATA_DIRECTORY },
+  });
   for (const [key, field, form] of CONFIG_KEYS) {
     const value = config[field];
     const written = form === 'switch' ? value === 1 : form === 'duration' ? durationText(Number(value)) : value;

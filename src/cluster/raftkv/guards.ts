@@ -15,10 +15,16 @@ export const DEFECTS = [
   ['join-takes-full-url', 'AMB-23'],
   ['catch-up-before-vote', 'AMB-24'],
   ['transfer-endpoint', 'AMB-32'],
+  ['leader-gauge', 'AMB-36'],
+  ['numeric-status', 'AMB-37'],
+  ['http-operations-measured', 'AMB-38'],
+  ['gauges-fed', 'AMB-40'],
   ['wal-settings-used', 'AMB-43'],
   ['cache-in-cluster', 'AMB-44'],
   ['log-batches', 'AMB-48'],
   ['rate-limit-refills', 'AMB-50'],
+  ['validate-command', 'AMB-51'],
+  ['secret-as-documented', 'AMB-52'],
   ['cluster-checks-token', 'AMB-54'],
   ['log-reopens-at-end', 'AMB-55'],
   ['torn-tail-cut', 'AMB-56'],
@@ -37,6 +43,11 @@ export const DEFECTS = [
 
 /** What the binary has, too: only a planted bug takes it away. */
 type Sound =
+  | 'bootstrap-read'
+  | 'cache-size-read'
+  | 'ready-needs-leader'
+  | 'requests-unlogged'
+  | 'snapshot-call-waits'
   | 'expiry-logged'
   | 'wal-synced'
   | 'log-synced'

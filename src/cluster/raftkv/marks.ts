@@ -73,4 +73,7 @@ export const MARKS: readonly KnownMark[] = [
 export const OTHER_MARKS: readonly string[] = [
   ...DEFECTS.map(([, ambiguity]) => ambiguity.toLowerCase()),
   MUTANT_FIRED,
+  'prepared',
+  'closing-restart',
+  'store-snapshot-begun',
 ];

@@ -1,6 +1,7 @@
 import type { PlantedBug } from '../../engine/planted-bug.ts';
 import type { Safeguard } from '../raft/ports.ts';
 import type { Guard } from './guards.ts';
+import { PROCEDURE_MUTANTS } from './operations/judges/table.ts';
 
 /** A planted bug is a run without one safeguard of Raft or guard of the store (R27). */
 export interface Mutant extends PlantedBug {
@@ -217,4 +218,5 @@ export const MUTANTS: readonly Mutant[] = [
     'AMB-65',
     'a key leaves the memory when its deletion is proposed',
   ),
+  ...PROCEDURE_MUTANTS,
 ];

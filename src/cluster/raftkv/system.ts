@@ -8,6 +8,8 @@ import { history } from './judges/history.ts';
 import { MEANINGS } from './judges/judges.ts';
 import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MUTANTS } from './mutants.ts';
+import { REHEARSAL_FAULTS } from './operations/faults.ts';
+import { PROCEDURE_MEANINGS } from './operations/judges/table.ts';
 import { planLimits, SETTINGS } from './settings.ts';
 import { OPERATOR_STEPS, ZONES } from './subject/faults.ts';
 import { story } from './subject/story.ts';
@@ -24,10 +26,10 @@ export const RAFTKV: System = {
   settings: SETTINGS,
   limits: planLimits,
   draw: drawPlan,
-  faults: OPERATOR_STEPS,
+  faults: [...OPERATOR_STEPS, ...REHEARSAL_FAULTS],
   guards: DEFECTS.map(([guard]) => guard),
   mutants: MUTANTS,
-  meanings: MEANINGS,
+  meanings: { ...MEANINGS, ...PROCEDURE_MEANINGS },
   marks: MARKS,
   otherMarks: OTHER_MARKS,
   shrinking: SHRINKING,

@@ -31,7 +31,9 @@ function answerOf(exchange: Exchange): Answer | null {
     case 'GET /health':
       return json(200, { status: 'healthy', ...role });
     case 'GET /ready':
-      return role.leader === '' ? failure(503, 'no leader elected') : json(200, { status: 'ready', ...role });
+      return role.leader === '' && !exchange.context.guards.waives('ready-needs-leader')
+        ? failure(503, 'no leader elected')
+        : json(200, { status: 'ready', ...role });
     case 'GET /metrics':
       return plain(200, exchange.metrics());
     case 'GET /stats':
@@ -72,8 +74,11 @@ function snapshot({ context: { guards }, store, replica, respond }: Exchange): v
   const failed = failure(500, 'failed to create snapshot');
   const message = 'snapshot created successfully';
   const folder = guards.has('snapshots-in-folder') ? `${DATA_DIRECTORY}/` : '';
-  const ofStore = (): void =>
-    store.snapshot((file) => respond(file === '' ? failed : json(200, { snapshot: folder + file, message })));
+  const ofStore = (): void => {
+    const waits = !guards.waives('snapshot-call-waits');
+    if (!waits) respond(json(200, { message }));
+    store.snapshot((file) => waits && respond(file === '' ? failed : json(200, { snapshot: folder + file, message })));
+  };
   if (replica === null) ofStore();
   replica?.snapshot((isTaken) => {
     if (!isTaken) respond(failed);

@@ -146,6 +146,7 @@ export class Store implements Image {
   private *copy(): Task {
     const { host, files, config, guards, observer } = this.context;
     const [items, sequence, beganUs] = [new Map(this.items), this.sequence, host.monotonicUs()];
+    host.reached('store-snapshot-begun');
     host.log('info', () => `creating snapshot: copying keys after record ${sequence}`);
     yield* files.sleep(TIMER.snapshotCopy, config.snapshotCopyUs);
     if (this.sequence !== sequence) guards.waives('snapshot-under-lock');

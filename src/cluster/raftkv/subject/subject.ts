@@ -1,5 +1,6 @@
 import type { Engine } from '../../../engine/engine.ts';
 import type { Look, Screen } from '../../../engine/look.ts';
+import type { IncidentLog, Operations } from '../../../engine/operations.ts';
 import type { Property } from '../../../engine/property.ts';
 import type { Remembered } from '../../../engine/subject.ts';
 import type { BuildOptions, HostEntry } from '../../../engine/system.ts';
@@ -18,6 +19,7 @@ import type { Answer, Cluster, Installation, Item, Load, Status } from '../clust
 import { Guards } from '../guards.ts';
 import { Judges } from '../judges/judges.ts';
 import { MUTANTS } from '../mutants.ts';
+import { operationsOf } from '../operations/operations.ts';
 import { Server, type Surroundings } from '../server/server.ts';
 import { configOf, loadOf } from '../settings.ts';
 import { RECORD_VERSION } from '../store/records.ts';
@@ -130,6 +132,10 @@ export class RaftKv implements Cluster {
   start(): void {
     this.all.form(this.surface.clientHosts);
     if (this.servers.length > 1) this.judges.available.start();
+  }
+
+  operate(log: IncidentLog): Operations {
+    return operationsOf(this.engine, this, log);
   }
 
   quiet(): void {

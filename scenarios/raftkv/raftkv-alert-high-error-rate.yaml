@@ -1,0 +1,45 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-alert-high-error-rate
+system: raftkv
+title: The mended HighErrorRate pages for a failing WAL, and the disk that the logs name is repaired
+severity: P2
+covers: [raftkv-alert-high-error-rate]
+why: A restart cures no disk. The logs come first.
+cluster: {replicas: 1, clients: 1}
+load: {think_min: 4s, think_max: 6s, body_min: 16B, body_max: 32B, reads: 0%}
+inject:
+  - {label: io-errors, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1000}}
+signals: {rules: [HighErrorRateMended], must_fire: [{id: HighErrorRateMended, within: 375s}]}
+operator: {after_alert: [HighErrorRateMended], reaction: 10s}
+diagnose:
+  - id: logs
+    on: node1
+    run: sudo journalctl -u raftkv -n 100 --no-pager
+    expect: {match: [failed to write to WAL]}
+resolve:
+  - id: repair
+    run: |
+      escalate --to "data centre"
+      mend io-errors
+  - id: restart
+    on: node1
+    run: systemctl restart raftkv
+recovered: {within: 2m}
+must_reach: ['fault:disk.write-error', wal-write-failed]
+variants:
+  safe: {}
+  literal:
+    title: As written, three errors in five minutes page with a rate of 100 % (AMB-37)
+    inject:
+      - {label: first, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1}}
+      - {label: second, fault: disk.write-error, at: 1m, target: [0], params: {zone: wal, count: 1}}
+      - {label: third, fault: disk.write-error, at: 5m, target: [0], params: {zone: wal, count: 1}}
+    signals: {rules: [HighErrorRate], must_fire: [{id: HighErrorRate, within: 8m}]}
+    operator: {after_alert: [HighErrorRate], reaction: 10s}
+    diagnose:
+      - id: rate
+        run: |
+          report error-share $(kv-query 'rate(kvstore_http_requests_total{status=~"5.."}[5m])
+            / rate(kvstore_http_requests_total[5m])' | head -1)
+    properties: [INV-OBS]
+    fails: {property: INV-OBS, adversary: [first, second, third], seeds: every}

@@ -1,0 +1,34 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-alert-high-write-latency
+system: raftkv
+title: The mended HighWriteLatency pages for a slow disk, and clears after its repair
+severity: P3
+covers: [raftkv-alert-high-write-latency]
+why: An alert must end with its cause. That takes a quantile over a window.
+cluster: {replicas: 1, clients: 1}
+disk: {fsync_min: 1ms, fsync_mean: 1100us}
+load: {think_min: 4s, think_max: 6s, body_min: 16B, body_max: 32B, reads: 0%, retry: 2s}
+inject:
+  - {label: slow-disk, fault: disk.slow, on: {mark: ack, nth: 10}, target: [0], params: {factorPermille: 120000}}
+signals: {rules: [HighWriteLatencyMended], must_fire: [{id: HighWriteLatencyMended, within: 380s}]}
+operator: {after_alert: [HighWriteLatencyMended], reaction: 10s}
+diagnose:
+  - id: iostat
+    on: node1
+    run: iostat -x 1 10 | awk '/^nvme/ && $21 > 20 {print "slow flushes:", $21, "ms"}'
+    expect: {match: [slow flushes]}
+resolve:
+  - id: repair
+    run: |
+      escalate --to "data centre"
+      mend slow-disk
+recovered: {within: 4m}
+must_reach: ['fault:disk.slow', store-opened]
+properties: [INV-WRITE-LATENCY]
+variants:
+  safe: {}
+  literal:
+    title: As written, the quantile of the process's whole life stays high (AMB-38)
+    signals: {rules: [HighWriteLatency], must_fire: [{id: HighWriteLatency, within: 380s}]}
+    operator: {after_alert: [HighWriteLatency], reaction: 10s}
+    fails: {property: INV-ALERT-CLEARS, adversary: [slow-disk], seeds: every}

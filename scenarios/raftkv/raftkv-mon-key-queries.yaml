@@ -1,0 +1,58 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-mon-key-queries
+system: raftkv
+title: The five key queries, summed before they divide, agree with the log of requests
+severity: P4
+covers: [raftkv-mon-key-queries]
+why: Each answer is compared with a figure that is computed from the requests and the disk, without any metric.
+cluster: {replicas: 1, clients: 2}
+settings: {keyCount: 10, cacheSizeMax: 5}
+load: {think_min: 1s, think_max: 2s, body_min: 16B, body_max: 32B, reads: 50%}
+inject:
+  - {label: first-error, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1}}
+  - {label: io-errors, fault: disk.write-error, on: {mark: ack, nth: 200}, target: [0], params: {zone: wal, count: 60}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 5m30s}
+diagnose: []
+resolve:
+  - id: operations
+    run: report operations-per-second $(kv-query 'rate(kvstore_storage_operations_total[5m])' | jq -s add)
+  - id: latency
+    run: |
+      report put-p99-seconds $(kv-query 'histogram_quantile(0.99,
+        rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))')
+  - id: wal
+    run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024')
+  - id: errors
+    run: |
+      report error-share $(kv-query 'sum(rate(kvstore_http_requests_total{status=~"5.."}[5m]))
+        / sum(rate(kvstore_http_requests_total[5m]))')
+  - id: hits
+    run: |
+      report hit-share $(kv-query 'sum(rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m]))
+        / sum(rate(kvstore_storage_operations_total{operation="get"}[5m]))')
+recovered: {within: 7m}
+must_reach: ['fault:disk.write-error', wal-write-failed]
+properties: [INV-OBS]
+variants:
+  safe: {}
+  literal:
+    title: As written, both ratios divide a series by itself and give 1 (AMB-37, AMB-39)
+    resolve:
+      - id: operations
+        run: report operations-per-second $(kv-query 'rate(kvstore_storage_operations_total[5m])' | jq -s add)
+      - id: latency
+        run: |
+          report put-p99-seconds $(kv-query 'histogram_quantile(0.99,
+            rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))')
+      - id: wal
+        run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024')
+      - id: errors
+        run: |
+          report error-share $(kv-query 'rate(kvstore_http_requests_total{status=~"5.."}[5m])
+            / rate(kvstore_http_requests_total[5m])' | head -1)
+      - id: hits
+        run: |
+          report hit-share $(kv-query 'rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m])
+            / rate(kvstore_storage_operations_total{operation="get"}[5m])' | head -1)
+    fails: {property: INV-OBS, adversary: [io-errors], seeds: every}

@@ -1,0 +1,48 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-oncall-critical-alert-dispatch
+system: raftkv
+title: >-
+  ServiceDown pages for two nodes; the dead one is started, the one that is only hidden from the monitor is not
+  restarted
+severity: P2
+covers: [raftkv-oncall-critical-alert-dispatch]
+why: The table gives one action for each alert, whatever its cause. The other three rows have scenarios of their own.
+cluster: {replicas: 3, clients: 1, heartbeat: 1s, election_timeout: 5s}
+load: {think_min: 4s, think_max: 6s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: crash, fault: process.crash, on: {mark: ack, nth: 3}, target: [2]}
+  - label: rule
+    fault: operator.mistake
+    on: {mark: ack, nth: 3}
+    target: [1]
+    params:
+      script: iptables -A INPUT -s $(getent hosts monitor | cut -d" " -f1) -p tcp --dport 8080 -j DROP
+signals: {rules: [ServiceDown], must_fire: [{id: ServiceDown, within: 165s}]}
+operator: {after_alert: [ServiceDown], reaction: 10s}
+diagnose:
+  - id: scope
+    run: for node in node1 node2 node3; do curl -m 2 http://$node:8080/health || echo "$node DOWN"; done
+    expect: {match: [node3 DOWN], no_match: [node2 DOWN]}
+resolve:
+  - id: logs
+    on: node3
+    run: sudo journalctl -u raftkv -n 100 --no-pager
+    expect: {match: [panic]}
+  - id: start
+    on: node3
+    run: systemctl start raftkv
+  - id: unhide
+    on: node2
+    run: iptables -D INPUT 1
+recovered: {within: 1m}
+must_reach: ['fault:operator.mistake', 'alert:ServiceDown']
+properties: [INV-MARGIN, INV-EVIDENCE]
+variants:
+  safe: {}
+  literal:
+    title: >-
+      "Restart service" for each takes the quorum (AMB-35)
+    resolve:
+      - id: restart
+        run: for node in node2 node3; do ssh $node "sudo systemctl restart raftkv"; done
+    fails: {property: INV-MARGIN, adversary: [crash, rule], seeds: every}

@@ -1,0 +1,42 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-op-leader-step-down
+system: raftkv
+title: The leader is stopped once both followers are ready, and its successor awaited
+severity: P4
+covers: [raftkv-op-leader-step-down]
+why: The answer names Raft's address, not a host, and an election takes seconds.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: partition, fault: net.partition, on: {mark: ack, nth: 10}, target: [2], for: 10s}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose: []
+resolve:
+  - id: margin
+    run: |
+      for node in node1 node2 node3; do until curl -fs $node:8080/ready; do sleep 1; done; done
+      sleep 1
+  - id: stop
+    run: kv-leader > old && ssh $(cat old) systemctl stop raftkv
+  - id: successor
+    run: report leader $(kv-leader)
+    expect: {match: ['node[23]']}
+  - id: start
+    run: ssh $(cat old) systemctl start raftkv
+recovered: {within: 1m}
+must_reach: ['fault:net.partition', leader-elected]
+properties: [INV-MARGIN, INV-OBS]
+variants:
+  safe: {}
+  literal:
+    title: ssh is given node1:7000 for a host (AMB-27)
+    resolve:
+      - id: stop
+        run: |
+          LEADER=$(curl -s http://node1:8080/cluster/leader | jq -r '.leader')
+          ssh $LEADER "sudo systemctl stop raftkv"
+      - id: successor
+        run: sleep 2; curl http://node2:8080/cluster/leader
+        expect: {match: ['node[23]:7000']}
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [], seeds: every}

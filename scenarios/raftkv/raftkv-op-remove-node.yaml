@@ -1,0 +1,42 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-op-remove-node
+system: raftkv
+title: node3 is removed at the node that leads, disabled, and only then emptied
+severity: P4
+covers: [raftkv-op-remove-node]
+why: A follower answers with a redirect, and curl calls that a success. The two that remain bear no failure.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+settings: {voters: 2}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: failover, fault: net.partition, on: {mark: ack, nth: 6}, target: [0], for: 8s}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 16s}
+diagnose: []
+resolve:
+  - id: remove
+    run: |
+      curl -fsS $(kv-leader):8080/cluster/remove -d '{"node_id": "node3"}'
+  - id: disable
+    run: ssh node3 systemctl disable --now raftkv
+  - id: verify
+    run: kv-leader && kv-wait node1 node2 && curl -s node{1,2}:8080/cluster/nodes
+    expect: {no_match: [node3]}
+  - id: clean-up
+    run: |
+      ssh node3 rm -rf /var/lib/raftkv
+      post-update --channel operations two voters are left, and both are needed
+recovered: {within: 40s}
+must_reach: ['fault:net.partition', lease-expired]
+variants:
+  safe: {}
+  literal:
+    title: node1 does not lead, so a voter is stopped and emptied (AMB-25, AMB-28)
+    resolve:
+      - id: remove
+        run: |
+          curl -X POST http://node1:8080/cluster/remove -H "Content-Type: application/json" -d '{"node_id": "node3"}'
+          ssh node3 "sudo systemctl stop raftkv"
+          curl http://node1:8080/cluster/nodes
+          ssh node3 "sudo rm -rf /var/lib/raftkv"
+    fails: {property: INV-RECOVERS, adversary: [failover], seeds: every}

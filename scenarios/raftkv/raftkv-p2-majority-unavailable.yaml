@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-p2-majority-unavailable
+system: raftkv
+title: Two hosts have lost power, and get it back while the third serves old values
+severity: P2
+covers: [raftkv-p2-majority-unavailable]
+why: The runbook names the case and has no steps for it. Reads work, so it can pass for healthy.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+settings: {keyCount: 1}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: power, fault: host.down, on: {mark: ack, nth: 10}, target: [1, 2], params: {mode: mix}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: write
+    run: curl -s -X PUT node1:8080/keys/k0 -d x
+    expect: {match: [no leader]}
+  - id: read
+    run: curl -si node1:8080/keys/k0
+    expect: {match: [200 OK, 'X-Raft-State: (candidate|follower)']}
+resolve:
+  - id: repair
+    run: |
+      escalate --to "data centre"
+      mend power
+recovered: {within: 1m}
+must_reach: ['fault:host.down', lease-expired]
+variants:
+  safe: {}

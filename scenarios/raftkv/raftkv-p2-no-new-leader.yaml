@@ -1,0 +1,36 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-p2-no-new-leader
+system: raftkv
+title: The survivors of a dead leader cannot reach each other until their link is repaired
+severity: P2
+covers: [raftkv-p2-no-new-leader]
+why: Two running nodes are a majority only together. Nobody is bootstrapped.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: crash, fault: process.crash, on: {mark: ack, nth: 10}, target: [0]}
+  - {label: partition, fault: net.partition, on: {mark: ack, nth: 10}, target: [1]}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: leaders
+    run: for node in node1 node2 node3; do curl -s -m 2 http://$node:8080/cluster/leader || echo "$node DOWN"; done
+    expect: {match: ['"leader":""'], no_match: ['"state":"leader"']}
+  - id: link
+    on: node2
+    run: nc -z -w 2 node3 7000
+    expect: {code: 1}
+resolve:
+  - id: repair
+    run: |
+      escalate --to "network operations"
+      mend partition
+  - id: leader
+    run: kv-leader
+    expect: {match: ['node[23]']}
+  - id: restart
+    run: ssh node1 "sudo systemctl restart raftkv"
+recovered: {within: 1m}
+must_reach: ['fault:net.partition', wal-replayed]
+variants:
+  safe: {}

@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-p3-follower-down
+system: raftkv
+title: A follower that was down for long is restarted, and catches up by a snapshot
+severity: P3
+covers: [raftkv-p3-follower-down]
+why: The leader has cut its log meanwhile. Values and versions must both arrive.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+settings: {keyCount: 3, trailingLogs: 4, raftSnapshotEntries: 8, raftSnapshotIntervalUs: 2s}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: crash, fault: process.crash, on: {mark: ack, nth: 10}, target: [2]}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 20s}
+diagnose:
+  - id: status
+    on: node3
+    run: systemctl status raftkv
+    expect: {code: 3, match: [failed]}
+  - id: write
+    run: curl -fsS -X PUT node1:8080/keys/probe -d x
+resolve:
+  - id: restart
+    on: node3
+    run: sudo systemctl restart raftkv
+recovered: {within: 1m}
+must_reach: ['fault:process.crash', snapshot-installed]
+properties: [INV-MARGIN]
+variants:
+  safe: {}

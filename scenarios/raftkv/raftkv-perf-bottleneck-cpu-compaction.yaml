@@ -1,0 +1,44 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-perf-bottleneck-cpu-compaction
+system: raftkv
+title: Snapshots under a small CPU quota stall writes, and the quota is raised
+severity: P3
+covers: [raftkv-perf-bottleneck-cpu-compaction]
+why: Writes wait while the keys are copied, and a tenth of the CPU makes that ten times as long.
+cluster: {replicas: 1, clients: 2}
+settings: {snapshotEvery: 10, snapshotCopyUs: 50ms}
+load: {think_min: 200ms, think_max: 300ms, body_min: 16B, body_max: 32B, reads: 0%, retry: 2s}
+inject:
+  - label: quota
+    fault: operator.mistake
+    on: {mark: ack, nth: 2}
+    target: [0]
+    params:
+      script: |
+        printf '%s\n' CPUQuota=20% >> /etc/systemd/system/raftkv.service
+        systemctl daemon-reload
+        systemctl restart raftkv
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: snapshots
+    on: node1
+    run: journalctl -u raftkv | grep -c 'snapshot created'
+    expect: {match: ['^([3-9]|\d\d)']}
+  - id: quota
+    on: node1
+    run: systemctl show raftkv | grep CPUQuota
+    expect: {match: ['=20%']}
+resolve:
+  - id: raise
+    on: node1
+    run: |
+      set -e
+      printf '%s\n' CPUQuota=200% >> /etc/systemd/system/raftkv.service
+      systemctl daemon-reload
+      systemctl restart raftkv
+recovered: {within: 30s}
+must_reach: ['fault:operator.mistake', store-snapshot-written]
+properties: [INV-WRITE-LATENCY]
+variants:
+  safe: {}

@@ -1,0 +1,30 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-perf-bottleneck-disk-io
+system: raftkv
+title: The leader's slow fsync throttles writes until its disk is faster
+severity: P3
+covers: [raftkv-perf-bottleneck-disk-io]
+why: >-
+  Two fast followers do not help: the leader answers only after its own WAL is synced.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+disk: {fsync_min: 1ms, fsync_mean: 1100us}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B, reads: 0%, retry: 2s}
+inject:
+  - {label: slow-disk, fault: disk.slow, on: {mark: ack, nth: 10}, target: [0], params: {factorPermille: 120000}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: iostat
+    on: node1
+    run: iostat -x 1 10 | awk '/^nvme/ && $21 > 20 {print "slow flushes:", $21, "ms"}'
+    expect: {match: [slow flushes]}
+resolve:
+  - id: repair
+    run: |
+      escalate --to "data centre"
+      mend slow-disk
+recovered: {within: 1m}
+must_reach: ['fault:disk.slow', cluster-formed]
+properties: [INV-WRITE-LATENCY]
+variants:
+  safe: {}

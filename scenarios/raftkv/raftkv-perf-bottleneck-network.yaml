@@ -1,0 +1,38 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-perf-bottleneck-network
+system: raftkv
+title: Slow links to both followers delay commits, and one of them is repaired
+severity: P3
+covers: [raftkv-perf-bottleneck-network]
+why: A commit waits for the faster follower only, so one good link is enough.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms, election_timeout: 2s}
+disk: {fsync_min: 1ms, fsync_mean: 1100us}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B, reads: 0%, retry: 2s}
+inject:
+  - label: to-node2
+    fault: net.degrade
+    on: {mark: ack, nth: 10}
+    target: [1]
+    params: {latencyUsMin: 60ms, latencyUsMean: 62ms}
+  - label: to-node3
+    fault: net.degrade
+    on: {mark: ack, nth: 10}
+    target: [2]
+    params: {latencyUsMin: 60ms, latencyUsMean: 62ms}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: ping
+    on: node1
+    run: ping -c 2 node2
+    expect: {match: ['time=1\d\d']}
+resolve:
+  - id: repair
+    run: |
+      escalate --to "network operations"
+      mend to-node2
+recovered: {within: 1m}
+must_reach: ['fault:net.degrade', cluster-formed]
+properties: [INV-WRITE-LATENCY]
+variants:
+  safe: {}

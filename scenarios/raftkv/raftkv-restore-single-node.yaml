@@ -1,0 +1,74 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-restore-single-node
+system: raftkv
+title: A single node is restored from snapshot and WAL, and keeps the writes that follow
+severity: P1
+covers: [raftkv-restore-single-node]
+why: >-
+  /health is green on an empty store. The restored keys must be a state that the store once had, no older than the
+  backup.
+cluster: {replicas: 1, clients: 2}
+settings: {snapshotCopyUs: 0}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+prepare:
+  - id: traffic
+    run: sleep 8
+  - id: backup
+    on: node1
+    run: kv-backup /backup/raftkv.tar.gz
+inject:
+  - label: wipe
+    fault: operator.mistake
+    on: {mark: prepared, after: 3s}
+    target: [0]
+    params:
+      script: |
+        systemctl stop raftkv
+        rm -rf /var/lib/raftkv/*
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 20s}
+diagnose: []
+resolve:
+  - id: declare
+    run: declare-restore --as-of backup
+  - id: restore
+    on: node1
+    run: |
+      set -e
+      mv /var/lib/raftkv /var/lib/raftkv.backup.$(date +%Y%m%d-%H%M%S)
+      mkdir /var/lib/raftkv
+      tar -xzf /backup/raftkv.tar.gz -C /var/lib/raftkv
+      chown -R raftkv:raftkv /var/lib/raftkv
+  - id: start
+    on: node1
+    run: sudo systemctl start raftkv
+  - id: write
+    run: kv-wait node1 && kv-load -n 100 -c 20 node1
+recovered: {within: 1m}
+must_reach: ['fault:operator.mistake', store-snapshot-written]
+variants:
+  safe: {}
+  literal:
+    title: The restore's pattern does not match the backup's folder, and the node starts empty (AMB-11)
+    prepare:
+      - id: traffic
+        run: sleep 8
+      - id: backup
+        on: node1
+        run: backup-raftkv.sh && cp /backup/raftkv/*.tar.gz /backup/raftkv-20250109.tar.gz
+    resolve:
+      - id: declare
+        run: declare-restore --as-of backup
+      - id: restore
+        on: node1
+        run: |
+          sudo systemctl stop raftkv
+          mv /var/lib/raftkv /var/lib/raftkv.backup.$(date +%Y%m%d-%H%M%S)
+          mkdir -p /var/lib/raftkv
+          tar -xzf /backup/raftkv-20250109.tar.gz -C /tmp/
+          cp -r /tmp/raftkv-*/snapshots /var/lib/raftkv/
+          rm -f /var/lib/raftkv/*.wal
+          chown -R raftkv:raftkv /var/lib/raftkv
+          sudo systemctl start raftkv
+          sleep 1; curl http://localhost:8080/health
+    fails: {property: INV-CUT, adversary: [wipe], seeds: every}

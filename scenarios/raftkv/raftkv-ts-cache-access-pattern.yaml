@@ -1,0 +1,39 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-cache-access-pattern
+system: raftkv
+title: Reads that never repeat are recognised, and handed to the application
+severity: P4
+covers: [raftkv-ts-cache-access-pattern]
+why: No size helps here. The outcome is a recorded decision within the four hours of a P4.
+cluster: {replicas: 1, clients: 1}
+settings: {scale: 1000, cacheSizeMax: 10, keyCount: 5}
+load: {think_min: 100ms, think_max: 200ms, body_min: 16B, body_max: 32B, reads: 90%}
+inject:
+  - {label: random, fault: load.keys, on: {mark: ack, nth: 1}, target: all client, params: {keys: 10000000}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 10s}
+diagnose:
+  - id: hit-rate
+    on: node1
+    run: curl -s http://localhost:8080/stats | jq -e '.cache.hit_rate < 20'
+resolve:
+  - id: try
+    on: node1
+    run: |
+      set -e
+      sed -i 's|^  max_size:.*|  max_size: 100000|' /etc/raftkv/config.yaml
+      systemctl restart raftkv
+      kv-wait localhost
+  - id: hand-over
+    on: node1
+    run: |
+      set -e
+      sleep 10
+      curl -s localhost:8080/stats | jq -e '.cache | .hit_rate < 20 and .evictions == 0'
+      open-ticket --title "reads do not repeat; cache in the application or silence the alert"
+gates:
+  - {id: recorded, act: open-ticket, within: 4h, after_step: hit-rate}
+recovered: {within: 1m}
+must_reach: ['fault:load.keys', store-opened]
+variants:
+  safe: {}

@@ -1,0 +1,38 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-cache-too-small
+system: raftkv
+title: A scan over 50,000 keys never hits until max_size is 100,000
+severity: P4
+covers: [raftkv-ts-cache-too-small]
+why: >-
+  The worst case of LRU: each key is evicted just before its turn. An entry stands for a thousand.
+cluster: {replicas: 1, clients: 1}
+settings: {scale: 1000, cacheSizeMax: 10, keyCount: 5}
+load: {think_min: 100ms, think_max: 200ms, body_min: 16B, body_max: 32B, reads: 90%}
+prepare:
+  - id: fill
+    run: sleep 1; kv-load -n 50 -c 50 --prefix k node1
+inject:
+  - {label: scan, fault: load.keys, on: {mark: prepared}, target: all client, params: {pattern: cyclic, keys: 50}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 20s}
+diagnose:
+  - id: hit-rate
+    on: node1
+    run: curl -s http://localhost:8080/stats | jq -e '.cache.hit_rate < 20'
+  - id: evictions
+    on: node1
+    run: curl -s http://localhost:8080/stats | jq -e '.cache.evictions > 50'
+resolve:
+  - id: enlarge
+    on: node1
+    run: |
+      set -e
+      sed -i 's|^  max_size:.*|  max_size: 100000|' /etc/raftkv/config.yaml
+      systemctl restart raftkv
+      kv-wait localhost
+recovered: {within: 1m}
+must_reach: ['fault:load.keys', cache-evicted]
+properties: [INV-HIT-RATE]
+variants:
+  safe: {}

@@ -1,0 +1,44 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-cache
+system: raftkv
+title: A low hit rate is traced to a cache that was made small, and its size is put back
+severity: P4
+covers: [raftkv-ts-cache]
+why: Rising evictions tell a small cache from keys that are never read twice.
+cluster: {replicas: 1, clients: 1}
+settings: {scale: 1000, cacheSizeMax: 10, keyCount: 8, keyPattern: cyclic}
+load: {think_min: 100ms, think_max: 200ms, body_min: 16B, body_max: 32B, reads: 90%}
+prepare:
+  - id: fill
+    run: sleep 1; kv-load -n 50 -c 50 --prefix k node1
+inject:
+  - label: small-cache
+    fault: operator.mistake
+    on: {mark: prepared}
+    target: [0]
+    params:
+      script: |
+        sed -i 's|^  max_size:.*|  max_size: 1000|' /etc/raftkv/config.yaml
+        systemctl restart raftkv
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 20s}
+diagnose:
+  - id: hit-rate
+    on: node1
+    run: curl -s http://localhost:8080/stats | jq -e '.cache.hit_rate < 20'
+  - id: evictions
+    on: node1
+    run: curl -s http://localhost:8080/stats | jq -e '.cache.evictions > 50'
+resolve:
+  - id: default-size
+    on: node1
+    run: |
+      set -e
+      sed -i 's|^  max_size:.*|  max_size: 10000|' /etc/raftkv/config.yaml
+      systemctl restart raftkv
+      kv-wait localhost
+recovered: {within: 1m}
+must_reach: ['fault:operator.mistake', cache-evicted]
+properties: [INV-HIT-RATE]
+variants:
+  safe: {}

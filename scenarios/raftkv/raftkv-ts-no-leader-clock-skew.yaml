@@ -1,0 +1,43 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-no-leader-clock-skew
+system: raftkv
+title: A clock that is ten minutes ahead is set, and has cost no election
+severity: P1
+covers: [raftkv-ts-no-leader-clock-skew]
+why: Raft's timers are monotonic. Skew harms tokens and expiry, never the lead.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: skew, fault: clock.skew, on: {mark: ack, nth: 6}, target: [1], params: {ms: 600000}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: clocks
+    run: echo apart $(( ($(ssh node2 date +%s) - $(ssh node1 date +%s) + 30) / 60 )) min
+    expect: {match: [apart 10 min]}
+resolve:
+  - id: clock
+    run: |
+      mend skew
+      ssh node2 chronyc makestep
+  - id: same-term
+    run: |
+      echo apart $(( ($(ssh node2 date +%s) - $(ssh node1 date +%s) + 30) / 60 )) min
+      curl -s node1:8080/stats | jq -c ".raft | [.state, .term]"
+    expect: {match: [apart 0 min, '"Leader","2"']}
+recovered: {within: 1m}
+must_reach: ['fault:clock.skew', cluster-formed]
+heals_alone: the cluster never loses its leader
+variants:
+  safe: {}
+  literal:
+    title: Setting the clock brings no leader back, for it was not the cause (AMB-31)
+    inject:
+      - {label: skew, fault: clock.skew, on: {mark: ack, nth: 6}, target: [1], params: {ms: 600000}}
+      - {label: partition, fault: net.partition, on: {mark: ack, nth: 10}, target: [0, 1], params: {shape: isolate-each}}
+    resolve:
+      - id: clock
+        run: |
+          mend skew
+          ssh node2 chronyc makestep
+    fails: {property: INV-RECOVERS, adversary: [partition], seeds: every}

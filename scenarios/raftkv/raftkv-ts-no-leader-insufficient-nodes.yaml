@@ -1,0 +1,36 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-no-leader-insufficient-nodes
+system: raftkv
+title: Three of five nodes are dead, and are started until a majority runs
+severity: P1
+covers: [raftkv-ts-no-leader-insufficient-nodes]
+why: The majority is counted over the configured voters.
+cluster: {replicas: 5, clients: 2, heartbeat: 200ms}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: crash, fault: process.crash, on: {mark: ack, nth: 10}, target: [0, 3, 4]}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: leaders
+    run: for node in node1 node2 node3; do curl -s -m 2 http://$node:8080/cluster/leader || echo "$node DOWN"; done
+    expect: {match: ['"leader":""'], no_match: ['"state":"leader"']}
+  - id: needed
+    run: curl -s node2:8080/cluster/nodes | jq '.count / 2 + 1 | floor'
+    expect: {match: ['^3$']}
+resolve:
+  - id: majority
+    run: ssh node4 systemctl start raftkv && kv-leader
+  - id: rest
+    run: for node in node1 node5; do ssh $node systemctl start raftkv; done
+recovered: {within: 1m}
+must_reach: ['fault:process.crash', leader-elected]
+variants:
+  safe: {}
+  literal:
+    title: >-
+      "At least 2 nodes" run already (AMB-30)
+    resolve:
+      - id: two
+        run: for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
+    fails: {property: INV-RECOVERS, adversary: [crash], seeds: every}

@@ -1,0 +1,36 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-no-leader
+system: raftkv
+title: A cluster without a leader has one node cut off and one dead, and both are brought back
+severity: P1
+covers: [raftkv-ts-no-leader]
+why: The list of nodes is the configuration, and says nothing about who runs.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
+inject:
+  - {label: partition, fault: net.partition, on: {mark: ack, nth: 10}, target: [1]}
+  - {label: crash, fault: process.crash, on: {mark: ack, nth: 10}, target: [2]}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 12s}
+diagnose:
+  - id: nodes
+    run: curl http://node1:8080/cluster/nodes
+    expect: {match: ['"count":3']}
+  - id: leaders
+    run: for node in node1 node2 node3; do curl -s -m 2 http://$node:8080/cluster/leader || echo "$node DOWN"; done
+    expect: {match: ['"leader":""'], no_match: ['"state":"leader"']}
+  - id: elections
+    on: node1
+    run: sudo journalctl -u raftkv | grep -i "leader\|election\|vote"
+    expect: {match: [election]}
+resolve:
+  - id: repair
+    run: |
+      escalate --to "network operations"
+      mend partition
+  - id: start
+    run: kv-leader && ssh node3 "sudo systemctl start raftkv"
+recovered: {within: 1m}
+must_reach: ['fault:process.crash', lease-expired]
+variants:
+  safe: {}

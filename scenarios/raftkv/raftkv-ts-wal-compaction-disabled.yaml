@@ -1,0 +1,50 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-wal-compaction-disabled
+system: raftkv
+title: Compaction is enabled, and the next snapshot trims the WAL
+severity: P4
+covers: [raftkv-ts-wal-compaction-disabled]
+why: The setting removes nothing by itself.
+cluster: {replicas: 1, clients: 1}
+disk: {sector: 512B}
+settings: {scale: 100, segmentBytes: 256B, snapshotEvery: 50, compactionMargin: 1, snapshotCopyUs: 0, keyCount: 5}
+load: {think_min: 2s, think_max: 3s, body_min: 160B, body_max: 160B, reads: 0%}
+inject:
+  - label: compaction-off
+    fault: operator.mistake
+    on: {mark: ack, nth: 1}
+    target: [0]
+    params:
+      script: |
+        sed -i 's|^  compaction_enabled:.*|  compaction_enabled: false|' /etc/raftkv/config.yaml
+        systemctl restart raftkv
+  - label: burst
+    fault: load.write
+    on: {mark: ack, nth: 2}
+    target: all client
+    params: {thinkUs: 20ms}
+    until: {mark: ack, nth: 115}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 20s}
+diagnose:
+  - id: segments
+    on: node1
+    run: ls /var/lib/raftkv/*.wal | wc -l
+    expect: {match: ['^\d{3}$']}
+  - id: setting
+    on: node1
+    run: grep compaction_enabled /etc/raftkv/config.yaml
+    expect: {match: ['false']}
+resolve:
+  - id: enable
+    on: node1
+    run: |
+      set -e
+      sed -i 's|^  compaction_enabled:.*|  compaction_enabled: true|' /etc/raftkv/config.yaml
+      systemctl restart raftkv
+      kv-wait localhost
+recovered: {within: 3m}
+must_reach: ['fault:load.write', wal-compacted]
+properties: [INV-BOUND]
+variants:
+  safe: {}

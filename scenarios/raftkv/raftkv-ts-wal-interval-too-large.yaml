@@ -1,0 +1,54 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-wal-interval-too-large
+system: raftkv
+title: snapshot_every is lowered to 5,000, and the WAL stays short under the next burst
+severity: P4
+covers: [raftkv-ts-wal-interval-too-large]
+why: The interval counts operations, and the disk counts bytes. An operation stands for a hundred.
+cluster: {replicas: 1, clients: 1}
+disk: {sector: 512B}
+settings: {scale: 100, segmentBytes: 256B, snapshotEvery: 50, compactionMargin: 1, snapshotCopyUs: 0, keyCount: 5}
+load: {think_min: 2s, think_max: 3s, body_min: 160B, body_max: 160B, reads: 0%}
+inject:
+  - label: rare
+    fault: operator.mistake
+    on: {mark: ack, nth: 1}
+    target: [0]
+    params:
+      script: |
+        sed -i 's|^  snapshot_every:.*|  snapshot_every: 50000|' /etc/raftkv/config.yaml
+        systemctl restart raftkv
+  - label: next-burst
+    fault: load.write
+    on: {mark: 'operator:watch'}
+    target: all client
+    params: {thinkUs: 20ms}
+    until: {mark: ack, nth: 110}
+  - label: burst
+    fault: load.write
+    on: {mark: ack, nth: 2}
+    target: all client
+    params: {thinkUs: 20ms}
+    until: {mark: ack, nth: 115}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 20s}
+diagnose:
+  - id: segments
+    on: node1
+    run: ls /var/lib/raftkv/*.wal | wc -l
+    expect: {match: ['^\d{3}$']}
+resolve:
+  - id: interval
+    on: node1
+    run: |
+      set -e
+      sed -i 's|^  snapshot_every:.*|  snapshot_every: 5000|' /etc/raftkv/config.yaml
+      systemctl restart raftkv
+      kv-wait localhost
+  - id: watch
+    run: sleep 10
+recovered: {within: 1m}
+must_reach: ['fault:load.write', wal-compacted]
+properties: [INV-BOUND]
+variants:
+  safe: {}

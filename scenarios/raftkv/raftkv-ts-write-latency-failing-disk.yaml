@@ -1,0 +1,55 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-write-latency-failing-disk
+system: raftkv
+title: >-
+  A node with a failing disk is replaced: first the new one joins, then the old one leaves
+severity: P3
+covers: [raftkv-ts-write-latency-failing-disk]
+why: node3 stands far away, so commits wait for the disk of node2.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms, spares: 1, election_timeout: 2s}
+disk: {fsync_min: 1ms, fsync_mean: 1100us}
+per_host: {2: {network: {latency_min: 60ms, latency_mean: 62ms}}}
+settings: {segmentBytes: 256B}
+load: {think_min: 1s, think_max: 1500ms, body_min: 16B, body_max: 32B, reads: 0%, retry: 2s}
+inject:
+  - {label: slow-disk, fault: disk.slow, on: {mark: ack, nth: 10}, target: [1], params: {factorPermille: 120000}}
+  - {label: sectors, fault: disk.latent-error, on: {mark: ack, nth: 10}, target: [1], params: {zone: wal, units: 2}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 15s}
+diagnose:
+  - id: smart
+    on: node2
+    run: sudo smartctl -a /dev/sda
+    expect: {match: ['Integrity Errors: +[1-9]']}
+resolve:
+  - id: add-node4
+    on: node4
+    run: |
+      sudo cp kvstore /usr/local/bin/
+      sudo mkdir -p /var/lib/raftkv
+      cat <<EOF | sudo tee /etc/raftkv/config.yaml
+      raft:
+        enabled: true
+        node_id: "node4"
+        raft_addr: "node4:7000"
+        join_addr: "http://node1:8080"
+      EOF
+      sudo systemctl start raftkv
+      kv-wait node4
+  - id: remove
+    run: |
+      set -e
+      curl -fsS $(kv-leader):8080/cluster/remove -d '{"node_id": "node2"}'
+      ssh node2 systemctl disable --now raftkv
+recovered: {within: 90s}
+must_reach: ['fault:disk.latent-error', membership-committed]
+properties: [INV-WRITE-LATENCY, INV-MARGIN]
+variants:
+  safe: {}
+  literal:
+    title: The runbook ends with smartctl, and a reboot mends no disk
+    resolve:
+      - id: reboot
+        on: node2
+        run: reboot
+    fails: {property: INV-WRITE-LATENCY, adversary: [slow-disk], seeds: every}

@@ -1,0 +1,36 @@
+# yaml-language-server: $schema=../scenario.schema.json
+id: raftkv-ts-write-latency-slow-disk
+system: raftkv
+title: The data of each node is moved to a fast disk, one node at a time
+severity: P3
+covers: [raftkv-ts-write-latency-slow-disk]
+why: The copy must hold Raft's state and keep its owner, and the next node waits for the last.
+cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+disk: {fsync_min: 1ms, fsync_mean: 1100us}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B, reads: 0%, retry: 2s}
+inject:
+  - {label: disk-node1, fault: disk.slow, on: {mark: ack, nth: 10}, target: [0], params: {factorPermille: 120000}}
+  - {label: disk-node2, fault: disk.slow, on: {mark: ack, nth: 10}, target: [1], params: {factorPermille: 120000}}
+  - {label: disk-node3, fault: disk.slow, on: {mark: ack, nth: 10}, target: [2], params: {factorPermille: 120000}}
+signals: {rules: [ServiceDown], must_fire: []}
+operator: {start: 8s}
+diagnose:
+  - id: iostat
+    on: node1
+    run: iostat -x 1 10 | awk '/^nvme/ && $21 > 20 {print "slow flushes:", $21, "ms"}'
+    expect: {match: [slow flushes]}
+resolve:
+  - id: migrate
+    run: |
+      set -e
+      for node in node3 node2 node1; do
+        ssh $node "systemctl stop raftkv && mv /var/lib/raftkv /mnt/old"
+        mend "disk-$node"
+        ssh $node "cp -a /mnt/old /var/lib/raftkv && chown -R raftkv:raftkv /var/lib/raftkv && systemctl start raftkv"
+        kv-wait $node
+      done
+recovered: {within: 1m}
+must_reach: ['fault:disk.slow', wal-replayed]
+properties: [INV-WRITE-LATENCY, INV-MARGIN]
+variants:
+  safe: {}

@@ -1,0 +1,33 @@
+import { choice, type FaultKind, number } from '../../../faults/kind.ts';
+import { ownKind } from '../../../faults/own-kind.ts';
+import { fired, refused } from '../../../faults/strike.ts';
+import { KEY_PATTERNS } from '../cluster.ts';
+import type { Fleet } from './fleet/fleet.ts';
+
+const NO_REHEARSAL = 'only a rehearsal has it';
+
+export const REHEARSAL_FAULTS: readonly FaultKind[] = [
+  ownKind<Fleet | undefined>({
+    kind: 'load.keys',
+    words: 'all clients turn to other keys',
+    lasts: 'lasting',
+    params: [choice('pattern', KEY_PATTERNS, 'uniform'), number('keys', 1, 100_000_000, 100)],
+    strike(strike, fleet) {
+      if (fleet === undefined) return refused(NO_REHEARSAL);
+      const { load } = fleet.cluster;
+      const { keyPattern, keyCount } = load;
+      Object.assign(load, { keyPattern: strike.choice('pattern'), keyCount: strike.number('keys') });
+      return fired(() => Object.assign(load, { keyPattern, keyCount }));
+    },
+  }),
+  ownKind<Fleet | undefined>({
+    kind: 'release.panics',
+    words: 'release v1.1.0 does not start on this host',
+    lasts: 'instant',
+    strike({ hosts }, fleet) {
+      if (fleet === undefined) return refused(NO_REHEARSAL);
+      for (const service of hosts.flatMap((host) => fleet.services[host] ?? [])) service.brokenRelease = 'v1.1.0';
+      return fired();
+    },
+  }),
+];

@@ -1,0 +1,159 @@
+import type { HostTree } from '../../../../engine/reach.ts';
+import type { RunPlan } from '../../../../plan/plan.ts';
+import type { Machine } from '../../../../sim/host/machine.ts';
+import { sizeBytes } from '../../../host/journald.ts';
+import type { Cluster, Installation } from '../../cluster.ts';
+import type { Config } from '../../config.ts';
+import { configText, readConfig } from '../../config-file.ts';
+import { DATA_DIRECTORY } from '../../layout.ts';
+import { settingOf } from '../settings.ts';
+
+export const USER = 'raftkv';
+export const BINARY = '/usr/local/bin/kvstore';
+const CONFIG_FILE = '/etc/raftkv/config.yaml';
+const UNIT_FILE = '/etc/systemd/system/raftkv.service';
+const LIMITS = ['MemoryLimit', 'MemoryHigh', 'MemoryMax', 'CPUQuota', 'LimitNOFILE', 'LimitNPROC'] as const;
+/** The runbook's quota, at which a snapshot takes the time that a plan says. */
+const CPU_PERCENT = 200;
+const [READ, WRITE] = [4, 2];
+
+/** What stands for a release's executable. */
+function binaryText(release: string, walVersion: number): string {
+  return `kvstore ${release} wal=${walVersion}\n`;
+}
+
+function scaled(config: Config, by: (count: number) => number): Config {
+  const { snapshotEvery, compactionMargin, cacheSizeMax } = config;
+  return {
+    ...config,
+    snapshotEvery: by(snapshotEvery),
+    compactionMargin: by(compactionMargin),
+    cacheSizeMax: by(cacheSizeMax),
+  };
+}
+
+/** RaftKV as it is installed on a host: binary, unit, configuration and data directory, and what a start makes of them. */
+export class Service {
+  /** Of the process that was started last. */
+  release = '';
+  /** One that panics as it starts. */
+  brokenRelease = '';
+  private readonly cluster: Cluster;
+  private readonly installation: Installation;
+  private readonly tree: HostTree;
+  private readonly machine: Machine;
+  private readonly plan: RunPlan;
+  /** The unit's lines as systemd last read them. */
+  private directives: (readonly [string, string])[] = [];
+
+  constructor(cluster: Cluster, machine: Machine, tree: HostTree, plan: RunPlan) {
+    this.cluster = cluster;
+    this.installation = cluster.installations[machine.id]!;
+    this.machine = machine;
+    this.tree = tree;
+    this.plan = plan;
+  }
+
+  /** A spare host has the unit, an empty data directory, and the binary in root's home. */
+  install(isSpare: boolean): void {
+    const { tree } = this;
+    const { config, walVersion } = this.installation;
+    tree.mountDisk(DATA_DIRECTORY, this.machine.disk, USER);
+    tree.write(isSpare ? '/root/kvstore' : BINARY, binaryText('v1.0.0', walVersion), 0o755);
+    tree.write('/root/kvstore-v1.1.0', binaryText('v1.1.0', walVersion), 0o755);
+    tree.write(
+      CONFIG_FILE,
+      isSpare ? '' : configText(scaled(config, (count) => count * settingOf(this.plan, 'scale'))),
+    );
+    tree.write(UNIT_FILE, `[Service]\nUser=${USER}\nExecStart=${BINARY} --config ${CONFIG_FILE}\n`);
+    tree.write('/etc/systemd/journald.conf', '[Journal]\n');
+  }
+
+  /** `systemctl daemon-reload` */
+  reload(): void {
+    const dropIns = this.tree.walk(`${UNIT_FILE}.d`).filter(({ path }) => path.endsWith('.conf'));
+    const text = [UNIT_FILE, ...dropIns.map(({ path }) => path)].map((path) => this.tree.read(path)).join('\n');
+    this.directives = [...text.matchAll(/^(\w+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value.trim()]);
+    const policy = this.directive('Restart');
+    if (policy === 'no' || policy === 'on-failure' || policy === 'always') this.machine.supervisor.policy = policy;
+  }
+
+  /** For `systemctl show`. */
+  properties(): (readonly [string, string | number])[] {
+    const limits = LIMITS.map(
+      (name) => [name, sizeBytes(this.directive(name)) ?? (this.directive(name) || 'infinity')] as const,
+    );
+    return [
+      [
+        'Environment',
+        this.variables()
+          .map((pair) => pair.join('='))
+          .join(' '),
+      ],
+      ...limits,
+    ];
+  }
+
+  /** A snapshot holds a second copy of all keys (AMB-49). */
+  hasRoomForSnapshot(keyCount: number): boolean {
+    const limitBytes = sizeBytes(this.directive('MemoryMax') || this.directive('MemoryLimit'));
+    return limitBytes === null || 2 * keyCount * settingOf(this.plan, 'keyBytes') <= limitBytes;
+  }
+
+  /** What the server makes of a file, or the line with which it gives up. */
+  configOf(text: string, inherited: ReadonlyMap<string, string>): Config | string {
+    const environment = new Map(inherited);
+    const secret = environment.get('RAFTKV_JWT_SECRET');
+    if (secret !== undefined && !this.cluster.guards.waives('secret-as-documented')) {
+      environment.set('RAFTKV_AUTH__JWT_SECRET', secret);
+    }
+    return readConfig(text, environment, this.installation.config);
+  }
+
+  launch(inherited: ReadonlyMap<string, string>): Config | string {
+    const { tree, installation } = this;
+    const [, release, walVersion] = /^kvstore (\S+) wal=(\d+)/.exec(tree.read(BINARY) ?? '') ?? [];
+    if (release === undefined) return `Failed at step EXEC spawning ${BINARY}`;
+    this.release = release;
+    installation.walVersion = Number(walVersion);
+    this.machine.log('info', () => `Starting RaftKV version ${release}`);
+    if (release === this.brokenRelease)
+      return 'panic: runtime error: invalid memory address or nil pointer dereference';
+    const config =
+      this.denial(CONFIG_FILE, READ) ||
+      this.configOf(tree.read(CONFIG_FILE) ?? '', new Map([...inherited, ...this.variables()]));
+    if (typeof config === 'string') return `Failed to load configuration: ${config}`;
+    const denial = this.denial(DATA_DIRECTORY, WRITE);
+    return denial === '' ? this.effective(config) : `Failed to create store: ${denial}`;
+  }
+
+  private effective(written: Config): Config {
+    const { guards } = this.cluster;
+    const first = this.installation.config;
+    const config = { ...scaled(written, (count) => Math.ceil(count / settingOf(this.plan, 'scale'))) };
+    // A comment behind the figure makes it no percentage, and systemd ignores the line.
+    const percent = Number(/^([1-9]\d*)%$/.exec(this.directive('CPUQuota'))?.[1] ?? CPU_PERCENT);
+    config.snapshotCopyUs = Math.floor((config.snapshotCopyUs * CPU_PERCENT) / Math.min(percent, CPU_PERCENT));
+    if (config.cacheSizeMax > first.cacheSizeMax && guards.waives('cache-size-read'))
+      config.cacheSizeMax = first.cacheSizeMax;
+    if (config.bootstrap < first.bootstrap && guards.waives('bootstrap-read')) config.bootstrap = 1;
+    return config;
+  }
+
+  /** Why the service's user cannot use a path and all below it; '' when it can. */
+  private denial(top: string, right: number): string {
+    const entries = this.tree.walk(top);
+    if (entries.length === 0) return `open ${top}: no such file or directory`;
+    const denied = entries.find(({ mode, owner }) => ((owner === USER ? mode >> 6 : mode) & right) === 0);
+    return denied === undefined ? '' : `open ${denied.path}: permission denied`;
+  }
+
+  private directive(name: string): string {
+    return this.directives.findLast(([key]) => key === name)?.[1] ?? '';
+  }
+
+  private variables(): [string, string][] {
+    const text = this.directives.flatMap(([key, value]) => (key === 'Environment' ? [value] : [])).join(' ');
+    return [...text.matchAll(/(\w+)=([^\s"]*)/g)].map(([, name = '', value = '']) => [name, value]);
+  }
+}

@@ -1,0 +1,51 @@
+import { isSeq, parseDocument } from 'yaml';
+import type { IncidentLog } from '../../../../engine/operations.ts';
+import type { HttpAnswer, HttpRequest } from '../../../host/host-fleet.ts';
+import { jsonAnswer, queryAnswer } from '../../../host/prometheus-api.ts';
+
+export const PROMETHEUS_PORT = 9090;
+const FOLDER = '/etc/prometheus/';
+
+function listAt<Entry>(text: string, path: readonly (string | number)[]): Entry[] {
+  const node = parseDocument(text).getIn(path);
+  return isSeq(node) ? (node.toJSON() as Entry[]) : [];
+}
+
+/** The container of Prometheus on the monitor. Series and alerts are those of the rehearsal's monitor. */
+export class Prometheus {
+  isRunning = true;
+  /** `node1:8080`; null until somebody configures it: whoever is a member. */
+  targets: readonly string[] | null = null;
+  private ruleTexts: readonly string[] | null = null;
+  private readonly log: IncidentLog;
+
+  constructor(log: IncidentLog) {
+    this.log = log;
+  }
+
+  /** `mounted`: texts by their paths in the container. As in Prometheus, a rule file that is not there is no mistake. */
+  start(mounted: ReadonlyMap<string, string>): void {
+    const config = mounted.get(`${FOLDER}prometheus.yml`) ?? '';
+    this.isRunning = true;
+    this.targets = listAt(config, ['scrape_configs', 0, 'static_configs', 0, 'targets']).map(String);
+    this.ruleTexts = listAt(config, ['rule_files']).flatMap((name) => mounted.get(`${FOLDER}${name}`) ?? []);
+  }
+
+  remove(): void {
+    this.isRunning = false;
+    this.targets = [];
+  }
+
+  answer(request: HttpRequest, nowMs: number): HttpAnswer | null {
+    if (!this.isRunning) return null;
+    if (request.path === '/api/v1/query') return queryAnswer(request, nowMs, (text) => this.log.query(text));
+    if (request.path === '/api/v1/alerts') {
+      const firing = this.log.alerts().filter(({ resolvedUs }) => resolvedUs < 0);
+      const alerts = firing.map(({ name, severity }) => ({ labels: { alertname: name, severity }, state: 'firing' }));
+      return jsonAnswer(200, { status: 'success', data: { alerts } });
+    }
+    if (request.path !== '/api/v1/rules') return { code: 404, contentType: 'text/plain', body: '404 page not found\n' };
+    const texts = this.ruleTexts ?? this.log.rules().files.map(({ text }) => text);
+    return jsonAnswer(200, { status: 'success', data: { groups: texts.flatMap((text) => listAt(text, ['groups'])) } });
+  }
+}

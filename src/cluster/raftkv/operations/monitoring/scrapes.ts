@@ -1,0 +1,53 @@
+import type { Target } from '../../../../engine/operations.ts';
+import { reachesPort } from '../../../host/host-fleet.ts';
+import { metricsText, type Sample } from '../../../host/metrics-text.ts';
+import { HTTP_PORT, nodeName } from '../../config.ts';
+import type { Fleet } from '../fleet/fleet.ts';
+import { Exporter } from './exporter.ts';
+
+/** `/metrics` of each server, and the monitor's visits there. */
+export class Scrapes {
+  private readonly fleet: Fleet;
+  private readonly exporters = new Map<number, { readonly incarnation: number; readonly exporter: Exporter }>();
+  /** Storing series is most of what a quiet rehearsal costs: unless a step asks Prometheus, it keeps what its rules read. */
+  private readonly keepsAll: boolean;
+
+  constructor(fleet: Fleet) {
+    const steps = fleet.engine.plan.operator?.steps ?? [];
+    this.fleet = fleet;
+    this.keepsAll = steps.length === 0 || steps.some(({ script }) => /kv-query|api\/v1\/query/.test(script));
+    for (const [host, installation] of fleet.cluster.installations.entries()) {
+      installation.metrics = () => metricsText(this.samples(host, () => true) ?? []);
+    }
+  }
+
+  /** Of the process that runs there now. */
+  exporterOf(host: number): Exporter {
+    const { incarnation } = this.fleet.world.machines[host]!;
+    const known = this.exporters.get(host);
+    if (known?.incarnation === incarnation) return known.exporter;
+    const exporter = new Exporter(this.fleet.cluster, host);
+    this.exporters.set(host, { incarnation, exporter });
+    return exporter;
+  }
+
+  targets(): Target[] {
+    const { fleet } = this;
+    const { cluster, world, prometheus } = fleet;
+    const { metrics } = fleet.log.rules();
+    const wanted = (name: string): boolean =>
+      this.keepsAll || metrics.some((read) => read === '' || read.startsWith(name));
+    const isReached = (host: number): boolean =>
+      reachesPort(fleet, world.machine('monitor')!, world.machines[host]!, HTTP_PORT);
+    return cluster.servers
+      .filter(
+        (host) => prometheus.targets?.includes(`${nodeName(host)}:${HTTP_PORT}`) ?? cluster.members.includes(host),
+      )
+      .map((host) => ({ host, job: 'raftkv', scrape: () => (isReached(host) ? this.samples(host, wanted) : null) }));
+  }
+
+  private samples(host: number, wanted: (name: string) => boolean): Sample[] | null {
+    const status = this.fleet.cluster.status(host);
+    return status?.isListening === true ? this.exporterOf(host).samples(status, wanted) : null;
+  }
+}
