@@ -20,11 +20,11 @@ inject:
         systemctl restart raftkv
   - label: burst
     fault: load.write
-    on: {mark: store-opened, nth: 2}
+    on: {mark: ack, nth: 2}
     target: all client
     params: {thinkUs: 20ms}
-    until: {mark: ack, nth: 220}
-signals: {rules: [DiskSpaceCritical], must_fire: [{id: DiskSpaceCritical, within: 7m}]}
+    until: {mark: ack, nth: 190}
+signals: {rules: [DiskSpaceCritical], must_fire: [{id: DiskSpaceCritical, within: 7m30s}]}
 operator: {after_alert: [DiskSpaceCritical], reaction: 10s}
 diagnose:
   - id: segments

@@ -5,7 +5,7 @@ title: The mended HighErrorRate pages for a failing WAL, and the disk that the l
 severity: P2
 covers: [raftkv-alert-high-error-rate]
 why: A restart cures no disk. The logs come first.
-cluster: {replicas: 1, clients: 1}
+cluster: {replicas: 3, clients: 1, heartbeat: 1s, election_timeout: 5s}
 load: {think_min: 4s, think_max: 6s, body_min: 16B, body_max: 32B, reads: 0%}
 inject:
   - {label: io-errors, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1000}}
@@ -21,9 +21,6 @@ resolve:
     run: |
       escalate --to "data centre"
       mend io-errors
-  - id: restart
-    on: node1
-    run: systemctl restart raftkv
 recovered: {within: 2m}
 must_reach: ['fault:disk.write-error', wal-write-failed]
 variants:

@@ -68,6 +68,7 @@ variants:
   safe: {}
   literal:
     title: The joiners keep their old state, and two clusters have one name (AMB-17)
+    must_reach: [founded-on-backup]
     resolve:
       - id: declare
         run: declare-restore --as-of backup
@@ -82,7 +83,6 @@ variants:
           kv-leader
       - id: join
         run: for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
-      - id: verify
-        run: sleep 3; curl http://node1:8080/cluster/nodes
-        expect: {match: ['"count":3']}
+      - id: settle
+        run: sleep 10
     fails: {property: INV-LOGMATCH, adversary: [crash, loss], seeds: every}

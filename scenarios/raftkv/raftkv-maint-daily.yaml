@@ -5,7 +5,7 @@ title: The daily look at alerts, errors and disk finds failing snapshots before 
 severity: P4
 covers: [raftkv-maint-daily]
 why: The WAL grows, still far below its threshold.
-cluster: {replicas: 1, clients: 1}
+cluster: {replicas: 3, clients: 1, heartbeat: 200ms}
 disk: {sector: 512B}
 settings: {scale: 100, segmentBytes: 256B, snapshotEvery: 50, compactionMargin: 1, snapshotCopyUs: 0, keyCount: 5}
 load: {think_min: 2s, think_max: 3s, body_min: 160B, body_max: 160B, reads: 0%}

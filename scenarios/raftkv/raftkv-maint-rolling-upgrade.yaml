@@ -4,13 +4,13 @@ system: raftkv
 title: The nodes are upgraded one by one, each after the last has caught up
 severity: P4
 covers: [raftkv-maint-rolling-upgrade]
-why: node2 needs some seconds to find its leader again, and is "healthy" all that time.
+why: node2 loses its leader for some seconds after its start, and is "healthy" all that time.
 cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
 deployment: {platform: systemd, releases: [v1.0.0, v1.0.0, v1.0.0]}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
 inject:
   - {label: traffic, fault: load.write, on: {mark: ack, nth: 5}, target: all client, params: {thinkUs: 500ms}}
-  - {label: partition, fault: net.partition, on: {mark: 'operator:node2'}, target: [1], for: 5s}
+  - {label: partition, fault: net.partition, on: {mark: 'operator:node2', after: 500ms}, target: [1], for: 8s}
 signals: {rules: [ServiceDown], must_fire: []}
 operator: {start: 8s}
 diagnose: []
@@ -54,7 +54,7 @@ variants:
           sudo cp /usr/local/bin/kvstore /usr/local/bin/kvstore.v1.0.0
           sudo cp kvstore-v1.1.0 /usr/local/bin/kvstore
           sudo systemctl start raftkv
-          sleep 1; curl http://node2:8080/health
+          sleep 5; curl http://node2:8080/health
       - id: node3
         on: node3
         run: |
@@ -62,12 +62,12 @@ variants:
           sudo cp /usr/local/bin/kvstore /usr/local/bin/kvstore.v1.0.0
           sudo cp kvstore-v1.1.0 /usr/local/bin/kvstore
           sudo systemctl start raftkv
-          sleep 1; curl http://node3:8080/health
+          sleep 5; curl http://node3:8080/health
       - id: node1
         on: node1
         run: |
           sudo systemctl stop raftkv
           sudo cp kvstore-v1.1.0 /usr/local/bin/kvstore
           sudo systemctl start raftkv
-          sleep 1; curl http://node1:8080/health
+          sleep 5; curl http://node1:8080/health
     fails: {property: INV-MARGIN, adversary: [partition], seeds: every}

@@ -5,12 +5,12 @@ title: The five key queries, summed before they divide, agree with the log of re
 severity: P4
 covers: [raftkv-mon-key-queries]
 why: Each answer is compared with a figure that is computed from the requests and the disk, without any metric.
-cluster: {replicas: 1, clients: 2}
+cluster: {replicas: 3, clients: 1, heartbeat: 1s, election_timeout: 5s}
 settings: {keyCount: 10, cacheSizeMax: 5}
-load: {think_min: 1s, think_max: 2s, body_min: 16B, body_max: 32B, reads: 50%}
+load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B, reads: 70%}
 inject:
   - {label: first-error, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1}}
-  - {label: io-errors, fault: disk.write-error, on: {mark: ack, nth: 200}, target: [0], params: {zone: wal, count: 60}}
+  - {label: io-errors, fault: disk.write-error, on: {mark: ack, nth: 150}, target: [0], params: {zone: wal, count: 60}}
 signals: {rules: [ServiceDown], must_fire: []}
 operator: {start: 5m30s}
 diagnose: []
@@ -22,7 +22,7 @@ resolve:
       report put-p99-seconds $(kv-query 'histogram_quantile(0.99,
         rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))')
   - id: wal
-    run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024')
+    run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024' | jq -s max)
   - id: errors
     run: |
       report error-share $(kv-query 'sum(rate(kvstore_http_requests_total{status=~"5.."}[5m]))
@@ -46,7 +46,7 @@ variants:
           report put-p99-seconds $(kv-query 'histogram_quantile(0.99,
             rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))')
       - id: wal
-        run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024')
+        run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024' | jq -s max)
       - id: errors
         run: |
           report error-share $(kv-query 'rate(kvstore_http_requests_total{status=~"5.."}[5m])

@@ -23,7 +23,7 @@ inject:
     params:
       script: |
         systemctl stop raftkv
-        rm -rf /var/lib/raftkv/snapshots
+        rm -rf /var/lib/raftkv/snapshots /var/lib/raftkv/raft/snapshots
         truncate -s 10 /var/lib/raftkv/*.wal /var/lib/raftkv/raft/log/raft-log.dat
 signals: {rules: [ServiceDown], must_fire: []}
 operator: {start: 16s}

@@ -13,9 +13,10 @@ settings: {segmentBytes: 256B}
 load: {think_min: 1s, think_max: 1500ms, body_min: 16B, body_max: 32B, reads: 0%, retry: 2s}
 inject:
   - {label: slow-disk, fault: disk.slow, on: {mark: ack, nth: 10}, target: [1], params: {factorPermille: 120000}}
-  - {label: sectors, fault: disk.latent-error, on: {mark: ack, nth: 10}, target: [1], params: {zone: wal, units: 2}}
+  - {label: rot, fault: disk.bit-rot, on: {mark: ack, nth: 3}, target: [1], params: {zone: wal}}
+  - {label: sectors, fault: disk.latent-error, on: {mark: ack, nth: 16}, target: [1], params: {zone: wal}}
 signals: {rules: [ServiceDown], must_fire: []}
-operator: {start: 15s}
+operator: {start: 20s}
 diagnose:
   - id: smart
     on: node2

@@ -19,8 +19,8 @@ tar -czf "$1.part" *.wal $(find . -name '*.gob')
 mv "$1.part" "$1"`;
 
 const TOKEN = `
-# kv-token NODE: nothing where the server asks for none.
-curl -fs $1:8080/auth/login -d '{"username":"admin","password":"admin"}' | cut -d'"' -f4`;
+# kv-token NODE: "none" where the server has no login.
+curl -fs $1:8080/auth/login -d '{"username":"admin","password":"admin"}' | cut -d'"' -f4 | grep . || echo none`;
 
 const LEADER = `
 # kv-leader: the node that leads, as soon as one does.

@@ -45,6 +45,8 @@ export class Service {
   private readonly plan: RunPlan;
   /** The unit's lines as systemd last read them. */
   private directives: (readonly [string, string])[] = [];
+  /** Most starts find what the last one found, and parsing costs more than all else in them. */
+  private parsed: { readonly source: string; readonly config: Config | string } | null = null;
 
   constructor(cluster: Cluster, machine: Machine, tree: HostTree, plan: RunPlan) {
     this.cluster = cluster;
@@ -107,7 +109,10 @@ export class Service {
     if (secret !== undefined && !this.cluster.guards.waives('secret-as-documented')) {
       environment.set('RAFTKV_AUTH__JWT_SECRET', secret);
     }
-    return readConfig(text, environment, this.installation.config);
+    const source = `${text}${[...environment].join()}`;
+    if (this.parsed?.source !== source)
+      this.parsed = { source, config: readConfig(text, environment, this.installation.config) };
+    return this.parsed.config;
   }
 
   launch(inherited: ReadonlyMap<string, string>): Config | string {

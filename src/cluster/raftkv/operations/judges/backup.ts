@@ -24,7 +24,7 @@ export function backupRestores(report: Report): Property<FleetEvent> {
   return {
     id: 'INV-BACKUP',
     onEvent(event) {
-      if (event.kind === 'closed' && !isTested) report(this.id, 'never-tested', {});
+      if (event.kind === 'recovery' && !isTested) report(this.id, 'never-tested', {});
       if (event.kind !== 'backup-tested') return;
       isTested = true;
       if (event.problem !== '') report(this.id, 'not-restorable', { problem: event.problem });

@@ -46,7 +46,7 @@ export function figuresAreTrue(report: Report, fleet: Fleet): Property<FleetEven
   return {
     id: 'INV-OBS',
     onEvent(event) {
-      if (event.kind === 'closed' && !isReported) report(this.id, 'nothing-reported', {});
+      if (event.kind === 'recovery' && !isReported) report(this.id, 'nothing-reported', {});
       if (event.kind !== 'reported') return;
       isReported = true;
       const { figure, value } = event;
