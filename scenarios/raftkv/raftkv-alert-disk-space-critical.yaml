@@ -48,7 +48,10 @@ recovered: {within: 4m}
 must_reach: ['fault:load.write', 'alert:DiskSpaceCritical']
 properties: [INV-BOUND]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-40}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-40}
   literal:
     title: >-
       "Clean up WAL" by hand takes records that no snapshot has (AMB-19)
@@ -64,3 +67,6 @@ variants:
           sleep 120
           ls /var/lib/raftkv/*.wal | head -n -1 | xargs rm
     fails: {property: INV-RECOVERS, adversary: [compaction-off, burst], seeds: every}
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-40}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-40}

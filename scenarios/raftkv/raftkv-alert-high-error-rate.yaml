@@ -24,7 +24,10 @@ resolve:
 recovered: {within: 2m}
 must_reach: ['fault:disk.write-error', wal-write-failed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-37}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-37}
   literal:
     title: As written, three errors in five minutes page with a rate of 100 % (AMB-37)
     inject:
@@ -40,3 +43,6 @@ variants:
             / rate(kvstore_http_requests_total[5m])' | head -1)
     properties: [INV-OBS]
     fails: {property: INV-OBS, adversary: [first, second, third], seeds: every}
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-37}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-37}

@@ -48,4 +48,7 @@ recovered: {within: 2m}
 must_reach: ['fault:load.write', wal-compacted]
 properties: [INV-BOUND]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-40}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-40}

@@ -26,9 +26,15 @@ recovered: {within: 4m}
 must_reach: ['fault:disk.slow', store-opened]
 properties: [INV-WRITE-LATENCY]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-38}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-38}
   literal:
     title: As written, the quantile of the process's whole life stays high (AMB-38)
     signals: {rules: [HighWriteLatency], must_fire: [{id: HighWriteLatency, within: 380s}]}
     operator: {after_alert: [HighWriteLatency], reaction: 10s}
     fails: {property: INV-ALERT-CLEARS, adversary: [slow-disk], seeds: every}
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-38}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-38}

@@ -31,9 +31,15 @@ recovered: {within: 10m}
 must_reach: ['fault:load.keys', cache-evicted]
 properties: [INV-HIT-RATE]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-38}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-38}
   literal:
     title: As written, the hits are divided by themselves and the alert never fires (AMB-39)
     signals: {rules: [LowCacheHitRate], must_fire: [{id: LowCacheHitRate, within: 675s}]}
     operator: {after_alert: [LowCacheHitRate], reaction: 10s}
     fails: {property: INV-ALERT-FIRES, adversary: [scan], seeds: every}
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: as in intended}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: as in intended}

@@ -46,4 +46,7 @@ recovered: {within: 3m}
 must_reach: ['fault:disk.write-error', log-compacted]
 properties: [INV-BOUND]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-ALERT-FIRES], because: AMB-40}
+      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-40}

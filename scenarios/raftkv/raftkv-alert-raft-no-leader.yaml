@@ -30,4 +30,7 @@ resolve:
 recovered: {within: 2m}
 must_reach: ['fault:process.crash', 'alert:RaftNoLeader', 'alert:RaftNoLeaderMended']
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-36}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-36}

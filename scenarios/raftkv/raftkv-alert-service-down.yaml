@@ -26,4 +26,7 @@ recovered: {within: 1m}
 must_reach: ['fault:process.crash', 'alert:ServiceDown']
 properties: [INV-MARGIN, INV-EVIDENCE]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-22}

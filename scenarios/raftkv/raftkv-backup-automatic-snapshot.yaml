@@ -6,7 +6,7 @@ severity: P4
 covers: [raftkv-backup-automatic-snapshot]
 why: Snapshots in the background must be cuts of the log, too. An operation stands for a thousand.
 cluster: {replicas: 1, clients: 2}
-settings: {scale: 1000, snapshotEvery: 10, snapshotCopyUs: 5ms}
+settings: {scale: 1000, snapshotEvery: 10, snapshotCopyUs: 20ms}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
 inject:
   - label: never
@@ -29,7 +29,7 @@ resolve:
       systemctl restart raftkv
       kv-wait localhost
   - id: write
-    run: kv-load -n 45 node1
+    run: kv-load -n 90 node1
   - id: kept
     on: node1
     run: sleep 1; find /var/lib/raftkv -name '*.gob' | wc -l
@@ -44,4 +44,7 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', store-snapshot-written]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-CUT], because: AMB-58}
+      as_built_seekfix: {fails: [INV-CUT], because: AMB-58}

@@ -37,7 +37,10 @@ recovered: {within: 1m}
 must_reach: ['fault:net.partition', cluster-formed]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS, INV-SM], because: AMB-21 AMB-22 AMB-59 at the closing restart, pinned: 1}
   literal:
     title: The first id other than node1 is the node that is cut off (AMB-07, AMB-08)
     resolve:
@@ -49,3 +52,6 @@ variants:
       - id: test
         run: test-backup --as-of backup /backup
     fails: {property: INV-BACKUP, adversary: [partition], seeds: every}
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-01}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-01}

@@ -33,7 +33,10 @@ recovered: {within: 3h}
 must_reach: ['fault:load.keys', store-opened]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: Under cron the script has no token, and archives no snapshot (AMB-10)
     resolve:
@@ -54,3 +57,6 @@ variants:
           rm -f /tmp/test/*.wal  # as the runbook's restore does
           test-backup --as-of 10m /tmp/test
     fails: {property: INV-BACKUP, adversary: [], seeds: every}
+    in:
+      as_built: {fails: [INV-BACKUP], because: as in intended}
+      as_built_seekfix: {fails: [INV-BACKUP], because: as in intended}

@@ -31,4 +31,7 @@ recovered: {within: 1m}
 must_reach: ['fault:load.write', wal-replayed]
 properties: [INV-BACKUP, INV-MARGIN]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}

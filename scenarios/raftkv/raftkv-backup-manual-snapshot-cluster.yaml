@@ -43,7 +43,10 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', membership-committed]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-BACKUP], because: AMB-03}
+      as_built_seekfix: {fails: [INV-BACKUP], because: AMB-03}
   literal:
     title: Without a write in between the call fails (AMB-72)
     resolve:
@@ -53,3 +56,6 @@ variants:
           curl -X POST http://localhost:8080/admin/snapshot -H "Authorization: Bearer $TOKEN"
         expect: {match: [snapshot created]}
     fails: {property: INV-STEP-AS-EXPECTED, adversary: [lull, removal], seeds: every}
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}

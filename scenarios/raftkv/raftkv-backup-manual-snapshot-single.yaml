@@ -40,4 +40,7 @@ recovered: {within: 1m}
 must_reach: ['fault:load.write', store-snapshot-written]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-CUT], because: AMB-58}
+      as_built_seekfix: {fails: [INV-CUT], because: AMB-58}

@@ -26,7 +26,10 @@ recovered: {within: 1m}
 must_reach: ['fault:disk.write-error', store-snapshot-failed]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: The script sleeps 5 s and reports an archive without a snapshot (AMB-02, AMB-05)
     resolve:
@@ -43,3 +46,6 @@ variants:
           rm -f /tmp/test/*.wal  # as the runbook's restore does
           test-backup --as-of backup /tmp/test
     fails: {property: INV-BACKUP, adversary: [io-errors], seeds: every}
+    in:
+      as_built: {fails: [INV-BACKUP], because: as in intended}
+      as_built_seekfix: {fails: [INV-BACKUP], because: as in intended}

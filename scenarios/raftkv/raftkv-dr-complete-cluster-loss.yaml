@@ -65,10 +65,12 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', founded-on-backup, snapshot-installed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-DUR], because: AMB-15 AMB-16}
+      as_built_seekfix: {fails: [INV-DUR], because: AMB-15 AMB-16}
   literal:
     title: The joiners keep their old state, and two clusters have one name (AMB-17)
-    must_reach: [founded-on-backup]
     resolve:
       - id: declare
         run: declare-restore --as-of backup
@@ -83,6 +85,7 @@ variants:
           kv-leader
       - id: join
         run: for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
-      - id: settle
-        run: sleep 10
-    fails: {property: INV-LOGMATCH, adversary: [crash, loss], seeds: every}
+    fails: {property: INV-LINEAGE, adversary: [crash, loss], seeds: every}
+    in:
+      as_built: {fails: [INV-LINEAGE], because: as in intended}
+      as_built_seekfix: {fails: [INV-LINEAGE], because: as in intended}

@@ -33,4 +33,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:process.crash', wal-tail-torn]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-DUR], because: AMB-56}
+      as_built_seekfix: {fails: [INV-DUR], because: AMB-56}

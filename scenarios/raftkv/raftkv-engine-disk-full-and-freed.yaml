@@ -43,4 +43,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:disk.full', wal-write-failed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-DUR], because: AMB-56 AMB-61}
+      as_built_seekfix: {fails: [INV-DUR], because: AMB-56 AMB-61}

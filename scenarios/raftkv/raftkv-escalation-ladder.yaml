@@ -32,7 +32,10 @@ gates:
 recovered: {within: 1h}
 must_reach: ['fault:host.down', 'alert:ServiceDown']
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: Read as a budget for each level, the manager hears after 45 minutes (AMB-74)
     resolve:
@@ -49,3 +52,6 @@ variants:
       - id: repair
         run: sleep 2m; mend power
     fails: {property: INV-GATES-MET, adversary: [power], seeds: every}
+    in:
+      as_built: {fails: [INV-GATES-MET], because: as in intended}
+      as_built_seekfix: {fails: [INV-GATES-MET], because: as in intended}

@@ -45,4 +45,7 @@ recovered: {within: 1m}
 must_reach: ['fault:disk.write-error', store-snapshot-failed]
 properties: [INV-OBS]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-OBS], because: AMB-40}
+      as_built_seekfix: {fails: [INV-OBS], because: AMB-40}

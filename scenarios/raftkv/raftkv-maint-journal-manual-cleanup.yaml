@@ -42,7 +42,10 @@ must_reach: ['fault:disk.write-error', store-snapshot-failed]
 properties: [INV-EVIDENCE]
 heals_alone: nothing is broken; the last step measures whether the change has had its effect
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: The first error of the incident is vacuumed away (AMB-70)
     resolve:
@@ -56,3 +59,6 @@ variants:
         run: journalctl --disk-usage
         expect: {match: [' [1-4]\d\d\.\dM']}
     fails: {property: INV-EVIDENCE, adversary: [io-errors], seeds: every}
+    in:
+      as_built: {fails: [INV-EVIDENCE], because: as in intended}
+      as_built_seekfix: {fails: [INV-EVIDENCE], because: as in intended}

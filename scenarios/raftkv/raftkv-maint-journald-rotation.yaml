@@ -36,4 +36,7 @@ recovered: {within: 1m}
 must_reach: ['fault:load.write', store-snapshot-written]
 heals_alone: nothing is broken; the last step measures whether the change has had its effect
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes

@@ -36,7 +36,10 @@ recovered: {within: 1m}
 must_reach: ['fault:load.write', store-snapshot-written]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: The runbook's backup and restore together bring nothing back (AMB-11)
     resolve:
@@ -53,3 +56,6 @@ variants:
           cp -r /tmp/raftkv-*/snapshots /srv/scratch/
           test-backup --as-of backup /srv/scratch
     fails: {property: INV-BACKUP, adversary: [], seeds: every}
+    in:
+      as_built: {fails: [INV-BACKUP], because: as in intended}
+      as_built_seekfix: {fails: [INV-BACKUP], because: as in intended}

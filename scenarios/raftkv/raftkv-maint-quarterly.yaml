@@ -59,4 +59,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', founded-on-backup, snapshot-installed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-DUR], because: AMB-15 AMB-16}
+      as_built_seekfix: {fails: [INV-DUR], because: AMB-15 AMB-16}

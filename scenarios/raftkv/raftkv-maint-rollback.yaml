@@ -36,7 +36,10 @@ resolve:
 recovered: {within: 30s, release: v1.0.0}
 must_reach: ['fault:operator.mistake', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: node1 has no kvstore.v1.0.0 (AMB-32)
     resolve:
@@ -47,3 +50,6 @@ variants:
           sudo cp /usr/local/bin/kvstore.v1.0.0 /usr/local/bin/kvstore
           sudo systemctl start raftkv
     fails: {property: INV-RECOVERS, adversary: [bad-release, upgrade], seeds: every}
+    in:
+      as_built: {fails: [INV-RECOVERS], because: as in intended}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

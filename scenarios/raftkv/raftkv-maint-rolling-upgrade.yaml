@@ -43,7 +43,10 @@ recovered: {within: 1m, release: v1.1.0}
 must_reach: ['fault:net.partition', wal-replayed]
 properties: [INV-MARGIN]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: With /health for a gate, node3 is stopped while node2 does not count (AMB-33)
     resolve:
@@ -71,3 +74,6 @@ variants:
           sudo systemctl start raftkv
           sleep 5; curl http://node1:8080/health
     fails: {property: INV-MARGIN, adversary: [partition], seeds: every}
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-MARGIN], because: as in intended or AMB-55 AMB-21}
+      as_built_seekfix: {fails: [INV-MARGIN, INV-STEP-AS-EXPECTED], because: as in intended or AMB-21}

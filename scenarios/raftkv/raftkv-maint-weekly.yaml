@@ -38,7 +38,10 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', store-opened]
 properties: [INV-BACKUP]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: An archive that exists is taken for a backup (AMB-02, AMB-10)
     resolve:
@@ -49,3 +52,6 @@ variants:
           rm -f /tmp/test/*.wal  # as the runbook's restore does
           test-backup --as-of 9s /tmp/test
     fails: {property: INV-BACKUP, adversary: [job], seeds: every}
+    in:
+      as_built: {fails: [INV-BACKUP], because: as in intended}
+      as_built_seekfix: {fails: [INV-BACKUP], because: as in intended}

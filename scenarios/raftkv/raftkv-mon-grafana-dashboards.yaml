@@ -42,4 +42,7 @@ recovered: {within: 1m}
 must_reach: ['fault:disk.write-error', wal-write-failed]
 properties: [INV-OBS]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-36 AMB-40 AMB-44}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-36 AMB-40 AMB-44}

@@ -24,4 +24,7 @@ recovered: {within: 1m}
 must_reach: ['fault:load.keys', cluster-formed]
 properties: [INV-OBS]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-OBS], because: AMB-40}
+      as_built_seekfix: {fails: [INV-OBS], because: AMB-40}

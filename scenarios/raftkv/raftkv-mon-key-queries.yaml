@@ -35,7 +35,10 @@ recovered: {within: 7m}
 must_reach: ['fault:disk.write-error', wal-write-failed]
 properties: [INV-OBS]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-OBS], because: AMB-37 AMB-38 AMB-40}
+      as_built_seekfix: {fails: [INV-OBS], because: AMB-37 AMB-38 AMB-40}
   literal:
     title: As written, both ratios divide a series by itself and give 1 (AMB-37, AMB-39)
     resolve:
@@ -56,3 +59,6 @@ variants:
           report hit-share $(kv-query 'rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m])
             / rate(kvstore_storage_operations_total{operation="get"}[5m])' | head -1)
     fails: {property: INV-OBS, adversary: [io-errors], seeds: every}
+    in:
+      as_built: {fails: [INV-OBS], because: as in intended}
+      as_built_seekfix: {fails: [INV-OBS], because: as in intended}

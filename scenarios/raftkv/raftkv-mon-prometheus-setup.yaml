@@ -55,4 +55,7 @@ recovered: {within: 3m}
 must_reach: ['fault:operator.mistake', cluster-formed]
 properties: [INV-OBS]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-36}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-36}

@@ -38,7 +38,10 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', 'alert:ServiceDown']
 properties: [INV-MARGIN, INV-EVIDENCE]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: >-
       "Restart service" for each takes the quorum (AMB-35)
@@ -46,3 +49,6 @@ variants:
       - id: restart
         run: for node in node2 node3; do ssh $node "sudo systemctl restart raftkv"; done
     fails: {property: INV-MARGIN, adversary: [crash, rule], seeds: every}
+    in:
+      as_built: {fails: [INV-MARGIN], because: as in intended}
+      as_built_seekfix: {fails: [INV-MARGIN], because: as in intended}

@@ -55,7 +55,10 @@ resolve:
 recovered: {within: 40s}
 must_reach: ['fault:net.partition', membership-committed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: The steps add one node, and a split of two and two has no leader (AMB-24)
     resolve:
@@ -82,3 +85,6 @@ variants:
           curl -fsS -X PUT $(kv-leader):8080/keys/probe -d written
           mend partition
     fails: {property: INV-STEP-AS-EXPECTED, adversary: [partition], seeds: every}
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-23}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-23}

@@ -42,7 +42,10 @@ recovered: {within: 1m}
 must_reach: ['fault:net.partition', cluster-formed]
 properties: [INV-OBS]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: The script calls all three healthy (AMB-29)
     resolve:
@@ -50,3 +53,6 @@ variants:
         run: |
           report healthy $(grep -B1 'Status: healthy' check.txt | grep -o 'node[0-9]')
     fails: {property: INV-OBS, adversary: [partition], seeds: every}
+    in:
+      as_built: {fails: [INV-OBS], because: as in intended}
+      as_built_seekfix: {fails: [INV-OBS], because: as in intended}

@@ -28,7 +28,10 @@ recovered: {within: 1m}
 must_reach: ['fault:net.partition', leader-elected]
 properties: [INV-MARGIN, INV-OBS]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: ssh is given node1:7000 for a host (AMB-27)
     resolve:
@@ -40,3 +43,6 @@ variants:
         run: sleep 2; curl http://node2:8080/cluster/leader
         expect: {match: ['node[23]:7000']}
     fails: {property: INV-STEP-AS-EXPECTED, adversary: [], seeds: every}
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}

@@ -29,7 +29,10 @@ resolve:
 recovered: {within: 40s}
 must_reach: ['fault:net.partition', lease-expired]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: node1 does not lead, so a voter is stopped and emptied (AMB-25, AMB-28)
     resolve:
@@ -40,3 +43,6 @@ variants:
           curl http://node1:8080/cluster/nodes
           ssh node3 "sudo rm -rf /var/lib/raftkv"
     fails: {property: INV-RECOVERS, adversary: [failover], seeds: every}
+    in:
+      as_built: {fails: [INV-RECOVERS], because: as in intended}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

@@ -30,4 +30,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:process.crash', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-21 AMB-22}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-21 AMB-22}

@@ -41,7 +41,10 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:process.crash', 'fault:disk.bit-rot', membership-committed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: Restoring all from the backup loses writes that two nodes still had
     resolve:
@@ -63,3 +66,6 @@ variants:
           sleep 10
           for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
     fails: {property: INV-CUT, adversary: [crash], seeds: every}
+    in:
+      as_built: {fails: [INV-CUT], because: as in intended}
+      as_built_seekfix: {fails: [INV-CUT], because: as in intended}

@@ -28,7 +28,10 @@ recovered: {within: 1m}
 must_reach: ['fault:net.partition', cluster-formed]
 properties: [INV-MARGIN]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: Restarting the nodes takes a quorum that was there (AMB-34)
     resolve:
@@ -40,3 +43,6 @@ variants:
           sleep 10
           for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
     fails: {property: INV-MARGIN, adversary: [partition], seeds: every}
+    in:
+      as_built: {fails: [INV-MARGIN], because: as in intended}
+      as_built_seekfix: {fails: [INV-MARGIN], because: as in intended}

@@ -25,7 +25,10 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:process.crash', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: After the pause of 2 s there is often no leader yet (AMB-27)
     resolve:
@@ -40,3 +43,6 @@ variants:
       seeds: some
       pinned: 1
       reason: the election timers are drawn
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-RECOVERS], because: as in intended or AMB-55}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED, INV-RECOVERS], because: as in intended or AMB-21 AMB-22 at the closing restart, pinned: 1}

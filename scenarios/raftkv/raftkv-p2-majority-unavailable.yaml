@@ -27,4 +27,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:host.down', lease-expired]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-22 AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-22}

@@ -27,4 +27,7 @@ recovered: {within: 1m}
 must_reach: ['fault:process.crash', snapshot-installed]
 properties: [INV-MARGIN]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-SM], because: AMB-59}
+      as_built_seekfix: {fails: [INV-SM], because: AMB-59}

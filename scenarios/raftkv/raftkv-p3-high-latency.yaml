@@ -38,4 +38,7 @@ recovered: {within: 1m}
 must_reach: ['fault:net.degrade', cluster-formed]
 properties: [INV-WRITE-LATENCY]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-38}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-38}

@@ -25,4 +25,7 @@ recovered: {within: 1m}
 must_reach: ['fault:load.write', store-opened]
 heals_alone: a benchmark repairs nothing
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes

@@ -41,4 +41,7 @@ recovered: {within: 30s}
 must_reach: ['fault:operator.mistake', store-snapshot-written]
 properties: [INV-WRITE-LATENCY]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-CUT], because: AMB-58}
+      as_built_seekfix: {fails: [INV-CUT], because: AMB-58}

@@ -27,4 +27,7 @@ recovered: {within: 1m}
 must_reach: ['fault:disk.slow', cluster-formed]
 properties: [INV-WRITE-LATENCY]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}

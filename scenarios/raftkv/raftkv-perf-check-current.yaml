@@ -33,4 +33,7 @@ recovered: {within: 1m}
 must_reach: ['fault:disk.slow', store-opened]
 properties: [INV-WRITE-LATENCY]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-38}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-38}

@@ -55,4 +55,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', founded-on-backup]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-DUR], because: AMB-15}
+      as_built_seekfix: {fails: [INV-DUR], because: AMB-15}

@@ -47,7 +47,10 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', store-snapshot-written]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: The restore's pattern does not match the backup's folder, and the node starts empty (AMB-11)
     prepare:
@@ -72,3 +75,6 @@ variants:
           sudo systemctl start raftkv
           sleep 1; curl http://localhost:8080/health
     fails: {property: INV-CUT, adversary: [wipe], seeds: every}
+    in:
+      as_built: {fails: [INV-CUT], because: as in intended}
+      as_built_seekfix: {fails: [INV-CUT], because: as in intended}

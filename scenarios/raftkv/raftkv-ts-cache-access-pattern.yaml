@@ -36,4 +36,7 @@ gates:
 recovered: {within: 1m}
 must_reach: ['fault:load.keys', store-opened]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes

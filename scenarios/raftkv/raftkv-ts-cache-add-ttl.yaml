@@ -31,7 +31,10 @@ recovered: {within: 1m}
 must_reach: ['fault:load.keys', cache-evicted]
 properties: [INV-HIT-RATE]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: A TTL of 1h alone raises no hit rate (AMB-46)
     resolve:
@@ -43,3 +46,6 @@ variants:
           systemctl restart raftkv
           kv-wait localhost
     fails: {property: INV-HIT-RATE, adversary: [scan], seeds: every}
+    in:
+      as_built: {fails: [INV-HIT-RATE], because: as in intended}
+      as_built_seekfix: {fails: [INV-HIT-RATE], because: as in intended}

@@ -41,4 +41,7 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', cache-evicted]
 properties: [INV-HIT-RATE]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes

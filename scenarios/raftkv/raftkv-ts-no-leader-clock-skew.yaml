@@ -29,7 +29,10 @@ recovered: {within: 1m}
 must_reach: ['fault:clock.skew', cluster-formed]
 heals_alone: the cluster never loses its leader
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: Setting the clock brings no leader back, for it was not the cause (AMB-31)
     inject:
@@ -41,3 +44,6 @@ variants:
           mend skew
           ssh node2 chronyc makestep
     fails: {property: INV-RECOVERS, adversary: [partition], seeds: every}
+    in:
+      as_built: {fails: [INV-RECOVERS], because: as in intended}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

@@ -26,4 +26,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:process.crash', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-21 AMB-22}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22}

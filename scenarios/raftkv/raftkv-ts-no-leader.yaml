@@ -33,4 +33,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:process.crash', lease-expired]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-22 or AMB-21 AMB-22 at the closing restart, pinned: 1}

@@ -38,7 +38,10 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes
   literal:
     title: yamllint finds nothing to correct (AMB-51)
     resolve:
@@ -49,3 +52,6 @@ variants:
         on: node1
         run: sudo systemctl start raftkv
     fails: {property: INV-RECOVERS, adversary: [zero], seeds: every}
+    in:
+      as_built: {fails: [INV-RECOVERS], because: as in intended}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

@@ -40,4 +40,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-52}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-52}

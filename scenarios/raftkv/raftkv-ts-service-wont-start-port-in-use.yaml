@@ -42,4 +42,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: passes
+      as_built_seekfix: passes

@@ -42,4 +42,7 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', wal-replayed]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-51}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-51}

@@ -47,4 +47,7 @@ recovered: {within: 3m}
 must_reach: ['fault:load.write', wal-compacted]
 properties: [INV-BOUND]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-BOUND], because: AMB-43}
+      as_built_seekfix: {fails: [INV-BOUND], because: AMB-43}

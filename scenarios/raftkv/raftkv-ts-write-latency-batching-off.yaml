@@ -36,4 +36,7 @@ recovered: {within: 8s}
 must_reach: ['fault:operator.mistake', wal-batched]
 properties: [INV-WRITE-LATENCY]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-WRITE-LATENCY], because: AMB-43}
+      as_built_seekfix: {fails: [INV-WRITE-LATENCY], because: AMB-43}

@@ -46,7 +46,10 @@ recovered: {within: 90s}
 must_reach: ['fault:disk.latent-error', membership-committed]
 properties: [INV-WRITE-LATENCY, INV-MARGIN]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: The runbook ends with smartctl, and a reboot mends no disk
     resolve:
@@ -54,3 +57,6 @@ variants:
         on: node2
         run: reboot
     fails: {property: INV-WRITE-LATENCY, adversary: [slow-disk], seeds: every}
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-55}
+      as_built_seekfix: {fails: [INV-WRITE-LATENCY], because: as in intended}

@@ -33,4 +33,7 @@ recovered: {within: 1m}
 must_reach: ['fault:disk.slow', wal-replayed]
 properties: [INV-WRITE-LATENCY, INV-MARGIN]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}

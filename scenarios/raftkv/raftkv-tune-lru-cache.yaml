@@ -37,4 +37,7 @@ recovered: {within: 1m}
 must_reach: ['fault:load.keys', cache-evicted]
 properties: [INV-HIT-RATE]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-TTL], because: AMB-69}
+      as_built_seekfix: {fails: [INV-TTL], because: AMB-69}

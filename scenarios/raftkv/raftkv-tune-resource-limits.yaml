@@ -38,7 +38,10 @@ resolve:
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', store-snapshot-begun]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-RECOVERS], because: AMB-22 AMB-55}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-22}
   literal:
     title: 4G holds the data and not its copy (AMB-49)
     resolve:
@@ -53,3 +56,6 @@ variants:
           for node in node1 node2 node3; do ssh $node systemctl start raftkv; done
           sleep 15
     fails: {property: INV-RECOVERS, adversary: [tight], seeds: every}
+    in:
+      as_built: {fails: [INV-RECOVERS], because: as in intended}
+      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

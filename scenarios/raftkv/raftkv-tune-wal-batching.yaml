@@ -38,7 +38,10 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', wal-replayed]
 heals_alone: nothing is broken; the last step measures whether the change has had its effect
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-43}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-43}
   literal:
     title: The profile for throughput, 1000 and 50 ms, leaves 100 writers waiting for the timer (AMB-47)
     resolve:
@@ -53,3 +56,6 @@ variants:
         on: node1
         run: kv-load -n 200 -c 100 localhost | cat before.json - | jq -es '.[1].per_second >= 8 * .[0].per_second'
     fails: {property: INV-STEP-AS-EXPECTED, adversary: [], seeds: every}
+    in:
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}

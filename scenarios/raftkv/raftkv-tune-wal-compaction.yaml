@@ -45,4 +45,7 @@ recovered: {within: 2m}
 must_reach: ['fault:load.write', wal-compacted, 'fault:process.crash']
 properties: [INV-BOUND]
 variants:
-  safe: {}
+  safe:
+    in:
+      as_built: {fails: [INV-BOUND], because: AMB-43}
+      as_built_seekfix: {fails: [INV-BOUND], because: AMB-43}

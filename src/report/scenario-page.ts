@@ -11,7 +11,7 @@ export interface ScenarioPage {
   readonly source: {
     readonly document: string;
     readonly section: string;
-    readonly lines: string;
+    readonly lines?: string;
     readonly literal: string;
     readonly ambiguities: readonly string[];
   } | null;

@@ -31,7 +31,7 @@ export interface CatalogueSection {
   /** The document's title. */
   readonly document: string;
   readonly section: string;
-  readonly lines: string;
+  readonly lines?: string;
   /** The catalogue's word: pass, conditional, unsafe, rejected, noop or underspecified. */
   readonly literal: string;
   readonly ambiguities: readonly string[];

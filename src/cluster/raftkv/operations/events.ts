@@ -6,6 +6,7 @@ export type FleetEvent =
   | { readonly kind: 'asked'; readonly host: number; readonly request: HttpRequest }
   | { readonly kind: 'answered'; readonly host: number; readonly request: HttpRequest; readonly code: number }
   | { readonly kind: 'stopping'; readonly host: number; readonly command: string }
+  | { readonly kind: 'launched'; readonly host: number; readonly hasRaftLog: boolean }
   | { readonly kind: 'founded'; readonly host: number }
   | { readonly kind: 'restore-declared' }
   /** What an operator has read off the monitoring. */

@@ -18,7 +18,7 @@ import { type Steps, until } from '../../../host/tool.ts';
 import type { Unit } from '../../../host/unit.ts';
 import type { Cluster } from '../../cluster.ts';
 import { HTTP_PORT, RAFT_PORT } from '../../config.ts';
-import { DATA_DIRECTORY } from '../../layout.ts';
+import { DATA_DIRECTORY, RAFT_LOG } from '../../layout.ts';
 import type { FleetEvent } from '../events.ts';
 import { dashboardFiles } from '../monitoring/dashboards.ts';
 import { GRAFANA_PORT, Grafana } from '../monitoring/grafana.ts';
@@ -82,7 +82,10 @@ export class Fleet extends PlainFleet {
       service.install(cluster.isSpare?.(machine.id) === true);
       this.services.push(service);
       const installation = cluster.installations[machine.id]!;
-      installation.launch = () => service.launch(this.managerEnvironment(machine));
+      installation.launch = () => {
+        this.tell({ kind: 'launched', host: machine.id, hasRaftLog: machine.disk.fileExists(RAFT_LOG) });
+        return service.launch(this.managerEnvironment(machine));
+      };
       installation.isTaken = (port) => this.processes(machine).some(({ ports }) => ports?.includes(port));
     }
     for (const tree of [...servers.map(({ name }) => name), 'operator'].map(treeOf)) {

@@ -20,16 +20,24 @@ export function marginKept(report: Report, { cluster }: Fleet): Property<FleetEv
   };
 }
 
-/** A cluster is founded once, and once more after each declared restore. */
+/** A cluster is founded once, and once more after each declared restore. Nobody brings the log of the former one along. */
 export function oneLineage(report: Report): Property<FleetEvent> {
   let mayFound = true;
+  /** Hosts that have begun a log since the last declared restore. */
+  const renewed = new Set<number>();
   return {
     id: 'INV-LINEAGE',
     onEvent(event) {
-      if (event.kind === 'restore-declared') mayFound = true;
-      if (event.kind !== 'founded') return;
-      if (!mayFound) report(this.id, 'founded-again', { replica: event.host });
-      mayFound = false;
+      if (event.kind === 'restore-declared') {
+        renewed.clear();
+        mayFound = true;
+      } else if (event.kind === 'founded') {
+        if (!mayFound) report(this.id, 'founded-again', { replica: event.host });
+        mayFound = false;
+      } else if (event.kind === 'launched') {
+        if (!event.hasRaftLog) renewed.add(event.host);
+        if (!mayFound && !renewed.has(event.host)) report(this.id, 'old-log', { replica: event.host });
+      }
     },
   };
 }

@@ -8,7 +8,7 @@ export const PROCEDURE_MEANINGS = {
   'INV-CMD': 'a call reported success and had not had its effect',
   'INV-EVIDENCE': 'the log lines that explain the incident are gone when it closes',
   'INV-HIT-RATE': 'fewer than a fifth of the reads hit the cache after the remedy',
-  'INV-LINEAGE': 'a second cluster was founded without a declared restore',
+  'INV-LINEAGE': 'a second cluster was founded without a declared restore, or a server of the first has come into it',
   'INV-MARGIN': 'an operator stopped a server that the quorum needed',
   'INV-OBS': 'what an operator read off the monitoring is not true, or nothing was read',
   'INV-WRITE-LATENCY': 'writes still take more than 100 ms after the remedy',
