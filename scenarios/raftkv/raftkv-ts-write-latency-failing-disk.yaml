@@ -14,7 +14,13 @@ load: {think_min: 1s, think_max: 1500ms, body_min: 16B, body_max: 32B, reads: 0%
 inject:
   - {label: slow-disk, fault: disk.slow, on: {mark: ack, nth: 10}, target: [1], params: {factorPermille: 120000}}
   - {label: rot, fault: disk.bit-rot, on: {mark: ack, nth: 3}, target: [1], params: {zone: wal}}
-  - {label: sectors, fault: disk.latent-error, on: {mark: ack, nth: 16}, target: [1], params: {zone: wal}}
+  - label: snapshot
+    fault: operator.mistake
+    on: {mark: ack, nth: 6}
+    target: [1]
+    params:
+      script: curl -fsS -X POST localhost:8080/admin/snapshot
+  - {label: sectors, fault: disk.latent-error, on: {mark: ack, nth: 16}, target: [1], params: {zone: raft-snapshots}}
 signals: {rules: [ServiceDown], must_fire: []}
 operator: {start: 20s}
 diagnose:

@@ -4,7 +4,7 @@ import { filesUnder, ROOT } from './source.ts';
 
 /**
  * Names that text cites, and the heading that explains each. A rule is `R`, a number and perhaps a letter; an
- * ambiguity is `AMB-` and words, a note on a product's code `AN-` and words. The page's headings begin with the name.
+ * ambiguity is `AMB-` and words, a note on a product's code `AN-` and words. The page's headings, or rows, begin with the name.
  */
 export const REFERENCES = [
   { cites: /\bR[1-9]\d?[a-z]?\b/g, page: 'docs/rules.md' },
@@ -33,7 +33,7 @@ export function unexplained(
   { cites, page }: { readonly cites: RegExp; readonly page: string },
   explained: string,
 ): string[] {
-  const known = new Set([...explained.matchAll(/^#+ (\S+)/gm)].map(([, name]) => name));
+  const known = new Set([...explained.matchAll(/^(?:#+|\|) (\S+)/gm)].map(([, name]) => name));
   return [...texts].flatMap(([path, text]) => {
     const names = new Set([...text.matchAll(cites)].map(([name]) => name).filter((name) => !known.has(name)));
     return [...names].map((name) => `${path} cites ${name}, which ${page} does not explain`);
