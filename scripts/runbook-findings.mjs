@@ -142,7 +142,7 @@ async function measure(wanted, known) {
   if (done < plans.length) process.stderr.write(`${plans.length - done} runs are left: run the same command again\n`);
 }
 
-const scenarios = loadScenarios(SCENARIO_ROOT, knownNames());
+const scenarios = loadScenarios(`${SCENARIO_ROOT}kimberlite`, knownNames());
 const sections = readSections('kimberlite');
 const rehearsed = new Map(scenarios.map((scenario) => [scenario.id, scenario]));
 const lacking = [...sections]

@@ -64,5 +64,5 @@ variants:
         run: reboot
     fails: {property: INV-WRITE-LATENCY, adversary: [slow-disk], seeds: every}
     in:
-      as_built: {fails: [INV-RECOVERS], because: AMB-55}
-      as_built_seekfix: {fails: [INV-WRITE-LATENCY], because: as in intended}
+      as_built: {fails: [INV-DUR, INV-SM], because: AMB-57}
+      as_built_seekfix: {fails: [INV-DUR, INV-SM], because: AMB-57}

@@ -15,7 +15,7 @@ const UNIT_FILE = '/etc/systemd/system/raftkv.service';
 const LIMITS = ['MemoryLimit', 'MemoryHigh', 'MemoryMax', 'CPUQuota', 'LimitNOFILE', 'LimitNPROC'] as const;
 /** The runbook's quota, at which a snapshot takes the time that a plan says. */
 const CPU_PERCENT = 200;
-const [READ, WRITE] = [4, 2];
+const [READ, WRITE] = [4, 2] as const;
 
 /** What stands for a release's executable. */
 function binaryText(release: string, walVersion: number): string {

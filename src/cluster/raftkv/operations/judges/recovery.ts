@@ -17,7 +17,7 @@ const TARGET = {
   raftEntries: 50_000,
 } as const;
 /** Of the newest requests, by which latency and hits are judged. */
-const [WRITES, READS] = [30, 100];
+const [WRITES, READS] = [30, 100] as const;
 
 /** What is missing of a target, given the requests since the operator was through; '' when it is met. */
 type Shortfall = (requests: readonly Logged[], fleet: Fleet) => string;
