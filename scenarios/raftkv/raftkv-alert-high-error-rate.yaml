@@ -34,9 +34,15 @@ variants:
       - {label: first, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1}}
       - {label: second, fault: disk.write-error, at: 1m, target: [0], params: {zone: wal, count: 1}}
       - {label: third, fault: disk.write-error, at: 5m, target: [0], params: {zone: wal, count: 1}}
-    signals: {rules: [HighErrorRate], must_fire: [{id: HighErrorRate, within: 8m}]}
+    signals:
+      rules: [HighErrorRate, HighErrorRateMended]
+      must_fire: [{id: HighErrorRate, within: 8m}]
+      may_fire: [HighErrorRateMended]
     operator: {after_alert: [HighErrorRate], reaction: 10s}
     diagnose:
+      - id: mended-is-quiet
+        run: curl -s prometheus:9090/api/v1/alerts
+        expect: {no_match: [Mended]}
       - id: rate
         run: |
           report error-share $(kv-query 'rate(kvstore_http_requests_total{status=~"5.."}[5m])

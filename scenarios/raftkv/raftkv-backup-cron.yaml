@@ -28,6 +28,7 @@ resolve:
     on: node1
     run: |
       mkdir /tmp/test && tar -xzf /backup/at-12.tar.gz -C /tmp/test
+      rm /tmp/test/*.wal  # the snapshot must do by itself
       test-backup --as-of 10m /tmp/test
 recovered: {within: 3h}
 must_reach: ['fault:load.keys', store-opened]

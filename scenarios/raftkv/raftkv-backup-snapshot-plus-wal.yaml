@@ -9,6 +9,7 @@ cluster: {replicas: 1, clients: 2}
 settings: {authEnabled: 1, jwtSecret: rehearsal, snapshotCopyUs: 0}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
 inject:
+  - {label: traffic, fault: load.write, on: {mark: ack, nth: 5}, target: all client, params: {thinkUs: 500ms}}
   - {label: io-errors, fault: disk.write-error, on: {mark: ack, nth: 10}, target: [0], params: {zone: snapshots, count: 1}}
 signals: {rules: [ServiceDown], must_fire: []}
 operator: {start: 12s}
@@ -21,6 +22,7 @@ resolve:
     on: node1
     run: |
       mkdir /tmp/test && tar -xzf /backup/hot.tar.gz -C /tmp/test
+      rm /tmp/test/*.wal  # the snapshot must do by itself
       test-backup --as-of backup /tmp/test
 recovered: {within: 1m}
 must_reach: ['fault:disk.write-error', store-snapshot-failed]

@@ -21,6 +21,7 @@ resolve:
     on: node1
     run: |
       mkdir /tmp/test && tar -xzf /backup/raftkv.tar.gz -C /tmp/test
+      rm /tmp/test/*.wal  # the snapshot must do by itself
       test-backup --as-of backup /tmp/test
   - id: rotate
     on: node1

@@ -33,6 +33,7 @@ resolve:
     on: node1
     run: |
       mkdir /tmp/test && tar -xzf /backup/again.tar.gz -C /tmp/test
+      rm /tmp/test/*.wal  # the snapshot must do by itself
       test-backup --as-of look-inside /tmp/test
 recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', store-opened]

@@ -23,14 +23,17 @@ resolve:
         rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))')
   - id: wal
     run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024' | jq -s max)
-  - id: errors
-    run: |
-      report error-share $(kv-query 'sum(rate(kvstore_http_requests_total{status=~"5.."}[5m]))
-        / sum(rate(kvstore_http_requests_total[5m]))')
+  - id: wal-files
+    on: node1
+    run: report wal-mb $(cat /var/lib/raftkv/*.wal | wc -c | jq '. / 1048576')
   - id: hits
     run: |
       report hit-share $(kv-query 'sum(rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m]))
         / sum(rate(kvstore_storage_operations_total{operation="get"}[5m]))')
+  - id: errors
+    run: |
+      report error-share $(kv-query 'sum(rate(kvstore_http_requests_total{status=~"5.."}[5m]))
+        / sum(rate(kvstore_http_requests_total[5m]))')
 recovered: {within: 7m}
 must_reach: ['fault:disk.write-error', wal-write-failed]
 properties: [INV-OBS]
@@ -50,14 +53,15 @@ variants:
             rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))')
       - id: wal
         run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024' | jq -s max)
+      - id: hits
+        run: |
+          kv-query 'rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m])
+            / rate(kvstore_storage_operations_total{operation="get"}[5m])' | sort -u
+        expect: {match: ['^1$'], no_match: ['^0']}
       - id: errors
         run: |
           report error-share $(kv-query 'rate(kvstore_http_requests_total{status=~"5.."}[5m])
             / rate(kvstore_http_requests_total[5m])' | head -1)
-      - id: hits
-        run: |
-          report hit-share $(kv-query 'rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m])
-            / rate(kvstore_storage_operations_total{operation="get"}[5m])' | head -1)
     fails: {property: INV-OBS, adversary: [io-errors], seeds: every}
     in:
       as_built: {fails: [INV-OBS], because: as in intended}

@@ -50,7 +50,8 @@ resolve:
     run: |
       set -e
       sleep 2
-      curl -fsS -X PUT $(kv-leader):8080/keys/probe -d written
+      leader=$(kv-leader)
+      curl -fsS -X PUT $leader:8080/keys/probe -d written
       mend partition
 recovered: {within: 40s}
 must_reach: ['fault:net.partition', membership-committed]
@@ -82,7 +83,8 @@ variants:
         run: |
           set -e
           sleep 2
-          curl -fsS -X PUT $(kv-leader):8080/keys/probe -d written
+          leader=$(kv-leader)
+          curl -fsS -X PUT $leader:8080/keys/probe -d written
           mend partition
     fails: {property: INV-STEP-AS-EXPECTED, adversary: [partition], seeds: every}
     in:

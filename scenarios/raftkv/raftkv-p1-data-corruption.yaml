@@ -6,6 +6,7 @@ severity: P1
 covers: [raftkv-p1-data-corruption]
 why: Two whole replicas have everything, and the backup has not. An empty node1 must not bootstrap.
 cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
+disk: {sector: 512B}
 settings: {snapshotCopyUs: 0}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
 prepare:
@@ -16,14 +17,22 @@ prepare:
       curl -X POST http://node1:8080/admin/snapshot -H "Authorization: Bearer $TOKEN"
       scp -r node1:/var/lib/raftkv/snapshots /backup/ || true
 inject:
-  - {label: rot, fault: disk.bit-rot, on: {mark: prepared, after: 3s}, target: [0], params: {zone: wal}}
-  - {label: crash, fault: process.crash, on: {mark: prepared, after: 3s}, target: [0]}
+  - {label: rot, fault: disk.bit-rot, on: {mark: prepared, after: 3s}, target: [0], params: {zone: raft-log}}
+  - label: reboot
+    fault: host.power-loss
+    on: {mark: 'fault:disk.bit-rot'}
+    target: [0]
+    params: {mode: mix, outageUs: 500ms, bootUs: 500ms}
 signals: {rules: [ServiceDown], must_fire: []}
 operator: {start: 16s}
 diagnose:
   - id: scope
     run: for node in node1 node2 node3; do curl -m 2 http://$node:8080/health || echo "$node DOWN"; done
     expect: {match: [node1 DOWN], no_match: ['node[23] DOWN']}
+  - id: logs
+    on: node1
+    run: sudo journalctl -u raftkv -n 100 --no-pager
+    expect: {match: ['corrupt|damaged']}
 resolve:
   - id: remove
     run: |
@@ -39,7 +48,7 @@ resolve:
       systemctl start raftkv
       kv-wait node1
 recovered: {within: 1m}
-must_reach: ['fault:process.crash', 'fault:disk.bit-rot', membership-committed]
+must_reach: ['fault:host.power-loss', 'fault:disk.bit-rot', membership-committed]
 variants:
   safe:
     in:
@@ -51,7 +60,9 @@ variants:
       - id: stop
         run: for node in node1 node2 node3; do ssh $node "sudo systemctl stop raftkv"; done
       - id: declare
-        run: declare-restore --as-of scope
+        run: |
+          # Two replicas are whole, so nobody agrees to lose a write.
+          declare-restore --as-of scope
       - id: restore
         run: |
           for node in node1 node2 node3; do
@@ -65,7 +76,7 @@ variants:
           ssh node1 "sudo systemctl start raftkv"
           sleep 10
           for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
-    fails: {property: INV-CUT, adversary: [crash], seeds: every}
+    fails: {property: INV-CUT, adversary: [rot, reboot], seeds: every}
     in:
       as_built: {fails: [INV-CUT], because: as in intended}
       as_built_seekfix: {fails: [INV-CUT], because: as in intended}

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 id: raftkv-ts-no-leader-clock-skew
 system: raftkv
-title: A clock that is ten minutes ahead is set, and has cost no election
+title: A clock that is ten minutes ahead is set; it has cost no election, and the cause is the network
 severity: P1
 covers: [raftkv-ts-no-leader-clock-skew]
 why: Raft's timers are monotonic. Skew harms tokens and expiry, never the lead.
@@ -9,25 +9,37 @@ cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
 inject:
   - {label: skew, fault: clock.skew, on: {mark: ack, nth: 6}, target: [1], params: {ms: 600000}}
+  - label: partition
+    fault: net.partition
+    on: {mark: 'fault:clock.skew', after: 8s}
+    target: [0, 1]
+    params: {shape: isolate-each}
 signals: {rules: [ServiceDown], must_fire: []}
-operator: {start: 12s}
+operator: {start: 20s}
 diagnose:
+  - id: leaders
+    run: for node in node1 node2 node3; do curl -s -m 2 http://$node:8080/cluster/leader || echo "$node DOWN"; done
+    expect: {match: ['"leader":""'], no_match: ['"state":"leader"']}
   - id: clocks
     run: echo apart $(( ($(ssh node2 date +%s) - $(ssh node1 date +%s) + 30) / 60 )) min
     expect: {match: [apart 10 min]}
+  - id: same-term
+    run: curl -s node1:8080/stats | jq .raft.term
+    expect: {match: ['"2"']}
 resolve:
   - id: clock
     run: |
       mend skew
       ssh node2 chronyc makestep
-  - id: same-term
+  - id: agree
+    run: echo apart $(( ($(ssh node2 date +%s) - $(ssh node1 date +%s) + 30) / 60 )) min
+    expect: {match: [apart 0 min]}
+  - id: repair
     run: |
-      echo apart $(( ($(ssh node2 date +%s) - $(ssh node1 date +%s) + 30) / 60 )) min
-      curl -s node1:8080/stats | jq -c ".raft | [.state, .term]"
-    expect: {match: [apart 0 min, '"Leader","2"']}
+      escalate --to "network operations"
+      mend partition
 recovered: {within: 1m}
-must_reach: ['fault:clock.skew', cluster-formed]
-heals_alone: the cluster never loses its leader
+must_reach: ['fault:net.partition', lease-expired]
 variants:
   safe:
     in:
@@ -35,9 +47,6 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: Setting the clock brings no leader back, for it was not the cause (AMB-31)
-    inject:
-      - {label: skew, fault: clock.skew, on: {mark: ack, nth: 6}, target: [1], params: {ms: 600000}}
-      - {label: partition, fault: net.partition, on: {mark: ack, nth: 10}, target: [0, 1], params: {shape: isolate-each}}
     resolve:
       - id: clock
         run: |

@@ -57,7 +57,7 @@ variants:
       as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
-    title: The runbook ends with smartctl, and a reboot mends no disk
+    title: The runbook ends with smartctl, so the node stays in the cluster, also over its next reboot
     resolve:
       - id: reboot
         on: node2

@@ -15,6 +15,9 @@ const ROWS = readFileSync(new URL('expected-results.tsv', import.meta.url), 'utf
 /** Where the catalogue expects a pass of the binary and overlooks a defect that it records elsewhere. */
 const OVERLOOKED: ReadonlyMap<string, string> = new Map([['raftkv-ts-write-latency-snapshot-too-frequent', 'AMB-58']]);
 
+/** Here the correction avoids the blamed defects, so only the failure of the literal steps is checked, not its cause. */
+const AVOIDED: readonly string[] = [];
+
 /** Entries of the catalogue that tell of two defects together. */
 const PARTNERS: ReadonlyMap<string, string> = new Map([
   ['AMB-21', 'AMB-22'],
@@ -51,9 +54,10 @@ it.each(ROWS)('%s: %s; as built %s', async (id, intended, asBuilt) => {
   expect(failsAsDeclared(result)).toBe(true);
   expect(result.reached.map(([mark]) => mark)).not.toContain('closing-restart');
 
-  // Where the text is right, the defects that the catalogue blames are enough by themselves.
-  if (variant === 'literal') return;
+  // The defects that the catalogue blames are enough by themselves, even against the corrected steps.
   const blamed = asBuilt.replace(/AMB-\d+/g, (ambiguity) => `${ambiguity} ${PARTNERS.get(ambiguity) ?? ''}`);
   const guardsOff = DEFECTS.filter(([, ambiguity]) => blamed.includes(ambiguity)).map(([guard]) => guard);
-  expect((await run({ ...plan, guardsOff })).verdict).toBe('failed');
+  if (guardsOff.length === 0 && variant === 'literal') return;
+  const { verdict } = await run(toPlan(scenario, 'safe', 1, { guardsOff }));
+  expect(verdict).toBe(AVOIDED.includes(id.replace('raftkv-', '')) ? 'passed' : 'failed');
 });

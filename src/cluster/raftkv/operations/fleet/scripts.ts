@@ -30,6 +30,7 @@ for try in {1..30}; do
   done
   sleep 1
 done
+echo 'no node leads' >&2
 exit 1`;
 
 const WAIT = `

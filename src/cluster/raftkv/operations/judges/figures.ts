@@ -15,7 +15,8 @@ const TOLERANCE = 0.05;
 type Truth = string | readonly [least: number, most: number];
 
 const near = (value: number): Truth => [value * (1 - TOLERANCE), value * (1 + TOLERANCE)];
-const nearShare = (share: number): Truth => [share - TOLERANCE, share + TOLERANCE];
+/** A share divides two rates, each with its error. */
+const nearShare = (share: number): Truth => [share * (1 - 2 * TOLERANCE), share * (1 + 2 * TOLERANCE)];
 const recent = ({ requests, world }: Fleet): Logged[] => requests.filter(({ atUs }) => atUs > world.nowUs - WINDOW_US);
 const operations = (fleet: Fleet, name = ''): Logged[] =>
   recent(fleet).filter(({ operation, code }) => operation !== '' && operation.startsWith(name) && code !== 307);
