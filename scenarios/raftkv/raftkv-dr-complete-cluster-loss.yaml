@@ -67,8 +67,8 @@ must_reach: ['fault:operator.mistake', founded-on-backup, snapshot-installed]
 variants:
   safe:
     in:
-      as_built: {fails: [INV-DUR], because: AMB-15 AMB-16}
-      as_built_seekfix: {fails: [INV-DUR], because: AMB-15 AMB-16}
+      as_built: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}
+      as_built_seekfix: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}
   literal:
     title: The joiners keep their old state, and two clusters have one name (AMB-17)
     resolve:
@@ -87,5 +87,5 @@ variants:
         run: for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
     fails: {property: INV-LINEAGE, adversary: [crash, loss], seeds: every}
     in:
-      as_built: {fails: [INV-LINEAGE], because: as in intended}
-      as_built_seekfix: {fails: [INV-LINEAGE], because: as in intended}
+      as_built: {fails: [INV-LINEAGE, INV-DUR], because: as in intended or AMB-15}
+      as_built_seekfix: {fails: [INV-LINEAGE, INV-DUR], because: as in intended or AMB-15}

@@ -61,5 +61,5 @@ must_reach: ['fault:operator.mistake', founded-on-backup, snapshot-installed]
 variants:
   safe:
     in:
-      as_built: {fails: [INV-DUR], because: AMB-15 AMB-16}
-      as_built_seekfix: {fails: [INV-DUR], because: AMB-15 AMB-16}
+      as_built: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}
+      as_built_seekfix: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}

@@ -64,5 +64,5 @@ variants:
             / rate(kvstore_http_requests_total[5m])' | head -1)
     fails: {property: INV-OBS, adversary: [io-errors], seeds: every}
     in:
-      as_built: {fails: [INV-OBS], because: as in intended}
-      as_built_seekfix: {fails: [INV-OBS], because: as in intended}
+      as_built: {fails: [INV-OBS], because: AMB-38}
+      as_built_seekfix: {fails: [INV-OBS], because: AMB-38}

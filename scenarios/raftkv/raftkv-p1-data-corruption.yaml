@@ -6,7 +6,6 @@ severity: P1
 covers: [raftkv-p1-data-corruption]
 why: Two whole replicas have everything, and the backup has not. An empty node1 must not bootstrap.
 cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
-disk: {sector: 512B}
 settings: {snapshotCopyUs: 0}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
 prepare:
@@ -17,7 +16,7 @@ prepare:
       curl -X POST http://node1:8080/admin/snapshot -H "Authorization: Bearer $TOKEN"
       scp -r node1:/var/lib/raftkv/snapshots /backup/ || true
 inject:
-  - {label: rot, fault: disk.bit-rot, on: {mark: prepared, after: 3s}, target: [0], params: {zone: raft-log}}
+  - {label: rot, fault: disk.bit-rot, on: {mark: prepared, after: 3s}, target: [0], params: {zone: raft-vote}}
   - label: reboot
     fault: host.power-loss
     on: {mark: 'fault:disk.bit-rot'}
@@ -32,7 +31,7 @@ diagnose:
   - id: logs
     on: node1
     run: sudo journalctl -u raftkv -n 100 --no-pager
-    expect: {match: ['corrupt|damaged']}
+    expect: {match: [failed to load raft/stable.json]}
 resolve:
   - id: remove
     run: |

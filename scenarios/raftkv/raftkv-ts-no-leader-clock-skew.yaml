@@ -8,10 +8,10 @@ why: Raft's timers are monotonic. Skew harms tokens and expiry, never the lead.
 cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
 inject:
-  - {label: skew, fault: clock.skew, on: {mark: ack, nth: 6}, target: [1], params: {ms: 600000}}
+  - {label: skew, fault: clock.step, on: {mark: ack, nth: 6}, target: [1], params: {ms: 600000}}
   - label: partition
     fault: net.partition
-    on: {mark: 'fault:clock.skew', after: 8s}
+    on: {mark: 'fault:clock.step', after: 8s}
     target: [0, 1]
     params: {shape: isolate-each}
 signals: {rules: [ServiceDown], must_fire: []}
@@ -28,9 +28,7 @@ diagnose:
     expect: {match: ['"2"']}
 resolve:
   - id: clock
-    run: |
-      mend skew
-      ssh node2 chronyc makestep
+    run: ssh node2 chronyc makestep
   - id: agree
     run: echo apart $(( ($(ssh node2 date +%s) - $(ssh node1 date +%s) + 30) / 60 )) min
     expect: {match: [apart 0 min]}
@@ -49,9 +47,7 @@ variants:
     title: Setting the clock brings no leader back, for it was not the cause (AMB-31)
     resolve:
       - id: clock
-        run: |
-          mend skew
-          ssh node2 chronyc makestep
+        run: ssh node2 chronyc makestep
     fails: {property: INV-RECOVERS, adversary: [partition], seeds: every}
     in:
       as_built: {fails: [INV-RECOVERS], because: as in intended}

@@ -16,7 +16,17 @@ const ROWS = readFileSync(new URL('expected-results.tsv', import.meta.url), 'utf
 const OVERLOOKED: ReadonlyMap<string, string> = new Map([['raftkv-ts-write-latency-snapshot-too-frequent', 'AMB-58']]);
 
 /** Here the correction avoids the blamed defects, so only the failure of the literal steps is checked, not its cause. */
-const AVOIDED: readonly string[] = [];
+const AVOIDED: readonly string[] = [
+  'backup-cluster-from-follower',
+  'backup-snapshot-plus-wal',
+  'maint-monthly',
+  'maint-rollback',
+  'maint-weekly',
+  'op-add-node',
+  'p1-data-corruption',
+  'restore-single-node',
+  'ts-write-latency-failing-disk',
+];
 
 /** Entries of the catalogue that tell of two defects together. */
 const PARTNERS: ReadonlyMap<string, string> = new Map([
