@@ -18,6 +18,8 @@ export interface Clientele {
   readonly tcp: Tcp;
   /** By host, where a fault sets a client's pause. */
   readonly paceUs: Map<number, Us>;
+  /** One string for each key, which maps then compare by identity. */
+  readonly keys: string[];
   isActive: boolean;
   /** The addresses that they are given. */
   servers(): readonly number[];
@@ -120,7 +122,9 @@ export class Client implements Process {
     if (keyPattern === 'fresh') return `k${host.id}-${host.incarnation}-${begun}`;
     if (keyPattern === 'cyclic') return `k${begun % keyCount}`;
     const isHot = keyPattern === 'hot' && scale(this.draw(DRAW.hot), 0, 9) > 0;
-    return `k${scale(this.draw(DRAW.key), 0, Math.ceil(keyCount / (isHot ? 10 : 1)) - 1)}`;
+    const number = scale(this.draw(DRAW.key), 0, Math.ceil(keyCount / (isHot ? 10 : 1)) - 1);
+    this.all.keys[number] ??= `k${number}`;
+    return this.all.keys[number];
   }
 
   private anyServer(): number {

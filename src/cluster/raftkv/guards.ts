@@ -81,6 +81,7 @@ export class Guards<Name extends string = Guard> {
 
   /** To be asked where the guard is about to act: if it is off, the run gets its mark, such as `amb-56`. */
   waives(guard: Name): boolean {
+    if (this.off.size === 0) return false;
     const mark = this.off.get(guard);
     if (mark !== undefined) this.mark(mark);
     return mark !== undefined;

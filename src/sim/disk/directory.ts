@@ -119,6 +119,11 @@ export class Directory {
   /** Completes an fsync of `name` that was issued at `below`. */
   finishSync(name: string, below: number): void {
     if (this.pending.length === 0) return;
+    // The usual case of a file that is appended to.
+    if (this.pending.every((operation) => operation.name === name && operation.sequence < below)) {
+      this.finishAll();
+      return;
+    }
     const names = new Set([name]);
     const chosen: PendingOperation[] = [];
     const rest: PendingOperation[] = [];

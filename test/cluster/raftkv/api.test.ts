@@ -125,7 +125,7 @@ describe('the configuration', () => {
   });
 
   it('of a plan is refused where no run could use it', () => {
-    const settings = { chunkBytes: 0, keyPattern: 'zipf', mended: 'AMB-55 AMB-99', snapshotEvery: 0 };
+    const settings = { chunkBytes: 0, keyPattern: 'zipf', mended: 'AMB-55 AMB-74', snapshotEvery: 0 };
     expect(planLimits({ ...plan, settings })).toHaveLength(4);
   });
 });

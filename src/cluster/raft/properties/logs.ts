@@ -20,8 +20,9 @@ export class Logs {
   membership: Membership | null = null;
   commitIndex = 0;
   private readonly report: Report;
-  private readonly seen = new Map<number, Seen>();
-  private readonly committed = new Map<number, Seen>();
+  /** Both by index. */
+  private readonly seen: Seen[] = [];
+  private readonly committed: Seen[] = [];
 
   constructor(report: Report) {
     this.report = report;
@@ -30,8 +31,8 @@ export class Logs {
   onLog(replica: number, log: LogView): void {
     const { index, term } = log.base;
     // Servers that come back from a backup bring snapshots of entries that nobody here has seen.
-    if (this.committed.size === 0) this.commitIndex = Math.max(this.commitIndex, index);
-    if (index > this.commitIndex || (this.committed.get(index)?.entry.term ?? term) !== term) {
+    if (this.committed.length === 0) this.commitIndex = Math.max(this.commitIndex, index);
+    if (index > this.commitIndex || (this.committed[index]?.entry.term ?? term) !== term) {
       this.report('INV-SM', 'compacted-uncommitted', { replica, index, term });
     }
     for (let at = 0; at < log.entries.length; at++) this.onHeld(replica, log, at);
@@ -58,7 +59,7 @@ export class Logs {
     const previousTerm = at === 0 ? base.term : entries[at - 1]!.term;
     const seen = this.find(entry);
     if (seen === undefined) {
-      this.seen.set(index, { entry, previousTerm, holders: 0, rival: this.seen.get(index), committedIn: 0 });
+      this.seen[index] = { entry, previousTerm, holders: 0, rival: this.seen[index], committedIn: 0 };
       return;
     }
     if (!isSame(seen.entry, entry)) this.report('INV-LOGMATCH', 'other-entry', { replica, index, term });
@@ -68,7 +69,7 @@ export class Logs {
   /** A leader has appended a change: any majority of it must meet any majority of the one that is committed. */
   onChange(replica: number, { index, term, membership }: Entry): void {
     const [before, after] = [this.membership?.voters, membership!.voters];
-    const isDeposed = term < (this.committed.get(this.commitIndex)?.committedIn ?? 0);
+    const isDeposed = term < (this.committed[this.commitIndex]?.committedIn ?? 0);
     if (before === undefined || isDeposed) return;
     const changed = [...before, ...after].filter((host) => before.includes(host) !== after.includes(host));
     if (changed.length > 1) {
@@ -79,8 +80,8 @@ export class Logs {
   onLeader(replica: number, term: number, { base, entries }: LogView): void {
     // One that is elected late, for a term that is over, owes only what was committed before that term.
     let index = this.commitIndex;
-    while ((this.committed.get(index)?.committedIn ?? 0) >= term) index--;
-    const owed = this.committed.get(index)?.entry;
+    while ((this.committed[index]?.committedIn ?? 0) >= term) index--;
+    const owed = this.committed[index]?.entry;
     if (owed === undefined || index <= base.index || entries[index - base.index - 1]?.term === owed.term) return;
     this.report('INV-LEADER-COMPLETE', 'elected-without', { replica, term, index, ofTerm: owed.term });
   }
@@ -89,13 +90,13 @@ export class Logs {
   onCommit(replica: number, term: number, entry: Entry, voters: readonly number[] | null): boolean {
     const { index } = entry;
     if (index <= this.commitIndex) {
-      const first = this.committed.get(index)?.entry ?? entry;
+      const first = this.committed[index]?.entry ?? entry;
       if (!isSame(first, entry)) this.report('INV-SM', 'other-entry-applied', { replica, index, term: entry.term });
       return false;
     }
     const seen = this.find(entry)!;
     seen.committedIn = term;
-    this.committed.set(index, seen);
+    this.committed[index] = seen;
     this.commitIndex = index;
     this.membership = entry.membership ?? this.membership;
     if (voters === null) {
@@ -111,7 +112,7 @@ export class Logs {
   }
 
   private find({ index, term }: Entry): Seen | undefined {
-    let seen = this.seen.get(index);
+    let seen = this.seen[index];
     while (seen !== undefined && seen.entry.term !== term) seen = seen.rival;
     return seen;
   }

@@ -14,7 +14,8 @@ export const MEANINGS = { ...RAFT_MEANINGS, ...STORE_MEANINGS, 'INV-AVAIL': AVAI
 
 const TROUBLES: readonly (readonly [kinds: RegExp, trouble: Trouble])[] = [
   [/^host\./, 'power'],
-  [/^disk\.(full|write-error|short-write|fsync-error)/, 'refusal'],
+  [/^disk\.(full|write-error|short-write)/, 'refusal'],
+  [/^disk\.fsync-error/, 'sync'],
   [/^disk\.(bit-rot|zeroed|latent-error)/, 'damage'],
 ];
 
@@ -33,8 +34,8 @@ export class Judges {
       engine.tell({ kind: 'applied', host, entry: { op: index, term, client: 0, request: 0, sum, hash: '' } });
     };
     const onEvent = (event: RunEvent): void => {
-      if (event.kind === 'fault')
-        store.trouble = TROUBLES.find(([kinds]) => kinds.test(event.fault.kind))?.[1] ?? store.trouble;
+      if (event.kind === 'fault' && store.trouble === 'none')
+        store.trouble = TROUBLES.find(([kinds]) => kinds.test(event.fault.kind))?.[1] ?? 'none';
     };
     this.store = store;
     this.available = new Available(engine, cluster);

@@ -139,7 +139,12 @@ export class Linearizable {
   }
 }
 
-/** Value and version, without the padding of clients' values. */
+/** Clients fill their values up with dots. */
+export function unpadded(value: string): string {
+  return value.slice(0, 40).replace(/\.+$/, '');
+}
+
+/** Value and version. */
 export function shown(item: Pick<Item, 'value' | 'version'> | undefined): string {
-  return item === undefined ? 'nothing' : `${item.value.slice(0, 40).replace(/\.+$/, '')}#${item.version}`;
+  return item === undefined ? 'nothing' : `${unpadded(item.value)}#${item.version}`;
 }

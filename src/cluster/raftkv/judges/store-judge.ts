@@ -4,7 +4,7 @@ import type { World } from '../../../sim/world.ts';
 import type { Item } from '../cluster.ts';
 import type { Call, Origin, Result, StoreObserver, StoreView } from '../observe.ts';
 import type { Write } from '../store/command.ts';
-import { Linearizable, shown } from './linearizable.ts';
+import { Linearizable, shown, unpadded } from './linearizable.ts';
 import { isSameItem, Truth } from './truth.ts';
 
 export const STORE_MEANINGS = {
@@ -22,6 +22,7 @@ const LOST = {
   restore: 'lost-after-restore',
   power: 'lost-after-power-loss',
   refusal: 'lost-after-refused-write',
+  sync: 'lost-after-failed-sync',
   damage: 'lost-after-damage',
 } as const;
 
@@ -31,7 +32,7 @@ export type Trouble = keyof typeof LOST;
 export class StoreJudge implements StoreObserver {
   readonly truth = new Truth();
   readonly linearizable: Linearizable;
-  /** The last that any disk has had. */
+  /** The first that any disk has had, or a restore: what comes later mostly just brings the loss to light. */
   trouble: Trouble = 'none';
   private readonly world: World;
   private readonly report: Report;
@@ -169,8 +170,10 @@ export class StoreJudge implements StoreObserver {
   }
 
   /** For stories. */
-  private note(host: number, { op, key, isStale, ttlUs }: Call, { code, item, source }: Result): void {
-    const asked = `${isStale ? 'stale ' : ''}${op} ${key}${ttlUs > 0 ? ' with a ttl' : ''}`;
+  private note(host: number, { op, key, value, isStale, ttlUs }: Call, { code, item, source }: Result): void {
+    const asked = [isStale && 'stale', op, key, value !== '' && `= ${unpadded(value)}`, ttlUs > 0 && '(ttl)']
+      .filter(Boolean)
+      .join(' ');
     const text = `answers ${asked} with ${code}${source === 'none' ? '' : `, holding ${shown(item)}`}`;
     this.world.trace.record(this.world.nowUs, RECORD.note, host, 0, 0, 0, text);
   }

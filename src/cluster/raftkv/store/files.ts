@@ -18,7 +18,8 @@ export function errorText(error: FileError): string {
 export class Files {
   private readonly host: Host;
   private readonly blockBytes: number;
-  private readonly waiting = new Map<number, Task>();
+  /** A handful at most. */
+  private readonly waiting: { readonly token: number; readonly task: Task }[] = [];
   private readonly unsynced = new Set<string>();
   private token = 0;
 
@@ -28,12 +29,12 @@ export class Files {
   }
 
   get isIdle(): boolean {
-    return this.waiting.size === 0;
+    return this.waiting.length === 0;
   }
 
   run(task: Task, op?: DiskOp): void {
     const { done, value } = task.next(op as DiskOp);
-    if (done !== true) this.waiting.set(value, task);
+    if (done !== true) this.waiting.push({ token: value, task });
   }
 
   onDisk(op: DiskOp): void {
@@ -124,8 +125,11 @@ export class Files {
   }
 
   private resume(token: number, op?: DiskOp): void {
-    const task = this.waiting.get(token)!;
-    this.waiting.delete(token);
+    const { waiting } = this;
+    const at = waiting.findIndex((each) => each.token === token);
+    const { task } = waiting[at]!;
+    waiting[at] = waiting[waiting.length - 1]!;
+    waiting.pop();
     this.run(task, op);
   }
 }

@@ -104,7 +104,7 @@ export class Store implements Image {
   }
 
   onBatchDue(): void {
-    const [first] = this.queue;
+    const first = this.queue[0];
     if (typeof first === 'object') first.dueUs = 0;
     this.wake();
   }
@@ -174,7 +174,7 @@ export class Store implements Image {
   /** How much of the queue is to be done in one go now; 0 while a batch waits to be filled. */
   private readyCount(): number {
     const { host, config } = this.context;
-    const [first] = this.queue;
+    const first = this.queue[0];
     if (first === undefined) return 0;
     if (typeof first === 'function' || !this.isBatching) return 1;
     let count = 0;
@@ -194,10 +194,10 @@ export class Store implements Image {
     const { queue, waiting } = this;
     this.isWorking = true;
     for (let count = this.readyCount(); count > 0; count = this.readyCount()) {
-      const [first] = queue;
+      const first = queue[0];
       this.context.host.cancelTimer(TIMER.batch);
       yield* typeof first === 'function' ? first() : this.flush(queue.slice(0, count) as Queued[]);
-      queue.splice(0, count);
+      for (let left = count; left > 0; left--) queue.shift();
       this.finished += count;
       while (waiting.length > 0 && waiting[0]!.finished <= this.finished) waiting.shift()!.done();
     }

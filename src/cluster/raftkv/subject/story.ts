@@ -11,7 +11,7 @@ const ANSWERS_MAX = 2;
 
 /** Lines of the servers' logs that every run has. */
 const ROUTINE =
-  /^kernel|entering (follower|candidate)|timeout reached|pre-vote|HTTP server|successfully joined|panic: index|keys=0 replayed=0/;
+  /^kernel|entering (follower|candidate)|timeout reached|pre-vote|HTTP server|successfully joined|panic: index|nothing new|keys=0 replayed=0/;
 
 interface Line {
   readonly record: TraceRecord;
@@ -56,7 +56,7 @@ function textOf({ kind, host, text }: TraceRecord, key: string): string {
     case RECORD.log:
       return ROUTINE.test(text) ? '' : `${name} logs: ${text.replace(/^\w+: /, '')}`;
     case RECORD.note:
-      return key !== '' && text.includes(` ${key} with `) ? `${name} ${text}` : '';
+      return key !== '' && text.includes(` ${key} `) ? `${name} ${text}` : '';
     default:
       return '';
   }

@@ -250,6 +250,7 @@ export class RaftKv implements Cluster {
       load: this.load,
       tcp: this.around.tcp,
       paceUs: new Map(),
+      keys: [],
       isActive: true,
       servers: () => this.members,
       onInvoke: () => engine.invokes(),
