@@ -1,5 +1,5 @@
 import type { Engine } from '../../../engine/engine.ts';
-import type { Property, RunEvent } from '../../../engine/property.ts';
+import type { Property } from '../../../engine/property.ts';
 import type { Observer } from '../../../engine/system.ts';
 import type { Entry } from '../../raft/entry.ts';
 import { RAFT_MEANINGS, RaftJudge } from '../../raft/properties/raft-judge.ts';
@@ -12,12 +12,16 @@ import { STORE_MEANINGS, StoreJudge, type Trouble } from './store-judge.ts';
 /** The properties that judge every run of RaftKV. */
 export const MEANINGS = { ...RAFT_MEANINGS, ...STORE_MEANINGS, 'INV-AVAIL': AVAILABLE_MEANING } as const;
 
-const TROUBLES: readonly (readonly [kinds: RegExp, trouble: Trouble])[] = [
-  [/^host\./, 'power'],
-  [/^disk\.(full|write-error|short-write)/, 'refusal'],
-  [/^disk\.fsync-error/, 'sync'],
-  [/^disk\.(bit-rot|zeroed|latent-error)/, 'damage'],
-];
+/** By mark. A write counts as refused only when its server has lived to hear that. */
+const TROUBLES: ReadonlyMap<string, Trouble> = new Map([
+  ['fault:host.power-loss', 'power'],
+  ['fault:host.down', 'power'],
+  ['wal-write-failed', 'refusal'],
+  ['fault:disk.fsync-error', 'sync'],
+  ['fault:disk.bit-rot', 'damage'],
+  ['fault:disk.zeroed', 'damage'],
+  ['fault:disk.latent-error', 'damage'],
+]);
 
 /** The judges of one run. Servers tell them directly what happens all the time; `properties` hear the engine. */
 export class Judges {
@@ -33,10 +37,6 @@ export class Judges {
       const sum = ((command?.digest ?? term) >>> 0).toString(16).padStart(8, '0');
       engine.tell({ kind: 'applied', host, entry: { op: index, term, client: 0, request: 0, sum, hash: '' } });
     };
-    const onEvent = (event: RunEvent): void => {
-      if (event.kind === 'fault' && store.trouble === 'none')
-        store.trouble = TROUBLES.find(([kinds]) => kinds.test(event.fault.kind))?.[1] ?? 'none';
-    };
     this.store = store;
     this.available = new Available(engine, cluster);
     this.raft = new RaftJudge(report, {
@@ -48,10 +48,10 @@ export class Judges {
     });
     const heard = typeof observer === 'function' ? observer({ nowUs: () => cluster.world.nowUs }) : observer;
     (heard as Property<CallsKept> | null)?.onEvent?.({ kind: 'calls-kept', by: store.linearizable });
-    this.properties = [
-      { id: 'INV-DUR', onEvent },
-      { id: 'INV-LIN', onEnd: () => store.linearizable.judge() },
-      ...(heard === null ? [] : [heard]),
-    ];
+    this.properties = [{ id: 'INV-LIN', onEnd: () => store.linearizable.judge() }, ...(heard === null ? [] : [heard])];
+  }
+
+  onMark(mark: string): void {
+    if (this.store.trouble === 'none') this.store.trouble = TROUBLES.get(mark) ?? 'none';
   }
 }

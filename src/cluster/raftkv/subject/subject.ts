@@ -206,6 +206,10 @@ export class RaftKv implements Cluster {
     return this.judges.store.linearizable.isUndecided;
   }
 
+  onMark(mark: string): void {
+    this.judges.onMark(mark);
+  }
+
   onStart({ id, process: server }: Machine): void {
     if (server instanceof Server) this.lastServers[id] = server;
   }
