@@ -48,6 +48,7 @@ const OF_THE_STORE = [
   'raft-log-tail-torn',
   'install-completed-at-start',
   'raft-write-failed',
+  'store-snapshot-begun',
   'store-snapshot-failed',
   'store-snapshot-written',
   'store-damage-found',
@@ -75,5 +76,4 @@ export const OTHER_MARKS: readonly string[] = [
   MUTANT_FIRED,
   'prepared',
   'closing-restart',
-  'store-snapshot-begun',
 ];
