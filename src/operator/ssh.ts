@@ -6,9 +6,10 @@ import { Failure, WrongUse } from '../shell/language/leave.ts';
 import { ScriptInput } from '../shell/language/script-input.ts';
 import type { Command, Shell, ShellHost } from '../shell/language/shell.ts';
 import { readArguments, type ToolSpec, tool } from '../shell/programs/tool.ts';
-import { runOnHost } from '../shell/run-script.ts';
+import { startOnHost } from '../shell/run-script.ts';
 import { toText } from '../shell/text/bytes.ts';
 import { SECOND } from '../sim/time.ts';
+import { Connection, isCut } from './connection.ts';
 import { openSessions } from './sessions.ts';
 
 const SSH: ToolSpec = {
@@ -33,14 +34,17 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
     // Options may stand on both sides of the host.
     const { options: behind, operands: words } = readArguments(SSH, rest);
     const name = destination.replace(/^[^@]*@/, '');
-    const target = yield* connect(reach, shell, name, [...before.all('o'), ...behind.all('o')]);
+    const settings = [...before.all('o'), ...behind.all('o')];
+    const target = yield* connect(reach, shell, name, settings);
     const script = words.length > 0 ? words.join(' ') : toText(yield* shell.readAll());
     if (script.trim() === '') {
       const remedy = `write ssh ${name} "COMMAND", or ssh on a line of its own followed by the lines to type there`;
       throw new WrongUse('not-modelled', `no command: ${remedy}`, 2);
     }
     const input = before.has('n') || behind.has('n') ? undefined : shell.files[0];
-    const code = yield* runOnHost(shell, hostOf(target), (there) => {
+    const connection = new Connection(shell, () => isCut(reach, shell.host.name, target));
+    const process = startOnHost(shell, hostOf(target), (there) => {
+      connection.carry(there);
       if (input === undefined) there.replaceFile(0, new Device());
       there.variables.replace('SSH_CONNECTION', { text: `${shell.host.name} 50000 ${target} 22`, exported: true });
       if (before.has('t') || behind.has('t'))
@@ -49,10 +53,18 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
       if (words.length === 0) there.replaceFile(0, new ScriptInput(text));
       return there.host.interpreter.script(there, text);
     });
+    const aliveSeconds =
+      (setting(settings, 'ServerAliveInterval') ?? 0) * ((setting(settings, 'ServerAliveCountMax') ?? 3) + 1);
+    const code = yield* connection.ended(process, aliveSeconds);
     // ssh sends its input whether or not anybody reads it there, which ends `while read host; do ssh ...` early.
     input?.skip(input.peek()?.length ?? 0);
     return code;
   });
+}
+
+function setting(settings: readonly string[], name: string): number | undefined {
+  const text = new RegExp(`^${name}[= ](\\d{1,6})$`, 'im').exec(settings.join('\n'))?.[1];
+  return text === undefined ? undefined : Number(text);
 }
 
 /** Answers the own name of a host once it is reached. `settings` are those of `-o`. @throws Failure as ssh fails */
@@ -65,7 +77,6 @@ export function* connect<Fleet>(
   const target = reach.resolveHost(name);
   if (target === null) throw new Failure(`Could not resolve hostname ${name}: Name or service not known`, 255);
   if (reach.canReach(shell.host.name, target)) return target;
-  const seconds = /^ConnectTimeout[= ](\d{1,6})$/im.exec(settings.join('\n'))?.[1];
-  yield* shell.sleep(Number(seconds ?? 0) * SECOND || CONNECT_TIMEOUT_US);
+  yield* shell.sleep((setting(settings, 'ConnectTimeout') ?? 0) * SECOND || CONNECT_TIMEOUT_US);
   throw new Failure(`connect to host ${name} port 22: Connection timed out`, 255);
 }

@@ -6,6 +6,7 @@ import { finish } from '../shell/language/processes.ts';
 import type { Shell } from '../shell/language/shell.ts';
 import { parseScript } from '../shell/syntax/parse.ts';
 import { toText } from '../shell/text/bytes.ts';
+import { isCut } from './connection.ts';
 import type { Print, Shells } from './shells.ts';
 
 /** Whether a prompt has to ask for another line. */
@@ -49,6 +50,14 @@ export class Terminal<Fleet> {
     const { shell } = this;
     const { reach, kernel } = this.shells;
     if (shell === undefined) return;
+    const depth = this.logins.findIndex((login) => login.shell === shell);
+    const from = this.logins[depth - 1]?.shell.host.name;
+    if (from !== undefined && isCut(reach, from, shell.host.name)) {
+      // A real prompt would hang, and here no time passes that could heal the network.
+      shell.notice(`firedrill: the network to ${shell.host.name} is cut; back on ${from}`);
+      this.logins.length = depth;
+      return;
+    }
     const name = /^\s*ssh\s+(?:\w+@)?(\w[\w.-]*)\s*$/.exec(text)?.[1];
     const target = name === undefined ? null : reach.resolveHost(name);
     if (target !== null && reach.canReach(shell.host.name, target)) {

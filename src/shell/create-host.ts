@@ -1,11 +1,13 @@
 import { BUILTINS } from './builtins/table.ts';
-import { LinkNode, ProgramFolder, SpecialNode } from './kernel/file-nodes.ts';
+import { BulkFile, LinkNode, ProgramFolder, SpecialNode } from './kernel/file-nodes.ts';
 import { FileProblem } from './kernel/file-problem.ts';
 import { FileTree } from './kernel/file-tree.ts';
 import type { Kernel } from './kernel/kernel.ts';
 import { Device, Outlet } from './kernel/open-file.ts';
 import { INTERPRETER } from './language/execute.ts';
+import { OWN_PROCESS } from './language/own-process.ts';
 import type { Command, ShellHost } from './language/shell.ts';
+import { ESSENTIAL_PROGRAMS } from './language/unoffered.ts';
 import { PROGRAMS } from './programs/table.ts';
 import { Memo } from './text/memo.ts';
 
@@ -29,7 +31,7 @@ const FOLDERS: readonly string[] = [
   '/home',
   '/opt',
   '/mnt',
-  '/proc',
+  '/proc/self',
   '/run/lock',
   '/srv',
   '/usr/local/bin',
@@ -75,8 +77,9 @@ export function createHost(options: HostOptions): ShellHost {
   files.write('/etc/hostname', `${name}\n`);
   files.write('/etc/os-release', OS_RELEASE);
   files.write('/proc/version', 'Linux version 6.1.0-18-amd64\n');
+  for (const path of OWN_PROCESS.keys()) files.put(path, new BulkFile(wallMs(), 0));
   const all = programs === undefined ? PROGRAMS : new Map([...PROGRAMS, ...programs]);
-  files.put('/usr/bin', new ProgramFolder(wallMs(), all));
+  files.put('/usr/bin', new ProgramFolder(wallMs(), all, ESSENTIAL_PROGRAMS));
   files.put('/bin', new LinkNode(wallMs(), 'usr/bin'));
   return {
     name,

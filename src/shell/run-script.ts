@@ -31,9 +31,14 @@ export function startScript(shell: Shell, text: string): Process {
   return spawn(shell, shell.name, shell, (each) => each.host.interpreter.script(each, text));
 }
 
-/** Does something in a fresh login on another host, with the input and output of `shell`; answers its exit code. */
-export function runOnHost(shell: Shell, host: ShellHost, body: (there: Shell) => Steps<void>): Steps<number> {
+/** Starts something in a fresh login on another host, with the input and output of `shell`. */
+export function startOnHost(shell: Shell, host: ShellHost, body: (there: Shell) => Steps<void>): Process {
   const there = loginShell(host, () => {});
   there.startedBy(shell);
-  return ended(spawn(shell, there.name, there, body));
+  return spawn(shell, there.name, there, body);
+}
+
+/** As {@link startOnHost}; answers its exit code. */
+export function runOnHost(shell: Shell, host: ShellHost, body: (there: Shell) => Steps<void>): Steps<number> {
+  return ended(startOnHost(shell, host, body));
 }

@@ -35,6 +35,15 @@ it.each([
   ['printf -- "---\na: 1\n" | yamllint -; echo $?; echo "a: [" | yamllint - | grep -c "(syntax)"', '0\n1\n'],
   ['echo "a: {b: {c: 1}}" > y; yq ".a.b.c | parent" y; yq ".a.b | parents | length" y', 'c: 1\n2\n'],
   ['fallocate -l 2G a; truncate -s 2G b; du -h a b; find . -size +1G', '2.0G\ta\n0\tb\n./a\n./b\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c "[.a.b.c | parent]"', '[{"c":1}]\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c "(.a.b | parent) | keys"', '["b"]\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c "{x: (.a.b.c|parent)}"', '{"x":{"c":1}}\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c ".a | [.b | parent]"', '[{"b":{"c":1}}]\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c ".a.b.c | select(parent.c==1)"', '1\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c ".a.b.c | parent | parent | keys"', '["b"]\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c ".a.b | map(parent)"', '[{"c":1}]\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c "[.a | parent(5)]"', '[]\n'],
+  ['echo "a: {b: {c: 1}}" | yq -o json -c "{parent: .parent}"', '{"parent":null}\n'],
   ['echo "a: {b: x}" > y; yq .a.b y; yq -i .c=1 y; yq -o json -c . y', 'x\n{"a":{"b":"x"},"c":1}\n'],
 ])('%s', (script, stdout) => {
   expect(sh(`mkdir -p d/s; echo one > d/a; echo two > d/s/b; ${script}`)).toMatchObject({ stdout, complaints: [] });

@@ -35,6 +35,11 @@ describe('what is not offered', () => {
 
   it.each([
     'p=perl; $p',
+    '$(which perl)',
+    'trap : CHLD',
+    'mkdir a; cd a; rmdir ../a; ls',
+    'seq 3 >a; rg -U "1\\n2" -r x a',
+    'yq -n "sort_by(parent)"',
     'chown stranger .',
     'fallocate -l 2G a; cat a',
     'TZ=Asia/Tokyo date',

@@ -1,23 +1,28 @@
+import type { TreeNode } from '../kernel/file-nodes.ts';
+import { ProgramFile } from '../kernel/file-nodes.ts';
+import { absolutePath } from '../kernel/file-tree.ts';
 import type { Steps } from '../kernel/process.ts';
 import { signalName, signalNumber } from '../kernel/signals.ts';
 import { evaluate } from '../language/assign.ts';
-import { ExitShell, Failure, LeaveLoop, ReturnFromFunction } from '../language/leave.ts';
-import { openPath } from '../language/open.ts';
+import { AbandonLine, ExitShell, Failure, LeaveLoop, notModelled, ReturnFromFunction } from '../language/leave.ts';
+import { readWhole } from '../language/open.ts';
+import { isOn } from '../language/options.ts';
 import { framesOf } from '../language/parameters.ts';
 import { reportFailure, runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
-import { toText } from '../text/bytes.ts';
+import { runTrap } from '../language/traps.ts';
 import { isZero } from '../text/integers.ts';
 import { singleQuoted } from '../text/quote.ts';
 import { pathOf } from './names.ts';
 
 function number(text: string | undefined, otherwise: number): number {
   if (text === undefined) return otherwise;
-  if (!/^-?\d+$/.test(text)) throw new Failure(`${text}: numeric argument required`, 2);
+  if (!/^\s*[-+]?\d+\s*$/.test(text)) throw new Failure(`${text}: numeric argument required`, 2);
   return Number(text);
 }
 
-export function* exit(shell: Shell, [code]: readonly string[]): Steps<number> {
+export function* exit(shell: Shell, [code, more]: readonly string[]): Steps<number> {
+  if (more !== undefined) throw new AbandonLine('exit: too many arguments', 1, shell.fromArgument);
   throw new ExitShell(yield* codeOf(shell, 'exit', code));
 }
 
@@ -48,6 +53,7 @@ export function continueLoop(shell: Shell, [levels]: readonly string[]): number 
 }
 
 export function letValue(shell: Shell, args: readonly string[]): number {
+  if (args.length === 0) throw new Failure('expression expected');
   let isTrue = false;
   for (const text of args) isTrue = !isZero(evaluate(shell, text));
   return isTrue ? 0 : 1;
@@ -56,18 +62,20 @@ export function letValue(shell: Shell, args: readonly string[]): number {
 export function* evalText(shell: Shell, args: readonly string[]): Steps<number> {
   // On a stack of its own, as with `source`: a text may evaluate itself.
   shell.spend(shell.process?.segments.length ?? 0);
-  yield { call: shell.host.interpreter.evaluate(shell, args.join(' ')) };
+  yield { call: shell.host.interpreter.evaluate(shell, args.slice(args[0] === '--' ? 1 : 0).join(' ')) };
   return shell.status;
 }
 
 /** `source FILE [ARGS]` */
-export function* source(shell: Shell, [path, ...args]: readonly string[]): Steps<number> {
-  if (path === undefined) throw new Failure('filename argument required', 2);
-  const file = openPath(shell, path, 'read');
-  const descriptor = shell.files.push(file) - 1;
-  const text = toText(yield* shell.readAll(descriptor));
-  shell.files[descriptor] = undefined;
-  file.release();
+export function* source(shell: Shell, [name, ...args]: readonly string[]): Steps<number> {
+  if (name === undefined) throw new Failure('filename argument required', 2);
+  const folders = name.includes('/') || !isOn(shell.options, 'sourcepath') ? [] : shell.text('PATH').split(':');
+  const isScript = (node: TreeNode | null): boolean => node?.kind === 'file' && !(node instanceof ProgramFile);
+  const path =
+    folders
+      .map((folder) => `${folder || '.'}/${name}`)
+      .find((each) => isScript(shell.tree.find(absolutePath(shell.directory, each)))) ?? name;
+  const text = yield* readWhole(shell, path);
   const { positional, frames, guarded } = shell;
   if (args.length > 0) shell.positional = args;
   shell.frames = [{ name: 'source', source: path, line: shell.ownLine }, ...frames];
@@ -80,8 +88,11 @@ export function* source(shell: Shell, [path, ...args]: readonly string[]): Steps
     shell.guarded = guarded;
   } finally {
     shell.frames = frames;
-    if (args.length > 0) shell.positional = positional;
+    // What the file has `set` stays, outside functions; what it has shifted does not.
+    const isShifted = shell.positional.every((word, at, { length }) => word === args[args.length - length + at]);
+    if (args.length > 0 && (isShifted || shell.calls.length > 0)) shell.positional = positional;
   }
+  yield* runTrap(shell, 'RETURN');
   return shell.status;
 }
 
@@ -121,13 +132,21 @@ export function* trap(shell: Shell, args: readonly string[]): Steps<number> {
     return 0;
   }
   shell.parentTraps = null;
-  const [command, ...names] = rest.length === 1 ? ['-', ...rest] : rest;
+  const [command, ...names] = rest.length === 1 || /^\d+$/.test(rest[0] ?? '') ? ['-', ...rest] : rest;
+  let status = 0;
   for (const name of names) {
-    const key = trapKey(name);
-    if (command === '-') shell.traps.delete(key);
-    else shell.traps.set(key, command as string);
+    try {
+      const key = trapKey(name);
+      if (key === signalNumber('CHLD') && command !== '-' && command !== '') throw notModelled('a trap for SIGCHLD');
+      if (command === '-') shell.traps.delete(key);
+      else shell.traps.set(key, command as string);
+      if (shell.inherited.ignored?.includes(key) === true) shell.traps.set(key, '');
+    } catch (error) {
+      yield* reportFailure(shell, ['trap'], error);
+      status = rest.length === 1 ? 2 : shell.status;
+    }
   }
-  return 0;
+  return status;
 }
 
 export function* caller(shell: Shell, [depth]: readonly string[]): Steps<number> {

@@ -1,3 +1,4 @@
+import { FolderNode } from '../kernel/file-nodes.ts';
 import { absolutePath } from '../kernel/file-tree.ts';
 import type { Steps } from '../kernel/process.ts';
 import { assign } from '../language/assign.ts';
@@ -6,17 +7,26 @@ import { parameter } from '../language/parameters.ts';
 import type { Shell } from '../language/shell.ts';
 
 function enter(shell: Shell, to: string): void {
-  const path = absolutePath(shell.directory, to);
-  const node = shell.tree.find(path);
+  const named = absolutePath(shell.directory, to);
+  const path = shell.tree.find(named) === null ? absolutePath(shell.workingFolder ?? shell.directory, to) : named;
+  const passed = /^(.*?[^./])\/\.\.(?:\/|$)/.exec(to)?.[1];
+  const node = passed !== undefined && shell.tree.find(shell.path(passed)) === null ? null : shell.tree.find(path);
   if (node?.kind !== 'folder')
     throw new Failure(`${to}: ${node === null ? 'No such file or directory' : 'Not a directory'}`);
   assign(shell, 'OLDPWD', null, shell.directory, false);
   shell.directory = path;
+  // The folders of a model are made anew at each look, so only their paths tell them apart.
+  shell.inherited = {
+    ...shell.inherited,
+    entered: node.constructor === FolderNode ? { path, folder: node } : undefined,
+  };
   assign(shell, 'PWD', null, path, false);
 }
 
 export function* cd(shell: Shell, args: readonly string[]): Steps<number> {
-  const [to = parameter(shell, 'HOME') ?? '/', more] = args.filter((word) => !/^-[LPe]+$|^--$/.test(word));
+  const [to = parameter(shell, 'HOME'), more] = args.filter((word) => !/^-[LPe]+$|^--$/.test(word));
+  if (to === undefined) throw new Failure('HOME not set');
+  if (/^-./.test(to) && !args.includes('--')) throw new WrongUse('unknown-option', `${to}: invalid option`, 2);
   if (more !== undefined) throw new Failure('too many arguments');
   if (to !== '-') {
     const bases = /^\.{0,2}(\/|$)/.test(to) ? [] : shell.text('CDPATH').split(':');
@@ -37,7 +47,7 @@ export function* cd(shell: Shell, args: readonly string[]): Steps<number> {
 }
 
 export function* pwd(shell: Shell, args: readonly string[]): Steps<number> {
-  yield* shell.print(`${args.includes('-P') ? shell.tree.place(shell.directory).path : shell.directory}\n`);
+  yield* shell.print(`${args.includes('-P') ? shell.tree.place(shell.path('.')).path : shell.directory}\n`);
   return 0;
 }
 

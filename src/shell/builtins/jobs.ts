@@ -1,64 +1,76 @@
 import type { Process, Steps } from '../kernel/process.ts';
-import { SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
+import { SIGINT, SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
+import { assign } from '../language/assign.ts';
 import { Failure, notModelled } from '../language/leave.ts';
-import { runProgram } from '../language/programs.ts';
+import { reportFailure, runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
+import { readArguments } from '../programs/tool.ts';
 
 /** A job as `%2` names it, else the process with that number. */
-function jobOf(shell: Shell, text: string): Process | undefined {
-  if (!text.startsWith('%')) return shell.jobs.get(Number(text));
-  const jobs = [...shell.jobs.values()];
-  return /^%[%+]?$/.test(text) ? jobs.at(-1) : jobs.find(({ jobNumber }) => text === `%${jobNumber}`);
-}
-
-/** Waits until a process has ended, or until a signal comes for which there is a trap. */
-function* waitFor(shell: Shell, process: Process): Steps<number> {
-  const pending = shell.process?.pending ?? [];
-  while (!process.done) {
-    if (pending[0] !== undefined) return 128 + pending[0];
-    yield { on: [process] };
-  }
-  if (shell.jobs.delete(process.pid)) shell.pastJobs.set(process.pid, process);
-  return process.status;
+function jobOf(shell: Shell, text: string, known: Shell['parentJobs'] = shell.jobs): Process | undefined {
+  if (!text.startsWith('%')) return known.get(Number(text));
+  const jobs = [...known.values()];
+  if (/^%[%+]?$/.test(text)) return jobs.at(-1);
+  if (text === '%-') return jobs.at(-2) ?? jobs.at(-1);
+  const named = jobs.filter(({ jobNumber, jobText }) => {
+    if (/^%\d+$/.test(text)) return text === `%${jobNumber}`;
+    return text.startsWith('%?') ? jobText.includes(text.slice(2)) : jobText.startsWith(text.slice(1));
+  });
+  return named.length === 1 ? named[0] : undefined;
 }
 
 export function* wait(shell: Shell, args: readonly string[]): Steps<number> {
-  const { jobs } = shell;
-  const option = args.find((word) => word.startsWith('-') && word !== '-n');
-  if (option !== undefined) throw notModelled(`option ${option}`);
-  if (args[0] === '-n') {
-    const wanted = args.length === 1 ? [...jobs.values()] : args.slice(1).flatMap((text) => jobOf(shell, text) ?? []);
-    if (wanted.length === 0) return 127;
-    for (;;) {
-      const ended = wanted.find(({ done }) => done);
-      if (ended !== undefined) return yield* waitFor(shell, ended);
+  const { options, operands } = readArguments({ name: 'wait', usage: '', letters: 'np:', wrong: 2 }, args);
+  const variable = options.text('p');
+  if (variable !== undefined) shell.variables.delete(variable);
+  const collect = function* (wanted: readonly Process[]): Steps<number> {
+    const pending = shell.process?.pending ?? [];
+    while (wanted.length > 0) {
+      const job = wanted.find(({ done }) => done);
+      if (job !== undefined) {
+        if (shell.jobs.delete(job.pid)) shell.pastJobs.set(job.pid, job);
+        if (variable !== undefined) assign(shell, variable, null, String(job.pid), false);
+        return job.status;
+      }
+      // A signal for which there is a trap ends the wait.
+      if (pending[0] !== undefined) return 128 + pending[0];
       yield { on: wanted };
     }
-  }
-  if (args.length === 0) {
-    for (const job of [...jobs.values()]) {
-      const status = yield* waitFor(shell, job);
+    return 127;
+  };
+  const all = [...shell.jobs.values()];
+  if (options.has('n'))
+    return yield* collect(operands.length === 0 ? all : operands.flatMap((text) => jobOf(shell, text) ?? []));
+  if (operands.length === 0) {
+    for (const job of all) {
+      const status = yield* collect([job]);
       if (!job.done) return status;
     }
+    shell.pastJobs.clear();
     return 0;
   }
-  let status = 0;
-  for (const text of args) {
+  for (const text of operands) {
     const job = jobOf(shell, text) ?? shell.pastJobs.get(Number(text));
-    if (job === undefined) {
-      yield* shell.warn(`${shell.name}: line ${shell.line}: wait: pid ${text} is not a child of this shell`);
-      status = 127;
-    } else status = yield* waitFor(shell, job);
+    if (job === undefined) yield* reportFailure(shell, ['wait'], noJob(text));
+    else shell.status = yield* collect([job]);
   }
-  return status;
+  return shell.status;
+}
+
+function noJob(text: string): Failure {
+  if (text.startsWith('%')) return new Failure(`${text}: no such job`, 127);
+  if (/^\d+$/.test(text)) return new Failure(`pid ${text} is not a child of this shell`, 127);
+  return new Failure(`\`${text}': not a pid or valid job spec`);
 }
 
 export function* jobs(shell: Shell, args: readonly string[]): Steps<number> {
   const known = shell.jobs.size > 0 ? shell.jobs : shell.parentJobs;
+  const named = args.filter((word) => word.startsWith('%')).map((text) => jobOf(shell, text, known));
+  if (named.includes(undefined)) throw new Failure('no such job');
   let number = 0;
   for (const job of known.values()) {
     number++;
-    if (job.done) continue;
+    if (job.done || (named.length > 0 && !named.includes(job))) continue;
     const mark = ['+', '-'][known.size - number] ?? ' ';
     yield* shell.print(
       args.some((word) => /^-\w*p/.test(word))
@@ -72,16 +84,19 @@ export function* jobs(shell: Shell, args: readonly string[]): Steps<number> {
 export function disown(shell: Shell, args: readonly string[]): number {
   if (args.includes('-a')) shell.jobs.clear();
   if (args.includes('-h')) return 0;
-  for (const text of args.length === 0 ? ['%%'] : args) shell.jobs.delete(jobOf(shell, text)?.pid ?? 0);
+  for (const text of args.length === 0 ? ['%%'] : args.filter((word) => !word.startsWith('-')))
+    if (!shell.jobs.delete(jobOf(shell, text)?.pid ?? 0)) throw new Failure(`${text}: no such job`);
   return 0;
 }
 
 export function* kill(shell: Shell, args: readonly string[]): Steps<number> {
   if (args[0] === '-l') {
-    const number = Number(args[1] ?? Number.NaN);
-    const named = Number.isNaN(number) ? signalNumber(args[1] ?? '') : signalName(number & 127);
-    if (named === null) throw notModelled('the list of all signals');
-    yield* shell.print(`${named}\n`);
+    if (args.length === 1) throw notModelled('the list of all signals');
+    for (const text of args.slice(1)) {
+      const named = /^\d+$/.test(text) ? signalName(Number(text) & 127) : signalNumber(text);
+      if (named === null) throw new Failure(`${text}: invalid signal specification`);
+      yield* shell.print(`${named}\n`);
+    }
     return 0;
   }
   const { signal, targets } = readKill(args);
@@ -92,13 +107,35 @@ export function* kill(shell: Shell, args: readonly string[]): Steps<number> {
     if (process === undefined && program !== kill && /^\d+$/.test(text)) {
       // The system on this host has processes of its own.
       status = (yield* runProgram(shell, ['kill', ...(signal === SIGTERM ? [] : [`-${signal}`]), text])) || status;
-    } else if (process === undefined || process.done || process.host !== shell.host.name) {
+    } else if (
+      process === undefined ||
+      process.done ||
+      process.host !== shell.host.name ||
+      (text.startsWith('-') && sharesGroup(shell, process))
+    ) {
       yield* shell.warn(`${shell.name}: line ${shell.line}: kill: (${text}) - No such process`);
       status = 1;
     } else if (text.startsWith('-')) shell.kernel.killTree(process, signal);
-    else shell.kernel.kill(process, signal);
+    else signalJob(shell, process, signal, text.startsWith('%'));
   }
   return status;
+}
+
+/** Programs that set a handler for SIGINT whatever they have inherited. */
+const INTERRUPTIBLE = /^(?:docker|iostat|kubectl|mpstat|perf|ping|sudo|tcpdump|timeout|top|watch)\b/;
+
+/** Whether it is a job that leads no process group of its own. */
+function sharesGroup({ options }: Shell, { jobNumber, jobText }: Process): boolean {
+  return (
+    jobNumber > 0 && !options.has('monitor') && !options.has('interactive') && !/\b(?:setsid|timeout) /.test(jobText)
+  );
+}
+
+function signalJob(shell: Shell, job: Process, signal: number, isWhole: boolean): void {
+  // Without job control, what `&` starts ignores the keyboard's signal, once it has had the time to say so.
+  const isDeaf = signal === SIGINT && sharesGroup(shell, job) && job.startedUs < shell.kernel.nowUs;
+  for (const process of job.parts.length === 0 ? [job] : job.parts.slice(isWhole ? 0 : -1))
+    if (!isDeaf || process.traps.has(signal) || INTERRUPTIBLE.test(process.name)) shell.kernel.kill(process, signal);
 }
 
 function readKill(args: readonly string[]): { readonly signal: number; readonly targets: readonly string[] } {

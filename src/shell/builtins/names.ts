@@ -2,6 +2,7 @@ import type { Steps } from '../kernel/process.ts';
 import { Failure } from '../language/leave.ts';
 import { findsPrograms, scriptOf } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
+import { ESSENTIAL_FOR_ROOT, ESSENTIAL_PROGRAMS, UNOFFERED_BUILTINS } from '../language/unoffered.ts';
 import { hashOrder } from '../language/variables.ts';
 import { readArguments } from '../programs/tool.ts';
 import { functionText } from '../syntax/print.ts';
@@ -15,7 +16,7 @@ function kindsOf(shell: Shell, name: string): Kind[] {
   const holds = {
     keyword: KEYWORDS.includes(name),
     function: shell.functions.has(name),
-    builtin: shell.host.builtins.has(name),
+    builtin: shell.host.builtins.has(name) || UNOFFERED_BUILTINS.has(name),
     file: pathOf(shell, name) !== null,
   };
   return (['keyword', 'function', 'builtin', 'file'] as const).filter((kind) => holds[kind]);
@@ -25,8 +26,10 @@ function kindsOf(shell: Shell, name: string): Kind[] {
 export function pathOf(shell: Shell, name: string): string | null {
   const script = scriptOf(shell, name);
   if (script !== null) return (shell.tree.get(shell.path(script)).mode & 0o111) === 0 ? null : script;
-  if (!findsPrograms(shell, name) || !shell.host.programs.has(name.replace(/^(?:\/usr)?\/s?bin\//, ''))) return null;
-  return name.includes('/') ? name : `/usr/bin/${name}`;
+  const base = name.replace(/^(?:\/usr)?\/s?bin\//, '');
+  const isThere = [shell.host.programs, ESSENTIAL_PROGRAMS, ESSENTIAL_FOR_ROOT].some((names) => names.has(base));
+  if (!isThere || !findsPrograms(shell, name)) return null;
+  return name.includes('/') ? name : `/usr/${ESSENTIAL_FOR_ROOT.has(name) ? 'sbin' : 'bin'}/${name}`;
 }
 
 export function* hash(shell: Shell, args: readonly string[]): Steps<number> {

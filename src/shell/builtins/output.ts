@@ -38,6 +38,7 @@ export function* printf(shell: Shell, args: readonly string[]): Steps<number> {
   if (variable === undefined) yield* shell.print(text);
   else {
     const [, name = variable, subscript] = /^(\w+)\[(.*)\]$/s.exec(variable) ?? [];
+    if (!/^[A-Za-z_]\w*$/.test(name)) throw new Failure(`\`${variable}': not a valid identifier`, 2);
     assign(shell, name, subscript === undefined ? null : keyOf(shell, name, subscript), text, false);
   }
   return code;

@@ -78,7 +78,7 @@ function store(shell: Shell, text: string, { raw, values, names }: ReadOptions):
   const plain = (part: string): string => (raw ? part : part.replace(/\\([\s\S])/g, '$1'));
   const list = values.get('a');
   if (list !== undefined) {
-    shell.variables.replace(list, { list: divide(text, separators, Number.POSITIVE_INFINITY, raw).map(plain) });
+    storeList(shell, list, divide(text, separators, Number.POSITIVE_INFINITY, raw).map(plain));
     return;
   }
   if (names.length === 0) {
@@ -92,6 +92,15 @@ function store(shell: Shell, text: string, { raw, values, names }: ReadOptions):
     const key = subscript === undefined ? null : keyOf(shell, name, subscript);
     assign(shell, name, key, plain(parts[index] ?? ''), false);
   }
+}
+
+function storeList(shell: Shell, name: string, list: string[]): void {
+  if (!/^[A-Za-z_]\w*$/.test(name)) throw new Failure(`\`${name}': not a valid identifier`);
+  const variable = shell.variables.own(name);
+  if (variable.readonly === true) throw new Failure(`${name}: readonly variable`);
+  if (variable.map !== undefined) throw new Failure(`${name}: not an indexed array`);
+  delete variable.text;
+  Object.assign(variable, { list, isBare: false });
 }
 
 /** Divides a line into at most `count` parts; the last one takes the rest. Backslashes protect unless `raw`. */
@@ -126,9 +135,8 @@ function lastPart(text: string, separators: string, raw: boolean): string {
     end--;
   }
   const rest = text.slice(0, end);
-  const first = [...rest].findIndex((letter) => separators.includes(letter));
-  const last = rest.length - 1;
-  return first === last && first >= 0 && !' \t\n'.includes(rest[first] as string) ? rest.slice(0, -1) : rest;
+  const [only = '', second] = divide(rest, separators, Number.POSITIVE_INFINITY, raw);
+  return second === undefined ? only : rest;
 }
 
 /** `mapfile` and `readarray` */
@@ -150,6 +158,6 @@ export function* mapfile(shell: Shell, args: readonly string[]): Steps<number> {
   const first = Number(values.get('O') ?? 0);
   const list = values.has('O') ? (shell.variables.find(name)?.list?.slice() ?? []) : [];
   for (const [index, line] of lines.entries()) list[first + index] = line;
-  shell.variables.replace(name, { list });
+  storeList(shell, name, list);
   return 0;
 }

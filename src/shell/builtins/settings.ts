@@ -1,6 +1,6 @@
 import type { Steps } from '../kernel/process.ts';
-import { valueText } from '../language/declare.ts';
 import { WrongUse } from '../language/leave.ts';
+import { valueText } from '../language/operations.ts';
 import { isOn, SET_LETTERS, SET_NAMES, SHOPT_NAMES, turn } from '../language/options.ts';
 import type { Shell } from '../language/shell.ts';
 import { ansiQuoted, quotedIfNeeded } from '../text/quote.ts';
@@ -10,6 +10,8 @@ export function takeOptions(options: Set<string>, args: readonly string[]): read
   let at = 0;
   for (; at < args.length; at++) {
     const word = args[at] as string;
+    if (word === '-') for (const name of ['verbose', 'xtrace']) options.delete(name);
+    if (word === '-' && at === args.length - 1) return null;
     if (word === '--' || word === '-') return args.slice(at + 1);
     if (!/^[-+]./.test(word)) break;
     const on = word.startsWith('-');

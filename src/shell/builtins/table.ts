@@ -1,15 +1,13 @@
 import type { Steps } from '../kernel/process.ts';
-import { keyOf } from '../language/assign.ts';
 import { declare } from '../language/declare.ts';
-import { expandText } from '../language/expand.ts';
 import { Failure, notModelled } from '../language/leave.ts';
 import type { Command, Shell } from '../language/shell.ts';
 import { foreseen } from '../language/unoffered.ts';
-import { parseAssignment } from '../syntax/parse.ts';
 import { compgen, complete, compopt } from './compgen.ts';
 import { breakLoop, caller, continueLoop, evalText, exec, exit, leave, letValue, source, trap } from './control.ts';
 import { cd, dirs, popd, pushd, pwd } from './folders.ts';
 import { getopts } from './getopts.ts';
+import { help } from './help.ts';
 import { disown, jobs, kill, wait } from './jobs.ts';
 import { readLimit, ulimit, umask } from './limits.ts';
 import { builtin, command, hash, type } from './names.ts';
@@ -17,37 +15,13 @@ import { echo, printf } from './output.ts';
 import { mapfile, read } from './read.ts';
 import { demandShopt, set, shopt, takeOptions } from './settings.ts';
 import { bracket, test } from './test.ts';
+import { unset } from './unset.ts';
 
 function shift(shell: Shell, [count = '1']: readonly string[]): number {
   if (!/^\d+$/.test(count)) throw new Failure(`${count}: numeric argument required`);
   if (Number(count) > shell.positional.length) return 1;
   shell.positional = shell.positional.slice(Number(count));
   return 0;
-}
-
-function* unset(shell: Shell, args: readonly string[]): Steps<number> {
-  const onlyFunctions = args[0] === '-f';
-  for (const text of args.filter((word) => !word.startsWith('-'))) {
-    const [, name = text, subscript] = /^(\w+)\[(.*)\]$/s.exec(text) ?? [];
-    const variable = onlyFunctions ? undefined : shell.variables.entry(name);
-    if (variable?.readonly === true) throw new Failure(`${name}: cannot unset: readonly variable`);
-    if (variable === undefined) shell.functions.delete(name);
-    else if (variable.reference === true && subscript === undefined && args[0] !== '-n')
-      shell.variables.delete(variable.text ?? name);
-    else if (subscript === undefined || subscript === '@' || subscript === '*') shell.variables.delete(name);
-    else yield* unsetElement(shell, name, subscript);
-  }
-  return 0;
-}
-
-function* unsetElement(shell: Shell, name: string, subscript: string): Steps<void> {
-  const written = parseAssignment(`${name}[${subscript}]=`)?.subscript;
-  const key = keyOf(shell, name, written ? yield* expandText(shell, written) : subscript);
-  const { map, list } = shell.variables.own(name);
-  map?.delete(String(key));
-  if (list === undefined) return;
-  delete list[Number(key) < 0 ? list.length + Number(key) : Number(key)];
-  while (list.length > 0 && !(list.length - 1 in list)) list.length--;
 }
 
 function declares(name: string): Command {
@@ -100,10 +74,11 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['export', declares('export')],
   ['getopts', getopts],
   ['hash', hash],
+  ['help', help],
   ['jobs', without(/[lnsx]/, jobs)],
   ['kill', kill],
   ['let', letValue],
-  ['local', without(/^-$/, declares('local'))],
+  ['local', declares('local')],
   ['logout', exit],
   ['mapfile', without(/^-t?C/, mapfile)],
   ['popd', without(/[n\d]/, popd)],
@@ -125,5 +100,5 @@ export const BUILTINS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['ulimit', foreseen(ulimit, readLimit)],
   ['umask', without(/^-/, umask)],
   ['unset', unset],
-  ['wait', without(/^-(?!n$)/, wait)],
+  ['wait', without(/^-[np]*f/, wait)],
 ]);

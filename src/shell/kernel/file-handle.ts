@@ -20,6 +20,7 @@ export class FileHandle extends OpenFile {
   }
 
   peek(): string {
+    if (this.use === 'write' || this.use === 'append') throw new FileProblem('Bad file descriptor', '-');
     return this.node.read().slice(this.position);
   }
 

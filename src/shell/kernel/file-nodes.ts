@@ -154,14 +154,21 @@ const PROGRAM_BYTES = 65_536;
 
 export class ProgramFolder extends FolderNode {
   private readonly programs: ReadonlyMap<string, unknown>;
+  private readonly unoffered: ReadonlySet<string>;
 
-  constructor(modifiedMs: number, programs: ReadonlyMap<string, unknown>) {
+  constructor(modifiedMs: number, programs: ReadonlyMap<string, unknown>, unoffered: ReadonlySet<string>) {
     super(modifiedMs);
     this.programs = programs;
+    this.unoffered = unoffered;
   }
 
   override get(name: string): TreeNode | undefined {
-    return super.get(name) ?? (this.programs.has(name) ? new ProgramFile(this.modifiedMs, PROGRAM_BYTES) : undefined);
+    return (
+      super.get(name) ??
+      (this.programs.has(name) || this.unoffered.has(name)
+        ? new ProgramFile(this.modifiedMs, PROGRAM_BYTES)
+        : undefined)
+    );
   }
 
   override names(): string[] {

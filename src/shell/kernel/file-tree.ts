@@ -4,6 +4,7 @@ import { FileProblem } from './file-problem.ts';
 
 /** Links that are followed before a path counts as a circle, as in Linux. */
 const LINKS_MAX = 40;
+const FIRST_INODE = 131_073;
 
 /** Where a path leads: the folder and the name there, and what stands there now. */
 export interface Place {
@@ -31,6 +32,7 @@ export class FileTree {
   /** Rights that new files and folders do not get. */
   umask = 0o022;
   private readonly nowMs: () => number;
+  private readonly inodes = new Map<TreeNode | string, number>();
 
   constructor(nowMs: () => number) {
     this.nowMs = nowMs;
@@ -146,6 +148,27 @@ export class FileTree {
     folder.remove(name);
     if (node.kind === 'file' && node.links > 1) node.links--;
     this.touch(folder);
+  }
+
+  /** Numbers are given as they are asked for. A node that is made anew at each look is known by its path. */
+  inode(path: string, follow: boolean): number {
+    const place = this.place(path, follow);
+    const node = this.get(path, follow);
+    const key = node === place.node ? node : place.path;
+    const number = this.inodes.get(key) ?? FIRST_INODE + this.inodes.size;
+    this.inodes.set(key, number);
+    return number;
+  }
+
+  /** Where a folder stands now; null when it has been removed. */
+  locate(wanted: FolderNode, folder = this.root, path = ''): string | null {
+    if (folder === wanted) return path || '/';
+    for (const name of folder.names()) {
+      const node = folder.get(name);
+      const found = node?.kind === 'folder' ? this.locate(wanted, node, `${path}/${name}`) : null;
+      if (found !== null) return found;
+    }
+    return null;
   }
 
   touch(node: TreeNode): void {

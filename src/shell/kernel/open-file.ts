@@ -19,6 +19,11 @@ export abstract class OpenFile {
   abstract write(bytes: string): number;
   protected close(): void {}
 
+  /** Where what is written ends up. */
+  get destination(): OpenFile {
+    return this;
+  }
+
   hold(): this {
     this.holders++;
     return this;

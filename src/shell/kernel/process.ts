@@ -45,6 +45,8 @@ export class Process extends Watched {
   jobNumber = 0;
   /** As `jobs` shows it. */
   jobText = '';
+  /** Of a job that is a pipeline: its number means the last of these. */
+  parts: readonly Process[] = [];
   /** Whether it stands for a daemon that each boot starts again. */
   outlivesBoot = false;
   /** Steps within steps, the innermost last. */

@@ -24,6 +24,10 @@ export function evaluate(shell: Shell, text: string, depth = 0): Integer {
     });
   } catch (error) {
     if (!(error instanceof ExpressionProblem)) throw error;
+    if (error.message === 'exponent less than 0')
+      throw new AbandonLine(
+        `${text.trimStart()}: ${error.message} (error token is "${text.replace(/.*[*-] */s, '')}")`,
+      );
     if (error.message !== 'division by 0') throw new AbandonLine(error.message);
     throw new AbandonLine(`${text.trimStart()}: ${error.message} (error token is "${text.replace(/.*[/%] */s, '')}")`);
   }
@@ -51,12 +55,8 @@ function readNumber(shell: Shell, name: string, subscript: string | null, depth:
 }
 
 /** What `set -u` says; it ends a script. */
-export function unbound(shell: Shell, name: string, isElement = false): AbandonLine {
-  return new AbandonLine(
-    `${/^\d/.test(name) ? '$' : ''}${name}: unbound variable`,
-    isElement ? 1 : codeOfMissing(shell),
-    true,
-  );
+export function unbound(shell: Shell, name: string): AbandonLine {
+  return new AbandonLine(`${/^\d/.test(name) ? '$' : ''}${name}: unbound variable`, codeOfMissing(shell), true);
 }
 
 /** Exit code of a shell that ends over a missing value: `bash -c` has one of its own, its subshells have not. */
@@ -127,7 +127,7 @@ export function finished(shell: Shell, variable: Variable, old: string, value: s
 /** Text as a number, without variables: the operands of `[ 010 -eq 10 ]` are decimal. null when it is none. */
 export function decimal(text: string): Integer | null {
   const found = /^\s*([-+]?)0*(\d+)\s*$/.exec(text);
-  if (found === null) return null;
+  if (found === null || BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) return null;
   const value = readInteger(found[2] as string);
   return found[1] === '-' ? -value : value;
 }

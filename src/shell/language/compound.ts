@@ -12,17 +12,21 @@ import type {
 import { isZero } from '../text/integers.ts';
 import { assign, valueOrFailure } from './assign.ts';
 import { holds } from './condition.ts';
+import { referenceTo } from './declare.ts';
 import { expandFields, expandPattern, expandText } from './expand.ts';
 import { patternOf } from './globbing.ts';
-import { LeaveLoop } from './leave.ts';
+import { Failure, LeaveLoop } from './leave.ts';
 import { inSubshell, running } from './processes.ts';
 import type { Shell } from './shell.ts';
 import { trace } from './trace.ts';
+import { announce } from './traps.ts';
 
 type Compound = Exclude<Command, { readonly kind: 'simple' | 'function' }>;
 
 /** Runs a compound command, its redirections aside. */
 export function* runCompound(shell: Shell, command: Compound): Steps<void> {
+  if (command.kind === 'case' || command.kind === 'arithmetic' || command.kind === 'condition')
+    yield* announce(shell, command);
   switch (command.kind) {
     case 'group':
       return yield* statements(shell, command.body);
@@ -30,6 +34,7 @@ export function* runCompound(shell: Shell, command: Compound): Steps<void> {
       // A process that ends with this is the subshell already.
       if (shell.last === command) return yield* statements(shell, command.body);
       shell.status = yield* inSubshell(shell, running(command.body));
+      if (shell.inTrap.size === 0) shell.command = command;
       return;
     case 'if':
       for (const { condition, body } of command.clauses) {
@@ -93,13 +98,15 @@ function* round(shell: Shell, body: Steps<void>): Steps<boolean> {
   } catch (reason) {
     if (!(reason instanceof LeaveLoop)) throw reason;
     shell.guarded = guarded;
-    shell.status = 0;
-    if (--reason.levels > 0 && shell.loops > 1) throw reason;
-    return !reason.again;
+    // A count below 1 is a mistake, and leaves all loops.
+    shell.status = reason.levels < 1 ? 1 : 0;
+    if (--reason.levels !== 0 && shell.loops > 1) throw reason;
+    return !reason.again || reason.levels < 0;
   }
 }
 
-function* loopOver(shell: Shell, { variable, words, body }: ForCommand): Steps<void> {
+function* loopOver(shell: Shell, command: ForCommand): Steps<void> {
+  const { variable, words, body } = command;
   const values: string[] = [];
   if (words === null) values.push(...shell.positional);
   else for (const word of words) yield* expandFields(shell, word, values);
@@ -109,7 +116,11 @@ function* loopOver(shell: Shell, { variable, words, body }: ForCommand): Steps<v
   for (const value of values) {
     if (shell.options.has('xtrace'))
       yield* trace(shell, `for ${variable} in ${words === null ? '"$@"' : sourcesOf(words)}`);
-    assign(shell, variable, null, value, false);
+    yield* announce(shell, command);
+    if (shell.variables.find(variable)?.readonly === true) throw new Failure(`${variable}: readonly variable`);
+    if (shell.variables.entry(variable)?.reference === true)
+      shell.variables.replace(variable, referenceTo(shell, variable, value));
+    else assign(shell, variable, null, value, false);
     if (yield* round(shell, statements(shell, body))) break;
   }
   shell.substitutions.push(...substitutions);

@@ -52,6 +52,7 @@ export function* holds(shell: Shell, condition: Condition, sign = ''): Steps<boo
 /** `=~`: the groups come into BASH_REMATCH. */
 function matches(shell: Shell, text: string, pattern: string): boolean {
   const flags = shell.options.has('nocasematch') ? 'i' : '';
+  if (/^[*+?]/.test(pattern)) throw new Failure(`invalid regular expression \`${pattern}'`, 2);
   let expression: RegExp;
   try {
     expression = shell.host.memo.get(`regex${flags}`, pattern, () => posixRegExp(extendedSource(pattern), flags));

@@ -3,13 +3,17 @@ import { parseAssignment } from '../syntax/parse.ts';
 import { functionText } from '../syntax/print.ts';
 import type { ListItem } from '../syntax/tree.ts';
 import { compareText } from '../text/bytes.ts';
-import { doubleQuoted } from '../text/quote.ts';
+import { quotedIfNeeded } from '../text/quote.ts';
 import { assign, evaluate, finished, keyOf, toList } from './assign.ts';
+import type { ExpandedItem } from './expand.ts';
 import { expandList } from './expand.ts';
-import { AbandonLine, Failure, notModelled, WrongUse } from './leave.ts';
-import { attributeLetters } from './operations.ts';
+import { AbandonLine, asFailure, Failure, notModelled, WrongUse } from './leave.ts';
+import { attributeLetters, valueText } from './operations.ts';
+import { isSpecial } from './options.ts';
+import { reportFailure } from './programs.ts';
 import type { Shell } from './shell.ts';
-import { keysOf, type Variable } from './variables.ts';
+import { trace } from './trace.ts';
+import type { Variable } from './variables.ts';
 
 /** An argument of `declare` and its kin that assigns, its value expanded; a list is expanded when it is stored. */
 export interface Declaration {
@@ -22,17 +26,20 @@ export interface Declaration {
 
 /** Stores `name=(...)`. What it is expanded from may be the variable itself. */
 export function* assignList(shell: Shell, name: string, items: readonly ListItem[], append: boolean): Steps<void> {
-  const values = yield* expandList(shell, items);
+  storeList(shell, name, yield* expandList(shell, items), append);
+}
+
+function storeList(shell: Shell, name: string, values: readonly ExpandedItem[], append: boolean): void {
   const variable = shell.variables.own(name);
   if (variable.readonly === true) throw new AbandonLine(`${name}: readonly variable`);
   variable.isBare = false;
   if (variable.map !== undefined) {
     if (!append) variable.map = new Map();
     for (let index = 0; index < values.length; index++) {
-      const { key, value } = values[index] as { key: string | null; value: string };
+      const { key, value, adds } = values[index] as ExpandedItem;
       // Without keys, a map is given as key value key value ...
       if (key === null) variable.map.set(value, values[++index]?.value ?? '');
-      else variable.map.set(key, value);
+      else variable.map.set(key, finished(shell, variable, variable.map.get(key) ?? '', value, adds));
     }
     return;
   }
@@ -40,9 +47,11 @@ export function* assignList(shell: Shell, name: string, items: readonly ListItem
   variable.list = list;
   delete variable.text;
   let index = list.length;
-  for (const { key, value } of values) {
+  for (const { key, value, adds } of values) {
     if (key !== null) index = Number(evaluate(shell, key));
-    list[index++] = finished(shell, variable, '', value, false);
+    if (index < 0) index += list.length;
+    list[index] = finished(shell, variable, list[index] ?? '', value, adds);
+    index++;
   }
 }
 
@@ -62,19 +71,30 @@ export function* declare(shell: Shell, builtin: string, args: readonly (string |
   const unknown = [...on, ...off].find((letter) => !'aAfFgilnprtuxI'.includes(letter));
   if (unknown !== undefined) throw new WrongUse('unknown-option', `-${unknown}: invalid option`, 2);
   const rest = args.slice(args[at] === '--' ? at + 1 : at);
-  if (rest.includes('-')) throw notModelled('keeping the options with -');
-  if (on.has('f') || on.has('F')) return yield* functions(shell, builtin, rest, on.has('F'));
+  if (on.has('f') || on.has('F')) return yield* functions(shell, rest, on);
   const local = builtin === 'local' || (builtin !== 'export' && builtin !== 'readonly' && shell.calls.length > 0);
   if (builtin === 'local' && shell.calls.length === 0) throw new Failure('can only be used in a function');
   if (builtin === 'export' && on.has('n')) off.add('x');
   if (rest.length === 0 || on.has('p')) return yield* list(shell, builtin, rest, on);
   let status = 0;
   for (const arg of rest) {
-    const declaration = typeof arg === 'string' ? parse(arg) : arg;
-    if (declaration === null) {
-      yield* shell.warn(`${shell.name}: line ${shell.line}: ${builtin}: \`${arg}': not a valid identifier`);
-      status = 1;
-    } else yield* store(shell, declaration, on, off, local && !on.has('g'));
+    if (arg === '-' && builtin === 'local') {
+      shell.frames = shell.frames.map((frame, depth) =>
+        depth === 0 ? { options: new Set(shell.options), ...frame } : frame,
+      );
+      continue;
+    }
+    try {
+      const declaration = typeof arg === 'string' ? parse(arg) : arg;
+      if (declaration === null) throw new Failure(`\`${arg}': not a valid identifier`);
+      if (builtin in IMPLIED && declaration.value !== '')
+        yield* trace(shell, `${declaration.name}=${quotedIfNeeded(declaration.value)}`);
+      yield* store(shell, declaration, on, off, local && !on.has('g'));
+    } catch (error) {
+      if (isSpecial(shell.options, builtin)) throw error;
+      yield* reportFailure(shell, [builtin], asFailure(error));
+      status = shell.status;
+    }
   }
   return status;
 }
@@ -111,19 +131,19 @@ function* store(
     return;
   }
   const variable = variables.own(name);
+  if (on.has('A') && variable.list !== undefined)
+    throw new Failure(`${name}: cannot convert indexed to associative array`);
+  if (on.has('a') && variable.map !== undefined)
+    throw new Failure(`${name}: cannot convert associative to indexed array`);
+  if (off.has('r') && variable.readonly === true) throw new Failure(`${name}: readonly variable`);
   setAttributes(variable, on, off);
   const isBare = append && value === '' && list === null;
-  if (values !== null) {
-    const literal = values.map(({ key, value: each }) => ({
-      key: key === null ? null : literalWord(key),
-      value: literalWord(each),
-    }));
-    yield* assignList(shell, name, literal, append);
-  } else if (!isBare) assign(shell, name, subscript === null ? null : keyOf(shell, name, subscript), value, append);
+  if (values !== null) storeList(shell, name, values, append);
+  else if (!isBare) assign(shell, name, subscript === null ? null : keyOf(shell, name, subscript), value, append);
   if (on.has('r')) variables.own(name).readonly = true;
 }
 
-function referenceTo(shell: Shell, name: string, target: string): Variable {
+export function referenceTo(shell: Shell, name: string, target: string): Variable {
   const [, text = target, subscript] = /^(\w+)\[(.*)\]$/.exec(target) ?? [];
   for (
     let next: Variable | undefined = { reference: true, text };
@@ -137,14 +157,10 @@ function referenceTo(shell: Shell, name: string, target: string): Variable {
   return { reference: true, text, key: subscript };
 }
 
-function literalWord(text: string): ListItem['value'] {
-  return { kind: 'word', parts: [{ kind: 'literal', text }], plain: text };
-}
-
 function setAttributes(variable: Variable, on: ReadonlySet<string>, off: ReadonlySet<string>): void {
   if ((variable.text ?? variable.list ?? variable.map) === undefined) variable.isBare = true;
   if (on.has('A') && variable.map === undefined) {
-    variable.map = new Map();
+    variable.map = new Map(variable.text === undefined ? [] : [['0', variable.text]]);
     delete variable.text;
   } else if (on.has('a') && variable.map === undefined) toList(variable);
   if (on.has('i')) variable.integer = true;
@@ -152,6 +168,7 @@ function setAttributes(variable: Variable, on: ReadonlySet<string>, off: Readonl
   if (on.has('u')) variable.letters = 'upper';
   if (on.has('x') && !off.has('x')) variable.exported = true;
   if (off.has('x')) variable.exported = false;
+  if (off.has(variable.letters === 'lower' ? 'l' : 'u')) variable.letters = undefined;
   if (off.has('i')) variable.integer = false;
 }
 
@@ -164,7 +181,8 @@ function* list(
 ): Steps<number> {
   let status = 0;
   const wanted = names.length > 0 ? names.map((each) => (typeof each === 'string' ? each : each.name)) : null;
-  for (const name of wanted ?? shell.variables.names()) {
+  for (const name of wanted ??
+    shell.variables.names().filter((each) => builtin !== 'local' || shell.variables.isLocal(each))) {
     const variable = shell.variables.entry(name);
     if (variable === undefined) {
       yield* shell.warn(`${shell.name}: line ${shell.line}: ${builtin}: ${name}: not found`);
@@ -179,33 +197,15 @@ function* list(
   return status;
 }
 
-export function valueText({ text, list: values, map, isBare }: Variable): string {
-  if (isBare === true) return '';
-  if (values !== undefined) {
-    const items: string[] = [];
-    values.forEach((value, index) => void items.push(`[${index}]=${doubleQuoted(value)}`));
-    return `=(${items.join(' ')})`;
-  }
-  if (map !== undefined)
-    return `=(${keysOf({ map })
-      .map((key) => `[${/^[\w./:-]+$/.test(key) ? key : doubleQuoted(key)}]=${doubleQuoted(map.get(key) as string)} `)
-      .join('')})`;
-  return text === undefined ? '' : `=${doubleQuoted(text)}`;
-}
-
 /** `declare -f`, `declare -F` and `export -f`. */
-function* functions(
-  shell: Shell,
-  builtin: string,
-  names: readonly (string | Declaration)[],
-  namesOnly: boolean,
-): Steps<number> {
+function* functions(shell: Shell, names: readonly (string | Declaration)[], on: ReadonlySet<string>): Steps<number> {
   let status = 0;
   for (const name of names.length > 0 ? names : [...shell.functions.keys()].sort(compareText)) {
     const known = typeof name === 'string' ? shell.functions.get(name) : undefined;
     if (known === undefined) status = 1;
-    else if (builtin === 'export') shell.functions.set(name as string, { ...known, exported: true });
-    else if (namesOnly) yield* shell.print(`${names.length > 0 ? '' : 'declare -f '}${name}\n`);
+    else if (on.has('x')) shell.functions.set(name as string, { ...known, exported: !on.has('n') });
+    else if (on.has('r')) shell.functions.set(name as string, { ...known, readonly: true });
+    else if (on.has('F')) yield* shell.print(`${names.length > 0 ? '' : 'declare -f '}${name}\n`);
     else yield* shell.print(`${functionText(known.command.name, known.command.body)}\n`);
   }
   return status;

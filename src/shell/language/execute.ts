@@ -9,11 +9,12 @@ import { AbandonLine, asFailure, ExitOnFailure, ExitShell, Failure, notModelled,
 import { isSpecial } from './options.ts';
 import { parameter } from './parameters.ts';
 import { ended, spawn } from './processes.ts';
-import { hashed, reportFailure, runProgram } from './programs.ts';
+import { hashed, reportFailure, runProgram, scriptOf } from './programs.ts';
 import { withRedirections } from './redirect.ts';
 import { ScriptInput } from './script-input.ts';
 import type { Interpreter, Shell } from './shell.ts';
 import { runSimple } from './simple.ts';
+import { announce, runTrap } from './traps.ts';
 import { refusalOf } from './unoffered.ts';
 
 /** Time that a command costs on average, charged for many at once: a loop that does nothing else must end some day. */
@@ -32,7 +33,7 @@ function* runStatement(shell: Shell, statement: Statement): Steps<void> {
   const child = shell.fork();
   if (shell.files[0] === shell.scriptInput) child.replaceFile(0, new Device());
   const [pipeline] = statement.pipelines;
-  if (statement.pipelines.length === 1 && pipeline?.commands.length === 1) child.last = pipeline.commands[0] as Command;
+  if (statement.pipelines.length === 1) child.last = pipeline?.commands.at(-1) ?? null;
   const job = spawn(shell, statement.text, child, (each) => runList(each, statement));
   shell.lastJob = job.pid;
   job.jobText = statementText(statement, '');
@@ -47,8 +48,7 @@ function* runList(shell: Shell, { pipelines, operators }: Statement): Steps<void
   for (const [index, pipeline] of pipelines.entries()) {
     const operator = operators[index - 1];
     if ((operator === '&&' && shell.status !== 0) || (operator === '||' && shell.status === 0)) continue;
-    // Within a trap, $BASH_COMMAND is still what led to it.
-    if (shell.inTrap.size === 0) shell.statement = pipeline.text;
+    shell.statement = pipeline.text;
     if (index < last) shell.guarded++;
     yield* runPipeline(shell, pipeline);
     if (index < last) shell.guarded--;
@@ -59,7 +59,7 @@ function* runPipeline(shell: Shell, pipeline: Pipeline): Steps<void> {
   const { commands, negated, timed } = pipeline;
   const startedUs = shell.kernel.nowUs;
   const [first] = commands;
-  // A trap that a function sets does not see that call fail.
+  // A trap that a function sets does not see that call fail, and none sees a job of `&` do so.
   const wasTrapped = shell.traps.has('ERR');
   let counts = true;
   if (negated) shell.guarded++;
@@ -75,19 +75,13 @@ function* runPipeline(shell: Shell, pipeline: Pipeline): Steps<void> {
   if (negated) {
     shell.guarded--;
     shell.status = shell.status === 0 ? 1 : 0;
-  } else if (shell.status !== 0 && counts && shell.guarded === 0) yield* takeFailure(shell, wasTrapped);
+  } else if (shell.status !== 0 && counts && shell.guarded === 0)
+    yield* takeFailure(shell, wasTrapped && shell.last !== commands.at(-1));
 }
 
 /** What a failure that nobody looks at leads to: the ERR trap, and the end under `set -e`. */
 function* takeFailure(shell: Shell, wasTrapped: boolean): Steps<void> {
-  const trap = shell.traps.get('ERR');
-  if (trap !== undefined && wasTrapped && !shell.inTrap.has('ERR')) {
-    const { status, pipeStatus } = shell;
-    shell.inTrap.add('ERR');
-    yield* evaluateText(shell, trap);
-    shell.inTrap.delete('ERR');
-    Object.assign(shell, { status, pipeStatus });
-  }
+  if (wasTrapped) yield* runTrap(shell, 'ERR');
   if (shell.options.has('errexit')) throw new ExitOnFailure(shell.status);
 }
 
@@ -113,6 +107,7 @@ function* runPiped(shell: Shell, { commands, withErrors }: Pipeline): Steps<void
     const isLast = index === commands.length - 1;
     if (isLast && lastHere) break;
     arriveAt(shell, command);
+    if (command.kind === 'simple') yield* announce(shell, command);
     const child = shell.fork();
     child.last = command;
     if (input !== null) child.replaceFile(0, input);
@@ -126,6 +121,7 @@ function* runPiped(shell: Shell, { commands, withErrors }: Pipeline): Steps<void
     }
     processes.push(spawn(shell, commandName(shell, command), child, (each) => runPart(each, command)));
   }
+  if (shell.last === commands.at(-1) && shell.process !== null) shell.process.parts = processes;
   if (lastHere && input !== null) yield* runLastHere(shell, commands.at(-1) as Command, input);
   const own = shell.status;
   const statuses: number[] = [];
@@ -142,16 +138,13 @@ function* runPart(shell: Shell, command: Command): Steps<void> {
 }
 
 function* runLastHere(shell: Shell, command: Command, input: OpenFile): Steps<void> {
-  const before = shell.files;
-  shell.files = before.slice();
+  const [before] = shell.files;
   shell.files[0] = input;
-  shell.guarded++;
   try {
     yield* runCommand(shell, command);
   } finally {
-    shell.guarded--;
-    shell.files = before;
-    input.release();
+    shell.files[0]?.release();
+    shell.files[0] = before;
   }
 }
 
@@ -170,6 +163,8 @@ function* runCommand(shell: Shell, command: Command): Steps<void> {
   if (shell.process?.pending.length !== 0 || ++shell.uncharged >= COMMANDS_CHARGED) yield* pause(shell);
   shell.spend(1);
   if (command.kind === 'function') {
+    if (shell.functions.get(command.name)?.readonly === true)
+      return yield* reportFailure(shell, [], new Failure(`${command.name}: readonly function`));
     shell.functions.set(command.name, {
       command,
       source: parameter(shell, 'BASH_SOURCE') ?? 'environment',
@@ -194,11 +189,7 @@ function* pause(shell: Shell): Steps<void> {
     shell.uncharged = 0;
   }
   const pending = shell.process?.pending ?? [];
-  for (let signal = pending.shift(); signal !== undefined; signal = pending.shift()) {
-    const { status } = shell;
-    yield* evaluateText(shell, shell.traps.get(signal) ?? '');
-    shell.status = status;
-  }
+  for (let signal = pending.shift(); signal !== undefined; signal = pending.shift()) yield* runTrap(shell, signal);
 }
 
 /** Builtins that fail over a bad expression or a readonly variable, where an expansion would give up the line. */
@@ -210,6 +201,9 @@ function* runWords(shell: Shell, words: readonly string[], functions: boolean): 
   if (known !== undefined) return yield* callFunction(shell, known, words);
   const builtin = shell.host.builtins.get(name);
   if (builtin === undefined) {
+    const isHandled = shell.functions.has('command_not_found_handle');
+    if (isHandled && !name.includes('/') && !shell.host.programs.has(name) && scriptOf(shell, name) === null)
+      throw notModelled('command_not_found_handle');
     shell.status = yield* runProgram(shell, [hashed(shell, name), ...args]);
     return;
   }
@@ -230,7 +224,8 @@ function* evaluateText(shell: Shell, text: string, isFile = false): Steps<void> 
   Object.assign(shell, { linesHeld: true, ownLineHeld: !isFile, level: level + 1 });
   if (shell.options.has('verbose')) yield* shell.warn(text);
   try {
-    yield* runStatements(shell, statements);
+    let abandoned = -1;
+    for (const statement of statements) abandoned = yield* runInLine(shell, statement, abandoned);
   } finally {
     Object.assign(shell, { linesHeld, ownLine, ownLineHeld, level });
   }
@@ -254,7 +249,22 @@ function pointAt(shell: Shell, text: string, line: number): void {
   shell.statement = text.split('\n')[line - 1]?.trim() ?? '';
 }
 
-/** A whole script: a mistake in an expansion gives up its line only. */
+/** A mistake in an expansion gives up its line only. Takes and answers the line that is given up. */
+function* runInLine(shell: Shell, statement: Statement, abandoned: number): Steps<number> {
+  const { guarded } = shell;
+  if (statement.line === abandoned) return statement.lastLine;
+  try {
+    yield* runStatement(shell, statement);
+    return abandoned;
+  } catch (reason) {
+    if (!(reason instanceof AbandonLine)) throw reason;
+    yield* shell.warn(`${shell.name}: line ${shell.line}: ${reason.message}`);
+    Object.assign(shell, { status: reason.code, guarded });
+    if (reason.endsScript && !shell.options.has('interactive')) throw new ExitOnFailure(reason.code);
+    return statement.lastLine;
+  }
+}
+
 function* runScript(shell: Shell, text: string): Steps<void> {
   const { statements, problem } = yield* readScript(shell, text);
   const [input] = shell.files;
@@ -270,20 +280,7 @@ function* runScript(shell: Shell, text: string): Steps<void> {
       const next = statements.find(({ line }) => line > statement.lastLine);
       if (!input.offers(statement.line, next?.line ?? Number.POSITIVE_INFINITY)) continue;
     }
-    if (statement.line === abandoned) {
-      abandoned = statement.lastLine;
-      continue;
-    }
-    try {
-      yield* runStatement(shell, statement);
-    } catch (reason) {
-      if (!(reason instanceof AbandonLine)) throw reason;
-      yield* shell.warn(`${shell.name}: line ${shell.line}: ${reason.message}`);
-      shell.status = reason.code;
-      shell.guarded = 0;
-      if (reason.endsScript && !shell.options.has('interactive')) throw new ExitShell(reason.code);
-      abandoned = statement.lastLine;
-    }
+    abandoned = yield* runInLine(shell, statement, abandoned);
   }
   if (problem === null) return;
   pointAt(shell, text, problem.line);

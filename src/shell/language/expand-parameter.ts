@@ -5,7 +5,16 @@ import type { Integer } from '../text/integers.ts';
 import { assign, codeOfMissing, keyOf, unbound } from './assign.ts';
 import type { FieldBuilder } from './fields.ts';
 import { AbandonLine } from './leave.ts';
-import { changeCase, removePart, replacePart, sliceList, sliceText, transform } from './operations.ts';
+import {
+  attributeLetters,
+  changeCase,
+  removePart,
+  replacePart,
+  sliceList,
+  sliceText,
+  transform,
+  valueText,
+} from './operations.ts';
 import { isOn } from './options.ts';
 import { parameter, parameterElement, parameterKeys, parameterList } from './parameters.ts';
 import type { Shell } from './shell.ts';
@@ -43,8 +52,8 @@ export function* expandParameter(
   if (operation !== null && 'orEmpty' in operation) {
     if (yield* takeOther(shell, subject, operation, builder, quoted, expander)) return;
   } else if (operation?.kind === 'length') {
-    if (subject.list === null) demandSet(shell, subject);
-    else if (shell.variables.find(subject.name)?.isBare === true && shell.options.has('nounset'))
+    if (subject.list === null && subject.key === null) demandSet(shell, subject);
+    else if (shell.options.has('nounset') && isUnsetArray(shell, subject))
       throw new AbandonLine(`${subject.name}: unbound variable`);
     subject.value = String(subject.list?.length ?? [...(subject.value ?? '')].length);
     subject.list = null;
@@ -55,8 +64,16 @@ export function* expandParameter(
   addSubject(shell, subject, builder, quoted);
 }
 
+function isUnsetArray(shell: Shell, { name }: Subject): boolean {
+  const variable = shell.variables.find(name);
+  return variable === undefined
+    ? parameterList(shell, name).length === 0 && !/^(?:[@*]|BASH_\w+)$/.test(name)
+    : variable.isBare === true;
+}
+
 function demandSet(shell: Shell, { name, key, value }: Subject): void {
-  if (value === undefined && shell.options.has('nounset')) throw unbound(shell, name, key !== null);
+  if (value === undefined && shell.options.has('nounset'))
+    throw unbound(shell, key === null ? name : `${name}[${key}]`);
 }
 
 function* subjectOf(shell: Shell, part: ParameterPart, expander: Expander): Steps<Subject> {
@@ -110,10 +127,10 @@ function* takeOther(
   const isMissing =
     list === null
       ? value === undefined || (orEmpty && value === '')
-      : list.length === 0 || (orEmpty && list.length === 1 && list[0] === '');
+      : list.length === 0 || (orEmpty && list.join(subject.joined && quoted ? parameter(shell, 'IFS') : ' ') === '');
   if (kind === 'alternative' ? isMissing : !isMissing) {
     if (kind !== 'alternative') return false;
-    if (quoted && list === null) builder.addQuoted('');
+    if (quoted && (list?.length !== 0 || subject.joined)) builder.addQuoted('');
     return true;
   }
   if (kind === 'demand') {
@@ -121,6 +138,7 @@ function* takeOther(
     throw new AbandonLine(`${subject.name}: ${message}`, codeOfMissing(shell), true);
   }
   if (kind === 'assign') {
+    if (!/^[A-Za-z_]/.test(subject.name)) throw new AbandonLine(`$${subject.name}: cannot assign in this way`);
     subject.value = yield* expander.expandText(shell, word);
     assign(shell, subject.name, subject.key, subject.value, false);
     return false;
@@ -151,6 +169,11 @@ function* operate(shell: Shell, subject: Subject, operation: Operation, expander
         );
       else subject.list = sliceList(positional ? [shell.name, ...subject.list] : subject.list, from, length);
     }
+    return;
+  }
+  const whole = subject.list === null ? undefined : shell.variables.find(subject.name);
+  if (operation.kind === 'transform' && operation.letter === 'A' && (whole?.list || whole?.map)) {
+    subject.list = ['declare', `-${attributeLetters(whole)}`, subject.name + valueText(whole)];
     return;
   }
   const change = yield* changeOf(shell, subject, operation, expander);
@@ -200,6 +223,7 @@ function addSubject(shell: Shell, { value, list, joined }: Subject, builder: Fie
     builder.addQuoted(list.join(joined ? (separators === undefined ? ' ' : separators.slice(0, 1)) : ' '));
     return;
   }
+  if (list.length === 0) builder.emptyLists++;
   for (const [index, each] of list.entries()) {
     if (index > 0) builder.endField();
     if (quoted) builder.addQuoted(each);

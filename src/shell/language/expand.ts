@@ -7,9 +7,11 @@ import { evaluate } from './assign.ts';
 import { expandParameter } from './expand-parameter.ts';
 import { FieldBuilder } from './fields.ts';
 import { pathsMatching } from './globbing.ts';
-import { AbandonLine, notModelled } from './leave.ts';
+import { AbandonLine } from './leave.ts';
+import { readWhole } from './open.ts';
 import { parameter } from './parameters.ts';
 import { ended, running, spawn } from './processes.ts';
+import { reportFailure } from './programs.ts';
 import type { Shell } from './shell.ts';
 
 /** Lowest descriptor that process substitutions take, from here downwards. */
@@ -21,9 +23,7 @@ export function* expandFields(shell: Shell, word: Word, into: string[]): Steps<v
     into.push(word.plain);
     return;
   }
-  if (shell.options.has('no-braceexpand') && word.parts.some(({ kind }) => kind === 'braces'))
-    throw notModelled('braces under set +B');
-  for (const parts of alternatives(word.parts)) {
+  for (const parts of shell.options.has('no-braceexpand') ? [asWritten(word.parts)] : alternatives(word.parts)) {
     const builder = new FieldBuilder(parameter(shell, 'IFS') ?? ' \t\n');
     yield* expandParts(shell, parts, builder, false);
     builder.endField();
@@ -67,9 +67,36 @@ function alternatives(parts: readonly WordPart[]): readonly (readonly WordPart[]
       continue;
     }
     const items = part.items.flatMap((item) => alternatives(item.parts));
-    words = words.flatMap((word) => items.map((item) => [...word, ...item]));
+    words = words.flatMap((word) => items.map((item) => joined(word, item)));
   }
   return words;
+}
+
+/** Braces come before variables, so `$node{1,2}` is `$node1 $node2`. */
+function joined(before: readonly WordPart[], item: readonly WordPart[]): WordPart[] {
+  const [last, first] = [before.at(-1), item[0]];
+  if (last?.kind !== 'parameter' || last.isBare !== true || first?.kind !== 'text' || !/^[A-Za-z_]/.test(last.name))
+    return [...before, ...item];
+  const [, more = '', text = ''] = /^(\w*)(.*)$/s.exec(first.text) ?? [];
+  return [
+    ...before.slice(0, -1),
+    { ...last, name: last.name + more },
+    ...(text === '' ? [] : [{ ...first, text }]),
+    ...item.slice(1),
+  ];
+}
+
+/** `set +B`: braces are only characters. */
+function asWritten(parts: readonly WordPart[]): WordPart[] {
+  const literal = (text: string): WordPart => ({ kind: 'literal', text });
+  return parts.flatMap((part) => {
+    if (part.kind !== 'braces') return part;
+    if (part.range !== undefined) return literal(part.range);
+    return [
+      ...part.items.flatMap((item, at) => [literal(at === 0 ? '{' : ','), ...asWritten(item.parts)]),
+      literal('}'),
+    ];
+  });
 }
 
 export function* expandParts(
@@ -90,10 +117,18 @@ function* expandPart(shell: Shell, part: WordPart, builder: FieldBuilder, quoted
     case 'literal':
       builder.addQuoted(part.text);
       return;
-    case 'quoted':
+    case 'quoted': {
+      const {
+        isOpen,
+        emptyLists,
+        fields: { length },
+      } = builder;
       if (part.parts.length === 0) builder.addQuoted('');
       yield* expandParts(shell, part.parts, builder, true);
+      // "$empty$@" without arguments is no field.
+      if (!isOpen && builder.emptyLists > emptyLists && builder.fields.length === length) builder.dropIfEmpty();
       return;
+    }
     case 'tilde':
       builder.addQuoted(homeOf(shell, part.user));
       return;
@@ -129,13 +164,7 @@ function homeOf(shell: Shell, user: string): string {
 /** `$(...)`: what a subshell prints, without the ends of lines at its end. */
 function* substitute(shell: Shell, body: readonly Statement[]): Steps<string> {
   const file = readFileOnly(body);
-  if (file !== null) {
-    const node = shell.tree.find(shell.path(yield* expandText(shell, file)));
-    if (node?.kind === 'file') {
-      shell.substituted = 0;
-      return toText(node.read()).replace(/\n+$/, '');
-    }
-  }
+  if (file !== null) return yield* contentOf(shell, yield* expandText(shell, file));
   const pipe = new Pipe(shell.kernel, { room: Number.POSITIVE_INFINITY });
   const reader = pipe.openReader();
   const child = shell.fork();
@@ -148,6 +177,18 @@ function* substitute(shell: Shell, body: readonly Statement[]): Steps<string> {
   const printed = pipe.buffer;
   reader.release();
   return toText(printed).replaceAll('\0', '').replace(/\n+$/, '');
+}
+
+function* contentOf(shell: Shell, path: string): Steps<string> {
+  let text = '';
+  try {
+    text = yield* readWhole(shell, path);
+    shell.status = 0;
+  } catch (error) {
+    yield* reportFailure(shell, [], error);
+  }
+  shell.substituted = shell.status;
+  return text.replaceAll('\0', '').replace(/\n+$/, '');
 }
 
 /** The file of `$(< file)`, which needs no subshell. */
@@ -175,20 +216,23 @@ function processFile(shell: Shell, body: readonly Statement[], direction: 'from'
   return `/dev/fd/${descriptor}`;
 }
 
+export interface ExpandedItem {
+  readonly key: string | null;
+  readonly value: string;
+  readonly adds: boolean;
+}
+
 /** The elements of `name=(...)`, expanded before the variable changes. */
-export function* expandList(
-  shell: Shell,
-  items: readonly ListItem[],
-): Steps<{ readonly key: string | null; readonly value: string }[]> {
-  const expanded: { key: string | null; value: string }[] = [];
-  for (const { key, value } of items) {
+export function* expandList(shell: Shell, items: readonly ListItem[]): Steps<ExpandedItem[]> {
+  const expanded: ExpandedItem[] = [];
+  for (const { key, value, adds = false } of items) {
     if (key !== null) {
-      expanded.push({ key: yield* expandText(shell, key), value: yield* expandText(shell, value) });
+      expanded.push({ key: yield* expandText(shell, key), value: yield* expandText(shell, value), adds });
       continue;
     }
     const fields: string[] = [];
     yield* expandFields(shell, value, fields);
-    for (const field of fields) expanded.push({ key: null, value: field });
+    for (const field of fields) expanded.push({ key: null, value: field, adds });
   }
   return expanded;
 }

@@ -18,6 +18,8 @@ export class FieldBuilder {
   readonly separators: string | null;
   /** Whether plain text is divided, too: within `${x:-a b}`. */
   dividesText = false;
+  /** How many lists without elements have been expanded into it. */
+  emptyLists = 0;
   private text: string | null = null;
   private pattern = '';
   private isPattern = false;
@@ -75,6 +77,14 @@ export class FieldBuilder {
       begin = at;
     }
     if (text.length > begin) this.addUnquoted(text.slice(begin));
+  }
+
+  get isOpen(): boolean {
+    return this.text !== null;
+  }
+
+  dropIfEmpty(): void {
+    if (this.text === '') this.text = null;
   }
 
   endField(): void {

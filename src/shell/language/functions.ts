@@ -1,8 +1,10 @@
 import type { Steps } from '../kernel/process.ts';
-import { AbandonLine, ExitOnFailure, ExitShell, notModelled, ReturnFromFunction } from './leave.ts';
+import { AbandonLine, isExit, notModelled, ReturnFromFunction } from './leave.ts';
+import { isOn, SET_NAMES, turn } from './options.ts';
 import { withRedirections } from './redirect.ts';
 import type { Shell } from './shell.ts';
 import type { ShellFunction } from './state.ts';
+import { runTrap } from './traps.ts';
 
 /** Deeper than any runbook goes; bash itself ends with a crash at some tens of thousands. */
 const CALLS_MAX = 5_000;
@@ -29,18 +31,16 @@ export function* callFunction(shell: Shell, { command, source }: ShellFunction, 
   try {
     yield* runBody(shell, command);
     shell.guarded = guarded;
-    const trap = shell.traps.get('RETURN');
-    if (trap === undefined) return;
-    const { status } = shell;
-    yield* shell.host.interpreter.evaluate(shell, trap);
-    shell.status = status;
+    yield* runTrap(shell, 'RETURN');
   } catch (reason) {
-    // The EXIT trap of an `exit` within a function still sees that function's variables.
-    keepsLocals = reason instanceof ExitShell && !(reason instanceof ExitOnFailure);
+    keepsLocals = isExit(reason);
     throw reason;
   } finally {
     if (!keepsLocals) shell.variables.endFunction();
-    Object.assign(shell, { positional, calls, line, loops, frames, ownLine, ownLineHeld });
+    const kept = shell.frames[0]?.options;
+    if (kept !== undefined) for (const name of SET_NAMES) turn(shell.options, name, isOn(kept, name));
+    if (!keepsLocals) Object.assign(shell, { positional, calls, frames });
+    Object.assign(shell, { line, loops, ownLine, ownLineHeld });
     for (const [name, trap] of hidden) if (!shell.traps.has(name)) shell.traps.set(name, trap);
   }
 }
@@ -60,7 +60,9 @@ function* runBody(shell: Shell, command: ShellFunction['command']): Steps<void> 
 /** Takes away the traps that a function does not inherit, and answers them. */
 function hideTraps({ traps, options }: Shell): [number | string, string][] {
   const hidden = [...traps].filter(
-    ([name]) => (name === 'RETURN' && !options.has('functrace')) || (name === 'ERR' && !options.has('errtrace')),
+    ([name]) =>
+      ((name === 'RETURN' || name === 'DEBUG') && !options.has('functrace')) ||
+      (name === 'ERR' && !options.has('errtrace')),
   );
   for (const [name] of hidden) traps.delete(name);
   return hidden;

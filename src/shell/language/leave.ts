@@ -11,11 +11,16 @@ export class ExitShell {
   }
 }
 
-/** `set -e` */
+/** `set -e` and `set -u` */
 export class ExitOnFailure extends ExitShell {}
 
 /** Ends a script in which something is not offered. A prompt goes on after it. */
 export class Refused extends ExitShell {}
+
+/** Whether it is `exit` itself: the EXIT trap then runs where that stands, with its variables and open files. */
+export function isExit(reason: unknown): boolean {
+  return reason instanceof ExitShell && reason.constructor === ExitShell;
+}
 
 /** `return` from a function or a sourced file. */
 export class ReturnFromFunction {

@@ -1,7 +1,11 @@
 import { FileHandle } from '../kernel/file-handle.ts';
 import { FileProblem } from '../kernel/file-problem.ts';
 import type { OpenFile } from '../kernel/open-file.ts';
+import { TextInput } from '../kernel/open-file.ts';
+import type { Steps } from '../kernel/process.ts';
+import { toBytes, toText } from '../text/bytes.ts';
 import { Failure, notModelled } from './leave.ts';
+import { OWN_PROCESS } from './own-process.ts';
 import type { Shell } from './shell.ts';
 
 const STANDARD: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
@@ -10,15 +14,20 @@ const STANDARD: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr']
 export function openPath(shell: Shell, path: string, use: 'read' | 'write' | 'append' | 'both'): OpenFile {
   const descriptor = STANDARD.includes(path)
     ? STANDARD.indexOf(path)
-    : Number(/^\/dev\/fd\/(\d+)$/.exec(path)?.[1] ?? -1);
+    : Number(/^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1] ?? -1);
   if (descriptor >= 0) {
     const file = shell.files[descriptor];
     if (file === undefined) throw new Failure(`${path}: No such file or directory`);
-    return file.hold();
+    if (!(file instanceof FileHandle)) return file.hold();
+    // Linux opens the file anew, so `>/dev/stderr` empties a log.
+    if (use === 'write') file.node.replace('');
+    return new FileHandle(shell.tree, file.node, use);
   }
   if (/^\/dev\/(tcp\/|udp\/|tty$)/.test(path)) throw notModelled(path);
   const { tree } = shell;
   const full = shell.path(path);
+  const own = use === 'read' ? OWN_PROCESS.get(full) : undefined;
+  if (own !== undefined) return new TextInput(toBytes(own(shell)));
   try {
     const node = tree.find(full);
     if (node === null && /^\/(proc|sys)\//.test(full)) throw notModelled(path);
@@ -48,5 +57,22 @@ export function openPath(shell: Shell, path: string, use: 'read' | 'write' | 'ap
   }
 }
 
+/** The text at a path, for the shell itself. @throws Failure */
+export function* readWhole(shell: Shell, path: string): Steps<string> {
+  const file = openPath(shell, path, 'read');
+  const descriptor = shell.files.push(file) - 1;
+  try {
+    if (file instanceof FolderHandle) throw new Failure(`${path}: is a directory`);
+    return toText(yield* shell.readAll(descriptor));
+  } finally {
+    shell.files[descriptor] = undefined;
+    file.release();
+  }
+}
+
 /** An open folder: there is nothing in it to read, and programs say so. */
-export class FolderHandle extends FileHandle {}
+export class FolderHandle extends FileHandle {
+  override peek(): string {
+    throw new FileProblem('Is a directory', '-');
+  }
+}

@@ -1,11 +1,12 @@
 import { unescapeAnsi } from '../text/escapes.ts';
 import type { Memo } from '../text/memo.ts';
 import { globSource } from '../text/patterns.ts';
-import { ansiQuoted, singleQuoted } from '../text/quote.ts';
+import { ansiQuoted, doubleQuoted, singleQuoted } from '../text/quote.ts';
 import { posixRegExp } from '../text/regex.ts';
 import { AbandonLine, notModelled } from './leave.ts';
 import type { Shell } from './shell.ts';
 import type { Variable } from './variables.ts';
+import { keysOf } from './variables.ts';
 
 type Change = (value: string) => string;
 
@@ -95,7 +96,8 @@ export function transform(shell: Shell, name: string, letter: string): Change {
     case 'a':
       return () => attributeLetters(variable ?? {});
     case 'A':
-      return (value) => `${name}=${singleQuoted(value)}`;
+      return (value) =>
+        `${attributeLetters(variable ?? {}).replace(/.+/, 'declare -$& ')}${name}=${singleQuoted(value)}`;
     case 'E':
       return unescapeAnsi;
     default:
@@ -132,4 +134,18 @@ export function attributeLetters(variable: Variable): string {
     readonly === true ? 'r' : '',
     exported === true ? 'x' : '',
   ].join('');
+}
+
+export function valueText({ text, list: values, map, isBare }: Variable): string {
+  if (isBare === true) return '';
+  if (values !== undefined) {
+    const items: string[] = [];
+    values.forEach((value, index) => void items.push(`[${index}]=${doubleQuoted(value)}`));
+    return `=(${items.join(' ')})`;
+  }
+  if (map !== undefined)
+    return `=(${keysOf({ map })
+      .map((key) => `[${/^[\w./:-]+$/.test(key) ? key : doubleQuoted(key)}]=${doubleQuoted(map.get(key) as string)} `)
+      .join('')})`;
+  return text === undefined ? '' : `=${doubleQuoted(text)}`;
 }

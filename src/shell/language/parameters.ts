@@ -1,3 +1,4 @@
+import { headText } from '../syntax/print.ts';
 import { notModelled } from './leave.ts';
 import { isOn, SET_LETTERS, SET_NAMES, SHOPT_NAMES } from './options.ts';
 import { Shell, type ShellHost } from './shell.ts';
@@ -73,7 +74,7 @@ function special(shell: Shell, name: string): string | undefined {
     case 'BASH_SUBSHELL':
       return String(shell.depth);
     case 'BASH_COMMAND':
-      return shell.statement;
+      return shell.command === null ? shell.statement : headText(shell.command);
     case 'PWD':
       return shell.directory;
     case 'SHELLOPTS':

@@ -28,16 +28,18 @@ export function* finish(shell: Shell, body: (shell: Shell) => Steps<void>): Step
   const process = shell.process as Process;
   const before = process.traps;
   process.traps = shell.traps;
-  let killed = false;
+  let signal = 0;
   try {
     yield* body(shell);
   } catch (reason) {
-    killed = reason instanceof Signalled && reason.signal === SIGKILL;
-    shell.status = yield* statusOf(shell, reason);
+    // The EXIT trap neither sees a signal in $? nor can undo it.
+    if (reason instanceof Signalled) signal = reason.signal;
+    else shell.status = yield* statusOf(shell, reason);
   }
   const trap = shell.traps.get('EXIT');
-  if (trap !== undefined && !killed) {
+  if (trap !== undefined && signal !== SIGKILL) {
     shell.traps.delete('EXIT');
+    shell.inTrap.add('EXIT');
     shell.guarded = 0;
     const { status } = shell;
     shell.exitStatus = status;
@@ -49,7 +51,7 @@ export function* finish(shell: Shell, body: (shell: Shell) => Steps<void>): Step
     }
   }
   process.traps = before;
-  return shell.status;
+  return signal === 0 ? shell.status : 128 + signal;
 }
 
 /** Exit code of a shell that was left early. */

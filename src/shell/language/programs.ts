@@ -17,6 +17,10 @@ const PROGRAM_PATH = /^(?:\/usr)?(?:\/local)?\/s?bin\/([^/]+)$/;
 /** The mistakes behind which coreutils point to their help. */
 const HINTED = /^(?:(?:missing|extra) [\w ]*operand|invalid (?:time interval|floating point)).*$/;
 
+const WRITE_ERROR_CODES: ReadonlyMap<string, number> = new Map(
+  Object.entries({ awk: 2, diff: 2, egrep: 2, fgrep: 2, grep: 2, jq: 2, ls: 2, sed: 4, sort: 2, tar: 2 }),
+);
+
 /** Whether a name can mean one of the host's programs: not once a script has taken their folders out of PATH. */
 export function findsPrograms(shell: Shell, name: string): boolean {
   return name.includes('/') || /(?:^|:)(?:\/usr)?\/bin\/?(?::|$)/.test(shell.variables.find('PATH')?.text ?? '/bin');
@@ -60,7 +64,7 @@ function* failed(shell: Shell, name: string, words: readonly string[], error: un
   if (error instanceof Signalled && error.signal === SIGPIPE) return 128 + SIGPIPE;
   if (error instanceof FileProblem) {
     yield* shell.warn(`${name}: ${error.path}: ${error.reason}`);
-    return 1;
+    return error.path === 'write error' ? (WRITE_ERROR_CODES.get(name) ?? 1) : 1;
   }
   if (!(error instanceof Failure)) throw error;
   const hint = HINTED.test(error.message) ? `\nTry '${name} --help' for more information.` : '';
@@ -72,7 +76,10 @@ function* failed(shell: Shell, name: string, words: readonly string[], error: un
 
 /** Says why a builtin, or without `words` the shell itself, has failed, and sets the exit code. Throws all else on. */
 export function* reportFailure(shell: Shell, words: readonly string[], error: unknown): Steps<void> {
-  const failure = error instanceof FileProblem ? new Failure(`write error: ${error.reason}`) : error;
+  const failure =
+    error instanceof FileProblem
+      ? new Failure(`${error.path === '-' ? 'read' : 'write'} error: ${error.reason}`)
+      : error;
   if (!(failure instanceof Failure)) throw failure;
   const printed = [shell.name, `line ${shell.line}`, ...words.slice(0, 1), failure.message].join(': ');
   if (failure instanceof WrongUse)
@@ -92,10 +99,17 @@ export function complain(
   shell.complain({ kind, host: shell.host.name, line: shell.line, ...inner, command: words.join(' '), printed, code });
 }
 
+/** What programs that start another say when there is none. */
+const STARTERS: ReadonlyMap<string, (name: string) => string> = new Map([
+  ['env', (name: string) => `env: ‘${name}’: No such file or directory`],
+  ['nohup', (name: string) => `nohup: failed to run command '${name}': No such file or directory`],
+]);
+
 function* unknownCommand(shell: Shell, words: readonly string[]): Steps<number> {
   const [name = ''] = words;
   const reason = name.includes('/') ? 'No such file or directory' : 'command not found';
-  const printed = `${shell.name}: line ${shell.line}: ${name}: ${reason}`;
+  const starter = STARTERS.get(shell.process?.name.split(' ')[0] ?? '');
+  const printed = starter?.(name) ?? `${shell.name}: line ${shell.line}: ${name}: ${reason}`;
   complain(shell, 'unknown-command', words, printed, 127);
   yield* shell.warn(printed);
   return 127;
@@ -104,7 +118,7 @@ function* unknownCommand(shell: Shell, words: readonly string[]): Steps<number> 
 /** An executable file: by its path, or by its name in a folder of PATH. */
 export function scriptOf(shell: Shell, name: string): string | null {
   if (name.includes('/')) {
-    const node = shell.tree.find(absolutePath(shell.directory, name));
+    const node = shell.tree.find(absolutePath(shell.workingFolder ?? shell.directory, name));
     return node === null || node instanceof ProgramFile ? null : name;
   }
   for (const folder of shell.text('PATH').split(':')) {
@@ -149,14 +163,15 @@ export function* runShell(
   const child = freshShell(shell.host);
   for (const [key, value] of shell.variables.exported()) child.variables.replace(key, { text: value, exported: true });
   for (const [key, value] of shell.functions) if (value.exported) child.functions.set(key, value);
-  for (const [signal, command] of shell.traps) if (command === '') child.traps.set(signal, command);
+  for (const [signal, command] of shell.traps)
+    if (command === '' && typeof signal === 'number') child.traps.set(signal, command);
   if (name === 'sh' && options === undefined) child.options.add('dash');
   for (const option of options ?? []) child.options.add(option);
   if (child.options.has('dash')) for (const own of ['BASH', 'BASH_VERSION']) child.variables.delete(own);
   else child.variables.replace('SHLVL', { text: String(Number(shell.text('SHLVL')) + 1), exported: true });
   Object.assign(child, {
     directory: shell.directory,
-    inherited: shell.inherited,
+    inherited: { ...shell.inherited, ignored: [...child.traps.keys()] },
     positional: args,
     name,
     fromArgument,

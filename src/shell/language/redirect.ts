@@ -4,7 +4,7 @@ import type { Redirection } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
 import { assign } from './assign.ts';
 import { expandFields, expandText } from './expand.ts';
-import { AbandonLine, Failure } from './leave.ts';
+import { AbandonLine, Failure, isExit } from './leave.ts';
 import { openPath } from './open.ts';
 import { parameter } from './parameters.ts';
 import { reportFailure } from './programs.ts';
@@ -24,6 +24,12 @@ export function* withRedirections(
   if (replaced === null) return;
   try {
     yield* body();
+  } catch (reason) {
+    if (isExit(reason) && shell.traps.has('EXIT')) {
+      for (const file of replaced.values()) file?.release();
+      replaced.clear();
+    }
+    throw reason;
   } finally {
     // The other descriptors stay as the body has left them: it may have said `exec 3>file`.
     for (const [descriptor, file] of replaced) {
@@ -46,7 +52,7 @@ function* redirectApart(shell: Shell, redirections: readonly Redirection[]): Ret
   const { variables } = shell;
   shell.variables = variables.fork();
   try {
-    return yield* redirect(shell, redirections);
+    return yield* redirect(shell, redirections, false);
   } catch (reason) {
     yield* reportFailure(shell, [], reason instanceof AbandonLine ? new Failure(reason.message, reason.code) : reason);
     return null;
@@ -59,6 +65,7 @@ function* redirectApart(shell: Shell, redirections: readonly Redirection[]): Ret
 function* redirect(
   shell: Shell,
   redirections: readonly Redirection[],
+  lasts = true,
 ): Steps<Map<number, OpenFile | undefined> | null> {
   const { files: before, substitutions } = shell;
   const opened: OpenFile[] = [];
@@ -72,7 +79,10 @@ function* redirect(
     for (const { descriptor } of shell.substitutions) files[descriptor] = undefined;
     const changed = [...files.keys()].filter((descriptor) => files[descriptor] !== before[descriptor]);
     for (const descriptor of changed) files[descriptor]?.hold();
-    return new Map(changed.map((descriptor) => [descriptor, before[descriptor]]));
+    // What `{name}>file` has opened outlasts a builtin.
+    const chosen = redirections.map(({ variable }) => (variable !== null && lasts ? Number(shell.text(variable)) : -1));
+    const undone = changed.filter((descriptor) => before[descriptor] !== undefined || !chosen.includes(descriptor));
+    return new Map(undone.map((descriptor) => [descriptor, before[descriptor]]));
   } catch (error) {
     yield* reportFailure(shell, [], error);
     shell.unopened = true;
@@ -92,30 +102,32 @@ function* open(shell: Shell, redirection: Redirection, opened: OpenFile[]): Step
   };
   if (operator === '<<' || operator === '<<<') {
     const text = yield* expandText(shell, redirection.target);
-    put(redirection.descriptor ?? 0, new TextInput(toBytes(operator === '<<<' ? `${text}\n` : text)));
+    const descriptor = redirection.variable === null ? redirection.descriptor : choose(shell, redirection.variable, '');
+    put(descriptor ?? 0, new TextInput(toBytes(operator === '<<<' ? `${text}\n` : text)));
     return;
   }
   const fields: string[] = [];
   yield* expandFields(shell, redirection.target, fields);
   const [target] = fields;
-  if (target === undefined || fields.length !== 1) throw new Failure('ambiguous redirect');
+  if (target === undefined || fields.length !== 1)
+    throw new Failure(`${redirection.target.source}: ambiguous redirect`);
   const descriptor =
     redirection.variable === null ? redirection.descriptor : choose(shell, redirection.variable, target);
   if (descriptor === CLOSED) return;
   if (descriptor !== null && descriptor >= Number(shell.inherited.limits.get('n')?.[0] ?? 1_024))
     throw new Failure(`${descriptor}: Bad file descriptor`);
   if (operator === '<&' || operator === '>&') {
+    if (target === '') throw new Failure(`${redirection.target.source}: Bad file descriptor`);
     if (!/^\d*-?$/.test(target)) {
-      if (operator === '<&' || descriptor !== null) throw new Failure(`${target}: ambiguous redirect`);
+      if (operator === '<&' || (descriptor ?? 1) !== 1) throw new Failure(`${target}: ambiguous redirect`);
       return both(shell, openPath(shell, target, 'write'), put);
     }
     return duplicate(shell, target, descriptor ?? (operator === '>&' ? 1 : 0));
   }
+  if (/^&?>$/.test(operator) && shell.options.has('noclobber') && shell.tree.find(shell.path(target))?.kind === 'file')
+    throw new Failure(`${target}: cannot overwrite existing file`);
   if (operator === '&>' || operator === '&>>') {
     return both(shell, openPath(shell, target, operator === '&>' ? 'write' : 'append'), put);
-  }
-  if (operator === '>' && shell.options.has('noclobber') && shell.tree.find(shell.path(target))?.kind === 'file') {
-    throw new Failure(`${target}: cannot overwrite existing file`);
   }
   const use = operator === '<' ? 'read' : operator === '>>' ? 'append' : operator === '<>' ? 'both' : 'write';
   put(descriptor ?? (operator.startsWith('<') ? 0 : 1), openPath(shell, target, use));

@@ -4,11 +4,11 @@ import { absolutePath, type FileTree } from '../kernel/file-tree.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { OpenFile } from '../kernel/open-file.ts';
 import type { Process, Steps, Watched } from '../kernel/process.ts';
-import { SIGKILL, Signalled } from '../kernel/signals.ts';
+import { SIGKILL, SIGPIPE, Signalled } from '../kernel/signals.ts';
 import type { Command as CommandNode, Statement } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
 import type { Memo } from '../text/memo.ts';
-import { type ComplaintKind, Failure } from './leave.ts';
+import { type ComplaintKind, Failure, notModelled } from './leave.ts';
 import type { Frame, Inherited, ReadRecord, ShellFunction, Tables } from './state.ts';
 import { Variables } from './variables.ts';
 
@@ -90,6 +90,8 @@ export class Shell {
   /** Open files by descriptor. */
   files: (OpenFile | undefined)[] = [];
   status = 0;
+  /** $BASH_COMMAND */
+  command: CommandNode | null = null;
   pipeStatus: readonly number[] | null = null;
   /** Exit code of the last command substitution, which is that of an assignment. */
   substituted = 0;
@@ -103,7 +105,7 @@ export class Shell {
   tables: Tables = { hashed: new Map(), completions: new Map() };
   readonly traps = new Map<number | string, string>();
   /** Traps whose commands run at this moment: they do not call themselves. */
-  readonly inTrap = new Set<string>();
+  readonly inTrap = new Set<number | string>();
   /** What `trap -p` shows in a subshell that has set none. */
   parentTraps: ReadonlyMap<number | string, string> | null = null;
   /** What a bare `exit` means within the EXIT trap. */
@@ -180,8 +182,9 @@ export class Shell {
     const { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner } = this;
     Object.assign(child, { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner });
     Object.assign(child, { inherited: this.inherited, scriptInput: this.scriptInput, lastWord: this.lastWord });
-    const { tables, ownLine, ownLineHeld, level, notice } = this;
-    Object.assign(child, { tables, ownLine, ownLineHeld, level, notice, parentTraps: this.traps });
+    const { tables, ownLine, ownLineHeld, level, notice, command } = this;
+    Object.assign(child, { tables, ownLine, ownLineHeld, level, notice, command, parentTraps: this.traps });
+    for (const key of this.inTrap) child.inTrap.add(key);
     child.depth = this.depth + 1;
     child.parentJobs = this.jobs.size > 0 ? this.jobs : this.parentJobs;
     child.files = this.files.slice();
@@ -219,10 +222,20 @@ export class Shell {
     this.files[descriptor] = file;
   }
 
+  /** Where the folder that `directory` named stands now; null when it has been removed. */
+  get workingFolder(): string | null {
+    const { entered } = this.inherited;
+    if (entered?.path !== this.directory || this.tree.find(entered.path) === entered.folder) return this.directory;
+    return this.tree.locate(entered.folder);
+  }
+
   /** A word as a path for the tree. The empty word names nothing, and a file with a slash behind it is no folder. */
   path(path: string): string {
     if (path === '') return '';
-    const full = this.tree.resolve(this.directory, path);
+    const from = path.startsWith('/') ? '/' : this.workingFolder;
+    if (from === null && path === '.') throw notModelled('looking at a working folder that has been removed');
+    if (from === null && !path.startsWith('..')) return '';
+    const full = this.tree.resolve(from ?? this.directory, path);
     if (this.inherited.user !== 'root') this.doubtRights(full);
     return path.endsWith('/') && this.tree.find(full)?.kind === 'file' ? `${full}/.` : full;
   }
@@ -264,10 +277,20 @@ export class Shell {
       this.buffer = this.buffer.slice(left.length);
     }
     while (left !== '') {
-      const taken = file.write(left);
+      const taken = this.traps.get(SIGPIPE) === undefined ? file.write(left) : this.writeTrapped(file, left);
       if (taken === left.length) return;
       left = left.slice(taken);
       yield { on: [file.changed] };
+    }
+  }
+
+  private writeTrapped(file: OpenFile, bytes: string): number {
+    try {
+      return file.write(bytes);
+    } catch (reason) {
+      if (!(reason instanceof Signalled)) throw reason;
+      this.process?.pending.push(SIGPIPE);
+      throw new FileProblem('Broken pipe', 'write error');
     }
   }
 

@@ -10,11 +10,12 @@ import { reportFailure } from './programs.ts';
 import { keepRedirections, withRedirections } from './redirect.ts';
 import type { Shell } from './shell.ts';
 import { trace } from './trace.ts';
+import { announce } from './traps.ts';
 
 /** A simple command: expands its words, opens its files, assigns its variables and runs it. */
 export function* runSimple(shell: Shell, command: SimpleCommand): Steps<void> {
   const { redirections } = command;
-  yield* debugTrap(shell);
+  yield* announce(shell, command);
   shell.substituted = 0;
   const words = yield* expandWords(shell, command);
   const [name] = words;
@@ -97,12 +98,12 @@ function* runWords(shell: Shell, words: readonly (string | Declaration)[]): Step
 
 /** A command without words: its exit code is that of the last command substitution in it. */
 function* assignOnly(shell: Shell, { assignments, redirections }: SimpleCommand): Steps<void> {
+  for (const assignment of assignments) yield* assignOne(shell, assignment);
   if (redirections.length > 0) {
     shell.status = 0;
     yield* withRedirections(shell, redirections, () => nothing());
     if (shell.status !== 0) return;
   }
-  for (const assignment of assignments) yield* assignOne(shell, assignment);
   closeSubstitutions(shell);
   shell.status = shell.substituted;
 }
@@ -128,15 +129,4 @@ function* assignOne(shell: Shell, { name, subscript, append, value, list, source
 function traced(word: string | Declaration): string {
   if (typeof word === 'string') return quotedIfNeeded(word);
   return word.list === null ? quotedIfNeeded(`${word.name}=${word.value}`) : word.name;
-}
-
-function* debugTrap(shell: Shell): Steps<void> {
-  const trap = shell.traps.get('DEBUG');
-  if (trap === undefined || shell.inTrap.has('DEBUG') || (shell.calls.length > 0 && !shell.options.has('functrace')))
-    return;
-  const { status } = shell;
-  shell.inTrap.add('DEBUG');
-  yield* shell.host.interpreter.evaluate(shell, trap);
-  shell.inTrap.delete('DEBUG');
-  shell.status = status;
 }

@@ -1,9 +1,14 @@
+import type { FolderNode } from '../kernel/file-nodes.ts';
 import type { FunctionCommand } from '../syntax/tree.ts';
 
 /** What a process hands on to the programs that it starts, beside variables and open files. */
 export interface Inherited {
   readonly user: string;
   readonly umask: number;
+  /** What `cd` found at a path: a process stays in that folder, whatever becomes of its name. */
+  readonly entered?: { readonly path: string; readonly folder: FolderNode } | undefined;
+  /** Signals that were ignored when the shell began, and that it therefore cannot trap. */
+  readonly ignored?: readonly (number | string)[];
   /** Soft and hard limits that `ulimit` has changed. */
   readonly limits: ReadonlyMap<string, readonly [string, string]>;
 }
@@ -14,6 +19,7 @@ export interface ShellFunction {
   readonly source: string;
   /** `export -f` */
   readonly exported: boolean;
+  readonly readonly?: boolean;
 }
 
 /** A record that was read, and how the reading ended. */
@@ -28,6 +34,8 @@ export interface Frame {
   readonly source: string;
   /** Where it was called. */
   readonly line: number;
+  /** `local -`: the options of `set` that hold again after it. */
+  readonly options?: ReadonlySet<string>;
 }
 
 /** What `hash` and `complete` keep, by the name of a command. A change makes a new one, so subshells can share it. */

@@ -6,17 +6,28 @@ import type { Command, Inner, Shell } from './shell.ts';
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
+export const UNOFFERED_BUILTINS = words(`alias bg bind enable fc fg history suspend times unalias`);
+/** Of Debian's essential packages, in /usr/bin and /usr/sbin. Every host has them, so they are found and cannot run. */
+export const ESSENTIAL_PROGRAMS = words(`b2sum base32 basenc chrt csplit diff3 dir dpkg dpkg-query factor findmnt
+  fmt getconf getent getopt groups iconv last ldd link locale logname lsblk lscpu mknod mountpoint namei nsenter
+  perl pr prlimit renice run-parts script sdiff sha224sum sha384sum shred stty su sum taskset tput tsort unlink
+  unshare wall whereis who zdiff zless`);
+export const ESSENTIAL_FOR_ROOT = words(`blkid blockdev chroot fsck fstrim mkfs runuser service`);
+const OPTIONAL_PROGRAMS = words(`adduser apt-cache apt-get at chattr dig dos2unix e2fsck ed fdisk fio fuser
+  gawk gdb getfacl git gpg groupadd halt hd hexdump host hostnamectl htop hwclock ifconfig ip iptables killall
+  logrotate losetup lsattr lsb_release lsmod lsof mail make man modprobe mount nano netstat nft nslookup ntpdate
+  parallel passwd patch pidstat pmap poweroff pstree pv python python3 route sar screen setfacl sftp shutdown
+  ssh-keygen ssh-keyscan strace swapoff swapon sysctl systemd-analyze systemd-cat systemd-run tc telnet time
+  timedatectl tmux tracepath traceroute tune2fs ufw umount unxz unzip userdel usermod vi vim w wget xxd xz xzcat zip
+  zstd`);
+
 /** Builtins of bash and programs of a Debian server that are not offered: their names are no slips of a runbook. */
-export const UNOFFERED_COMMANDS = words(`adduser alias apt-cache apt-get at b2sum base32 basenc bg bind blkid
-  blockdev chattr chroot chrt csplit diff3 dig dir dos2unix dpkg dpkg-query e2fsck ed enable factor fc fdisk fg
-  findmnt fio fmt fsck fstrim fuser gawk gdb getconf getent getfacl getopt git gpg groupadd groups halt hd help
-  hexdump history host hostnamectl htop hwclock iconv ifconfig ip iptables killall last ldd link locale logname
-  logrotate losetup lsattr lsb_release lsblk lscpu lsmod lsof mail make man mkfs mknod modprobe mount mountpoint namei
-  nano netstat nft nsenter nslookup ntpdate parallel passwd patch perl pidstat pmap poweroff pr prlimit pstree pv
-  python python3 renice route run-parts runuser sar screen script sdiff service setfacl sftp sha224sum sha384sum shred
-  shutdown ssh-keygen ssh-keyscan strace stty su sum suspend swapoff swapon sysctl systemd-analyze systemd-cat
-  systemd-run taskset tc telnet time timedatectl times tmux tput tracepath traceroute tsort tune2fs ufw umount unalias
-  unlink unshare unxz unzip userdel usermod vi vim w wall wget whereis who xxd xz xzcat zdiff zip zless zstd`);
+export const UNOFFERED_COMMANDS: ReadonlySet<string> = new Set([
+  ...UNOFFERED_BUILTINS,
+  ...ESSENTIAL_PROGRAMS,
+  ...ESSENTIAL_FOR_ROOT,
+  ...OPTIONAL_PROGRAMS,
+]);
 
 /** Variables with a meaning to bash that they do not have here. */
 const VARIABLES = words('BASH_ALIASES BASH_ARGC BASH_ARGV BASH_CMDS BASH_ENV');

@@ -126,6 +126,13 @@ export class Variables {
     return this.entries.delete(name);
   }
 
+  /** `unset` of a caller's local variable bares the one that it hid. */
+  unset(name: string): void {
+    const frame = this.isLocal(name) ? undefined : this.hidden.findLast((each) => each.has(name));
+    this.restore(name, frame?.get(name));
+    frame?.delete(name);
+  }
+
   /** Sorted. */
   names(): string[] {
     return [...this.entries.keys()].sort((one, other) => (one < other ? -1 : one > other ? 1 : 0));

@@ -10,7 +10,7 @@ import type { Command, Shell } from '../language/shell.ts';
  */
 export function buffering(command: Command, atOnce?: RegExp): Command {
   function* run(shell: Shell, args: readonly string[]): Steps<number> {
-    const output = shell.files[1];
+    const output = shell.files[1]?.destination;
     const isAsked = /^[L0]$/.test(shell.text('_STDBUF_O')) || args.some((word) => atOnce?.test(word));
     if (!isAsked && (output instanceof PipeEnd || output instanceof FileHandle)) shell.buffer = '';
     try {

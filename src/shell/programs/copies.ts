@@ -112,7 +112,8 @@ function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer,
     const { links } = node;
     tree.remove(source);
     node.links = links;
-    if (`${shell.directory}/`.startsWith(`${source}/`)) shell.directory = target + shell.directory.slice(source.length);
+    if (shell.inherited.entered === undefined && `${shell.directory}/`.startsWith(`${source}/`))
+      shell.directory = target + shell.directory.slice(source.length);
   } else copy(tree, node, target, options.has('p', 'a'));
   if (!options.has('v')) return '';
   if (name === 'mv') yield* shell.print(`renamed '${from}' -> '${shown}'\n`);

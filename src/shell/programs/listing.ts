@@ -234,7 +234,8 @@ export const stat = tool(
         continue;
       }
       const text = format.replace(/%(-?)(0?)(\d*)([a-zA-Z%])/g, (whole, left, zero, width, letter) => {
-        const value = statField(path, node, letter);
+        const value =
+          letter === 'i' ? String(shell.tree.inode(shell.path(path), options.has('L'))) : statField(path, node, letter);
         if (value === null) throw notModelled(`the field ${whole}`);
         return left === '-' ? value.padEnd(Number(width)) : value.padStart(Number(width), zero === '' ? ' ' : '0');
       });

@@ -95,7 +95,8 @@ function* startShell(shell: Shell, args: readonly string[], program: string): St
   try {
     text = toText(yield* readPath(shell, first));
   } catch (error) {
-    if (error instanceof Failure && error.code === 1) throw new Failure(error.message, 127);
+    if (error instanceof Failure && error.code === 1)
+      throw new Failure(error.message, error.message.endsWith('Is a directory') ? 126 : 127);
     throw error;
   }
   if (text.includes('\r\n')) throw notModelled('a script with carriage returns');

@@ -1,3 +1,4 @@
+import { pwd } from '../builtins/folders.ts';
 import { BUILTINS } from '../builtins/table.ts';
 import type { Command } from '../language/shell.ts';
 import { bunzip2, bzcat, bzip2, gunzip, gzip, zcat } from './archives/gzip.ts';
@@ -64,7 +65,7 @@ import { yamllint } from './yamllint.ts';
 import { yq } from './yq/yq.ts';
 
 /** Builtins that also stand in /usr/bin, for `env`, `xargs` and `timeout`. */
-const ALSO_PROGRAMS = ['[', 'echo', 'false', 'kill', 'printf', 'pwd', 'test', 'true'] as const;
+const ALSO_PROGRAMS = ['[', 'echo', 'false', 'kill', 'printf', 'test', 'true'] as const;
 
 /**
  * The programs of every simulated host that need nothing but its files, its clock and its processes.
@@ -149,6 +150,7 @@ export const PROGRAMS: ReadonlyMap<string, Command> = new Map<string, Command>([
   ['ps', ps],
   ['readlink', readlink],
   ['realpath', realpath],
+  ['pwd', (shell, args) => pwd(shell, args.includes('-L') ? [] : ['-P'])],
   ['rev', buffering(rev)],
   ['rg', buffering(rg, /^--line-b/)],
   ['rm', rm],

@@ -3,7 +3,7 @@ import { type Source, skipBlanks } from './source.ts';
 import { type Assignment, EMPTY_WORD, type ListItem, type Word, word } from './tree.ts';
 import { readParts, readWord } from './words.ts';
 
-const VALUE = { ends: /[\s;&|<>()]/, tildes: 'each' } as const;
+const VALUE = { ends: /[ \t\n;&|<>()]/, tildes: 'each' } as const;
 
 /** `name=value`, `name[key]+=value` or `name=(...)`; null, and nothing read, when a plain word stands here. */
 export function readAssignment(source: Source): Assignment | null {
@@ -36,8 +36,8 @@ function readList(source: Source): ListItem[] {
     if (source.take(')')) return items;
     const key = source.peek() === '[' ? tryKey(source) : null;
     if (key !== null && !isStar(key)) {
-      source.take('=');
-      items.push({ key, value: word(readParts(source, VALUE)) });
+      const adds = source.match(/\+?=/y)?.[0] === '+=';
+      items.push({ key, adds, value: word(readParts(source, VALUE)) });
     } else items.push({ key: null, value: readWord(source) ?? source.unexpected() });
   }
 }

@@ -9,7 +9,12 @@ export function readBraces(source: Source, readItem: (source: Source, ends: RegE
   const range = source.match(/\{(-?\d+|[a-zA-Z])\.\.(-?\d+|[a-zA-Z])(?:\.\.(-?\d+))?\}/y);
   if (range !== null) {
     const items = rangeItems(range[1] as string, range[2] as string, Number(range[3] ?? 1));
-    if (items !== null) return { kind: 'braces', items: items.map((text) => word([{ kind: 'literal', text }])) };
+    if (items !== null)
+      return {
+        kind: 'braces',
+        range: range[0],
+        items: items.map((text) => word([{ kind: /^\w+$/.test(text) ? 'text' : 'literal', text }])),
+      };
     return { kind: 'literal', text: range[0] };
   }
   if (!isList(source.text, source.at + 1)) return null;
@@ -33,7 +38,7 @@ function isList(text: string, from: number): boolean {
       at = text.indexOf(here, at + 1);
       if (at < 0) return false;
     } else if (here === '$' && (text[at + 1] === '(' || text[at + 1] === '{')) at = behindSubstitution(text, at + 1);
-    else if (/[\s;&|<>()]/.test(here)) return false;
+    else if (/[ \t\n;&|<>()]/.test(here)) return false;
     else if (here === '{') depth++;
     else if (here === ',' && depth === 0) comma = true;
     else if (here === '}' && depth-- === 0) return comma;

@@ -6,10 +6,10 @@ import type { Assignment, Command, Pipeline, Redirection, Statement, Word } from
 import { readExpression, readWord } from './words.ts';
 
 const KEYWORD =
-  /(?:if|then|elif|else|fi|for|while|until|do|done|case|esac|function|select|coproc|time|\{|\}|!|\[\[)(?=[\s;&|()<>]|$)/y;
+  /(?:if|then|elif|else|fi|for|while|until|do|done|case|esac|function|select|coproc|time|\{|\}|!|\[\[)(?=[ \t\n;&|()<>]|$)/y;
 
 /** Keywords that end a list of statements rather than begin one. */
-const CLOSING = /(?:then|elif|else|fi|do|done|esac|\})(?=[\s;&|()<>]|$)|;[;&]|\)/y;
+const CLOSING = /(?:then|elif|else|fi|do|done|esac|\})(?=[ \t\n;&|()<>]|$)|;[;&]|\)/y;
 
 /** Builtins whose arguments may be assignments. */
 const DECLARES = ['declare', 'typeset', 'local', 'export', 'readonly'];
@@ -64,9 +64,9 @@ function readPipeline(source: Source): Pipeline {
   let negated = false;
   let timed = false;
   for (;;) {
-    if (source.match(/!(?=[\s(])/y) !== null) negated = !negated;
+    if (source.match(/!(?=[ \t\n(])/y) !== null) negated = !negated;
     else if (source.look(/time[ \t]+-p\s/y) !== null) source.refuse('time -p');
-    else if (source.match(/time(?=[\s;]|$)/y) !== null) timed = true;
+    else if (source.match(/time(?=[ \t\n;]|$)/y) !== null) timed = true;
     else break;
     skipBlanks(source);
   }
@@ -105,7 +105,7 @@ function readRedirections(source: Source): Redirection[] {
 
 /** `name() COMMAND` */
 function readFunction(source: Source, line: number): Command | null {
-  const found = source.match(/([^\s;&|<>()$`'"\\{}=]+)[ \t]*\([ \t]*\)/y);
+  const found = source.match(/([^ \t\n;&|<>()$`'"\\{}=]+)[ \t]*\([ \t]*\)/y);
   if (found === null) return null;
   return functionOf(source, line, found[1] as string);
 }
@@ -175,7 +175,7 @@ function readCompound(source: Source, line: number): Command | null {
       return readCase(source, line);
     case 'function': {
       skipBlanks(source);
-      const name = source.match(/([^\s;&|<>()]+)(?:[ \t]*\([ \t]*\))?/y) ?? source.unexpected();
+      const name = source.match(/([^ \t\n;&|<>()]+)(?:[ \t]*\([ \t]*\))?/y) ?? source.unexpected();
       return functionOf(source, line, name[1] as string, true);
     }
     case 'select':
@@ -218,7 +218,7 @@ function readFor(source: Source, line: number): Command {
   const variable = source.match(/[A-Za-z_]\w*/y)?.[0] ?? source.unexpected();
   skipLines(source);
   let words: Word[] | null = null;
-  if (source.match(/in(?=[\s;])/y) !== null) {
+  if (source.match(/in(?=[ \t\n;])/y) !== null) {
     words = [];
     for (skipBlanks(source); ; skipBlanks(source)) {
       const next = readWord(source);
@@ -257,12 +257,12 @@ function readCase(source: Source, line: number): Command {
   skipLines(source);
   if (source.match(/in(?=\s)/y) === null) source.unexpected();
   const items: { patterns: Word[]; body: Statement[]; end: ';;' | ';&' | ';;&' }[] = [];
-  for (skipLines(source); source.match(/esac(?=[\s;&|()<>]|$)/y) === null; skipLines(source)) {
+  for (skipLines(source); source.match(/esac(?=[ \t\n;&|()<>]|$)/y) === null; skipLines(source)) {
     source.take('(');
     const patterns: Word[] = [];
     do {
       skipBlanks(source);
-      patterns.push(readWord(source, { ends: /[\s;&|<>()]/ }) ?? source.unexpected());
+      patterns.push(readWord(source, { ends: /[ \t\n;&|<>()]/ }) ?? source.unexpected());
       skipBlanks(source);
     } while (source.take('|'));
     if (!source.take(')')) source.unexpected();

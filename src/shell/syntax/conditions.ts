@@ -2,8 +2,8 @@ import { type Source, skipBlanks } from './source.ts';
 import { type Condition, type Word, word } from './tree.ts';
 import { readWord, type WordPlace } from './words.ts';
 
-const OPERAND: WordPlace = { ends: /[\s;&|<>()]/ };
-const PATTERN: WordPlace = { ends: /[\s;&|<>]/ };
+const OPERAND: WordPlace = { ends: /[ \t\n;&|<>()]/ };
+const PATTERN: WordPlace = { ends: /[ \t\n;&|<>]/ };
 const EXPRESSION: WordPlace = { ends: /\s/, paired: true, tildes: 'none' };
 
 const UNARY = /-[abcdefghknoprstuvwxzGLNORS](?=[\s])/y;
@@ -36,7 +36,7 @@ function readAll(source: Source): Condition {
 
 function readOne(source: Source): Condition {
   skipSpace(source);
-  if (source.match(/!(?=[\s(])/y) !== null) return { kind: 'not', of: readOne(source) };
+  if (source.match(/!(?=[ \t\n(])/y) !== null) return { kind: 'not', of: readOne(source) };
   if (source.take('(')) {
     const inner = readAlternatives(source);
     skipSpace(source);
@@ -64,7 +64,7 @@ function readOne(source: Source): Condition {
 }
 
 function endsHere(source: Source): boolean {
-  return source.look(/\]\](?=[\s;&|)]|$)|&&|\|\||\)/y) !== null;
+  return source.look(/\]\](?=[ \t\n;&|)]|$)|&&|\|\||\)/y) !== null;
 }
 
 function readOperand(source: Source, place: WordPlace): Word {

@@ -81,6 +81,12 @@ function commandText(command: Command, indent: string): string {
   return [bareText(command, indent), ...command.redirections.map(redirectionText)].join(' ').trimStart();
 }
 
+/** As $BASH_COMMAND shows it: of `for` and `case` only the head. */
+export function headText(command: Command): string {
+  const text = commandText(command, '');
+  return command.kind === 'for' || command.kind === 'case' ? text.replace(/;?\n.*/s, '') : text;
+}
+
 /** As `declare -f` lays a function out. */
 export function functionText(name: string, body: Command, indent = ''): string {
   const text =

@@ -18,7 +18,7 @@ export function readRedirection(source: Source): Redirection | null {
     target: EMPTY_WORD,
   };
   if (redirection.operator === '<<') {
-    const [text = ''] = source.match(/(?:[^\s;&|<>()'"\\]|'[^']*'|"[^"]*"|\\[\s\S])+/y) ?? source.unexpected();
+    const [text = ''] = source.match(/(?:[^ \t\n;&|<>()'"\\]|'[^']*'|"[^"]*"|\\[\s\S])+/y) ?? source.unexpected();
     const delimiter = text.replace(/'([^']*)'|"([^"]*)"|\\([\s\S])/g, (_, one, two, three) => one ?? two ?? three);
     redirection.document = [written.slice(2) + (delimiter === text ? text : `'${delimiter}'`), ''];
     source.pending.push({ redirection, delimiter, quoted: delimiter !== text, stripTabs: written === '<<-', line });

@@ -102,13 +102,13 @@ export class Source {
   /** Fails over what stands here, in bash's words. */
   unexpected(): never {
     if (this.ended) this.fail('syntax error: unexpected end of file', true);
-    const token = this.look(/\n|;;&?|;&|&&|\|\||[;&|()<>]|[^\s;&|()<>]+/y)?.[0] ?? this.peek();
+    const token = this.look(/\n|;;&?|;&|&&|\|\||[;&|()<>]|[^ \t\n;&|()<>]+/y)?.[0] ?? this.peek();
     this.fail(`syntax error near unexpected token \`${token === '\n' ? 'newline' : token}'`, false);
   }
 }
 
 /** Blanks, continued lines and a comment; never the end of a line. */
 export function skipBlanks(source: Source): void {
-  source.match(/(?:[ \t\r]|\\\r?\n)*/y);
+  source.match(/(?:[ \t]|\\\r?\n)*/y);
   if (source.peek() === '#') source.match(/[^\n]*/y);
 }

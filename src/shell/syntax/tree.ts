@@ -121,6 +121,8 @@ export interface Assignment {
 
 export interface ListItem {
   readonly key: Word | null;
+  /** `[key]+=value` */
+  readonly adds?: boolean;
   readonly value: Word;
 }
 
@@ -143,7 +145,7 @@ export type WordPart =
   | { readonly kind: 'arithmetic'; readonly expression: Word }
   | { readonly kind: 'process'; readonly direction: 'from' | 'to'; readonly body: readonly Statement[] }
   | { readonly kind: 'tilde'; readonly user: string }
-  | { readonly kind: 'braces'; readonly items: readonly Word[] }
+  | { readonly kind: 'braces'; readonly items: readonly Word[]; readonly range?: string }
   | ParameterPart;
 
 export interface ParameterPart {
@@ -152,6 +154,8 @@ export interface ParameterPart {
   readonly subscript: Word | null;
   /** `${!name}`: the parameter whose name the value is. */
   readonly indirect: boolean;
+  /** Written without braces. */
+  readonly isBare?: boolean;
   readonly operation: Operation | null;
 }
 

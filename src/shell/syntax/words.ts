@@ -15,7 +15,7 @@ export interface WordPlace {
   readonly paired?: boolean;
 }
 
-const COMMAND_WORD: WordPlace = { ends: /[\s;&|<>()]/, braces: true };
+const COMMAND_WORD: WordPlace = { ends: /[ \t\n;&|<>()]/, braces: true };
 
 /** A word of a command; null when none stands here. */
 export function readWord(source: Source, place: WordPlace = COMMAND_WORD): Word | null {
@@ -95,7 +95,7 @@ function readExtended(source: Source): string {
     if (next === ')') depth--;
     source.at++;
   } while (depth > 0);
-  if (source.text[begin - 1] === '!' && source.look(/[^\s;&|<>)/]/y) !== null)
+  if (source.text[begin - 1] === '!' && source.look(/[^ \t\n;&|<>)/]/y) !== null)
     source.refuse('!( ) before the end of a pattern');
   return source.text.slice(begin, source.at);
 }
@@ -234,7 +234,14 @@ function readDollar(source: Source, quoted: boolean): WordPart {
   }
   const name = source.match(/\$([A-Za-z_]\w*|[0-9@*#?$!-])/y);
   if (name !== null) {
-    return { kind: 'parameter', name: name[1] as string, subscript: null, indirect: false, operation: null };
+    return {
+      kind: 'parameter',
+      name: name[1] as string,
+      subscript: null,
+      indirect: false,
+      isBare: true,
+      operation: null,
+    };
   }
   source.at++;
   return { kind: 'text', text: '$' };

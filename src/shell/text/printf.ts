@@ -99,7 +99,7 @@ class Printer {
       case 'x':
       case 'X':
       case 'o':
-        return integerText(letter, this.integer(), field);
+        return integerText(letter, this.integer('di'.includes(letter)), field);
       case 'f':
       case 'F':
       case 'e':
@@ -114,13 +114,16 @@ class Printer {
     }
   }
 
-  private integer(): Integer {
+  private integer(isSigned = true): Integer {
     const text = (this.take() ?? '').trimStart();
     if (text === '') return 0;
     if (/^['"]/.test(text)) return text.codePointAt(1) ?? 0;
     const [, sign, digits] = /^([-+]?)(.*)$/s.exec(text) as RegExpExecArray;
     try {
       if (/^\d+(x[\da-f]+)?$/i.test(digits as string)) {
+        const limit = 1n << (isSigned ? 63n : 64n);
+        if (/^[1-9]\d{18,}$/.test(digits as string) && BigInt(digits as string) >= limit)
+          return sign === '-' ? -limit : limit - 1n;
         const value = readInteger(digits as string);
         return sign === '-' ? calculate('-', 0, value) : value;
       }
@@ -131,10 +134,12 @@ class Printer {
     return Number.parseInt(text.slice(0, 15), /^[-+]?0/.test(text) ? 8 : 10) || 0;
   }
 
-  private float(): number {
+  private float(): Float {
     const text = this.take() ?? '';
+    if (/^[-+]?inf(inity)?$/i.test(text)) return (text.startsWith('-') ? -1 : 1) * Number.POSITIVE_INFINITY;
+    if (/^[-+]?nan$/i.test(text)) return text.startsWith('-') ? Number.NaN : 'nan';
     const value = Number.parseFloat(text);
-    if (text !== '' && Number.isNaN(Number(text)) && !/^[-+]?(inf|nan)/i.test(text)) {
+    if (text !== '' && Number.isNaN(Number(text))) {
       this.complaints.push(`printf: ${text}: invalid number`);
     }
     return Number.isNaN(value) ? 0 : value * (1 + sideOfLongDouble(text) * Number.EPSILON);
@@ -173,8 +178,12 @@ export function integerText(letter: string, value: Integer, { flags, width, prec
   return sign + text;
 }
 
+/** JavaScript's NaN has no sign. It stands for the negative one, which x86 makes of 0/0, and 'nan' for the other. */
+export type Float = number | 'nan';
+
 /** `%f`, `%e` and `%g` of C. */
-export function floatText(letter: string, value: number, { flags, width, precision = 6 }: Field): string {
+export function floatText(letter: string, float: Float, { flags, width, precision = 6 }: Field): string {
+  const value = Number(float);
   const size = Math.abs(value);
   const lower = letter.toLowerCase();
   let text = Number.isFinite(size)
@@ -187,7 +196,7 @@ export function floatText(letter: string, value: number, { flags, width, precisi
       ? 'nan'
       : 'inf';
   if (letter !== lower) text = text.toUpperCase();
-  const sign = signOf(!(value >= 0) || Object.is(value, -0), flags);
+  const sign = signOf(value < 0 || Number.isNaN(float) || Object.is(value, -0), flags);
   if (flags.includes('0') && !flags.includes('-')) text = text.padStart(width - sign.length, '0');
   return sign + text;
 }

@@ -4,7 +4,7 @@ import type { Machine } from './code.ts';
 import { type Code, chosen, combined, evaluate, plain, type Target, waiting } from './code.ts';
 import { callBuiltin } from './functions.ts';
 import type { Token } from './tokens.ts';
-import { compare, isTrue, type Value } from './values.ts';
+import { compare, isTrue, negated, signed, type Value } from './values.ts';
 
 /** Reads expressions, the weakest operator first, into {@link Code}. */
 export class ExpressionReader {
@@ -54,7 +54,8 @@ export class ExpressionReader {
     if (operator === null) return left;
     this.skipLines();
     const sign = operator.slice(0, -1);
-    const make: Make = (machine, old, value) => (sign === '' ? value : machine.calculate(sign, old, value));
+    const make: Make = (machine, old, value) =>
+      sign === '' ? value : signed(machine.calculate(sign, old, value), old, value);
     return assigned(left.target as Target, this.expression(), make, (_, value) => value);
   }
 
@@ -169,7 +170,9 @@ export class ExpressionReader {
     let left = operand();
     for (let operator = this.take(...operators); operator !== null; operator = this.take(...operators)) {
       const sign = operator;
-      left = combined([left, operand()], (machine, [one, other]) => machine.calculate(sign, one, other));
+      left = combined([left, operand()], (machine, [one, other]) =>
+        signed(machine.calculate(sign, one, other), one, other),
+      );
     }
     return left;
   }
@@ -179,13 +182,17 @@ export class ExpressionReader {
     if (sign === null) return this.power();
     const operand = this.unary();
     if (sign === '!') return combined([operand], (_, [value]) => (isTrue(value) ? 0 : 1));
-    return combined([operand], (machine, [value]) => machine.calculate(sign, 0, value));
+    return combined([operand], (machine, [value]) =>
+      sign === '-' ? negated(value) : signed(machine.calculate(sign, 0, value), value),
+    );
   }
 
   private power(): Code {
     const base = this.stepped();
     if (this.take('^') === null) return base;
-    return combined([base, this.unary()], (machine, [one, other]) => machine.calculate('^', one, other));
+    return combined([base, this.unary()], (machine, [one, other]) =>
+      signed(machine.calculate('^', one, other), one, other),
+    );
   }
 
   /** `x++` and `x--` */

@@ -3,7 +3,7 @@ import { formatTime } from '../../text/dates.ts';
 import { floatText, integerText } from '../../text/printf.ts';
 import type { Machine } from './code.ts';
 import { type Code, combined, evaluate, plain, waiting } from './code.ts';
-import { Strnum, type Value } from './values.ts';
+import { isPositiveNan, Strnum, signed, type Value } from './values.ts';
 
 type Builtin = (machine: Machine, values: readonly Value[]) => Value;
 
@@ -40,13 +40,13 @@ const PURE: Readonly<Record<string, Builtin>> = {
   },
   index: (machine, [text, part]) => machine.text(text).indexOf(machine.text(part)) + 1,
   sprintf: (machine, [format, ...values]) => formatted(machine, machine.text(format), values),
-  sin: (machine, [value]) => Math.sin(machine.number(value)),
-  cos: (machine, [value]) => Math.cos(machine.number(value)),
+  sin: (machine, [value]) => signed(Math.sin(machine.number(value)), value),
+  cos: (machine, [value]) => signed(Math.cos(machine.number(value)), value),
   atan2: (machine, [one, other]) => Math.atan2(machine.number(one), machine.number(other)),
-  exp: (machine, [value]) => Math.exp(machine.number(value)),
-  log: (machine, [value]) => Math.log(machine.number(value)),
-  sqrt: (machine, [value]) => Math.sqrt(machine.number(value)),
-  int: (machine, [value]) => Math.trunc(machine.number(value)),
+  exp: (machine, [value]) => signed(Math.exp(machine.number(value)), value),
+  log: (machine, [value]) => signed(Math.log(machine.number(value)), value),
+  sqrt: (machine, [value]) => signed(Math.sqrt(machine.number(value)), value),
+  int: (machine, [value]) => signed(Math.trunc(machine.number(value)), value),
   rand: (machine) => machine.draw(),
   srand: (machine, [seed]) => machine.reseed(seed === undefined ? undefined : machine.number(seed)),
   tolower: (machine, [text]) => machine.text(text).replace(/[A-Z]/g, (letter) => letter.toLowerCase()),
@@ -186,5 +186,5 @@ function convert(machine: Machine, letter: string, value: Value, field: Paramete
   if ('diuxXo'.includes(letter))
     return integerText(letter, number > least ? Math.trunc(Math.min(most, number)) : least, field);
   if (!'feEgGF'.includes(letter)) throw new Failure(`run time error: bad conversion %${letter}`, 2);
-  return floatText(letter, number, field);
+  return floatText(letter, isPositiveNan(value) ? 'nan' : number, field);
 }

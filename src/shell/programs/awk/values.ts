@@ -34,6 +34,23 @@ export function toNumber(value: Value): number {
   return /^[-+]/.test(leading) ? Number(leading.slice(1)) * (leading.startsWith('-') ? -1 : 1) : Number(leading);
 }
 
+/** JavaScript's NaN has no sign and stands for that of 0/0, `-nan`. This is the one that the text NaN gives. */
+const POSITIVE_NAN = new Strnum('nan', Number.NaN);
+
+export function isPositiveNan(value: Value): boolean {
+  return value === POSITIVE_NAN || (typeof value === 'string' && /^\s*\+?nan/i.test(value));
+}
+
+/** A NaN among the operands hands its sign on to the result. */
+export function signed(result: number, one: Value, other?: Value): Value {
+  return Number.isNaN(result) && isPositiveNan(Number.isNaN(toNumber(one)) ? one : other) ? POSITIVE_NAN : result;
+}
+
+export function negated(value: Value): Value {
+  const result = 0 - toNumber(value);
+  return Number.isNaN(result) && !isPositiveNan(value) ? POSITIVE_NAN : result;
+}
+
 /** `format` is CONVFMT, or OFMT for what is printed. */
 export function toText(value: Value, format: string): string {
   if (typeof value === 'string') return value;
@@ -49,8 +66,9 @@ export function isTrue(value: Value): boolean {
   return value instanceof Strnum ? value.value !== 0 : value !== undefined && value !== '';
 }
 
+/** For this mawk, NaN equals every number. */
 export function compare(one: Value, other: Value, format: string): number {
-  if (typeof one !== 'string' && typeof other !== 'string') return toNumber(one) - toNumber(other);
+  if (typeof one !== 'string' && typeof other !== 'string') return toNumber(one) - toNumber(other) || 0;
   const [left, right] = [toText(one, format), toText(other, format)];
   return left < right ? -1 : left > right ? 1 : 0;
 }

@@ -125,6 +125,9 @@ export class Search {
         const name: string | undefined = bare ?? braced;
         return name === undefined ? '$' : (each[Number(name)] ?? each.groups?.[name] ?? '');
       }) ?? each[0];
+    // rg 13 prints what follows such a match too, later ones do not.
+    if (options.has('r') && !options.has('o') && text.includes('\n'))
+      throw notModelled('-r for a match of several lines');
     const shown =
       options.has('o') && match !== undefined
         ? replaced(match)

@@ -1,3 +1,4 @@
+import { FolderNode, PlainFile } from '../../kernel/file-nodes.ts';
 import type { Steps } from '../../kernel/process.ts';
 import { Failure } from '../../language/leave.ts';
 import type { Shell } from '../../language/shell.ts';
@@ -79,6 +80,9 @@ function* editInPlace(shell: Shell, options: Options, editor: Editor, input: Sed
     tree.write(kept, node.read()).mode = node.mode;
   }
   if (tree.find(full, false)?.kind === 'link' && !options.has('links')) tree.remove(full);
+  // It is a new file: other links, and whoever has it open, keep the old one. A model's files have only their names.
+  if (node instanceof PlainFile && tree.place(full).folder?.constructor === FolderNode)
+    tree.put(tree.place(full).path, Object.assign(tree.newFile(), node, { links: 1 }));
   tree.write(full, toBytes(edited)).mode = node.mode;
   editor.quits = false;
 }

@@ -3,6 +3,7 @@ import { linesOf, toBytes, toText } from '../../text/bytes.ts';
 import { captured, readPath } from '../inputs.ts';
 import { type Options, tool } from '../tool.ts';
 import { FORMATS } from './formats.ts';
+import { withParents } from './parents.ts';
 
 /** What yq knows and jq 1.6 does not. */
 const DEFINITIONS = `def abs: fabs; def ltrim: sub("^[ \\t\\r\\n]+"; ""); def rtrim: sub("[ \\t\\r\\n]+$"; ""); def trim: ltrim | rtrim;
@@ -72,18 +73,6 @@ export const yq = tool(
     return code;
   },
 );
-
-/** Values of jq do not know where they stand, so `PATH | parent` is answered from the path. */
-function withParents(filter: string): string {
-  const [, path, plural, levels = '1', rest] = /^(.*?)\|\s*parent(s)?\b(?:\((\d+)\))?(.*)$/s.exec(filter) ?? [];
-  if (path === undefined) return filter;
-  if (path.split(/[([{]/).length !== path.split(/[)\]}]/).length) throw notModelled('parent within brackets');
-  return withParents(
-    plural === undefined
-      ? `getpath(path(${path}) | .[:length - ${levels}])${rest}`
-      : `path(${path}) as $at | [getpath($at[:range($at | length - 1; -1; -1)])]${rest}`,
-  );
-}
 
 function formatName(options: Options, letter: string): string | undefined {
   return options.text(letter)?.replace(/^=/, '');

@@ -1,0 +1,106 @@
+import type { HostFleet } from '../cluster/host/host-fleet.ts';
+import type { Reach } from '../engine/reach.ts';
+import { Device, OpenFile } from '../shell/kernel/open-file.ts';
+import type { Steps } from '../shell/kernel/process.ts';
+import { type Process, Watched } from '../shell/kernel/process.ts';
+import { Failure } from '../shell/language/leave.ts';
+import type { Shell } from '../shell/language/shell.ts';
+import { SECOND } from '../sim/time.ts';
+
+/** When Linux gives a silent connection up: two hours, then nine probes 75 s apart (tcp(7)). */
+const KEEPALIVE_SECONDS = 7_875;
+
+/** Whether the network is cut between two hosts, in either direction. */
+export function isCut<Fleet>(reach: Reach<Fleet>, one: string, other: string): boolean {
+  const fleet = reach.fleet as Partial<HostFleet>;
+  const [here, there] = [one, other].map((name) => fleet.machineOf?.(name, one)?.id);
+  if (fleet.world === undefined || here === undefined || there === undefined || here === there) return false;
+  return fleet.world.network.isCut(here, there) || fleet.world.network.isCut(there, here);
+}
+
+/** Output of the far shell on its way to a file of the near one. */
+class Relay extends OpenFile {
+  override readonly changed: Watched;
+  private file: OpenFile;
+  private readonly holdsBack: (bytes: string) => boolean;
+
+  constructor(file: OpenFile, holdsBack: (bytes: string) => boolean) {
+    super();
+    this.changed = file.changed;
+    this.file = file;
+    this.holdsBack = holdsBack;
+  }
+
+  override get destination(): OpenFile {
+    return this.file.destination;
+  }
+
+  peek(): string {
+    return '';
+  }
+
+  skip(): void {}
+
+  write(bytes: string): number {
+    return this.holdsBack(bytes) ? bytes.length : this.file.write(bytes);
+  }
+
+  /** Lets go of the near file; what is written from now on is lost. */
+  sever(): void {
+    this.file.release();
+    this.file = new Device();
+  }
+
+  protected override close(): void {
+    this.sever();
+  }
+}
+
+/** A session of ssh. While the network is cut the far command goes on, and its output and its end wait. */
+export class Connection {
+  private readonly near: Shell;
+  private readonly isCut: () => boolean;
+  private readonly held: [descriptor: number, bytes: string][] = [];
+  private readonly stalled = new Watched();
+  private readonly relays: Relay[] = [];
+
+  constructor(near: Shell, isCut: () => boolean) {
+    this.near = near;
+    this.isCut = isCut;
+  }
+
+  carry(far: Shell): void {
+    for (const descriptor of [1, 2]) {
+      const file = far.files[descriptor];
+      if (file === undefined) continue;
+      const relay = new Relay(file, (bytes) => {
+        if (this.held.length === 0 && !this.isCut()) return false;
+        if (this.held.push([descriptor, bytes]) === 1) this.near.kernel.wake(this.stalled);
+        return true;
+      });
+      far.files[descriptor] = relay;
+      this.relays.push(relay);
+    }
+  }
+
+  /** Answers the exit code of the far command. `aliveSeconds` is how long ssh bears silence, 0 for no limit of its own. */
+  *ended(process: Process, aliveSeconds: number): Steps<number> {
+    const { near, held } = this;
+    for (;;) {
+      for (let silent = 0; this.isCut(); silent++) {
+        if (silent >= (aliveSeconds || KEEPALIVE_SECONDS)) {
+          for (const relay of this.relays) relay.sever();
+          throw new Failure(`Timeout, server ${process.host} not responding.`, 255);
+        }
+        yield* near.sleep(SECOND);
+      }
+      for (const [descriptor, bytes] of held) yield* near.write(descriptor, bytes);
+      held.length = 0;
+      if (process.done) return process.status;
+      yield {
+        on: [process, this.stalled],
+        untilUs: aliveSeconds > 0 ? near.kernel.nowUs + SECOND : Number.POSITIVE_INFINITY,
+      };
+    }
+  }
+}
