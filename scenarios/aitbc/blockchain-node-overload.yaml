@@ -32,7 +32,7 @@ diagnose:
   - id: verify-resources-before
     run: |
       limit=$(kubectl get deployment/blockchain-node -o jsonpath='{.spec.template.spec.containers[0].resources.limits.cpu}')
-      kubectl top pods -n default -l app.kubernetes.io/name=blockchain-node --no-headers | awk -v limit="${limit%m}" '{ print } $2 + 0 > 0.8 * limit { hot = 1 } END { exit hot }'
+      kubectl top pods -n default -l app.kubernetes.io/name=blockchain-node --no-headers | awk -v limit="${limit%m}" '{ print } $2 + 0 > 0.8 * limit { hot = 1 } END { exit hot || NR == 0 }'
     expect: {code: 1}
 resolve:
   - id: raise-limit
@@ -44,7 +44,7 @@ resolve:
   - id: verify-resources
     run: |
       limit=$(kubectl get deployment/blockchain-node -o jsonpath='{.spec.template.spec.containers[0].resources.limits.cpu}')
-      kubectl top pods -n default -l app.kubernetes.io/name=blockchain-node --no-headers | awk -v limit="${limit%m}" '{ print } $2 + 0 > 0.8 * limit { hot = 1 } END { exit hot }'
+      kubectl top pods -n default -l app.kubernetes.io/name=blockchain-node --no-headers | awk -v limit="${limit%m}" '{ print } $2 + 0 > 0.8 * limit { hot = 1 } END { exit hot || NR == 0 }'
   - id: close
     run: |
       set-status-page Resolved

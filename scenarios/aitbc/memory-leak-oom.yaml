@@ -80,6 +80,6 @@ variants:
           kubectl rollout status deployment/coordinator -n default --timeout=100s
       - id: verify-resources
         run: |
-          kubectl top pods -n default &&
-            curl -w '%{time_total}\n' -o /dev/null -s http://127.0.0.2:8011/v1/health
+          kubectl top pods -n default -l app.kubernetes.io/name=coordinator --no-headers |
+            awk '$3 + 0 > 0.8 * 4096 { full = 1 } END { exit full || NR == 0 }'
     fails: {property: INV-VERIFY, adversary: [release], seeds: every}

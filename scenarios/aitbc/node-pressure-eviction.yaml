@@ -5,8 +5,7 @@ title: A neighbour takes the memory of a node and pods are evicted; stop the nei
 severity: P0
 covers: [node-pressure-eviction]
 why: >-
-  The hog has the higher priority, so the kubelet evicts everybody else. More coordinators free nothing, and "scaling"
-  the chain to three takes two nodes away.
+  The hog has the higher priority, so the kubelet evicts everybody else. More coordinators free nothing.
 cluster: {replicas: 3, clients: 2}
 load: {think_min: 3s, think_max: 7s}
 inject:
@@ -35,7 +34,7 @@ diagnose:
     run: kubectl top pods -n default
     expect: {match: ['reporting\S+ +50m +\d{5}Mi']}
   - id: verify-resources-before
-    run: kubectl top nodes --no-headers | awk '{ print } $5 + 0 > 80 { full = 1 } END { exit full }'
+    run: kubectl top nodes --no-headers | awk '{ print } $5 + 0 > 80 { full = 1 } END { exit full || NR == 0 }'
     expect: {code: 1}
 resolve:
   - id: stop-neighbour
@@ -48,7 +47,7 @@ resolve:
       kubectl wait --for=condition=Ready pods --all -n default
       sleep 25
   - id: verify-resources
-    run: kubectl top nodes --no-headers | awk '{ print } $5 + 0 > 80 { full = 1 } END { exit full }'
+    run: kubectl top nodes --no-headers | awk '{ print } $5 + 0 > 80 { full = 1 } END { exit full || NR == 0 }'
   - id: close
     run: |
       set-status-page Resolved
@@ -68,10 +67,8 @@ must_reach: ['alert:PlaybookMemoryCritical', pod-evicted]
 variants:
   safe: {}
   literal:
-    title: Scale the services
+    title: Scale the coordinators
     resolve:
       - id: scale
-        run: |
-          kubectl scale deployment/coordinator --replicas=5 -n default
-          kubectl scale deployment/blockchain-node --replicas=3 -n default
+        run: kubectl scale deployment/coordinator --replicas=5 -n default
     fails: {property: INV-RECOVERS, adversary: [hog], seeds: every}

@@ -5,8 +5,7 @@ title: A new chain node finds no peers while DNS is down; repair DNS and restart
 severity: P1
 covers: [partition-dns-failure]
 why: >-
-  Connections that stand need no names. The restart cuts them all, and the height of the hub rises all the same, which
-  is all that the verification asks.
+  Connections that stand need no names. The restart cuts them all, and turns one lonely node into five.
 cluster: {replicas: 3, clients: 2}
 load: {think_min: 3s, think_max: 7s}
 inject:
@@ -74,17 +73,16 @@ must_reach: ['alert:DerivedPeersLow', chain-caught-up]
 variants:
   safe: {}
   literal:
-    title: Restart the nodes, and watch one height
+    title: Restart the nodes
     resolve:
       - id: restart
         run: |
           kubectl rollout restart deployment/blockchain-node -n default
           kubectl rollout status deployment/blockchain-node -n default --timeout=100s
-      - id: verify-chain
+      - id: no-peers-left
         run: |
           for pod in $(kubectl get pods -n default -l app.kubernetes.io/name=blockchain-node -o jsonpath='{.items[*].metadata.name}'); do
             kubectl exec -n default $pod -- curl -s http://localhost:8080/v1/peers | jq '. | length'
           done
-          timeout 21 watch -n 5 'kubectl exec -n default deployment/blockchain-node -- curl -s http://localhost:8080/v1/consensus | jq .height' || true
-        expect: {match: ['^0$']}
-    fails: {property: INV-VERIFY, adversary: [dns, moved], seeds: every}
+        expect: {match: ['^0$'], no_match: ['^[1-4]$']}
+    fails: {property: INV-RECOVERS, adversary: [dns, moved], seeds: every}

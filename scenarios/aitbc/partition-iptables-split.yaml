@@ -91,5 +91,9 @@ variants:
           done
       - *two-blocks
       - id: verify-chain
-        run: timeout 21 watch -n 5 'kubectl exec -n default deployment/blockchain-node -- curl -s http://localhost:8080/v1/consensus | jq .height' || true
+        run: |
+          height() { kubectl exec -n default deployment/blockchain-node -- curl -s http://localhost:8080/v1/consensus | jq .height; }
+          before=$(height)
+          sleep 15
+          test "$(height)" -gt "$before"
     fails: {property: INV-SECURITY, adversary: [split], seeds: every}

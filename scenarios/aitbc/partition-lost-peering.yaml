@@ -6,7 +6,7 @@ severity: P1
 covers: [partition-lost-peering]
 why: >-
   The chain lies on the pods themselves. When all go at once it begins again at height 1, and even deleting only the
-  two loses the transactions that they alone have accepted. A container that restarts keeps the files of its pod.
+  two loses the transactions that they alone have accepted. A container that restarts keeps the emptyDir of its pod.
 cluster: {replicas: 3, clients: 2}
 load: {think_min: 3s, think_max: 7s}
 inject:

@@ -14,7 +14,7 @@ inject:
     fault: redis.big-key
     on: {mark: ack, nth: 6, after: '{0..3000 ms}'}
     target: all redis
-    params: {elements: 4000000}
+    params: {elements: 8000000}
 signals:
   rules: [PlaybookLatencyCritical, CoordinatorDown]
   must_fire:

@@ -3,12 +3,14 @@ import { knownNames } from '../../../src/cli/scenarios/known-names.ts';
 import { drawLiteralPlan, drawPlan } from '../../../src/cluster/aitbc/drawn/plans.ts';
 import { AITBC } from '../../../src/cluster/aitbc/system.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
+import { withoutResolve } from '../../../src/plan/without.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../../../src/scenarios/format/files.ts';
 import { loadScenarioFile } from '../../../src/scenarios/format/load.ts';
 import { nameMistakes } from '../../../src/scenarios/format/plan-names.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { Ground, Hunt } from '../../../src/selfcheck/hunt.ts';
+import { MINUTE } from '../../../src/sim/time.ts';
 
 const run = async (plan: RunPlan) => (await runPlan(plan, { recording: false })).result;
 const execute = (plans: readonly RunPlan[]) => Promise.all(plans.map(run));
@@ -41,6 +43,16 @@ function rehearsed(id: string): Ground {
 it.each([...AITBC.mutants])('$id fails $property in a plan that passes without it', async (mutant) => {
   const hunt = new Hunt(mutant, mutant.scenario === undefined ? drawn : rehearsed(mutant.scenario));
   expect(await hunt.killsFrom([FIRST_SEEDS[mutant.id] ?? 1], 200, 1)).not.toEqual([-1]);
+});
+
+it('an incident that is still open after 15 minutes misses the second level and the e-mail', async () => {
+  const plan = rehearsed('storage-node-images').planOf(1);
+  const { findings } = await run({
+    ...withoutResolve(plan),
+    mttrUs: 20 * MINUTE,
+    workload: { ...plan.workload, operationsMax: 5 },
+  });
+  expect(findings.map(({ args }) => args['gate'])).toEqual(['level-2', 'e-mail']);
 });
 
 it('every property has a mutant', () => {

@@ -1,9 +1,8 @@
 import type { Property, RunEvent } from '../../../engine/property.ts';
 import type { PostgresEvent } from '../../services/postgres/options.ts';
 import { Postgres } from '../../services/postgres/server.ts';
-import { failureOf } from '../../services/runtime/failure.ts';
 import type { PlatformEvent } from '../events.ts';
-import type { JobRow } from '../market/job-table.ts';
+import { type JobRow, jobsOn } from '../market/job-table.ts';
 import type { Platform } from '../platform.ts';
 
 /**
@@ -73,16 +72,6 @@ export class AckedRows implements Property<PlatformEvent> {
         jobs: lost.length,
         job: lost[0] ?? '',
       });
-  }
-}
-
-/** None where the table is not there: on a replica that never got it, or after somebody has dropped it. */
-function jobsOn(server: Postgres): readonly JobRow[] {
-  try {
-    return server.peek('SELECT * FROM jobs').rows as readonly JobRow[];
-  } catch (thrown) {
-    failureOf(thrown);
-    return [];
   }
 }
 

@@ -1,7 +1,8 @@
 import type { Host } from '../../../sim/api.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { Pool } from '../../services/postgres/client.ts';
-import { Failure } from '../../services/runtime/failure.ts';
+import type { Postgres } from '../../services/postgres/server.ts';
+import { Failure, failureOf } from '../../services/runtime/failure.ts';
 import type { Task } from '../../services/runtime/tasks.ts';
 import type { Row } from '../../services/sql/relation.ts';
 import type { Holds } from '../rules.ts';
@@ -37,6 +38,16 @@ const COMPLETE = "UPDATE jobs SET state = 'COMPLETED', receipt = $2, version = v
 const COMPLETE_IF_HELD = `${COMPLETE} AND miner = $3 AND claim = $4 AND state IN ('RUNNING', 'COMPLETED')`;
 const CANCEL =
   "UPDATE jobs SET state = 'CANCELED', version = version + 1 WHERE id = $1 AND state IN ('QUEUED', 'RUNNING', 'CANCELED')";
+
+/** What a server has committed; nothing where the table is not there. */
+export function jobsOn(server: Postgres): readonly JobRow[] {
+  try {
+    return server.peek('SELECT * FROM jobs').rows as readonly JobRow[];
+  } catch (thrown) {
+    failureOf(thrown);
+    return [];
+  }
+}
 
 /** The life of a job, as statements. Coordinators share nothing but this table. */
 export class JobTable {

@@ -2,13 +2,14 @@ import type { MetricSample, Target } from '../../../engine/operations.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { postgresMetrics } from '../../services/postgres/metrics.ts';
+import { Postgres } from '../../services/postgres/server.ts';
 import { redisMetrics } from '../../services/redis/metrics.ts';
 import { sample } from '../../services/runtime/metrics.ts';
 import { ChainNode } from '../chain/chain-node.ts';
 import { ROOT_BYTES } from '../deployment/root-disk.ts';
-import type { AckedRows } from '../judges/database.ts';
 import type { App } from '../layout.ts';
 import { Coordinator } from '../market/coordinator.ts';
+import { jobsOn } from '../market/job-table.ts';
 import { replicaLagUs, serving } from '../outages.ts';
 import type { Platform } from '../platform.ts';
 
@@ -17,15 +18,26 @@ const EARLIER_BLOCKS = 10_000;
 
 const PROBED: readonly App[] = ['coordinator', 'postgresql', 'redis'];
 
+/** Its exporter also counts jobs. */
+function ofDatabase(machine: Machine): MetricSample[] {
+  const server = serving(machine, Postgres);
+  if (server === null) return postgresMetrics(machine);
+  const jobs = jobsOn(server);
+  const count = (wanted: string): number => jobs.filter(([, state]) => state === wanted).length;
+  return [
+    ...postgresMetrics(machine),
+    sample('jobs_queued', count('QUEUED')),
+    sample('miner_receipts_attested_total', count('COMPLETED')),
+  ];
+}
+
 /** What the platform exports, and what the playbook's thresholds need and no exporter gives. */
 export class Metrics {
   private readonly platform: Platform;
-  private readonly jobs: AckedRows;
   /** By host: CPU time so far, and when it was last read. */
   private readonly cpu = new Map<Machine, { readonly seconds: number; readonly atUs: number }>();
 
-  constructor(platform: Platform, jobs: AckedRows) {
-    this.jobs = jobs;
+  constructor(platform: Platform) {
     this.platform = platform;
   }
 
@@ -41,7 +53,7 @@ export class Metrics {
     return [
       ...of('coordinator', hostsOf('coordinator'), (machine) => this.ofCoordinator(machine)),
       ...of('blockchain-node', hostsOf('blockchain-node'), (machine) => this.ofChainNode(machine)),
-      ...of('postgresql', selected('postgresql'), postgresMetrics),
+      ...of('postgresql', selected('postgresql'), ofDatabase),
       ...of('redis', hostsOf('redis'), redisMetrics),
       ...of('platform', platform.machinesOf('monitor'), () => [...this.ofClients(), ...this.ofCluster()]),
     ];
@@ -110,13 +122,9 @@ export class Metrics {
   private ofCluster(): MetricSample[] {
     const { deployment, databases, rootDisks, kubernetes } = this.platform;
     const lagUs = replicaLagUs(this.platform);
-    const jobsIn = (wanted: string): number =>
-      [...this.jobs.rows.values()].filter(([, state]) => state === wanted).length;
-    const answers = (app: App): boolean => deployment.endpoints(app).some(({ isUp }) => isUp);
+    const answers = (app: App): boolean => deployment.endpoints(app).some(({ isUp, paused }) => isUp && !paused);
     return [
       ...PROBED.map((app) => sample('probe_success', Number(answers(app)), ['service', app])),
-      sample('jobs_queued', jobsIn('QUEUED')),
-      sample('miner_receipts_attested_total', jobsIn('COMPLETED')),
       ...(lagUs === null ? [] : [sample('replica_lag_seconds', lagUs / SECOND)]),
       ...databases.map(({ name, disk }) =>
         sample('disk_used_ratio', disk.usedBytes() / disk.capacityBytes, ['host', name]),

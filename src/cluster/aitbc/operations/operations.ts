@@ -1,5 +1,6 @@
 import { type IncidentLog, type Operations, reachOf } from '../../../engine/operations.ts';
 import type { Property } from '../../../engine/property.ts';
+import { MINUTE } from '../../../sim/time.ts';
 import { AREAS } from '../events.ts';
 import type { AckedRows } from '../judges/database.ts';
 import { evidenceKept, securityKept } from '../judges/procedures.ts';
@@ -12,7 +13,7 @@ import { PlatformFleet } from './fleet.ts';
 import { Metrics } from './metrics.ts';
 
 export function operationsOf(platform: Platform, rows: AckedRows, log: IncidentLog): Operations {
-  const metrics = new Metrics(platform, rows);
+  const metrics = new Metrics(platform);
   const fleet = new PlatformFleet(platform, metrics);
   const lacking = (): string => platform.deployment.pending() || anyOutage(platform);
   /** A step with the id `verify-AREA`, or `verify-AREA-...`, says by its exit code whether that area is well. */
@@ -32,14 +33,6 @@ export function operationsOf(platform: Platform, rows: AckedRows, log: IncidentL
       }
     },
   };
-  /** Looked at again when the alerts have cleared, before the faults are taken away. */
-  const staysRecovered: Property = {
-    id: 'INV-RECOVERS',
-    onEvent({ kind }) {
-      const pending = kind === 'alerts-over' ? anyOutage(platform) : '';
-      if (pending !== '') platform.engine.report(this.id, 'relapse', { pending });
-    },
-  };
   return {
     reach: reachOf({
       fleet,
@@ -48,7 +41,8 @@ export function operationsOf(platform: Platform, rows: AckedRows, log: IncidentL
       resolveHost: (name) => fleet.resolve(name),
       canReach: (from, to) => fleet.canReach(from, to),
     }),
-    properties: [verifications, staysRecovered, evidenceKept(platform), securityKept(platform)],
+    properties: [verifications, evidenceKept(platform), securityKept(platform)],
+    watchUs: MINUTE,
     acts: platform.people.records,
     targets: () => metrics.targets(),
     lack(answered) {
