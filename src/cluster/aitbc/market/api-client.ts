@@ -14,6 +14,8 @@ export interface Load {
   readonly workload: WorkloadPlan;
   /** False once clients only finish what they have begun. */
   readonly isActive: boolean;
+  /** Whether tenants cancel some of their jobs. */
+  readonly cancels: boolean;
   invokes(): void;
   returns(client: number): void;
   /** One attempt at the API has ended. */

@@ -32,7 +32,8 @@ export class Tenant extends ApiClient {
     if (turn === 0) yield* this.submit();
     else if (turn === 2) yield* this.transfer();
     else if (turn === 4) yield* this.reserve();
-    else if (turn === 1 && this.draw(DRAW.cancel, 0, 3) === 0) yield* this.signed(CANCEL, { job: this.lastJob });
+    else if (turn === 1 && this.load.cancels && this.draw(DRAW.cancel, 0, 3) === 0)
+      yield* this.signed(CANCEL, { job: this.lastJob });
     else yield* this.signed(OFFERS, {});
   }
 

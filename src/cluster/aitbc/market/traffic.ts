@@ -6,6 +6,7 @@ import type { Load } from './api-client.ts';
 /** The clients' requests, counted where they begin: those that reach no pod are among them. */
 export class Traffic implements Load {
   readonly workload: WorkloadPlan;
+  readonly cancels: boolean;
   isActive = true;
   requests = 0;
   failures = 0;
@@ -16,6 +17,8 @@ export class Traffic implements Load {
   constructor(engine: Engine) {
     this.engine = engine;
     this.workload = engine.plan.workload;
+    // As built, a canceled job fails the run without any fault, and would hide the incident of most rehearsals.
+    this.cancels = engine.plan.variant === 'swarm' || engine.plan.profile === 'intended';
   }
 
   invokes(): void {
