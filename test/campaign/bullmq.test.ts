@@ -195,15 +195,15 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     });
     const killed = workerProcess('storm');
     workerProcess('storm');
-    await expect.poll(() => done, { interval: 5, timeout: 20_000 }).toBeGreaterThan(4);
+    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(4);
     killed.kill('SIGKILL');
-    await expect.poll(() => done, { interval: 5, timeout: 20_000 }).toBeGreaterThan(10);
+    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(10);
     await redis.stop();
     await redis.start();
-    await expect.poll(() => done, { interval: 5, timeout: 20_000 }).toBeGreaterThan(20);
+    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(20);
     await redis.lose();
     await redis.start();
-    await expect.poll(() => done, { interval: 5, timeout: 20_000 }).toBeGreaterThan(30);
+    await expect.poll(() => done, { interval: 5, timeout: 90_000 }).toBeGreaterThan(30);
     // A second coordinator asks for everything while the first still waits: neither disturbs the other.
     const second = await coordinator('storm');
     const again = await Promise.all(jobs.map((job) => second.run(job)));

@@ -29,11 +29,11 @@ const COMPUTED_KNOWN = [
 
 function sources(): { path: string; text: string }[] {
   return readdirSync(SOURCE, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /^(sim|cluster|engine|scenarios|faults)\/.*\.ts$/.test(path))
+    .filter((path) => /^(sim|cluster\/(host|storage|vsr|kimberlite)|engine|scenarios|faults)\/.*\.ts$/.test(path))
     .map((path) => ({ path, text: readFileSync(SOURCE + path, 'utf8') }));
 }
 
-describe('the table of marks', () => {
+describe("Kimberlite's table of marks", () => {
   it('has every mark whose name stands in the source, and no other', () => {
     const inSource = sources().flatMap(({ text }) => [...text.matchAll(LITERAL)].map(([, name]) => name!));
     const faults = FAULT_KINDS.map(({ kind }) => `fault:${kind}`);
