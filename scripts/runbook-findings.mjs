@@ -2,7 +2,7 @@
 // docs/recovery-times.md, how long the corrected procedures take beside the runbook's targets.
 //
 //   node scripts/runbook-findings.mjs [--undirected 200] [--directed 20] [--safe 500] [--as-built 5] [--jobs 2]
-//                                     [--minutes N] [--store FILE] [--fresh] [--list] [scenario ...]
+//                                     [--first-seed 1] [--minutes N] [--store FILE] [--fresh] [--list] [scenario ...]
 //
 // Each literal variant runs in three ways. Directed: as its file says, under the smallest faults that make it fail.
 // Undirected: the incident's own faults as they are (those that wait for `prepared`), every other one at a time drawn from
@@ -36,6 +36,7 @@ const { values, positionals } = parseArgs({
     directed: { type: 'string', default: '20' },
     safe: { type: 'string', default: '500' },
     'as-built': { type: 'string', default: '5' },
+    'first-seed': { type: 'string', default: '1' },
     jobs: { type: 'string', default: '2' },
     minutes: { type: 'string', default: '100000' },
     store: { type: 'string', default: 'reports/runbook-findings.jsonl' },
@@ -69,7 +70,9 @@ function undirected(plan) {
 function plansOf(scenario) {
   const jobs = [];
   const add = (way, variant, count, change) => {
-    for (let seed = 1; seed <= Number(count); seed++) jobs.push({ way, plan: change(toPlan(scenario, variant, seed)) });
+    const first = Number(values['first-seed']);
+    for (let seed = first; seed < first + Number(count); seed++)
+      jobs.push({ way, plan: change(toPlan(scenario, variant, seed)) });
   };
   const asBuilt = (plan) => ({ ...plan, profile: 'as_built' });
   const same = (plan) => plan;
@@ -258,10 +261,12 @@ function table(head, rows) {
 
 /** Of what a page is true, and how it was made. */
 function head(title, profiles) {
+  const sizes = ['first-seed', 'directed', 'undirected', 'safe', 'as-built'].map((name) => `--${name} ${values[name]}`);
   return `# ${title}
 
 Subject: firedrill's model of Kimberlite, ${profiles}, anchored at 221c1b3; not the shipped binary
-([fidelity.md](fidelity.md)). Made by \`node scripts/runbook-findings.mjs\`; do not edit.`;
+([fidelity.md](fidelity.md)). Each row says how many runs it rests on. Do not edit: the page is made by
+\`node scripts/runbook-findings.mjs ${sizes.join(' ')}\`.`;
 }
 
 const findings = `${head('What the runbook gets wrong', 'profiles `intended` and `as_built`')}

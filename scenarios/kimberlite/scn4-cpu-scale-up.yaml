@@ -5,11 +5,11 @@ title: A backup without enough CPU lags; its host gets a larger instance
 severity: P1
 covers: [scn4-cpu-scale-up]
 why: >-
-  An agent that has to run takes the two cores of replica 1, and the server's fair share of 2 percent of a core is
-  less than it needs: the backup handles what the leader sends seconds late. Disk and
-  network are well. The text says "larger instance" without a command: the replica has to be stopped for it. That is harmless
-  only while the two others hold the log. Here replica 2 dies just before, as hosts do; the literal variant resizes replica 1 as
-  the text says and leaves one replica of three, where the corrected one looks at the others first and brings replica 2 back.
+  An agent that has to run takes the two cores of replica 1, and the server's fair share of 2 percent of a core is less than
+  it needs: the backup handles what the leader sends seconds late. Disk and network are well. The text says "larger instance"
+  without a command: the replica has to be stopped for it. That is harmless only while the two others hold the log. Here
+  replica 2 dies just before, as hosts do; the literal variant resizes replica 1 as the text says and leaves one replica of
+  three, where the corrected one looks at the others first and brings replica 2 back.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
 hosts: {cores: 2, event_cpu: 1200us, credit: 6ms}
 load: {think_min: 2500ms, think_max: 5s, reads: 0%}

@@ -43,11 +43,15 @@ signals:
 operator: { after_alert: [ALERT-FREQUENT-VC], start: 1000s, reaction: 30s }
 diagnose:
   - id: rate
-    on: node1
+    # A node counts the view changes that it proposes, so one that leads for the whole minute counts none.
     run: |
-      first=$(curl -s http://localhost:9090/metrics | grep ^kmb_consensus_view_changes_total | awk '{print $2}')
+      proposed() {
+          for node in node1 node2 node3; do curl -s http://$node:9090/metrics; done |
+              awk '/^kmb_consensus_view_changes_total/ {sum += $2} END {print sum}'
+      }
+      first=$(proposed)
       sleep 60
-      second=$(curl -s http://localhost:9090/metrics | grep ^kmb_consensus_view_changes_total | awk '{print $2}')
+      second=$(proposed)
       echo "view changes in a minute: $((second - first))"
     expect: { match: ["view changes in a minute: ([2-9]|[1-9][0-9])$"] }
   - id: from-the-desk
