@@ -111,7 +111,8 @@ function sourceLines({ source }: ScenarioPage, wrapped: Wrap): string[] {
   if (source === null) return [];
   const { document, section, literal, ambiguities } = source;
   const open = ambiguities.length === 0 ? '' : ` (${ambiguities.join(', ')})`;
-  return wrapped(`Runbook: ${document}, ${section}. Followed to the letter: ${literal}${open}.`, '');
+  const worth = literal === '' ? '' : `. Followed to the letter: ${literal}`;
+  return wrapped(`Runbook: ${document}, ${section}${worth}${open}.`, '');
 }
 
 function alertLines({ alerts, mayFire, silentCount }: ScenarioPage, wrapped: Wrap): string[] {
@@ -119,7 +120,7 @@ function alertLines({ alerts, mayFire, silentCount }: ScenarioPage, wrapped: Wra
     ...wrapped(`${id} (${severity}) ${text}`, '  ', '- '),
     `      ${expr}`,
   ]);
-  if (alerts.length === 0) lines.push('  no alert: this is work that somebody plans or decides on');
+  if (alerts.length === 0) lines.push('  no alert is required: somebody plans this work, or notices the need');
   if (mayFire.length > 0) lines.push(...wrapped(`may fire, too: ${mayFire.join(', ')}`, '  '));
   if (silentCount > 0) lines.push(`  ${silentCount} other alert rules are watched and must stay silent`);
   return lines;

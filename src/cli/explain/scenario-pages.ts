@@ -6,7 +6,7 @@ import { propertyMeaning } from '../../report/findings.ts';
 import type { PageAlert, PageFault, PageLiteral, PageStep, ScenarioPage } from '../../report/scenario-page.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { clusterOf } from '../../scenarios/format/expand.ts';
-import { readSections, ruleFiles } from '../../scenarios/format/files.ts';
+import { type CatalogueSection, readSections, ruleFiles } from '../../scenarios/format/files.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from '../../scenarios/format/schema.ts';
 import { type Range, unitOfName, type Words } from '../../scenarios/format/units.ts';
 import { systemOf } from '../../systems/registry.ts';
@@ -21,16 +21,20 @@ export interface ScenarioPages {
 
 /** The pages of a shelf's scenarios, by id or path. */
 export function ownPages({ scenarios }: Shelf = readShelf({}, () => {})): ScenarioPages {
+  const sections = new Map<string, ReadonlyMap<string, CatalogueSection>>();
   return {
     ids: scenarios.map(({ scenario }) => scenario.id),
     page: (name) => {
       const shelved = scenarios.find(({ scenario, own }) => scenario.id === name || own?.file === name);
-      return shelved === undefined ? null : pageOf(shelved);
+      if (shelved === undefined) return null;
+      const { system } = shelved.scenario;
+      if (!sections.has(system)) sections.set(system, readSections(system));
+      return pageOf(shelved, sectionOf(shelved.scenario, sections.get(system)!));
     },
   };
 }
 
-function pageOf({ scenario, own }: Shelved): ScenarioPage {
+function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null): ScenarioPage {
   const safe = scenario.variants.safe ?? {};
   const { system, id, title, severity, why } = scenario;
   const signals = safe.signals ?? scenario.signals;
@@ -43,7 +47,7 @@ function pageOf({ scenario, own }: Shelved): ScenarioPage {
     title: safe.title ?? title,
     severity,
     why,
-    source: readSections(system).get(id) ?? null,
+    source,
     breaks: (safe.inject ?? scenario.inject).map((fault) => breaking(scenario, fault)),
     alerts: alertsOf(ruleFiles(system, own?.rules), must),
     mayFire: may,
@@ -205,4 +209,9 @@ function provenOf(scenario: Scenario, safe: ScenarioVariant): string[] {
       ? []
       : [`with these protections of the product switched off: ${(safe.guards_off ?? []).join(', ')}`]),
   ];
+}
+
+/** A file that adds a word to the id that it covers has the section of that id. */
+function sectionOf({ id, covers }: Scenario, sections: ReadonlyMap<string, CatalogueSection>): CatalogueSection | null {
+  return sections.get(id) ?? sections.get(covers.find((each) => id.startsWith(each)) ?? '') ?? null;
 }

@@ -31,6 +31,7 @@ export interface CatalogueSection {
   /** The document's title. */
   readonly document: string;
   readonly section: string;
+  /** Empty where the catalogue does not say, as is `literal`. */
   readonly lines?: string;
   /** The catalogue's word: pass, conditional, unsafe, rejected, noop or underspecified. */
   readonly literal: string;
@@ -43,12 +44,18 @@ export function readSections(system: string): ReadonlyMap<string, CatalogueSecti
   if (!existsSync(path)) return new Map();
   const { documents, sections } = parse(readFileSync(path, 'utf8')) as {
     documents: Readonly<Record<string, string>>;
-    sections: Readonly<Record<string, Omit<CatalogueSection, 'ambiguities'> & { ambiguities?: readonly string[] }>>;
+    sections: Readonly<Record<string, Partial<CatalogueSection> & Pick<CatalogueSection, 'document' | 'section'>>>;
   };
   return new Map(
     Object.entries(sections).map(([id, row]) => [
       id,
-      { ...row, document: documents[row.document] ?? row.document, ambiguities: row.ambiguities ?? [] },
+      {
+        lines: '',
+        literal: '',
+        ...row,
+        document: documents[row.document] ?? row.document,
+        ambiguities: row.ambiguities ?? [],
+      },
     ]),
   );
 }
