@@ -15,7 +15,7 @@ inject:
     on: {mark: cycle-completed, after: "{6..9 m}"}
     target: [7]
     for: 20m
-    params: {percent: "{600..800}"}
+    params: {percent: "{700..800}"}
 signals:
   rules: [ALERT-FAILURES, ALERT-LAG-CRITICAL, ALERT-TOO-SLOW, ALERT-STALE, ALERT-DOWN, ALERT-LAG-ELEVATED, ALERT-SLOW,
     ALERT-SUCCESS-RATE, ALERT-THROUGHPUT]

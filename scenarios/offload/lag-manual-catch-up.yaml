@@ -7,7 +7,8 @@ covers: [lag-manual-catch-up]
 why: >-
   The runbook says that a manual run cannot conflict with the scheduler. Both read the same watermark and nothing locks
   it (amb-manual-run-concurrent). The backlog does not fit into 4 GiB, so both variants lend Spark memory for the run;
-  the correction holds the scheduler meanwhile.
+  the correction holds the scheduler meanwhile. The operator's reaction is aimed so that the run spans the start of a
+  cycle.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: systemd, schema: history, rowsPerHour: 8000000, writtenRowsPerS: 25000}
 inject:

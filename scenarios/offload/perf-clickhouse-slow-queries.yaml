@@ -7,6 +7,7 @@ covers: [perf-clickhouse-slow-queries]
 why: >-
   Two runs of OPTIMIZE take most of the 30 minutes that the incident may last, and reads beside them time out
   (amb-optimize-during-incident). The correction starts no read during the merges, and a cycle as soon as they are over.
+  Even so it has less than a minute to spare.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: systemd, cycleUsMax: 1m}
 inject:

@@ -6,7 +6,8 @@ severity: P2
 covers: [perf-data-volume-spike]
 why: >-
   The runbook's first option lengthens the interval to 20 minutes. That makes each batch a third larger, and at this
-  volume too large for the heap (amb-interval-direction). Its advice for the long term, more cores, is what helps.
+  volume too large for the heap (amb-interval-direction). Its advice for the long term, more cores, is what helps. The
+  operator comes between two cycles, so the restart leaves no orphan.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: systemd, rowsPerHour: 3400000, writtenRowsPerS: 12000, cycleUsMax: 5m}
 inject:

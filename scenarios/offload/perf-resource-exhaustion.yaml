@@ -6,8 +6,8 @@ severity: P2
 covers: [perf-resource-exhaustion]
 why: >-
   A restart of Spark ends its jobs wherever they are. One that has committed its snapshot and not its watermark leaves a
-  batch that the next cycle appends again (amb-commit-watermark-gap, amb-restart-kills-others). The correction lets the
-  jobs end first.
+  batch that the next cycle appends again (amb-commit-watermark-gap, amb-restart-kills-others). The operator's reaction
+  is aimed at that gap; at other moments the restart does no harm. The correction lets the jobs end first.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: systemd, cycleUsMax: 1m}
 inject:

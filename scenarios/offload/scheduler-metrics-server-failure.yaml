@@ -6,8 +6,8 @@ severity: P1
 covers: [scheduler-metrics-server-failure]
 why: >-
   The scheduler takes a port that is in use for its own exporter and starts without one (amb-port-in-use-is-success).
-  The runbook restarts it first and looks for the port's owner afterwards, so nothing changes. The correction frees the
-  port, or installs the module, and then restarts between two cycles.
+  The runbook's second edition restarts it first and looks for the port's owner afterwards, so nothing changes. The
+  correction frees the port, or installs the module, and then restarts between two cycles.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: systemd}
 inject:

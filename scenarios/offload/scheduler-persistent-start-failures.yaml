@@ -5,9 +5,9 @@ title: The scheduler fails at every start, until the cause is removed
 severity: P1
 covers: [scheduler-persistent-start-failures]
 why: >-
-  Run in a terminal to see whether it starts, the program is a whole scheduler. The runbook does not end it before the
-  unit is started, and no metric shows the second one (amb-two-schedulers). The correction tries the repair with the
-  unit.
+  Run in a terminal to see whether it starts, the program is a whole scheduler. Nothing keeps the unit from starting
+  while it is still open, and no metric shows the second one (amb-two-schedulers). The correction tries the repair with
+  the unit.
 cluster: {replicas: 7, clients: 1, restart: on-failure, restart_delay: 100ms}
 settings: {scheduler: systemd}
 inject:

@@ -7,7 +7,7 @@ covers: [watermark-silent-offload-failure]
 why: >-
   A buffer in seconds where minutes are meant makes every window empty, which counts as success (amb-success-zero-rows).
   The runbook's workaround runs the job at each interval and says that this bypasses the watermark. It uses the same one
-  as the flow (amb-manual-run-concurrent).
+  as the flow (amb-manual-run-concurrent). The literal variant leaves it to cron, on the flow's own grid.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: prefect, schema: history}
 inject:

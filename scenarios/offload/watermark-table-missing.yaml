@@ -80,6 +80,7 @@ variants:
             id SERIAL PRIMARY KEY, table_name VARCHAR(255) NOT NULL, max_timestamp TIMESTAMP NOT NULL,
             sequence_number BIGINT NOT NULL, created_at TIMESTAMP DEFAULT NOW());
           SQL
+        expect: {no_match: ['CREATE TABLE']}
       - id: initialise
         run: |
           start=$(docker exec k2-clickhouse clickhouse-client -q "SELECT NOW() - INTERVAL 24 HOUR FORMAT TSV")

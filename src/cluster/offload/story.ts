@@ -6,7 +6,7 @@ import { clockText } from '../host/wall-time.ts';
 import { HOSTS, UNIT } from './layout.ts';
 
 /** Lines that are told before each fault, and before the finding. */
-const CONTEXT = { fault: 2, finding: 8 } as const;
+const CONTEXT = { fault: 4, finding: 8 } as const;
 
 /** What the programs logged and the faults did, by the wall clock. Of a finding only what leads to a fault or to it. */
 export function storyOf(plan: RunPlan, records: readonly TraceRecord[], finding?: Finding): string[] {
@@ -22,7 +22,10 @@ export function storyOf(plan: RunPlan, records: readonly TraceRecord[], finding?
     told.slice(index, index + CONTEXT.fault + 1).some(({ kind }) => kind !== RECORD.log);
   return told.flatMap(({ kind, atUs, host, text }, index) => {
     if (!matters(index)) return matters(index + 1) ? ['  ...'] : [];
-    const words = kind === RECORD.fault ? `FAULT ${text.replace(/: host \d+$/, '')}` : text.replace(`${UNIT}: `, '');
+    const words =
+      kind === RECORD.fault
+        ? `FAULT ${text.replace(/: host \d+$/, '')}`
+        : text.replace(`${UNIT}: `, '').replace(/^stored .*\/metadata\/.*/, '$&: a commit');
     return [
       `  ${clockText(plan.startWallMs + Math.floor(atUs / MS))}  ${(HOSTS[host]?.name ?? '').padEnd(17)}  ${words}`,
     ];

@@ -62,6 +62,7 @@ export class ObjectStore extends Service {
       this.uploading.delete(key);
     }
     this.objects.set(key, object);
+    this.host.log('info', () => `stored ${key}`);
     this.changed(key);
   }
 
