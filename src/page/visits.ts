@@ -34,7 +34,11 @@ export function useRoute(): readonly [route: Route, choose: (event: number) => v
       clearTimeout(writing);
       writing = setTimeout(write, WRITE_MS);
     };
-    const write = () => history.replaceState({ visit: now.current, top: scrollY } satisfies Visit, '');
+    const write = () => {
+      // The browser may have gone to another entry without having told it yet.
+      if ((history.state as Visit | null)?.visit !== now.current) return;
+      history.replaceState({ visit: now.current, top: scrollY } satisfies Visit, '');
+    };
     addEventListener('hashchange', moved);
     addEventListener('scroll', scrolled, { passive: true });
     return () => {
