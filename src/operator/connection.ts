@@ -1,6 +1,6 @@
 import type { HostFleet } from '../cluster/host/host-fleet.ts';
 import type { Reach } from '../engine/reach.ts';
-import { Device, OpenFile } from '../shell/kernel/open-file.ts';
+import { Device, OpenFile, Pipe, PipeEnd } from '../shell/kernel/open-file.ts';
 import type { Steps } from '../shell/kernel/process.ts';
 import { type Process, Watched } from '../shell/kernel/process.ts';
 import { Failure } from '../shell/language/leave.ts';
@@ -56,20 +56,53 @@ class Relay extends OpenFile {
   }
 }
 
-/** A session of ssh. While the network is cut the far command goes on, and its output and its end wait. */
+/** Input from a near pipe, which reaches the far shell only when it is sent. A file counts as sent at once. */
+class Feed extends Device {
+  readonly reader: OpenFile;
+  private readonly source: OpenFile;
+  private readonly pipe: Pipe;
+  private readonly writer: OpenFile;
+
+  constructor(source: OpenFile, pipe: Pipe) {
+    super();
+    this.source = source;
+    this.pipe = pipe;
+    this.reader = pipe.openReader();
+    this.writer = pipe.openWriter();
+  }
+
+  /** Sends what there is room for, and answers what to wait on for more. */
+  send(): Watched[] {
+    const { source, pipe } = this;
+    if (pipe.readers === 0 || pipe.writers === 0) return [];
+    const sent = this.writer.write(source.peek() ?? '');
+    if (sent > 0) source.skip(sent);
+    if (source.peek() === '') this.close();
+    return [source.changed, pipe.changed];
+  }
+
+  protected override close(): void {
+    if (this.pipe.writers > 0) this.writer.release();
+  }
+}
+
+/** A session of ssh. While the network is cut the far command goes on, and its input, output and end wait. */
 export class Connection {
   private readonly near: Shell;
   private readonly isCut: () => boolean;
   private readonly held: [descriptor: number, bytes: string][] = [];
   private readonly stalled = new Watched();
   private readonly relays: Relay[] = [];
+  private readonly feed: Feed | null;
 
-  constructor(near: Shell, isCut: () => boolean) {
+  constructor(near: Shell, input: OpenFile | undefined, isCut: () => boolean) {
+    this.feed = input instanceof PipeEnd ? new Feed(input, new Pipe(near.kernel)) : null;
     this.near = near;
     this.isCut = isCut;
   }
 
   carry(far: Shell): void {
+    if (this.feed !== null) far.replaceFile(0, this.feed.reader);
     for (const descriptor of [1, 2]) {
       const file = far.files[descriptor];
       if (file === undefined) continue;
@@ -83,24 +116,36 @@ export class Connection {
     }
   }
 
-  /** Answers the exit code of the far command. `aliveSeconds` is how long ssh bears silence, 0 for no limit of its own. */
-  *ended(process: Process, aliveSeconds: number): Steps<number> {
-    const { near, held } = this;
-    for (;;) {
-      for (let silent = 0; this.isCut(); silent++) {
-        if (silent >= (aliveSeconds || KEEPALIVE_SECONDS)) {
-          for (const relay of this.relays) relay.sever();
-          throw new Failure(`Timeout, server ${process.host} not responding.`, 255);
-        }
-        yield* near.sleep(SECOND);
+  /** Waits out a partition. `aliveSeconds` is how long ssh bears silence, 0 for no limit of its own. */
+  *healed(host: string, aliveSeconds: number): Steps<void> {
+    for (let silent = 0; this.isCut(); silent++) {
+      if (silent >= (aliveSeconds || KEEPALIVE_SECONDS)) {
+        for (const relay of this.relays) relay.sever();
+        throw new Failure(`Timeout, server ${host} not responding.`, 255);
       }
-      for (const [descriptor, bytes] of held) yield* near.write(descriptor, bytes);
-      held.length = 0;
-      if (process.done) return process.status;
-      yield {
-        on: [process, this.stalled],
-        untilUs: aliveSeconds > 0 ? near.kernel.nowUs + SECOND : Number.POSITIVE_INFINITY,
-      };
+      yield* this.near.sleep(SECOND);
+    }
+  }
+
+  /** Answers the exit code of the far command. */
+  *ended(process: Process, aliveSeconds: number): Steps<number> {
+    const { near, held, feed } = this;
+    // Among the shell's files it closes even when ssh is killed outright.
+    const slot = feed === null ? null : near.files.push(feed) - 1;
+    try {
+      for (;;) {
+        yield* this.healed(process.host, aliveSeconds);
+        for (const [descriptor, bytes] of held) yield* near.write(descriptor, bytes);
+        held.length = 0;
+        if (process.done) return process.status;
+        yield {
+          on: [process, this.stalled, ...(feed?.send() ?? [])],
+          untilUs: aliveSeconds > 0 ? near.kernel.nowUs + SECOND : Number.POSITIVE_INFINITY,
+        };
+      }
+    } finally {
+      if (slot !== null) near.files[slot] = undefined;
+      feed?.release();
     }
   }
 }

@@ -91,6 +91,8 @@ export function rsync<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Command {
       const { sources, target } = yield* endsOf(reach, hostOf, shell, words, []);
       if (nodeAt({ ...target, path: `${target.path}/..` }) === null)
         throw new Failure(`mkdir "${target.path}" failed: No such file or directory (2)`, FILE_ERROR);
+      if (options.has('v'))
+        shell.notice('firedrill: rsync -v lists unchanged files too here, and no heading, deletions or totals');
       let status = 0;
       for (const source of sources) {
         const node = nodeAt(source);

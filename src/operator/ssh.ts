@@ -1,6 +1,6 @@
 import { CONNECT_TIMEOUT_US } from '../cluster/host/host-fleet.ts';
 import type { Reach } from '../engine/reach.ts';
-import { Device } from '../shell/kernel/open-file.ts';
+import { Device, PipeEnd } from '../shell/kernel/open-file.ts';
 import type { Steps } from '../shell/kernel/process.ts';
 import { Failure, WrongUse } from '../shell/language/leave.ts';
 import { ScriptInput } from '../shell/language/script-input.ts';
@@ -42,7 +42,11 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
       throw new WrongUse('not-modelled', `no command: ${remedy}`, 2);
     }
     const input = before.has('n') || behind.has('n') ? undefined : shell.files[0];
-    const connection = new Connection(shell, () => isCut(reach, shell.host.name, target));
+    const connection = new Connection(shell, input, () => isCut(reach, shell.host.name, target));
+    const aliveSeconds =
+      (setting(settings, 'ServerAliveInterval') ?? 0) * ((setting(settings, 'ServerAliveCountMax') ?? 3) + 1);
+    // A script from a pipe may have come only after the network was cut.
+    if (words.length === 0 && input instanceof PipeEnd) yield* connection.healed(target, aliveSeconds);
     const process = startOnHost(shell, hostOf(target), (there) => {
       connection.carry(there);
       if (input === undefined) there.replaceFile(0, new Device());
@@ -53,8 +57,6 @@ export function ssh<Fleet>(reach: Reach<Fleet>, hostOf: (name: string) => ShellH
       if (words.length === 0) there.replaceFile(0, new ScriptInput(text));
       return there.host.interpreter.script(there, text);
     });
-    const aliveSeconds =
-      (setting(settings, 'ServerAliveInterval') ?? 0) * ((setting(settings, 'ServerAliveCountMax') ?? 3) + 1);
     const code = yield* connection.ended(process, aliveSeconds);
     // ssh sends its input whether or not anybody reads it there, which ends `while read host; do ssh ...` early.
     input?.skip(input.peek()?.length ?? 0);

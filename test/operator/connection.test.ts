@@ -16,6 +16,13 @@ it.each([
     `ssh replica-0 'for s in 9 70 0; do echo $SECONDS; sleep $s; done' | while read at; do echo $at $SECONDS; done`,
     '0 0\n9 60\n79 79\n',
   ],
+  [
+    'holds input back',
+    `{ echo a; sleep 9; echo b; } | ssh replica-0 'while read x; do echo $x $SECONDS; done'`,
+    'a 0\nb 60\n',
+  ],
+  ['leaves input that was sent before it', `echo a | ssh replica-0 'sleep 9; cat; echo $SECONDS'`, 'a\n9\n'],
+  ['loses no input', '{ sleep 9; seq 30000; } | ssh replica-0 wc -l', '30000\n'],
   ['holds the exit code back', 'ssh replica-0 "sleep 9; exit 3"; echo $? $SECONDS', '3 60\n'],
   ['lets a timeout strike', 'timeout 20 ssh replica-0 "sleep 9; echo lost"; echo $?', '124\n'],
   [

@@ -42,14 +42,19 @@ export function* leave(shell: Shell, [code]: readonly string[]): Steps<number> {
   throw new ReturnFromFunction(yield* codeOf(shell, 'return', code));
 }
 
+function noLoop({ options }: Shell): number {
+  if (options.has('dash') || options.has('posix')) return 0;
+  throw new Failure("only meaningful in a `for', `while', or `until' loop", 0);
+}
+
 export function breakLoop(shell: Shell, [levels]: readonly string[]): number {
   if (shell.loops > 0) throw new LeaveLoop(number(levels, 1), false);
-  return 0;
+  return noLoop(shell);
 }
 
 export function continueLoop(shell: Shell, [levels]: readonly string[]): number {
   if (shell.loops > 0) throw new LeaveLoop(number(levels, 1), true);
-  return 0;
+  return noLoop(shell);
 }
 
 export function letValue(shell: Shell, args: readonly string[]): number {

@@ -2,6 +2,7 @@ import type { Process, Steps } from '../kernel/process.ts';
 import { SIGINT, SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
 import { assign } from '../language/assign.ts';
 import { Failure, notModelled } from '../language/leave.ts';
+import { isListed } from '../language/processes.ts';
 import { reportFailure, runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 import { readArguments } from '../programs/tool.ts';
@@ -12,8 +13,8 @@ function jobOf(shell: Shell, text: string, known: Shell['parentJobs'] = shell.jo
   const jobs = [...known.values()];
   if (/^%[%+]?$/.test(text)) return jobs.at(-1);
   if (text === '%-') return jobs.at(-2) ?? jobs.at(-1);
-  const named = jobs.filter(({ jobNumber, jobText }) => {
-    if (/^%\d+$/.test(text)) return text === `%${jobNumber}`;
+  if (/^%\d+$/.test(text)) return jobs.findLast(({ jobNumber }) => text === `%${jobNumber}`);
+  const named = jobs.filter(({ jobText }) => {
     return text.startsWith('%?') ? jobText.includes(text.slice(2)) : jobText.startsWith(text.slice(1));
   });
   return named.length === 1 ? named[0] : undefined;
@@ -67,16 +68,16 @@ export function* jobs(shell: Shell, args: readonly string[]): Steps<number> {
   const known = shell.jobs.size > 0 ? shell.jobs : shell.parentJobs;
   const named = args.filter((word) => word.startsWith('%')).map((text) => jobOf(shell, text, known));
   if (named.includes(undefined)) throw new Failure('no such job');
-  let number = 0;
-  for (const job of known.values()) {
-    number++;
-    if (job.done || (named.length > 0 && !named.includes(job))) continue;
-    const mark = ['+', '-'][known.size - number] ?? ' ';
-    yield* shell.print(
-      args.some((word) => /^-\w*p/.test(word))
-        ? `${job.pid}\n`
-        : `[${job.jobNumber}]${mark}  Running                 ${job.jobText}\n`,
-    );
+  const has = (letter: string): boolean => args.some((word) => word.startsWith('-') && word.includes(letter));
+  const listed = [...known.values()].filter((job) => isListed(shell, job));
+  for (const [index, job] of listed.entries()) {
+    if ((job.done && has('r')) || (named.length > 0 && !named.includes(job))) continue;
+    const mark = ['+', '-'][listed.length - 1 - index] ?? ' ';
+    const state = !job.done ? 'Running' : job.status === 0 ? 'Done' : `Exit ${job.status}`;
+    const text = job.done ? job.jobText.replace(/ &$/, '') : job.jobText;
+    if (!has('p') && text.includes('\n')) shell.notice('firedrill: jobs may lay a block out otherwise here');
+    yield* shell.print(has('p') ? `${job.pid}\n` : `[${job.jobNumber}]${mark}  ${state.padEnd(24)}${text}\n`);
+    if (job.done && !has('p') && shell.jobs.delete(job.pid)) shell.pastJobs.set(job.pid, job);
   }
   return 0;
 }
@@ -113,7 +114,7 @@ export function* kill(shell: Shell, args: readonly string[]): Steps<number> {
       process.host !== shell.host.name ||
       (text.startsWith('-') && sharesGroup(shell, process))
     ) {
-      yield* shell.warn(`${shell.name}: line ${shell.line}: kill: (${text}) - No such process`);
+      yield* shell.warn(`${shell.place}: kill: (${text}) - No such process`);
       status = 1;
     } else if (text.startsWith('-')) shell.kernel.killTree(process, signal);
     else signalJob(shell, process, signal, text.startsWith('%'));

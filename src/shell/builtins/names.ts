@@ -58,7 +58,7 @@ export function* hash(shell: Shell, args: readonly string[]): Steps<number> {
 }
 
 function* notFound(shell: Shell, builtin: string, name: string): Steps<number> {
-  yield* shell.warn(`${shell.name}: line ${shell.line}: ${builtin}: ${name}: not found`);
+  yield* shell.warn(`${shell.place}: ${builtin}: ${name}: not found`);
   return 1;
 }
 

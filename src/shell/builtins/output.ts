@@ -34,7 +34,7 @@ export function* printf(shell: Shell, args: readonly string[]): Steps<number> {
   if (format === undefined) throw new Failure('usage: printf [-v var] format [arguments]', 2);
   if (format.includes(')T')) demandUtc(shell);
   const { text, code, complaints } = formatText(format, values, shell.host.wallMs());
-  for (const complaint of complaints) yield* shell.warn(`${shell.name}: line ${shell.line}: ${complaint}`);
+  for (const complaint of complaints) yield* shell.warn(`${shell.place}: ${complaint}`);
   if (variable === undefined) yield* shell.print(text);
   else {
     const [, name = variable, subscript] = /^(\w+)\[(.*)\]$/s.exec(variable) ?? [];

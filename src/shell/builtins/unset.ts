@@ -9,6 +9,7 @@ import { parseAssignment } from '../syntax/parse.ts';
 
 export function* unset(shell: Shell, args: readonly string[]): Steps<number> {
   const { options, operands } = readArguments({ name: 'unset', usage: '', letters: 'fnv', wrong: 2 }, args);
+  if (options.has('f') && options.has('v')) throw new Failure('cannot simultaneously unset a function and a variable');
   shell.status = 0;
   for (const text of operands) {
     try {

@@ -1,3 +1,4 @@
+import { FileHandle } from '../kernel/file-handle.ts';
 import type { TreeNode } from '../kernel/file-nodes.ts';
 import { timeOf } from '../kernel/file-nodes.ts';
 import { PipeEnd } from '../kernel/open-file.ts';
@@ -10,6 +11,7 @@ import { decimal, keyOf, valueOrFailure } from './assign.ts';
 import { expandPattern, expandText } from './expand.ts';
 import { patternOf } from './globbing.ts';
 import { Failure } from './leave.ts';
+import { descriptorAt } from './open.ts';
 import { parameter, parameterElement, parameterList } from './parameters.ts';
 import { reportFailure } from './programs.ts';
 import type { Shell } from './shell.ts';
@@ -116,8 +118,12 @@ export function holdsOf(shell: Shell, operator: string, text: string): boolean {
       return shell.options.has(text);
   }
   if (text === '') return false;
-  if (text === '/dev/stdin' && operator === '-p') return shell.files[0] instanceof PipeEnd;
-  if (/^\/dev\/(stdin|stdout|stderr|fd\/\d+)$/.test(text)) return 'ecrw'.includes(operator.charAt(1));
+  const descriptor = descriptorAt(text);
+  if (descriptor >= 0) {
+    const file = shell.files[descriptor];
+    if (file instanceof FileHandle) return isKind(file.node, operator);
+    return file !== undefined && (file instanceof PipeEnd ? 'eprw' : 'ecrw').includes(operator.charAt(1));
+  }
   const follows = operator !== '-L' && operator !== '-h';
   const node = shell.tree.find(shell.path(text), follows);
   return node !== null && isKind(node, operator);

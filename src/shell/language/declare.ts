@@ -92,6 +92,9 @@ export function* declare(shell: Shell, builtin: string, args: readonly (string |
       yield* store(shell, declaration, on, off, local && !on.has('g'));
     } catch (error) {
       if (isSpecial(shell.options, builtin)) throw error;
+      // Bad arithmetic for an integer gives the line up, as in a subscript.
+      if (error instanceof AbandonLine && error.message.includes('error token'))
+        throw new AbandonLine(`${builtin}: ${error.message}`, error.code, shell.fromArgument);
       yield* reportFailure(shell, [builtin], asFailure(error));
       status = shell.status;
     }
@@ -185,7 +188,7 @@ function* list(
     shell.variables.names().filter((each) => builtin !== 'local' || shell.variables.isLocal(each))) {
     const variable = shell.variables.entry(name);
     if (variable === undefined) {
-      yield* shell.warn(`${shell.name}: line ${shell.line}: ${builtin}: ${name}: not found`);
+      yield* shell.warn(`${shell.place}: ${builtin}: ${name}: not found`);
       status = 1;
     } else if (
       wanted !== null ||

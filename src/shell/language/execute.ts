@@ -8,7 +8,7 @@ import { callFunction } from './functions.ts';
 import { AbandonLine, asFailure, ExitOnFailure, ExitShell, Failure, notModelled, Refused, WrongUse } from './leave.ts';
 import { isSpecial } from './options.ts';
 import { parameter } from './parameters.ts';
-import { ended, spawn } from './processes.ts';
+import { ended, isListed, spawn } from './processes.ts';
 import { hashed, reportFailure, runProgram, scriptOf } from './programs.ts';
 import { withRedirections } from './redirect.ts';
 import { ScriptInput } from './script-input.ts';
@@ -37,7 +37,7 @@ function* runStatement(shell: Shell, statement: Statement): Steps<void> {
   const job = spawn(shell, statement.text, child, (each) => runList(each, statement));
   shell.lastJob = job.pid;
   job.jobText = statementText(statement, '');
-  job.jobNumber = ([...shell.jobs.values()].at(-1)?.jobNumber ?? 0) + 1;
+  job.jobNumber = ([...shell.jobs.values()].findLast((each) => isListed(shell, each))?.jobNumber ?? 0) + 1;
   shell.jobs.set(job.pid, job);
   shell.status = 0;
 }
@@ -67,6 +67,8 @@ function* runPipeline(shell: Shell, pipeline: Pipeline): Steps<void> {
   else if (first !== undefined) {
     yield* runCommand(shell, first);
     counts = WITH_OWN_CODE.includes(first.kind) || shell.unopened;
+    if (shell.unopened && !WITH_OWN_CODE.includes(first.kind) && shell.traps.get('ERR')?.includes('LINENO'))
+      shell.notice('firedrill: bash may give the ERR trap an earlier $LINENO when the redirection of a block fails');
     shell.unopened = false;
     if (counts) shell.pipeStatus = [shell.status];
   }
@@ -153,9 +155,9 @@ function commandName(shell: Shell, command: Command): string {
   return first?.kind === 'word' ? (first.plain ?? shell.name) : shell.name;
 }
 
-function arriveAt(shell: Shell, { line }: Command): void {
+function arriveAt(shell: Shell, { line, knownAt = line }: Command): void {
   if (!shell.linesHeld) shell.line = line;
-  if (!shell.ownLineHeld) shell.ownLine = line;
+  shell.ownLine = knownAt + shell.numbering.shift;
 }
 
 function* runCommand(shell: Shell, command: Command): Steps<void> {
@@ -168,6 +170,7 @@ function* runCommand(shell: Shell, command: Command): Steps<void> {
     shell.functions.set(command.name, {
       command,
       source: parameter(shell, 'BASH_SOURCE') ?? 'environment',
+      numbering: shell.numbering,
       exported: false,
     });
     shell.status = 0;
@@ -211,25 +214,29 @@ function* runWords(shell: Shell, words: readonly string[], functions: boolean): 
     const result = builtin(shell, args);
     shell.status = typeof result === 'number' ? result : yield* result;
   } catch (error) {
-    yield* reportFailure(shell, words, OWN_MISTAKES.includes(name) ? asFailure(error) : error);
+    const isUnnamed = ['.', 'source'].includes(name) && error instanceof Failure && /No such file/.test(error.message);
+    yield* reportFailure(shell, isUnnamed ? [] : words, OWN_MISTAKES.includes(name) ? asFailure(error) : error);
     if (shell.options.has('dash')) shell.status = 2;
     if (functions && isSpecial(shell.options, name)) throw new ExitShell(shell.status);
   }
 }
 
-function* evaluateText(shell: Shell, text: string, isFile = false): Steps<void> {
-  const { linesHeld, ownLine, ownLineHeld, level } = shell;
+function* evaluateText(shell: Shell, text: string, fromOne = false): Steps<void> {
+  const { linesHeld, ownLine, numbering, level } = shell;
   const { statements, problem } = yield* readScript(shell, text, shell.line);
   if (statements.length === 0) shell.status = 0;
-  Object.assign(shell, { linesHeld: true, ownLineHeld: !isFile, level: level + 1 });
+  const shift = fromOne ? 0 : ownLine - 1;
+  Object.assign(shell, { linesHeld: true, numbering: { shift }, level: level + 1 });
   if (shell.options.has('verbose')) yield* shell.warn(text);
   try {
     let abandoned = -1;
     for (const statement of statements) abandoned = yield* runInLine(shell, statement, abandoned);
+    if (problem === null) return;
+    shell.ownLine = problem.line + shift;
+    yield* reportFailure(shell, [], new WrongUse('syntax', problem.message, 2));
   } finally {
-    Object.assign(shell, { linesHeld, ownLine, ownLineHeld, level });
+    Object.assign(shell, { linesHeld, ownLine, numbering, level });
   }
-  if (problem !== null) yield* reportFailure(shell, [], new WrongUse('syntax', problem.message, 2));
 }
 
 /** Parses a text, and ends the shell before any of it runs when something in it is not offered. */
@@ -239,13 +246,13 @@ function* readScript(shell: Shell, text: string, heldLine?: number): Steps<Scrip
   if (script.warning !== null) yield* shell.warn(`${shell.name}: warning: ${script.warning}`);
   if (refusal === null) return script;
   pointAt(shell, text, refusal.line);
-  shell.line = heldLine ?? shell.line;
+  if (heldLine !== undefined) Object.assign(shell, { line: heldLine, ownLine: heldLine });
   yield* reportFailure(shell, [], notModelled(refusal.what));
   throw new Refused(shell.status);
 }
 
 function pointAt(shell: Shell, text: string, line: number): void {
-  shell.line = line;
+  shell.line = shell.ownLine = line;
   shell.statement = text.split('\n')[line - 1]?.trim() ?? '';
 }
 
@@ -258,7 +265,7 @@ function* runInLine(shell: Shell, statement: Statement, abandoned: number): Step
     return abandoned;
   } catch (reason) {
     if (!(reason instanceof AbandonLine)) throw reason;
-    yield* shell.warn(`${shell.name}: line ${shell.line}: ${reason.message}`);
+    yield* shell.warn(`${reason.place ?? shell.place}: ${reason.message}`);
     Object.assign(shell, { status: reason.code, guarded });
     if (reason.endsScript && !shell.options.has('interactive')) throw new ExitOnFailure(reason.code);
     return statement.lastLine;

@@ -10,7 +10,7 @@ import { pathsMatching } from './globbing.ts';
 import { AbandonLine } from './leave.ts';
 import { readWhole } from './open.ts';
 import { parameter } from './parameters.ts';
-import { ended, running, spawn } from './processes.ts';
+import { ended, spawn, substituting } from './processes.ts';
 import { reportFailure } from './programs.ts';
 import type { Shell } from './shell.ts';
 
@@ -171,7 +171,7 @@ function* substitute(shell: Shell, body: readonly Statement[]): Steps<string> {
   child.replaceFile(1, pipe.openWriter());
   child.level++;
   if (!shell.options.has('inherit_errexit') && !shell.options.has('dash')) child.options.delete('errexit');
-  shell.substituted = yield* ended(spawn(shell, shell.name, child, running(body)));
+  shell.substituted = yield* ended(spawn(shell, shell.name, child, substituting(body)));
   shell.status = shell.substituted;
   while (pipe.writers > 0) yield { on: [pipe.changed] };
   const printed = pipe.buffer;
@@ -210,7 +210,7 @@ function processFile(shell: Shell, body: readonly Statement[], direction: 'from'
   while (shell.files[descriptor] !== undefined) descriptor--;
   shell.files[descriptor] = ours;
   shell.substitutions.push({ descriptor, file: ours });
-  const job = spawn(shell, shell.name, child, running(body));
+  const job = spawn(shell, shell.name, child, substituting(body));
   shell.lastJob = job.pid;
   shell.pastJobs.set(job.pid, job);
   return `/dev/fd/${descriptor}`;

@@ -12,8 +12,9 @@ const CALLS_MAX = 5_000;
 const CALLS_PER_STACK = 16;
 
 /** Calls a function; the first of `words` is its name. */
-export function* callFunction(shell: Shell, { command, source }: ShellFunction, words: readonly string[]): Steps<void> {
-  const { positional, calls, guarded, line, loops, frames, ownLine, ownLineHeld } = shell;
+export function* callFunction(shell: Shell, called: ShellFunction, words: readonly string[]): Steps<void> {
+  const { command, source } = called;
+  const { positional, calls, guarded, line, loops, frames, ownLine, numbering } = shell;
   const deepest = Number(shell.text('FUNCNEST'));
   if (deepest > 0 && calls.length >= deepest)
     throw new AbandonLine(`${command.name}: maximum function nesting level exceeded (${deepest})`);
@@ -24,7 +25,7 @@ export function* callFunction(shell: Shell, { command, source }: ShellFunction, 
   shell.positional = words.slice(1);
   shell.loops = 0;
   shell.frames = [{ name: command.name, source, line: ownLine }, ...frames];
-  shell.ownLineHeld = false;
+  shell.numbering = called.numbering;
   shell.variables.beginFunction();
   const hidden = hideTraps(shell);
   let keepsLocals = false;
@@ -33,6 +34,7 @@ export function* callFunction(shell: Shell, { command, source }: ShellFunction, 
     shell.guarded = guarded;
     yield* runTrap(shell, 'RETURN');
   } catch (reason) {
+    if (reason instanceof AbandonLine) reason.place ??= shell.place;
     keepsLocals = isExit(reason);
     throw reason;
   } finally {
@@ -40,7 +42,7 @@ export function* callFunction(shell: Shell, { command, source }: ShellFunction, 
     const kept = shell.frames[0]?.options;
     if (kept !== undefined) for (const name of SET_NAMES) turn(shell.options, name, isOn(kept, name));
     if (!keepsLocals) Object.assign(shell, { positional, calls, frames });
-    Object.assign(shell, { line, loops, ownLine, ownLineHeld });
+    Object.assign(shell, { line, loops, ownLine, numbering });
     for (const [name, trap] of hidden) if (!shell.traps.has(name)) shell.traps.set(name, trap);
   }
 }

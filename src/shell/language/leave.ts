@@ -48,6 +48,8 @@ export class AbandonLine {
   readonly code: number;
   /** Whether a script ends in any case: an unset variable under `set -u`. */
   readonly endsScript: boolean;
+  /** Where it happened, once it has left a function. */
+  place: string | null = null;
 
   constructor(message: string, code = 1, endsScript = false) {
     this.message = message;

@@ -10,11 +10,16 @@ import type { Shell } from './shell.ts';
 
 const STANDARD: readonly string[] = ['/dev/stdin', '/dev/stdout', '/dev/stderr'];
 
-/** Opens a path by the working directory of a shell. @throws Failure with the path and the reason */
-export function openPath(shell: Shell, path: string, use: 'read' | 'write' | 'append' | 'both'): OpenFile {
-  const descriptor = STANDARD.includes(path)
+/** The descriptor that a path names, or -1. */
+export function descriptorAt(path: string): number {
+  return STANDARD.includes(path)
     ? STANDARD.indexOf(path)
     : Number(/^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path)?.[1] ?? -1);
+}
+
+/** Opens a path by the working directory of a shell. @throws Failure with the path and the reason */
+export function openPath(shell: Shell, path: string, use: 'read' | 'write' | 'append' | 'both'): OpenFile {
+  const descriptor = descriptorAt(path);
   if (descriptor >= 0) {
     const file = shell.files[descriptor];
     if (file === undefined) throw new Failure(`${path}: No such file or directory`);

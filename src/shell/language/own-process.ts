@@ -1,3 +1,4 @@
+import { FolderNode, LinkNode, SpecialNode } from '../kernel/file-nodes.ts';
 import { notModelled } from './leave.ts';
 import type { Shell } from './shell.ts';
 
@@ -33,3 +34,25 @@ export const OWN_PROCESS: ReadonlyMap<string, (shell: Shell) => string> = new Ma
   ['/proc/self/comm', (shell) => `${nameOf(shell)}\n`],
   ['/proc/self/cmdline', ({ process }) => `${process?.name} `.replaceAll(' ', '\0')],
 ]);
+
+/** Processes take turns, so the links and descriptors in /proc/self can be those of the one that names a path there. */
+export function showOwnProcess(shell: Shell, path: string): void {
+  if (/^\/proc\/\d+(?:\/|$)/.test(path) && shell.tree.find(path) === null)
+    shell.notice(`firedrill: ${path} is missing here even while that process runs; ask kill -0 or ps`);
+  if (!/^\/proc\/self(?:\/|$)/.test(path)) return;
+  const own = shell.tree.find('/proc/self');
+  if (own?.kind !== 'folder') return;
+  const nowMs = shell.host.wallMs();
+  const program = shell.host.programs.has(nameOf(shell)) ? nameOf(shell) : 'bash';
+  own.put('exe', new LinkNode(nowMs, `/usr/bin/${program}`));
+  own.put('cwd', new LinkNode(nowMs, shell.directory));
+  const descriptors = new FolderNode(nowMs);
+  const refuse = (): never => {
+    throw notModelled(`opening a descriptor by way of ${path}`);
+  };
+  for (const [number, file] of shell.files.entries())
+    if (file !== undefined) descriptors.put(String(number), new SpecialNode(nowMs, refuse));
+  own.put('fd', descriptors);
+  if (path.startsWith('/proc/self/fd'))
+    shell.notice('firedrill: /proc/self/fd has only the numbers of the descriptors that the script has open, no links');
+}

@@ -58,6 +58,7 @@ function special(shell: Shell, name: string): string | undefined {
     case 'SECONDS':
       return String(Math.floor((kernel.nowUs - shell.startedUs) / 1_000_000));
     case 'LINENO':
+      if (shell.numbering.isRough) shell.notice('firedrill: bash may count $LINENO otherwise within this substitution');
       return String(shell.ownLine);
     case 'RANDOM':
       return String(host.draw32() & 32_767);

@@ -44,7 +44,7 @@ export function* finish(shell: Shell, body: (shell: Shell) => Steps<void>): Step
     const { status } = shell;
     shell.exitStatus = status;
     try {
-      yield* shell.host.interpreter.evaluate(shell, trap);
+      yield* shell.host.interpreter.evaluate(shell, trap, true);
       shell.status = status;
     } catch (reason) {
       shell.status = yield* statusOf(shell, reason);
@@ -60,7 +60,7 @@ function* statusOf(shell: Shell, reason: unknown): Steps<number> {
   if (reason instanceof Signalled) return 128 + reason.signal;
   if (reason instanceof LeaveLoop) return shell.status;
   if (!(reason instanceof AbandonLine)) throw reason;
-  yield* shell.warn(`${shell.name}: line ${shell.line}: ${reason.message}`);
+  yield* shell.warn(`${reason.place ?? shell.place}: ${reason.message}`);
   return reason.code;
 }
 
@@ -77,4 +77,22 @@ export function* ended(process: Process): Steps<number> {
 /** The steps of a subshell that runs statements. */
 export function running(statements: readonly Statement[]): (shell: Shell) => Steps<void> {
   return (shell) => shell.host.interpreter.statements(shell, statements);
+}
+
+/** As {@link running}, for `$(...)` and its like. */
+export function substituting(statements: readonly Statement[]): (shell: Shell) => Steps<void> {
+  const first = statements[0]?.line ?? 1;
+  const isRough = statements.some(
+    ({ lastLine, pipelines }) =>
+      lastLine > first || pipelines.some(({ commands }) => commands.some(({ kind }) => kind !== 'simple')),
+  );
+  return (shell) => {
+    shell.numbering = { shift: shell.ownLine - first, isRough: isRough || shell.numbering.isRough === true };
+    return shell.host.interpreter.statements(shell, statements);
+  };
+}
+
+/** A script keeps a job that has ended, unless by a signal, until `jobs` has shown it. `bash -c` keeps none. */
+export function isListed(shell: Shell, job: Process): boolean {
+  return !job.done || (!shell.fromArgument && job.status <= 128);
 }

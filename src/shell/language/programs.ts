@@ -15,7 +15,8 @@ import { UNOFFERED_COMMANDS } from './unoffered.ts';
 const PROGRAM_PATH = /^(?:\/usr)?(?:\/local)?\/s?bin\/([^/]+)$/;
 
 /** The mistakes behind which coreutils point to their help. */
-const HINTED = /^(?:(?:missing|extra) [\w ]*operand|invalid (?:time interval|floating point)).*$/;
+const HINTED =
+  /^(?:(?:missing|extra) [\w ]*operand|invalid (?:time interval|floating point|mode:)|you must specify).*$/;
 
 const WRITE_ERROR_CODES: ReadonlyMap<string, number> = new Map(
   Object.entries({ awk: 2, diff: 2, egrep: 2, fgrep: 2, grep: 2, jq: 2, ls: 2, sed: 4, sort: 2, tar: 2 }),
@@ -81,7 +82,7 @@ export function* reportFailure(shell: Shell, words: readonly string[], error: un
       ? new Failure(`${error.path === '-' ? 'read' : 'write'} error: ${error.reason}`)
       : error;
   if (!(failure instanceof Failure)) throw failure;
-  const printed = [shell.name, `line ${shell.line}`, ...words.slice(0, 1), failure.message].join(': ');
+  const printed = [shell.place, ...words.slice(0, 1), failure.message].join(': ');
   if (failure instanceof WrongUse)
     complain(shell, failure.kind, words.length > 0 ? words : [shell.statement], printed, failure.code);
   yield* shell.warn(printed);
@@ -109,7 +110,7 @@ function* unknownCommand(shell: Shell, words: readonly string[]): Steps<number> 
   const [name = ''] = words;
   const reason = name.includes('/') ? 'No such file or directory' : 'command not found';
   const starter = STARTERS.get(shell.process?.name.split(' ')[0] ?? '');
-  const printed = starter?.(name) ?? `${shell.name}: line ${shell.line}: ${name}: ${reason}`;
+  const printed = starter?.(name) ?? `${shell.place}: ${name}: ${reason}`;
   complain(shell, 'unknown-command', words, printed, 127);
   yield* shell.warn(printed);
   return 127;
@@ -134,7 +135,7 @@ function* runScriptFile(shell: Shell, name: string, args: readonly string[]): St
   const node = shell.tree.get(shell.path(name));
   if (node.kind !== 'file' || (node.mode & 0o111) === 0) {
     const reason = node.kind === 'folder' ? 'Is a directory' : 'Permission denied';
-    yield* shell.warn(`${shell.name}: line ${shell.line}: ${name}: ${reason}`);
+    yield* shell.warn(`${shell.place}: ${name}: ${reason}`);
     return 126;
   }
   const text = toText(node.read());

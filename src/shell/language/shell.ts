@@ -9,7 +9,8 @@ import type { Command as CommandNode, Statement } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
 import type { Memo } from '../text/memo.ts';
 import { type ComplaintKind, Failure, notModelled } from './leave.ts';
-import type { Frame, Inherited, ReadRecord, ShellFunction, Tables } from './state.ts';
+import { showOwnProcess } from './own-process.ts';
+import type { Frame, Inherited, Numbering, ReadRecord, ShellFunction, Tables } from './state.ts';
 import { Variables } from './variables.ts';
 
 /** Runs in a shell with its arguments and answers its exit code. */
@@ -62,8 +63,8 @@ export interface ShellHost {
 export interface Interpreter {
   statements(shell: Shell, statements: readonly Statement[]): Steps<void>;
   command(shell: Shell, command: CommandNode): Steps<void>;
-  /** Runs a text in this shell, as `eval` does, or `source` with a file. */
-  evaluate(shell: Shell, text: string, isFile?: boolean): Steps<void>;
+  /** Runs a text in this shell, as `eval` does. The lines of a file, or of a signal's trap, count `fromOne`. */
+  evaluate(shell: Shell, text: string, fromOne?: boolean): Steps<void>;
   /** Runs the text of a whole script to its end, as a shell of its own does. */
   script(shell: Shell, text: string): Steps<void>;
   /** Runs a command by its words; `functions` says whether a function of that name comes first. */
@@ -121,9 +122,9 @@ export class Shell {
   statement = '';
   /** Whether lines are counted no further: within `eval`. */
   linesHeld = false;
-  /** $LINENO, which goes on within sourced files and functions, and whether a trap or `eval` holds it. */
+  /** $LINENO, which goes on within sourced files and functions. */
   ownLine = 1;
-  ownLineHeld = false;
+  numbering: Numbering = { shift: 0 };
   /** Of substitutions and `eval`, for `set -x`. */
   level = 1;
   /** $$: the process of the shell that was started as such. */
@@ -165,6 +166,11 @@ export class Shell {
     return this.host.kernel;
   }
 
+  /** What the shell's own messages begin with. */
+  get place(): string {
+    return `${this.frames[0]?.source ?? this.name}: line ${this.ownLine}`;
+  }
+
   get tree(): FileTree {
     // Shells take turns, so the tree can make its files by the mask of the one that asks.
     this.host.files.umask = this.inherited.umask;
@@ -182,8 +188,8 @@ export class Shell {
     const { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner } = this;
     Object.assign(child, { pipeStatus, startedUs, pid, fromArgument, statement, linesHeld, complain, isInner });
     Object.assign(child, { inherited: this.inherited, scriptInput: this.scriptInput, lastWord: this.lastWord });
-    const { tables, ownLine, ownLineHeld, level, notice, command } = this;
-    Object.assign(child, { tables, ownLine, ownLineHeld, level, notice, command, parentTraps: this.traps });
+    const { tables, ownLine, numbering, level, notice, command } = this;
+    Object.assign(child, { tables, ownLine, numbering, level, notice, command, parentTraps: this.traps });
     for (const key of this.inTrap) child.inTrap.add(key);
     child.depth = this.depth + 1;
     child.parentJobs = this.jobs.size > 0 ? this.jobs : this.parentJobs;
@@ -236,6 +242,7 @@ export class Shell {
     if (from === null && path === '.') throw notModelled('looking at a working folder that has been removed');
     if (from === null && !path.startsWith('..')) return '';
     const full = this.tree.resolve(from ?? this.directory, path);
+    showOwnProcess(this, full);
     if (this.inherited.user !== 'root') this.doubtRights(full);
     return path.endsWith('/') && this.tree.find(full)?.kind === 'file' ? `${full}/.` : full;
   }

@@ -39,7 +39,7 @@ function* runAssigned(shell: Shell, command: SimpleCommand, words: readonly (str
     const before = assignment.append ? shell.text(assignment.name) : '';
     yield* trace(shell, `${assignment.name}=${value && traced(value)}`);
     if (shell.variables.find(assignment.name)?.readonly === true)
-      yield* shell.warn(`${shell.name}: line ${shell.line}: ${assignment.name}: readonly variable`);
+      yield* shell.warn(`${shell.place}: ${assignment.name}: readonly variable`);
     else shell.variables.replace(assignment.name, { text: before + value, exported: true });
   }
   if (shell.options.has('xtrace') && assignments.length > 0) yield* trace(shell, words.map(traced).join(' '));

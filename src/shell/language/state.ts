@@ -13,7 +13,16 @@ export interface Inherited {
   readonly limits: ReadonlyMap<string, readonly [string, string]>;
 }
 
+/** How the lines of the text that runs become $LINENO. */
+export interface Numbering {
+  /** `eval`, traps and substitutions count on from the line of their command. */
+  readonly shift: number;
+  /** Within a substitution that bash lays out anew before it counts. */
+  readonly isRough?: boolean;
+}
+
 export interface ShellFunction {
+  readonly numbering: Numbering;
   readonly command: FunctionCommand;
   /** The file that defined it. */
   readonly source: string;

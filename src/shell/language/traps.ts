@@ -9,7 +9,7 @@ export function* runTrap(shell: Shell, key: number | string): Steps<void> {
   const { status, pipeStatus } = shell;
   shell.inTrap.add(key);
   try {
-    yield* shell.host.interpreter.evaluate(shell, text);
+    yield* shell.host.interpreter.evaluate(shell, text, typeof key === 'number');
   } finally {
     shell.inTrap.delete(key);
   }

@@ -66,7 +66,8 @@ function* transfer(shell: Shell, name: 'cp' | 'mv', options: Options, operands: 
   if (to === undefined) throw new Failure('missing file operand');
   if (operands.length === 0) throw new Failure(`missing destination file operand after '${to}'`);
   const intoFolder = shell.tree.find(shell.path(to))?.kind === 'folder' && !options.has('T');
-  if (operands.length > 1 && !intoFolder) throw new Failure(`target '${to}': No such file or directory`);
+  if (operands.length > 1 && !intoFolder)
+    throw new Failure(`target '${to}': ${shell.tree.find(shell.path(to)) ? 'Not a' : 'No such file or'} directory`);
   let status = 0;
   for (const from of operands) {
     const problem = yield* transferOne(shell, { name, options, to, intoFolder }, from);
@@ -100,7 +101,9 @@ function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer,
   if (old !== null && (options.has('n') || (options.has('u') && timeOf(old) >= timeOf(node)))) return '';
   if (target === source || old === node) return `'${from}' and '${shown}' are the same file`;
   if (target.startsWith(`${source}/`))
-    return `cannot ${name === 'cp' ? 'copy' : 'move'} a directory, '${from}', into itself, '${shown}'`;
+    return name === 'cp'
+      ? `cannot copy a directory, '${from}', into itself, '${shown}'`
+      : `cannot move '${from}' to a subdirectory of itself, '${shown}'`;
   if (old?.kind === 'folder' && node.kind !== 'folder')
     return `cannot overwrite directory '${shown}' with non-directory`;
   if (old?.kind === 'file' && node.kind === 'folder')

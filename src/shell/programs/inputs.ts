@@ -87,7 +87,7 @@ export function* readLine(shell: Shell, delimiter = '\n'): Steps<{ text: string;
 /** `10`, `5k`, `2M`; a `+` or `-` before it is kept. @throws Failure when it is no number */
 export function readSize(text: string): number {
   const found = /^\s*([-+]?\d+)(?:(b|[kKMGT])(i?B)?)?$/.exec(text);
-  if (found === null) throw new Failure(`invalid number of lines: '${text}'`);
+  if (found === null) throw new Failure(`invalid number of lines: ‘${text}’`);
   const power = 'KMGT'.indexOf((found[2] ?? '').toUpperCase()) + 1;
   return (
     Number(found[1]) *

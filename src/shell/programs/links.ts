@@ -32,7 +32,8 @@ export const ln = tool(
       }
       if (options.has('s')) tree.put(path, new LinkNode(shell.host.wallMs(), target));
       else {
-        const node = tree.get(shell.path(target));
+        const node = tree.find(shell.path(target));
+        if (node === null) throw new Failure(`failed to access '${target}': No such file or directory`);
         if (node.kind === 'folder') throw new Failure(`${target}: hard link not allowed for directory`);
         node.links++;
         tree.put(path, node);

@@ -73,6 +73,10 @@ export const file = tool(
     const width = Math.max(...paths.map((path) => path.length)) + 2;
     for (const path of paths) {
       const [words, mime] = kindOf(path, shell.tree.find(shell.path(path), options.has('L')));
+      if (mime.startsWith('text/plain'))
+        shell.notice('firedrill: file tells no languages or long lines in a text here');
+      if (words.startsWith('gzip') && !options.has('i', 'type'))
+        shell.notice('firedrill: file leaves out the name, time and size within gzip data here');
       const kind = options.has('i') ? mime : options.has('type') ? mime.split(';')[0] : words;
       yield* shell.print(`${options.has('b') ? '' : `${path}:`.padEnd(width)}${kind}\n`);
     }

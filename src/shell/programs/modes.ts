@@ -15,7 +15,7 @@ export function changeMode(node: Pick<TreeNode, 'kind' | 'mode'>, mode: string):
   for (const part of mode.split(',')) {
     const found = /^([ugoa]*)([-+=])([rwxXst]*)$/.exec(part);
     if (found === null && /^[ugoa]*([-+=][rwxXstugo]*)+$/.test(part)) throw notModelled(`the mode ${part}`);
-    if (found === null) throw new Failure(`invalid mode: '${mode}'`);
+    if (found === null) throw new Failure(`invalid mode: ‘${mode}’`);
     const [, who = '', sign, rights = ''] = found;
     const mask = who === '' ? UMASKED : [...who].reduce((all, each) => all | (WHO[each] as number), 0);
     let bits = 0;

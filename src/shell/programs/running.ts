@@ -285,6 +285,7 @@ export const watch = tool(
     if (words.length === 0) throw new WrongUse('unknown-option', 'a command is missing');
     const everyUs = Math.max(100_000, readDuration(options.text('n') ?? '2'));
     const text = words.join(' ');
+    shell.notice('firedrill: watch prints plain text here; the real one needs a terminal and draws on it');
     // It outlives each of its shells.
     shell.takenOver = false;
     for (;;) {

@@ -74,6 +74,7 @@ export type ToolBody = (shell: Shell, options: Options, operands: string[]) => S
 export function tool(spec: ToolSpec, body: ToolBody): Command {
   const command: Command = function* (shell, args): Steps<number> {
     if (spec.stops === true ? args[0] === '--help' : args.includes('--help')) {
+      shell.notice(`firedrill: ${spec.name} --help lists what is offered here, not the real tool's text`);
       yield* shell.print(`Usage: ${spec.name} ${spec.usage}\n${offered(spec)}`);
       return 0;
     }

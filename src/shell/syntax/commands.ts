@@ -90,7 +90,9 @@ function readCommand(source: Source): Command {
   const compound = readCompound(source, line);
   if (compound === null) return readFunction(source, line) ?? readSimple(source, line);
   const redirections = readRedirections(source);
-  return redirections.length === 0 ? compound : { ...compound, redirections };
+  if (redirections.length === 0) return compound;
+  const hasWords = ['for', 'counting', 'case'].includes(compound.kind);
+  return { knownAt: hasWords ? line : source.line, ...compound, redirections };
 }
 
 function readRedirections(source: Source): Redirection[] {
@@ -122,7 +124,11 @@ function readSimple(source: Source, line: number): Command {
   const words: (Word | Assignment)[] = [];
   const redirections: Redirection[] = [];
   let declares = false;
-  for (;;) {
+  let knownAt = line;
+  for (let read = 0, needed = 1; ; read++) {
+    // A first word could still be the name of a function.
+    if (read === 1) needed += words.length;
+    if (read <= needed) knownAt = source.line;
     skipBlanks(source);
     const redirection = readRedirection(source);
     if (redirection !== null) {
@@ -141,7 +147,7 @@ function readSimple(source: Source, line: number): Command {
     if (DECLARES.includes(next.plain ?? '')) declares = words.length === 1 || declares;
   }
   if (words.length + assignments.length + redirections.length === 0 || source.peek() === '(') source.unexpected();
-  return { kind: 'simple', line, assignments, words, redirections };
+  return { kind: 'simple', line, knownAt, assignments, words, redirections };
 }
 
 function readCompound(source: Source, line: number): Command | null {
@@ -150,9 +156,9 @@ function readCompound(source: Source, line: number): Command | null {
   const within = (): string => source.text.slice(begin + 2, source.at - 2);
   if (source.peek() === '(') {
     const expression = source.peek(1) === '(' ? readExpression(source, 0) : null;
-    if (expression !== null) return { ...base, kind: 'arithmetic', expression, source: within() };
+    if (expression !== null) return { ...base, kind: 'arithmetic', expression, source: within(), knownAt: source.line };
     source.at++;
-    return { ...base, kind: 'subshell', body: closed(source, ')') };
+    return { ...base, kind: 'subshell', body: closed(source, ')'), knownAt: source.line };
   }
   const keyword = source.match(KEYWORD)?.[0];
   switch (keyword) {
@@ -161,7 +167,7 @@ function readCompound(source: Source, line: number): Command | null {
     case '{':
       return { ...base, kind: 'group', body: closed(source, '}') };
     case '[[':
-      return { ...base, kind: 'condition', condition: readCondition(source), source: within() };
+      return { ...base, kind: 'condition', condition: readCondition(source), source: within(), knownAt: source.line };
     case 'if':
       return readIf(source, line);
     case 'while':

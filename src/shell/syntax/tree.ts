@@ -22,6 +22,8 @@ export interface Pipeline {
 
 interface Base {
   readonly line: number;
+  /** Its $LINENO where that may be a later line: how far bash had read when it knew the kind of command. */
+  readonly knownAt?: number;
   readonly redirections: readonly Redirection[];
   /** Of `((`, `[[` and `for ((`: what stands between the brackets. */
   readonly source?: string;

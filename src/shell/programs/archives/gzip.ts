@@ -83,6 +83,17 @@ interface Codec {
 const GZIP: Codec = { name: 'gzip', suffix: '.gz', compress, expand };
 const BZIP2: Codec = { name: 'bzip2', suffix: '.bz2', compress: toBzip2, expand: fromBzip2 };
 
+/** gzip first thinks of ending a block after so many symbols, which take about a byte each. */
+const ONE_BLOCK_BYTES = 4_096;
+
+/** Hands compressed bytes on, and says so where the real tool's would have another size. */
+export function withSizeNotice(shell: Shell, packed: string): string {
+  if (packed.startsWith('BZh')) shell.notice('firedrill: bzip2 packs less tightly here, so sizes and digests differ');
+  else if (packed.startsWith('\x1f\x8b') && packed.length > ONE_BLOCK_BYTES)
+    shell.notice('firedrill: gzip may choose other blocks here, so sizes and digests may differ');
+  return packed;
+}
+
 function plainPath(path: string, bytes: string, options: Options, codec = GZIP): string {
   if (options.last('nN') === 'N' && nameIn(bytes) !== '')
     return path.replace(/[^/]*$/, () => baseName(toText(nameIn(bytes))));
@@ -122,7 +133,7 @@ function* convert(shell: Shell, codec: Codec, path: string, options: Options): S
   };
   if (node === null || options.has('c', 't')) {
     const unpack = codec === GZIP && options.has('f') ? plainBytes : codec.expand;
-    const result = expands ? unpack(bytes) : codec.compress(bytes, settings);
+    const result = expands ? unpack(bytes) : withSizeNotice(shell, codec.compress(bytes, settings));
     return yield* shell.write(1, options.has('t') ? '' : result);
   }
   const suffix = options.text('S') ?? codec.suffix;
@@ -131,7 +142,10 @@ function* convert(shell: Shell, codec: Codec, path: string, options: Options): S
   const target = expands ? plainPath(full, bytes, options, codec) : full + suffix;
   if (shell.tree.find(target) !== null && !options.has('f'))
     throw new Failure(`${baseName(target)} already exists; not overwritten`, codec === GZIP ? 2 : 1);
-  keepAttributes(node, shell.tree.write(target, expands ? codec.expand(bytes) : codec.compress(bytes, settings)));
+  keepAttributes(
+    node,
+    shell.tree.write(target, expands ? codec.expand(bytes) : withSizeNotice(shell, codec.compress(bytes, settings))),
+  );
   if (!options.has('k')) shell.tree.remove(full);
 }
 

@@ -11,7 +11,7 @@ import { readPath } from '../inputs.ts';
 import { keepAttributes, modeText } from '../modes.ts';
 import { type Options, tool } from '../tool.ts';
 import { fromBzip2, toBzip2 } from './bzip2.ts';
-import { compress, expand, plainBytes } from './gzip.ts';
+import { compress, expand, plainBytes, withSizeNotice } from './gzip.ts';
 import type { Member } from './tar-format.ts';
 import { packed, RECORD_BYTES, unpacked } from './tar-format.ts';
 
@@ -81,7 +81,7 @@ function* create(shell: Shell, options: Options, paths: readonly string[], from:
     add(path, node);
   }
   const bytes = packed([...before, ...entries.map(({ name, node }) => ({ name: inside(name), node }))]);
-  const archive = wrapped(bytes, options);
+  const archive = withSizeNotice(shell, wrapped(bytes, options));
   const file = options.text('f') ?? '-';
   if (file === '-') yield* shell.write(1, archive);
   else shell.tree.write(shell.path(file), archive);

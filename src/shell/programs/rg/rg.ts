@@ -121,6 +121,7 @@ function demandModelled(options: Options): void {
 /** ripgrep 13 as it prints to a pipe. */
 export const rg = tool(RG, function* (shell, options, operands) {
   if (options.has('types')) {
+    shell.notice('firedrill: rg --type-list has fewer types here');
     yield* shell.print(typeList(options));
     return 0;
   }
