@@ -5,7 +5,7 @@ import { FileTree } from './kernel/file-tree.ts';
 import type { Kernel } from './kernel/kernel.ts';
 import { Device, Outlet } from './kernel/open-file.ts';
 import { INTERPRETER } from './language/execute.ts';
-import { OWN_PROCESS } from './language/own-process.ts';
+import { OWN_PROCESS, showOwnProcess } from './language/own-process.ts';
 import type { Command, ShellHost } from './language/shell.ts';
 import { ESSENTIAL_PROGRAMS } from './language/unoffered.ts';
 import { PROGRAMS } from './programs/table.ts';
@@ -93,6 +93,7 @@ export function createHost(options: HostOptions): ShellHost {
     locks: new Map(),
     wallMs,
     draw32,
+    showOwnProcess,
   };
 }
 

@@ -7,6 +7,7 @@ it.each([
   ['seq 5000 | gzip', 'gzip may'],
   ['timeout 1 watch date', 'watch prints'],
   ['echo text >a; file a', 'file tells'],
+  ['shopt -s extglob; echo @(a|b)', 'line 1: real bash needs'],
   ['sort --help', 'sort --help'],
   ['rg --type-list', 'rg --type-list'],
   ['ls /proc/self/fd', '/proc/self/fd'],

@@ -7,7 +7,7 @@ import { quotedIfNeeded } from '../text/quote.ts';
 import { assign, evaluate, finished, keyOf, toList } from './assign.ts';
 import type { ExpandedItem } from './expand.ts';
 import { expandList } from './expand.ts';
-import { AbandonLine, asFailure, Failure, notModelled, WrongUse } from './leave.ts';
+import { AbandonLine, asFailure, Failure, isBadArithmetic, notModelled, WrongUse } from './leave.ts';
 import { attributeLetters, valueText } from './operations.ts';
 import { isSpecial } from './options.ts';
 import { reportFailure } from './programs.ts';
@@ -92,9 +92,7 @@ export function* declare(shell: Shell, builtin: string, args: readonly (string |
       yield* store(shell, declaration, on, off, local && !on.has('g'));
     } catch (error) {
       if (isSpecial(shell.options, builtin)) throw error;
-      // Bad arithmetic for an integer gives the line up, as in a subscript.
-      if (error instanceof AbandonLine && error.message.includes('error token'))
-        throw new AbandonLine(`${builtin}: ${error.message}`, error.code, shell.fromArgument);
+      if (isBadArithmetic(error)) throw new AbandonLine(`${builtin}: ${error.message}`, error.code, shell.fromArgument);
       yield* reportFailure(shell, [builtin], asFailure(error));
       status = shell.status;
     }

@@ -112,6 +112,7 @@ function* runPiped(shell: Shell, { commands, withErrors }: Pipeline): Steps<void
     if (command.kind === 'simple') yield* announce(shell, command);
     const child = shell.fork();
     child.last = command;
+    if (command.kind === 'simple') child.loops = shell.loops;
     if (input !== null) child.replaceFile(0, input);
     input = null;
     if (!isLast) {
@@ -272,6 +273,16 @@ function* runInLine(shell: Shell, statement: Statement, abandoned: number): Step
   }
 }
 
+/** bash reads a line or block whole before it runs any of it, so a `shopt` there comes too late for its patterns. */
+function noticeLateExtglob(shell: Shell, statements: readonly Statement[], first: Statement): void {
+  if (shell.options.has('extglob')) return;
+  const together = statements.filter(({ line }) => line >= first.line && line <= first.lastLine);
+  if (/shopt -s[\w ]* extglob.*[?*+@!]\(/s.test(together.map(({ text }) => text).join(';')))
+    shell.notice(
+      `firedrill: line ${first.line}: real bash needs shopt -s extglob before the line or block that uses it`,
+    );
+}
+
 function* runScript(shell: Shell, text: string): Steps<void> {
   const { statements, problem } = yield* readScript(shell, text);
   const [input] = shell.files;
@@ -282,6 +293,7 @@ function* runScript(shell: Shell, text: string): Steps<void> {
     if (shell.options.has('noexec')) break;
     if (shell.options.has('verbose'))
       for (const line of text.split('\n').slice(readTo, statement.lastLine)) yield* shell.warn(line);
+    if (statement.text.includes('extglob')) noticeLateExtglob(shell, statements, statement);
     readTo = statement.lastLine;
     if (input instanceof ScriptInput && input.text === text) {
       const next = statements.find(({ line }) => line > statement.lastLine);

@@ -170,6 +170,7 @@ function* substitute(shell: Shell, body: readonly Statement[]): Steps<string> {
   const child = shell.fork();
   child.replaceFile(1, pipe.openWriter());
   child.level++;
+  child.loops = shell.loops;
   if (!shell.options.has('inherit_errexit') && !shell.options.has('dash')) child.options.delete('errexit');
   shell.substituted = yield* ended(spawn(shell, shell.name, child, substituting(body)));
   shell.status = shell.substituted;

@@ -111,3 +111,8 @@ export function lackingIn(read: () => unknown): string | null {
 export function asFailure(error: unknown): unknown {
   return error instanceof AbandonLine && !error.endsScript ? new Failure(error.message, error.code) : error;
 }
+
+/** In a declaration this gives the line up, where its other mistakes only fail the builtin. */
+export function isBadArithmetic(error: unknown): error is AbandonLine {
+  return error instanceof AbandonLine && error.message.includes('error token');
+}

@@ -58,7 +58,7 @@ export function* finish(shell: Shell, body: (shell: Shell) => Steps<void>): Step
 function* statusOf(shell: Shell, reason: unknown): Steps<number> {
   if (reason instanceof ExitShell || reason instanceof ReturnFromFunction) return reason.code;
   if (reason instanceof Signalled) return 128 + reason.signal;
-  if (reason instanceof LeaveLoop) return shell.status;
+  if (reason instanceof LeaveLoop) return 0;
   if (!(reason instanceof AbandonLine)) throw reason;
   yield* shell.warn(`${reason.place ?? shell.place}: ${reason.message}`);
   return reason.code;

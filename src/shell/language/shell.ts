@@ -9,7 +9,6 @@ import type { Command as CommandNode, Statement } from '../syntax/tree.ts';
 import { toBytes } from '../text/bytes.ts';
 import type { Memo } from '../text/memo.ts';
 import { type ComplaintKind, Failure, notModelled } from './leave.ts';
-import { showOwnProcess } from './own-process.ts';
 import type { Frame, Inherited, Numbering, ReadRecord, ShellFunction, Tables } from './state.ts';
 import { Variables } from './variables.ts';
 
@@ -57,6 +56,8 @@ export interface ShellHost {
   wallMs(): number;
   /** A fresh unsigned 32-bit draw. */
   draw32(): number;
+  /** Makes /proc/self that of a shell which is about to use a path. */
+  showOwnProcess(shell: Shell, path: string): void;
 }
 
 /** What expansions, builtins and programs need of the interpreter that runs them. */
@@ -242,7 +243,7 @@ export class Shell {
     if (from === null && path === '.') throw notModelled('looking at a working folder that has been removed');
     if (from === null && !path.startsWith('..')) return '';
     const full = this.tree.resolve(from ?? this.directory, path);
-    showOwnProcess(this, full);
+    this.host.showOwnProcess(this, full);
     if (this.inherited.user !== 'root') this.doubtRights(full);
     return path.endsWith('/') && this.tree.find(full)?.kind === 'file' ? `${full}/.` : full;
   }

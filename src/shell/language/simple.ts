@@ -4,7 +4,7 @@ import { quotedIfNeeded } from '../text/quote.ts';
 import { assign, keyOf } from './assign.ts';
 import { assignList, type Declaration, declare } from './declare.ts';
 import { expandFields, expandText } from './expand.ts';
-import { AbandonLine, asFailure } from './leave.ts';
+import { AbandonLine, asFailure, isBadArithmetic } from './leave.ts';
 import { isSpecial } from './options.ts';
 import { reportFailure } from './programs.ts';
 import { keepRedirections, withRedirections } from './redirect.ts';
@@ -92,6 +92,7 @@ function* runWords(shell: Shell, words: readonly (string | Declaration)[]): Step
   try {
     shell.status = yield* declare(shell, name, args);
   } catch (error) {
+    if (isBadArithmetic(error)) throw error;
     yield* reportFailure(shell, [name], asFailure(error));
   }
 }
