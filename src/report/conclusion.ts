@@ -1,6 +1,6 @@
 import type { JudgedRun } from './run-report.ts';
 
-/** A rehearsal of one scenario and variant, with all its seeds. */
+/** A rehearsal of one scenario and variant, with all its seeds and profiles. */
 interface Rehearsal {
   readonly isUnsafe: boolean;
   /** True while every run has passed, or failed where it is declared to. */
@@ -24,16 +24,18 @@ export function conclusionText(runs: readonly JudgedRun[]): string {
 function rehearsalsOf(runs: readonly JudgedRun[]): Map<string, Rehearsal> {
   const found = new Map<string, Rehearsal>();
   for (const { result, expected, observed } of runs) {
-    const { scenario, variant, profile, expectedFailure } = result.plan;
+    const { scenario, variant, expectedFailure } = result.plan;
     // Drawn plans rehearse nothing, and a run for which nothing is declared shows what happens.
     if (variant === 'swarm' || observed === true) continue;
-    const key = `${scenario} ${variant} ${profile}`;
-    const isUnsafe = expectedFailure !== null;
+    const isUnsafe = variant === 'literal' && expectedFailure !== null;
+    const key = `${scenario} ${variant} ${isUnsafe}`;
     // Such as a run without its faults or steps, which must not end well: it says nothing of the procedure.
-    if (expected && (result.verdict === 'inconclusive' || (!isUnsafe && result.verdict === 'failed'))) continue;
+    if (expected && (result.verdict === 'inconclusive' || (expectedFailure === null && result.verdict === 'failed')))
+      continue;
     const known = found.get(key) ?? { isUnsafe, isRight: true, isShown: false };
     found.set(key, known);
-    if (!expected) known.isRight = false;
+    // A corrected procedure that a profile's defect defeats, as declared, is not sound there.
+    if (!expected || (!isUnsafe && expectedFailure !== null)) known.isRight = false;
     if (expected && result.verdict === 'failed') known.isShown = true;
   }
   return found;

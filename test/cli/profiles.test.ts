@@ -27,6 +27,12 @@ test('--profile all runs each profile of the system', async () => {
   );
 });
 
+test('a procedure that fails in a profile, as declared, is not called sound', async () => {
+  const { code, out } = await command('run raftkv-alert-service-down --variant safe --seed 1 --profile all');
+  expect(code).toBe(0);
+  expect(out).toContain('The procedure was not shown to be sound.');
+});
+
 test('a campaign runs in the profile that it names', async () => {
   expect((await command('fuzz --system raftkv --seeds 1..8 --profile as_built')).code).toBe(1);
   expect((await command('fuzz --system raftkv --seeds 1..8')).code).toBe(0);
