@@ -2,6 +2,7 @@ import type { FaultPlan } from '../../plan/plan.ts';
 import { cell, cellText, type Line, line, shortNames, type Tone } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
 import { FAULT_WORDS } from '../recording/words.ts';
+import { hostLabel } from './names.ts';
 
 /** Faults that strike now first, then those that did, then those that wait. */
 const FAULT_ORDER = ['active', 'struck', 'over', 'refused', 'waiting'] as const;
@@ -78,7 +79,7 @@ export function clientLines({ layout }: Recording, state: Float64Array): Line[] 
     if (request > 0) sums.flying++;
     sums.answered += value(client, 'acknowledged');
     sums.unknown += unknown;
-    const name = shortNames(hosts[serverCount + client]?.name ?? '');
+    const name = hostLabel(hosts[serverCount + client]?.name ?? '', 4);
     each.push([
       { text: cell(name, 4), tone: 'quiet' },
       { text: cell(request > 0 ? `#${request}...` : 'idle', 9), tone: request > 0 ? 'plain' : 'quiet' },

@@ -1,6 +1,7 @@
-import { cell, type Line, line, type Segment, shortNames, type Tone } from '../line.ts';
+import { cell, type Line, line, type Segment, type Tone } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
 import { LINK_WORDS } from '../recording/words.ts';
+import { hostLabel } from './names.ts';
 
 /** Signs of the states of a link. A cut whose way back is open is a `>`: nothing goes from the row to the column. */
 export const LINK_SIGNS = { open: '.', slow: '~', lossy: '%', held: 'H', cut: 'X', 'one-way': '>' } as const;
@@ -68,7 +69,7 @@ function groupsOf({ layout: { parts } }: Recording): Group[] {
   for (const [host, { kind, name }] of parts.hosts.entries()) {
     if (kind === 'client') clients.push(host);
     else if (kind === 'replica' || kind === 'standby')
-      groups.push({ label: cell(shortNames(name), LABEL_MAX).trimEnd(), hosts: [host] });
+      groups.push({ label: hostLabel(name, LABEL_MAX), hosts: [host] });
   }
   groups.push({ label: 'cl', hosts: clients });
   for (const [host, { kind }] of parts.hosts.entries()) {

@@ -3,6 +3,7 @@ import { cell, cellText, fitLine, type Line, shortNames, type Tone } from '../li
 import type { RowMatch } from '../match.ts';
 import type { Recording } from '../recording/recording.ts';
 import { FLAG, ROW_KINDS, type RowKind } from '../recording/words.ts';
+import { nameCells } from './names.ts';
 
 const TONES: Partial<Readonly<Record<RowKind, Tone>>> = {
   fault: 'bad',
@@ -46,7 +47,7 @@ function logLine(run: Recording, row: number, here: boolean, width: number): Lin
   const wide = width >= 60;
   const name = host < 0 ? '-' : (run.layout.parts.hosts[host]?.name ?? '');
   const time = wide ? cell(instantText(atUs), 11, 'right') : cell(instantText(atUs), 10, 'right');
-  const where = wide ? cell(name, 10) : cell(shortNames(name), 5);
+  const where = wide ? cell(name, nameCells(run, 10, width)) : cell(shortNames(name), 5);
   const tone = TONES[word] ?? 'plain';
   const parts: Line = [
     {

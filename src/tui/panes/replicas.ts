@@ -2,6 +2,7 @@ import type { Column } from '../../engine/look.ts';
 import { cell, cellText, type Line, shortNames, type Tone } from '../line.ts';
 import type { Recording } from '../recording/recording.ts';
 import { PROCESS_WORDS } from '../recording/words.ts';
+import { nameCells, ROOMY } from './names.ts';
 
 /** Columns of the wide table; a narrow one leaves out the system's own columns, the narrowest shortens names, too. */
 const WIDE = 80;
@@ -16,16 +17,17 @@ const NUMBERS = [
 /** One line a server: what it is, where it stands, what it has in use. `>` marks the host of the present event. */
 export function replicaLines(run: Recording, state: Float64Array, host: number, width: number): Line[] {
   const wide = width >= WIDE;
-  const nameWidth = width < NARROW ? shortWidth(run) : 11;
+  const nameWidth = width < NARROW ? shortWidth(run) : nameCells(run, 11, width);
+  const roleWidth = width < ROOMY ? 7 : 11;
   const { heads, columns } = run.layout.parts;
   const numbers = NUMBERS.map(([name, cells]) => cell(heads[name], cells, 'right'));
   const own = columns.map((column) => cell(column.head, column.width, 'right'));
   const head = wide
-    ? ` ${cell('host', 11)} process  role    status      ${[...numbers, ...own].join('')}`
+    ? ` ${cell('host', nameWidth)} process  ${cell('role', roleWidth)} status      ${[...numbers, ...own].join('')}`
     : ` ${cell(width < NARROW ? '' : 'host', nameWidth)} process  status     ${numbers[0]} ${heads.held}/${heads.settled}`;
   const lines: Line[] = [[{ text: head, tone: 'quiet' }]];
   for (let server = 0; server < run.layout.parts.serverCount; server++) {
-    lines.push(replicaLine(run, state, { server, here: server === host, wide, nameWidth }));
+    lines.push(replicaLine(run, state, { server, here: server === host, wide, nameWidth, roleWidth }));
   }
   return lines;
 }
@@ -41,9 +43,14 @@ interface Place {
   readonly here: boolean;
   readonly wide: boolean;
   readonly nameWidth: number;
+  readonly roleWidth: number;
 }
 
-function replicaLine({ layout }: Recording, state: Float64Array, { server, here, wide, nameWidth }: Place): Line {
+function replicaLine(
+  { layout }: Recording,
+  state: Float64Array,
+  { server, here, wide, nameWidth, roleWidth }: Place,
+): Line {
   const value = (name: Parameters<typeof layout.server>[1]): number => state[layout.server(server, name)] as number;
   const process = PROCESS_WORDS[value('process')] ?? '?';
   const role = layout.parts.words[value('role')] ?? '?';
@@ -67,7 +74,10 @@ function replicaLine({ layout }: Recording, state: Float64Array, { server, here,
   return [
     first,
     { text: cell(process, 9), tone: processTone },
-    { text: cell(role === 'primary' ? 'PRIMARY' : role, 8), tone: role === 'primary' ? 'title' : 'plain' },
+    {
+      text: `${cell(role === 'primary' ? 'PRIMARY' : role, roleWidth)} `,
+      tone: role === 'primary' ? 'title' : 'plain',
+    },
     { text: cell(status, 12), tone: statusTone },
     ...NUMBERS.map(([number, cells]) => ({ text: cell(String(value(number)), cells, 'right'), tone: numbers })),
     ...layout.parts.columns.map(({ width, unit, warnAbove = Infinity }, column) => {

@@ -1,0 +1,20 @@
+import { cell, shortNames } from '../line.ts';
+import type { Recording } from '../recording/recording.ts';
+
+/** A pane of this width has room for long names. */
+export const ROOMY = 104;
+const NAME_MAX = 20;
+
+/** Cells for a host's name: `usual`, or as many as the longest needs where the pane has room. */
+export function nameCells({ layout }: Recording, usual: number, width: number): number {
+  if (width < ROOMY) return usual;
+  return Math.min(NAME_MAX, Math.max(usual, ...layout.parts.hosts.map(({ name }) => name.length)));
+}
+
+/** A name in few cells. Long ones often begin alike, so they go by their initials: `blockchain-node-3` is `bn3`. */
+export function hostLabel(name: string, cells: number): string {
+  const short = shortNames(name);
+  if (short.length <= cells || !short.includes('-')) return cell(short, cells).trimEnd();
+  const initials = name.split('-').map((part) => (/^\d+$/.test(part) ? part : part.slice(0, 1)));
+  return cell(initials.join(''), cells).trimEnd();
+}

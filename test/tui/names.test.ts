@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { hostLabel, nameCells } from '../../src/tui/panes/names.ts';
+import { smallRun } from './kit.ts';
+
+test('long names that begin alike get labels that differ', () => {
+  const names = ['replica-2', 'k2-prefect-db', 'k2-prefect-worker', 'coordinator-10', 'warehouse'];
+  expect(names.map((name) => hostLabel(name, 4))).toEqual(['r2', 'kpd', 'kpw', 'c10', 'war~']);
+});
+
+test('a wide pane shows the longest name whole', () => {
+  const run = smallRun();
+  expect([80, 120].map((width) => nameCells(run, 4, width))).toEqual([4, 'replica-0'.length]);
+});
