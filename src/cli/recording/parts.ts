@@ -13,7 +13,7 @@ export function partsOf(engine: Engine): RecordedParts {
     heads: subject.screen?.heads ?? { term: 'term', held: 'held', settled: 'done' },
     columns: columnsOf(engine).map(({ read: _, ...column }) => column),
     words: ['-'],
-    serverCount: subject.servers.length,
+    serverCount: hosts.filter(({ role }) => role === 'replica' || role === 'standby').length,
     clientCount: hosts.filter(({ role }) => role === 'client').length,
     faultCount: plan.faults.length,
     alertCount: plan.alerts?.rules.length ?? 0,
