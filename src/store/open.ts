@@ -21,8 +21,9 @@ export function openDatabase(path: string, busyMs: number = BUSY_MS): Database.D
   try {
     // Resolved, so that `:memory:` and `file:` are file names like any other.
     database = new Database(resolve(path), { timeout: busyMs });
-    checkContent(database, path);
-    if (database.pragma('journal_mode = WAL', { simple: true }) !== 'wal') throw noWalError(path);
+    // One snapshot: another process may be making the same database.
+    database.transaction(checkContent)(database, path);
+    if (switchToWal(database, busyMs) !== 'wal') throw noWalError(path);
     database.pragma('synchronous = NORMAL');
     database.pragma('foreign_keys = ON');
     migrate(database);
@@ -30,6 +31,19 @@ export function openDatabase(path: string, busyMs: number = BUSY_MS): Database.D
   } catch (error) {
     database?.close();
     throw storeError(path, error);
+  }
+}
+
+/** SQLite does not wait here as it does elsewhere: of two processes that switch at once, it refuses one. */
+function switchToWal(database: Database.Database, busyMs: number): unknown {
+  const untilMs = performance.now() + busyMs;
+  for (;;) {
+    try {
+      return database.pragma('journal_mode = WAL', { simple: true });
+    } catch (error) {
+      const isBusy = error instanceof Database.SqliteError && error.code.startsWith('SQLITE_BUSY');
+      if (!isBusy || performance.now() >= untilMs) throw error;
+    }
   }
 }
 
