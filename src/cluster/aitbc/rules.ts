@@ -11,6 +11,7 @@ const PRODUCT_GUARDS = [
   'health-asks-database',
   'peer-routes',
   'pod-tools',
+  'leave-standby',
   'runbook-names',
   'chain-volume',
   'durable-mempool',

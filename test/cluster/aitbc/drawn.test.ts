@@ -89,3 +89,9 @@ it('wrong settings and parameters of its own faults are told with their places',
     'fault load.surge is not known',
   );
 });
+
+it.each([15_227, 19_805])('coordinators leave a former primary that refuses their writes (seed %i)', async (seed) => {
+  const plan = drawPlan(seed);
+  expect((await run(plan)).verdict).toBe('passed');
+  expect((await run({ ...plan, guardsOff: ['leave-standby'] })).property).toBe('INV-RECOVERS');
+});

@@ -31,6 +31,8 @@ const REDIS_TIMEOUT_US: Us = 5 * SECOND;
 const CACHE_S = 300;
 /** Between the work of a request and its answer, where a kill leaves the one without the other. */
 const RENDER_US: Us = 2 * MS;
+/** PostgreSQL's read_only_sql_transaction. */
+const READ_ONLY = '25006';
 
 /** The API. Jobs are in PostgreSQL; sessions, the reservation and the cache of offers are in Redis. */
 export class Coordinator extends Service {
@@ -78,6 +80,8 @@ export class Coordinator extends Service {
     const answer = yield* attempt(task);
     if (answer instanceof Failure) {
       if (answer.code === '401' || answer.code === '404') throw answer;
+      // A login that a partition held back may reach the old primary when it has become a standby.
+      if (answer.code === READ_ONLY && this.around.holds('leave-standby')) this.pool.closeIdle();
       this.host.log('error', () => `${route} failed: ${answer.message}`);
       throw new Failure('500', 'Internal Server Error');
     }
