@@ -1,3 +1,4 @@
+import { deepStrictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { DiskOp } from '../../src/sim/api.ts';
@@ -37,6 +38,36 @@ describe('reads and writes', () => {
     const op = event.ref as DiskOp;
     expect([event.a, op.token, op.tag, op.kind]).toEqual([3, 17, 23, 'write']);
     expect(event.atUs).toBeGreaterThanOrEqual(b.disk.options.writeLatencyUsMin);
+  });
+});
+
+describe('a file that is removed', () => {
+  function replace(b: ReturnType<typeof bench>, value: number): void {
+    b.disk.removeFile('zone');
+    b.disk.createFile('zone', S);
+    b.disk.poke('zone', 0, filled(8, value), true);
+    b.disk.syncAll();
+  }
+
+  test('gives its memory to the next one, but none of its bytes', () => {
+    const b = bench();
+    for (let value = 1; value <= 100; value++) {
+      replace(b, value);
+      expect(readNow(b, 'zone', 7, 2)).toEqual(Uint8Array.of(value, 0));
+      writeNow(b, 'zone', 0, filled(S, value));
+      syncNow(b, 'zone');
+    }
+    expect(b.disk.allocatedBytes).toBeLessThanOrEqual(4 * S);
+  });
+
+  test('is still there for a read that was under way', () => {
+    const b = bench();
+    replace(b, 1);
+    b.disk.read(1, 'zone', 0, 8, 0, 0);
+    replace(b, 2);
+    const op = b.core.next()!.ref as DiskOp;
+    b.disk.complete(op);
+    expect(op.bytes).toEqual(filled(8, 1));
   });
 });
 
@@ -107,7 +138,7 @@ describe('against a naive model', () => {
             expect(b.disk.complete(op)).toBe(true);
             const model = models[FILES.indexOf(op.file)]!;
             if (op.kind === 'read') {
-              expect(op.bytes).toEqual(model.cached.slice(op.offsetBytes, op.offsetBytes + op.lengthBytes));
+              deepStrictEqual(op.bytes, model.cached.slice(op.offsetBytes, op.offsetBytes + op.lengthBytes));
               const from = Math.floor(op.offsetBytes / sectorBytes) * sectorBytes;
               const to = Math.ceil((op.offsetBytes + op.lengthBytes) / sectorBytes) * sectorBytes;
               const flushed = model.cached.subarray(from, to);
@@ -122,8 +153,8 @@ describe('against a naive model', () => {
             }
           }
           for (const [index, model] of models.entries()) {
-            expect(b.disk.peekCached(FILES[index]!, 0, SIZE)).toEqual(model.cached);
-            expect(b.disk.peekDurable(FILES[index]!, 0, SIZE)).toEqual(model.durable);
+            deepStrictEqual(b.disk.peekCached(FILES[index]!, 0, SIZE), model.cached);
+            deepStrictEqual(b.disk.peekDurable(FILES[index]!, 0, SIZE), model.durable);
           }
         }
         expect(b.core.ledger.entries).toEqual([]);

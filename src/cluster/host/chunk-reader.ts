@@ -43,7 +43,8 @@ export class ChunkReader {
     if (chunk === 0) this.whole(job, op);
     else job.chunks[chunk - 1] = op.error === '' ? op.bytes : null;
     job.open--;
-    if (job.open === 0) job.done(job.chunks);
+    // Handed over, or a whole journal would stay in memory for as long as the process lives.
+    if (job.open === 0) job.done(job.chunks.splice(0));
     return true;
   }
 

@@ -166,6 +166,7 @@ export class Directory {
       for (const sector of former.sectors) {
         if (sector !== null && sector.damageHigh > sector.damageLow) clearDamage(this.context, former, sector);
       }
+      former.discard();
     }
     if (file === null) this.durable.delete(name);
     else this.durable.set(name, file);

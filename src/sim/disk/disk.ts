@@ -152,6 +152,7 @@ export class Disk extends DiskVolume {
       target,
     );
     if (target === null) request.error = 'ENOENT';
+    else target.requestCount++;
     return request;
   }
 
@@ -205,6 +206,7 @@ export class Disk extends DiskVolume {
         this.completeSync(request);
         break;
     }
+    if (request.target !== null) request.target.requestCount--;
     if (request.error !== '') this.refusedTo = request.incarnation;
     return true;
   }
@@ -246,6 +248,7 @@ export class Disk extends DiskVolume {
     this.epoch++;
     this.writing?.clear();
     this.queue.reset();
+    for (const file of this.directory.all()) file.requestCount = 0;
     losePower(this.context, this.directory, label, { mode, survivePer65536, tearPer65536 });
   }
 }

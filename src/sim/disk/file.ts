@@ -31,6 +31,8 @@ export class DiskFile {
   ghosts: Map<number, DamagedRange> | null;
   /** The disk under it is gone. */
   lost: boolean;
+  /** Requests under way: like an open descriptor, each still sees the file after its name is gone. */
+  requestCount: number;
   open: SyncSet;
   /** In the order of issue. */
   readonly inFlight: SyncSet[];
@@ -52,6 +54,7 @@ export class DiskFile {
     this.keepsHistory = false;
     this.ghosts = null;
     this.lost = false;
+    this.requestCount = 0;
     this.open = new SyncSet();
     this.inFlight = [];
     this.context = context;
@@ -291,6 +294,16 @@ export class DiskFile {
       core.ledger.clear(host, former, sector.index, core.nowUs);
       const moved = core.ledger.damage(entry.label, entry.faultClass, host, name, sector.index, core.nowUs);
       moved.tookUs = entry.tookUs;
+    }
+  }
+
+  /** No name leads here any more, and no power loss brings one back: its memory goes to other files. */
+  discard(): void {
+    if (this.requestCount > 0) return;
+    const { pool } = this.context;
+    for (const sector of this.cutSectors(0)) {
+      if (sector === null) continue;
+      for (const buffer of [sector.durable, sector.overlay, sector.previous]) if (buffer !== null) pool.release(buffer);
     }
   }
 
