@@ -4,7 +4,7 @@
 //   node scripts/paired.mjs OTHER [--pairs 7] [healthy] [swarm] [clients] [replicas] [fuzz] [start]
 import { fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -27,7 +27,10 @@ async function serve(root) {
 
 /** A warm process; each call of the result gives the events a CPU second of one more pass. */
 async function warm(root, plans) {
-  const child = fork(fileURLToPath(import.meta.url), [root]);
+  // Each build with the flags that it gives its own workers; 0.1.0 has one.
+  const own = join(root, 'dist/campaign/collector-flags.js');
+  const execArgv = existsSync(own) ? (await import(pathToFileURL(own))).collectorFlags() : ['--single-threaded-gc'];
+  const child = fork(fileURLToPath(import.meta.url), [root], { execArgv });
   child.on('exit', () => process.exit(70));
   const pass = async () => {
     child.send(plans);

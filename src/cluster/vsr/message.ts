@@ -140,6 +140,10 @@ export function draft(kind: VsrKind, epoch: number, view: number): Draft {
   };
 }
 
+// The first large number in one of these would make V8 box that field in every message, and at times rebuild each new
+// message as well (`node --trace-migration`). A field that has once held no number takes all numbers as they come.
+Object.assign(draft('prepare', 0, 0), { id0: null, id1: null, nonce: null, timeUs: null });
+
 /** Sets the identity (R20: view and op, or client and request), size and digest of a filled draft. */
 export function seal(message: Draft, id0: number, id1: number, release = 0): VsrMessage {
   message.release = release;
