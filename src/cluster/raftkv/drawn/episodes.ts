@@ -101,21 +101,34 @@ export const blackout: Episode = (script, atUs) => {
   return 5 * SECOND;
 };
 
-/** A follower falls behind a leader that compacts, and something happens while it catches up. */
-export const straggler: Episode = (script, atUs) => {
-  const { draw } = script;
-  Object.assign(script.settings, {
+function compactEagerly({ settings, draw }: Script): void {
+  Object.assign(settings, {
     trailingLogs: draw.int(0, 4),
     raftSnapshotEntries: 4,
     stalePercent: 60,
     raftSnapshotIntervalUs: SECOND,
   });
+}
+
+/** A follower falls behind a leader that compacts, and something happens while it catches up. */
+export const straggler: Episode = (script, atUs) => {
+  const { draw } = script;
+  compactEagerly(script);
   const away = draw.chance(3, 4)
     ? script.cut(at(atUs), draw.pick([LEADER, script.follower()]), draw.int(2 * SECOND, 5 * SECOND))
     : script.down(at(atUs), script.follower());
   const mark = draw.pick(['snapshot-chunk-taken', 'snapshot-installed', 'snapshot-installed', 'log-compacted']);
   if (draw.chance(2, 3)) script.blow(next(mark, away, script.soon()), draw.pick([REACHER, REACHER, LEADER]));
   return 6 * SECOND;
+};
+
+/** A follower catches up by a snapshot, is cut off again at once, and serves stale reads from what it was sent. */
+export const latecomer: Episode = (script, atUs) => {
+  const { draw } = script;
+  compactEagerly(script);
+  const away = script.cut(at(atUs), script.follower(), draw.int(3 * SECOND, 5 * SECOND));
+  script.cut(next('snapshot-installed', away), REACHER, 2 * SECOND);
+  return 8 * SECOND;
 };
 
 /** A leader is cut off with many entries, and its successor compacts its log at once. */
