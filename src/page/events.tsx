@@ -1,3 +1,4 @@
+import { Component } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { ReportDetail } from '../report/model.ts';
 import type { TraceEntry } from '../report/trace-model.ts';
@@ -148,7 +149,18 @@ interface EventRowProps extends Row {
   readonly onChoose: (place: number) => void;
 }
 
-function EventRow({ record: { index, atUs, kind, detail }, place, host, tone, onChoose }: EventRowProps) {
+/** There are thousands, and a key changes two of them. */
+class EventRow extends Component<EventRowProps> {
+  override shouldComponentUpdate({ record, tone }: EventRowProps): boolean {
+    return record !== this.props.record || tone !== this.props.tone;
+  }
+
+  override render() {
+    return rowOf({ ...this.props, onChoose: (place) => this.props.onChoose(place) });
+  }
+}
+
+function rowOf({ record: { index, atUs, kind, detail }, place, host, tone, onChoose }: EventRowProps) {
   return (
     <tr data-event={index} data-place={place} class={tone} onClick={() => onChoose(place)}>
       <td class="number">

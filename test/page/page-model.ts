@@ -21,7 +21,10 @@ async function makeFullModel(): Promise<ReportModel> {
   // Fails within a second: acknowledgements leave before anything is synced.
   const traced = await traceRun({ ...goldenPlan(3), guardsOff: ['fsync'] }, runPlan);
   const detail = detailOfTrace(traced, { ...run, explanation: HOSTILE });
-  const shown = { ...detail, trace: { ...detail.trace, hosts: hostile(detail.trace.hosts) } };
+  // Every test lays this page out anew; a list of full length is in campaign.test.ts.
+  const { records: all } = detail.trace;
+  const records = all.filter(({ index }, place) => place >= all.length - 600 || detail.chain.includes(index));
+  const shown = { ...detail, trace: { ...detail.trace, records, hosts: hostile(detail.trace.hosts) } };
   return {
     ...model,
     kind: 'campaign',

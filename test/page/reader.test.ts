@@ -31,7 +31,7 @@ describe.skipIf(CHROMIUM === undefined)('where a reader stands', () => {
     const { records } = detail.trace;
     // A failure in the midst, as it is where a run goes on after it.
     const [signature] = model.signatures;
-    const findings = [{ ...detail.findings[0]!, atUs: records[1_500]!.atUs }];
+    const findings = [{ ...detail.findings[0]!, atUs: records[400]!.atUs }];
     const signatures = [{ ...signature!, detail: { ...detail, findings } }];
     const { page, heard } = await opened({ ...model, signatures }, '#/failure/1');
     const failed = records.findLastIndex(({ atUs }) => atUs <= findings[0]!.atUs);
