@@ -1,7 +1,7 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type YAMLMap } from 'yaml';
 import { collecting, type Diagnostic, InputError, type Located } from '../input/diagnostics.ts';
 import { suggestion } from '../input/issues.ts';
-import { parseYamlNodes } from '../input/yaml.ts';
+import { sharedYamlNodes } from '../input/yaml.ts';
 
 /** One mapping of the file with its path; every getter throws an `InputError` at the place of the mistake. */
 export class LocatedMap {
@@ -132,7 +132,7 @@ export class LocatedYaml {
 
   /** @throws InputError on an error of YAML */
   constructor(file: string, text: string, mistakes: Diagnostic[]) {
-    const { value, located } = parseYamlNodes(text, file);
+    const { value, located } = sharedYamlNodes(text, file);
     this.mistakes = mistakes;
     this.located = located;
     this.document = value;

@@ -41,7 +41,8 @@ export async function readCommandLine(argv: readonly string[], version: string):
     })
     .detectLocale(false)
     .exitProcess(false)
-    .wrap(WIDTH)
+    // yargs lays out the help after every command, wanted or not, and wrapping is most of that work.
+    .wrap(argv.some((word) => /^-*h(elp)?\b/.test(word)) ? WIDTH : null)
     .strict()
     .demandCommand(1, 'no command was given')
     .help('help')

@@ -25,7 +25,12 @@ export function commitAround(cwd: string): Commit {
   }
 }
 
+/** Asked once: the code that a process has loaded stays the same whatever becomes of the checkout. */
+const asked = new Map<string, Commit>();
+
 /** The commit of firedrill's own checkout. An installed package has none: the repository around it is somebody else's. */
 export function ownCommit(root: string = fileURLToPath(new URL('../../', import.meta.url))): Commit {
-  return existsSync(join(root, '.git')) ? commitAround(root) : NONE;
+  const commit = asked.get(root) ?? (existsSync(join(root, '.git')) ? commitAround(root) : NONE);
+  asked.set(root, commit);
+  return commit;
 }

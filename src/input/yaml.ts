@@ -42,6 +42,18 @@ export function parseYamlNodes(text: string, file: string): Parsed<Document> {
   return { value: document, located };
 }
 
+const KEPT_MAX = 32;
+const kept = new Map<string, Parsed<Document>>();
+
+/** The same for a text that comes again and again, as alert rules do with each run. Callers share the nodes: read only. */
+export function sharedYamlNodes(text: string, file: string): Parsed<Document> {
+  const key = `${file}\0${text}`;
+  const parsed = kept.get(key) ?? parseYamlNodes(text, file);
+  if (kept.size >= KEPT_MAX) kept.clear();
+  kept.set(key, parsed);
+  return parsed;
+}
+
 /** The same as plain values. */
 export function parseYaml(text: string, file: string): Parsed {
   const { value, located } = parseYamlNodes(text, file);

@@ -1,5 +1,6 @@
 import { hi32 } from './mix.ts';
 import type { Us } from './time.ts';
+import { wordText } from './words.ts';
 
 /** Kinds of trace records: what an event was. The numbers enter the hash. */
 export const RECORD = {
@@ -84,7 +85,6 @@ export class Trace {
 
   /** The hash as 16 hexadecimal digits. */
   hash(): string {
-    const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
-    return hex(this.lane0) + hex(this.lane1);
+    return wordText(this.lane0) + wordText(this.lane1);
   }
 }

@@ -16,3 +16,8 @@ export function blockWords(bytes: Uint8Array, start: number, end: number): Int32
   }
   return words;
 }
+
+/** A word as eight hexadecimal digits. In halves, because V8 prints numbers from 2^31 on by floating-point division. */
+export function wordText(word: number): string {
+  return (word >>> 16).toString(16).padStart(4, '0') + (word & 0xffff).toString(16).padStart(4, '0');
+}

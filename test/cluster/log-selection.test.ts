@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok, strictEqual } from 'node:assert';
 import { describe, expect, it } from 'vitest';
-import { type Header, type Sum, sumText, ZERO_SUM } from '../../src/cluster/storage/prepare.ts';
+import { type Header, type Sum, sameSum, sumText, ZERO_SUM } from '../../src/cluster/storage/prepare.ts';
 import { type Selection, selectLog, type Vote } from '../../src/cluster/vsr/log-selection.ts';
 
 /** Three replicas: quorums of two, two denials to drop. */
@@ -44,6 +44,9 @@ function growths(log: readonly Header[], view: number): (readonly Header[])[] {
 }
 
 const logText = (log: readonly Header[]): string => log.map((each) => sumText(each.sum)).join();
+
+const beginsWith = (log: readonly Header[], prefix: readonly Header[]): boolean =>
+  prefix.every(({ sum }, at) => at < log.length && sameSum(sum, log[at]!.sum));
 
 /** Views 0 to 2; view 2 may have begun from what view 1 left or, where nobody saw view 1, from what view 0 left. */
 function histories(): History[] {
@@ -121,7 +124,7 @@ function longestCommitted(history: History, voters: readonly Replica[], silent: 
       const acknowledged = voters.filter((voter) => mayHaveAcknowledged(voter, view, log.length)).length + silent;
       // Later views began with all that was committed before them: the induction that the selection itself keeps up.
       const carried = history.started.every((began, later) => {
-        return later <= view || later > newest || logText(began.slice(0, log.length)) === logText(log);
+        return later <= view || later > newest || beginsWith(began, log);
       });
       if (acknowledged >= 2 && carried && log.length > longest.length) longest = log;
     }
@@ -149,12 +152,16 @@ function judgeAllWorlds(voterCount: number): Map<string, Judged> {
   const judged = new Map<string, Judged>();
   for (const history of histories()) {
     const replicas = replicasOf(history);
+    const texts = new Map(replicas.map((replica) => [replica, voteText(voteOf(history, replica, 0))]));
     const choose = (voters: readonly Replica[], from: number): void => {
       if (voters.length === voterCount) {
-        const votes = voters.map((voter, number) => voteOf(history, voter, number));
-        const key = votes.map(voteText).sort().join(' ');
+        const key = voters
+          .map((voter) => texts.get(voter))
+          .sort()
+          .join(' ');
         let entry = judged.get(key);
         if (entry === undefined) {
+          const votes = voters.map((voter, number) => voteOf(history, voter, number));
           entry = { votes, selection: selectLog(votes, THREE), committed: new Map(), worlds: 0 };
           judged.set(key, entry);
         }
@@ -241,7 +248,7 @@ describe.each([
 
   it('does not depend on the order of the votes', () => {
     for (const { votes, selection } of judged.values()) {
-      expect(selectLog([...votes].reverse(), THREE)).toEqual(selection);
+      deepStrictEqual(selectLog([...votes].reverse(), THREE), selection);
     }
   });
 });

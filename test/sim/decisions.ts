@@ -59,7 +59,7 @@ function listenToPackets(world: World, enter: Enter): void {
   const { network } = world;
   const send = network.send.bind(network);
   const schedule = world.schedule.bind(world);
-  const ordinary: string[] = [];
+  const ordinary: number[][] = [];
   for (let from = 0; from < network.hostCount; from++) {
     for (let to = 0; to < network.hostCount; to++) ordinary.push(optionsOf(network.link(from, to)));
   }
@@ -72,7 +72,7 @@ function listenToPackets(world: World, enter: Enter): void {
   network.send = (from, to, message) => {
     const link = network.link(from, to);
     const index = from * network.hostCount + to;
-    const degraded = optionsOf(link) !== ordinary[index];
+    const degraded = optionsOf(link).some((value, at) => value !== ordinary[index]![at]);
     const identity = `${from}/${to}/${message.tag}/${message.id0 | 0}/${message.id1 | 0}`;
     const attempt = (attempts[index] as Attempts).next(message.tag, message.id0, message.id1);
     const { corrupted } = link;
@@ -84,9 +84,9 @@ function listenToPackets(world: World, enter: Enter): void {
   };
 }
 
-function optionsOf(link: LinkOptions): string {
+function optionsOf(link: LinkOptions): number[] {
   const rates = [link.lossPer65536, link.duplicatePer65536, link.reorderPer65536, link.corruptPer65536];
-  return [link.latencyUsMin, link.latencyUsMean, ...rates, link.reorderUsMax, link.bytesPerMs, link.queueMax].join(' ');
+  return [link.latencyUsMin, link.latencyUsMean, ...rates, link.reorderUsMax, link.bytesPerMs, link.queueMax];
 }
 
 function listenToTimers(machine: Machine, enter: Enter): void {

@@ -21,7 +21,7 @@ function planOf(seed: number): RunPlan {
 }
 
 interface Run {
-  readonly records: readonly string[];
+  readonly records: readonly TraceRecord[];
   readonly steps: Steps;
   readonly decisions: Decisions;
   /** By label: how many events were over, and how many records stood, when the fault first took effect. */
@@ -46,7 +46,7 @@ async function run(plan: RunPlan): Promise<Run> {
   };
   runDrawn(simulation.engine);
   return {
-    records: world.trace.records.filter(isEvent).map(line),
+    records: world.trace.records.filter(isEvent),
     steps,
     decisions,
     effects,
@@ -65,9 +65,7 @@ function countEvents(records: readonly TraceRecord[], before: number): number {
   return count;
 }
 
-function line({ atUs, kind, host, a, b, c, text }: TraceRecord): string {
-  return `${atUs} ${kind} ${host} ${a} ${b} ${c} ${text}`;
-}
+const COMPARED = ['atUs', 'kind', 'host', 'a', 'b', 'c', 'text'] as const;
 
 /** Index of the first difference; the length when there is none. */
 function firstDifference(left: readonly string[], right: readonly string[], length: number): number {
@@ -108,8 +106,10 @@ function judgeEvents(label: string, full: Run, rest: Run): void {
   const records = effect?.records ?? full.records.length;
   expect(events).toBeGreaterThan(100);
   expect([label, firstDifference(full.steps.hashes, rest.steps.hashes, events)]).toEqual([label, events]);
-  const parted = firstDifference(full.records, rest.records, records);
-  expect([label, full.records.slice(parted, records)[0]]).toEqual([label, undefined]);
+  const parted = full.records
+    .slice(0, records)
+    .find((record, at) => COMPARED.some((key) => record[key] !== rest.records[at]?.[key]));
+  expect([label, parted]).toEqual([label, undefined]);
 }
 
 /** The first, a middle and the last fault of a plan. */

@@ -56,7 +56,7 @@ function withoutOneDetail(model: ReportModel, shown: ReportModel): ReportModel |
 
 /** Nothing of the report can become markup: its data are base64, the few words outside them character references. */
 function pageOf(model: ReportModel, { script, style, chartStyle }: PageParts): string {
-  const data = gzipSync(JSON.stringify(model), { level: 9 }).toString('base64');
+  const data = gzipSync(JSON.stringify(model)).toString('base64');
   const policy = [
     "default-src 'none'",
     `script-src ${hashOf(script)}`,

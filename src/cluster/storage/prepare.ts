@@ -1,3 +1,5 @@
+import { wordText } from '../../sim/words.ts';
+
 /** A 128-bit digest as four 32-bit signed integers. Compare with {@link sameSum}; never by identity alone. */
 export interface Sum {
   readonly a: number;
@@ -14,8 +16,7 @@ export function sameSum(left: Sum, right: Sum): boolean {
 
 /** A sum as 32 hexadecimal digits, for texts. */
 export function sumText(sum: Sum): string {
-  const hex = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
-  return hex(sum.a) + hex(sum.b) + hex(sum.c) + hex(sum.d);
+  return wordText(sum.a) + wordText(sum.b) + wordText(sum.c) + wordText(sum.d);
 }
 
 /**
