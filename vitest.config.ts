@@ -17,18 +17,27 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
 
 /** These mostly start programs. That costs much more from a process that has grown by all the other tests. */
 const STARTERS = [
-  'test/campaign/bisect.test.ts',
+  'test/campaign/{bisect,bullmq,coordinator,fuzz,isolation,pool}.test.ts',
   'test/cli/{commit,examples-ci,main}.test.ts',
   'test/examples/*.test.ts',
   'test/node/{examples,like-node}.test.ts',
+  'test/readme.test.ts',
+  'test/store/{crash,race}.test.ts',
   'test/tui/tmux.test.ts',
 ];
+
+/** The syntax trees of all sources would stay in the process, for every later collection to go through. */
+const TIDY = ['test/tidy.test.ts'];
 
 export default defineConfig({
   test: {
     projects: [
       { extends: true, test: { name: 'programs', include: STARTERS } },
-      { extends: true, test: { name: 'sources', include: ['test/**/*.test.{ts,tsx}'], exclude: STARTERS } },
+      {
+        extends: true,
+        test: { name: 'sources', include: ['test/**/*.test.{ts,tsx}'], exclude: [...STARTERS, ...TIDY] },
+      },
+      { extends: true, test: { name: 'tidy', include: TIDY } },
     ],
     // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
     testTimeout: 180_000,
@@ -41,7 +50,8 @@ export default defineConfig({
     },
     setupFiles: ['test/support/own-systems.ts'],
     pool: 'forks',
-    execArgv: collectorFlags(),
+    // Each test takes other paths than the one before, so code that is optimised early is soon thrown away.
+    execArgv: [...collectorFlags(), '--invocation-count-for-turbofan=30000'],
     // The default leaves one core to vitest itself, which is idle while tests run.
     maxWorkers: availableParallelism(),
   },

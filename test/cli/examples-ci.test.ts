@@ -43,7 +43,9 @@ describe('examples/ci in a project that only depends on firedrill', () => {
 
   /** Runs a script as CI does, with `npx firedrill` being the installed one; returns what it printed. */
   function run(script: string, env: Readonly<Record<string, string>>): string {
-    const own = `npx() { shift; "${process.execPath}" node_modules/firedrill/dist/cli/main.js "$@"; }\n`;
+    // One worker: the other cores belong to the other tests.
+    const jobs = 'case $1 in fuzz | gate) set -- "$@" --jobs 1 ;; esac';
+    const own = `npx() { shift; ${jobs}; "${process.execPath}" node_modules/firedrill/dist/cli/main.js "$@"; }\n`;
     const options = { cwd: project, encoding: 'utf8', env: { ...process.env, ...env } } as const;
     const { status, stdout, stderr } = spawnSync('bash', ['-e', '-c', own + script], options);
     // Of the few runs of some seconds one may prove nothing, which a campaign answers with 2.

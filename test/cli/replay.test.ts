@@ -10,6 +10,7 @@ import { TRACE_COLUMNS } from '../../src/report/trace-table.ts';
 import { Trace } from '../../src/sim/trace.ts';
 import { fakeRunPlan } from '../campaign/fake-run.ts';
 import { samplePlan } from '../support/sample-plan.ts';
+import { sweep } from '../support/sweep.ts';
 import { fakeEngine, listen } from './kit.ts';
 
 let folder = '';
@@ -158,7 +159,7 @@ describe('a bundle', () => {
     const whole = readFileSync(path);
     expect(readBundle(path).plan).toEqual(broken);
     const changed = join(folder, 'changed.json');
-    for (let at = 0; at < whole.length; at++) {
+    for (let at = 0; at < whole.length; at += sweep(7, 1)) {
       const bytes = Uint8Array.from(whole);
       bytes[at] = bytes[at]! ^ (at % 2 === 0 ? 1 : 0x80);
       writeFileSync(changed, bytes);

@@ -356,9 +356,9 @@ describe('a crash at any step of an update, the copy in flight old, new, mixed o
             for (const left of second.disk.afterPowerLoss(SOME_TEARS)) {
               const { commit } = opened(left).state;
               // While copies of an unfinished update remain, that update may still come to light; afterwards not.
-              if (again >= repairs) expect([first.state.commit, 20]).toContain(commit);
-              else expect(done ? [11] : [10, 11]).toContain(commit);
-              if (second.done) expect(commit).toBe(20);
+              const allowed = again >= repairs ? [first.state.commit, 20] : done ? [11] : [10, 11];
+              if (!allowed.includes(commit) || (second.done && commit !== 20))
+                expect.fail(`commit ${commit} after ${steps} and ${again} steps`);
             }
           }
         }

@@ -5,8 +5,9 @@ import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { type RunOptions, runPlan } from '../../src/scenarios/run.ts';
 import { stream } from '../../src/sim/random.ts';
+import { sweep } from '../support/sweep.ts';
 
-const SEEDS = [1, 2, 3, 5, 8, 13, 21, 34, 55, 89];
+const SEEDS = sweep([1, 2, 8], [1, 2, 3, 5, 8, 13, 21, 34, 55, 89]);
 const PLANS: readonly RunPlan[] = SEEDS.map((seed) => swarmPlan(seed, { faultPhaseUs: 14_000_000 }));
 
 /** What two runs of one plan must agree on: the hash, where it stood on the way, and what was judged. */
@@ -68,7 +69,7 @@ describe('one plan has one hash (R23, R24a)', () => {
   });
 
   test('each in a process of its own', async () => {
-    for (const index of [0, 5]) expect(await inWorker([PLANS[index] as RunPlan])).toEqual([first[index]]);
+    for (const index of sweep([2], [0, 5])) expect(await inWorker([PLANS[index] as RunPlan])).toEqual([first[index]]);
   });
 });
 

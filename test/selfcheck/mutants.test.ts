@@ -9,6 +9,8 @@ import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 import { killingPlans } from '../support/pinned-plans.ts';
 
 const KILLS = killingPlans();
+/** Many mutants die in the same plan. */
+const passed = new Set<string>();
 
 /** The safe variant of a rehearsal. */
 function rehearsalPlan(id: string, seed: number): RunPlan {
@@ -29,8 +31,11 @@ describe.each([...MUTANTS])('$id', (mutant) => {
       remedy,
     ).toContain(MUTANT_FIRED);
     expect(failed, remedy).toContain(mutant.property);
+    const key = JSON.stringify({ ...plan, mutant: null });
+    if (passed.has(key)) return;
     const honest = await runPlan({ ...plan, mutant: null }, { recording: false });
     expect(honest.result.verdict, honest.result.pending).toBe('passed');
+    passed.add(key);
   });
 });
 

@@ -5,10 +5,11 @@ import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { type Decision, Decisions, keyOf } from '../../src/sim/decisions.ts';
 import { killingPlans } from '../support/pinned-plans.ts';
+import { sweep } from '../support/sweep.ts';
 
 /** Mutants that fail in most plans, so that consecutive seeds give failing runs. */
 const OFTEN = ['ack-before-sync', 'commit-quorum-half', 'primary-resumes', 'projection-ahead', 'ok-counted-twice'];
-const FAILING = 50;
+const FAILING = sweep(10, 50);
 
 const message = { kind: 'prepare', tag: 2, id0: 0, id1: 9 };
 

@@ -6,11 +6,12 @@ import { HONEST_RULES } from '../../src/cluster/vsr/rules.ts';
 import { runDrawn } from '../../src/engine/drawn-run.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { RECORD, type TraceRecord } from '../../src/sim/trace.ts';
+import { sweep } from '../support/sweep.ts';
 import { compare, type Decisions, follow, listen, type Steps } from './decisions.ts';
 
-const SEEDS = [1, 2, 5, 8, 11, 19, 23, 42];
+const SEEDS = sweep([1, 8], [1, 2, 5, 8, 11, 19, 23, 42]);
 /** Plans whose links keep their bandwidth and bounds. */
-const NARROW_SEEDS = [3, 4, 14];
+const NARROW_SEEDS = sweep([14], [3, 4, 14]);
 /** Faults that are removed per plan, one at a time. */
 const REMOVED_MAX = 3;
 

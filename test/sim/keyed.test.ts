@@ -7,6 +7,7 @@ import type { Machine } from '../../src/sim/host/machine.ts';
 import { symmetric } from '../../src/sim/network/partition.ts';
 import type { TraceRecord } from '../../src/sim/trace.ts';
 import { World } from '../../src/sim/world.ts';
+import { sweep } from '../support/sweep.ts';
 import { compare, type Decisions, follow, listen, type Steps } from './decisions.ts';
 
 const MS = 1_000;
@@ -174,7 +175,7 @@ function line({ atUs, kind, host, a, b, c, text }: TraceRecord): string {
 const blowOf = (host: fc.Arbitrary<number>): fc.Arbitrary<Blow> =>
   fc.record({ kind: fc.constantFrom(...KINDS), host, atUs: fc.integer({ min: 10 * MS, max: 300 * MS }) });
 const seedOf = fc.integer({ min: 0, max: 0xffff_ffff });
-const FIXED = { seed: 20, numRuns: 40 } as const;
+const FIXED = { seed: 20, numRuns: sweep(12, 40) } as const;
 
 describe('removing one fault from a world of chatting hosts (R20)', () => {
   test('(a) leaves every event before its first effect identical', () => {
@@ -215,7 +216,7 @@ describe('removing one fault from a world of chatting hosts (R20)', () => {
     );
     // The comparison must have had something to compare, in runs that really took another course.
     expect(Math.min(...Object.values(shared))).toBeGreaterThan(1_000);
-    expect(parted).toBeGreaterThan(25);
+    expect(parted).toBeGreaterThan(FIXED.numRuns * 0.625);
   });
 
   test('(c) leaves all events of hosts that exchange no message with the struck ones identical', () => {
@@ -239,7 +240,7 @@ describe('removing one fault from a world of chatting hosts (R20)', () => {
       ),
       FIXED,
     );
-    expect(parted).toBeGreaterThan(25);
+    expect(parted).toBeGreaterThan(FIXED.numRuns * 0.625);
   });
 
   test('the comparison is not blind: under another seed decisions with the same key differ', () => {

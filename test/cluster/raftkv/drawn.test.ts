@@ -36,7 +36,7 @@ const KILLS: Readonly<Record<string, number>> = {
   'raft-leader-counts-unsynced': 1,
   'raft-membership-outlives-cut': 5,
   'raft-read-without-majority': 15,
-  'raft-read-before-no-op': 21,
+  'raft-read-before-no-op': 128,
   'raft-no-pre-vote': 1,
   'raft-candidate-gives-up': 5,
   'raft-append-not-resent': 1,

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { mix1 } from '../../../src/sim/mix.ts';
 import { TestCluster } from '../../support/cluster-dsl.ts';
+import { sweep } from '../../support/sweep.ts';
 
-const SEEDS = 200;
+const SEEDS = sweep(40, 200);
 
 /** The power fails on all replicas at one instant, and every sector with an un-synced write is lost as a whole (R3). */
 function cutEverything(t: TestCluster): number {

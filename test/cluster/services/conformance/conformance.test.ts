@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Failure } from '../../../../src/cluster/services/runtime/failure.ts';
 import { attempt, retry } from '../../../../src/cluster/services/runtime/tasks.ts';
 import { SECOND } from '../../../../src/sim/time.ts';
+import { sweep } from '../../../support/sweep.ts';
 import { clickhouseTable, icebergTable, objects } from './analytic-stores.ts';
 import { FAULTS, type Fault } from './faults.ts';
 import { type Breach, type Store, trial } from './kit.ts';
@@ -37,7 +38,7 @@ describe('an acknowledged write is there once and whole after each fault', () =>
     ['Prefect, when its database is struck', flowRuns('store')],
   ])('%s', (_store, store) => {
     // Half of a fail-over's writes go to a dead server, so it takes more seeds for as many answers.
-    const seeds = Number(process.env['CONFORMANCE_SEEDS'] ?? (store.failOver === undefined ? 1 : 3));
+    const seeds = Number(process.env['CONFORMANCE_SEEDS'] ?? (store.failOver === undefined ? sweep(1, 3) : 3));
     const outcomes = casesOf(seeds).flatMap(({ name, fault, seed }) => {
       const { breaches, writes } = trial(store, fault, seed);
       expect(breaches, `${name}, seed ${seed}`).toEqual([]);

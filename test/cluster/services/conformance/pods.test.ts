@@ -1,13 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { isActive, isRolledOut } from '../../../../src/cluster/services/kubernetes/rollout.ts';
 import { SECOND } from '../../../../src/sim/time.ts';
+import { sweep } from '../../../support/sweep.ts';
 import { Rig, redis } from '../rig.ts';
 import { FAULTS } from './faults.ts';
 import { type Store, trial } from './kit.ts';
 import { deploy, inPod, POD_FAULTS } from './pods.ts';
 import { postgresAlone, redisList } from './stores.ts';
 
-const SEEDS = Number(process.env['CONFORMANCE_SEEDS'] ?? 1);
+const SEEDS = Number(process.env['CONFORMANCE_SEEDS'] ?? sweep(1, 3));
 const list = redisList({ persistence: 'aof-always' });
 
 describe('on Kubernetes, where only the kubelet starts a store', () => {
