@@ -6,4 +6,5 @@ import { fakeEngine } from '../cli/kit.ts';
 
 const line = await readCommandLine(['fuzz', ...process.argv.slice(2)], '9.9.9');
 if (line.kind !== 'command' || line.command.name !== 'fuzz') throw new Error(JSON.stringify(line));
-process.exitCode = await fuzz(line.command.options, processOutput(), fakeEngine());
+const worker = new URL('./stuck-worker.ts', import.meta.url);
+process.exitCode = await fuzz(line.command.options, processOutput(), { ...fakeEngine(), worker });

@@ -232,7 +232,8 @@ describe('firedrill fuzz', () => {
     const [path, whole] = [database(), database()];
     const interrupt = new Pulled();
     const heard = listen();
-    const pulled = run(['--db', path, '--seeds', '1..400', '--jobs', '2'], {}, interrupt, heard);
+    const worker = new URL('./stuck-worker.ts', import.meta.url);
+    const pulled = run(['--db', path, '--seeds', '1..400', '--jobs', '2'], { worker }, interrupt, heard);
     await untilStored(path, 0);
     interrupt.pull();
     const { report, code } = await pulled;
