@@ -185,6 +185,15 @@ describe('firedrill corpus', () => {
     return path;
   };
 
+  it('says when the plan of a mended failure proves nothing', async () => {
+    const folder = testFolder();
+    const failed = { verdict: 'failed', property: 'INV-DURABLE-ACK' } as const;
+    const bundle = await bundleFile(join(folder, 'b'), samplePlan({ faults: [] }), failed);
+    const { out } = await start(folder, { action: 'add', bundle, note: 'shrunk too far' });
+    expect(out).toContain('\nit proves nothing (vacuous)');
+    expect((await start(folder, {})).code).toBe(1);
+  });
+
   it('keeps a failure of ours, fails while it fails, and lists it', async () => {
     const folder = testFolder();
     const bundle = await bundleFile(join(folder, 'b'), samplePlan({ scenario: 'fake-broken' }));

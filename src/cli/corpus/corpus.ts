@@ -67,8 +67,10 @@ async function add(options: CorpusOptions, out: CommandOutput, engine: Workers):
     return EXIT.expected;
   }
   out.stdout(`${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (${expect}: ${entrySignature(entry)})\n`);
-  if (expect === 'passes' && result!.verdict !== 'passed') {
+  if (expect === 'passes' && result!.verdict === 'failed') {
     out.stdout('it fails as yet: firedrill corpus run exits 1 until the bug is mended\n');
+  } else if (expect === 'passes' && result!.verdict === 'inconclusive') {
+    out.stdout(`it proves nothing (${result!.reason}), so firedrill corpus run exits 1: keep a plan that passes\n`);
   }
   return EXIT.expected;
 }
