@@ -42,6 +42,20 @@ const outage = (seconds: number, how?: Parameters<typeof pass>[2]) => (s: Stage)
 const IN_VAIN = { led: true, asked: [1, 2] };
 const JOINT = [{ voters: [0, 1, 2] }, { voters: [2, 4, 5] }];
 
+/** Replicas 1 and 2 need a quorum of others, too, for a minute; then they are so many seconds without a leader. */
+function afterChange(seconds: number): Pick<Case, 'options' | 'play'> {
+  let electorates = JOINT;
+  return {
+    options: world({ electoratesOf: () => electorates }),
+    play: (s) => {
+      electorates = JOINT;
+      outage(60)(s);
+      electorates = [{ voters: [0, 1, 2] }];
+      pass(s, seconds);
+    },
+  };
+}
+
 it('bounds grow with each absent voter and with what went before', () => {
   expect([0, 1, 2].map((absent) => leaderlessUsMax(TIMING, absent, true) / SECOND)).toEqual([4.5, 7.5, 13.5]);
   expect(leaderlessUsMax(TIMING, 1, false)).toBe(39 * SECOND);
@@ -56,6 +70,8 @@ corpus('INV-AVAILABLE', [
   { name: 'one is no majority', options: world({ isHealthy: (replica) => replica === 1 }), play: outage(60) },
   { name: 'nor are two that are cut apart', options: world({ areInTouch: () => false }), play: outage(60) },
   { name: 'nor the old voters of a joint change', options: world({ electoratesOf: () => JOINT }), play: outage(60) },
+  { name: 'a change of the voters begins the time anew', ...afterChange(39) },
+  { name: 'and that time ends, too', ...afterChange(40), site: 'no-leader' },
   { name: 'their disks lack something', options: world({ wholeSinceUs: () => -1 }), play: outage(60) },
   {
     name: 'a restart between two looks begins the time anew',

@@ -1,5 +1,7 @@
 import type { Us } from '../../../../sim/time.ts';
 
+type Electorates = readonly { readonly voters: readonly number[] }[];
+
 /** What the world, not the protocol, has to bring for a cluster to serve. */
 export interface Health {
   /** Whether the replica runs, has its vote, and nothing is the matter with its host. */
@@ -7,7 +9,7 @@ export interface Health {
   /** Whether two hosts exchange messages both ways and in good time; replicas must also agree on the time. */
   areInTouch(one: number, other: number): boolean;
   /** The sets of voters of each of which this replica needs a quorum. */
-  electoratesOf(replica: number): readonly { readonly voters: readonly number[] }[];
+  electoratesOf(replica: number): Electorates;
   /** Since when their disks have been holding all that these replicas need to go on; -1: they do not. May be slow. */
   wholeSinceUs(replicas: readonly number[]): Us;
 }
@@ -28,11 +30,14 @@ export class HealthyMajorities {
   private readonly count: number;
   /** By pair, the lower replica first; a replica with itself: since when it is healthy. */
   private readonly sinceUs: Float64Array;
+  /** By replica: whose quorums it needed at the last look. */
+  private readonly electorates: Electorates[];
 
   constructor(health: Health, replicaCount: number) {
     this.health = health;
     this.count = replicaCount;
     this.sinceUs = new Float64Array(replicaCount * replicaCount).fill(NEVER);
+    this.electorates = new Array(replicaCount).fill([]);
   }
 
   /** Looks at every replica and every pair. */
@@ -41,6 +46,10 @@ export class HealthyMajorities {
     let healthy = 0;
     for (let high = 0; high < count; high++) {
       if (health.isHealthy(high)) healthy |= 1 << high;
+      // Those who are a majority of new voters may have been none of the former ones.
+      const electorates = health.electoratesOf(high);
+      if (!sameVoters(electorates, this.electorates[high] as Electorates)) this.interrupt(high);
+      this.electorates[high] = electorates;
       for (let low = 0; low <= high; low++) {
         const pair = (1 << low) | (1 << high);
         const isWell = (healthy & pair) === pair && (low === high || health.areInTouch(low, high));
@@ -86,4 +95,9 @@ export class HealthyMajorities {
     }
     return absent.size;
   }
+}
+
+function sameVoters(left: Electorates, right: Electorates): boolean {
+  const text = (electorates: Electorates): string => electorates.map(({ voters }) => voters.join()).join(' ');
+  return left === right || text(left) === text(right);
 }
