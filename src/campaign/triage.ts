@@ -5,7 +5,7 @@ import { entrySignature, type KeptEntry } from './corpus.ts';
 /** Whether failures that look like these had been met before, and where. */
 export type Seen =
   | { readonly seen: 'new' }
-  /** A file of the corpus explains it: a bug of ours that was mended, and is back. */
+  /** A mended bug of the corpus looked like it: that one is back, or another breaks the same promise. */
   | { readonly seen: 'corpus'; readonly entry: string; readonly note: string }
   /** Noted in the database by `corpus add --db`; the entry is in another corpus. */
   | { readonly seen: 'noted'; readonly note: string }
@@ -66,7 +66,7 @@ export function seenText(triage: Seen): string {
     case 'new':
       return 'new';
     case 'corpus':
-      return `known from corpus: ${triage.entry}`;
+      return `new, or a mended bug is back: ${triage.entry}`;
     case 'noted':
       return `known: ${triage.note}`;
     case 'earlier':

@@ -158,7 +158,7 @@ describe('the report of a campaign', () => {
   it.each<[TriagedSignature['triage'], boolean, string]>([
     [{ seen: 'new' }, true, 'new'],
     [{ seen: 'new' }, false, 'declared'],
-    [{ seen: 'corpus', entry: 'a.json', note: 'lost a vote' }, true, 'known from corpus: a.json'],
+    [{ seen: 'corpus', entry: 'a.json', note: 'lost a vote' }, true, 'new, or a mended bug is back: a.json'],
     [{ seen: 'noted', note: 'lost a vote' }, true, 'known: lost a vote'],
     [{ seen: 'earlier', campaign: 3 }, false, 'known from campaign 3'],
   ])('says of a signature that is %j (undeclared: %s): %s', (triage, unexpected, words) => {
