@@ -36,6 +36,8 @@ export interface DiskOp {
   bytes: Uint8Array | null;
   /** Empty after success. `ENOENT`: the file is gone; `EIO`: reported device error; `ENOSPC`: no room. */
   error: '' | 'EIO' | 'ENOSPC' | 'ENOENT';
+  /** Says that nobody looks at the bytes of this read any more, so that a later one may have their memory. */
+  release?(): void;
 }
 
 /** Log levels as the journal of the host shows them. */

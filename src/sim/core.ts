@@ -1,4 +1,5 @@
 import type { Decisions } from './decisions.ts';
+import type { SpareBuffers } from './disk/spare-buffers.ts';
 import type { Ledger } from './ledger.ts';
 import type { Scheduling } from './scheduling.ts';
 import type { Us } from './time.ts';
@@ -19,6 +20,8 @@ export interface WorldCore {
   readonly decisions?: Decisions | null;
   /** Delays messages of hosts of low priority; null or absent in a fair world. */
   readonly scheduling?: Scheduling | null;
+  /** Absent: every read gets fresh memory. */
+  readonly spareBuffers?: SpareBuffers;
   /** Puts an event into the queue; its tie key is mixed from (seed, time, host). */
   schedule(atUs: Us, kind: number, host: number, a: number, b: number, ref: unknown): void;
 }

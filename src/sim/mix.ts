@@ -43,12 +43,16 @@ function word(h: number, k: number): number {
 }
 
 function finish(h: number, words: number): number {
+  return signed(h, words) >>> 0;
+}
+
+function signed(h: number, words: number): number {
   h ^= words * 4;
   h ^= h >>> 16;
   h = Math.imul(h, 0x85ebca6b);
   h ^= h >>> 13;
   h = Math.imul(h, 0xc2b2ae35);
-  return (h ^ (h >>> 16)) >>> 0;
+  return h ^ (h >>> 16);
 }
 
 /** One key word. Returns an unsigned 32-bit integer, as all of the family do. */
@@ -84,6 +88,27 @@ export function mix6(
   f: number,
 ): number {
   return finish(word(word(word(word(word(word(word(seed, domain), a), b), c), d), e), f), 7);
+}
+
+/**
+ * The mix as far as the key words that stay the same, for decisions that every event makes. {@link mixOn3} and
+ * {@link mixOn4} go on from it.
+ */
+export function mixStem(seed: number, domain: number): number {
+  return word(seed, domain);
+}
+
+export function mixStem2(seed: number, domain: number, a: number, b: number): number {
+  return word(word(word(seed, domain), a), b);
+}
+
+/** `mixN` of a stem's keys and three more, `count` in all. Signed, because V8 puts numbers from 2^31 on into the heap. */
+export function mixOn3(stem: number, count: number, a: number, b: number, c: number): number {
+  return signed(word(word(word(stem, a), b), c), count + 1);
+}
+
+export function mixOn4(stem: number, count: number, a: number, b: number, c: number, d: number): number {
+  return signed(word(word(word(word(stem, a), b), c), d), count + 1);
 }
 
 /** The upper 21 bits of a number up to 2^53, as a key word of its own. */

@@ -1,6 +1,7 @@
+import { digestBytes } from './disk/digest.ts';
 import { hi32 } from './mix.ts';
 import type { Us } from './time.ts';
-import { wordText } from './words.ts';
+import { WordReader, wordText } from './words.ts';
 
 /** Kinds of trace records: what an event was. The numbers enter the hash. */
 export const RECORD = {
@@ -44,6 +45,7 @@ export class Trace {
   readonly records: TraceRecord[];
   /** When set, the hash after every `checkpointEvery` folds is kept, to find the first divergence by bisection. */
   readonly checkpoints: number[];
+  private readonly reader = new WordReader();
   private lane0: number;
   private lane1: number;
 
@@ -70,6 +72,11 @@ export class Trace {
     this.lane1 = y ^ (x >>> 13);
     this.count++;
     if ((this.count & 1023) === 0 && this.checkpoints.length < 1 << 20) this.checkpoints.push(this.lane0);
+  }
+
+  /** Folds a write to a file, of which `file` is the key word. */
+  foldWrite(atUs: Us, host: number, file: number, offsetBytes: number, bytes: Uint8Array): void {
+    this.fold(atUs, RECORD.write, host, file, offsetBytes, digestBytes(bytes, this.reader.wordsOf(bytes)));
   }
 
   /** Folds a draw's result, so that the first divergent draw is found and not only its consequence. */

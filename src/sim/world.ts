@@ -3,11 +3,12 @@ import type { ClockOptions } from './clock.ts';
 import { EVENT, type WorldCore } from './core.ts';
 import type { Decisions } from './decisions.ts';
 import type { DiskOptions } from './disk/disk.ts';
+import { SpareBuffers } from './disk/spare-buffers.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { JournalLine, StopCause } from './host/journal.ts';
 import type { Machine } from './host/machine.ts';
 import type { Ledger } from './ledger.ts';
-import { DOMAIN, hi32, mix3 } from './mix.ts';
+import { DOMAIN, hi32, mixOn3, mixStem } from './mix.ts';
 import type { LinkOptions } from './network/link.ts';
 import type { Network } from './network/network.ts';
 import { Topology } from './network/topology.ts';
@@ -57,6 +58,7 @@ export class World implements WorldCore {
   readonly ledger: Ledger;
   readonly decisions: Decisions | null;
   readonly queue: EventQueue;
+  readonly spareBuffers: SpareBuffers = new SpareBuffers();
   readonly machines: Machine[];
   readonly network: Network;
   readonly unit: string;
@@ -84,9 +86,11 @@ export class World implements WorldCore {
   onFault: ((label: string) => void) | null;
   /** A readable text of a message, for recorded traces. */
   describe: (message: Message) => string;
+  private readonly tieStem: number;
 
   constructor(options: WorldOptions) {
     this.seed = options.seed | 0;
+    this.tieStem = mixStem(this.seed, DOMAIN.tie);
     this.nowUs = 0;
     this.trace = new Trace(options.recording);
     const parts = options.parts ?? HONEST_PARTS;
@@ -126,8 +130,8 @@ export class World implements WorldCore {
   }
 
   schedule(atUs: Us, kind: number, host: number, a: number, b: number, ref: unknown): void {
-    let tie = mix3(this.seed, DOMAIN.tie, atUs, hi32(atUs), host);
-    if (this.scheduling !== null) tie = this.scheduling.tie(host, tie);
+    let tie = mixOn3(this.tieStem, 3, atUs, hi32(atUs), host);
+    if (this.scheduling !== null) tie = this.scheduling.tie(host, tie >>> 0) | 0;
     this.queue.push(atUs, tie, kind, host, a, b, ref);
   }
 

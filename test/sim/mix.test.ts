@@ -1,5 +1,21 @@
 import { describe, expect, test } from 'vitest';
-import { chance, DOMAIN, hi32, mix1, mix2, mix3, mix4, mix5, mix6, mixString, scale } from '../../src/sim/mix.ts';
+import {
+  chance,
+  DOMAIN,
+  hi32,
+  mix1,
+  mix2,
+  mix3,
+  mix4,
+  mix5,
+  mix6,
+  mixOn3,
+  mixOn4,
+  mixStem,
+  mixStem2,
+  mixString,
+  scale,
+} from '../../src/sim/mix.ts';
 
 /** MurmurHash3 x86 32 as its author specifies it, over the words' little-endian bytes and in BigInt: a second opinion. */
 function murmur3(words: readonly number[], seed: number): number {
@@ -162,4 +178,13 @@ describe('helpers', () => {
     for (let key = 0; key < 70_000; key++) counts[scale(mix1(3, 1, key), 3, 9) - 3]++;
     for (const count of counts) expect(Math.abs(count - 10_000)).toBeLessThan(500);
   });
+});
+
+test('a mix that goes on from a stem is the whole mix', () => {
+  for (const seed of [0, 7, -1, 0x8000_0001]) {
+    const stem = mixStem2(seed, 3, 0xffff_fff0, 5);
+    expect(mixOn3(mixStem(seed, 1), 3, 4, 5, 6) >>> 0).toBe(murmur3([1, 4, 5, 6], seed));
+    expect(mixOn3(stem, 5, 6, 7, 8) >>> 0).toBe(murmur3([3, 0xffff_fff0, 5, 6, 7, 8], seed));
+    expect(mixOn4(stem, 6, 6, 7, 8, 9) >>> 0).toBe(murmur3([3, 0xffff_fff0, 5, 6, 7, 8, 9], seed));
+  }
 });

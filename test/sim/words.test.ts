@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { digestBytes } from '../../src/sim/disk/digest.ts';
-import { blockWords } from '../../src/sim/words.ts';
+import { blockWords, WordReader } from '../../src/sim/words.ts';
 
 const bytes = Uint8Array.from({ length: 203 }, (_none, at) => at * 37);
 
@@ -15,4 +15,12 @@ test.each([0, 1, 2, 3, 4, 150, 200])('words from byte %i on are little-endian, i
 test('every byte of a write enters its digest', () => {
   const digests = [...bytes].map((byte, at) => digestBytes(bytes.with(at, byte ^ 0x80)));
   expect(new Set([digestBytes(bytes), ...digests]).size).toBe(bytes.length + 1);
+});
+
+test('a reader gives the same digests, whatever it has read before', () => {
+  const reader = new WordReader();
+  for (const length of [5_000, 2_049, 2_048, 203, 16, 15, 0, 203]) {
+    const some = Uint8Array.from({ length: length + 1 }, (_none, at) => at * 37 + length).subarray(1);
+    expect(digestBytes(some, reader.wordsOf(some))).toBe(digestBytes(some));
+  }
 });

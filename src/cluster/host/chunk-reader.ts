@@ -1,10 +1,13 @@
 import type { DiskOp, Host } from '../../sim/api.ts';
 
+/** `release`: nobody looks at the chunks any more, or at anything that shares their bytes. */
+type Done = (chunks: (Uint8Array | null)[], release: () => void) => void;
+
 interface ChunkJob {
   readonly file: string;
   readonly chunkBytes: number;
   readonly chunks: (Uint8Array | null)[];
-  readonly done: (chunks: (Uint8Array | null)[]) => void;
+  readonly done: Done;
   open: number;
 }
 
@@ -27,7 +30,7 @@ export class ChunkReader {
   }
 
   /** Calls `done` with `count` chunks; null for one that cannot be read. A missing file gives only nulls. */
-  read(file: string, chunkBytes: number, count: number, done: (chunks: (Uint8Array | null)[]) => void): void {
+  read(file: string, chunkBytes: number, count: number, done: Done): void {
     const job: ChunkJob = { file, chunkBytes, chunks: new Array(count).fill(null), done, open: 1 };
     this.jobs.push(job);
     const tag = (this.jobs.length - 1) * 65_536;
@@ -44,7 +47,7 @@ export class ChunkReader {
     else job.chunks[chunk - 1] = op.error === '' ? op.bytes : null;
     job.open--;
     // Handed over, or a whole journal would stay in memory for as long as the process lives.
-    if (job.open === 0) job.done(job.chunks.splice(0));
+    if (job.open === 0) job.done(job.chunks.splice(0), () => op.release?.());
     return true;
   }
 

@@ -21,8 +21,9 @@ export function open(r: Replica, reader: ChunkReader): void {
     openBlank(r);
     return;
   }
-  reader.read(FILE.superblock, SUPERBLOCK_COPY_BYTES, SUPERBLOCK_COPIES, (copies) => {
+  reader.read(FILE.superblock, SUPERBLOCK_COPY_BYTES, SUPERBLOCK_COPIES, (copies, release) => {
     const opened = openSuperblock(copies, r.config.rules);
+    release();
     if (opened.kind !== 'open') {
       r.host.log('error', () => 'superblock unreadable: starting as recovering, without a vote');
       r.host.reached('superblock-lost');
@@ -119,9 +120,11 @@ function openJournal(r: Replica, reader: ChunkReader): void {
     return;
   }
   const slots = r.config.journalSlots;
-  reader.read(FILE.headers, HEADER_SECTOR_BYTES, slots, (headers) => {
-    reader.read(FILE.prepares, r.config.slotBytes, slots, (prepares) => {
+  reader.read(FILE.headers, HEADER_SECTOR_BYTES, slots, (headers, releaseHeaders) => {
+    reader.read(FILE.prepares, r.config.slotBytes, slots, (prepares, releasePrepares) => {
       for (let slot = 0; slot < slots; slot++) openSlot(r, slot, headers[slot] ?? null, prepares[slot] ?? null);
+      releaseHeaders();
+      releasePrepares();
       rebuildLog(r);
       decide(r);
     });

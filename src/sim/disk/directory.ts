@@ -49,7 +49,8 @@ export class Directory {
 
   /** Whether a directory operation on that name waits for an fsync. */
   concerns(name: string): boolean {
-    return this.pending.some((operation) => touches(operation, name));
+    for (const operation of this.pending) if (touches(operation, name)) return true;
+    return false;
   }
 
   create(name: string, sizeBytes: number): DiskFile {
@@ -118,7 +119,7 @@ export class Directory {
 
   /** Completes an fsync of `name` that was issued at `below`. */
   finishSync(name: string, below: number): void {
-    if (this.pending.length === 0) return;
+    if (!this.concerns(name)) return;
     // The usual case of a file that is appended to.
     if (this.pending.every((operation) => operation.name === name && operation.sequence < below)) {
       this.finishAll();

@@ -1,9 +1,7 @@
 import type { DiskOp } from '../api.ts';
 import { EVENT, type WorldCore } from '../core.ts';
-import { DOMAIN, mix5 } from '../mix.ts';
+import { mixOn3 } from '../mix.ts';
 import type { Us } from '../time.ts';
-import { RECORD } from '../trace.ts';
-import { digestBytes } from './digest.ts';
 import { DiskQueue, latencyUs } from './latency.ts';
 import type { DiskOptions } from './options.ts';
 import { losePower, POWER_LOSS_THIRD } from './power-loss.ts';
@@ -11,8 +9,6 @@ import { DiskRequest } from './request.ts';
 import { DiskVolume } from './volume.ts';
 
 export type { DiskOptions } from './options.ts';
-
-const KIND_KEY = { read: 1, write: 2, fsync: 3 } as const;
 
 /** Counters as `iostat` reads them, since the disk was built. */
 export interface DiskCounters {
@@ -110,7 +106,7 @@ export class Disk extends DiskVolume {
     if (target !== null) {
       this.writing?.set(request, this.fileSizeBytes(file));
       request.error = this.store(target, offsetBytes, bytes);
-      core.trace.fold(core.nowUs, RECORD.write, this.host, target.hash, offsetBytes, digestBytes(bytes));
+      core.trace.foldWrite(core.nowUs, this.host, target.hash, offsetBytes, bytes);
     }
     this.enqueue(request, this.options.writeLatencyUsMin, this.options.writeLatencyUsMean, bytes.length);
     if (this.onWrite !== null) this.onWrite(file);
@@ -163,8 +159,8 @@ export class Disk extends DiskVolume {
     if (target !== null) {
       const sector = Math.floor(request.offsetBytes / this.options.sectorBytes);
       const version = request.kind === 'fsync' ? target.version : (target.sectors[sector]?.version ?? 0);
-      const kind = KIND_KEY[request.kind];
-      const draw = mix5(core.seed, DOMAIN.diskLatency, host, target.hash, sector, version, kind);
+      const kind = request.kind === 'write' ? 2 : request.kind === 'fsync' ? 3 : 1;
+      const draw = mixOn3(target.latencyStem, 5, sector, version, kind);
       core.trace.foldDraw(draw);
       serviceUs = latencyUs(draw, minUs, meanUs);
     }

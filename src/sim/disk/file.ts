@@ -1,4 +1,4 @@
-import { mixString } from '../mix.ts';
+import { DOMAIN, mixStem2, mixString } from '../mix.ts';
 import type { DiskContext } from './context.ts';
 import { commitBytes, widenPage, writeBackMarked } from './device.ts';
 import { copyRange, type DeviceMark, Sector, SyncSet } from './sector.ts';
@@ -14,9 +14,11 @@ export interface DamagedRange {
  * open sync set; an fsync takes the open set with it, so that it covers exactly the writes issued before it.
  */
 export class DiskFile {
-  name: string;
+  name = '';
   /** Key word of the name. */
-  hash: number;
+  hash = 0;
+  /** What host and name add to the key of a request's latency. */
+  latencyStem = 0;
   /** Size as processes see it. */
   sizeBytes: number;
   /** Size that a power loss would leave. */
@@ -36,7 +38,7 @@ export class DiskFile {
   open: SyncSet;
   /** In the order of issue. */
   readonly inFlight: SyncSet[];
-  private readonly context: DiskContext;
+  readonly context: DiskContext;
   private readonly spare: SyncSet[];
   private sequence: number;
   /** First version of a new sector. */
@@ -44,8 +46,6 @@ export class DiskFile {
 
   /** `generation` counts the files that had this name before: versions of files of one name meet after 256 of them. */
   constructor(context: DiskContext, name: string, sizeBytes: number, generation: number) {
-    this.name = name;
-    this.hash = mixString(0, name);
     this.sizeBytes = sizeBytes;
     this.durableSizeBytes = 0;
     this.sectors = [];
@@ -62,6 +62,14 @@ export class DiskFile {
     this.sequence = 0;
     // A key word: as a small integer it spares every sector a number on the heap.
     this.versionBase = (generation * 0x100_0000) | 0;
+    this.takeName(name);
+  }
+
+  private takeName(name: string): void {
+    const { core, host } = this.context;
+    this.name = name;
+    this.hash = mixString(0, name) | 0;
+    this.latencyStem = mixStem2(core.seed, DOMAIN.diskLatency, host, this.hash);
   }
 
   /** The sector at an index, created when it was never written. */
@@ -157,12 +165,13 @@ export class DiskFile {
    */
   read(offsetBytes: number, lengthBytes: number, direct: boolean): Uint8Array | null {
     const sizeBytes = Math.max(0, Math.min(lengthBytes, this.sizeBytes - offsetBytes));
-    const out = new Uint8Array(sizeBytes);
-    return this.copyOut(offsetBytes, out, direct) ? out : null;
+    const spare = this.context.core.spareBuffers?.take(sizeBytes) ?? null;
+    const out = spare ?? new Uint8Array(sizeBytes);
+    return this.copyOut(offsetBytes, out, direct, spare === null) ? out : null;
   }
 
   /** Fills `out` from `offsetBytes` on; false when a sector is unreadable. */
-  copyOut(offsetBytes: number, out: Uint8Array, direct: boolean): boolean {
+  copyOut(offsetBytes: number, out: Uint8Array, direct: boolean, isZeroed = true): boolean {
     const sectorBytes = this.context.sectorBytes;
     let at = 0;
     while (at < out.length) {
@@ -170,11 +179,11 @@ export class DiskFile {
       const low = offsetBytes + at - index * sectorBytes;
       const high = Math.min(sectorBytes, low + out.length - at);
       const sector = this.sectors[index] ?? null;
-      if (sector !== null) {
-        if (sector.unreadable && (direct || sector.overlay === null)) return false;
-        if (sector.durable !== null) out.set(sector.durable.subarray(low, high), at);
-        if (!direct && sector.overlay !== null) overlayOut(sector, low, high, out, at);
-      }
+      if (sector?.unreadable === true && (direct || sector.overlay === null)) return false;
+      const durable = sector?.durable ?? null;
+      if (durable !== null) out.set(high - low === sectorBytes ? durable : durable.subarray(low, high), at);
+      else if (!isZeroed) out.fill(0, at, at + high - low);
+      if (!direct && sector !== null && sector.overlay !== null) overlayOut(sector, low, high, out, at);
       at += high - low;
     }
     return true;
@@ -265,7 +274,8 @@ export class DiskFile {
   takeSet(sequence: number): SyncSet | null {
     const set = this.inFlight[0];
     if (set === undefined || set.sequence > sequence) return null;
-    this.inFlight.shift();
+    if (this.inFlight.length === 1) this.inFlight.pop();
+    else this.inFlight.shift();
     return set;
   }
 
@@ -285,8 +295,7 @@ export class DiskFile {
   rename(name: string): void {
     const { core, host } = this.context;
     const former = this.name;
-    this.name = name;
-    this.hash = mixString(0, name);
+    this.takeName(name);
     for (const sector of this.sectors) {
       if (sector === null || sector.damageHigh <= sector.damageLow) continue;
       const entry = core.ledger.find(host, former, sector.index);

@@ -52,4 +52,10 @@ export class DiskRequest implements DiskOp {
     this.syncSequence = 0;
     this.directoryBelow = 0;
   }
+
+  release(): void {
+    if (this.kind !== 'read' || this.bytes === null) return;
+    this.target?.context.core.spareBuffers?.give(this.bytes);
+    this.bytes = null;
+  }
 }

@@ -1,8 +1,6 @@
 import type { WorldCore } from '../core.ts';
 import type { FaultClass } from '../ledger.ts';
-import { RECORD } from '../trace.ts';
 import { DiskContext } from './context.ts';
-import { digestBytes } from './digest.ts';
 import { Directory } from './directory.ts';
 import { DiskFaults } from './faults.ts';
 import type { DiskFile } from './file.ts';
@@ -189,7 +187,7 @@ export class DiskVolume {
     const target = this.directory.cached.get(file);
     if (target === undefined) return 'ENOENT';
     const error = this.store(target, offsetBytes, bytes);
-    core.trace.fold(core.nowUs, RECORD.write, this.host, target.hash, offsetBytes, digestBytes(bytes));
+    core.trace.foldWrite(core.nowUs, this.host, target.hash, offsetBytes, bytes);
     if (synced) this.syncFile(file);
     return error;
   }

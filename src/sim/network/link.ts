@@ -1,4 +1,5 @@
 import { SimulatorBug } from '../api.ts';
+import { DOMAIN, mixStem2 } from '../mix.ts';
 import type { Us } from '../time.ts';
 import { Attempts } from './attempts.ts';
 
@@ -95,6 +96,8 @@ export class Link {
   altered: number;
   duplicated: number;
   reordered: number;
+  /** 0: not known yet. */
+  private latencyStem = 0;
 
   constructor(from: number, to: number, options: LinkOptions) {
     this.from = from;
@@ -127,6 +130,12 @@ export class Link {
     this.altered = 0;
     this.duplicated = 0;
     this.reordered = 0;
+  }
+
+  /** What the link adds to the keys of a kind of decision. That of the latency, which every packet needs, is kept. */
+  stem(seed: number, domain: number): number {
+    if (domain !== DOMAIN.packetLatency) return mixStem2(seed, domain, this.from, this.to);
+    return (this.latencyStem ||= mixStem2(seed, domain, this.from, this.to));
   }
 
   /** Replaces all options; what is in flight keeps the fate it has. */

@@ -2,7 +2,7 @@ import { type Message, SimulatorBug, type Tap } from '../api.ts';
 import { EVENT, type WorldCore } from '../core.ts';
 import type { Decisions, PacketDeviation } from '../decisions.ts';
 import { latencyUs } from '../latency.ts';
-import { chance, DOMAIN, mix1, mix6, scale } from '../mix.ts';
+import { chance, DOMAIN, mix1, mixOn4, scale } from '../mix.ts';
 import type { Scheduling } from '../scheduling.ts';
 import { TIME_US_MAX, type Us } from '../time.ts';
 import { RECORD } from '../trace.ts';
@@ -326,7 +326,7 @@ export class Network {
     link.corrupted++;
     if (this.alter !== null) {
       const draw = this.draw(DOMAIN.packetAlter, link, message, attempt);
-      const altered = this.alter(link.from, link.to, message, draw);
+      const altered = this.alter(link.from, link.to, message, draw >>> 0);
       if (altered !== null) {
         link.altered++;
         return altered;
@@ -336,10 +336,10 @@ export class Network {
     return new DamagedMessage(message);
   }
 
-  /** The keyed draw of one question about one packet (R20). */
+  /** The keyed draw of one question about one packet (R20), as a signed word. */
   protected draw(domain: number, link: Link, message: Message, attempt: number): number {
     const { tag, id0, id1 } = message;
-    const draw = mix6(this.core.seed, domain, link.from, link.to, tag, id0, id1, attempt);
+    const draw = mixOn4(link.stem(this.core.seed, domain), 6, tag, id0, id1, attempt);
     this.core.trace.foldDraw(draw);
     return draw;
   }
