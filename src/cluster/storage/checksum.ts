@@ -25,35 +25,33 @@ function crcTables(): Int32Array {
   return table;
 }
 
-/** CRC-32C of `bytes[start, end)` as an unsigned 32-bit integer. */
+/** CRC-32C of `bytes[start, end)` as an unsigned 32-bit integer. By bytes, which the tables want anyway. */
 export function crc32c(bytes: Uint8Array, start: number, end: number): number {
   const t = TABLE;
   let crc = -1;
-  const words = blockWords(bytes, start, end);
-  for (let at = 0; at < words.length; at += 4) {
-    const a = words[at]! ^ crc;
-    const b = words[at + 1]!;
-    const c = words[at + 2]!;
-    const d = words[at + 3]!;
+  let at = start;
+  for (; at + 16 <= end; at += 16) {
+    const rest =
+      t[2816 + bytes[at + 4]!]! ^
+      t[2560 + bytes[at + 5]!]! ^
+      t[2304 + bytes[at + 6]!]! ^
+      t[2048 + bytes[at + 7]!]! ^
+      t[1792 + bytes[at + 8]!]! ^
+      t[1536 + bytes[at + 9]!]! ^
+      t[1280 + bytes[at + 10]!]! ^
+      t[1024 + bytes[at + 11]!]! ^
+      t[768 + bytes[at + 12]!]! ^
+      t[512 + bytes[at + 13]!]! ^
+      t[256 + bytes[at + 14]!]! ^
+      t[bytes[at + 15]!]!;
     crc =
-      t[3840 + (a & 255)]! ^
-      t[3584 + ((a >>> 8) & 255)]! ^
-      t[3328 + ((a >>> 16) & 255)]! ^
-      t[3072 + ((a >>> 24) & 255)]! ^
-      t[2816 + (b & 255)]! ^
-      t[2560 + ((b >>> 8) & 255)]! ^
-      t[2304 + ((b >>> 16) & 255)]! ^
-      t[2048 + ((b >>> 24) & 255)]! ^
-      t[1792 + (c & 255)]! ^
-      t[1536 + ((c >>> 8) & 255)]! ^
-      t[1280 + ((c >>> 16) & 255)]! ^
-      t[1024 + ((c >>> 24) & 255)]! ^
-      t[768 + (d & 255)]! ^
-      t[512 + ((d >>> 8) & 255)]! ^
-      t[256 + ((d >>> 16) & 255)]! ^
-      t[(d >>> 24) & 255]!;
+      rest ^
+      t[3840 + ((crc ^ bytes[at]!) & 255)]! ^
+      t[3584 + (((crc >>> 8) ^ bytes[at + 1]!) & 255)]! ^
+      t[3328 + (((crc >>> 16) ^ bytes[at + 2]!) & 255)]! ^
+      t[3072 + ((crc >>> 24) ^ bytes[at + 3]!)]!;
   }
-  for (let i = start + words.length * 4; i < end; i++) crc = (crc >>> 8) ^ t[(crc ^ bytes[i]!) & 255]!;
+  for (; at < end; at++) crc = (crc >>> 8) ^ t[(crc ^ bytes[at]!) & 255]!;
   return ~crc >>> 0;
 }
 

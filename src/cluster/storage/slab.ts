@@ -1,4 +1,6 @@
-const SLAB_BYTES = 65_536;
+/** Many processes end before they have needed much, so each slab is twice as large as the one before. */
+const SLAB_BYTES_MIN = 2_048;
+const SLAB_BYTES_MAX = 65_536;
 
 /**
  * Hands out fresh zeroed byte arrays that share large buffers: an array of more than 64 bytes with a buffer of its own
@@ -6,6 +8,7 @@ const SLAB_BYTES = 65_536;
  */
 export class ByteSlab {
   private buffer: ArrayBuffer;
+  private sizeBytes = 0;
   private usedBytes: number;
 
   constructor() {
@@ -15,9 +18,10 @@ export class ByteSlab {
 
   /** A zeroed array whose offset is a multiple of eight. */
   take(sizeBytes: number): Uint8Array {
-    if (sizeBytes > SLAB_BYTES / 8) return new Uint8Array(sizeBytes);
-    if (this.usedBytes + sizeBytes > this.buffer.byteLength) {
-      this.buffer = new ArrayBuffer(SLAB_BYTES);
+    if (sizeBytes > SLAB_BYTES_MAX / 8) return new Uint8Array(sizeBytes);
+    if (this.usedBytes + sizeBytes > this.sizeBytes) {
+      this.sizeBytes = Math.min(SLAB_BYTES_MAX, Math.max(SLAB_BYTES_MIN, 2 * this.sizeBytes, 8 * sizeBytes));
+      this.buffer = new ArrayBuffer(this.sizeBytes);
       this.usedBytes = 0;
     }
     const bytes = new Uint8Array(this.buffer, this.usedBytes, sizeBytes);

@@ -34,13 +34,22 @@ export function isQuorum(
 /** The highest value that a quorum of each electorate has reached. */
 export function quorumValue(
   electorates: readonly Electorate[],
-  reached: (host: number) => number,
+  valueAt: (host: number) => number,
   quorumOf: (voterCount: number) => number,
 ): number {
   let lowest = Number.MAX_SAFE_INTEGER;
   for (const { voters } of electorates) {
-    const values = voters.map(reached).sort((left, right) => right - left);
-    lowest = Math.min(lowest, values[quorumOf(voters.length) - 1] ?? 0);
+    const quorum = quorumOf(voters.length);
+    // Counting is cheaper than sorting so few.
+    let highest = 0;
+    for (const voter of voters) {
+      const value = valueAt(voter);
+      if (value <= highest) continue;
+      let count = 0;
+      for (const other of voters) if (valueAt(other) >= value) count++;
+      if (count >= quorum) highest = value;
+    }
+    lowest = Math.min(lowest, highest);
   }
   return lowest;
 }

@@ -105,11 +105,22 @@ const HEADER_BYTES = 128;
 /** What two memberships take on the wire, in round figures. */
 const MEMBERSHIPS_BYTES = 96;
 
+/** A look-up by a name that changes from call to call is slow: the kinds of every second are told apart by hand. */
+function tagOf(kind: VsrKind): number {
+  if (kind === 'prepareOk') return TAG.prepareOk;
+  if (kind === 'pong') return TAG.pong;
+  if (kind === 'heartbeatAck') return TAG.heartbeatAck;
+  if (kind === 'request') return TAG.request;
+  if (kind === 'prepare') return TAG.prepare;
+  if (kind === 'reply') return TAG.reply;
+  return TAG[kind];
+}
+
 /** A message of `kind` with every other field neutral. The caller sets fields, then calls {@link seal}. */
 export function draft(kind: VsrKind, epoch: number, view: number): Draft {
   return {
     kind,
-    tag: TAG[kind],
+    tag: tagOf(kind),
     id0: 0,
     id1: 0,
     digest: 0,

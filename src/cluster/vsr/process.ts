@@ -351,9 +351,7 @@ export class VsrProcess implements Process {
     if (r.retired) return;
     const message = r.message('ping');
     message.nonce = nowUs;
-    for (const member of r.peers) {
-      if (member !== r.replica) r.send(member, r.sealed({ ...message }, 0, Math.floor(nowUs / this.config.pingUs)));
-    }
+    r.broadcast(r.sealed(message, 0, Math.floor(nowUs / this.config.pingUs)));
     proposeRelease(r);
     this.host.setTimer(TIMER.ping, Math.floor(this.config.pingUs / 2), this.config.pingUs, 0);
   }

@@ -1,6 +1,7 @@
 import { chainStep } from '../../../histories/models/append-log.ts';
-import { blockWords } from '../../../sim/words.ts';
+import { wordAt } from '../../../sim/words.ts';
 import { OPERATION, type Prepare } from '../../storage/prepare.ts';
+import { read32, write32 } from '../../storage/record.ts';
 import { ByteSlab } from '../../storage/slab.ts';
 import { RELEASE_OF_UPGRADES } from '../../vsr/releases.ts';
 import type { Rules } from '../../vsr/rules.ts';
@@ -21,7 +22,7 @@ const RELEASE_KEY = 4_096;
 
 /** Number of events that a bulk entry stands for, and bytes of each. */
 export function bulkOf(body: Uint8Array): { readonly count: number; readonly bodyBytes: number } {
-  return { count: word(body, 0), bodyBytes: word(body, 4) };
+  return { count: read32(body, 0), bodyBytes: read32(body, 4) };
 }
 
 /** Settings that `cluster config set` changes through the log (catalogue, config.cluster_settings). */
@@ -96,15 +97,20 @@ export class KimberliteMachine implements StateMachine {
   }
 
   get electionTimeoutUs(): number {
-    return (this.settings.get(SETTING['election-timeout-ms']) ?? 0) * 1_000;
+    return this.setting(SETTING['election-timeout-ms']) * 1_000;
   }
 
   get heartbeatUs(): number {
-    return (this.settings.get(SETTING['heartbeat-interval-ms']) ?? 0) * 1_000;
+    return this.setting(SETTING['heartbeat-interval-ms']) * 1_000;
   }
 
   get activeRelease(): number {
-    return this.settings.get(RELEASE_KEY) ?? 0;
+    return this.setting(RELEASE_KEY);
+  }
+
+  /** Asked at every message, and mostly nothing is set. */
+  private setting(key: number): number {
+    return this.settings.size === 0 ? 0 : (this.settings.get(key) ?? 0);
   }
 
   releaseOf(operation: number): number {
@@ -138,13 +144,13 @@ export class KimberliteMachine implements StateMachine {
     this.hash1 = (Math.imul(this.hash1 ^ prepare.sum.c ^ prepare.operation, 0x85ebca77) + this.hash0) | 0;
     const second = this.takesAsSecond(prepare.operation);
     if (prepare.operation === KIMBERLITE_OPERATION.append || prepare.operation === KIMBERLITE_OPERATION.append2) {
-      this.onApplied(prepare.op, word(prepare.body, second ? 4 : 0), word(prepare.body, second ? 0 : 4));
+      this.onApplied(prepare.op, read32(prepare.body, second ? 4 : 0), read32(prepare.body, second ? 0 : 4));
     } else this.onApplied(prepare.op, -1, 0);
     switch (prepare.operation) {
       case KIMBERLITE_OPERATION.append:
       case KIMBERLITE_OPERATION.append2: {
-        const stream = this.stream(word(prepare.body, second ? 4 : 0));
-        const next = chainStep(stream.chain0, stream.chain1, word(prepare.body, second ? 0 : 4));
+        const stream = this.stream(read32(prepare.body, second ? 4 : 0));
+        const next = chainStep(stream.chain0, stream.chain1, read32(prepare.body, second ? 0 : 4));
         stream.length++;
         stream.chain0 = next[0];
         stream.chain1 = next[1];
@@ -154,18 +160,18 @@ export class KimberliteMachine implements StateMachine {
       case KIMBERLITE_OPERATION.read:
         return this.head(prepare.body);
       case OPERATION.config: {
-        const key = word(prepare.body, 0);
+        const key = read32(prepare.body, 0);
         if (key >= TOKEN_KEYS) {
-          const [accepted, expiresS] = applyToken(this.settings, key, word(prepare.body, 4), prepare.timestampUs);
+          const [accepted, expiresS] = applyToken(this.settings, key, read32(prepare.body, 4), prepare.timestampUs);
           return outcome(accepted, expiresS, prepare.op);
         }
         const before = this.settings.get(key) ?? 0;
-        this.settings.set(key, word(prepare.body, 4));
-        if (key === SETTING_STANDBYS) this.standbyMask = word(prepare.body, 4);
-        return outcome(before, word(prepare.body, 4), prepare.op);
+        this.settings.set(key, read32(prepare.body, 4));
+        if (key === SETTING_STANDBYS) this.standbyMask = read32(prepare.body, 4);
+        return outcome(before, read32(prepare.body, 4), prepare.op);
       }
       case OPERATION.release:
-        this.settings.set(RELEASE_KEY, Math.max(this.activeRelease, word(prepare.body, 0)));
+        this.settings.set(RELEASE_KEY, Math.max(this.activeRelease, read32(prepare.body, 0)));
         return outcome(0, 0, 0);
       default:
         return outcome(0, 0, 0);
@@ -236,7 +242,7 @@ export class KimberliteMachine implements StateMachine {
   }
 
   private head(body: Uint8Array): Uint8Array {
-    const stream = this.streams.get(word(body, 0));
+    const stream = this.streams.get(read32(body, 0));
     return stream === undefined ? outcome(0, 0, 0) : outcome(stream.length, stream.chain0, stream.chain1);
   }
 
@@ -254,41 +260,19 @@ export class KimberliteMachine implements StateMachine {
 /** Stands for an event's payload, which is part of the state although no reply shows it. */
 function payloadDigest(body: Uint8Array): number {
   let digest = body.length;
-  const words = blockWords(body, 8, body.length);
-  for (let index = 0; index < words.length; index++) digest = Math.imul(digest ^ words[index]!, 0x9e3779b1);
-  for (let at = 8 + words.length * 4; at + 4 <= body.length; at += 4) {
-    digest = Math.imul(digest ^ word(body, at), 0x9e3779b1);
-  }
+  for (let at = 8; at + 4 <= body.length; at += 4) digest = Math.imul(digest ^ wordAt(body, at), 0x9e3779b1);
   return digest;
-}
-
-function word(bytes: Uint8Array, at: number): number {
-  return (
-    ((bytes[at] as number) |
-      ((bytes[at + 1] as number) << 8) |
-      ((bytes[at + 2] as number) << 16) |
-      ((bytes[at + 3] as number) << 24)) >>>
-    0
-  );
 }
 
 function outcome(length: number, chain0: number, chain1: number): Uint8Array {
   const bytes = new Uint8Array(12);
-  put(bytes, 0, length);
-  put(bytes, 4, chain0);
-  put(bytes, 8, chain1);
+  write32(bytes, 0, length);
+  write32(bytes, 4, chain0);
+  write32(bytes, 8, chain1);
   return bytes;
-}
-
-/** Little-endian by hand: a DataView costs more than the twelve bytes. */
-function put(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value;
-  bytes[at + 1] = value >>> 8;
-  bytes[at + 2] = value >>> 16;
-  bytes[at + 3] = value >>> 24;
 }
 
 /** Reads (length, chain) out of a reply's body. */
 export function parseOutcome(body: Uint8Array): { length: number; chain0: number; chain1: number } {
-  return { length: word(body, 0), chain0: word(body, 4) | 0, chain1: word(body, 8) | 0 };
+  return { length: read32(body, 0), chain0: wordAt(body, 4), chain1: wordAt(body, 8) };
 }

@@ -210,13 +210,14 @@ export class KimberliteNode implements Process {
   }
 
   private project(count: number): void {
-    const { replica } = this.vsr;
-    const { rules } = this.config;
-    const show = (position: number, digest: number): void =>
-      this.onProjection(replica.replica, replica.incarnation, 0, position, replica.commit, digest);
-    this.projection.advance(this.projectionLimit, count, rules.projectionTimes, show);
-    show(this.projection.position, this.projection.digest);
+    this.projection.advance(this.projectionLimit, count, this.config.rules.projectionTimes, this.show);
+    this.show(this.projection.position, this.projection.digest);
   }
+
+  private readonly show = (position: number, digest: number): void => {
+    const { replica, incarnation, commit } = this.vsr.replica;
+    this.onProjection(replica, incarnation, 0, position, commit, digest);
+  };
 
   /** One batch at a time, when the lock is to be had; the next one follows at once. */
   private projectInTurn(work: ProjectionWork): void {

@@ -38,7 +38,7 @@ export class Projection {
   install(machine: KimberliteMachine): void {
     this.streams.clear();
     this.digest = 0;
-    for (const [key, stream] of machine.streams) this.put(key, { ...stream });
+    for (const [key, stream] of machine.streams) this.add(key, { ...stream });
     this.position = machine.applied;
     this.restoredAt = machine.applied;
     this.waiting = [];
@@ -47,7 +47,7 @@ export class Projection {
 
   /** An op was applied to the state machine. */
   note(op: number, key: number, value: number): void {
-    this.waiting.push({ op, key, value });
+    this.waiting.push({ op, key, value: value | 0 });
   }
 
   /**
@@ -68,7 +68,7 @@ export class Projection {
       if (next.op % SHOWN_EVERY === 0 && next.op < target) show(next.op, this.digest);
     }
     this.position = target;
-    if (this.head > 1_024) {
+    if (this.head > 1_024 || this.head === this.waiting.length) {
       this.waiting = this.waiting.slice(this.head);
       this.head = 0;
     }
@@ -76,16 +76,19 @@ export class Projection {
 
   private apply({ key, value }: Waiting): void {
     if (key < 0) return;
-    const stream = this.streams.get(key) ?? { length: 0, chain0: 0, chain1: 0 };
+    const stream = this.streams.get(key) ?? this.add(key, { length: 0, chain0: 0, chain1: 0 });
+    const without = this.digest - digestOf(key, stream);
     const next = chainStep(stream.chain0, stream.chain1, value);
-    this.put(key, { length: stream.length + 1, chain0: next[0], chain1: next[1] });
+    stream.length++;
+    stream.chain0 = next[0];
+    stream.chain1 = next[1];
+    this.digest = (without + digestOf(key, stream)) | 0;
   }
 
-  private put(key: number, stream: StreamState): void {
-    const before = this.streams.get(key);
-    const without = before === undefined ? this.digest : this.digest - digestOf(key, before);
-    this.digest = (without + digestOf(key, stream)) | 0;
+  private add(key: number, stream: StreamState): StreamState {
+    this.digest = (this.digest + digestOf(key, stream)) | 0;
     this.streams.set(key, stream);
+    return stream;
   }
 }
 

@@ -11,12 +11,16 @@ import {
 
 type Disks = Pick<GroundTruth, 'peekDurable'>;
 
-/** The superblock that a start would find on a replica's disk after a power loss at this moment, or null. */
-export function superblockOn(disks: Disks, host: number): SuperblockState | null {
+/**
+ * The superblock that a start would find on a replica's disk after a power loss at this moment, or null. Who asks often
+ * gives `scratch`, where the arrays for the copies are kept.
+ */
+export function superblockOn(disks: Disks, host: number, scratch: Uint8Array[] = []): SuperblockState | null {
   const copies: (Uint8Array | null)[] = [];
   for (let copy = 0; copy < SUPERBLOCK_COPIES; copy++) {
     const at = copy * SUPERBLOCK_COPY_BYTES;
-    copies.push(disks.peekDurable(host, FILE.superblock, at, SUPERBLOCK_COPY_BYTES));
+    const into = (scratch[copy] ??= new Uint8Array(SUPERBLOCK_COPY_BYTES));
+    copies.push(disks.peekDurable(host, FILE.superblock, at, SUPERBLOCK_COPY_BYTES, into));
   }
   const opened = openSuperblock(copies);
   return opened.kind === 'open' ? opened.state : null;

@@ -23,18 +23,19 @@ export function groundTruth({ world, plan }: JudgedWorld): GroundTruth {
   const truth = worldTruth(world, { replicaCount: serverCount(plan.cluster), journalSlots, slotBytes, sectorBytes });
   // Asked for one op after another at one moment.
   const checkpoints = new Map<number, { readonly atUs: Us; readonly op: number }>();
+  const scratch: Uint8Array[] = [];
   return {
     ...truth,
     voterCount: firstVoterCount(plan.cluster),
     checkpointOn: (replica) => {
       const known = checkpoints.get(replica);
       if (known?.atUs === world.nowUs) return known.op;
-      const op = intactCheckpoint(truth, replica, superblockOn(truth, replica));
+      const op = intactCheckpoint(truth, replica, superblockOn(truth, replica, scratch));
       checkpoints.set(replica, { atUs: world.nowUs, op });
       return op;
     },
     checkpointFileOn: (replica) => {
-      const superblock = superblockOn(truth, replica);
+      const superblock = superblockOn(truth, replica, scratch);
       return superblock === null ? null : FILE.checkpoint[superblock.checkpointFile];
     },
   };

@@ -98,7 +98,7 @@ export abstract class Simulation {
       ...(options.recording ? [narrator(engine)] : []),
       ...observers(options.observer ?? null, this.truth),
     ]);
-    this.cluster.onProjection = (...args) => this.heard.onProjection(...args);
+    this.cluster.onProjection = this.heard.onProjection.bind(this.heard);
     relay.simulation = this;
     relay.set = this.heard;
     this.samples = new Float64Array(this.cluster.serverHosts.length * FIELDS).fill(-1);

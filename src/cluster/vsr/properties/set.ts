@@ -143,8 +143,8 @@ export class PropertySet implements Tap, VsrObserver, ClientObserver, Projection
     for (const property of this.unknowns) property.onUnknown(client, session, request);
   }
 
-  onProjection(...args: Parameters<ProjectionObserver['onProjection']>): void {
-    for (const property of this.projections) property.onProjection(...args);
+  onProjection(replica: number, life: number, which: number, applied: number, commit: number, digest?: number): void {
+    for (const property of this.projections) property.onProjection(replica, life, which, applied, commit, digest);
   }
 
   onDeclaredLoss(op: number, keepers: readonly number[]): void {
