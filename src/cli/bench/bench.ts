@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import { collectorFlags } from '../../campaign/collector-flags.ts';
 import { NODE_WORKLOADS } from '../../library/bench/workloads.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
@@ -25,7 +26,7 @@ export async function bench({ json, workloads }: BenchOptions, out: CommandOutpu
   const names = workloads.length === 0 ? known : workloads;
   const results: BenchResult[] = [];
   for (const workload of offered.filter(({ name }) => names.includes(name))) {
-    if (names.length > 1) results.push(await inFreshProcess(workload.name, report));
+    if (names.length > 1 || missingFlags().length > 0) results.push(await inFreshProcess(workload.name, report));
     else results.push(runWorkload('prepare' in workload ? await workload.prepare() : workload, report));
   }
   const withCampaign = names.includes('campaign');
@@ -41,9 +42,14 @@ function ownWords(): string[] {
   return [...process.execArgv, process.argv[1] ?? ''];
 }
 
+/** Plans run in workers, so that is the kind of process to measure. */
+function missingFlags(): string[] {
+  return collectorFlags().filter((flag) => !process.execArgv.includes(flag));
+}
+
 /** What one workload has compiled and learnt would show in the figures of the next. */
 async function inFreshProcess(name: string, report: (line: string) => void): Promise<BenchResult> {
-  const words = [...ownWords(), 'bench', name, '--json'];
+  const words = [...missingFlags(), ...ownWords(), 'bench', name, '--json'];
   const running = promisify(execFile)(process.execPath, words);
   running.child.stderr?.on('data', (text: string) => report(text.trimEnd()));
   const { results } = JSON.parse((await running).stdout) as { results: readonly [BenchResult] };
