@@ -42,14 +42,14 @@ const outage = (seconds: number, how?: Parameters<typeof pass>[2]) => (s: Stage)
 const IN_VAIN = { led: true, asked: [1, 2] };
 const JOINT = [{ voters: [0, 1, 2] }, { voters: [2, 4, 5] }];
 
-/** Replicas 1 and 2 need a quorum of others, too, for a minute; then they are so many seconds without a leader. */
-function afterChange(seconds: number): Pick<Case, 'options' | 'play'> {
-  let electorates = JOINT;
+/** A minute with a leader and these voters; then the usual ones, and so many seconds without a leader. */
+function afterChange(former: typeof JOINT, seconds: number): Pick<Case, 'options' | 'play'> {
+  let electorates = former;
   return {
     options: world({ electoratesOf: () => electorates }),
     play: (s) => {
-      electorates = JOINT;
-      outage(60)(s);
+      electorates = former;
+      pass(s, 60, { led: true });
       electorates = [{ voters: [0, 1, 2] }];
       pass(s, seconds);
     },
@@ -70,8 +70,13 @@ corpus('INV-AVAILABLE', [
   { name: 'one is no majority', options: world({ isHealthy: (replica) => replica === 1 }), play: outage(60) },
   { name: 'nor are two that are cut apart', options: world({ areInTouch: () => false }), play: outage(60) },
   { name: 'nor the old voters of a joint change', options: world({ electoratesOf: () => JOINT }), play: outage(60) },
-  { name: 'a change of the voters begins the time anew', ...afterChange(39) },
-  { name: 'and that time ends, too', ...afterChange(40), site: 'no-leader' },
+  { name: 'their time begins when a change makes them a majority', ...afterChange(JOINT, 39) },
+  { name: 'and that time ends, too', ...afterChange(JOINT, 40), site: 'no-leader' },
+  {
+    name: 'a majority before and after a change gains no time',
+    ...afterChange([{ voters: [1, 2] }], 8),
+    site: 'no-leader',
+  },
   { name: 'their disks lack something', options: world({ wholeSinceUs: () => -1 }), play: outage(60) },
   {
     name: 'a restart between two looks begins the time anew',

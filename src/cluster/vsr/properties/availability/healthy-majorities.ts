@@ -32,12 +32,15 @@ export class HealthyMajorities {
   private readonly sinceUs: Float64Array;
   /** By replica: whose quorums it needed at the last look. */
   private readonly electorates: Electorates[];
+  /** By replica, then by their text: those that it needed before, and until when. */
+  private readonly former: Map<string, { readonly electorates: Electorates; readonly untilUs: Us }>[];
 
   constructor(health: Health, replicaCount: number) {
     this.health = health;
     this.count = replicaCount;
     this.sinceUs = new Float64Array(replicaCount * replicaCount).fill(NEVER);
     this.electorates = new Array(replicaCount).fill([]);
+    this.former = this.electorates.map(() => new Map());
   }
 
   /** Looks at every replica and every pair. */
@@ -46,10 +49,7 @@ export class HealthyMajorities {
     let healthy = 0;
     for (let high = 0; high < count; high++) {
       if (health.isHealthy(high)) healthy |= 1 << high;
-      // Those who are a majority of new voters may have been none of the former ones.
-      const electorates = health.electoratesOf(high);
-      if (!sameVoters(electorates, this.electorates[high] as Electorates)) this.interrupt(high);
-      this.electorates[high] = electorates;
+      this.noteElectorates(high, nowUs);
       for (let low = 0; low <= high; low++) {
         const pair = (1 << low) | (1 << high);
         const isWell = (healthy & pair) === pair && (low === high || health.areInTouch(low, high));
@@ -57,6 +57,15 @@ export class HealthyMajorities {
         sinceUs[at] = isWell ? Math.min(nowUs, sinceUs[at] as number) : NEVER;
       }
     }
+  }
+
+  private noteElectorates(replica: number, nowUs: Us): void {
+    const electorates = this.electorates[replica] as Electorates;
+    const present = this.health.electoratesOf(replica);
+    if (present === electorates) return;
+    this.electorates[replica] = present;
+    const text = electorates.map(({ voters }) => voters.join()).join(' ');
+    this.former[replica]?.set(text, { electorates, untilUs: nowUs });
   }
 
   /** What happens between two looks must count, too. */
@@ -75,10 +84,22 @@ export class HealthyMajorities {
         if (sinceUs <= untilUs) groups.push({ replicas, sinceUs });
       }
     }
-    return groups.slice(1).flatMap(({ replicas, sinceUs }) => {
+    return groups.slice(1).flatMap(({ replicas, sinceUs: wellUs }) => {
       const absent = this.absentFrom(replicas);
-      return absent < 0 ? [] : [{ replicas, sinceUs, absent }];
+      const sinceUs = Math.max(wellUs, this.outvotedUntilUs(replicas));
+      return absent < 0 || sinceUs > untilUs ? [] : [{ replicas, sinceUs, absent }];
     });
+  }
+
+  /** A majority of new voters may have been none of the former ones; one of both keeps its time. */
+  private outvotedUntilUs(replicas: readonly number[]): Us {
+    let latestUs = 0;
+    for (const replica of replicas) {
+      for (const { electorates, untilUs } of this.former[replica]?.values() ?? []) {
+        if (!isMajority(replicas, electorates)) latestUs = Math.max(latestUs, untilUs);
+      }
+    }
+    return latestUs;
   }
 
   /** -1 when the replicas are no majority for one of them, or one of them is no voter for another. */
@@ -87,17 +108,16 @@ export class HealthyMajorities {
     for (const replica of replicas) {
       const electorates = this.health.electoratesOf(replica);
       if (!replicas.every((each) => electorates.some(({ voters }) => voters.includes(each)))) return -1;
-      for (const { voters } of electorates) {
-        const missing = voters.filter((voter) => !replicas.includes(voter));
-        if (2 * missing.length >= voters.length) return -1;
-        for (const voter of missing) absent.add(voter);
-      }
+      if (!isMajority(replicas, electorates)) return -1;
+      for (const { voters } of electorates)
+        for (const voter of voters) if (!replicas.includes(voter)) absent.add(voter);
     }
     return absent.size;
   }
 }
 
-function sameVoters(left: Electorates, right: Electorates): boolean {
-  const text = (electorates: Electorates): string => electorates.map(({ voters }) => voters.join()).join(' ');
-  return left === right || text(left) === text(right);
+function isMajority(replicas: readonly number[], electorates: Electorates): boolean {
+  return electorates.every(
+    ({ voters }) => 2 * voters.filter((voter) => replicas.includes(voter)).length > voters.length,
+  );
 }
