@@ -44,10 +44,10 @@ const popEntry = (queue: EventQueue): Omit<Entry, 'sequence'> | null =>
     : null;
 
 describe('event queue', () => {
-  test('any mix of pushes and pops equals a sorted reference, from any initial capacity', () => {
+  test('any mix of pushes and pops equals a sorted reference', () => {
     fc.assert(
-      fc.property(operations, fc.integer({ min: 1, max: 9 }), (steps, capacity) => {
-        const queue = new EventQueue(capacity);
+      fc.property(operations, (steps) => {
+        const queue = new EventQueue();
         const reference: Entry[] = [];
         let sequence = 0;
         const expectPop = (): void => {
@@ -80,8 +80,8 @@ describe('event queue', () => {
     );
   });
 
-  test('events of equal time and tie come first in, first out, across growth', () => {
-    const queue = new EventQueue(2);
+  test('events of equal time and tie come first in, first out, in list and heap alike', () => {
+    const queue = new EventQueue();
     for (let index = 0; index < 5_000; index++) queue.push(7, 3, 1, 0, index, 0, null);
     for (let index = 0; index < 5_000; index++) {
       queue.pop();
@@ -91,15 +91,12 @@ describe('event queue', () => {
   });
 
   test('a reference is let go after its pop', () => {
-    const queue = new EventQueue(4);
-    const held = { message: 1 };
-    queue.push(1, 0, 1, 0, 0, 0, held);
-    queue.pop();
-    queue.push(2, 0, 1, 0, 0, 0, null);
-    queue.pop();
-    expect(queue.ref).toBeNull();
-    const refs = (queue as unknown as { refs: unknown[] }).refs;
-    expect(refs.includes(held)).toBe(false);
+    const queue = new EventQueue();
+    for (const timeUs of [1, TIME_US_MAX - 1]) queue.push(timeUs, 0, 1, 0, 0, 0, 'held');
+    for (let left = 2; left > 0; left--) queue.push(TIME_US_MAX, 0, 1, 0, 0, 0, null);
+    expect(queue.sum((_kind, ref) => (ref === null ? 1 : 10))).toBe(22);
+    for (let left = 3; left > 0; left--) queue.pop();
+    expect(JSON.stringify(queue)).not.toContain('held');
   });
 
   test.each([-1, TIME_US_MAX + 1, Number.NaN, Number.POSITIVE_INFINITY])('time %d is refused', (timeUs) => {

@@ -47,7 +47,7 @@ const WARM_UP_PASSES = 10;
 
 /** Pop and push of the earliest of 1,000 pending events: no simulation can be faster. */
 function rawQueue(): number {
-  const queue = new EventQueue(2_048);
+  const queue = new EventQueue();
   let state = 1;
   const next = (): number => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
