@@ -8,6 +8,7 @@ import { runProgram } from '../language/programs.ts';
 import type { Shell } from '../language/shell.ts';
 import { toText } from '../text/bytes.ts';
 import { unescapeFormat } from '../text/escapes.ts';
+import { toolQuoted } from '../text/quote.ts';
 import { readLine, readPath } from './inputs.ts';
 import { tool } from './tool.ts';
 
@@ -70,9 +71,12 @@ export const xargs = tool(
       mayBeEmpty = false;
       const some = items.splice(0, count).flat();
       if (some.join(' ').length > LINE_BYTES) mayDiffer(shell, 'into how many calls xargs divides so many items');
-      return place === undefined ? [...command, ...some] : command.map((word) => word.split(place).join(some[0]));
+      if (place === undefined) return [...command, ...some];
+      // The name of the command is taken as it stands.
+      return command.map((word, at) => (at === 0 ? word : word.split(place).join(some[0])));
     };
-    return yield* runCalls(shell, next, Number(options.text('P') ?? 1) || Number.POSITIVE_INFINITY, options.has('t'));
+    const together = Number(options.text('P') ?? 1) || Number.POSITIVE_INFINITY;
+    return yield* runCalls(shell, next, { together, verbose: options.has('t'), keepsInput: path !== undefined });
   },
 );
 
@@ -93,13 +97,16 @@ function rowsOf(text: string, delimiter: string | null, whole: boolean): string[
     });
 }
 
-/** Runs commands, so many at a time; 123 when one failed, and more for what is worse (xargs(1)). */
-function* runCalls(
-  shell: Shell,
-  next: () => Steps<string[] | null>,
-  together: number,
-  verbose: boolean,
-): Steps<number> {
+interface Manner {
+  /** So many calls run at a time. */
+  readonly together: number;
+  readonly verbose: boolean;
+  /** The commands may read the standard input, since the items come from elsewhere. */
+  readonly keepsInput: boolean;
+}
+
+/** Runs commands; 123 when one failed, and more for what is worse (xargs(1)). */
+function* runCalls(shell: Shell, next: () => Steps<string[] | null>, manner: Manner): Steps<number> {
   const running = new Set<ReturnType<typeof spawn>>();
   let status = 0;
   const reap = function* (left: number): Steps<void> {
@@ -111,15 +118,16 @@ function* runCalls(
       }
       running.delete(done);
       if (done.status > 128 && done.status < 160) mayDiffer(shell, 'what xargs does when a signal ends its command');
+      if (done.status === 255) yield* shell.warn(`xargs: ${done.name}: exited with status 255; aborting`);
       if (done.status !== 0) status = done.status === 255 ? 124 : pathOf(shell, done.name) === null ? done.status : 123;
     }
   };
   for (let words = yield* next(); words !== null; words = yield* next()) {
-    if (verbose) yield* shell.warn(words.join(' '));
-    yield* reap(together - 1);
+    yield* reap(manner.together - 1);
     if (status >= 124) break;
+    if (manner.verbose) yield* shell.warn(words.map(toolQuoted).join(' '));
     const [child, call] = [shell.fork(), words];
-    child.replaceFile(0, new Device());
+    if (!manner.keepsInput) child.replaceFile(0, new Device());
     running.add(
       spawn(shell, words[0] as string, child, function* (each) {
         each.status = yield* runProgram(each, call);

@@ -26,3 +26,12 @@ export function escaped(text: string): string {
 export function doubleQuoted(text: string): string {
   return ansiQuoted(text) ?? `"${text.replace(/[\\"$`]/g, '\\$&')}"`;
 }
+
+/** As GNU's tools show a word that may be pasted into a shell. */
+export function toolQuoted(text: string): string {
+  if (!/^$|^[#~]|^[{}]$|[\p{Cc} !"$&'()*;<=>?[\\^`|]/u.test(text)) return text;
+  if (text.includes("'") && /^[#~]?[\w %'+,./:@\]\u00a0-\uffff-]*$/.test(text)) return `"${text}"`;
+  const spelt = (unseen: string): string => `'${ansiQuoted(unseen)?.replaceAll('\\E', '\\033')}'`;
+  const quoted = singleQuoted(text).replace(/\p{Cc}+/gu, spelt);
+  return /\p{Cc}$/u.test(text) ? quoted.slice(0, -2) : quoted;
+}
