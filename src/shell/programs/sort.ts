@@ -9,6 +9,12 @@ import { type Options, tool } from './tool.ts';
 /** Orders that a key may have, as letters. */
 const ORDERS = 'nhgVMfbdir';
 
+/** To `sort` and `uniq` a word like `+1` is no file, but an old way to say where the key begins. */
+function refusePositions(_: Options, operands: readonly string[]): void {
+  const position = operands.find((word) => /^\+\d/.test(word));
+  if (position !== undefined) throw notModelled(`the position ${position}`);
+}
+
 interface Key {
   readonly from: number;
   readonly fromCharacter: number;
@@ -144,6 +150,7 @@ function comparison(options: Options): { byKeys: Compare; whole: Compare } {
 export const sort = tool(
   {
     name: 'sort',
+    demand: refusePositions,
     usage: '[OPTION]... [FILE]...',
     letters: `${ORDERS}ust:k:o:cCzRmT:S:`,
     names: {
@@ -223,6 +230,7 @@ function* check(
 export const uniq = tool(
   {
     name: 'uniq',
+    demand: refusePositions,
     most: 2,
     counts: 'fsw',
     usage: '[OPTION]... [INPUT [OUTPUT]]',

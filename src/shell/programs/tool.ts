@@ -222,10 +222,14 @@ function takes({ letters = '' }: ToolSpec, letter: string): ':' | '?' | '' | nul
   return next === ':' || next === '?' ? next : '';
 }
 
+/** Tools that take a bare number as an option, an old form that their help does not list: `diff -u0`, `nice --5`. */
+const TAKE_NUMBERS = /^(?:diff|expand|nice|unexpand|uniq)$/;
+
 /** Whether the real tool has an option that this one was asked for in vain. */
 function lacks({ name }: ToolSpec, option: string): boolean {
   // Of a tool whose help was not recorded nobody can say that it has not.
   if (!REAL_OPTIONS.has(name)) return true;
+  if (TAKE_NUMBERS.test(name) && /^\d+$/.test(option)) return true;
   const [letters = '', ...names] = `${REAL_OPTIONS.get(name)} version`.split(' ');
   return option.length === 1 ? letters.includes(option) : names.includes(option);
 }

@@ -64,6 +64,8 @@ def walk(f): def w: if type == "object" then reduce to_entries[] as $e ({}; . + 
 def env: $ENV;
 def combinations: if length == 0 then [] else .[0][] as $x | (.[1:] | combinations) as $w | [$x] + $w end;
 def combinations($n): [range($n) as $_ | .] | combinations;
+def _nwise($n): .[range(0; [length, 1] | max; $n):][:$n];
+def _nwise(list; $n): list | _nwise($n);
 def recurse_down: ..;
 def isfinite: type == "number" and (isinfinite | not);
 def finites: select(isfinite);

@@ -2,9 +2,9 @@ import { notModelled, type WrongUse } from '../../language/leave.ts';
 import { NATIVE } from './native.ts';
 import { CompileProblem, type Definition, type Filter } from './syntax.ts';
 
-/** Functions of jq 1.6 that are not offered. */
+/** Functions of jq 1.6 that are not offered; those with `_` are its own helpers, which `builtins` does not list. */
 const LACKING =
-  /^(?:erfc?|format|[lt]?gamma(?:_r)?|get_\w+|[jy][01n]|modulemeta|next(?:after|toward)|pow10|scalars_or_empty|stderr)$/;
+  /^(?:erfc?|format|[lt]?gamma(?:_r)?|get_\w+|[jy][01n]|modulemeta|next(?:after|toward)|pow10|scalars_or_empty|stderr|_(?:assign|flatten|modify|negate|plus|minus|multiply|divide|mod|strindices|(?:not)?equal|(?:less|greater)(?:eq)?|\w+_impl))$/;
 
 export function unknownFunction(name: string, arity: number): WrongUse {
   return LACKING.test(name)
