@@ -6,6 +6,7 @@ import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, printError } from '../language/notices.ts';
 import { descriptorAt } from '../language/open.ts';
 import type { Shell } from '../language/shell.ts';
+import { nameQuoted } from '../text/quote.ts';
 import { baseName, everything } from './files.ts';
 import { readPath, writePath } from './inputs.ts';
 import { keepAttributes } from './modes.ts';
@@ -161,7 +162,7 @@ function* carry(shell: Shell, { name, options, from, shown, node, target, spares
     mayDiffer(shell, 'what cp lists or backs up in a folder that is there');
   const suffix = old !== null && options.has('b', 'S') ? (options.text('S') ?? '~') : '';
   if (old !== null && suffix !== '') tree.put(target + suffix, name === 'mv' ? old : tree.copy(old));
-  const kept = suffix && ` (backup: '${shown}${suffix}')`;
+  const kept = suffix && ` (backup: ${nameQuoted(shown + suffix)})`;
   if (name === 'mv') {
     tree.put(target, node);
     const { links } = node;
@@ -171,9 +172,10 @@ function* carry(shell: Shell, { name, options, from, shown, node, target, spares
       shell.directory = target + shell.directory.slice(source.length);
   } else copy(tree, node, target, options.has('p', 'a'), spares);
   if (!options.has('v')) return '';
-  if (name === 'mv') yield* shell.print(`renamed '${from}' -> '${shown}'${kept}\n`);
+  if (name === 'mv') yield* shell.print(`renamed ${nameQuoted(from)} -> ${nameQuoted(shown)}${kept}\n`);
   else
-    for (const [below] of everything('', node)) yield* shell.print(`'${from}${below}' -> '${shown}${below}'${kept}\n`);
+    for (const [below] of everything('', node))
+      yield* shell.print(`${nameQuoted(from + below)} -> ${nameQuoted(shown + below)}${kept}\n`);
   return '';
 }
 

@@ -7,6 +7,7 @@ import { Failure, notModelled } from '../language/leave.ts';
 import { mayDiffer, printError } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
 import { demandDate, formatTime } from '../text/dates.ts';
+import { nameQuoted } from '../text/quote.ts';
 import { readPath, readSize } from './inputs.ts';
 import { changeMode, modeText } from './modes.ts';
 import { tool } from './tool.ts';
@@ -96,7 +97,8 @@ export const mkdir = tool(
       const mode = options.text('m');
       if (mode !== undefined && made.length > 0)
         changeMode(Object.assign(shell.tree.get(shell.path(path)), { mode: 0o777 }), mode);
-      if (options.has('v')) for (const each of made) yield* shell.print(`mkdir: created directory '${each}'\n`);
+      if (options.has('v'))
+        for (const each of made) yield* shell.print(`mkdir: created directory ${nameQuoted(each)}\n`);
     });
   },
 );
@@ -110,7 +112,7 @@ export const rmdir = tool(
       options.has('p') ? paths.flatMap(withParents) : paths,
       'rmdir: failed to remove',
       function* (path) {
-        if (options.has('v')) yield* shell.print(`rmdir: removing directory, '${path}'\n`);
+        if (options.has('v')) yield* shell.print(`rmdir: removing directory, ${nameQuoted(path)}\n`);
         const node = shell.tree.get(shell.path(path), false);
         if (node.kind !== 'folder') throw new FileProblem('Not a directory', path);
         if (baseName(path) === '.') throw new FileProblem('Invalid argument', path);
@@ -156,11 +158,11 @@ export const rm = tool(
 );
 
 function removedText(path: string, node: TreeNode): string {
-  if (node.kind !== 'folder') return `removed '${path}'\n`;
+  if (node.kind !== 'folder') return `removed ${nameQuoted(path)}\n`;
   const below = node
     .names()
     .map((name) => removedText(`${path.replace(/\/$/, '')}/${name}`, node.get(name) as TreeNode));
-  return `${below.join('')}removed directory '${path}'\n`;
+  return `${below.join('')}removed directory ${nameQuoted(path)}\n`;
 }
 
 /** A file or folder with all that is below it, each folder before its entries. */
@@ -192,7 +194,7 @@ export const chmod = tool(
         if (node.kind === 'folder' && (node.mode & 0o2000) !== 0)
           mayDiffer(shell, 'what is made in a set-group-ID folder');
         const change = before === shown(node) ? 'retained as' : `changed from ${before} to`;
-        if (options.has('v')) yield* shell.print(`mode of '${name}' ${change} ${shown(node)}\n`);
+        if (options.has('v')) yield* shell.print(`mode of ${nameQuoted(name)} ${change} ${shown(node)}\n`);
         if (!options.has('R')) break;
       }
     });

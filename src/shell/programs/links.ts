@@ -4,6 +4,7 @@ import { absolutePath } from '../kernel/file-tree.ts';
 import { Failure } from '../language/leave.ts';
 import { printError } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
+import { nameQuoted } from '../text/quote.ts';
 import { baseName, demand } from './files.ts';
 import { type Options, tool } from './tool.ts';
 
@@ -35,7 +36,8 @@ export const ln = tool(
       if (problem !== '') {
         yield* printError(shell, `ln: ${problem}`);
         status = 1;
-      } else if (options.has('v')) yield* shell.print(`'${name}' ${options.has('s') ? '->' : '=>'} '${target}'\n`);
+      } else if (options.has('v'))
+        yield* shell.print(`${nameQuoted(name)} ${options.has('s') ? '->' : '=>'} ${nameQuoted(target)}\n`);
     }
     return status;
   },

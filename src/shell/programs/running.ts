@@ -1,6 +1,6 @@
 import { takeOptions } from '../builtins/settings.ts';
 import type { Steps } from '../kernel/process.ts';
-import { SIGHUP, SIGKILL, SIGTERM, signalNumber } from '../kernel/signals.ts';
+import { SIGHUP, SIGKILL, SIGTERM, signalName, signalNumber } from '../kernel/signals.ts';
 import { Failure, notModelled, WrongUse } from '../language/leave.ts';
 import { mayDiffer } from '../language/notices.ts';
 import { turn } from '../language/options.ts';
@@ -195,11 +195,16 @@ export const timeout = tool(
       while (!process.done && kernel.nowUs < untilUs) yield { on: [process], untilUs };
       return process.done;
     };
+    const send = function* (number: number): Steps<void> {
+      if (options.has('v'))
+        yield* shell.warn(`timeout: sending signal ${signalName(number) ?? number} to command ‘${name}’`);
+      kernel.killTree(process, number);
+    };
     try {
       if (yield* wait(us === 0 ? Number.POSITIVE_INFINITY : kernel.nowUs + us)) return process.status;
-      kernel.killTree(process, signal);
+      yield* send(signal);
       if (killUs > 0 && !(yield* wait(kernel.nowUs + killUs))) {
-        kernel.killTree(process, SIGKILL);
+        yield* send(SIGKILL);
         return 128 + SIGKILL;
       }
       yield* ended(process);

@@ -29,7 +29,11 @@ export function doubleQuoted(text: string): string {
 
 /** As GNU's tools show a word that may be pasted into a shell. */
 export function toolQuoted(text: string): string {
-  if (!/^$|^[#~]|^[{}]$|[\p{Cc} !"$&'()*;<=>?[\\^`|]/u.test(text)) return text;
+  return /^$|^[#~]|^[{}]$|[\p{Cc} !"$&'()*;<=>?[\\^`|]/u.test(text) ? nameQuoted(text) : text;
+}
+
+/** As GNU's tools name a file under `-v`: always in quotes. */
+export function nameQuoted(text: string): string {
   if (text.includes("'") && /^[#~]?[\w %'+,./:@\]\u00a0-\uffff-]*$/.test(text)) return `"${text}"`;
   const spelt = (unseen: string): string => `'${ansiQuoted(unseen)?.replaceAll('\\E', '\\033')}'`;
   const quoted = singleQuoted(text).replace(/\p{Cc}+/gu, spelt);
