@@ -34,6 +34,9 @@ it.each([
   ["jq -n '{a: 1 + 1}'", 'jq 1.6 rejects'],
   ["jq -n 'try max catch .'", 'the wording of an error that jq catches'],
   ['case a in @(a|b)) esac', 'real bash needs'],
+  ['jq -n debug 2>err', "where jq's debug lines stand"],
+  ["{ x=$(printf 'a\\0'); } 2>err", "bash's warning of a NUL"],
+  ['echo a >f; timeout 3 tail -F f 2>err & sleep 1; echo b >f; wait', 'what tail says of a file'],
 ])('%s says once, with its line, that it may differ', (script, words) => {
   const { stderr } = run(`\nfor _ in 1 2; do ${script}; done &>/dev/null`);
   expect(stderr.split(`firedrill: line 2: ${words}`)).toHaveLength(2);

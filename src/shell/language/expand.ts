@@ -10,7 +10,7 @@ import { expandParameter } from './expand-parameter.ts';
 import { FieldBuilder } from './fields.ts';
 import { EXTENDED, pathsMatching, underExtglob, writesExtended } from './globbing.ts';
 import { AbandonLine, Failure, notModelled } from './leave.ts';
-import { mayDiffer } from './notices.ts';
+import { keepsErrors, mayDiffer } from './notices.ts';
 import { readWhole } from './open.ts';
 import { parameter } from './parameters.ts';
 import { ended, spawn, substituting } from './processes.ts';
@@ -200,7 +200,13 @@ function* substitute(shell: Shell, body: readonly Statement[]): Steps<string> {
   while (pipe.writers > 0) yield { on: [pipe.changed] };
   const printed = pipe.buffer;
   reader.release();
-  return toText(printed).replaceAll('\0', '').replace(/\n+$/, '');
+  return asValue(shell, toText(printed));
+}
+
+/** A variable cannot hold a NUL. Bash warns of that, which only a script that keeps its errors can see. */
+function asValue(shell: Shell, text: string): string {
+  if (text.includes('\0') && keepsErrors(shell)) mayDiffer(shell, "bash's warning of a NUL in a substitution");
+  return text.replaceAll('\0', '').replace(/\n+$/, '');
 }
 
 function* contentOf(shell: Shell, file: Word): Steps<string> {
@@ -212,7 +218,7 @@ function* contentOf(shell: Shell, file: Word): Steps<string> {
     yield* reportFailure(shell, [], error);
   }
   shell.substituted = shell.status;
-  return text.replaceAll('\0', '').replace(/\n+$/, '');
+  return asValue(shell, text);
 }
 
 /** The file of a redirection. @throws Failure unless it is one word */

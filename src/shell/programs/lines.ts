@@ -1,7 +1,7 @@
 import { FileHandle } from '../kernel/file-handle.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../language/leave.ts';
-import { mayDiffer } from '../language/notices.ts';
+import { keepsErrors, mayDiffer } from '../language/notices.ts';
 import type { Shell } from '../language/shell.ts';
 import { linesOf, toText, widthOf } from '../text/bytes.ts';
 import { eachInput, loseBlock, readLine, readSize } from './inputs.ts';
@@ -227,7 +227,10 @@ function* follow(
       if (bytes === before) continue;
       if (path !== last) yield* heading(path);
       last = path;
-      yield* shell.write(1, newPart(before, bytes));
+      const part = newPart(before, bytes);
+      if ((before === '' ? opened.get(path) === null : part === bytes) && keepsErrors(shell))
+        mayDiffer(shell, 'what tail says of a file that was emptied, replaced or has appeared');
+      yield* shell.write(1, part);
     }
   }
 }

@@ -1,6 +1,6 @@
 import type { Steps } from '../../kernel/process.ts';
 import { Failure, notModelled, WrongUse } from '../../language/leave.ts';
-import { mayDiffer, printError } from '../../language/notices.ts';
+import { keepsErrors, mayDiffer, printError } from '../../language/notices.ts';
 import type { Shell } from '../../language/shell.ts';
 import { foreseen } from '../../language/unoffered.ts';
 import { linesOf, toBytes, toText } from '../../text/bytes.ts';
@@ -263,6 +263,7 @@ class JqRun {
       input: next,
       position: call.position,
       debug: (value) => {
+        if (keepsErrors(shell)) mayDiffer(shell, "where jq's debug lines stand among its output");
         this.errors += `["DEBUG:",${jsonText(value)}]\n`;
       },
       differs: (what) => mayDiffer(shell, what),
