@@ -134,5 +134,8 @@ export function onGetPrepare(r: Replica, from: number, message: VsrMessage): voi
 export function onRepairMissing(r: Replica, from: number, message: VsrMessage): void {
   if (message.checkpointOp < message.op || message.op <= r.commit || message.op <= r.checkpointOp) return;
   if (r.status === 'view-change' && r.isLeader()) r.repair.transferFrom = from;
-  requestTransfer(r, transferSource(r));
+  const source = transferSource(r);
+  // The rounds in which this peer is asked may all be those of one source. Only members know by pings whom they reach.
+  const isDeaf = r.isMember(r.replica) && (r.connected() & (1 << source)) === 0;
+  requestTransfer(r, isDeaf ? from : source);
 }
