@@ -70,9 +70,13 @@ export class Terminal<Fleet> {
     this.foreground = kernel.spawn({ parent: null, host: shell.host.name, name: '-bash', body });
   }
 
-  /** Ctrl-C. A second one ends what has ignored the first. */
+  /** Ctrl-C. A second one ends what has ignored the first; at the prompt it only shows in `$?`. */
   interrupt(): void {
-    if (this.foreground === null || !this.isBusy) return;
+    if (this.foreground === null || !this.isBusy) {
+      const { shell } = this;
+      if (shell !== undefined) shell.status = 128 + SIGINT;
+      return;
+    }
     if (this.interrupted) this.shells.cutOff(this.foreground);
     else this.shells.kernel.killTree(this.foreground, SIGINT);
     this.interrupted = true;

@@ -57,6 +57,14 @@ describe('firedrill shell', { timeout: 120_000 }, () => {
     expect(heard.out).toMatch(/\n1\n2\nreplica-2\nwaits\n\^C\n130 2\n$/);
   });
 
+  it('drops a half-typed line at Ctrl-C, which shows in $? as in bash', async () => {
+    const [stdin, heard] = [new PassThrough(), listen()];
+    const ended = new Prompt(healthy(), 'operator', [], heard, { stdin, stdout: new PassThrough().resume() }).run();
+    stdin.write('echo half\u0003echo $?\rexit\r');
+    expect(await ended).toBe(0);
+    expect(heard.out).toMatch(/\n\^C\n130\n$/);
+  });
+
   it('completes commands, subcommands, flags, hosts and paths, and changes nothing by it', () => {
     const { shells, engine } = healthy();
     const shell = shells.login('replica-0', () => {});

@@ -101,10 +101,9 @@ export class Prompt {
   private interrupt(): void {
     this.lines.write(null, { ctrl: true, name: 'e' });
     this.out.stdout('^C\n');
-    if (this.terminal.isBusy) {
-      this.terminal.interrupt();
-      return;
-    }
+    const { isBusy } = this.terminal;
+    this.terminal.interrupt();
+    if (isBusy) return;
     this.begun = [];
     this.lines.write(null, { ctrl: true, name: 'u' });
     this.ask();
