@@ -105,7 +105,7 @@ const HEADER_BYTES = 128;
 /** What two memberships take on the wire, in round figures. */
 const MEMBERSHIPS_BYTES = 96;
 
-/** A look-up by a name that changes from call to call is slow: the kinds of every second are told apart by hand. */
+/** A look-up by a name that changes from call to call is slow: the most frequent kinds are compared first. */
 function tagOf(kind: VsrKind): number {
   if (kind === 'prepareOk') return TAG.prepareOk;
   if (kind === 'pong') return TAG.pong;

@@ -159,8 +159,7 @@ export class Disk extends DiskVolume {
     if (target !== null) {
       const sector = Math.floor(request.offsetBytes / this.options.sectorBytes);
       const version = request.kind === 'fsync' ? target.version : (target.sectors[sector]?.version ?? 0);
-      const kind = request.kind === 'write' ? 2 : request.kind === 'fsync' ? 3 : 1;
-      const draw = mixOn3(target.latencyStem, 5, sector, version, kind);
+      const draw = mixOn3(target.latencyStem, 5, sector, version, keyOf(request.kind));
       core.trace.foldDraw(draw);
       serviceUs = latencyUs(draw, minUs, meanUs);
     }
@@ -247,4 +246,9 @@ export class Disk extends DiskVolume {
     for (const file of this.directory.all()) file.requestCount = 0;
     losePower(this.context, this.directory, label, { mode, survivePer65536, tearPer65536 });
   }
+}
+
+/** The key word of a kind of request. */
+function keyOf(kind: DiskOp['kind']): number {
+  return kind === 'read' ? 1 : kind === 'write' ? 2 : 3;
 }
