@@ -69,8 +69,10 @@ export async function mutants(
         STRATEGIES.filter((name) => name !== 'guided').map((name) => ({ name, planOf: planOfSeed(name) })),
         { ids, repetitions: starts, eventsMax: compareEvents, batch },
         execute,
-        ({ mutant, strategy, killed, trials, medianRuns }) =>
-          out.stderr(`${mutant} by ${strategy}: ${killed} of ${trials.length}, median ${medianRuns} runs\n`),
+        ({ mutant, strategy, killed, trials, medianRuns }) => {
+          const median = medianRuns < 0 ? '' : `, median ${medianRuns} runs`;
+          out.stderr(`${mutant} by ${strategy}: ${killed} of ${trials.length}${median}\n`);
+        },
       );
       const table = { eventsMax: compareEvents, repetitions: starts, strategies: duels };
       out.stdout(
