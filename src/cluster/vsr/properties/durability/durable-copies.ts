@@ -116,6 +116,8 @@ export class DurableCopies {
    */
   holds(replica: number, op: number): boolean {
     const { truth } = this;
+    // A damaged entry of membership may name any number.
+    if (replica >= truth.replicaCount) return false;
     const expected = this.committed.record(op);
     const offset = (op % truth.journalSlots) * truth.slotBytes;
     const length = expected === null ? truth.slotBytes : expected.length;

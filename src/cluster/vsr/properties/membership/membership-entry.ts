@@ -15,11 +15,12 @@ export interface MembershipEntry {
   readonly next: readonly number[];
 }
 
-/** The membership that an entry makes, or null when it is another kind of entry. */
+/** The membership that an entry makes, or null when it is another kind of entry or too damaged to be read. */
 export function membershipEntry({ operation, op, body }: Prepare): MembershipEntry | null {
   if (operation !== OPERATION_MEMBERSHIP || body.length < 16) return null;
   const data = new DataView(body.buffer, body.byteOffset, body.length);
   const word = (index: number): number => data.getUint32(index * 4, true);
+  if (4 * (4 + word(1) + word(2)) > body.length) return null;
   const hosts = (from: number, count: number): number[] =>
     Array.from({ length: count }, (_none, index) => word(4 + from + index));
   const voters = hosts(0, word(1));
