@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { collectorFlags } from './src/campaign/collector-flags.ts';
+import { workerFlags } from './src/campaign/worker-flags.ts';
 
 // Hundreds of processes load the same sources: their types are stripped once.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/compiled');
@@ -51,7 +51,7 @@ export default defineConfig({
     setupFiles: ['test/support/own-systems.ts'],
     pool: 'forks',
     // Each test takes other paths than the one before, so code that is optimised early is soon thrown away.
-    execArgv: [...collectorFlags(), '--invocation-count-for-turbofan=30000'],
+    execArgv: [...workerFlags(), '--invocation-count-for-turbofan=30000'],
     // The default leaves one core to vitest itself, which is idle while tests run.
     maxWorkers: availableParallelism(),
   },

@@ -1,9 +1,10 @@
 // Builds dist/ from src/ with tsc: a clean folder first, so that a deleted source file leaves nothing behind. The page of
 // the HTML report is bundled into two strings, which the writer of the report puts into its file.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { withYoungClosures } from './young-closures.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 rmSync(`${root}dist`, { recursive: true, force: true });
@@ -12,6 +13,9 @@ execFileSync(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', 
   stdio: 'inherit',
   cwd: root,
 });
+for (const file of globSync('dist/**/*.js', { cwd: root })) {
+  writeFileSync(root + file, withYoungClosures(file, readFileSync(root + file, 'utf8')));
+}
 const main = `${root}dist/cli/main.js`;
 if (existsSync(main)) chmodSync(main, 0o755);
 (await import(`${new URL('../dist/', import.meta.url)}cli/scenarios/prebuilt.js`)).prebuild();

@@ -28,8 +28,8 @@ async function serve(root) {
 /** A warm process; each call of the result gives the events a CPU second of one more pass. */
 async function warm(root, plans) {
   // Each build with the flags that it gives its own workers; 0.1.0 has one.
-  const own = join(root, 'dist/campaign/collector-flags.js');
-  const execArgv = existsSync(own) ? (await import(pathToFileURL(own))).collectorFlags() : ['--single-threaded-gc'];
+  const own = join(root, 'dist/campaign/worker-flags.js');
+  const execArgv = existsSync(own) ? (await import(pathToFileURL(own))).workerFlags() : ['--single-threaded-gc'];
   const child = fork(fileURLToPath(import.meta.url), [root], { execArgv });
   child.on('exit', () => process.exit(70));
   const pass = async () => {

@@ -2,8 +2,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
 import { UserError } from '../plan/user-error.ts';
-import { collectorFlags } from './collector-flags.ts';
 import { RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
+import { workerFlags } from './worker-flags.ts';
 import type { RunAnswer, RunRequest } from './worker-protocol.ts';
 
 /** A finished run: the result and the wall time around it, which is never part of a result (R21). */
@@ -20,7 +20,7 @@ export interface PoolOptions {
   readonly watchdogMs: number;
   /** Resident memory at which a worker is killed, its run lost (default: `RESIDENT_BYTES_MAX_DEFAULT`). */
   readonly residentBytesMax?: number;
-  /** Arguments of Node for the workers, such as a heap limit (default: this process's own and `collectorFlags`). */
+  /** Arguments of Node for the workers, such as a heap limit (default: this process's own and `workerFlags`). */
   readonly workerArguments?: readonly string[];
   /** Whether results carry coverage features (R25). */
   readonly coverage?: boolean;
@@ -243,7 +243,7 @@ export class Worker {
   }
 
   private start(): ChildProcess {
-    const { worker, workerArguments = [...process.execArgv, ...collectorFlags()] } = this.options;
+    const { worker, workerArguments = [...process.execArgv, ...workerFlags()] } = this.options;
     const child = fork(worker, [], { stdio: ['ignore', 'ignore', 'pipe', 'ipc'], execArgv: [...workerArguments] });
     // One that dies between two runs is replaced before the next.
     child.on('close', () => {

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { collectorFlags } from '../../campaign/collector-flags.ts';
+import { workerFlags } from '../../campaign/worker-flags.ts';
 import { NODE_WORKLOADS } from '../../library/bench/workloads.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
@@ -44,7 +44,7 @@ function ownWords(): string[] {
 
 /** Plans run in workers, so that is the kind of process to measure. */
 function missingFlags(): string[] {
-  return collectorFlags().filter((flag) => !process.execArgv.includes(flag));
+  return workerFlags().filter((flag) => !process.execArgv.includes(flag));
 }
 
 /** What one workload has compiled and learnt would show in the figures of the next. */

@@ -1,9 +1,0 @@
-/** How V8 is to collect garbage in a process that does nothing but run plans. */
-export function collectorFlags(): string[] {
-  // By default the collector spreads over all cores, which takes from the other workers what it gives to one.
-  const flags = ['--single-threaded-gc'];
-  // Virtual disks lie outside the heap, and every 64 MB there (six runs) would start a full collection.
-  // Node refuses to start with a flag that its V8 does not have.
-  if (process.versions.v8.startsWith('13.6.')) flags.push('--external-memory-accounted-in-global-limit');
-  return flags;
-}
