@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { digestBytes } from '../../src/sim/disk/digest.ts';
-import { blockWords, WordReader } from '../../src/sim/words.ts';
+import { copiedWords, WordReader, wordsOf } from '../../src/sim/words.ts';
 
 const bytes = Uint8Array.from({ length: 203 }, (_none, at) => at * 37);
 
-test.each([0, 1, 2, 3, 4, 150, 200])('words from byte %i on are little-endian, in whole blocks', (start) => {
+test.each([0, 1, 2, 3, 4, 150, 200])('words from byte %i on are little-endian', (start) => {
   const view = new DataView(bytes.buffer, start);
-  const length = Math.floor(view.byteLength / 16) * 4;
+  const length = Math.floor(view.byteLength / 4);
   const expected = Int32Array.from({ length }, (_none, index) => view.getInt32(index * 4, true));
-  expect(blockWords(bytes, start, bytes.length)).toEqual(expected);
-  expect(blockWords(bytes.subarray(start), 0, view.byteLength)).toEqual(expected);
+  expect(copiedWords(bytes, start, bytes.length)).toEqual(expected);
+  expect(wordsOf(bytes.subarray(start))).toEqual(expected);
 });
 
 test('every byte of a write enters its digest', () => {

@@ -1,4 +1,4 @@
-import { blockWords } from '../../sim/words.ts';
+import { copiedWords, wordView } from '../../sim/words.ts';
 import type { Sum } from './prepare.ts';
 
 /**
@@ -9,6 +9,8 @@ import type { Sum } from './prepare.ts';
 /** Reversed Castagnoli polynomial (RFC 3720, section 12.1). */
 const CASTAGNOLI = 0x82f63b78;
 const TABLE = crcTables();
+/** From here on a view of words saves more than it costs. */
+const VIEW_BYTES_MIN = 112;
 
 /** Tables for sixteen bytes a step: `table[n * 256 + b]` is the remainder of byte `b` followed by `n` zero bytes. */
 function crcTables(): Int32Array {
@@ -25,11 +27,36 @@ function crcTables(): Int32Array {
   return table;
 }
 
-/** CRC-32C of `bytes[start, end)` as an unsigned 32-bit integer. By bytes, which the tables want anyway. */
-export function crc32c(bytes: Uint8Array, start: number, end: number): number {
+/** The remainder of a word that `zeros` zero bytes follow. */
+function remainderOf(word: number, zeros: number): number {
+  const t = TABLE;
+  const at = zeros * 256;
+  return (
+    t[at + 768 + (word & 255)]! ^
+    t[at + 512 + ((word >>> 8) & 255)]! ^
+    t[at + 256 + ((word >>> 16) & 255)]! ^
+    t[at + (word >>> 24)]!
+  );
+}
+
+/** CRC-32C of `bytes[start, end)` as an unsigned 32-bit integer. Who has the `wordView` of the bytes gives it. */
+export function crc32c(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  words: Int32Array | null = end - start >= VIEW_BYTES_MIN ? wordView(bytes) : null,
+): number {
   const t = TABLE;
   let crc = -1;
   let at = start;
+  if (words !== null && (start & 3) === 0) {
+    for (; at + 16 <= end; at += 16) {
+      const word = at >> 2;
+      const rest =
+        remainderOf(words[word + 1]!, 8) ^ remainderOf(words[word + 2]!, 4) ^ remainderOf(words[word + 3]!, 0);
+      crc = rest ^ remainderOf(crc ^ words[word]!, 12);
+    }
+  }
   for (; at + 16 <= end; at += 16) {
     const rest =
       t[2816 + bytes[at + 4]!]! ^
@@ -59,7 +86,7 @@ export function crc32c(bytes: Uint8Array, start: number, end: number): number {
  * A 128-bit digest of `bytes[start, end)`, seeded by another digest. {@link hash128} is the one in use; SHA-256 over
  * (seed, bytes), cut to 128 bits, has the same form.
  */
-export type Digest128 = (bytes: Uint8Array, start: number, end: number, seed: Sum) => Sum;
+export type Digest128 = (bytes: Uint8Array, start: number, end: number, seed: Sum, view?: Int32Array | null) => Sum;
 
 const C1 = 0x239b961b;
 const C2 = 0xab0e9789 | 0;
@@ -80,13 +107,21 @@ function avalanche(h: number): number {
  * and the length enters at the end, so inputs that differ in trailing zeros differ in digest. Not cryptographic: nobody
  * forges entries in this simulation.
  */
-export function hash128(bytes: Uint8Array, start: number, end: number, seed: Sum): Sum {
+export function hash128(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  seed: Sum,
+  view: Int32Array | null = wordView(bytes),
+): Sum {
   let a = seed.a | 0;
   let b = seed.b | 0;
   let c = seed.c | 0;
   let d = seed.d | 0;
-  const words = blockWords(bytes, start, end);
-  for (let at = 0; at < words.length; at += 4) {
+  const count = (Math.max(0, Math.min(end, bytes.length) - start) >>> 4) * 4;
+  const isViewed = view !== null && (start & 3) === 0;
+  const words = isViewed ? view : copiedWords(bytes, start, start + count * 4);
+  for (let at = isViewed ? start >> 2 : 0, last = at + count; at < last; at += 4) {
     const k1 = Math.imul(words[at]!, C1);
     a ^= Math.imul((k1 << 15) | (k1 >>> 17), C2);
     a = (Math.imul((((a << 19) | (a >>> 13)) + b) | 0, 5) + 0x561ccd1b) | 0;
@@ -100,7 +135,7 @@ export function hash128(bytes: Uint8Array, start: number, end: number, seed: Sum
     d ^= Math.imul((k4 << 18) | (k4 >>> 14), C1);
     d = (Math.imul((((d << 13) | (d >>> 19)) + a) | 0, 5) + 0x32ac3b17) | 0;
   }
-  const i = start + words.length * 4;
+  const i = start + count * 4;
   if (i < end) {
     const k1 = Math.imul(partial(bytes, i, end), C1);
     const k2 = Math.imul(partial(bytes, i + 4, end), C2);

@@ -1,10 +1,10 @@
-import { blockWords } from '../words.ts';
+import { wordsOf } from '../words.ts';
 
 /**
  * A 32-bit digest of written bytes for the trace hash: four lanes that do not wait for one another, sixteen bytes a
  * step, little-endian words. It tells runs apart; it protects nothing.
  */
-export function digestBytes(bytes: Uint8Array, words: Int32Array = blockWords(bytes, 0, bytes.length)): number {
+export function digestBytes(bytes: Uint8Array, words: Int32Array = wordsOf(bytes)): number {
   const length = bytes.length;
   const count = (length >>> 4) * 4;
   let a = 0x9e3779b1 ^ length;

@@ -1,5 +1,6 @@
 import type { LedgerEntry } from '../../../../sim/ledger.ts';
 import type { Us } from '../../../../sim/time.ts';
+import { WordReader, wordsOf } from '../../../../sim/words.ts';
 import type { CommittedOps } from '../log/committed-ops.ts';
 import type { GroundTruth } from '../property.ts';
 import { CHECKPOINT_FILES, PREPARES_FILE, parseRecord, VOTE_FILES } from './disk-image.ts';
@@ -38,6 +39,8 @@ export class DurableCopies {
   /** Where durable bytes are read to, and the part of it that was used last. */
   private readonly buffer: ArrayBuffer;
   private scratch: Uint8Array;
+  private readonly words: Int32Array;
+  private readonly reader = new WordReader();
 
   constructor(truth: GroundTruth, committed: CommittedOps, sectorBytes: number, claimed: Claimed) {
     this.truth = truth;
@@ -49,6 +52,7 @@ export class DurableCopies {
     this.lives = Array.from({ length: truth.replicaCount }, () => [{ startedUs: 0, op: 0 }]);
     this.scratch = new Uint8Array(truth.slotBytes);
     this.buffer = this.scratch.buffer as ArrayBuffer;
+    this.words = wordsOf(this.scratch);
   }
 
   started(replica: number): void {
@@ -132,7 +136,18 @@ export class DurableCopies {
   }
 
   private shows(bytes: Uint8Array, expected: Uint8Array | null, op: number): boolean {
-    return expected === null ? this.parses(bytes, op) : sameBytes(bytes, expected);
+    return expected === null ? this.parses(bytes, op) : this.isSame(bytes, expected);
+  }
+
+  /** By words: this runs over every acknowledged byte, once for each copy. */
+  private isSame(bytes: Uint8Array, expected: Uint8Array): boolean {
+    const { length } = expected;
+    if (bytes.length !== length) return false;
+    const own = bytes === this.scratch ? this.words : wordsOf(bytes);
+    const other = this.reader.wordsOf(expected);
+    for (let at = 0; at < length >>> 2; at++) if (own[at] !== other[at]) return false;
+    for (let at = length & ~3; at < length; at++) if (bytes[at] !== expected[at]) return false;
+    return true;
   }
 
   private parses(bytes: Uint8Array, op: number): boolean {
@@ -178,21 +193,4 @@ export class DurableCopies {
     const recoveringUs = this.recoveringSinceUs[replica] as number;
     return recoveringUs >= 0 && isPast && ledger.wasDamaged(replica, VOTE_FILES, recoveringUs);
   }
-}
-
-function sameBytes(left: Uint8Array, right: Uint8Array): boolean {
-  if (left.length !== right.length) return false;
-  const { length } = right;
-  let at = 0;
-  // Four at a time: this loop runs over every acknowledged byte, once for each copy.
-  for (const last = length - 4; at <= last; at += 4) {
-    const differs =
-      ((left[at] as number) ^ (right[at] as number)) |
-      ((left[at + 1] as number) ^ (right[at + 1] as number)) |
-      ((left[at + 2] as number) ^ (right[at + 2] as number)) |
-      ((left[at + 3] as number) ^ (right[at + 3] as number));
-    if (differs !== 0) return false;
-  }
-  for (; at < length; at++) if (left[at] !== right[at]) return false;
-  return true;
 }
