@@ -20,6 +20,7 @@ const CHECKPOINT_BYTES = 8;
 
 /** Steps between two looks at the sum, at least. */
 const STEPS_MIN = 1_024;
+const STEPS_PER_HOST = 32;
 
 /**
  * The modelled byte budget of a run (R28): sectors of all disks, the event queue and the inboxes with what they carry,
@@ -42,13 +43,13 @@ export class MemoryBudget {
   }
 
   /**
-   * Called before each step of the world: whether the run may go on. It looks once in as many steps as there are entries
-   * to be looked at, and at least once in a thousand, so that a look costs a step next to nothing.
+   * Called before each step of the world: whether the run may go on. The more entries and hosts there are to be looked
+   * at, the rarer it looks, so that a look costs a step next to nothing.
    */
   allows(): boolean {
     if (--this.stepsLeft > 0) return true;
     const { world } = this;
-    this.stepsLeft = Math.max(STEPS_MIN, world.queue.size);
+    this.stepsLeft = Math.max(STEPS_MIN, world.queue.size, STEPS_PER_HOST * world.machines.length);
     this.bytes = modelledBytes(world);
     return this.bytes <= this.bytesMax;
   }

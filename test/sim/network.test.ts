@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { EVENT } from '../../src/sim/core.ts';
+import { linkAt, linkIndex } from '../../src/sim/network/link.ts';
 import { calmNetwork, drain, FakeCore, messageOf } from './fake-core.ts';
 
 const at = (core: FakeCore, atUs: number, act: () => void): void => core.schedule(atUs, EVENT.control, 0, 0, 0, act);
@@ -263,4 +264,10 @@ describe('rules and degradations', () => {
     expect(() => network.degrade('slow', [], { latencyUsMin: 0.5 })).toThrow('degradation slow: latencyUsMin is 0.5');
     expect(() => calmNetwork(new FakeCore(5), 2, { queueMax: -1 })).toThrow('network defaults: queueMax is -1');
   });
+});
+
+test('each link has a number of its own, below the square of the hosts', () => {
+  const links = Array.from({ length: 25 }, (_none, index) => linkAt(5, index));
+  expect(links.map(({ from, to }) => linkIndex(5, from, to))).toEqual([...links.keys()]);
+  expect(links.every(({ from, to }) => Math.min(from, to) >= 0 && Math.max(from, to) < 5)).toBe(true);
 });

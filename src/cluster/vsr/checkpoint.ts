@@ -12,7 +12,10 @@ import type { Replica } from './replica.ts';
 export function encodeState(r: Replica, last: Prepare): Uint8Array {
   const sessions = r.sessions.encode();
   const state = r.machine.snapshot();
-  const bytes = r.journal.slab.take(HEADER_BYTES + sessions.length + state.length);
+  const sizeBytes = HEADER_BYTES + sessions.length + state.length;
+  const { spare } = r.nextCheckpoint;
+  r.nextCheckpoint.spare = null;
+  const bytes = spare?.length === sizeBytes ? spare : r.journal.slab.take(sizeBytes);
   bytes.set(headBytes(last), 0);
   bytes.set(sessions, HEADER_BYTES);
   bytes.set(state, HEADER_BYTES + sessions.length);
@@ -84,6 +87,8 @@ export function onCheckpointPersisted(r: Replica, checkpointOp: number): boolean
   r.checkpointOpSum = blob.opSum;
   r.checkpointSum = blob.sum;
   r.checkpointBytes = blob.bytes.length;
+  r.nextCheckpoint.spare = r.nextCheckpoint.unshared;
+  r.nextCheckpoint.unshared = transferred ? null : blob.bytes;
   r.checkpointBlob = blob;
   r.journal.covered.clear();
   r.nextCheckpoint.blob = null;
@@ -138,6 +143,7 @@ export function onGetCheckpoint(r: Replica, from: number, message: VsrMessage): 
   answer.op = r.op;
   answer.commit = r.commitMax;
   answer.blob = blob;
+  r.nextCheckpoint.unshared = null;
   const headers: (Header | null)[] = [];
   for (let op = blob.op + 1; op <= r.op; op++) headers.push(r.journal.header(op));
   answer.suffix = { first: blob.op + 1, headers, present: new Uint8Array(0), nack: new Uint8Array(0) };

@@ -71,6 +71,9 @@ export class NextCheckpointState {
   logView: number = 0;
   /** The pending checkpoint's blob is synced: the next superblock update takes it over. */
   synced: boolean = false;
+  /** The bytes of the checkpoint in force while no peer has them; once it is replaced, the next may have their memory. */
+  unshared: Uint8Array | null = null;
+  spare: Uint8Array | null = null;
 }
 
 /** What lets a replica come back, and tells what it says now from what it said before. */

@@ -9,6 +9,20 @@ export interface DirectedLink {
   readonly to: number;
 }
 
+/**
+ * Numbers the links of so many hosts. Those from a higher to a lower host are mirrored, so that the links of a server
+ * with all its clients lie side by side in both directions.
+ */
+export function linkIndex(hostCount: number, from: number, to: number): number {
+  return from <= to ? from * hostCount + to : hostCount * hostCount - 1 - (to * hostCount + from);
+}
+
+/** Undoes {@link linkIndex}. */
+export function linkAt(hostCount: number, index: number): DirectedLink {
+  const [row, column] = [Math.floor(index / hostCount), index % hostCount];
+  return row <= column ? { from: row, to: column } : { from: hostCount - 1 - column, to: hostCount - 1 - row };
+}
+
 /** How a directed link treats its messages. Rates are in 1/65536; every number is a non-negative integer. */
 export interface LinkOptions {
   /** Latency is the minimum plus an exponential excess (see `latencyUs`); constant unless the mean is above it. */

@@ -6,7 +6,7 @@ import { chance, DOMAIN, mix1, mixOn4, scale } from '../mix.ts';
 import type { Scheduling } from '../scheduling.ts';
 import { TIME_US_MAX, type Us } from '../time.ts';
 import { RECORD } from '../trace.ts';
-import { checkLinkOptions, type DirectedLink, Link, type LinkOptions } from './link.ts';
+import { checkLinkOptions, type DirectedLink, Link, type LinkOptions, linkAt, linkIndex } from './link.ts';
 import type { Tape } from './tape.ts';
 
 /** Latency of a message that a host sends to itself; it meets no fault and no rule. */
@@ -105,7 +105,7 @@ export class Network {
   send(from: number, to: number, message: Message): void {
     const core = this.core;
     const trace = core.trace;
-    const link = this.links[from * this.hostCount + to] ?? this.link(from, to);
+    const link = this.links[linkIndex(this.hostCount, from, to)] ?? this.link(from, to);
     if (link.to !== to) this.indexOf(from, to); // throws: the number of a host that does not exist met another link
     trace.fold(core.nowUs, RECORD.send, from, to * 256 + message.tag, message.id0, message.digest);
     if (trace.recording) this.record(RECORD.send, link, message, message.id0, message.digest, '');
@@ -146,7 +146,7 @@ export class Network {
    * meanwhile, when the checksum fails (both counted), or when the link is clogged (then it will come again).
    */
   arrive(from: number, to: number, message: Message): boolean {
-    const link = this.links[from * this.hostCount + to] ?? this.link(from, to);
+    const link = this.links[linkIndex(this.hostCount, from, to)] ?? this.link(from, to);
     if (link.cutCount > 0) {
       link.landed();
       if (this.damagedInFlight > 0 && message instanceof DamagedMessage) this.damagedInFlight--;
@@ -372,8 +372,7 @@ export class Network {
 
   private recompute(index: number): void {
     let options: LinkOptions = this.configured.get(index) ?? this.defaults;
-    const from = Math.floor(index / this.hostCount);
-    const to = index % this.hostCount;
+    const { from, to } = linkAt(this.hostCount, index);
     for (const degradation of this.degradations) {
       if (degradation.links.has(index)) options = { ...options, ...degradation.changes };
     }
@@ -392,6 +391,6 @@ export class Network {
     if (!known(from) || !known(to)) {
       throw new SimulatorBug(`no link ${from}->${to}: the hosts are 0 to ${this.hostCount - 1}`);
     }
-    return from * this.hostCount + to;
+    return linkIndex(this.hostCount, from, to);
   }
 }

@@ -16,6 +16,8 @@ test('a table that was encoded along the way has the bytes of one that is encode
       if (encodes) often.encode();
     }
     expect(often.encode()).toEqual(once.encode());
+    once.decode(often.encode());
+    expect([...once.table.keys()]).toEqual([...often.table.keys()].sort());
   });
   fc.assert(property, { seed: 1 });
 });

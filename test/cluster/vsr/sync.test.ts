@@ -16,6 +16,20 @@ describe('state transfer', () => {
     t.finish();
   });
 
+  it('the bytes of a checkpoint that was sent stay as they are while later ones are taken', () => {
+    const t = new TestCluster().boot();
+    const host = t.backup(2);
+    t.isolate(host);
+    t.write(50);
+    t.heal();
+    t.runUntil('it has caught up', () => t.isConverged());
+    const { bytes } = t.replica(host).checkpointBlob!;
+    const received = bytes.slice();
+    t.isolate(host);
+    t.write(50);
+    expect(bytes).toEqual(received);
+  });
+
   // The cluster goes on while the state travels: checkpoint and log meet.
   it('a backup behind the ring catches up under load', () => {
     const t = new TestCluster({ clients: 3 }).boot();

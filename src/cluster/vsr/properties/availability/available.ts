@@ -12,6 +12,13 @@ const ASKED_MIN = 4;
 /** The latest requests that are kept of a silence. */
 const ASKED_MAX = 256;
 
+interface Asked {
+  readonly replica: number;
+  readonly atUs: Us;
+}
+
+const NOT_ASKED: readonly Asked[] = [];
+
 /** A time without an answer: of one client, or of all together. */
 class Silence {
   /** The first request since the last answer; -1: there has been none. */
@@ -19,17 +26,18 @@ class Silence {
   /** One bit for each replica that was led at the last look before that. */
   ledBefore = 0;
   /** Its requests that went out over a good link. */
-  readonly asked: { readonly replica: number; readonly atUs: Us }[] = [];
+  asked: readonly Asked[] = NOT_ASKED;
   /** Of one client: what it waits for. */
-  request: VsrMessage | null = null;
+  client = -1;
+  request = -1;
 
   end(): void {
     this.sinceUs = -1;
-    if (this.asked.length > 0) this.asked.length = 0;
+    this.asked = NOT_ASKED;
   }
 
   isAbout({ client, request }: VsrMessage): boolean {
-    return this.request?.client === client && this.request.request === request;
+    return this.client === client && this.request === request;
   }
 }
 
@@ -76,7 +84,8 @@ export class Available implements Property {
     } else if (kind === 'request' && from >= this.ledUs.length) {
       const own = this.silenceOf(from);
       if (!own.isAbout(message)) own.end();
-      own.request = message;
+      own.client = message.client;
+      own.request = message.request;
       this.ask(own, from, to, nowUs);
       this.ask(this.all, from, to, nowUs);
     }
@@ -104,7 +113,7 @@ export class Available implements Property {
       silence.sinceUs = atUs;
       silence.ledBefore = this.led;
     } else if (atUs - silence.sinceUs > LOOK_US && this.health.areInTouch(client, replica)) {
-      if (silence.asked.push({ replica, atUs }) > ASKED_MAX) silence.asked.shift();
+      silence.asked = [...silence.asked.slice(1 - ASKED_MAX), { replica, atUs }];
     }
   }
 
