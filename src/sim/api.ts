@@ -1,3 +1,4 @@
+import type { PaddedBytes } from './padded.ts';
 import type { Us } from './time.ts';
 
 /**
@@ -32,7 +33,7 @@ export interface DiskOp {
   readonly token: number;
   /** Second free word of the process. */
   readonly tag: number;
-  /** Bytes to be written (write), bytes that were read (read, after success; a fresh array). */
+  /** Bytes to be written (write; null for padded ones), bytes that were read (read, after success; a fresh array). */
   bytes: Uint8Array | null;
   /** Empty after success. `ENOENT`: the file is gone; `EIO`: reported device error; `ENOSPC`: no room. */
   error: '' | 'EIO' | 'ENOSPC' | 'ENOENT';
@@ -67,7 +68,8 @@ export interface Host {
   wallUs(): Us;
   /** Asynchronous disk requests; each ends in one `onDisk` call unless the process dies first. */
   read(file: string, offsetBytes: number, lengthBytes: number, token: number, tag: number): void;
-  write(file: string, offsetBytes: number, bytes: Uint8Array, token: number, tag: number): void;
+  /** `PaddedBytes` is how firedrill's own systems write what is mostly zeros. */
+  write(file: string, offsetBytes: number, bytes: Uint8Array | PaddedBytes, token: number, tag: number): void;
   fsync(file: string, token: number, tag: number): void;
   /** Directory operations take effect in the cache at once and are durable after the next `fsync` of the file (R2). */
   createFile(file: string, sizeBytes: number): '' | 'ENOSPC';

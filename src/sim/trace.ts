@@ -1,5 +1,6 @@
 import { digestBytes } from './disk/digest.ts';
 import { hi32 } from './mix.ts';
+import { PaddedBytes, type Written } from './padded.ts';
 import type { Us } from './time.ts';
 import { WordReader, wordText } from './words.ts';
 
@@ -75,8 +76,16 @@ export class Trace {
   }
 
   /** Folds a write to a file, of which `file` is the key word. */
-  foldWrite(atUs: Us, host: number, file: number, offsetBytes: number, bytes: Uint8Array): void {
-    this.fold(atUs, RECORD.write, host, file, offsetBytes, digestBytes(bytes, this.reader.wordsOf(bytes)));
+  foldWrite(atUs: Us, host: number, file: number, offsetBytes: number, bytes: Written): void {
+    let digest = bytes.length;
+    if (bytes instanceof PaddedBytes) {
+      for (const piece of bytes.pieces) digest = Math.imul(digest, 0x9e3779b1) ^ this.digestOf(piece);
+    } else digest = this.digestOf(bytes);
+    this.fold(atUs, RECORD.write, host, file, offsetBytes, digest);
+  }
+
+  private digestOf(bytes: Uint8Array): number {
+    return digestBytes(bytes, this.reader.wordsOf(bytes));
   }
 
   /** Folds a draw's result, so that the first divergent draw is found and not only its consequence. */

@@ -12,6 +12,7 @@ import {
 } from '../../src/cluster/vsr/superblock.ts';
 import { SuperblockWriter } from '../../src/cluster/vsr/superblock-writer.ts';
 import type { DiskOp, Host } from '../../src/sim/api.ts';
+import { PaddedBytes, plainBytes, type Written } from '../../src/sim/padded.ts';
 
 type Copies = (Uint8Array | null)[];
 
@@ -41,7 +42,8 @@ function stateAt(commit: number): SuperblockState {
   };
 }
 
-function split(bytes: Uint8Array): Copies {
+function split(written: Written): Copies {
+  const bytes = plainBytes(written);
   const copies: Copies = [];
   for (let copy = 0; copy < SUPERBLOCK_COPIES; copy++) {
     copies.push(bytes.slice(copy * SUPERBLOCK_COPY_BYTES, (copy + 1) * SUPERBLOCK_COPY_BYTES));
@@ -86,8 +88,8 @@ class FakeDisk {
       this.queue.push({ kind, file, offsetBytes, lengthBytes, token, tag, bytes, error: '' } as DiskOp);
     };
     this.host = {
-      write: (file: string, offset: number, bytes: Uint8Array, token: number, tag: number) =>
-        request('write', file, offset, bytes, token, tag),
+      write: (file: string, offset: number, bytes: Written, token: number, tag: number) =>
+        request('write', file, offset, plainBytes(bytes), token, tag),
       fsync: (file: string, token: number, tag: number) => request('fsync', file, 0, null, token, tag),
     } as unknown as Host;
   }
@@ -216,7 +218,8 @@ describe('opening', () => {
   });
 
   const { sum } = opened(before);
-  const at = (commit: number, sequence: number, parent: Sum) => encodeSuperblock(stateAt(commit), sequence, parent, 0);
+  const at = (commit: number, sequence: number, parent: Sum) =>
+    plainBytes(new PaddedBytes([encodeSuperblock(stateAt(commit), sequence, parent, 0)], SUPERBLOCK_COPY_BYTES));
   const [old] = before as [Uint8Array];
   const next = at(11, 7, sum);
 

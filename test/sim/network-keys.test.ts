@@ -1,8 +1,10 @@
+import { strictEqual } from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Message } from '../../src/sim/api.ts';
 import { EVENT } from '../../src/sim/core.ts';
-import { ATTEMPT_WINDOW, Attempts } from '../../src/sim/network/attempts.ts';
+import { ATTEMPT_WINDOW } from '../../src/sim/network/attempt-table.ts';
+import { Attempts } from '../../src/sim/network/attempts.ts';
 import type { LinkOptions } from '../../src/sim/network/link.ts';
 import type { Network } from '../../src/sim/network/network.ts';
 import { calmNetwork, drain, FakeCore, messageOf } from './fake-core.ts';
@@ -190,13 +192,39 @@ describe('attempts', () => {
     );
   });
 
-  test('an identity sent again within the window keeps its count for ever; a silent one is forgotten', () => {
-    const attempts = new Attempts();
-    attempts.next(9, 9, 9);
-    for (let op = 0; op < 40 * ATTEMPT_WINDOW; op++) {
-      expect(attempts.next(1, op, 0)).toBe(0);
-      if (op % (ATTEMPT_WINDOW - 2) === 0) expect(attempts.next(7, 7, 7)).toBe(op / (ATTEMPT_WINDOW - 2));
-    }
-    expect(attempts.next(9, 9, 9)).toBe(0);
+  test('equal a plain count where identities mostly ascend, with repeats, gaps and steps back', () => {
+    const move = fc.tuple(fc.nat(2), fc.constantFrom(0, 0, 0, 0, 0, 1, -1), fc.constantFrom(1, 1, 1, 0, 2, -1, -3));
+    fc.assert(
+      fc.property(fc.array(move, { maxLength: 400, size: 'max' }), (moves) => {
+        const attempts = new Attempts();
+        const counts = new Map<string, number>();
+        const places = [0, 1, 2].map(() => ({ id0: 0, id1: 0 }));
+        for (const [tag, by0, by1] of moves) {
+          const place = places[tag]!;
+          const [id0, id1] = [(place.id0 += by0), (place.id1 += by1)];
+          const key = `${tag}/${id0}/${id1}`;
+          const count = counts.get(key) ?? 0;
+          strictEqual(attempts.next(tag, id0, id1), count);
+          counts.set(key, count + 1);
+        }
+      }),
+      { seed: 20, numRuns: 300 },
+    );
   });
+
+  test.each([1, -1])(
+    'one that comes again within the window counts on; a silent one is forgotten (step %i)',
+    (step) => {
+      const attempts = new Attempts();
+      attempts.next(1, 0, 0);
+      attempts.next(1, step, 9);
+      const [again, last] = [ATTEMPT_WINDOW - 2, 40 * ATTEMPT_WINDOW];
+      for (let op = 0; op < last; op++) {
+        strictEqual(attempts.next(1, step * (op + 2), 0), 0);
+        if (op % again === 0) expect(attempts.next(1, step, 7)).toBe(op / again);
+      }
+      expect(attempts.next(1, step * (last - ATTEMPT_WINDOW / 2), 0)).toBe(1);
+      expect(attempts.next(1, step, 9)).toBe(0);
+    },
+  );
 });

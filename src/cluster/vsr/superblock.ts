@@ -1,7 +1,9 @@
 import { ProcessAssertion } from '../../sim/api.ts';
+import { PaddedBytes } from '../../sim/padded.ts';
 import { crc32c, hash128 } from '../storage/checksum.ts';
 import { type Header, type Sum, sameSum, ZERO_SUM } from '../storage/prepare.ts';
 import { read32, readSum, write32, writeSum } from '../storage/record.ts';
+import type { ByteSlab } from '../storage/slab.ts';
 import { type Memberships, packMembership, unpackMembership } from './membership.ts';
 import { HONEST_RULES, type Rules } from './rules.ts';
 
@@ -100,18 +102,14 @@ function writeFixed(bytes: Uint8Array, state: SuperblockState, size: number, seq
   return at;
 }
 
-/**
- * Encodes one copy, into `bytes` where they are given; throws ProcessAssertion `superblock-size` when the state does not
- * fit.
- */
+/** One copy, without the zeros behind it; throws ProcessAssertion `superblock-size` when the state does not fit. */
 export function encodeSuperblock(
   state: SuperblockState,
   sequence: number,
   parent: Sum,
   copy: number,
-  bytes: Uint8Array = new Uint8Array(SUPERBLOCK_COPY_BYTES),
+  slab?: ByteSlab,
 ): Uint8Array {
-  bytes.fill(0);
   const packed = (state.memberships ?? []).map(packMembership);
   let size = FIXED_BYTES + state.members.length * 8 + state.viewHeaders.length * HEADER_ENTRY_BYTES;
   for (const each of packed) size += each.length;
@@ -119,6 +117,7 @@ export function encodeSuperblock(
     const room = `${SUPERBLOCK_COPY_BYTES} bytes a copy: use fewer journal slots`;
     throw new ProcessAssertion('superblock-size', `superblock of ${size} bytes does not fit ${room}`);
   }
+  const bytes = slab?.take(size) ?? new Uint8Array(size);
   let at = writeFixed(bytes, state, size, sequence, parent);
   for (const member of state.members) {
     write32(bytes, at, member);
@@ -285,12 +284,9 @@ function isLinked(valid: readonly Copy[], copy: Copy): boolean {
 }
 
 /** The bytes of a freshly formatted superblock: all copies at sequence 1. */
-export function formatSuperblock(state: SuperblockState, sequence = 1, parent: Sum = ZERO_SUM): Uint8Array {
-  const bytes = new Uint8Array(SUPERBLOCK_COPIES * SUPERBLOCK_COPY_BYTES);
-  const encoded = encodeSuperblock(state, sequence, parent, 0);
-  for (let copy = 0; copy < SUPERBLOCK_COPIES; copy++) {
-    bytes.set(encoded, copy * SUPERBLOCK_COPY_BYTES);
-    write32(bytes, copy * SUPERBLOCK_COPY_BYTES + COPY_AT, copy);
-  }
-  return bytes;
+export function formatSuperblock(state: SuperblockState, sequence = 1, parent: Sum = ZERO_SUM): PaddedBytes {
+  const copies = Array.from({ length: SUPERBLOCK_COPIES }, (_, copy) =>
+    encodeSuperblock(state, sequence, parent, copy),
+  );
+  return new PaddedBytes(copies, SUPERBLOCK_COPY_BYTES);
 }

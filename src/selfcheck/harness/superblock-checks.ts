@@ -9,6 +9,7 @@ import {
 } from '../../cluster/vsr/superblock.ts';
 import { SuperblockWriter } from '../../cluster/vsr/superblock-writer.ts';
 import type { DiskOp, Host } from '../../sim/api.ts';
+import { plainBytes, type Written } from '../../sim/padded.ts';
 import type { Stream } from '../../sim/random.ts';
 import type { Check } from './row.ts';
 
@@ -71,8 +72,8 @@ class CopyFile {
       this.queue.push({ kind, file: 'superblock', token, tag, error: '' } as DiskOp);
     };
     this.host = {
-      write: (_file: string, offsetBytes: number, bytes: Uint8Array, token: number, tag: number) => {
-        this.unsynced.set(offsetBytes / SUPERBLOCK_COPY_BYTES, bytes.slice());
+      write: (_file: string, offsetBytes: number, bytes: Written, token: number, tag: number) => {
+        this.unsynced.set(offsetBytes / SUPERBLOCK_COPY_BYTES, plainBytes(bytes).slice());
         request('write', token, tag);
       },
       fsync: (_file: string, token: number, tag: number) => request('fsync', token, tag),
@@ -138,7 +139,7 @@ export const SUPERBLOCK_KEEPS: Check<CopyRules> = {
   name: 'superblock-keeps-its-promises',
   judge(rules, draw) {
     for (let history = 0; history < HISTORIES; history++) {
-      const file = new CopyFile(formatSuperblock(stateOf(10), 6, sumOf(9)));
+      const file = new CopyFile(plainBytes(formatSuperblock(stateOf(10), 6, sumOf(9))));
       let promised = 10;
       for (let life = 0; life <= LIVES; life++) {
         const kept = live(file, rules, promised, draw);

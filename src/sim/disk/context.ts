@@ -1,7 +1,7 @@
 import type { WorldCore } from '../core.ts';
 import type { FaultClass } from '../ledger.ts';
 import type { DiskOptions } from './options.ts';
-import { SectorPool } from './sector.ts';
+import { SectorPool } from './sector-pool.ts';
 
 /** Unit in which a sector tears (R3): what old drives wrote atomically. */
 export const TEAR_UNIT_BYTES = 512;

@@ -3,7 +3,8 @@ import type { DiskContext } from './context.ts';
 import { damageSector, detachPage, differs, evictPage, openDurable } from './device.ts';
 import type { Directory } from './directory.ts';
 import type { DamagedRange, DiskFile } from './file.ts';
-import { copyRange, type Sector } from './sector.ts';
+import type { Sector } from './sector.ts';
+import { copyRange, NO_BYTES } from './sector-pool.ts';
 
 /** A sector whose last fsync lied: it will be lost with the power unless it is written back before. */
 export interface AtRiskSector {
@@ -145,14 +146,14 @@ export class DiskDamage {
   /** Class C: the device's bytes of the file are again those of the image. False when nothing differs. */
   rollBackFile(label: string, image: FileImage): boolean {
     let changed = false;
-    const zeroes = new Uint8Array(this.context.sectorBytes);
+    const { sectorBytes } = this.context;
     const count = this.target(image.file)?.sectors.length ?? 0;
     for (let index = 0; index < count; index++) {
-      const former = image.sectors[index] ?? zeroes;
+      const former = image.sectors[index] ?? NO_BYTES;
       const sector = this.target(image.file)!.sectors[index] ?? null;
-      if (sector === null || !differs(sector, former, 0, former.length)) continue;
-      const set = (bytes: Uint8Array): void => copyRange(bytes, former, 0, former.length);
-      if (this.damage(label, 'C', image.file, index, 0, former.length, set)) changed = true;
+      if (sector === null || !differs(sector, former, 0, sectorBytes)) continue;
+      const set = (bytes: Uint8Array): void => copyRange(bytes, former, 0, sectorBytes);
+      if (this.damage(label, 'C', image.file, index, 0, sectorBytes, set)) changed = true;
     }
     return changed;
   }

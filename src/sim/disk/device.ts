@@ -1,7 +1,8 @@
 import type { FaultClass } from '../ledger.ts';
 import { DOMAIN, mix6, mixString } from '../mix.ts';
 import { type DiskContext, TEAR_UNIT_BYTES } from './context.ts';
-import { copyRange, type DeviceMark, type Sector } from './sector.ts';
+import type { DeviceMark, Sector } from './sector.ts';
+import { copyRange, NO_BYTES } from './sector-pool.ts';
 
 /**
  * What the device itself does to the bytes of a sector: an honest write-back, a tear, a lost or misdirected write, and
@@ -18,11 +19,12 @@ interface DeviceFile {
   sectorAt(index: number): Sector;
 }
 
-/** Makes room for a change of the device's bytes and counts it. */
+/** Makes room for a change anywhere in the device's bytes and counts it. */
 export function openDurable(context: DiskContext, file: DeviceFile, sector: Sector): Uint8Array {
-  if (sector.durable === null) sector.durable = context.pool.takeZeroed();
+  const { pool, sectorBytes } = context;
+  sector.durable = pool.lengthen(sector.durable ?? pool.take(0), sectorBytes);
   if (file.keepsHistory) {
-    if (sector.previous === null) sector.previous = context.pool.take();
+    sector.previous ??= pool.take(sectorBytes);
     sector.previous.set(sector.durable);
   }
   sector.durableVersion++;
@@ -39,10 +41,11 @@ export function commitBytes(
   high: number,
   exact: boolean,
 ): void {
-  if (sector.durable !== null && !file.keepsHistory) {
+  if (file.keepsHistory) copyRange(openDurable(context, file, sector), buffer, low, high);
+  else {
     sector.durableVersion++;
-    copyRange(sector.durable, buffer, low, high);
-  } else copyRange(openDurable(context, file, sector), buffer, low, high);
+    sector.durable = context.pool.copy(sector.durable ?? context.pool.take(0), buffer, low, high);
+  }
   if (sector.unreadable || sector.damageHigh > sector.damageLow || sector.lie !== '') {
     settle(context, file, sector, low, high, exact);
   }
@@ -100,8 +103,9 @@ export function damageSector(
 
 /** Whether writing [low, high) of `buffer` would change the device's bytes. */
 export function differs(sector: Sector, buffer: Uint8Array, low: number, high: number): boolean {
-  const durable = sector.durable;
-  for (let at = low; at < high; at++) if ((durable === null ? 0 : durable[at]) !== buffer[at]) return true;
+  const durable = sector.durable ?? NO_BYTES;
+  const end = Math.min(high, Math.max(durable.length, buffer.length));
+  for (let at = low; at < end; at++) if ((durable[at] ?? 0) !== (buffer[at] ?? 0)) return true;
   return false;
 }
 
@@ -160,20 +164,18 @@ export function detachPage(context: DiskContext, file: DeviceFile, sector: Secto
 
 /** Extends a page to cover [low, high) as well, taking the missing bytes from the device. */
 export function widenPage(context: DiskContext, sector: Sector, low: number, high: number): void {
-  const page = sector.overlay!;
   if (low < sector.low) {
-    fillPage(page, sector, low, sector.low);
+    fillPage(context, sector, low, sector.low);
     sector.low = low;
   }
   if (high > sector.high) {
-    fillPage(page, sector, sector.high, Math.min(high, context.sectorBytes));
+    fillPage(context, sector, sector.high, Math.min(high, context.sectorBytes));
     sector.high = high;
   }
 }
 
-function fillPage(page: Uint8Array, sector: Sector, from: number, to: number): void {
-  if (sector.durable === null) page.fill(0, from, to);
-  else copyRange(page, sector.durable, from, to);
+function fillPage(context: DiskContext, sector: Sector, from: number, to: number): void {
+  sector.overlay = context.pool.copy(sector.overlay!, sector.durable ?? NO_BYTES, from, to);
   if (from < sector.damageHigh && to > sector.damageLow) sector.exact = false;
 }
 
@@ -220,8 +222,7 @@ function misdirect(
   const target = file.sectorAt(index);
   detachPage(context, file, target);
   const bytes = openDurable(context, file, target);
-  if (sector.durable === null) bytes.fill(0);
-  else bytes.set(sector.durable);
+  copyRange(bytes, sector.durable ?? NO_BYTES, 0, bytes.length);
   copyRange(bytes, buffer, low, high);
   target.unreadable = false;
   damageSector(context, file, target, mark.label, 'B', 0, context.sectorBytes);

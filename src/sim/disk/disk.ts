@@ -1,6 +1,7 @@
 import type { DiskOp } from '../api.ts';
 import { EVENT, type WorldCore } from '../core.ts';
 import { mixOn3 } from '../mix.ts';
+import { PaddedBytes, type Written } from '../padded.ts';
 import type { Us } from '../time.ts';
 import { DiskQueue, latencyUs } from './latency.ts';
 import type { DiskOptions } from './options.ts';
@@ -99,9 +100,10 @@ export class Disk extends DiskVolume {
   }
 
   /** Copies the bytes into the page cache now; the completion is the end of the system call. */
-  write(incarnation: number, file: string, offsetBytes: number, bytes: Uint8Array, token: number, tag: number): void {
+  write(incarnation: number, file: string, offsetBytes: number, bytes: Written, token: number, tag: number): void {
     const { core } = this;
-    const request = this.request('write', incarnation, file, offsetBytes, bytes.length, token, tag, bytes);
+    const plain = bytes instanceof PaddedBytes ? null : bytes;
+    const request = this.request('write', incarnation, file, offsetBytes, bytes.length, token, tag, plain);
     const target = request.target;
     if (target !== null) {
       this.writing?.set(request, this.fileSizeBytes(file));

@@ -1,7 +1,9 @@
 import { DOMAIN, mixStem2, mixString } from '../mix.ts';
+import { type PaddedBytes, plainBytes } from '../padded.ts';
 import type { DiskContext } from './context.ts';
 import { commitBytes, widenPage, writeBackMarked } from './device.ts';
-import { copyRange, type DeviceMark, Sector, SyncSet } from './sector.ts';
+import { type DeviceMark, Sector, SyncSet } from './sector.ts';
+import { copyRange, NO_BYTES } from './sector-pool.ts';
 
 /** A range of bytes within a sector that was damaged before the sector's record was built anew. */
 export interface DamagedRange {
@@ -117,29 +119,48 @@ export class DiskFile {
     return '';
   }
 
+  /** As {@link write}. */
+  writePadded(offsetBytes: number, padded: PaddedBytes): '' | 'EIO' {
+    const { sectorBytes } = this.context;
+    const { pieces, unitBytes } = padded;
+    if (offsetBytes % sectorBytes !== 0 || unitBytes % sectorBytes !== 0) {
+      return this.write(offsetBytes, plainBytes(padded));
+    }
+    this.version++;
+    let index = offsetBytes / sectorBytes;
+    for (const piece of pieces) {
+      for (let at = 0; at < unitBytes; at += sectorBytes) {
+        let part = at < piece.length ? piece : NO_BYTES;
+        if (part.length > sectorBytes) part = piece.subarray(at, at + sectorBytes);
+        this.writeSector(this.sectorAt(index++), 0, sectorBytes, part);
+      }
+    }
+    return '';
+  }
+
   private needsRead(index: number): boolean {
     const sector = this.sectors[index] ?? null;
     return sector?.unreadable === true && sector.overlay === null;
   }
 
+  /** Zeros follow where the bytes end before `high`. */
   private writeSector(sector: Sector, low: number, high: number, bytes: Uint8Array): void {
+    const { context } = this;
     if (sector.set !== this.open) this.enlist(sector);
-    const page = sector.overlay;
-    if (page === null) {
-      const fresh = this.context.pool.take();
-      sector.overlay = fresh;
+    if (sector.overlay === null) {
+      sector.overlay = context.pool.take(low + bytes.length);
       sector.low = low;
       sector.high = high;
       sector.exact = true;
-      fresh.set(bytes, low);
     } else {
       // Only a gap between page and write is read from the device.
-      if (low > sector.high) widenPage(this.context, sector, sector.low, low);
-      else if (high < sector.low) widenPage(this.context, sector, high, sector.high);
-      page.set(bytes, low);
+      if (low > sector.high) widenPage(context, sector, sector.low, low);
+      else if (high < sector.low) widenPage(context, sector, high, sector.high);
+      sector.overlay = context.pool.lengthen(sector.overlay, low + bytes.length);
       if (low < sector.low) sector.low = low;
       if (high > sector.high) sector.high = high;
     }
+    copyRange(sector.overlay, bytes, 0, high - low, low);
     sector.version++;
   }
 
@@ -150,8 +171,8 @@ export class DiskFile {
       const { low, high, version, exact, mark } = sector;
       const buffer = sector.overlay!;
       covering.frozen.push({ sector, buffer, low, high, version, exact, mark });
-      const copy = this.context.pool.take();
-      copyRange(copy, buffer, low, high);
+      const copy = this.context.pool.take(buffer.length);
+      copy.set(buffer);
       sector.overlay = copy;
       sector.mark = null;
     }
@@ -166,12 +187,12 @@ export class DiskFile {
   read(offsetBytes: number, lengthBytes: number, direct: boolean): Uint8Array | null {
     const sizeBytes = Math.max(0, Math.min(lengthBytes, this.sizeBytes - offsetBytes));
     const spare = this.context.core.spareBuffers?.take(sizeBytes) ?? null;
-    const out = spare ?? new Uint8Array(sizeBytes);
-    return this.copyOut(offsetBytes, out, direct, spare === null) ? out : null;
+    const out = spare?.fill(0) ?? new Uint8Array(sizeBytes);
+    return this.copyOut(offsetBytes, out, direct) ? out : null;
   }
 
-  /** Fills `out` from `offsetBytes` on; false when a sector is unreadable. */
-  copyOut(offsetBytes: number, out: Uint8Array, direct: boolean, isZeroed = true): boolean {
+  /** Fills `out`, which holds zeros, from `offsetBytes` on; false when a sector is unreadable. */
+  copyOut(offsetBytes: number, out: Uint8Array, direct: boolean): boolean {
     const sectorBytes = this.context.sectorBytes;
     let at = 0;
     while (at < out.length) {
@@ -180,9 +201,8 @@ export class DiskFile {
       const high = Math.min(sectorBytes, low + out.length - at);
       const sector = this.sectors[index] ?? null;
       if (sector?.unreadable === true && (direct || sector.overlay === null)) return false;
-      const durable = sector?.durable ?? null;
-      if (durable !== null) out.set(high - low === sectorBytes ? durable : durable.subarray(low, high), at);
-      else if (!isZeroed) out.fill(0, at, at + high - low);
+      const durable = sector?.durable ?? NO_BYTES;
+      if (low < durable.length) copyRange(out, durable, low, Math.min(high, durable.length), at);
       if (!direct && sector !== null && sector.overlay !== null) overlayOut(sector, low, high, out, at);
       at += high - low;
     }
@@ -220,7 +240,7 @@ export class DiskFile {
     sector.overlay = null;
     sector.set = null;
     sector.mark = null;
-    if (mark === null && this.takesWhole(sector)) {
+    if (mark === null && this.replacesDurable(sector, buffer)) {
       // The page becomes the device's bytes: nothing need be copied.
       if (sector.durable !== null) this.context.pool.release(sector.durable);
       sector.durable = buffer;
@@ -231,10 +251,11 @@ export class DiskFile {
     this.context.pool.release(buffer);
   }
 
-  /** Whether the page covers its healthy sector from end to end. */
-  private takesWhole(sector: Sector): boolean {
+  /** Whether the sector is healthy, and the page holds and covers all that either buffer has. */
+  private replacesDurable(sector: Sector, page: Uint8Array): boolean {
     const isHealthy = !sector.unreadable && sector.damageHigh <= sector.damageLow && sector.lie === '';
-    return sector.low === 0 && sector.high === this.context.sectorBytes && isHealthy && !this.keepsHistory;
+    const endBytes = Math.max(page.length, sector.durable?.length ?? 0);
+    return sector.low === 0 && sector.high >= endBytes && isHealthy && !this.keepsHistory;
   }
 
   /** Writes all un-synced states of the sectors in a range back, oldest first (`O_DIRECT` does so before it reads). */
@@ -347,5 +368,5 @@ export class DiskFile {
 function overlayOut(sector: Sector, low: number, high: number, out: Uint8Array, at: number): void {
   const from = Math.max(low, sector.low);
   const to = Math.min(high, sector.high);
-  if (from < to) out.set(sector.overlay!.subarray(from, to), at + from - low);
+  if (from < to) copyRange(out, sector.overlay!, from, to, at + from - low);
 }

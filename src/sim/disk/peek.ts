@@ -1,4 +1,5 @@
 import type { Directory } from './directory.ts';
+import { copyRange, NO_BYTES } from './sector-pool.ts';
 
 /** See {@link Disk.peekDurableInto}: what a power loss right now would leave, without any un-synced write surviving. */
 export function readDurableInto(
@@ -16,9 +17,7 @@ export function readDurableInto(
     const high = Math.min(sectorBytes, low + into.length - at);
     const sector = directory.durableSector(target, index);
     if (sector?.unreadable === true) return false;
-    const durable = sector?.durable ?? null;
-    if (durable === null) into.fill(0, at, at + high - low);
-    else into.set(low === 0 && high === sectorBytes ? durable : durable.subarray(low, high), at);
+    copyRange(into, sector?.durable ?? NO_BYTES, low, high, at);
     at += high - low;
   }
   return true;

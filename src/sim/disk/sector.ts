@@ -12,7 +12,7 @@ export interface DeviceMark {
  */
 export class Sector {
   readonly index: number;
-  /** Bytes on the device; null reads as zeroes. */
+  /** Bytes on the device; null reads as zeroes, and so does what lies beyond the end of any buffer here. */
   durable: Uint8Array | null;
   /** The page, valid in [low, high). */
   overlay: Uint8Array | null;
@@ -84,57 +84,4 @@ export class SyncSet {
     this.sectors = [];
     this.frozen = [];
   }
-}
-
-const SLAB_SECTORS = 16;
-/** The first bytes of a sector are the busy ones; exactly 4 KiB apart they would all share the same sets of the CPU's cache. */
-const GAP_BYTES = 256;
-
-/** Sector buffers of one disk, carved from slabs and reused. */
-export class SectorPool {
-  readonly sectorBytes: number;
-  /** Bytes handed out so far, reused ones counted once: what the memory budget (R28) is charged. */
-  allocatedBytes: number;
-  private readonly free: Uint8Array[];
-  private slab: ArrayBuffer;
-  private slabUsedBytes: number;
-
-  constructor(sectorBytes: number) {
-    this.sectorBytes = sectorBytes;
-    this.allocatedBytes = 0;
-    this.free = [];
-    this.slab = new ArrayBuffer(0);
-    this.slabUsedBytes = 0;
-  }
-
-  /** A buffer with arbitrary content. */
-  take(): Uint8Array {
-    return this.free.pop() ?? this.carve();
-  }
-
-  takeZeroed(): Uint8Array {
-    const buffer = this.free.pop();
-    return buffer === undefined ? this.carve() : buffer.fill(0);
-  }
-
-  release(buffer: Uint8Array): void {
-    this.free.push(buffer);
-  }
-
-  private carve(): Uint8Array {
-    if (this.slabUsedBytes >= this.slab.byteLength) {
-      this.slab = new ArrayBuffer(SLAB_SECTORS * (this.sectorBytes + GAP_BYTES));
-      this.slabUsedBytes = 0;
-    }
-    const buffer = new Uint8Array(this.slab, this.slabUsedBytes, this.sectorBytes);
-    this.slabUsedBytes += this.sectorBytes + GAP_BYTES;
-    this.allocatedBytes += this.sectorBytes;
-    return buffer;
-  }
-}
-
-/** Copies [low, high) between two sector buffers at equal places. */
-export function copyRange(to: Uint8Array, from: Uint8Array, low: number, high: number): void {
-  if (high - low === from.length && low === 0) to.set(from);
-  else to.set(from.subarray(low, high), low);
 }

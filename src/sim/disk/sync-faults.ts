@@ -3,7 +3,8 @@ import { DOMAIN, mix5, mixString, scale } from '../mix.ts';
 import type { DiskContext } from './context.ts';
 import { commitBytes, damageSector, tearBytes } from './device.ts';
 import type { DiskFile } from './file.ts';
-import { copyRange, type Sector } from './sector.ts';
+import type { Sector } from './sector.ts';
+import { NO_BYTES } from './sector-pool.ts';
 
 /**
  * What a process reads after a failed fsync until eviction or reboot: the new bytes (`ext4`, `xfs`) or the old ones
@@ -34,14 +35,11 @@ export function failSync(
       const { low, high, version, exact } = sector;
       sector.set = null;
       sector.mark = null;
-      let former: Uint8Array | null = null;
-      if (failure === 'btrfs') {
-        former = context.pool.takeZeroed();
-        if (sector.durable !== null) copyRange(former, sector.durable, low, high);
-      }
+      const { pool } = context;
+      const former = failure === 'btrfs' ? pool.copy(pool.take(0), sector.durable ?? NO_BYTES, low, high) : null;
       failSector(context, file, sector, page, low, high, version, exact, label);
       if (former === null) continue;
-      context.pool.release(page);
+      pool.release(page);
       sector.overlay = former;
       sector.version++;
     }

@@ -1,5 +1,6 @@
 import type { WorldCore } from '../core.ts';
 import type { FaultClass } from '../ledger.ts';
+import { PaddedBytes, plainBytes, type Written } from '../padded.ts';
 import { DiskContext } from './context.ts';
 import { Directory } from './directory.ts';
 import { DiskFaults } from './faults.ts';
@@ -57,7 +58,7 @@ export class DiskVolume {
     this.context.admit = judge;
   }
 
-  protected store(target: DiskFile, offsetBytes: number, bytes: Uint8Array): '' | 'EIO' | 'ENOSPC' {
+  protected store(target: DiskFile, offsetBytes: number, bytes: Written): '' | 'EIO' | 'ENOSPC' {
     const endBytes = offsetBytes + bytes.length;
     if (bytes.length === 0) return '';
     if (this.sparse) {
@@ -65,14 +66,15 @@ export class DiskVolume {
     } else if (endBytes > target.sizeBytes && endBytes - target.sizeBytes > this.freeBytes()) return 'ENOSPC';
     const fault = this.faults.armed > 0 ? this.faults.takeWrite(target) : null;
     if (fault !== null && fault.mark === null) {
-      const stored = bytes.subarray(0, Math.floor((bytes.length * fault.storedPercent) / 100));
+      const stored = plainBytes(bytes).subarray(0, Math.floor((bytes.length * fault.storedPercent) / 100));
       if (stored.length === 0) return 'EIO';
       if (offsetBytes + stored.length > target.sizeBytes) this.directory.resize(target, offsetBytes + stored.length);
       target.write(offsetBytes, stored);
       return 'EIO';
     }
     if (endBytes > target.sizeBytes) this.directory.resize(target, endBytes);
-    const error = target.write(offsetBytes, bytes);
+    const error =
+      bytes instanceof PaddedBytes ? target.writePadded(offsetBytes, bytes) : target.write(offsetBytes, bytes);
     if (fault !== null && fault.mark !== null && error === '') {
       this.faults.markWrite(target, offsetBytes, bytes.length, fault.mark);
     }
@@ -182,7 +184,7 @@ export class DiskVolume {
   }
 
   /** Writes at once for an operator's tool; `synced` also syncs the file, as `rsync --fsync` does. */
-  poke(file: string, offsetBytes: number, bytes: Uint8Array, synced: boolean): '' | 'EIO' | 'ENOSPC' | 'ENOENT' {
+  poke(file: string, offsetBytes: number, bytes: Written, synced: boolean): '' | 'EIO' | 'ENOSPC' | 'ENOENT' {
     const { core } = this;
     const target = this.directory.cached.get(file);
     if (target === undefined) return 'ENOENT';

@@ -13,6 +13,7 @@ import type { Clock } from '../clock.ts';
 import { EVENT } from '../core.ts';
 import type { Disk } from '../disk/disk.ts';
 import { mixString } from '../mix.ts';
+import type { Written } from '../padded.ts';
 import { rarityHappens } from '../rarity.ts';
 import type { Us } from '../time.ts';
 import { RECORD } from '../trace.ts';
@@ -122,7 +123,7 @@ export class Machine implements Host {
     this.disk.read(this.incarnation, file, offsetBytes, lengthBytes, token, tag);
   }
 
-  write(file: string, offsetBytes: number, bytes: Uint8Array, token: number, tag: number): void {
+  write(file: string, offsetBytes: number, bytes: Written, token: number, tag: number): void {
     this.disk.write(this.incarnation, file, offsetBytes, bytes, token, tag);
   }
 
