@@ -5,6 +5,7 @@ import { firstVoterCount } from '../../src/cluster/kimberlite/hosts.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
 import { following, inLine, next, REACHER } from '../../src/faults/script.ts';
 import { unrestrictedPlan } from '../../src/faults/unrestricted.ts';
+import { runPlan } from '../../src/scenarios/run.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
 import { at, HEALTHY, run } from './scripted.ts';
 
@@ -14,6 +15,22 @@ describe('ordeals', () => {
   it('have one to seven voters and up to three standbys', () => {
     expect(new Set(plans.map(({ cluster }) => firstVoterCount(cluster)))).toEqual(new Set([1, 2, 3, 4, 5, 6, 7]));
     expect(new Set(plans.map(({ cluster }) => cluster.standbys?.count ?? 0))).toEqual(new Set([0, 1, 2, 3]));
+  });
+
+  it('may begin with a rush, in which clients are evicted, and which is over when the episodes begin', async () => {
+    const crowded = plans.filter(({ cluster }) => cluster.clientCount === 4 && cluster.sessionsMax === 3);
+    expect(crowded.length).toBeGreaterThan(20);
+    const plan = crowded[0]!;
+    const faults = plan.faults.filter(({ kind }) => kind === 'load.write' || kind === 'net.degrade');
+    const marksOf = async (moreUs: number) => {
+      const { result } = await runPlan({ ...plan, faults, faultPhaseUs: 10 * SECOND + moreUs }, { recording: false });
+      return new Map(result.reached);
+    };
+    const [short, long] = [await marksOf(0), await marksOf(20 * SECOND)];
+    expect(short.get('client-evicted')).toBeGreaterThan(0);
+    // The one client that stays awake pauses for 40 ms at least, and nobody takes its session.
+    expect(long.get('ack')! - short.get('ack')!).toBeLessThanOrEqual(500);
+    expect(long.get('client-evicted')! - short.get('client-evicted')!).toBeLessThan(10);
   });
 
   it('hold valid faults, also outside the budget', () => {

@@ -1,4 +1,4 @@
-import { EVERYBODY, following, inLine, next } from '../../../faults/script.ts';
+import { EVERYBODY, following, inLine, next, REACHER } from '../../../faults/script.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
 import type { Episode } from './episodes.ts';
 
@@ -6,6 +6,8 @@ import type { Episode } from './episodes.ts';
 
 /** Longer than a cluster of three may be silent (R12a), with the timeouts of an ordeal. */
 export const LINGERING_US = 26 * SECOND;
+/** In this time the slow load of most ordeals fills a journal. */
+const ROUND_US = 6 * SECOND;
 /** Records of several units, so that a tear can leave a part. */
 const LARGE_BODY_BYTES = 3_000;
 
@@ -57,4 +59,18 @@ export const rivalRepair: Episode = (script, start) => {
   const back = next('repair-asked', script.add('process.crash', turn, inLine(1), { cause: 'crash' }));
   script.end([first], back);
   script.cut(back, inLine(0), 400 * MS);
+};
+
+/** A backup is cut off until the journals of the others have gone round: nobody holds the entries that it lacks. */
+export const leftBehind: Episode = (script, start) => {
+  script.lingersUs = ROUND_US;
+  script.cut(start, inLine(script.draw.pick(script.backups())), ROUND_US + 2 * SECOND);
+};
+
+/** A view is so young that its log still holds entries of the one before. A backup starts anew and must vote from its disk. */
+export const youngView: Episode = (script, start) => {
+  const first = script.add('process.crash', start, inLine(0), { cause: 'crash' });
+  const turn = next('ack', script.oldPackets(next('view-joined', first, 0, 2), REACHER), 30 * MS);
+  script.add('process.crash', turn, inLine(2), { cause: 'crash' });
+  script.cut(turn, inLine(0), 1_500 * MS);
 };

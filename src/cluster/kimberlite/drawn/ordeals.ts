@@ -3,10 +3,20 @@ import type { ClockPlan, ClusterPlan, DeploymentPlan, RunPlan } from '../../../p
 import { type Stream, stream } from '../../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { serverCount } from '../hosts.ts';
-import { ailingPrimary, badAppends, deafMoment, deposed, rivalRepair, roundOfViews } from './ailments.ts';
+import {
+  ailingPrimary,
+  badAppends,
+  deafMoment,
+  deposed,
+  leftBehind,
+  rivalRepair,
+  roundOfViews,
+  youngView,
+} from './ailments.ts';
 import { type Episode, fullDisks, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
 import { NEW_RELEASE, OLD_RELEASE } from './maintenance.ts';
 import { automation, changeMembers, restore, rollingUpgrade } from './operator-episodes.ts';
+import { rush } from './rush.ts';
 import { Script } from './script.ts';
 import { swarmPlan } from './swarm.ts';
 
@@ -28,7 +38,7 @@ const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin:
 ];
 
 /** Short episodes for three voters that may come on top, at the very end: a later view change would hide what they leave. */
-const CODAS: readonly Episode[] = [deafMoment, rivalRepair];
+const CODAS: readonly Episode[] = [deafMoment, rivalRepair, youngView, youngView];
 
 const VOTERS = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7] as const;
 /** Acknowledged at full speed before anything strikes: what a run needs to prove something (R17). */
@@ -58,8 +68,8 @@ export function scriptedPlan(
   const episodesUs = write(script, warm);
   const clientCount = script.stragglers ? 5 : draw.pick([1, 1, 2, 3]);
   const base = swarmPlan(seed, { replicaCount: 3, clientCount, faultsMax: 0 });
-  const cluster = clusterOf(base.cluster, script, standbys, draw);
-  const servers = serverCount(cluster);
+  const calm = clusterOf(base.cluster, script, standbys, draw);
+  const servers = serverCount(calm);
   const clients = Array.from({ length: clientCount }, (_none, index) => servers + index);
   const thinkUs = clientCount * draw.int(40, 300) * MS;
   if (script.stragglers) {
@@ -69,12 +79,14 @@ export function scriptedPlan(
       script.add('load.write', warm, { kind: 'hosts', hosts: [host] }, { thinkUs: ownUs });
     }
   } else script.add('load.write', warm, { kind: 'hosts', hosts: clients }, { thinkUs });
+  const crowd = stream(seed, 'ordeal/rush');
+  const cluster = crowd.chance(5, 6) ? rush(script, warm, calm, crowd) : calm;
   const { bodyBytesMin } = script;
   const bodyBytesMax = cluster.sparseJournal === true ? 6_000 : Math.max(bodyBytesMin, draw.pick([64, 64, 1_024]));
   return {
     ...base,
     cluster,
-    clock: clocksOf(servers + clientCount, draw),
+    clock: clocksOf(servers + cluster.clientCount, draw),
     workload: {
       ...base.workload,
       thinkUsMin: 0,
@@ -84,7 +96,7 @@ export function scriptedPlan(
       retryUs: draw.int(100, 200) * MS,
     },
     faults: script.faults,
-    faultPhaseUs: warmUpUs({ ...base, cluster }) + episodesUs,
+    faultPhaseUs: warmUpUs({ ...base, cluster: calm }) + episodesUs,
     ...(script.upgrades ? { deployment: deploymentOf(script.firstVoters, servers) } : {}),
   };
 }
@@ -100,10 +112,12 @@ function drawEpisodes(script: Script, warm: Moment): Us {
     draw.pick(possible)(script, { ...warm, delayUs }, left === 1);
     delayUs += draw.int(3_500, 5_500) * MS;
   }
-  if (script.voters === 3 && draw.chance(1, 4)) {
+  if (script.voters === 3 && draw.chance(1, 2)) {
     draw.pick(CODAS)(script, { ...warm, delayUs }, false);
     delayUs += 3 * SECOND;
   }
+  if (script.voters >= 3 && script.lingersUs === 0 && draw.chance(1, 3))
+    leftBehind(script, { ...warm, delayUs }, false);
   return delayUs + script.lingersUs;
 }
 

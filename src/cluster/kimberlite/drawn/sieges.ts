@@ -1,4 +1,4 @@
-import { following, inLine, type Moment, next } from '../../../faults/script.ts';
+import { following, inLine, type Moment, next, REACHER } from '../../../faults/script.ts';
 import type { RunPlan, Target } from '../../../plan/plan.ts';
 import { stream } from '../../../sim/random.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
@@ -12,6 +12,8 @@ const RECOVERY = ['nonce-protocol-answered', 'nonce-protocol-answered', 'view-jo
 /** For so long cluster time outlives the agreement of the clocks. */
 const CLOCK_EPOCH_US = 30 * SECOND;
 const EPISODE_US = 4 * SECOND;
+/** Three election timeouts of patience, then the two rounds of a recovery and a view change. */
+const UNSTARTED_US = 8 * SECOND;
 
 /** The host starts anew without knowing what it has promised. */
 function forget(script: Script, moment: Moment, target: Target): string {
@@ -25,6 +27,13 @@ const secondHand: Episode = (script, start) => {
   const bridge = script.add('net.partition', start, between, { shape: 'bridge' }, 3 * SECOND);
   const loss = forget(script, next('ack', bridge, draw.int(0, 2 * MS), draw.int(1, 3)), between);
   script.down(next(draw.pick(RECOVERY), loss), inLine(0));
+};
+
+/** As {@link secondHand}, but it forgets when it has given in to the backup that hears no primary: that view never begins. */
+const unstartedView: Episode = (script, start) => {
+  const bridge = script.add('net.partition', start, inLine(2), { shape: 'bridge' }, UNSTARTED_US - SECOND);
+  const joined = next('view-change-started', bridge, script.draw.int(0, 3 * MS));
+  script.add('disk.file-lost', joined, REACHER, { zone: 'journal' });
 };
 
 /** A view goes on without its former primary. Then a backup forgets, and reaches that one instead of the present one. */
@@ -55,10 +64,14 @@ export function siegePlan(seed: number): RunPlan {
   const { draw } = script;
   const episodes = Array.from({ length: draw.int(2, 3) }, () => draw.pick([secondHand, secondHand, formerPrimary]));
   if (draw.chance(1, 3)) episodes.push(halfHeard);
+  // First, because a replica that has given in once is more patient the next time.
+  const opens = script.voters === 3 && draw.chance(2, 3);
+  const firstUs = opens ? UNSTARTED_US : 0;
   return scriptedPlan(seed, script, setting, (_script, warm) => {
+    if (opens) unstartedView(script, warm, false);
     for (const [index, episode] of episodes.entries()) {
-      episode(script, { ...warm, delayUs: index * EPISODE_US + draw.int(200, 600) * MS }, false);
+      episode(script, { ...warm, delayUs: firstUs + index * EPISODE_US + draw.int(200, 600) * MS }, false);
     }
-    return episodes.length * EPISODE_US + script.lingersUs;
+    return firstUs + episodes.length * EPISODE_US + script.lingersUs;
   });
 }
