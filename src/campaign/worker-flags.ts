@@ -4,8 +4,6 @@ export function workerFlags(): string[] {
   const flags = ['--single-threaded-gc'];
   // What outlives one collection here still dies with its run. Made in the old generation, it would keep that run alive.
   flags.push('--no-allocation-site-pretenuring');
-  // An event passes through many short functions; with twice the usual budget V8 makes fewer calls of them.
-  flags.push('--max-inlined-bytecode-size-cumulative=2000');
   // Virtual disks lie outside the heap, and every 64 MB there would start a full collection.
   // Node refuses to start with a flag that its V8 does not have.
   if (process.versions.v8.startsWith('13.6.')) flags.push('--external-memory-accounted-in-global-limit');
