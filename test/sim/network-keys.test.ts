@@ -217,11 +217,12 @@ describe('attempts', () => {
     (step) => {
       const attempts = new Attempts();
       attempts.next(1, 0, 0);
+      attempts.next(1, step, 7);
       attempts.next(1, step, 9);
       const [again, last] = [ATTEMPT_WINDOW - 2, 40 * ATTEMPT_WINDOW];
       for (let op = 0; op < last; op++) {
         strictEqual(attempts.next(1, step * (op + 2), 0), 0);
-        if (op % again === 0) expect(attempts.next(1, step, 7)).toBe(op / again);
+        if (op % again === 0) expect(attempts.next(1, step, 7)).toBe(1 + op / again);
       }
       expect(attempts.next(1, step * (last - ATTEMPT_WINDOW / 2), 0)).toBe(1);
       expect(attempts.next(1, step, 9)).toBe(0);

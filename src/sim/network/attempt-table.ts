@@ -15,7 +15,7 @@ export const ATTEMPT_WINDOW = SLOTS_MAX / 2;
  * identities; from then on it works in two generations: a full one becomes the old one, and an identity that is sent
  * again moves from the old one into the current one with its count. So a count is exact as long as fewer than
  * `ATTEMPT_WINDOW` other identities that the current generation does not hold are sent between two sends of it, and at
- * best twice as many; an identity that stayed silent longer starts again at 0.
+ * best twice as many; an identity that stayed silent longer is forgotten.
  */
 export class AttemptTable {
   /** Entries of three words: id0, id1, number of sends (0 marks a free slot). Open addressing, linear probing. */
@@ -31,8 +31,8 @@ export class AttemptTable {
     this.used = 0;
   }
 
-  /** The number of earlier sends of this identity; counts this one. */
-  next(id0: number, id1: number): number {
+  /** The number of earlier sends of this identity; counts this one. One that is not known begins with `before`. */
+  next(id0: number, id1: number, before: number): number {
     const home = slotOf(id0, id1);
     const at = find(this.current, this.mask, home, id0, id1);
     const known = this.current[at + 2] as number;
@@ -41,7 +41,7 @@ export class AttemptTable {
       return known;
     }
     const old = this.old;
-    const earlier = old === null ? 0 : (old[find(old, this.mask, home, id0, id1) + 2] as number);
+    const earlier = (old === null ? 0 : old[find(old, this.mask, home, id0, id1) + 2]) || before;
     put(this.current, at, id0, id1, earlier + 1);
     if (++this.used > this.mask >> 1) this.makeRoom();
     return earlier;

@@ -6,8 +6,8 @@ const RUN = 4;
 /**
  * Counts how often each identity (tag, id0, id1) was sent over one link: the `attempt` of a packet's key (R20). Nearly all
  * identities of a tag come in ascending order. These are kept as runs of successive `id1` and need no search; only sends
- * that come out of order are counted in a table. Memory is bounded: sends may be forgotten once {@link ATTEMPT_WINDOW}
- * other identities have followed, which repeats the fates of earlier attempts and is harmless.
+ * that come out of order are counted in a table. Memory is bounded: an identity may be forgotten after a silence of
+ * {@link ATTEMPT_WINDOW} others, which repeats the fates of earlier attempts and is harmless.
  */
 export class Attempts {
   /** The first tag that was sent, on many links the only one; each other has its own count. */
@@ -42,7 +42,7 @@ export class Attempts {
     if (id0 === this.id0 && id1 === this.last) return this.sends++;
     if (id0 < this.id0 || (id0 === this.id0 && id1 < this.last)) {
       this.outOfOrder ??= new AttemptTable();
-      return this.sendsInOrder(id0, id1) + this.outOfOrder.next(id0, id1);
+      return this.outOfOrder.next(id0, id1, this.sendsInOrder(id0, id1));
     }
     if (id0 !== this.id0 || id1 !== this.last + 1 || this.sends !== 1) this.beginRun(id0, id1);
     this.last = id1;
