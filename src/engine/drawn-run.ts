@@ -1,3 +1,4 @@
+import { SETTING_LABEL } from '../faults/script.ts';
 import type { Certificate, RunResult } from '../plan/result.ts';
 import { coldRestart } from './cold-restart.ts';
 import type { Engine } from './engine.ts';
@@ -79,7 +80,9 @@ export function vacuity({ plan, world, nemesis, acknowledged, acknowledgedBy }: 
   if (acknowledged < 50 || acknowledgedBy.size < Math.min(2, plan.cluster.clientCount)) {
     return `${acknowledged} operations of ${acknowledgedBy.size} clients acknowledged`;
   }
-  const planned = nemesis.dueCount;
-  if (nemesis.fired.length * 2 < planned) return `${nemesis.fired.length} of ${planned} faults fired`;
+  const countOf = (labels: readonly string[]): number =>
+    labels.filter((label) => !label.startsWith(SETTING_LABEL)).length;
+  const [fired, due] = [countOf(nemesis.fired), countOf(nemesis.due)];
+  if (fired * 2 < due) return `${fired} of ${due} faults fired`;
   return '';
 }

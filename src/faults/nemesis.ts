@@ -159,12 +159,13 @@ export class Nemesis {
     return [...this.refusals].map(([label, reason]) => ({ label, reason }));
   }
 
-  /** Faults that had their chance: neither suppressed, nor behind one that never took effect. */
-  get dueCount(): number {
-    return this.faults.filter(({ label, trigger }) => {
+  /** Labels of the faults that had their chance: neither suppressed, nor behind one that never took effect. */
+  get due(): string[] {
+    const due = this.faults.filter(({ label, trigger }) => {
       const awaited = awaitedLabel(trigger);
       return !this.refusals.has(label) && (awaited === '' || this.firedLabels.has(awaited));
-    }).length;
+    });
+    return due.map(({ label }) => label);
   }
 
   /** Hosts that have died for good. */

@@ -6,6 +6,9 @@ import { STRUCK_MARK } from './triggers.ts';
 
 export type Moment = Extract<Trigger, { kind: 'on' }>;
 
+/** Begins the label of a fault that only sets the scene: that it fired proves nothing (R17). */
+export const SETTING_LABEL = 'setting-';
+
 export const REACHER: Target = { kind: 'role', role: 'reacher', index: 0 };
 export const EVERYBODY: Target = { kind: 'role', role: 'all-replicas', index: 0 };
 
@@ -42,6 +45,13 @@ export class FaultScript<Own extends string = never> {
   ): string {
     const label = `${this.faults.length + 1}-${kind}`;
     this.faults.push({ label, kind, trigger, target, durationUs, params });
+    return label;
+  }
+
+  /** As {@link add}, for what only sets the scene, such as the pace of the clients. */
+  setting(...fault: Parameters<FaultScript<Own>['add']>): string {
+    const label = `${SETTING_LABEL}${this.add(...fault)}`;
+    this.faults.push({ ...(this.faults.pop() as FaultPlan), label });
     return label;
   }
 

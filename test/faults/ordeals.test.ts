@@ -3,7 +3,7 @@ import { ordealPlan } from '../../src/cluster/kimberlite/drawn/ordeals.ts';
 import type { Script } from '../../src/cluster/kimberlite/drawn/script.ts';
 import { firstVoterCount } from '../../src/cluster/kimberlite/hosts.ts';
 import { validateFault } from '../../src/faults/kinds.ts';
-import { following, inLine, next, REACHER } from '../../src/faults/script.ts';
+import { following, inLine, next, REACHER, SETTING_LABEL } from '../../src/faults/script.ts';
 import { unrestrictedPlan } from '../../src/faults/unrestricted.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { MS, SECOND } from '../../src/sim/time.ts';
@@ -31,6 +31,15 @@ describe('ordeals', () => {
     // The one client that stays awake pauses for 40 ms at least, and nobody takes its session.
     expect(long.get('ack')! - short.get('ack')!).toBeLessThanOrEqual(500);
     expect(long.get('client-evicted')! - short.get('client-evicted')!).toBeLessThan(10);
+  });
+
+  it('prove nothing when only their setting has come about', async () => {
+    const plan = plans.find(({ faults }) => faults.some(({ kind }) => kind === 'net.degrade'))!;
+    const setting = plan.faults.filter(({ label }) => label.startsWith(SETTING_LABEL));
+    const late = { ...plan.faults[0]!, trigger: at(500) };
+    const { result } = await runPlan({ ...plan, faults: [late, ...setting] }, { recording: false });
+    expect([result.verdict, result.faultsFired.length]).toEqual(['inconclusive', setting.length]);
+    expect(setting.length).toBeGreaterThan(2);
   });
 
   it('hold valid faults, also outside the budget', () => {

@@ -37,7 +37,7 @@ const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin:
   [restore, 1, 3],
 ];
 
-/** Short episodes for three voters that may come on top, at the very end: a later view change would hide what they leave. */
+/** Short episodes for three voters that may come on top of the others: a later view change would hide what they leave. */
 const CODAS: readonly Episode[] = [deafMoment, rivalRepair, youngView, youngView];
 
 const VOTERS = [1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 5, 6, 7] as const;
@@ -76,9 +76,9 @@ export function scriptedPlan(
     // One stays busy; the others sleep through a view change, and then ask the primary that they knew.
     for (const host of clients) {
       const ownUs = (host === servers ? 100 : draw.int(1_500, 3_000)) * MS;
-      script.add('load.write', warm, { kind: 'hosts', hosts: [host] }, { thinkUs: ownUs });
+      script.setting('load.write', warm, { kind: 'hosts', hosts: [host] }, { thinkUs: ownUs });
     }
-  } else script.add('load.write', warm, { kind: 'hosts', hosts: clients }, { thinkUs });
+  } else script.setting('load.write', warm, { kind: 'hosts', hosts: clients }, { thinkUs });
   const crowd = stream(seed, 'ordeal/rush');
   const cluster = crowd.chance(5, 6) ? rush(script, warm, calm, crowd) : calm;
   const { bodyBytesMin } = script;
@@ -116,6 +116,7 @@ function drawEpisodes(script: Script, warm: Moment): Us {
     draw.pick(CODAS)(script, { ...warm, delayUs }, false);
     delayUs += 3 * SECOND;
   }
+  // Last of all, and without a view change, which would bring the backup up to date.
   if (script.voters >= 3 && script.lingersUs === 0 && draw.chance(1, 3))
     leftBehind(script, { ...warm, delayUs }, false);
   return delayUs + script.lingersUs;

@@ -21,7 +21,7 @@ export function rush(script: Script, warm: Moment, cluster: ClusterPlan, draw: S
     reorderPer65536: draw.int(6_500, 13_000),
     reorderUsMax: draw.int(20, 80) * MS,
   };
-  script.end([script.add('net.degrade', { ...warm, nth: 1 }, EVERYBODY, echoes, 5 * SECOND)], warm);
-  script.add('load.write', warm, { kind: 'hosts', hosts }, { thinkUs: HOUR });
+  script.end([script.setting('net.degrade', { ...warm, nth: 1 }, EVERYBODY, echoes, 5 * SECOND)], warm);
+  script.setting('load.write', warm, { kind: 'hosts', hosts }, { thinkUs: HOUR });
   return { ...cluster, clientCount, sessionsMax: draw.chance(1, 3) ? clientCount - 1 : clientCount };
 }
