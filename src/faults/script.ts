@@ -43,15 +43,23 @@ export class FaultScript<Own extends string = never> {
     params: FaultPlan['params'],
     durationUs: Us = 0,
   ): string {
-    const label = `${this.faults.length + 1}-${kind}`;
-    this.faults.push({ label, kind, trigger, target, durationUs, params });
-    return label;
+    return this.enter('', { kind, trigger, target, durationUs, params });
   }
 
   /** As {@link add}, for what only sets the scene, such as the pace of the clients. */
-  setting(...fault: Parameters<FaultScript<Own>['add']>): string {
-    const label = `${SETTING_LABEL}${this.add(...fault)}`;
-    this.faults.push({ ...(this.faults.pop() as FaultPlan), label });
+  setting(
+    kind: FaultKindName | Own,
+    trigger: Trigger,
+    target: Target,
+    params: FaultPlan['params'],
+    durationUs: Us = 0,
+  ): string {
+    return this.enter(SETTING_LABEL, { kind, trigger, target, durationUs, params });
+  }
+
+  private enter(prefix: string, fault: Omit<FaultPlan, 'label'>): string {
+    const label = `${prefix}${this.faults.length + 1}-${fault.kind}`;
+    this.faults.push({ label, ...fault });
     return label;
   }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ByteSlab } from '../../src/cluster/storage/slab.ts';
+import { ByteSlab } from '../../src/sim/slab.ts';
 
 const SIZES = [0, 1, 8, 9, 136, 200, 8_192, 8_193, 100_000];
 

@@ -1,4 +1,4 @@
-import { joined } from '../storage/slab.ts';
+import { joined } from '../../sim/slab.ts';
 import type { Payload, Snapshot } from './entry.ts';
 import { RaftLog } from './log.ts';
 import { RaftMessage, TAG } from './messages.ts';

@@ -1,6 +1,6 @@
 import { PaddedBytes } from '../../sim/padded.ts';
+import { ByteSlab } from '../../sim/slab.ts';
 import { encodeReserved } from '../storage/record.ts';
-import { ByteSlab } from '../storage/slab.ts';
 import { FILE, HEADER_BYTES, HEADER_SECTOR_BYTES, TOKEN } from './config.ts';
 import type { Replica } from './replica.ts';
 

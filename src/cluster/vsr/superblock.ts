@@ -1,9 +1,9 @@
 import { ProcessAssertion } from '../../sim/api.ts';
 import { PaddedBytes } from '../../sim/padded.ts';
+import type { ByteSlab } from '../../sim/slab.ts';
 import { crc32c, hash128 } from '../storage/checksum.ts';
 import { type Header, type Sum, sameSum, ZERO_SUM } from '../storage/prepare.ts';
 import { read32, readSum, write32, writeSum } from '../storage/record.ts';
-import type { ByteSlab } from '../storage/slab.ts';
 import { type Memberships, packMembership, unpackMembership } from './membership.ts';
 import { HONEST_RULES, type Rules } from './rules.ts';
 

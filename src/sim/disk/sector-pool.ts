@@ -1,10 +1,10 @@
+import { ByteSlab } from '../slab.ts';
+
 /**
  * Most sectors hold a short record and zeros. So a sector's buffer may be shorter than the sector: beyond its end it reads
  * as zeros. Lengths are powers of two from this one on, or the sector's.
  */
 const BUFFER_BYTES_MIN = 128;
-const SLAB_BYTES_MIN = 8_192;
-const SLAB_BYTES_MAX = 65_536;
 
 /** A sector of zeros. */
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -17,9 +17,7 @@ export class SectorPool {
   private heldBytes = 0;
   /** By {@link gradeOf} their length. */
   private readonly free: Uint8Array[][] = [];
-  private slab: ArrayBuffer | null = null;
-  private slabBytes = 0;
-  private slabUsedBytes = 0;
+  private readonly slab = new ByteSlab();
 
   constructor(sectorBytes: number) {
     this.sectorBytes = sectorBytes;
@@ -58,15 +56,7 @@ export class SectorPool {
 
   private carve(grade: number): Uint8Array {
     while (this.free.length <= grade) this.free.push([]);
-    const lengthBytes = Math.min(BUFFER_BYTES_MIN << grade, this.sectorBytes);
-    if (this.slab === null || this.slabUsedBytes + lengthBytes > this.slabBytes) {
-      this.slabBytes = Math.max(lengthBytes, SLAB_BYTES_MIN, Math.min(2 * this.slabBytes, SLAB_BYTES_MAX));
-      this.slab = new ArrayBuffer(this.slabBytes);
-      this.slabUsedBytes = 0;
-    }
-    const buffer = new Uint8Array(this.slab, this.slabUsedBytes, lengthBytes);
-    this.slabUsedBytes += lengthBytes;
-    return buffer;
+    return this.slab.take(Math.min(BUFFER_BYTES_MIN << grade, this.sectorBytes));
   }
 }
 

@@ -17,8 +17,6 @@ export class HostCpu {
   private readonly world: WorldCore;
   private readonly host: number;
   private line: Deferred[] = [];
-  /** Whether `line` is empty, for the question that every event asks. */
-  private isClear = true;
   private busyUntilUs: Us = 0;
   /** CPU time of the former lives of the process. */
   private formerUs: Us = 0;
@@ -33,7 +31,7 @@ export class HostCpu {
 
   /** Whether every event runs at once. */
   get isPrompt(): boolean {
-    return this.usPerEvent === 0 && this.isClear && this.model === null;
+    return this.usPerEvent === 0 && this.line.length === 0 && this.model === null;
   }
 
   /** Whether the event may run now; one that may not has been put in line. */
@@ -52,7 +50,6 @@ export class HostCpu {
       this.busyUntilUs = this.world.nowUs + waitUs;
     }
     this.line.push({ kind, a, b, ref });
-    this.isClear = false;
     this.wake();
     return false;
   }
@@ -66,7 +63,6 @@ export class HostCpu {
       return null;
     }
     const event = this.line.shift() as Deferred;
-    this.isClear = this.line.length === 0;
     this.use(event.kind, event.ref);
     if (this.line.length > 0) this.wake();
     this.turn = true;
@@ -95,7 +91,6 @@ export class HostCpu {
   clear(): void {
     this.formerUs += this.processUs();
     this.line = [];
-    this.isClear = true;
     this.turn = false;
     this.busyUntilUs = this.world.nowUs;
     this.model?.threads.thaw();

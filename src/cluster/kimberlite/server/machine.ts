@@ -1,8 +1,8 @@
 import { chainStep } from '../../../histories/models/append-log.ts';
+import { ByteSlab } from '../../../sim/slab.ts';
 import { wordAt } from '../../../sim/words.ts';
 import { OPERATION, type Prepare } from '../../storage/prepare.ts';
 import { read32, write32 } from '../../storage/record.ts';
-import { ByteSlab } from '../../storage/slab.ts';
 import { RELEASE_OF_UPGRADES } from '../../vsr/releases.ts';
 import type { Rules } from '../../vsr/rules.ts';
 import type { StateMachine } from '../../vsr/state-machine.ts';

@@ -1,5 +1,5 @@
+import type { ByteSlab } from '../../../sim/slab.ts';
 import { crc32c } from '../../storage/checksum.ts';
-import type { ByteSlab } from '../../storage/slab.ts';
 
 export const CRC_BYTES = 4;
 

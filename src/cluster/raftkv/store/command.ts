@@ -1,7 +1,7 @@
+import type { ByteSlab } from '../../../sim/slab.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Payload } from '../../raft/entry.ts';
 import { crc32c } from '../../storage/checksum.ts';
-import type { ByteSlab } from '../../storage/slab.ts';
 import type { Item } from '../cluster.ts';
 import { fromJson, toJson } from './bytes.ts';
 

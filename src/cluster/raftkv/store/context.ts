@@ -1,7 +1,7 @@
 import type { Host } from '../../../sim/api.ts';
+import type { ByteSlab } from '../../../sim/slab.ts';
 import type { RaftObserver } from '../../raft/observe.ts';
 import type { Safeguard } from '../../raft/ports.ts';
-import type { ByteSlab } from '../../storage/slab.ts';
 import type { Counters } from '../cluster.ts';
 import type { Config } from '../config.ts';
 import type { Guard, Guards } from '../guards.ts';

@@ -1,4 +1,4 @@
-import type { ByteSlab } from '../../storage/slab.ts';
+import type { ByteSlab } from '../../../sim/slab.ts';
 import type { Item } from '../cluster.ts';
 import { sealedJson, unsealedJson } from './bytes.ts';
 

@@ -1,4 +1,4 @@
-import type { ByteSlab } from '../../storage/slab.ts';
+import type { ByteSlab } from '../../../sim/slab.ts';
 import { CRC_BYTES, isSealed, putWord, seal, wordAt } from './bytes.ts';
 
 /**
