@@ -46,6 +46,18 @@ describe('layers', () => {
     expect(naming.map(({ path }) => path)).toEqual(['src/systems/registry.ts']);
   });
 
+  it('the library loads no model, shell or alerts, not through other files either', () => {
+    const loaded = new Map(
+      ours.filter(({ path }) => /^src\/(library|node)\//.test(path)).map(({ path }) => [path, '']),
+    );
+    for (const [path] of loaded) {
+      for (const { from, own, kind, target } of srcImports)
+        if (from === path && own && kind !== 'type' && !loaded.has(target)) loaded.set(target, path);
+    }
+    const heavy = /^src\/(systems\/registry|(shell|alerts|operator)\/|cluster\/(?!host|storage))/;
+    expect([...loaded].filter(([path]) => heavy.test(path)).map(([path, by]) => `${by} loads ${path}`)).toEqual([]);
+  });
+
   it('every imported file exists', () => {
     const missing = imports.filter(({ own, target }) => own && !existsSync(join(ROOT, target)));
     expect(missing.map(({ from, line, target }) => `${from}:${line} imports ${target}, which is not there`)).toEqual(

@@ -20,6 +20,8 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
         out.stderr(`firedrill: ${line.message}\n`);
         return EXIT.usage;
       case 'command':
+        // It offers the built-in systems, and loads none.
+        await import('../systems/registry.ts');
         // Only the option sets it: workers must not load what the command has not.
         if (line.places.config === undefined) delete process.env['FIREDRILL_CONFIG'];
         else await (await import('../campaign/config.ts')).loadConfig(line.places.config);

@@ -1,11 +1,12 @@
 import { MEANINGS } from '../engine/meanings.ts';
 import type { Finding, InconclusiveReason, RunResult } from '../plan/result.ts';
-import { SYSTEMS, systemOf } from '../systems/registry.ts';
+import { askSystems, systemOf } from '../systems/known.ts';
 import { durationText, instantText } from './duration.ts';
 
 function meaningOf(property: string): string | undefined {
-  const tables = [MEANINGS, ...SYSTEMS.map(({ meanings }) => meanings)];
-  return tables.find((table) => Object.hasOwn(table, property))?.[property];
+  const within = (table: Readonly<Record<string, string>>) =>
+    Object.hasOwn(table, property) ? table[property] : undefined;
+  return within(MEANINGS) ?? askSystems(({ meanings }) => within(meanings));
 }
 
 const REASON: Readonly<Record<InconclusiveReason, string>> = {

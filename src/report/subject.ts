@@ -1,4 +1,4 @@
-import { FIRST_SYSTEM, SYSTEMS } from '../systems/registry.ts';
+import { FIRST_SYSTEM_ID, findSystem } from '../systems/registry.ts';
 
 /** What ran. A document that names no system is of the first. */
 export interface Simulated {
@@ -9,10 +9,10 @@ export interface Simulated {
 /** R30: the first sentence of every report, in the words of each system that ran. */
 export function subjectOf(ran: readonly Simulated[]): string {
   const all: readonly Simulated[] = ran.length === 0 ? [{ profile: 'intended' }] : ran;
-  const sentences = [...Map.groupBy(all, ({ system }) => system ?? FIRST_SYSTEM.id)].map(([id, own]) => {
+  const sentences = [...Map.groupBy(all, ({ system }) => system ?? FIRST_SYSTEM_ID)].map(([id, own]) => {
     const named = [...new Set(own.map(({ profile }) => profile))].sort();
     const profiles = `${named.length > 1 ? 'profiles' : 'profile'} ${named.join(' and ')}`;
-    return SYSTEMS.find((system) => system.id === id)?.subject(profiles) ?? `a model of ${id}, ${profiles}`;
+    return findSystem(id)?.subject(profiles) ?? `a model of ${id}, ${profiles}`;
   });
   return sentences.sort().join('; and ');
 }

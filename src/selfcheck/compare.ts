@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../engine/planted-bug.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { PLANTED_BUGS } from '../systems/registry.ts';
+import { plantedBugs } from '../systems/registry.ts';
 import { type Execute, failsAsNamed } from './hunt.ts';
 
 export interface Contender {
@@ -52,7 +52,7 @@ export async function compareStrategies(
   progress: (duel: Duel) => void,
 ): Promise<Duel[]> {
   const duels: Duel[] = [];
-  for (const mutant of PLANTED_BUGS) {
+  for (const mutant of plantedBugs()) {
     if (options.ids.length > 0 && !options.ids.includes(mutant.id)) continue;
     for (const contender of contenders) {
       const trials: Trial[] = [];
@@ -68,7 +68,7 @@ export async function compareStrategies(
 }
 
 async function trial(
-  mutant: (typeof PLANTED_BUGS)[number],
+  mutant: ReturnType<typeof plantedBugs>[number],
   { planOf }: Contender,
   repetition: number,
   { eventsMax, batch }: CompareOptions,

@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../engine/planted-bug.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { PLANTED_BUGS } from '../systems/registry.ts';
+import { plantedBugs } from '../systems/registry.ts';
 import type { HarnessPart } from './harness/row.ts';
 import { type Execute, Ground, Hunt } from './hunt.ts';
 
@@ -50,7 +50,7 @@ const START_DISTANCE = 10;
 
 /** The property by which the bug planted in a plan is killed: nothing that comes after its failure matters to a hunt. */
 export function killingProperty({ mutant }: RunPlan): string | undefined {
-  return PLANTED_BUGS.find(({ id }) => id === mutant)?.property;
+  return plantedBugs().find(({ id }) => id === mutant)?.property;
 }
 
 /** Median, 95th percentile and maximum of a sample by nearest rank; all -1 when it is not complete. */
@@ -98,13 +98,17 @@ export async function runMutants(
   progress: (row: MutantRow) => void,
 ): Promise<MutantRow[]> {
   for (const id of options.ids) {
-    if (!PLANTED_BUGS.some((mutant) => mutant.id === id)) {
-      throw new Error(`no mutant ${id}; known: ${PLANTED_BUGS.map((mutant) => mutant.id).join(', ')}`);
+    if (!plantedBugs().some((mutant) => mutant.id === id)) {
+      throw new Error(
+        `no mutant ${id}; known: ${plantedBugs()
+          .map((mutant) => mutant.id)
+          .join(', ')}`,
+      );
     }
   }
   const rows: MutantRow[] = [];
   const grounds = new Map<string, Ground>();
-  for (const mutant of PLANTED_BUGS) {
+  for (const mutant of plantedBugs()) {
     if (options.ids.length > 0 && !options.ids.includes(mutant.id)) continue;
     const { system, scenario } = mutant;
     const planOf = (seed: number): RunPlan =>

@@ -1,5 +1,5 @@
-import { SYSTEMS } from './registry.ts';
+import { findSystem } from './registry.ts';
 
 export function profilesOf(system: string): readonly string[] {
-  return SYSTEMS.find(({ id }) => id === system)?.profiles ?? ['intended', 'as_built'];
+  return findSystem(system)?.profiles ?? ['intended', 'as_built'];
 }

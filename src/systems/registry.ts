@@ -1,49 +1,37 @@
+import { createRequire } from 'node:module';
+import { fileURLToPath } from 'node:url';
 import type { PlantedBug } from '../engine/planted-bug.ts';
 import type { System } from '../engine/system.ts';
+import { addedSystem, allSystems, offer, systemOf } from './known.ts';
 
-/** Every system that can be simulated: a line each. */
-export const SYSTEMS: readonly [System, ...System[]] = [
-  // The first is meant where none is named.
-  (await import('../cluster/kimberlite/system.ts')).KIMBERLITE,
-  (await import('../cluster/raftkv/system.ts')).RAFTKV,
-  (await import('../cluster/offload/system.ts')).OFFLOAD,
-  (await import('../cluster/aitbc/system.ts')).AITBC,
+// biome-ignore lint/performance/noBarrelFile: whoever imports these from here has the built-in systems on offer.
+export { addedSystem, addedSystems, allSystems, findSystem, register, systemIds, systemOf } from './known.ts';
+
+/** Every built-in system, a line each: its id, its module and the name that the module exports it by. */
+const BUILT_IN: readonly (readonly [id: string, module: URL, name: string])[] = [
+  ['kimberlite', new URL('../cluster/kimberlite/system.ts', import.meta.url), 'KIMBERLITE'],
+  ['raftkv', new URL('../cluster/raftkv/system.ts', import.meta.url), 'RAFTKV'],
+  ['offload', new URL('../cluster/offload/system.ts', import.meta.url), 'OFFLOAD'],
+  ['aitbc', new URL('../cluster/aitbc/system.ts', import.meta.url), 'AITBC'],
 ];
 
-export const FIRST_SYSTEM: System = SYSTEMS[0];
+/** The system that is meant where none is named and the user has no config. */
+export const FIRST_SYSTEM_ID = 'kimberlite';
 
-const SHIPPED = SYSTEMS.length;
-
-const lent = new Map<string, System>();
-
-/** Lets plans of a user's system run, without any command knowing of it. False when the id is taken. */
-export function lend(system: System): boolean {
-  lent.set(system.id, system);
-  return SYSTEMS.every(({ id }) => id !== system.id);
+// `require` loads an ES module at once, so that whoever needs a system can ask for it without a promise.
+const require = createRequire(import.meta.url);
+const EXTENSION = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
+for (const [id, module, name] of BUILT_IN) {
+  offer(id, () => require(fileURLToPath(module).replace(/\.ts$/, EXTENSION))[name]);
 }
 
-/** Adds the system of `--config` for all commands. */
-export function register(system: System): void {
-  Reflect.set(SYSTEMS, SHIPPED, system);
+/** The id of the system that a command means where it names none. */
+export function usualSystemId(): string {
+  return addedSystem()?.id ?? FIRST_SYSTEM_ID;
 }
 
-/** The user's system, if one was added. */
-export function addedSystem(): System | undefined {
-  return SYSTEMS[SHIPPED];
+/** The bugs that can be planted in one system, or in any, which loads them all. No two share an id. */
+export function plantedBugs(system?: string): readonly (PlantedBug & { readonly system: string })[] {
+  const systems: readonly System[] = system === undefined ? allSystems() : [systemOf(system)];
+  return systems.flatMap(({ id, mutants }) => mutants.map((mutant) => ({ ...mutant, system: id })));
 }
-
-/** The system that a command means where it names none. */
-export function usualSystem(): System {
-  return addedSystem() ?? FIRST_SYSTEM;
-}
-
-export function systemOf(id: string): System {
-  const found = SYSTEMS.find((system) => system.id === id) ?? lent.get(id);
-  if (found === undefined) throw new Error(`no system ${id}; src/systems/registry.ts lists all`);
-  return found;
-}
-
-/** The bugs that can be planted in any of them; no two share an id. */
-export const PLANTED_BUGS: readonly (PlantedBug & { readonly system: string })[] = SYSTEMS.flatMap(({ id, mutants }) =>
-  mutants.map((mutant) => ({ ...mutant, system: id })),
-);

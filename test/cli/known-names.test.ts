@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { checkPlanNames } from '../../src/cli/scenarios/plan-files.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
-import { FIRST_SYSTEM } from '../../src/systems/registry.ts';
+import { FIRST_SYSTEM_ID, systemOf } from '../../src/systems/registry.ts';
 import { samplePlan } from '../support/sample-plan.ts';
 
 describe('names in a plan file', () => {
@@ -12,7 +12,7 @@ describe('names in a plan file', () => {
   it('are all known in a good one', () => {
     expect(check({})).not.toThrow();
     const { faults, alerts } = knownNames();
-    expect(check({ guardsOff: FIRST_SYSTEM.guards, mutant: 'ack-before-sync' })).not.toThrow();
+    expect(check({ guardsOff: systemOf(FIRST_SYSTEM_ID).guards, mutant: 'ack-before-sync' })).not.toThrow();
     expect(faults).toContain('host.power-loss');
     expect(alerts?.('kimberlite')).toContain('ALERT-QUORUM-LOST');
   });

@@ -1,11 +1,10 @@
 import { flushCompileCache } from 'node:module';
 import { afterAll } from 'vitest';
-import { SYSTEMS } from '../../src/systems/registry.ts';
+import { register } from '../../src/systems/registry.ts';
 
 // Test files share a process, and the registry is the one module with state: what a file has added goes with it.
-const shipped = SYSTEMS.length;
 afterAll(() => {
-  Reflect.set(SYSTEMS, 'length', shipped);
+  register();
   // Node writes its cache at exit, and vitest kills its workers.
   flushCompileCache();
 });

@@ -44,6 +44,7 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|archives\/gzip)/] },
   { name: /^(fast-xml-parser|ini|pako|papaparse|smol-toml|yaml)$/, from: [/^src\/shell\/programs\/libraries/] },
   { name: /^node:module$/, from: [/^src\/shell\/programs\/libraries/] },
+  { name: /^node:(module|url)$/, from: [/^src\/systems\/registry/] },
   // Nothing else can interrupt a regular expression.
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
   { name: /^libpg-query$/, from: [/^src\/cluster\/services\//] },

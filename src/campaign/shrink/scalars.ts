@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { faultKind } from '../../faults/kinds.ts';
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
-import { systemOf } from '../../systems/registry.ts';
+import { systemOf } from '../../systems/known.ts';
 import type { Search } from './search.ts';
 
 /** One number of a plan: where it stands, what it may become, and how to put another in its place. */

@@ -4,7 +4,7 @@ import { workerFlags } from '../../campaign/worker-flags.ts';
 import { NODE_WORKLOADS } from '../../library/bench/workloads.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { allSystems } from '../../systems/registry.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { campaignCost } from './campaign.ts';
@@ -19,7 +19,7 @@ export interface BenchOptions {
 /** Measures workloads on this machine, those of R29 among them. A figure is no verdict: the exit code is 0. */
 export async function bench({ json, workloads }: BenchOptions, out: CommandOutput): Promise<number> {
   const report = (line: string): void => out.stderr(`${line}\n`);
-  const offered = [...SYSTEMS.flatMap((system) => system.workloads ?? []), ...NODE_WORKLOADS];
+  const offered = [...allSystems().flatMap((system) => system.workloads ?? []), ...NODE_WORKLOADS];
   const known = [...offered.map(({ name }) => name), 'campaign'];
   const unknown = workloads.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new UserError(`there is no workload ${unknown}`, `name some of ${known.join(', ')}`);

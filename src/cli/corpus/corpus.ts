@@ -17,7 +17,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
-import { PLANTED_BUGS } from '../../systems/registry.ts';
+import { plantedBugs } from '../../systems/registry.ts';
 import { type BundleContent, readBundle } from '../bundles/bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -89,7 +89,7 @@ function markKnown(path: string, entry: CorpusEntry): void {
 /** The entry of a bundle whose plan has just been replayed: the replay knows the site, the bundle only the property. */
 function entryOf({ plan, expected }: BundleContent, result: RunResult, options: CorpusOptions): CorpusEntry {
   const needs = needsOf(plan);
-  const planted = PLANTED_BUGS.find(({ id }) => id === plan.mutant);
+  const planted = plantedBugs(plan.system).find(({ id }) => id === plan.mutant);
   const failed = planted !== undefined && siteIn(result, planted.property) !== '' ? planted.property : result.property;
   const property = result.verdict === 'failed' ? failed : expected.property;
   if (property === '' || (needs.length > 0 && result.verdict !== 'failed')) {

@@ -6,7 +6,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
 import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
-import { usualSystem } from '../../systems/registry.ts';
+import { usualSystemId } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
 import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
@@ -85,7 +85,7 @@ type Chosen = Pick<CampaignSpec, 'system' | 'scenarios' | 'variants' | 'strategy
 
 async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
   const { scenarios, system, variant, strategy, unrestricted, profile } = options;
-  const named = scenarios.length === 0 ? [drawnId(system ?? usualSystem().id)] : scenarios;
+  const named = scenarios.length === 0 ? [drawnId(system ?? usualSystemId())] : scenarios;
   const entries = selectEntries({ scenarios: named, system }, (await engine.source()).list());
   const drawn = entries.find(({ variants }) => variants.includes('swarm'));
   if (drawn !== undefined && entries.length > 1) {

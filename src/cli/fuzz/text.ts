@@ -3,7 +3,7 @@ import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
-import { FIRST_SYSTEM } from '../../systems/registry.ts';
+import { FIRST_SYSTEM_ID } from '../../systems/registry.ts';
 import { countText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 
@@ -59,7 +59,7 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
 function sizeLines({ summary, campaign }: FuzzReport, paint: Painter): string[] {
   if (summary.runs === 0) return [];
   // The ranges were chosen for that system, whose events are many and small.
-  const drawn = campaign.variants.includes('swarm') && campaign.system === FIRST_SYSTEM.id;
+  const drawn = campaign.variants.includes('swarm') && campaign.system === FIRST_SYSTEM_ID;
   const text = summary.sizes.map(
     ({ name, median }) =>
       `${median} ${name === 'events' ? name : name.replace('acknowledged', 'acknowledged operations')}`,

@@ -4,7 +4,7 @@ import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
 import { type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
-import { PLANTED_BUGS } from '../../systems/registry.ts';
+import { plantedBugs } from '../../systems/registry.ts';
 import { planOfSeed } from '../mutants/mutants.ts';
 import type { ScenarioSource } from '../scenarios/scenario-source.ts';
 
@@ -13,7 +13,7 @@ const BATCH = 8;
 
 /** Every planted bug that a policy may name. */
 export function canaryNames(): string[] {
-  return [...PLANTED_BUGS, ...HARNESS_MUTANTS].map(({ id }) => id);
+  return [...plantedBugs(), ...HARNESS_MUTANTS].map(({ id }) => id);
 }
 
 /** Plants the bugs that a policy names and looks for them: the tester must prove that it is awake. */
@@ -32,7 +32,7 @@ export async function huntCanaries(
     rehearsal,
     planOf: planOfSeed(DEFAULT_STRATEGY),
   };
-  const planted = mutants.filter((id) => PLANTED_BUGS.some((mutant) => mutant.id === id));
+  const planted = mutants.filter((id) => plantedBugs().some((mutant) => mutant.id === id));
   const harness = mutants.filter((id) => !planted.includes(id));
   const rows: MutantRow[] = [];
   if (planted.length > 0) {

@@ -3,7 +3,7 @@ import type { GateEvidence } from '../../campaign/gate/evidence.ts';
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { FIRST_SYSTEM } from '../../systems/registry.ts';
+import { FIRST_SYSTEM_ID, systemOf } from '../../systems/registry.ts';
 import type { Attestation } from './attestation.ts';
 import { sha256 } from './attestation.ts';
 import { type GatedRun, gatedRun } from './runs.ts';
@@ -21,7 +21,8 @@ export interface GateConfig {
 
 export function readGateConfig(content: string, file: string): GateConfig {
   const config = readConfig(content, file);
-  const planOf = (seed: number): RunPlan => withConfig(FIRST_SYSTEM.draw(seed, config['cluster-size'] ?? 3), config);
+  const planOf = (seed: number): RunPlan =>
+    withConfig(systemOf(FIRST_SYSTEM_ID).draw(seed, config['cluster-size'] ?? 3), config);
   return {
     cited: { file, sha256: sha256(content), refusals: productRefusals(config) },
     required: [STEADY, MINUS_ONE].map((scenario) => ({ scenario, variant: 'swarm', profile: 'intended' })),

@@ -2,7 +2,7 @@ import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../../campaign/gate/read-policy.ts';
 import { readText } from '../../input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
+import { allSystems, FIRST_SYSTEM_ID } from '../../systems/registry.ts';
 import type { ReportContext } from '../report/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 import { refuseBroken } from '../scenarios/select.ts';
@@ -27,9 +27,9 @@ export async function readGateInputs(
   const text = readText(file, 'policy');
   const policy = readPolicy(text, file, policyNames([...entries.values()]));
   if (policy.rehearsals?.systems !== undefined) refuseBroken(source);
-  if (configFrom !== null && drawnSystem(policy) !== FIRST_SYSTEM) {
+  if (configFrom !== null && drawnSystem(policy).id !== FIRST_SYSTEM_ID) {
     throw new UserError(
-      `--config-from reads a configuration of ${FIRST_SYSTEM.id}, whose plans ${file} does not draw`,
+      `--config-from reads a configuration of ${FIRST_SYSTEM_ID}, whose plans ${file} does not draw`,
       'leave it out',
     );
   }
@@ -48,7 +48,9 @@ export function policyNames(all: readonly ScenarioEntry[]): PolicyNames {
     scenarios: all.map(({ id }) => id),
     marks: [
       ...new Set([
-        ...SYSTEMS.flatMap(({ marks = [] }) => marks).map(({ mark }) => mark),
+        ...allSystems()
+          .flatMap(({ marks = [] }) => marks)
+          .map(({ mark }) => mark),
         ...all.flatMap(({ mustReach }) => mustReach),
       ]),
     ],

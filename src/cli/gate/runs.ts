@@ -11,7 +11,7 @@ import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { systemOf, usualSystem } from '../../systems/registry.ts';
+import { systemOf, usualSystemId } from '../../systems/registry.ts';
 import { againOf } from '../report/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/select.ts';
@@ -74,7 +74,7 @@ export function rehearsalPlans(
 
 /** The system whose plans a policy has drawn. */
 export function drawnSystem({ drawn, rehearsals }: GatePolicy): System {
-  return systemOf(drawn?.system ?? rehearsals?.systems?.[0] ?? usualSystem().id);
+  return systemOf(drawn?.system ?? rehearsals?.systems?.[0] ?? usualSystemId());
 }
 
 /** How drawn plans are tried: strategy by strategy, so many seeds of each or for so long. */

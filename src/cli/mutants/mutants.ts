@@ -10,7 +10,7 @@ import { strategyTable } from '../../report/strategy-table.ts';
 import { compareStrategies } from '../../selfcheck/compare.ts';
 import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
 import { killingProperty, type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
-import { PLANTED_BUGS, systemOf } from '../../systems/registry.ts';
+import { plantedBugs, systemOf } from '../../systems/registry.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
@@ -82,7 +82,7 @@ export async function mutants(
       return lost > 0 ? EXIT.internal : EXIT.expected;
     }
     const progress = (row: MutantRow): void => out.stderr(progressLine(row));
-    const planted = ids.filter((id) => PLANTED_BUGS.some((mutant) => mutant.id === id));
+    const planted = ids.filter((id) => plantedBugs().some((mutant) => mutant.id === id));
     const protocol =
       ids.length > 0 && planted.length === 0
         ? []
@@ -103,7 +103,7 @@ function progressLine({ id, status, medianSeeds, runs }: MutantRow): string {
 
 /** The first bug takes its time. */
 function announce({ ids, starts, compareEvents }: MutantsOptions, out: CommandOutput): void {
-  const all = PLANTED_BUGS.length + (compareEvents === null ? HARNESS_MUTANTS.length : 0);
+  const all = plantedBugs().length + (compareEvents === null ? HARNESS_MUTANTS.length : 0);
   const count = ids.length > 0 ? ids.length : all;
   const bugs = `${count} planted ${count === 1 ? 'bug' : 'bugs'}`;
   out.stderr(`looking for ${bugs}, each from ${starts} starting seeds; each is told when it is through\n`);
@@ -117,12 +117,12 @@ export function planOfSeed(strategy: string): (seed: number, system: string) => 
 /** Empty: all. */
 function idsOf({ ids, system, compareEvents }: MutantsOptions): readonly string[] {
   if (system === undefined) {
-    checkIds(ids, compareEvents === null ? [...PLANTED_BUGS, ...HARNESS_MUTANTS] : PLANTED_BUGS);
+    checkIds(ids, compareEvents === null ? [...plantedBugs(), ...HARNESS_MUTANTS] : plantedBugs());
     return ids;
   }
-  const own = PLANTED_BUGS.filter((bug) => bug.system === system);
+  const own = plantedBugs().filter((bug) => bug.system === system);
   if (own.length === 0) {
-    const systems = [...new Set(PLANTED_BUGS.map((bug) => bug.system))];
+    const systems = [...new Set(plantedBugs().map((bug) => bug.system))];
     throw new UserError(`there is no system ${system} with planted bugs`, `use one of ${systems.join(', ')}`);
   }
   checkIds(ids, own);

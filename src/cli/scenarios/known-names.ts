@@ -6,7 +6,7 @@ import { expandedMistakes } from '../../scenarios/format/expanded-mistakes.ts';
 import { readAlertRules } from '../../scenarios/format/files.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
 import { profilesOf } from '../../systems/profiles.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { allSystems, findSystem, systemIds } from '../../systems/registry.ts';
 
 /** Every name that a scenario may use and that stands elsewhere. `own`: the rule files that lie beside it. */
 export function knownNames(own: readonly RuleSet[] = []): Known {
@@ -16,9 +16,14 @@ export function knownNames(own: readonly RuleSet[] = []): Known {
     return [...own, shipped.get(system)!];
   };
   return {
-    systems: SYSTEMS.map(({ id }) => id),
-    faults: faultKindNames(SYSTEMS.flatMap(({ faults = [] }) => faults)),
-    properties: [MEANINGS, ...SYSTEMS.map(({ meanings }) => meanings)].flatMap((table) => Object.keys(table)),
+    systems: systemIds(),
+    // These two load every system, and a scenario that the build has checked needs neither.
+    get faults() {
+      return faultKindNames(allSystems().flatMap(({ faults = [] }) => faults));
+    },
+    get properties() {
+      return [MEANINGS, ...allSystems().map(({ meanings }) => meanings)].flatMap((table) => Object.keys(table));
+    },
     profiles: profilesOf,
     alerts: (system) => rulesOf(system).flatMap(alertIds),
     refused: (system) => rulesOf(system).flatMap(({ refused }) => refused),
@@ -32,6 +37,6 @@ export function alertIds({ groups }: RuleSet): string[] {
 
 /** Undefined for a system that does not list its marks. */
 export function knownMarks(system: string): readonly string[] | undefined {
-  const { marks, otherMarks = [] } = SYSTEMS.find(({ id }) => id === system) ?? {};
+  const { marks, otherMarks = [] } = findSystem(system) ?? {};
   return marks && [...marks.map(({ mark }) => mark), ...otherMarks];
 }

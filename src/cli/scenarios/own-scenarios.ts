@@ -3,7 +3,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { expectedIn, toPlan } from '../../scenarios/format/expand.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
 import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
-import { addedSystem, FIRST_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
+import { addedSystem, FIRST_SYSTEM_ID, systemIds, systemOf } from '../../systems/registry.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
 import { readShelf, type Shelf, type Shelved } from './shelf.ts';
 
@@ -28,7 +28,7 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
     broken,
     list: () => [
       ...entries,
-      ...SYSTEMS.map(({ id }) => ({
+      ...systemIds().map((id) => ({
         id: drawnId(id),
         system: id,
         ...DRAWN,
@@ -40,7 +40,7 @@ export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => 
       return shelved && expectedIn(shelved.scenario, variant, profile);
     },
     plan: (id, variant, seed) => {
-      if (variant === 'swarm') return (systemDrawnAs(id) ?? FIRST_SYSTEM).draw(seed);
+      if (variant === 'swarm') return (systemDrawnAs(id) ?? systemOf(FIRST_SYSTEM_ID)).draw(seed);
       const shelved = scenarios.find(({ scenario }) => scenario.id === id);
       if (shelved?.scenario.variants[variant] !== undefined) return planOfShelved(shelved, variant, seed);
       throw new UserError(

@@ -7,7 +7,7 @@ import { readText } from '../../input/text.ts';
 import { readAlertRules, SCENARIO_ROOT } from '../../scenarios/format/files.ts';
 import { loadScenarioFile, scenarioFiles } from '../../scenarios/format/load.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { systemIds } from '../../systems/registry.ts';
 import { knownNames } from './known-names.ts';
 
 /** Beside the built code, so that it goes with the build. The sources have none, unless the tests lend them one. */
@@ -15,7 +15,7 @@ const PREBUILT = process.env['FIREDRILL_PREBUILT'] ?? new URL('prebuilt.json', i
 
 /** A key changes with all that a scenario's check reads: its name, its text and the alert rules. */
 function keys(): (file: string) => string {
-  const rules = hash('sha256', JSON.stringify(SYSTEMS.flatMap(({ id }) => readAlertRules(id))));
+  const rules = hash('sha256', JSON.stringify(systemIds().flatMap((id) => readAlertRules(id))));
   return (file) => hash('sha256', [rules, basename(file), readText(file, 'scenario')].join('\0'));
 }
 

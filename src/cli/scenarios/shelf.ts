@@ -13,7 +13,7 @@ import { readScenario } from '../../scenarios/format/read.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
 import { systemDrawnAs } from '../../systems/drawn.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { systemIds } from '../../systems/registry.ts';
 import { alertIds, knownNames } from './known-names.ts';
 import { holdsPlan } from './plan-files.ts';
 import { shippedLoader } from './prebuilt.ts';
@@ -154,7 +154,9 @@ function isStory(file: string): boolean {
 
 /** `scenarios/<system>` of the working directory, as firedrill's own project has it. */
 function projectFolders(): string[] {
-  return SYSTEMS.map(({ id }) => join('scenarios', id)).filter((folder) => existsSync(folder) && !isShipped(folder));
+  return systemIds()
+    .map((id) => join('scenarios', id))
+    .filter((folder) => existsSync(folder) && !isShipped(folder));
 }
 
 function isShipped(folder: string): boolean {

@@ -5,7 +5,7 @@ import { lineOf } from '../../operator/judge-step.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { healthyPlan, type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
-import { FIRST_SYSTEM, systemOf } from '../../systems/registry.ts';
+import { FIRST_SYSTEM_ID, systemOf } from '../../systems/registry.ts';
 import type { Engine } from '../engine.ts';
 import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../scenarios/select.ts';
 import type { CommandOutput } from '../terminal/output.ts';
@@ -62,7 +62,7 @@ async function scriptOf({ command, file, json }: ShellOptions, { stdin }: Stream
 
 async function planOf({ scenario, variant, seed }: ShellOptions, engine: Engine): Promise<RunPlan> {
   const number = seed.kind === 'range' ? seed.from : DEFAULT_SEED;
-  if (scenario === null) return healthyPlan(FIRST_SYSTEM.id, number);
+  if (scenario === null) return healthyPlan(FIRST_SYSTEM_ID, number);
   const source = await engine.source();
   const [entry] = selectEntries({ scenarios: [scenario], system: null }, source.list());
   if (entry?.variants.includes(variant) !== true) {

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
+import { type RunOptions, runSystem } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { type RunOptions, runPlan } from '../../scenarios/run.ts';
 import { HOUR } from '../../sim/time.ts';
-import { lend } from '../../systems/registry.ts';
+import { isBuiltIn, lend } from '../../systems/known.ts';
 import type { Definition } from '../definition.ts';
 import { type Course, partsOf } from './course.ts';
 import { type Calm, drawPlan, withStrikes } from './draw.ts';
@@ -19,9 +19,10 @@ const LIMITS = { ...LIMITS_DEFAULT, virtualUsMax: 2_000 * HOUR };
 export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
   let course: Course | undefined;
   const build: System['build'] = (engine, how) => (course = system.build(engine, how) as Course);
-  if (!lend({ ...system, build }))
+  if (isBuiltIn(system.id))
     throw new UserError(`${system.id} is the name of one of firedrill's own systems`, 'choose another `name`');
-  return { ...(await runPlan(plan, options)), course: course as Course };
+  lend(system);
+  return { ...runSystem({ ...system, build }, plan, options), course: course as Course };
 }
 
 /** A user's definition on the contract of a system. It runs once without faults, to learn where to draw them. */

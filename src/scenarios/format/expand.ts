@@ -17,7 +17,7 @@ import type {
 } from '../../plan/plan.ts';
 import { PLAN_VERSION, START_WALL_MS } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { findSystem } from '../../systems/registry.ts';
 import {
   BATCHING_DEFAULT,
   COMPACTION_DEFAULT,
@@ -101,7 +101,7 @@ function drawAll(values: NonNullable<ScenarioFault['params']>, seed: number, lab
 
 /** The group of each host of a scenario, by its number. */
 export function groupsOf(scenario: Scenario): string[] {
-  const hosts = SYSTEMS.find(({ id }) => id === scenario.system)?.hosts({ cluster: clusterOf(scenario) }) ?? [];
+  const hosts = findSystem(scenario.system)?.hosts({ cluster: clusterOf(scenario) }) ?? [];
   return hosts.map(({ group, role }) => group ?? role);
 }
 

@@ -8,7 +8,7 @@ import type { PlanMistake } from '../../plan/contradictions.ts';
 import { DISK_OPTIONS, LINK_OPTIONS } from '../../plan/form/hardware.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { findSystem } from '../../systems/registry.ts';
 import { groupsOf, toPlan } from './expand.ts';
 import { marksOf, nameMistakes, unknownHost, unknownName } from './plan-names.ts';
 import type { Scenario, ScenarioFault } from './schema.ts';
@@ -98,7 +98,7 @@ function ownNames(scenario: Scenario, plan: RunPlan, marks: readonly string[] | 
   const parts = [scenario, scenario.variants.safe ?? {}, scenario.variants.literal ?? {}];
   const steps = parts.flatMap(({ prepare = [], diagnose = [], resolve = [] }) => [...prepare, ...diagnose, ...resolve]);
   const labels = parts.flatMap(({ inject = [] }) => inject.map(({ label }) => label));
-  const system = SYSTEMS.find(({ id }) => id === plan.system);
+  const system = findSystem(plan.system);
   const families = new Map([
     ['operator', { what: 'step', names: steps.map(({ id }) => id) }],
     ['alert', { what: 'alert', names: parts.flatMap(({ signals }) => signals?.rules ?? []) }],

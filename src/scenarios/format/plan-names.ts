@@ -5,7 +5,7 @@ import { suggestion } from '../../input/issues.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { profilesOf } from '../../systems/profiles.ts';
-import { SYSTEMS } from '../../systems/registry.ts';
+import { findSystem, systemIds } from '../../systems/registry.ts';
 
 export function unknownName(path: string, what: string, name: string, names: readonly string[]): PlanMistake[] {
   return names.includes(name)
@@ -15,14 +15,8 @@ export function unknownName(path: string, what: string, name: string, names: rea
 
 /** All but marks and alerts, which depend on where the plan comes from. */
 export function nameMistakes(plan: RunPlan): PlanMistake[] {
-  const system = SYSTEMS.find(({ id }) => id === plan.system);
-  if (system === undefined)
-    return unknownName(
-      'system',
-      'system',
-      plan.system,
-      SYSTEMS.map(({ id }) => id),
-    );
+  const system = findSystem(plan.system);
+  if (system === undefined) return unknownName('system', 'system', plan.system, systemIds());
   const hosts = system.hosts(plan);
   return [
     ...unknownName('profile', 'profile', plan.profile, profilesOf(system.id)),

@@ -1,11 +1,12 @@
 import type { Engine } from '../../engine/engine.ts';
+import { begin } from '../../engine/run.ts';
 import type { Operator } from '../../operator/operator.ts';
 import type { Shells } from '../../operator/shells.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { toPlan } from '../format/expand.ts';
-import { begin } from '../run.ts';
 import { awaitPage, prepare } from './scenario-run.ts';
 import { stage } from './stage.ts';
 
@@ -49,7 +50,12 @@ export function visit(plan: RunPlan, before: string | null): Visit {
     const remedy = steps.length === 0 ? 'leave out --before' : `use one of ${steps.map(({ id }) => id).join(', ')}`;
     throw new UserError(`${plan.scenario} has no step ${before}`, remedy);
   }
-  const engine = begin({ ...plan, operator: duty }, { recording: false, recordOnly: true }, null);
+  const engine = begin(
+    systemOf(plan.system),
+    { ...plan, operator: duty },
+    { recording: false, recordOnly: true },
+    null,
+  );
   const staged = stage(engine, null);
   const operator = staged.operator as Operator<unknown>;
   prepare(staged);

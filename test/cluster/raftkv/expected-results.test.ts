@@ -2,11 +2,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { DEFECTS, PROFILES } from '../../../src/cluster/raftkv/guards.ts';
+import { begin } from '../../../src/engine/run.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import type { Scenario } from '../../../src/scenarios/format/schema.ts';
 import { runScenario } from '../../../src/scenarios/rehearsal/scenario-run.ts';
-import { begin } from '../../../src/scenarios/run.ts';
+import { systemOf } from '../../../src/systems/registry.ts';
 import { type Edits, scenarioOf, unpaged } from './rehearsals.ts';
 
 /** Explained in conditions.yml. */
@@ -53,7 +54,7 @@ function under({ edit, safe, mended = '' }: Condition, scenario: Scenario): RunP
 
 /** The properties that fail. The catalogue speaks of the steps, so the run ends before the closing restarts unless it `restarts`. */
 function failures(plan: RunPlan, { restarts = false, recordOnly = false } = {}): string[] {
-  const engine = begin({ ...unpaged(plan), mustReach: [] }, { recording: false, recordOnly }, null);
+  const engine = begin(systemOf('raftkv'), { ...unpaged(plan), mustReach: [] }, { recording: false, recordOnly }, null);
   let isThrough = false;
   engine.properties.push({
     id: 'test',

@@ -2,10 +2,11 @@ import type { Answer, Cluster } from '../../../src/cluster/raftkv/cluster.ts';
 import type { SETTINGS } from '../../../src/cluster/raftkv/settings.ts';
 import { blankPlan } from '../../../src/engine/blank-plan.ts';
 import type { Engine } from '../../../src/engine/engine.ts';
-import { begin } from '../../../src/scenarios/run.ts';
+import { begin } from '../../../src/engine/run.ts';
 import type { Machine } from '../../../src/sim/host/machine.ts';
 import { isolateOne } from '../../../src/sim/network/partition.ts';
 import { MS, SECOND } from '../../../src/sim/time.ts';
+import { systemOf } from '../../../src/systems/registry.ts';
 
 export interface Setup {
   readonly servers?: number;
@@ -22,7 +23,7 @@ export class Bench {
   constructor({ servers = 1, spares = 0, guardsOff = [], settings = {} }: Setup = {}) {
     const cluster = { replicaCount: servers + spares, clientCount: 0, ...(spares > 0 && { spares }) };
     const plan = { ...blankPlan('raftkv', 1, { ...cluster, restart: 'no' }), guardsOff, settings };
-    this.engine = begin(plan, { recording: true, recordOnly: true }, null);
+    this.engine = begin(systemOf('raftkv'), plan, { recording: true, recordOnly: true }, null);
     this.cluster = this.engine.subject as Cluster;
     this.cluster.start();
     this.wait(3);
