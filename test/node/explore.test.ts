@@ -126,8 +126,8 @@ it.each<[object, RegExp]>([
   [{ atEnd: ({ check, history }) => check(history) } satisfies Partial<SystemDefinition>, /history is empty/],
 ])('tells the mistake in %j', (more, message) => expect(runAlone(program(''), more)).rejects.toThrow(message));
 
-it('tells where a program does not compile', () =>
-  expect(runAlone(program('\nimport "absent"'))).rejects.toThrow(/main.mjs:2:8: Could not resolve "absent"/));
+it('names a package that is missing', async () =>
+  expect((await runAlone(program('\nimport "absent"'))).reason).toMatch(/Cannot find module 'absent'/));
 
 it('a system that has run is not taken for that of --config', async () => {
   await runAlone(program(''));

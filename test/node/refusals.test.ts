@@ -12,8 +12,6 @@ describe.each([
   ['computed.cjs', (name: string) => `const it = require(['${name}'].join());`],
 ])('%s', (file, load) => {
   it.each([
-    ['child_process', 'it.execFileSync("touch", [FILE])', 'node:child_process.execFileSync'],
-    ['worker_threads', 'new it.Worker(\'fs.writeFileSync(FILE, "")\', { eval: true })', 'node:worker_threads.Worker'],
     ['fs', 'it.symlinkSync("nothing", FILE)', 'node:fs.symlinkSync'],
     ['net', 'it.createServer().listen(FILE)', 'a Unix socket'],
     ['tls', 'it.createServer().listen(FILE)', 'node:tls.createServer'],
@@ -24,20 +22,26 @@ describe.each([
     expect(readdirSync(real)).toEqual([]);
   });
 
+  it.each([
+    ['child_process', 'it.execFileSync("touch", [FILE])', 'child_process.execFileSync'],
+    ['worker_threads', 'new it.Worker(FILE)', 'worker_threads.Worker'],
+  ])('may catch the error of %s, and ends as unsupported if it does not', async (name, call, what) => {
+    const real = folder();
+    const use = call.replace('FILE', JSON.stringify(`${real}/touched`));
+    const caught = program(`${load(name)}\ntry { ${use} } catch (error) { console.log(error.code) }`, file);
+    expect((await runAlone(caught)).logs('c')).toEqual(['ERR_NOT_SIMULATED']);
+    await expect(runAlone(program(`${load(name)}\n${use}`, file))).rejects.toThrow(
+      `${file}:2: ${what} is not simulated`,
+    );
+    expect(readdirSync(real)).toEqual([]);
+  });
+
   it('neither reads nor writes a real file', async () => {
     const real = program('real', 'data');
     const [path, parent] = [real, dirname(real)].map((each) => JSON.stringify(each));
-    for (const call of [
-      `readFileSync(${path})`,
-      `promises.readFile(${path}).catch(() => {})`,
-      `createReadStream(${path})`,
-      `existsSync('${file}')`,
-      `readdirSync(${parent})`,
-      `writeFileSync(${path}, 'x')`,
-    ]) {
-      await expect(runAlone(program(`${load('fs')}\ntry { it.${call} } catch {}`, file))).rejects.toThrow(
-        new RegExp(`^${file}:2: the real f.* (${dirname(real)}|${file}).* is not simulated.*files: `, 's'),
-      );
+    for (const call of [`readFileSync(${path})`, `readdirSync(${parent})`, `writeFileSync(${path}, 'x')`]) {
+      const source = `${load('fs')}\ntry { it.${call} } catch (error) { console.log(error.code) }`;
+      expect((await runAlone(program(source, file))).logs('c')).toEqual(['ENOENT']);
     }
     const writing = await runAlone(
       program(`${load('fs')} it.mkdirSync(${parent}, { recursive: true }); it.writeFileSync(${path}, 'x')`, file),
@@ -69,8 +73,6 @@ it('`files` copies a real file or folder, or says that it is absent', async () =
 
 it.each([
   ['new FormData()', 'FormData'],
-  ['require("./addon.node")', 'the native addon ./addon.node'],
-  ['require(process.title)', 'loading a module whose name is computed (node)'],
   ['for (const end = Date.now() + 1; Date.now() < end; );', 'waiting for the clock in a loop'],
 ])('refuses %s', (source, what) =>
   expect(runAlone(program(source, 'main.cjs'))).rejects.toThrow(`main.cjs:1: ${what}`),

@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { type Closable, HOME, type Syscalls } from '../../syscalls.ts';
+import type { Closable, Syscalls } from '../../syscalls.ts';
 
 /** Code under `guest` is bundled and runs inside a realm. Whatever it remembers of a program hangs from its life. */
 export class Life {
@@ -10,7 +10,7 @@ export class Life {
   /** Timers, sockets and requests that keep the program running. */
   holds = 0;
   isOver = false;
-  folder = HOME;
+  folder: string;
   /** Readings of a clock in this turn. */
   readings = 0;
   hasStorages = false;
@@ -20,6 +20,7 @@ export class Life {
 
   constructor(host: Syscalls) {
     this.host = host;
+    this.folder = host.folder;
     this.startedUs = host.monotonicUs();
     this.startedUnixMs = host.unixMs();
   }
