@@ -5,8 +5,10 @@ import { type CommandLine, readCommandLine } from '../src/cli/command-line.ts';
 import { COMMANDS } from '../src/cli/command-table.ts';
 import { knownNames } from '../src/cli/scenarios/known-names.ts';
 import { checkPlanNames } from '../src/cli/scenarios/plan-files.ts';
+import { OWN_FAULTS } from '../src/cluster/kimberlite/subject/fault-kinds.ts';
 import type { FaultKind } from '../src/faults/kind.ts';
 import { FAULT_KINDS } from '../src/faults/kind-table.ts';
+import { faultKindIndex } from '../src/faults/kinds.ts';
 import { diagnosticText } from '../src/input/diagnostics.ts';
 import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
@@ -133,7 +135,9 @@ describe('docs/scenarios.md', () => {
       targets,
       params: [...params.matchAll(/`(\w+)`/g)].map(([, name]) => name),
     }));
-    const kinds: readonly FaultKind[] = FAULT_KINDS;
+    const kinds: readonly FaultKind[] = [...FAULT_KINDS, ...OWN_FAULTS].sort(
+      (a, b) => faultKindIndex(a.kind) - faultKindIndex(b.kind),
+    );
     expect(written).toEqual(
       kinds.map(({ kind, faultClass, lasts, targets, params }) => ({
         kind,

@@ -15,9 +15,14 @@ export function faultKindNames(own: readonly FaultKind[] = []): string[] {
 /** Stands for any kind that a system adds, so that its hashes do not move when the table grows. */
 const OWN_KIND_INDEX = 1_000;
 
-/** Position of a kind in the table. */
+/** The numbers that stand for kinds in traces. Some kinds of a built-in system keep a place, which stored hashes hold. */
+const NUMBERED: readonly string[] = FAULT_KINDS.map(({ kind }): string => kind)
+  .toSpliced(36, 0, 'process.poison-op')
+  .toSpliced(49, 0, 'load.offered', 'process.slow-encoder', 'backup.job-fails', 'config.wrong', 'tls.mismatch')
+  .toSpliced(54, 0, 'release.regression', 'load.reads');
+
 export function faultKindIndex(name: string): number {
-  const index = FAULT_KINDS.findIndex((known) => known.kind === name);
+  const index = NUMBERED.indexOf(name);
   return index < 0 ? OWN_KIND_INDEX : index;
 }
 

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { rareMarks } from '../../src/campaign/rare-marks.ts';
 import { MARKS } from '../../src/cluster/kimberlite/marks.ts';
+import { OWN_FAULTS } from '../../src/cluster/kimberlite/subject/fault-kinds.ts';
 import { MUTANT_FIRED } from '../../src/engine/marks.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
 
@@ -36,7 +37,7 @@ function sources(): { path: string; text: string }[] {
 describe("Kimberlite's table of marks", () => {
   it('has every mark whose name stands in the source, and no other', () => {
     const inSource = sources().flatMap(({ text }) => [...text.matchAll(LITERAL)].map(([, name]) => name!));
-    const faults = FAULT_KINDS.map(({ kind }) => `fault:${kind}`);
+    const faults = [...FAULT_KINDS, ...OWN_FAULTS].map(({ kind }) => `fault:${kind}`);
     const listed = MARKS.map(({ mark }) => mark);
     expect(listed.toSorted()).toEqual([...new Set([...inSource, ...faults])].toSorted());
     expect(new Set(listed).size).toBe(listed.length);

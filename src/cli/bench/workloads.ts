@@ -73,7 +73,7 @@ function build(plan: RunPlan): Engine {
     coverage: false,
     observer: null,
   };
-  engine.take(systemOf(plan.system).build(engine, options));
+  engine.take(systemOf(plan.system).build(engine, options), systemOf(plan.system).faults);
   return engine;
 }
 

@@ -1,5 +1,6 @@
 import { type KnownMark, MUTANT_FIRED } from '../../engine/marks.ts';
 import { FAULT_KINDS } from '../../faults/kind-table.ts';
+import { OWN_FAULTS } from './subject/fault-kinds.ts';
 
 const drawn = (mark: string): KnownMark => ({ mark, onlyElsewhere: '' });
 const elsewhere = (mark: string, onlyElsewhere: string): KnownMark => ({ mark, onlyElsewhere });
@@ -100,7 +101,9 @@ export const MARKS: readonly KnownMark[] = [
   drawn('replica-retired'),
   elsewhere('standby-added', 'the standbys of drawn plans are there from the start'),
   elsewhere('unreadable-form-refused', 'needs a server that goes back to an older release'),
-  ...FAULT_KINDS.map(({ kind, drawn: how }) => elsewhere(`fault:${kind}`, 'never' in how ? how.never : '')),
+  ...[...FAULT_KINDS, ...OWN_FAULTS].map(({ kind, drawn: how }) =>
+    elsewhere(`fault:${kind}`, 'never' in how ? how.never : ''),
+  ),
 ];
 
 /** Marks whose names no call spells out. */

@@ -11,6 +11,7 @@ import { MEANINGS } from './meanings.ts';
 import { GUARDS, MUTANTS, rulesOf } from './mutants/table.ts';
 import { hostAliases, planLimits } from './plan-limits.ts';
 import { SHRINKING } from './shrinking.ts';
+import { OWN_FAULTS } from './subject/fault-kinds.ts';
 import { ZONE_NAMES } from './subject/fault-surface.ts';
 import { history } from './subject/history.ts';
 import { checksOf } from './subject/properties.ts';
@@ -31,6 +32,7 @@ export const KIMBERLITE: System = {
   marks: MARKS,
   otherMarks: OTHER_MARKS,
   generators: GENERATORS,
+  faults: OWN_FAULTS,
   guards: [...GUARDS.keys(), ...COMMAND_GUARDS.map(({ name }) => name)],
   mutants: MUTANTS,
   meanings: MEANINGS,

@@ -1,8 +1,8 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND } from '../../sim/time.ts';
 import { choice, defineKind, number } from '../kind.ts';
-import { ALIKE, between, RESTART, SOON } from '../recipe.ts';
-import { fired, later, refused, type Strike } from '../strike.ts';
+import { between, RESTART, SOON } from '../recipe.ts';
+import { fired, later, type Strike } from '../strike.ts';
 
 /** Ends a process as {@link Machine.stop} does; a paused host goes on first, so that its clocks do not stay stopped. */
 export function endProcess(machine: Machine, cause: 'crash' | 'oom-kill' | 'exit'): void {
@@ -115,23 +115,6 @@ export const MEMORY_CORRUPT = defineKind({
       struck++;
     }
     return struck > 0 ? fired() : later('no process runs there');
-  },
-});
-
-/** The next client operation is one that the product's code cannot execute; ended by a build that can. */
-export const PROCESS_POISON_OP = defineKind({
-  kind: 'process.poison-op',
-  words: 'one operation of the log kills every server that applies it',
-  faultClass: 'A',
-  lasts: 'lasting',
-  targets: 'replicas',
-  params: [],
-  drawn: { never: ALIKE },
-  strike(strike) {
-    const { poison } = strike.surface;
-    if (poison === undefined) return refused('this system has no operation that its servers cannot execute');
-    poison(true);
-    return fired(() => poison(false));
   },
 });
 

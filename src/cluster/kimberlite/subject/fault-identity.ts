@@ -1,12 +1,12 @@
-import type { FaultSurface } from '../../../faults/surface.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { configText } from '../fleet/config-text.ts';
 import { type CertificateFlaw, clusterNumber } from '../fleet/enrolment.ts';
 import { format } from '../layout.ts';
+import type { FaultHooks } from './fault-kinds.ts';
 import type { Simulation } from './simulation.ts';
 
 /** What faults may do to who a server says it is; nothing where no node joins. */
-export function identitySurface(simulation: Simulation): Partial<FaultSurface> {
+export function identitySurface(simulation: Simulation): FaultHooks {
   const { enrolment } = simulation.cluster;
   if (enrolment === null) return {};
   return {

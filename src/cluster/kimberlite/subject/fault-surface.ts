@@ -10,9 +10,10 @@ import type { Batching } from '../server/batching.ts';
 import { SETTING } from '../server/machine.ts';
 import { PoisonOp } from '../server/poison-op.ts';
 import { identitySurface } from './fault-identity.ts';
+import type { FaultHooks } from './fault-kinds.ts';
 import type { Simulation } from './simulation.ts';
 
-type LoadSurface = Required<Pick<FaultSurface, 'offerLoad' | 'setCost'>>;
+type LoadSurface = Required<Pick<FaultHooks, 'offerLoad' | 'setCost'>>;
 
 /** What faults may do where there is background load. */
 function loadSurface(batching: Batching): LoadSurface {
@@ -53,7 +54,7 @@ function switchCompaction(simulation: Simulation, hosts: readonly number[], seco
 }
 
 /** Changes of settings, where there are settings that can be wrong. */
-function settingSurface(simulation: Simulation): Pick<FaultSurface, 'changeSetting'> {
+function settingSurface(simulation: Simulation): Pick<FaultHooks, 'changeSetting'> {
   const { cluster, plan } = simulation;
   if (cluster.batching === null && plan.compaction === undefined) return {};
   return {
@@ -63,7 +64,7 @@ function settingSurface(simulation: Simulation): Pick<FaultSurface, 'changeSetti
 }
 
 /** Releases with something wrong, where the servers are installed from packages or images. */
-function releaseSurface(simulation: Simulation): Pick<FaultSurface, 'releases'> {
+function releaseSurface(simulation: Simulation): Pick<FaultHooks, 'releases'> {
   const { cluster, plan } = simulation;
   if (plan.deployment === undefined) return {};
   return {
@@ -130,9 +131,8 @@ function zonesOf({ cluster, plan }: Simulation): Zone[] {
   ];
 }
 
-/** What faults may do to a Kimberlite cluster, in words that know no cluster. */
-export function faultSurface(simulation: Simulation): FaultSurface {
-  const { cluster, plan } = simulation;
+function hooksOf(simulation: Simulation): FaultHooks {
+  const { cluster } = simulation;
   const { batching } = cluster;
   return {
     ...(batching === null ? {} : loadSurface(batching)),
@@ -145,6 +145,17 @@ export function faultSurface(simulation: Simulation): FaultSurface {
       else fleet.localBackups.fail(host, days);
       return true;
     },
+    readers: cluster.readers,
+    poison: (on) => cluster.poison(on ? new PoisonOp((host) => void simulation.assertionsDue.add(host)) : null),
+    ...releaseSurface(simulation),
+  };
+}
+
+/** What faults may do to a Kimberlite cluster, in words that know no cluster. */
+export function faultSurface(simulation: Simulation): FaultSurface {
+  const { cluster, plan } = simulation;
+  return {
+    own: hooksOf(simulation),
     world: cluster.world,
     replicaHosts: cluster.replicaHosts,
     clientHosts: cluster.clientHosts,
@@ -164,8 +175,6 @@ export function faultSurface(simulation: Simulation): FaultSurface {
       simulation.sample(host);
       return true;
     },
-    readers: cluster.readers,
-    poison: (on) => cluster.poison(on ? new PoisonOp((host) => void simulation.assertionsDue.add(host)) : null),
     activity: (host) => activityOf(cluster, host),
     crashClient: (host) => {
       const machine = cluster.world.machines[host] as Machine;
@@ -173,7 +182,6 @@ export function faultSurface(simulation: Simulation): FaultSurface {
       machine.scheduleStart(500_000);
     },
     load: clientLoad(cluster),
-    ...releaseSurface(simulation),
     isHealthy: (host) => {
       const seen = cluster.observation(host);
       return seen !== null && seen.status === 'normal' && !seen.mustRecover && seen.settled;

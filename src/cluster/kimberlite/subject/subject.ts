@@ -9,6 +9,7 @@ import type { Us } from '../../../sim/time.ts';
 import type { Property } from '../../vsr/properties/property.ts';
 import { budgetUs, calmUs, pendingReason, writeOnce } from './at-rest.ts';
 import { remember } from './epilogue.ts';
+import { OWN_FAULTS } from './fault-kinds.ts';
 import { faultSurface } from './fault-surface.ts';
 import { operationsOf } from './operations.ts';
 import { certificatesOf, isRecoverable, type Surveys } from './recoverable.ts';
@@ -20,7 +21,7 @@ import { stuckAt } from './stuck.ts';
 export function simulate(plan: RunPlan, options: SimulationOptions & EngineOptions): KimberliteSubject {
   const engine = new Engine(plan, options);
   const simulation = new KimberliteSubject(engine, options);
-  engine.take(simulation);
+  engine.take(simulation, OWN_FAULTS);
   return simulation;
 }
 

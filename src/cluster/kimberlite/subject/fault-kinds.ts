@@ -1,8 +1,50 @@
-import { choice, defineKind, HOUR_US, number } from '../kind.ts';
-import { fired, later, refused } from '../strike.ts';
+import { choice, defineKind, type FaultKind, HOUR_US, number } from '../../../faults/kind.ts';
+import { ALIKE } from '../../../faults/recipe.ts';
+import { fired, later, refused, type Strike } from '../../../faults/strike.ts';
+
+/** What the faults that only Kimberlite has act on. It is the `own` part of its `FaultSurface`. */
+export interface FaultHooks {
+  /**
+   * From now on the next operation that a client's append brings to the state machine ends every server that executes it,
+   * by an assertion of its own; null ends that, as a corrected build does. Absent: the system has no such defect.
+   */
+  readonly poison?: (on: boolean) => void;
+  /** The backup job of a host has failed for so many days; a negative number: it works again. False where there is none. */
+  readonly failBackups?: (host: number, days: number) => boolean;
+  /** Sets what is offered per second by clients that are not simulated one by one; returns what it was. */
+  readonly offerLoad?: (opsPerS: number) => number;
+  /** Lets an operation cost that much CPU time on a host, in ns (0: as planned); false where nothing costs any. */
+  readonly setCost?: (host: number, nsPerOp: number) => boolean;
+  /** Somebody changes a setting of the cluster, or of some hosts; false when nothing can be changed now. */
+  readonly changeSetting?: (hosts: readonly number[], key: string, value: number) => boolean;
+  /** The certificate of a host gets a flaw: 'wrong-san', 'wrong-ca', or 'expired' so many days ago. */
+  readonly flawCertificate?: (host: number, flaw: string, agoDays: number) => void;
+  /** Releases of the server, where a run has them: one gets a defect, and is mended. */
+  readonly releases?: {
+    regress(
+      label: string,
+      release: number,
+      kind: 'latency' | 'crash-on-start',
+      amount: { readonly cpuUs: number; readonly afterUs: number },
+    ): void;
+    mend(label: string): void;
+  };
+  /** Applications that only read: they come to some hosts, read, and go. Absent: the system answers no such reads. */
+  readonly readers?: {
+    begin(
+      hosts: readonly number[],
+      load: { qps: number; answerBytes: number; bufferUs: number; cpuUs: number; workers: number },
+    ): boolean;
+    end(): void;
+    /** The reads since the last turn; returns the time until the next one. */
+    turn(): number;
+  };
+}
+
+const hooksOf = ({ surface }: Strike): FaultHooks => surface.own as FaultHooks;
 
 /** Clients that are not simulated one by one offer more, or less, for a while. */
-export const LOAD_OFFERED = defineKind({
+const LOAD_OFFERED = defineKind({
   kind: 'load.offered',
   words: 'clients offer more, or fewer, operations a second',
   faultClass: 'A',
@@ -11,7 +53,7 @@ export const LOAD_OFFERED = defineKind({
   params: [number('opsPerS', 0, 1_000_000, 50_000)],
   drawn: { never: 'needs background load, which drawn plans never have' },
   strike(strike) {
-    const { offerLoad: offer } = strike.surface;
+    const { offerLoad: offer } = hooksOf(strike);
     if (offer === undefined) return refused('the plan has no background load');
     const before = offer(strike.number('opsPerS'));
     return fired(() => {
@@ -21,7 +63,7 @@ export const LOAD_OFFERED = defineKind({
 });
 
 /** Applications that only read come to the struck hosts, until they go again. */
-export const LOAD_READS = defineKind({
+const LOAD_READS = defineKind({
   kind: 'load.reads',
   words: 'many reads are asked of a server',
   faultClass: 'A',
@@ -36,7 +78,7 @@ export const LOAD_READS = defineKind({
   ],
   drawn: { never: 'needs servers that answer reads by themselves, which drawn plans never have' },
   strike(strike) {
-    const { readers } = strike.surface;
+    const { readers } = hooksOf(strike);
     if (readers === undefined) return refused('the system answers no such reads');
     const load = {
       qps: strike.number('qps'),
@@ -55,7 +97,7 @@ export const LOAD_READS = defineKind({
 });
 
 /** A function on the way of every operation has become slow on some hosts, until its cause is taken away. */
-export const PROCESS_SLOW_ENCODER = defineKind({
+const PROCESS_SLOW_ENCODER = defineKind({
   kind: 'process.slow-encoder',
   words: 'the server takes long to write an operation into its batch',
   faultClass: 'A',
@@ -64,7 +106,7 @@ export const PROCESS_SLOW_ENCODER = defineKind({
   params: [number('nsPerOp', 1, 100_000_000, 200_000)],
   drawn: { never: 'needs background load, which drawn plans never have' },
   strike(strike) {
-    const { setCost } = strike.surface;
+    const { setCost } = hooksOf(strike);
     if (setCost === undefined) return refused('operations cost no CPU time in this plan');
     for (const host of strike.hosts) setCost(host, strike.number('nsPerOp'));
     return fired(() => {
@@ -74,7 +116,7 @@ export const PROCESS_SLOW_ENCODER = defineKind({
 });
 
 /** The nightly backups of some hosts have failed for so many days, until somebody mends the job. */
-export const BACKUP_JOB_FAILS = defineKind({
+const BACKUP_JOB_FAILS = defineKind({
   kind: 'backup.job-fails',
   words: 'the backup job has failed for days',
   faultClass: 'A',
@@ -83,7 +125,7 @@ export const BACKUP_JOB_FAILS = defineKind({
   params: [number('days', 0, 365, 9)],
   drawn: { never: 'needs backups, which drawn plans never have' },
   strike(strike) {
-    const fail = strike.surface.failBackups;
+    const fail = hooksOf(strike).failBackups;
     if (fail === undefined) return refused('the system has no backups');
     const struck = strike.hosts.filter((host) => fail(host, strike.number('days')));
     if (struck.length === 0) return refused('the run has no backups');
@@ -94,7 +136,7 @@ export const BACKUP_JOB_FAILS = defineKind({
 });
 
 /** Somebody sets a wrong value. It stays until somebody sets the right one. */
-export const CONFIG_WRONG = defineKind({
+const CONFIG_WRONG = defineKind({
   kind: 'config.wrong',
   words: 'a setting has a wrong value',
   faultClass: 'A',
@@ -106,7 +148,7 @@ export const CONFIG_WRONG = defineKind({
   ],
   drawn: { never: 'needs settings of throughput or compaction, which drawn plans never have' },
   strike(strike) {
-    const change = strike.surface.changeSetting;
+    const change = hooksOf(strike).changeSetting;
     if (change === undefined) return refused('the system has no such setting');
     return change(strike.hosts, strike.choice('key'), strike.number('value'))
       ? fired()
@@ -115,7 +157,7 @@ export const CONFIG_WRONG = defineKind({
 });
 
 /** The certificate of some hosts does not fit, until somebody installs another one. */
-export const TLS_MISMATCH = defineKind({
+const TLS_MISMATCH = defineKind({
   kind: 'tls.mismatch',
   words: "a server's certificate is expired, or not the one that it should have",
   faultClass: 'A',
@@ -124,7 +166,7 @@ export const TLS_MISMATCH = defineKind({
   params: [choice('flaw', ['wrong-san', 'expired', 'wrong-ca'], 'wrong-san'), number('agoDays', 0, 365, 1)],
   drawn: { never: 'needs certificates, which drawn plans never have' },
   strike(strike) {
-    const flaw = strike.surface.flawCertificate;
+    const flaw = hooksOf(strike).flawCertificate;
     if (flaw === undefined) return refused('servers have no certificates in this plan');
     for (const host of strike.hosts) flaw(host, strike.choice('flaw'), strike.number('agoDays'));
     return fired();
@@ -132,7 +174,7 @@ export const TLS_MISMATCH = defineKind({
 });
 
 /** A release turns out to have a defect, wherever it runs: hosts are not struck, the release is. */
-export const RELEASE_REGRESSION = defineKind({
+const RELEASE_REGRESSION = defineKind({
   kind: 'release.regression',
   words: 'the new release has a fault of its own',
   faultClass: 'A',
@@ -147,7 +189,7 @@ export const RELEASE_REGRESSION = defineKind({
   drawn: { never: 'needs servers installed from releases, which drawn plans never have' },
   strike(strike) {
     const { label } = strike.fault;
-    const { releases } = strike.surface;
+    const { releases } = hooksOf(strike);
     if (releases === undefined) return refused('this run has no releases');
     releases.regress(label, strike.number('release'), strike.choice('defect') as 'latency' | 'crash-on-start', {
       cpuUs: strike.number('cpuUsPerEvent'),
@@ -156,3 +198,31 @@ export const RELEASE_REGRESSION = defineKind({
     return fired(() => releases.mend(label));
   },
 });
+
+/** The next client operation is one that the product's code cannot execute; ended by a build that can. */
+const PROCESS_POISON_OP = defineKind({
+  kind: 'process.poison-op',
+  words: 'one operation of the log kills every server that applies it',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [],
+  drawn: { never: ALIKE },
+  strike(strike) {
+    const { poison } = hooksOf(strike);
+    if (poison === undefined) return refused('this system has no operation that its servers cannot execute');
+    poison(true);
+    return fired(() => poison(false));
+  },
+});
+
+export const OWN_FAULTS: readonly FaultKind[] = [
+  PROCESS_POISON_OP,
+  LOAD_OFFERED,
+  PROCESS_SLOW_ENCODER,
+  BACKUP_JOB_FAILS,
+  CONFIG_WRONG,
+  TLS_MISMATCH,
+  RELEASE_REGRESSION,
+  LOAD_READS,
+];
