@@ -1,7 +1,7 @@
 // Builds dist/ from src/ with tsc: a clean folder first, so that a deleted source file leaves nothing behind. The page of
 // the HTML report is bundled into two strings, which the writer of the report puts into its file.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { withYoungClosures } from './young-closures.ts';
@@ -15,6 +15,10 @@ execFileSync(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', 
 });
 for (const file of globSync('dist/**/*.js', { cwd: root })) {
   writeFileSync(root + file, withYoungClosures(file, readFileSync(root + file, 'utf8')));
+}
+// These are compiled or loaded on the user's machine, for the servers that are installed there.
+for (const file of globSync('servers/**/*.{c,h,lua}', { cwd: `${root}src` })) {
+  cpSync(`${root}src/${file}`, `${root}dist/${file}`);
 }
 const main = `${root}dist/cli/main.js`;
 if (existsSync(main)) chmodSync(main, 0o755);

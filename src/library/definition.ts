@@ -22,7 +22,10 @@ export const USUAL_FAULTS = [
 export const DISK_ERRORS = ['disk.fsync-error', 'disk.write-error', 'disk.short-write', 'disk.read-error'] as const;
 
 /** A kind of fault, as docs/fault-model.md describes it. */
-export type Fault = (typeof USUAL_FAULTS)[number] | (typeof DISK_ERRORS)[number];
+export type Fault = (typeof USUAL_FAULTS)[number] | (typeof DISK_ERRORS)[number] | ServerFault;
+
+/** A fault that only a real server or an outside API can suffer. The guide to each lists them. */
+type ServerFault = `${'postgres' | 'redis' | 'outside'}.${string}`;
 
 /** A fault at a time of your choice. What else it has (which packets, how slow) is drawn from the seed. */
 export interface Strike {

@@ -18,7 +18,7 @@ export {
 } from './definition.ts';
 export { explore, replay } from './explore.ts';
 export { always, operation, sometimes } from './probes.ts';
-export type { Entry, Program, SystemDefinition } from './programs/definition.ts';
+export type { Entry, Program, SystemDefinition, SystemOutcome } from './programs/definition.ts';
 export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
 
 /** A system of ordinary Node programs. Its files are read, and its mistakes told, when it first runs. */

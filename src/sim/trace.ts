@@ -32,6 +32,31 @@ export interface TraceRecord {
   readonly b: number;
   readonly c: number;
   readonly text: string;
+  /** Of a statement to a real server. */
+  readonly data?: StatementData;
+}
+
+/** A statement when it is answered or begins to wait, or the end of a session inside a transaction. */
+export interface StatementData {
+  readonly type: 'statement';
+  readonly server: string;
+  /** One number for each connection to this server in the run. */
+  readonly session: number;
+  /** The client's host, and the user's file and line that sent the statement ('' when it is not known). */
+  readonly client: number;
+  readonly site: string;
+  /** With its parameters. */
+  readonly text: string;
+  /** Such as `UPDATE 1`, `SELECT 1: balance=100`, `ERROR 40001 ...` or `waits for session 3`. */
+  readonly outcome: string;
+  /** Of the session afterwards. */
+  readonly state: 'idle' | 'transaction' | 'failed';
+  /** The true time at which the statement reached the server. */
+  readonly sentUs: Us;
+  /** One number for each transaction block in the run; absent outside of one. */
+  readonly transaction?: number;
+  /** The sessions that hold what it waits for. */
+  readonly waitsFor?: readonly number[];
 }
 
 /**

@@ -35,7 +35,7 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|campaign|store|tui|node|library)\//,
+      /^src\/(cli|campaign|store|tui|node|servers|library)\//,
       /^src\/scenarios\/format\/(load|files)/,
       /^src\/input\/text/,
     ],

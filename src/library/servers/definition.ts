@@ -1,0 +1,23 @@
+import type { Server } from '../../servers/server.ts';
+
+/** A real server as an entry of `services`: what `postgres()` and `redis()` return. */
+export interface ServerPart {
+  /** The name of the function that made it. */
+  readonly server: string;
+  /** Loads the server's code and starts the real server. It is called once for each host that has this entry. */
+  prepare(host: string): Promise<Server>;
+}
+
+export function isServerPart(part: unknown): part is ServerPart {
+  return typeof Object(part).server === 'string' && typeof Object(part).prepare === 'function';
+}
+
+/** What `atEnd` can ask the servers, after their last restart. */
+export interface Queries {
+  /** Runs SQL on a `postgres()` host and returns the rows of its last statement. `params` fill `$1`, `$2` and so on. */
+  // biome-ignore lint/suspicious/noExplicitAny: only the caller knows the columns
+  sql<Row = Record<string, any>>(host: string, text: string, params?: readonly unknown[]): Row[];
+  /** Runs a command on a `redis()` host and returns its reply. */
+  // biome-ignore lint/suspicious/noExplicitAny: only the caller knows the reply
+  command<Reply = any>(host: string, ...words: readonly (string | number)[]): Reply;
+}

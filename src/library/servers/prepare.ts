@@ -1,0 +1,71 @@
+import type { System } from '../../engine/system.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { faultKindOf, type Passage } from '../../servers/faults.ts';
+import type { Definition } from '../definition.ts';
+import type { Calm } from '../run/draw.ts';
+import { isServerPart } from './definition.ts';
+import { type Suffering, serverFaultGenerator } from './draw.ts';
+import type { PlacedServer } from './run.ts';
+
+const isServerFault = (kind: unknown): boolean => /^(postgres|redis|outside)\./.test(String(kind));
+
+/** The definition with only the faults that any host can suffer. Its form has not been checked yet. */
+export function withGeneralFaults<Given extends Definition<unknown>>(definition: Given): Given {
+  const { faults, strikes } = Object(definition);
+  if (!Array.isArray(faults) && !Array.isArray(strikes)) return definition;
+  return {
+    ...definition,
+    ...(Array.isArray(faults) && { faults: faults.filter((kind) => !isServerFault(kind)) }),
+    ...(Array.isArray(strikes) && { strikes: strikes.filter((strike) => !isServerFault(strike?.fault)) }),
+  };
+}
+
+/** Starts the real servers of a definition. */
+export async function prepareServers(definition: Definition<unknown>): Promise<PlacedServer[]> {
+  for (const [name, part] of Object.entries({ ...definition.clients, ...definition.auditors }))
+    if (isServerPart(part)) throw new UserError(`the client ${name} is ${part.server}()`, 'list it under `services`');
+  const placed: PlacedServer[] = [];
+  for (const [host, [name, part]] of Object.entries(definition.services).entries())
+    if (isServerPart(part)) placed.push({ host, name, definedBy: part.server, server: await part.prepare(name) });
+  return placed;
+}
+
+/** The system with its servers' faults and versions. `first` is what the run without faults has shown. */
+export function withServers(
+  system: System,
+  definition: Definition<unknown>,
+  servers: readonly PlacedServer[],
+  first: { readonly calm: Calm; readonly passages: readonly Passage[] },
+): System {
+  const hosts: readonly Suffering[] = servers;
+  checkFaults(definition, hosts);
+  if (hosts.length === 0) return system;
+  for (const { server } of servers) server.afterFirstRun?.();
+  const kinds = new Map(hosts.flatMap(({ server }) => server.faults.map((fault) => [fault.kind, fault] as const)));
+  const addFaults = serverFaultGenerator({ definition, hosts, ...first });
+  const versions = servers.map(({ server }) => `${server.product}-${server.version}-${server.digest.slice(0, 8)}`);
+  return {
+    ...system,
+    digest: [system.digest, ...versions].join('.'),
+    faults: [...(system.faults ?? []), ...[...kinds.values()].map(faultKindOf)],
+    draw: (seed) => addFaults(system.draw(seed)),
+  };
+}
+
+function checkFaults({ faults = [], strikes = [] }: Definition<unknown>, hosts: readonly Suffering[]): void {
+  const check = (place: string, kind: string, among: readonly Suffering[]): void => {
+    const known = [...new Set(among.flatMap(({ server }) => server.faults.map((fault) => fault.kind)))];
+    if (!isServerFault(kind) || known.includes(kind)) return;
+    throw new UserError(
+      `defineSystem: ${place} cannot suffer ${kind}`,
+      known.length === 0 ? 'take it out, or add the server that it belongs to' : `use one of ${known.join(', ')}`,
+    );
+  };
+  for (const kind of faults) check('faults: this system', kind, hosts);
+  for (const { fault, host, atMs } of strikes) {
+    const named = hosts.filter(({ name }) => name === host);
+    check(`strikes: ${host}`, fault, named);
+    if (!Number.isInteger(atMs) || atMs < 0)
+      throw new UserError(`defineSystem: strikes: atMs of ${fault} is ${atMs}`, 'give whole milliseconds from 0');
+  }
+}

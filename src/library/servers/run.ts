@@ -1,0 +1,94 @@
+import type { Engine } from '../../engine/engine.ts';
+import type { Installation } from '../../node/kernel/kernel.ts';
+import type { Surroundings } from '../../node/kernel/unit.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { ServerFaults } from '../../servers/faults.ts';
+import { ServerKernel } from '../../servers/host.ts';
+import type { Server, ServerRun, SessionState } from '../../servers/server.ts';
+import type { StopCause } from '../../sim/host/journal.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { World } from '../../sim/world.ts';
+import type { Queries } from './definition.ts';
+
+/** A real server with the host that it stands behind. */
+export interface PlacedServer {
+  readonly host: number;
+  readonly name: string;
+  /** The function that defined it: `postgres` or `redis`. */
+  readonly definedBy: string;
+  readonly server: Server;
+}
+
+/** The real servers of one run. */
+export class RunningServers {
+  readonly faults: ServerFaults;
+  readonly queries: Queries;
+  private readonly world: World;
+  private readonly placed: readonly PlacedServer[];
+  private readonly runs = new Map<number, ServerRun>();
+  private readonly kernels = new Map<number, ServerKernel>();
+
+  constructor(engine: Engine, world: World, placed: readonly PlacedServer[]) {
+    this.world = world;
+    this.placed = placed;
+    this.faults = new ServerFaults(world, () => engine.nemesis);
+    this.queries = {
+      sql: (host, ...args) => this.query('sql', 'postgres', host, args) as never,
+      command: (host, ...args) => this.query('command', 'redis', host, args) as never,
+    };
+    for (const { host, server } of placed) {
+      this.faults.targets.set(host, {
+        faults: server.faults,
+        inject: (kind, params) => {
+          let hasHit = false;
+          if (world.machines[host]!.paused) return false;
+          this.kernels.get(host)?.actOnServer((running) => {
+            hasHit = running.inject?.(kind, params) ?? true;
+          });
+          return hasHit;
+        },
+        heal: (kind) => this.kernels.get(host)?.actOnServer((running) => running.heal?.(kind)),
+      });
+    }
+  }
+
+  /** The kernel of a host that runs a server; undefined for any other host. */
+  boot(machine: Machine, installation: Installation, around: Surroundings): ServerKernel | undefined {
+    const { id } = machine;
+    const server = this.placed.find(({ host }) => host === id)?.server;
+    if (server === undefined) return undefined;
+    if (!this.runs.has(id)) this.runs.set(id, server.beginRun());
+    this.kernels.set(id, new ServerKernel(this.world, machine, installation, around, this.runs.get(id)!, this.faults));
+    return this.kernels.get(id);
+  }
+
+  stop(host: number, cause: StopCause): void {
+    this.kernels.get(host)?.stopServer(cause);
+  }
+
+  endRun(): void {
+    for (const kernel of this.kernels.values()) kernel.stopServer('end-of-run');
+  }
+
+  /** The open connections of all servers that are up. */
+  sessions(): (SessionState & { readonly server: string })[] {
+    return this.placed.flatMap(({ host, name }) =>
+      (this.kernels.get(host)?.server?.sessions() ?? []).map((session) => ({ ...session, server: name })),
+    );
+  }
+
+  private query(method: string, definedBy: string, name: string, args: readonly unknown[]): unknown {
+    const fitting = this.placed.filter((each) => each.definedBy === definedBy);
+    const found = fitting.find((each) => each.name === name);
+    if (found === undefined)
+      throw new UserError(
+        `${method}(): ${name} is no ${definedBy}() host`,
+        fitting.length === 0
+          ? `add a service such as db: ${definedBy}()`
+          : `name one of ${fitting.map((each) => each.name).join(', ')}`,
+      );
+    const running = this.kernels.get(found.host)?.server;
+    if (!running) throw new UserError(`${method}(): ${name} is not running`, `call ${method}() inside atEnd`);
+    return running.query(...args);
+  }
+}

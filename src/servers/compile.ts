@@ -1,0 +1,65 @@
+import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { UserError } from '../plan/user-error.ts';
+import { findBinary, type Wanted } from './binaries.ts';
+
+const COMPILER: Wanted = {
+  title: 'A C compiler',
+  names: ['cc', 'gcc', 'clang'],
+  variable: 'FIREDRILL_CC',
+  packages: { apt: 'gcc libc6-dev', dnf: 'gcc', brew: 'gcc', conda: 'c-compiler' },
+};
+
+/** Where compiled libraries and empty databases are kept between processes. Null when it cannot be written. */
+export function cacheFolder(): string | null {
+  const { FIREDRILL_CACHE, XDG_CACHE_HOME } = process.env;
+  try {
+    const folder = FIREDRILL_CACHE || join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'firedrill');
+    mkdirSync(folder, { recursive: true });
+    return folder;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Compiles C files into one shared library, once for each text and platform, and puts a copy into a server's folder. The
+ * server may run as a user who cannot read the cache. Headers are listed too, so that a change of one compiles again.
+ */
+export function compileLibrary(sources: readonly URL[], folder: string): string {
+  const paths = sources.map((source) => fileURLToPath(source));
+  const key = hash('sha256', [process.platform, process.arch, ...paths.map((path) => readFileSync(path))].join('\0'));
+  const name = `${basename(paths[0]!, '.c')}-${key.slice(0, 16)}.so`;
+  const library = join(folder, name);
+  const cached = join(cacheFolder() ?? folder, name);
+  if (existsSync(cached)) copyFileSync(cached, library);
+  else {
+    compile(paths, library);
+    try {
+      copyFileSync(library, `${cached}.${process.pid}`);
+      renameSync(`${cached}.${process.pid}`, cached);
+    } catch {
+      // Without a cache each process compiles for itself.
+    }
+  }
+  chmodSync(library, 0o755);
+  return library;
+}
+
+function compile(paths: readonly string[], library: string): void {
+  const compiler = findBinary(COMPILER);
+  const flags = ['-O2', '-shared', '-fPIC', '-U_FORTIFY_SOURCE', '-o', library];
+  try {
+    execFileSync(compiler, [...flags, ...paths.filter((path) => path.endsWith('.c')), '-ldl'], { stdio: 'pipe' });
+  } catch (error) {
+    const lines = String(Object(error).stderr ?? error).split('\n');
+    throw new UserError(
+      `${compiler} cannot compile ${basename(paths[0]!)}:\n${lines.slice(0, 5).join('\n')}`,
+      "install the C library's headers (on Debian: libc6-dev), or name another compiler in FIREDRILL_CC",
+    );
+  }
+}

@@ -1,0 +1,108 @@
+import type { FaultKind } from '../faults/kind.ts';
+import { number } from '../faults/kind.ts';
+import type { Nemesis } from '../faults/nemesis.ts';
+import { fired, later, type Outcome, refused, type Strike } from '../faults/strike.ts';
+import type { FaultPlan } from '../plan/plan.ts';
+import type { FaultParams, ServerFault } from './server.ts';
+
+/** How often a host passed a point with one class of occasions. `peer` is the host of the first such client, or -1. */
+export interface Passage {
+  readonly host: number;
+  readonly point: string;
+  readonly what: string;
+  readonly peer: number;
+  count: number;
+}
+
+/** A host that can suffer server faults. */
+export interface FaultTarget {
+  readonly faults: readonly ServerFault[];
+  /** False when the server is down or has nothing to hit. */
+  inject(kind: string, params: FaultParams): boolean;
+  heal(kind: string): void;
+}
+
+/** The mark by which any other fault can be triggered at a point. */
+export const markOf = ({ point, what }: Pick<Passage, 'point' | 'what'>): string => `${point}: ${what}`;
+
+/** An empty `what` matches every occasion. */
+const POINT_PARAMS = [{ kind: 'text', name: 'what', default: '' }, number('nth', 1, 1_000_000_000, 1)] as const;
+
+const ofRun = new WeakMap<object, ServerFaults>();
+
+/** A server's fault as plans and the nemesis know it. */
+export function faultKindOf({ kind, words, when, params = [] }: ServerFault): FaultKind {
+  const isAtPoint = typeof when === 'object';
+  return {
+    kind,
+    words,
+    faultClass: 'A',
+    lasts: isAtPoint ? 'armed' : when,
+    targets: 'hosts',
+    params: isAtPoint ? [...POINT_PARAMS, ...params] : params,
+    drawn: [],
+    strike: (strike) => ofRun.get(strike.world)!.strike(strike),
+  };
+}
+
+/** The faults of all servers in one run. */
+export class ServerFaults {
+  /** By host. */
+  readonly targets = new Map<number, FaultTarget>();
+  readonly passages = new Map<string, Passage>();
+  private readonly nemesis: () => Nemesis;
+  private readonly armed = new Set<{ fault: FaultPlan; host: number; point: string; count: number }>();
+  private readonly lasting = new Set<{ fault: FaultPlan; host: number }>();
+
+  constructor(world: object, nemesis: () => Nemesis) {
+    this.nemesis = nemesis;
+    ofRun.set(world, this);
+  }
+
+  /** See `ServerHost.pass`. */
+  pass(host: number, point: string, what: string, peer: number): FaultPlan | undefined {
+    const mark = markOf({ point, what });
+    const key = `${host} ${mark}`;
+    const passage = this.passages.get(key);
+    if (passage === undefined) this.passages.set(key, { host, point, what, peer, count: 1 });
+    else passage.count++;
+    this.nemesis().onMark(mark, host);
+    let hit: FaultPlan | undefined;
+    for (const each of this.armed) {
+      const { params, label } = each.fault;
+      if (each.host !== host || each.point !== point || (params['what'] !== '' && params['what'] !== what)) continue;
+      if (++each.count < Number(params['nth']) || hit !== undefined) continue;
+      this.armed.delete(each);
+      this.nemesis().onFired(label);
+      hit = each.fault;
+    }
+    return hit;
+  }
+
+  inForce(host: number, kind: string): FaultParams | undefined {
+    for (const each of this.lasting) if (each.host === host && each.fault.kind === kind) return each.fault.params;
+    return undefined;
+  }
+
+  strike({ fault, hosts: [host = -1] }: Strike): Outcome {
+    const target = this.targets.get(host);
+    const when = target?.faults.find(({ kind }) => kind === fault.kind)?.when;
+    if (target === undefined || when === undefined) return refused(`its host cannot suffer ${fault.kind}`);
+    if (typeof when === 'object') {
+      const entry = { fault, host, point: when.point, count: 0 };
+      this.armed.add(entry);
+      return { kind: 'armed', end: () => this.armed.delete(entry) };
+    }
+    const entry = { fault, host };
+    if (when === 'lasting') this.lasting.add(entry);
+    if (!target.inject(fault.kind, fault.params)) {
+      this.lasting.delete(entry);
+      return later('the server has nothing to hit');
+    }
+    if (when === 'instant') return fired();
+    return fired(() => {
+      this.lasting.delete(entry);
+      if (this.inForce(host, fault.kind) === undefined) target.heal(fault.kind);
+    });
+  }
+}

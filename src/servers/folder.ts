@@ -1,0 +1,66 @@
+import { hash } from 'node:crypto';
+import { lstatSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { hostname, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { systemReason, UserError } from '../plan/user-error.ts';
+
+/** The path of a Unix socket has at most 103 bytes on macOS, and the folder's and the socket's own names take 60. */
+const PARENT_LENGTH_MAX = 40;
+
+const own: string[] = [];
+
+/** A new temporary folder for a server. It is removed when this process exits, or else by the next one that asks. */
+export function serverFolder(): string {
+  const parent = tmpdir().length > PARENT_LENGTH_MAX ? '/tmp' : tmpdir();
+  const prefix = `firedrill-${machineKey()}-`;
+  try {
+    if (own.length === 0) {
+      removeStale(parent, prefix);
+      process.once('exit', () => own.forEach(remove));
+    }
+    own.push(mkdtempSync(join(parent, `${prefix}${process.pid}-`)));
+  } catch (error) {
+    throw new UserError(
+      `cannot make a folder for a server in ${parent}: ${systemReason(error)}`,
+      'set TMPDIR to a folder that may be written',
+    );
+  }
+  return own.at(-1)!;
+}
+
+/** Containers may share a temporary folder, and a process id means something only inside one of them. */
+function machineKey(): string {
+  let namespace = '';
+  try {
+    namespace = readlinkSync('/proc/self/ns/pid');
+  } catch {
+    // Only Linux has it.
+  }
+  return hash('sha256', hostname() + namespace).slice(0, 6);
+}
+
+function removeStale(parent: string, prefix: string): void {
+  const uid = process.getuid?.();
+  for (const name of readdirSync(parent)) {
+    const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
+    if (!(pid > 0) || isRunning(pid)) continue;
+    const status = lstatSync(join(parent, name), { throwIfNoEntry: false });
+    if (status?.isDirectory() && (uid === 0 || status.uid === uid)) remove(join(parent, name));
+  }
+}
+
+function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return Object(error).code !== 'ESRCH';
+  }
+}
+
+function remove(folder: string): void {
+  try {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 2 });
+  } catch {
+    // The server's keeper is removing it at the same time, or the next start will.
+  }
+}

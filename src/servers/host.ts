@@ -1,0 +1,155 @@
+import { type Installation, Kernel } from '../node/kernel/kernel.ts';
+import type { Owner } from '../node/kernel/owner.ts';
+import { addressOf, hostAt } from '../node/kernel/packet.ts';
+import type { Surroundings } from '../node/kernel/unit.ts';
+import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../node/syscalls.ts';
+import type { FaultPlan } from '../plan/plan.ts';
+import { UserError } from '../plan/user-error.ts';
+import type { StopCause } from '../sim/host/journal.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { DOMAIN, mix2, mix3 } from '../sim/mix.ts';
+import type { Us } from '../sim/time.ts';
+import type { StatementData } from '../sim/trace.ts';
+import type { World } from '../sim/world.ts';
+import type { ServerFaults } from './faults.ts';
+import type { FaultParams, ServerHost, ServerProcess, ServerRun } from './server.ts';
+
+/** A host that runs a server. It has the sockets, timers and files of any other host, and no Node program. */
+export class ServerKernel extends Kernel {
+  /** Null before the start and after the stop. */
+  server: ServerProcess | null = null;
+  private readonly run: ServerRun;
+  private readonly host: Host;
+
+  constructor(
+    world: World,
+    machine: Machine,
+    installation: Installation,
+    around: Surroundings,
+    run: ServerRun,
+    faults: ServerFaults,
+  ) {
+    super(world, machine, installation, around);
+    this.run = run;
+    this.host = new Host(this, faults);
+  }
+
+  override onStart(): void {
+    this.host.enter(() => {
+      this.server = this.run.start(this.host);
+    });
+    super.onStart();
+  }
+
+  /** Calls into the server from outside its own events. */
+  actOnServer(action: (server: ServerProcess) => void): void {
+    this.machine.act(() => {
+      this.host.enter(() => this.server !== null && action(this.server));
+      this.sockets.flush();
+      this.agenda.arm();
+    });
+  }
+
+  stopServer(cause: StopCause | 'end-of-run'): void {
+    const { server } = this;
+    this.host.isAlive = false;
+    this.server = null;
+    server?.stop(cause);
+  }
+}
+
+class Host implements ServerHost, Owner {
+  readonly name: string;
+  readonly isRecording: boolean;
+  readonly opened = new Set<Closable>();
+  isAlive = true;
+  private readonly kernel: Kernel;
+  private readonly machine: Machine;
+  private readonly faults: ServerFaults;
+  private readonly key: number;
+  private draws = 0;
+
+  constructor(kernel: Kernel, faults: ServerFaults) {
+    const { machine, world } = kernel;
+    this.kernel = kernel;
+    this.machine = machine;
+    this.faults = faults;
+    this.name = machine.name;
+    this.isRecording = world.trace.recording;
+    this.key = mix3(world.seed, DOMAIN.program, machine.id, 0, machine.incarnation);
+  }
+
+  enter(action: () => void): void {
+    try {
+      if (this.isAlive) action();
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      throw new UserError(`${error.problem} (host ${this.name}, seed ${this.kernel.world.seed >>> 0})`, error.remedy);
+    }
+  }
+
+  get nowUs(): Us {
+    return this.kernel.world.nowUs;
+  }
+
+  monotonicUs(): Us {
+    return this.machine.monotonicUs();
+  }
+
+  unixUs(): number {
+    return this.kernel.around.startUnixMs * 1_000 + this.machine.wallUs();
+  }
+
+  random(): number {
+    const draw = mix2(this.key, DOMAIN.program, 0, this.draws++);
+    this.kernel.world.trace.foldDraw(draw);
+    return draw >>> 0;
+  }
+
+  after(delayUs: Us, action: () => void): Closable {
+    return this.kernel.agenda.after(delayUs, () => this.enter(action));
+  }
+
+  listen(port: number, accept: (end: StreamEnd) => StreamEvents): Bound {
+    return this.kernel.sockets.listen(this, { address: '0.0.0.0', port }, accept)!;
+  }
+
+  connect(to: Address, events: StreamEvents): StreamEnd {
+    return this.kernel.sockets.connect(this, to, events);
+  }
+
+  resolve(name: string): string | null {
+    const found = this.kernel.world.machine(name.toLowerCase());
+    return found === null ? null : addressOf(found.id);
+  }
+
+  peerOf(end: StreamEnd): Machine {
+    return this.kernel.world.machines[hostAt(end.remote.address, this.machine.id)]!;
+  }
+
+  fileNow(call: FileCall): unknown {
+    return this.kernel.files.now(this, call);
+  }
+
+  fileLater(call: FileCall, done: (result: unknown) => void): void {
+    this.after(0, () => this.kernel.files.begin(this, call, (result) => this.enter(() => done(result))));
+  }
+
+  note(text: string, site: string, data?: StatementData): void {
+    if (!this.isRecording) return;
+    this.machine.logLine(site || this.name, 'info', text);
+    if (data !== undefined) Object.assign(this.kernel.world.trace.records.at(-1)!, { data });
+  }
+
+  pass(point: string, what: string, end?: StreamEnd): FaultPlan | undefined {
+    return this.faults.pass(this.machine.id, point, what, end === undefined ? -1 : this.peerOf(end).id);
+  }
+
+  inForce(kind: string): FaultParams | undefined {
+    return this.faults.inForce(this.machine.id, kind);
+  }
+
+  unsupported(what: string, site: string, remedy?: string): void {
+    this.kernel.around.refused(this.machine.id, what, site || this.name, remedy);
+  }
+}
