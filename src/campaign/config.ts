@@ -1,28 +1,102 @@
-import { statSync } from 'node:fs';
+/** The user's `firedrill.config.*`: where it is, and which systems it exports. */
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { systemReason, UserError } from '../plan/user-error.ts';
-import { prepared } from '../systems/defined.ts';
-import { register } from '../systems/registry.ts';
+import { type Defined, isDefined, prepared } from '../systems/defined.ts';
+import { addedSystems, findSystem, register } from '../systems/known.ts';
 
 const REMEDY = 'give --config a module that ends with: export default defineSystem({ ... })';
+const NAMES = ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((extension) => `firedrill.config.${extension}`);
 
-/** Adds the system that a user's module exports. Workers find the file in the environment that they inherit. */
-export async function loadConfig(file = process.env['FIREDRILL_CONFIG']): Promise<void> {
-  if (file === undefined) return;
+/** The config in a folder or above it, by its path from the working folder. The search ends at the project's root. */
+export function findConfig(from = '.'): string | undefined {
+  for (const folder of projectFolders(resolve(from))) {
+    const found = NAMES.map((name) => relative('.', join(folder, name))).filter(existsSync);
+    if (found.length > 1)
+      throw new UserError(`there are two configs: ${found.join(' and ')}`, 'remove one, or choose with --config FILE');
+    if (found.length === 1) return found[0];
+  }
+  return undefined;
+}
+
+/** A folder and its parents: up to the root of its git repository, or else up to the nearest package.json. */
+export function projectFolders(folder: string): string[] {
+  const folders = [folder];
+  for (let at = folder; dirname(at) !== at; at = dirname(at)) folders.push(dirname(at));
+  const root = ['.git', 'package.json']
+    .map((name) => folders.findIndex((each) => existsSync(join(each, name))))
+    .find((index) => index >= 0);
+  return folders.slice(0, (root ?? 0) + 1);
+}
+
+/** The systems that a config exports, the default export first. None of them is prepared yet. */
+export async function readConfig(file: string): Promise<Defined[]> {
+  const { default: first, ...others } = await importConfig(file);
+  const within = isDefined(first) ? [first] : Object.values(Object(first));
+  const systems = [...new Set([...within, ...Object.values(others)])].filter(isDefined);
+  if (systems.length === 0) throw new UserError(`${file} exports no system`, REMEDY);
+  const twice = systems.find(({ name }, at) => systems.findIndex((other) => other.name === name) < at);
+  if (twice !== undefined)
+    throw new UserError(`${file} exports two systems that are called ${twice.name}`, 'give each a `name` of its own');
+  return systems;
+}
+
+/** Prepares these systems and adds them for all commands. */
+export async function addSystems(systems: readonly Defined[]): Promise<void> {
+  for (const system of systems) {
+    const ready = await prepared(system)!;
+    register(...addedSystems(), ready);
+  }
+}
+
+/** For a worker, which finds the config in the environment that it inherits, and prepares only the system that it runs. */
+export async function needSystem(id: string): Promise<void> {
+  const file = process.env['FIREDRILL_CONFIG'];
+  if (file === undefined || findSystem(id) !== undefined) return;
+  await addSystems((await readConfig(file)).filter(({ name }) => name === id));
+}
+
+async function importConfig(file: string): Promise<Record<string, unknown>> {
+  let url: string;
   try {
-    statSync(file);
+    url = pathToFileURL(realpathSync(file)).href;
   } catch (error) {
     throw new UserError(`cannot read ${file}: ${systemReason(error)}`, REMEDY);
   }
-  const exported = await import(pathToFileURL(file).href).catch((error: Error) => {
-    const place = /file:\S+:\d+/.exec(error?.stack ?? '')?.[0] ?? file;
+  const hooks = byItsSyntax(url);
+  try {
+    return await import(url);
+  } catch (error) {
+    const place = /file:\S+:\d+/.exec((error as Error)?.stack ?? '')?.[0];
     throw new UserError(
-      `${place}: ${error}`,
-      'mend it; it must be an ES module (in a CommonJS package, call it .mts), of which Node only strips the types',
+      `${place === undefined || place.includes('/campaign/config.') ? file : place}: ${error}`,
+      'fix the config; Node runs it and only strips its types, so it cannot use enums or decorators',
     );
+  } finally {
+    hooks.deregister();
+  }
+}
+
+/**
+ * The config and the TypeScript files that it imports are ES modules if they are written so, also in a CommonJS package.
+ * As in most TypeScript projects, they may import each other without an extension or with `.js`.
+ */
+function byItsSyntax(config: string): { deregister(): void } {
+  const own = new Set([config]);
+  return registerHooks({
+    resolve(specifier, context, next) {
+      const isNear = own.has(context.parentURL ?? '') && specifier.startsWith('.');
+      if (specifier !== config && !isNear) return next(specifier, context);
+      const url = [specifier, `${specifier.replace(/\.js$/, '')}.ts`]
+        .map((each) => new URL(each, context.parentURL))
+        .find((each) => statSync(each, { throwIfNoEntry: false })?.isFile());
+      if (url === undefined) return next(specifier, context);
+      const found = next(url.href, context);
+      own.add(found.url);
+      if (!/\.[jt]s$/.test(found.url) || !/^(import|export)\s/m.test(readFileSync(url, 'utf8'))) return found;
+      return { ...found, format: found.url.endsWith('.ts') ? 'module-typescript' : 'module' };
+    },
   });
-  const system = await prepared(exported.default);
-  if (system === undefined) throw new UserError(`${file} exports no system as its default`, REMEDY);
-  register(system);
-  process.env['FIREDRILL_CONFIG'] = file;
 }

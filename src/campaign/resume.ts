@@ -32,7 +32,7 @@ const OPTIONS: readonly (readonly [field: keyof CampaignSpec, option: string])[]
 export function resumable(
   store: CampaignStore,
   asked: Asked,
-  own: Pick<CampaignSpec, 'firedrill' | 'node'>,
+  versionsFor: (system: string) => Pick<CampaignSpec, 'firedrill' | 'node'>,
   timed: boolean,
 ): CampaignRecord {
   const all = store.campaigns();
@@ -55,6 +55,7 @@ export function resumable(
       `leave out ${option} to resume it, or leave out --resume to begin another campaign`,
     );
   }
+  const own = versionsFor(record.spec.system);
   for (const field of ['firedrill', 'node'] as const) {
     if (record.spec[field] === own[field]) continue;
     throw new UserError(

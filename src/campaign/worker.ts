@@ -4,9 +4,15 @@ import './quick-load.ts';
 import { serveRuns } from './worker-protocol.ts';
 
 serveRuns(async () => {
-  await (await import('./config.ts')).loadConfig();
+  const { needSystem } = await import('./config.ts');
   const { runPlan } = await import('../scenarios/run.ts');
-  // Node writes its cache at exit, and a worker is mostly killed.
-  flushCompileCache();
-  return runPlan;
+  let isFirst = true;
+  return async (plan, options) => {
+    await needSystem(plan.system);
+    const outcome = await runPlan(plan, options);
+    // Node writes its cache at exit, and a worker is mostly killed.
+    if (isFirst) flushCompileCache();
+    isFirst = false;
+    return outcome;
+  };
 });

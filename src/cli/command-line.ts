@@ -2,7 +2,7 @@ import yargs, { type Argv } from 'yargs';
 import { nearest } from '../plan/nearest.ts';
 import { isUserError } from '../plan/user-error.ts';
 import { COMMANDS, type Command, type CommandRow } from './command-table.ts';
-import { list, SCENARIOS_OPTION, text } from './row.ts';
+import { isSet, list, SCENARIOS_OPTION, text } from './row.ts';
 import type { ScenarioPlaces } from './scenarios/scenario-source.ts';
 
 /** What an argument list asks for. */
@@ -118,11 +118,20 @@ function addCommand(parser: Argv, row: CommandRow, onRead: (line: CommandLine) =
   );
 }
 
-function placesOf({ scenarios }: CommandRow, values: Record<string, unknown>): ScenarioPlaces {
+function placesOf({ scenarios, options }: CommandRow, values: Record<string, unknown>): ScenarioPlaces {
   const named = scenarios === undefined ? [] : list(values, scenarios.namedBy);
   const config = text(values, 'config');
   const system = scenarios === undefined ? undefined : text(values, 'system');
-  return { system, folder: text(values, SCENARIOS_OPTION.name), config, named, only: scenarios?.only ?? false };
+  const noConfig = isSet(values, 'no-config') || !options.some(({ name }) => name === 'config');
+  if (noConfig && config !== undefined) throw new UsageMistake('--config and --no-config exclude each other');
+  return {
+    system,
+    folder: text(values, SCENARIOS_OPTION.name),
+    config,
+    noConfig,
+    named,
+    only: scenarios?.only ?? false,
+  };
 }
 
 const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files'];

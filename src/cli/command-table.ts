@@ -262,30 +262,32 @@ const BENCH: CommandRow = {
   read: (values) => ({ name: 'bench', options: { workloads: list(values, 'workload'), json: isSet(values, 'json') } }),
 };
 
+/** These never run a system of the user's. */
+const WITHOUT_CONFIG: readonly string[] = ['mutants', 'bench', 'check-history', 'bisect', 'init'];
+
 function withConfig(row: CommandRow): CommandRow {
-  return {
-    ...row,
-    options: [...row.options, value('config', 'module that exports your own system: firedrill.config.ts')],
-  };
+  if (WITHOUT_CONFIG.includes(row.name)) return row;
+  const config = value('config', 'module that exports your own systems (default: firedrill.config.* of the project)');
+  return { ...row, options: [...row.options, config, flag('no-config', 'do not look for firedrill.config.*')] };
 }
 
 /** Every command, in the order of the help. */
 export const COMMANDS: readonly CommandRow[] = [
   LIST,
   EXPLAIN,
-  withConfig(LINT),
-  withConfig(RUN),
-  withConfig(FUZZ),
-  withConfig(REPLAY),
-  withConfig(TUI),
+  LINT,
+  RUN,
+  FUZZ,
+  REPLAY,
+  TUI,
   SHELL,
-  withConfig(SHRINK),
-  withConfig(REPORT),
-  withConfig(GATE),
+  SHRINK,
+  REPORT,
+  GATE,
   MUTANTS,
   BENCH,
   CHECK_HISTORY,
-  withConfig(CORPUS),
+  CORPUS,
   BISECT,
   WORKER,
-];
+].map(withConfig);

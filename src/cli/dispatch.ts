@@ -19,17 +19,11 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
       case 'usage':
         out.stderr(`firedrill: ${line.message}\n`);
         return EXIT.usage;
-      case 'command':
-        // It offers the built-in systems, and loads none.
-        await import('../systems/registry.ts');
-        // Only the option sets it: workers must not load what the command has not.
-        if (line.places.config === undefined) delete process.env['FIREDRILL_CONFIG'];
-        else await (await import('../campaign/config.ts')).loadConfig(line.places.config);
-        return await runCommand(
-          line.command,
-          out,
-          ownEngine(versions, line.places, (text) => out.stderr(`firedrill: ${text}\n`)),
-        );
+      case 'command': {
+        const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
+        await (await import('./load-config.ts')).loadConfig(line.command.name, line.places, tell);
+        return await runCommand(line.command, out, ownEngine(versions, line.places, tell));
+      }
     }
   } catch (error) {
     if (isUserError(error)) {

@@ -11,7 +11,7 @@ import type {
   ThroughputPoint,
 } from './rows.ts';
 import { decodeRun, type StoredRun } from './run-codec.ts';
-import { RunWriter } from './run-writer.ts';
+import { checkpoint, RunWriter } from './run-writer.ts';
 import { storeError } from './store-error.ts';
 
 interface StoredCampaign {
@@ -87,6 +87,7 @@ export class CampaignStore {
       const { lastInsertRowid } = this.database
         .prepare("INSERT INTO campaign (spec, started_ms, ended_ms, state) VALUES (?, ?, 0, 'running')")
         .run(JSON.stringify(spec), Date.now());
+      checkpoint(this.database);
       return Number(lastInsertRowid);
     });
   }

@@ -18,6 +18,14 @@ INSERT INTO reached (campaign, mark, runs) VALUES (?, ?, ?)
 ON CONFLICT (campaign, mark) DO UPDATE SET runs = runs + excluded.runs`;
 
 /**
+ * Moves what the write-ahead log holds into the database file. After a kill, a CI cache or a copy that takes this file
+ * alone then has every stored batch.
+ */
+export function checkpoint(database: Database.Database): void {
+  database.pragma('wal_checkpoint(PASSIVE)');
+}
+
+/**
  * Writes runs with all that is derived from them: first indexes of features, counts of marks, signatures. Results do not
  * depend on the order of the rows or on the batches they come in.
  */
@@ -66,6 +74,7 @@ export class RunWriter {
     this.database.pragma('synchronous = FULL');
     try {
       this.writeAll.immediate(campaign, rows);
+      checkpoint(this.database);
     } catch (error) {
       // What was remembered of this batch was rolled back.
       this.forget(campaign);

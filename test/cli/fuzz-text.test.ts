@@ -105,7 +105,8 @@ const with_ = (changes: Partial<CampaignSummary>): ReportParts => ({ ...parts, s
 
 describe('the report of a campaign', () => {
   it('begins with its subject and says what was found, in what proportion, and how fast', () => {
-    const text = fuzzText(fuzzReport(parts), painter(false));
+    const text = fuzzText(fuzzReport(parts), painter(false), Infinity, true);
+    expect(fuzzText(fuzzReport(parts), painter(false))).toMatch(/of the runs: \d+ \(--rare lists them\)\n$/);
     expect(text.split('\n').slice(0, 8)).toEqual([
       "Subject: firedrill's model of Kimberlite, profile intended, anchored at 221c1b3; not the shipped binary (docs/fidelity.md)",
       'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',

@@ -21,6 +21,12 @@ export function ownBuild(firedrill: string): Build {
   return build;
 }
 
+/** The same for runs of a user's system, whose code has this digest. */
+export function buildWith(firedrill: string, code: string | undefined): Build {
+  const own = ownBuild(firedrill);
+  return code === undefined ? own : { firedrill, build: `${own.build}.${code}` };
+}
+
 function digestOfSources(): string {
   const hash = createHash('sha256');
   digest(hash, ROOT, '', /\.[jt]s$/);

@@ -1,11 +1,13 @@
 import { type Job, Queue, QueueEvents } from 'bullmq';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { systemDrawnAs } from '../../systems/drawn.ts';
+import { systemOf } from '../../systems/registry.ts';
 import type { CampaignEngine, RangeJob } from '../engine.ts';
 import type { Expand } from '../engine-local.ts';
 import { plansOf } from '../expand.ts';
 import type { PoolRun } from '../pool.ts';
-import { ownBuild } from './build.ts';
+import { buildWith, ownBuild } from './build.ts';
 import { ConnectionNews, checkRedis, readRedisUrl, refusalOf, withoutPassword } from './connection.ts';
 import {
   type AnswerContent,
@@ -112,7 +114,8 @@ class BullmqEngine implements CampaignEngine {
   readonly name = 'bullmq';
   rangesMax: number;
   private readonly options: BullmqOptions;
-  private readonly build: Build;
+  /** With the digest of the user's code, once a range of the user's system was handed out. */
+  private build: Build;
   private readonly queue: Queue;
   private readonly events: QueueEvents;
   private readonly news: ConnectionNews;
@@ -161,6 +164,7 @@ class BullmqEngine implements CampaignEngine {
       this.swept.add(job.campaign);
       setTimeout(() => void this.sweep(job.campaign).catch(this.offline), INHERITED_POLLS * this.pollMs).unref();
     }
+    this.build = this.options.build ?? buildWith(this.options.version, codeOf(job));
     const data = jobData(job, this.build);
     let id = jobId(data);
     // The same range twice at once is two ranges, else the second run would get the first one's result.
@@ -301,7 +305,7 @@ class BullmqEngine implements CampaignEngine {
     const { firedrill, build } = this.build;
     this.options.report(
       `worker ${refusal.refusedBy} runs firedrill ${refusal.firedrill} (build ${refusal.build}), this campaign ` +
-        `${firedrill} (build ${build}): it took no part. Install the same version there`,
+        `${firedrill} (build ${build}): it took no part. Install the same version and the same code there`,
     );
   }
 
@@ -332,4 +336,10 @@ function runsOf(
       throw new Error(`run ${firstIndex + i}: the worker's plan differs from the coordinator's`);
     return { result: { ...result, plan }, wallMs };
   });
+}
+
+/** The digest of the user's code that a range runs; undefined for a built-in system. */
+function codeOf({ source }: RangeJob): string | undefined {
+  if (source.kind === 'seeds') return systemDrawnAs(source.scenario)?.digest;
+  return source.plans[0] && systemOf(source.plans[0].system).digest;
 }

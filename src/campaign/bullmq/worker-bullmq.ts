@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { isUserError } from '../../plan/user-error.ts';
 import type { CampaignEngine } from '../engine.ts';
-import { ownBuild } from './build.ts';
+import { buildWith, ownBuild } from './build.ts';
 import { ConnectionNews, checkRedis, readRedisUrl, withoutPassword } from './connection.ts';
 import {
   type Answer,
@@ -32,6 +32,8 @@ export interface QueueWorkerOptions {
   readonly queue?: string;
   /** After so long without a sign of life a worker's ranges are given to others. */
   readonly lockMs?: number;
+  /** Digests of the user's systems that this worker has. It takes the campaigns of these, too. */
+  readonly codes?: readonly (string | undefined)[];
   /** In place of this installation's own. */
   readonly build?: Build;
 }
@@ -116,19 +118,22 @@ class Taker {
   async take(job: Job<JobData, Answer>, token = ''): Promise<Answer> {
     this.held.set(job, token);
     const theirs = readBuild(job.data);
-    if (this.ending || !sameBuild(theirs, this.build)) {
-      if (!this.ending) await job.updateProgress({ ...this.build, refusedBy: `${hostname()}:${process.pid}` });
+    const { codes = [], version } = this.options;
+    const builds = [this.build, ...codes.map((code) => buildWith(version, code))];
+    const build = builds.find((each) => sameBuild(theirs, each));
+    if (this.ending || build === undefined) {
+      if (!this.ending) await job.updateProgress({ ...builds.at(-1), refusedBy: `${hostname()}:${process.pid}` });
       this.end({ kind: 'refused', campaign: theirs });
       // It is moved by `giveBack`, when this worker cannot take it again.
       throw new WaitingError();
     }
     try {
-      return answerOf(await this.options.inner.run(readJob(job.data)), this.build);
+      return answerOf(await this.options.inner.run(readJob(job.data)), build);
     } catch (error) {
       // A plan that cannot be run is the campaign's mistake, and no worker would fare better.
       if (!isUserError(error)) throw error;
       const [problem = ''] = error.message.split('\n  remedy: ');
-      return refusalOf(problem, error.remedy, this.build);
+      return refusalOf(problem, error.remedy, build);
     } finally {
       this.held.delete(job);
     }

@@ -52,8 +52,8 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
     mistakes.push(mistake(['drawn', 'system'], `there is no system ${drawn}`, suggestion(drawn, names.systems)));
   }
   mistakes.push(...emptyRehearsals(policy, names), ...missingProfiles(policy, names));
-  among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
-  among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
+  if (policy.coverage?.marks !== undefined) among(['coverage', 'marks'], 'mark', policy.coverage?.marks, names.marks);
+  if (policy.canaries !== undefined) among(['canaries', 'mutants'], 'mutant', policy.canaries?.mutants, names.mutants);
   for (const [index, { scenario }] of policy.waivers.entries()) {
     if (names.scenarios.includes(scenario)) continue;
     mistakes.push(

@@ -1,5 +1,11 @@
-import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
+import {
+  BUNDLE_VERSION,
+  type BundleContent,
+  bundleContent,
+  bundleText,
+  checksumOf,
+} from '../../campaign/bundle-form.ts';
 import { pathOf } from '../../input/diagnostics.ts';
 import { isRecord, parseJson } from '../../input/json.ts';
 import { readText } from '../../input/text.ts';
@@ -13,47 +19,18 @@ import { makeFolder, refuseOddPlace, writeWhole } from '../write-file.ts';
 import { builtBy } from './built-by.ts';
 import type { Versions } from './versions.ts';
 
-/** Version of the bundle's own form; the plan in it has its own. */
-export const BUNDLE_VERSION = 1;
-
-/** What a replay of the plan must give. */
-export interface BundleExpected {
-  readonly hash: string;
-  readonly verdict: string;
-  readonly property: string;
-  readonly events: number;
-  /** The hash along the way (`RunResult.traceCheckpoints`), to find the first difference. */
-  readonly checkpoints: readonly number[];
-}
-
-export interface BundleContent {
-  readonly version: typeof BUNDLE_VERSION;
-  /** What ran it: firedrill's version with its build, and Node's with its `v`. */
-  readonly firedrill: string;
-  readonly node: string;
-  readonly plan: RunPlan;
-  readonly expected: BundleExpected;
-}
+// biome-ignore lint/performance/noBarrelFile: commands take everything about bundles from this file.
+export {
+  BUNDLE_VERSION,
+  type BundleContent,
+  type BundleExpected,
+  bundlePath,
+  bundleText,
+} from '../../campaign/bundle-form.ts';
 
 /** What a bundle says of a run. */
 export function bundleOf(result: RunResult, versions: Versions): BundleContent {
-  const { plan, traceHash, verdict, property, events, traceCheckpoints } = result;
-  const expected = { hash: traceHash, verdict, property, events, checkpoints: traceCheckpoints };
-  return { version: BUNDLE_VERSION, firedrill: builtBy(versions), node: versions.node, plan, expected };
-}
-
-/** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */
-export function bundleText(content: BundleContent): string {
-  return `${JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 1)}\n`;
-}
-
-function checksumOf(content: object): string {
-  return createHash('sha256').update(JSON.stringify(content)).digest('hex');
-}
-
-/** Where a run's bundle goes: the first eight digits of the hash keep two plans of one seed apart. */
-export function bundlePath(reports: string, { plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>): string {
-  return join(reports, 'runs', `${plan.scenario}-${plan.variant}-${plan.seed}-${traceHash.slice(0, 8)}.json`);
+  return bundleContent(result, builtBy(versions, result.plan.system), versions.node);
 }
 
 /** Refuses a place at which something stands that is no ordinary file: a bundle is put in the place of what is there. */

@@ -3,6 +3,7 @@ import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
 import { type Asked, resumable } from '../../campaign/resume.ts';
 import { DEFAULT_STRATEGY, LITERAL } from '../../campaign/strategy.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
 import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
@@ -29,13 +30,16 @@ export async function campaignOf(
   options: FuzzOptions,
   engine: Engine,
 ): Promise<(store: CampaignStore) => OpenCampaign> {
-  const own = versionsOf(engine);
   if (!options.resume) {
-    const spec = await specOf(options, engine, own);
+    const spec = await specOf(options, engine);
     return (store) => opened(store.campaign(store.create(spec))!);
   }
   const asked = await askedOf(options, engine);
   return (store) => {
+    const own = (system: string) => {
+      requireSystem(system, options.db);
+      return versionsOf(engine, system);
+    };
     const record = resumable(store, asked, own, options.forMs !== null);
     checkTime(options, record.spec);
     store.setState(record.id, 'running');
@@ -56,15 +60,11 @@ export function orderOf({ scenarios, variants, seedFrom, seedTo }: CampaignSpec)
 }
 
 /** Runs of different builds may differ: the digest of the sources tells one from another. */
-function versionsOf({ versions }: Engine): Pick<CampaignSpec, 'firedrill' | 'node'> {
-  return { firedrill: builtBy(versions), node: versions.node };
+function versionsOf({ versions }: Engine, system: string): Pick<CampaignSpec, 'firedrill' | 'node'> {
+  return { firedrill: builtBy(versions, system), node: versions.node };
 }
 
-async function specOf(
-  options: FuzzOptions,
-  engine: Engine,
-  own: Pick<CampaignSpec, 'firedrill' | 'node'>,
-): Promise<CampaignSpec> {
+async function specOf(options: FuzzOptions, engine: Engine): Promise<CampaignSpec> {
   const { seeds } = options;
   const chosen = await casesOf(options, engine);
   const entropy = seeds.kind === 'unset' ? engine.entropy() % (SEED_MAX >>> 1) : 0;
@@ -77,7 +77,7 @@ async function specOf(
     unrestricted: options.unrestricted,
     campaignSeed: seedFrom,
     profile: options.profile ?? 'intended',
-    ...own,
+    ...versionsOf(engine, chosen.system),
   };
 }
 

@@ -71,7 +71,7 @@ async function fuzzInto(
   const triage = new Triage(store, campaign.record.id, own);
   const report = await runAndReport(campaign, workers, options, out, engine, { store, triage, interrupt });
   if (options.json) out.stdout(`${JSON.stringify(report, null, 2)}\n`);
-  else out.stdout(fuzzText(report, painter(out.colour), columnsOf(out)), 'painted');
+  else out.stdout(fuzzText(report, painter(out.colour), columnsOf(out), options.rare), 'painted');
   if (options.keep !== null) {
     const paths = keepReport(report, options.reports, options.keep, commandText(), ownCommit());
     out.stderr(`kept: ${paths.join(', ')}\n`);

@@ -21,6 +21,8 @@ export interface FuzzOptions {
   readonly engine: 'local' | 'bullmq';
   readonly redis: string | null;
   readonly json: boolean;
+  /** Lists the marks that were rarely reached. */
+  readonly rare?: boolean;
   readonly reports: string;
   /** Folder of the corpus that triage reads; null: `corpus`, where there is one. */
   readonly corpus: string | null;

@@ -46,6 +46,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('reports', 'folder of the reports (default: reports)'),
     value('corpus', 'folder of kept plans, by which triage knows a failure (default: corpus, where there is one)'),
     value('keep', 'write the final report to kept/NAME.json and kept/NAME.md in the folder of the reports'),
+    flag('rare', 'list the coverage points (marks) that few runs or none reached'),
     JSON_FLAG,
   ],
   examples: [
@@ -77,9 +78,6 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
   if (redis !== null && engine === 'local') {
     throw new UserError('--redis is for --engine bullmq', 'add --engine bullmq, or leave out --redis');
   }
-  if (engine === 'bullmq' && text(values, 'config') !== undefined) {
-    throw new UserError('workers at a Redis do not have the system of --config', 'leave out --engine bullmq');
-  }
   if (redis === null && engine === 'bullmq') {
     throw new UserError('--engine bullmq needs --redis', 'add --redis redis://host:6379');
   }
@@ -98,6 +96,7 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
     engine,
     redis,
     json: isSet(values, 'json'),
+    rare: isSet(values, 'rare'),
     reports,
     corpus: text(values, 'corpus') ?? null,
     keep: readKeep(text(values, 'keep')),

@@ -8,7 +8,7 @@ import { countText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 
 /** The report of a campaign for a terminal or a log. */
-export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.POSITIVE_INFINITY): string {
+export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.POSITIVE_INFINITY, rare = false): string {
   return [
     `Subject: ${report.subject}`,
     `campaign ${report.campaign.id} of ${report.campaign.db}: ${stateText(report)}`,
@@ -18,7 +18,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...signatureLines(report, paint, columns),
     ...oddLines('lost (says nothing about the system)', report.lost, paint),
     ...oddLines('nondeterministic', report.nondeterministic, paint),
-    ...markLines(report, columns),
+    ...(rare ? markLines(report, columns) : rareCount(report)),
     ...report.problems.map((problem) => paint.bad(problem)),
     '',
   ].join('\n');
@@ -113,6 +113,11 @@ const DETAIL_CHARACTERS = 200;
 
 function firstCharacters(detail: string): string {
   return detail.length <= DETAIL_CHARACTERS ? detail : `${detail.slice(0, DETAIL_CHARACTERS)}...`;
+}
+
+function rareCount({ rareMarks }: FuzzReport): string[] {
+  const { length } = rareMarks.filter(({ onlyElsewhere }) => onlyElsewhere === '');
+  return length === 0 ? [] : [`coverage points reached in less than 0.1 % of the runs: ${length} (--rare lists them)`];
 }
 
 function markLines({ rareMarks, summary }: FuzzReport, columns: number): string[] {

@@ -18,7 +18,9 @@ export interface Attestation {
   readonly verdict: 'passed' | 'failed';
   readonly reasons: readonly GateReason[];
   readonly exitCode: number;
-  /** What `--commit` named, else the commit of firedrill's own checkout; and whether tracked files differed from it. */
+  /** The user's systems that ran, each with the digest of its code. Absent where only built-in models ran. */
+  readonly code?: readonly { readonly system: string; readonly digest: string }[];
+  /** The commit of the code that ran: the user's, else that of firedrill's checkout. And whether tracked files differed. */
   readonly commit: string;
   readonly dirty: boolean;
   readonly versions: Versions & { readonly build: string };

@@ -5,7 +5,7 @@ import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate
 import { Pool } from '../../campaign/pool.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
-import { addedSystem } from '../../systems/registry.ts';
+import { activeConfig } from '../active-config.ts';
 import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -18,8 +18,9 @@ import { type Attestation, attestationText, readAccepted } from './attestation.t
 import { huntCanaries } from './canaries.ts';
 import { type GateInputs, readGateInputs } from './inputs.ts';
 import { GateLedger } from './ledger.ts';
+import { type OwnCode, ownCode } from './own-code.ts';
 import { gateModel, writeGateReports } from './report.ts';
-import { drawnSystem, gateSeed, rehearsalPlans, requiredGroups, runDrawn, runGated } from './runs.ts';
+import { drawnSystems, gateSeed, rehearsalPlans, requiredGroups, runDrawn, runGated } from './runs.ts';
 
 export interface GateOptions {
   /** File of the policy; '' only with `configSchema`. */
@@ -85,7 +86,9 @@ export async function gate(
     canaries: ran.canaries,
     accepted: accepted?.baseline ?? null,
   };
-  const reasons = gateReasons(inputs.policy, evidence);
+  const own = ownCode(ledger.judged, ledger.tried);
+  for (const warning of own.warnings) out.stderr(`firedrill: warning: ${warning}\n`);
+  const reasons = [...gateReasons(inputs.policy, evidence), ...own.reasons];
   const exitCode = exitOf(reasons);
   const verdict = reasons.length === 0 ? 'passed' : 'failed';
   const totals = ledger.totals();
@@ -94,9 +97,8 @@ export async function gate(
     verdict,
     reasons,
     exitCode,
-    ...(options.commit === null && addedSystem() === undefined
-      ? ownCommit()
-      : { commit, dirty: surroundings.commit.dirty }),
+    ...(own.code.length > 0 && { code: own.code }),
+    ...(isUsers(options, own) ? { commit, dirty: surroundings.commit.dirty } : ownCommit()),
     versions: { ...engine.versions, build: ownBuild(engine.versions.firedrill).build },
     profiles: ledger.profiles(),
     budget: 'restricted',
@@ -112,6 +114,11 @@ export async function gate(
   };
   const model = await gateModel({ inputs, ledger, canaries: ran.canaries, verdict, reasons }, context);
   return tell(attestation, model, options, out);
+}
+
+/** Without a config, `--commit` names the commit of a product that a built-in system models. */
+function isUsers({ commit }: GateOptions, { code }: OwnCode): boolean {
+  return code.length > 0 || (commit !== null && activeConfig() === undefined);
 }
 
 /** Writes the reports and prints the verdict, which is printed even where they cannot be written. */
@@ -150,7 +157,8 @@ async function tryAll(
   const { policy, source } = inputs;
   const plans = rehearsalPlans(requiredGroups(policy, source), from, policy.rehearsals?.seeds ?? 0, source);
   // Second runs and canaries come on top, so the count goes past the total, silently.
-  const total = plans.length + (policy.drawn?.seeds ?? 0) * (policy.drawn?.strategies.length ?? 0);
+  const total =
+    plans.length + (policy.drawn?.seeds ?? 0) * (policy.drawn?.strategies.length ?? 0) * drawnSystems(policy).length;
   let done = 0;
   const pool = new Pool({
     jobs: jobs ?? availableParallelism(),
@@ -175,7 +183,7 @@ async function tryAll(
     let seeds = 0;
     if (drawn !== undefined) {
       let offset = plans.length;
-      seeds = await runDrawn({ drawn, system: drawnSystem(policy), from, planOf }, async (part) => {
+      seeds = await runDrawn({ drawn, systems: drawnSystems(policy), from, planOf }, async (part) => {
         for (const each of await runGated(pool, part, offset)) ledger.add(each);
         offset += part.length;
       });
@@ -223,6 +231,7 @@ function gateText(attestation: Attested, written: readonly string[]): string {
         ]),
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
       `${killed} of ${canaries.length} canaries found; seeds from ${seeds.from}, of commit ${seeds.commit}`,
+    ...(attestation.code ?? []).map(({ system, digest }) => `the code of ${system} has the digest ${digest}`),
     `run by firedrill ${versions.firedrill}, build ${versions.build}`,
     ...(seeds.commit === UNKNOWN_COMMIT
       ? [

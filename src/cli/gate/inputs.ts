@@ -9,7 +9,7 @@ import { refuseBroken } from '../scenarios/select.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import { canaryNames } from './canaries.ts';
 import type { GateConfig } from './config.ts';
-import { drawnSystem } from './runs.ts';
+import { drawnSystems } from './runs.ts';
 
 /** What a gate is asked to do, read and checked. */
 export interface GateInputs {
@@ -27,7 +27,7 @@ export async function readGateInputs(
   const text = readText(file, 'policy');
   const policy = readPolicy(text, file, policyNames([...entries.values()]));
   if (policy.rehearsals?.systems !== undefined) refuseBroken(source);
-  if (configFrom !== null && drawnSystem(policy).id !== FIRST_SYSTEM_ID) {
+  if (configFrom !== null && drawnSystems(policy)[0]?.id !== FIRST_SYSTEM_ID) {
     throw new UserError(
       `--config-from reads a configuration of ${FIRST_SYSTEM_ID}, whose plans ${file} does not draw`,
       'leave it out',
@@ -46,15 +46,14 @@ export function policyNames(all: readonly ScenarioEntry[]): PolicyNames {
     systems: [...new Set(all.map(({ system }) => system))],
     rehearsed: all.filter(({ variants }) => !variants.includes('swarm')),
     scenarios: all.map(({ id }) => id),
-    marks: [
-      ...new Set([
-        ...allSystems()
-          .flatMap(({ marks = [] }) => marks)
-          .map(({ mark }) => mark),
-        ...all.flatMap(({ mustReach }) => mustReach),
-      ]),
-    ],
-    mutants: canaryNames(),
+    // These two load every system, so they are read only for a policy that names marks or mutants.
+    get marks() {
+      const listed = allSystems().flatMap(({ marks = [] }) => marks.map(({ mark }) => mark));
+      return [...new Set([...listed, ...all.flatMap(({ mustReach }) => mustReach)])];
+    },
+    get mutants() {
+      return canaryNames();
+    },
     severities: [...new Set(all.map(({ severity }) => severity))].filter((severity) => severity !== ''),
   };
 }

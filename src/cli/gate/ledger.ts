@@ -33,6 +33,9 @@ function isNamed(plan: RunPlan): boolean {
 /** Adds up what a gate has tried. Of most runs only what is judged is kept. */
 export class GateLedger {
   readonly assembly: ReportAssembly;
+  /** Ids of the systems that ran, and of those among them with a run that passed or failed. */
+  readonly tried = new Set<string>();
+  readonly judged = new Set<string>();
   private readonly context: ReportContext;
   private readonly runs: GateRun[];
   private readonly plans: Map<string, RunPlan>;
@@ -61,6 +64,8 @@ export class GateLedger {
   add(gated: GatedRun): void {
     const { result, run, wallMs } = gated;
     const { plan } = result;
+    this.tried.add(plan.system);
+    if (result.verdict !== 'inconclusive') this.judged.add(plan.system);
     this.hashes.push(planHash(JSON.stringify(plan)));
     for (const [mark] of result.reached) this.marks.set(mark, (this.marks.get(mark) ?? 0) + 1);
     if (plan.variant === 'swarm') {

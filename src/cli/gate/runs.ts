@@ -11,7 +11,8 @@ import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { systemOf, usualSystemId } from '../../systems/registry.ts';
+import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../systems/registry.ts';
+import { activeConfig } from '../active-config.ts';
 import { againOf } from '../report/context.ts';
 import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 import { SEED_MAX } from '../scenarios/select.ts';
@@ -72,15 +73,19 @@ export function rehearsalPlans(
   });
 }
 
-/** The system whose plans a policy has drawn. */
-export function drawnSystem({ drawn, rehearsals }: GatePolicy): System {
-  return systemOf(drawn?.system ?? rehearsals?.systems?.[0] ?? usualSystemId());
+/** The systems whose plans a policy has drawn: the one that it names, else all of the user's, else the first built-in one. */
+export function drawnSystems({ drawn, rehearsals }: GatePolicy): readonly System[] {
+  const named = drawn?.system ?? rehearsals?.systems?.[0];
+  if (named !== undefined) return [systemOf(named)];
+  const problem = activeConfig()?.problem;
+  if (problem !== undefined && drawn !== undefined) throw problem;
+  return addedSystems().length > 0 ? addedSystems() : [systemOf(FIRST_SYSTEM_ID)];
 }
 
 /** How drawn plans are tried: strategy by strategy, so many seeds of each or for so long. */
 export interface DrawnOptions {
   readonly drawn: NonNullable<GatePolicy['drawn']>;
-  readonly system: System;
+  readonly systems: readonly System[];
   readonly from: number;
   /** The plan of a seed where a configuration is tried; null: the strategies draw. */
   readonly planOf: ((seed: number) => RunPlan) | null;
@@ -91,7 +96,7 @@ const CONFIGURED = ['swarm'] as const;
 
 /** Runs drawn plans, a part at a time; gives them to `onRuns` and returns how many seeds of each strategy ran. */
 export async function runDrawn(
-  { drawn, system, from, planOf }: DrawnOptions,
+  { drawn, systems, from, planOf }: DrawnOptions,
   execute: (plans: readonly RunPlan[]) => Promise<void>,
 ): Promise<number> {
   const { seeds, time, strategies } = drawn;
@@ -102,7 +107,7 @@ export async function runDrawn(
     const count = Math.min(part, (seeds ?? SEED_MAX) - done);
     for (const name of planOf === null ? strategies : CONFIGURED) {
       const own = Array.from({ length: count }, (_, index) => from + done + index);
-      await execute(own.map(planOf ?? strategyOf(name, { system })));
+      for (const system of systems) await execute(own.map(planOf ?? strategyOf(name, { system })));
     }
     done += count;
   }

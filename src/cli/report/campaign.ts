@@ -6,6 +6,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
 import type { ReportCoverage, ReportDetail, ReportMark, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
+import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../store/rows.ts';
 import { systemDrawnAs } from '../../systems/drawn.ts';
@@ -33,6 +34,7 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
   const store = CampaignStore.read(options.db);
   try {
     const record = campaignOf(store, options);
+    requireSystem(record.spec.system, options.db);
     const assembly = new ReportAssembly(context);
     const indexOf = new Map<string, number>();
     const last = lastIndex(store, record.id);

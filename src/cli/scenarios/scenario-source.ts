@@ -26,6 +26,8 @@ export interface ScenarioEntry {
 export interface ScenarioPlaces {
   /** The module of `--config`. */
   readonly config?: string | undefined;
+  /** No config is looked for. */
+  readonly noConfig?: boolean;
   /** `--scenarios`. */
   readonly folder?: string | undefined;
   /** Ids and paths. */

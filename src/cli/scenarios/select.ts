@@ -130,7 +130,10 @@ export function selectEntries(
 ): readonly ScenarioEntry[] {
   const systems = [...new Set(entries.map((entry) => entry.system))];
   if (system !== null && !systems.includes(system)) {
-    throw new UserError(`there is no system ${system}`, `use one of ${systems.join(', ')}`);
+    throw new UserError(
+      `there is no system ${system}`,
+      `use one of ${systems.join(', ')}, or name the module of your own with --config`,
+    );
   }
   const ids = entries.map(({ id }) => id);
   for (const id of scenarios) {

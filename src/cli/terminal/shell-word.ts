@@ -1,3 +1,5 @@
+import { activeConfig } from '../active-config.ts';
+
 /** A path that can be pasted into a shell. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
@@ -5,6 +7,8 @@ export function shellWord(text: string): string {
 
 /** A file or scenario in a command that is printed for people to type, with the `--config` that it needs. */
 export function targetWords(target: string): string {
-  const config = process.env['FIREDRILL_CONFIG'];
-  return config === undefined ? shellWord(target) : `${shellWord(target)} --config ${shellWord(config)}`;
+  const config = activeConfig();
+  return config === undefined || config.isFound
+    ? shellWord(target)
+    : `${shellWord(target)} --config ${shellWord(config.file)}`;
 }

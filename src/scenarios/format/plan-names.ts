@@ -4,6 +4,7 @@ import { faultKind, faultKindNames, validateFault, validateParam, validateZone }
 import { suggestion } from '../../input/issues.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
 import { profilesOf } from '../../systems/profiles.ts';
 import { findSystem, systemIds } from '../../systems/registry.ts';
 
@@ -13,10 +14,22 @@ export function unknownName(path: string, what: string, name: string, names: rea
     : [{ path, problem: `${what} ${name} is not known`, remedy: suggestion(name, names) }];
 }
 
+export function missingSystemRemedy(id: string): string {
+  return `${suggestion(id, systemIds()).replace(/[^?]$/, '$&.')} If it is your own system, add --config FILE with the module that exports it`;
+}
+
+/** Throws a `UserError` for the system of a stored campaign that this command does not have. */
+export function requireSystem(id: string, place: string): void {
+  if (!systemIds().includes(id)) throw new UserError(`${place}: system ${id} is not known`, missingSystemRemedy(id));
+}
+
 /** All but marks and alerts, which depend on where the plan comes from. */
 export function nameMistakes(plan: RunPlan): PlanMistake[] {
   const system = findSystem(plan.system);
-  if (system === undefined) return unknownName('system', 'system', plan.system, systemIds());
+  if (system === undefined)
+    return [
+      { path: 'system', problem: `system ${plan.system} is not known`, remedy: missingSystemRemedy(plan.system) },
+    ];
   const hosts = system.hosts(plan);
   return [
     ...unknownName('profile', 'profile', plan.profile, profilesOf(system.id)),

@@ -1,0 +1,47 @@
+/** What a bundle holds. Commands and `explore` both write it. */
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import type { RunPlan } from '../plan/plan.ts';
+import type { RunResult } from '../plan/result.ts';
+
+/** Version of the bundle's own form; the plan in it has its own. */
+export const BUNDLE_VERSION = 1;
+
+/** What a replay of the plan must give. */
+export interface BundleExpected {
+  readonly hash: string;
+  readonly verdict: string;
+  readonly property: string;
+  readonly events: number;
+  /** The hash along the way (`RunResult.traceCheckpoints`), to find the first difference. */
+  readonly checkpoints: readonly number[];
+}
+
+export interface BundleContent {
+  readonly version: typeof BUNDLE_VERSION;
+  /** What ran it: firedrill's version with its build, and Node's with its `v`. */
+  readonly firedrill: string;
+  readonly node: string;
+  readonly plan: RunPlan;
+  readonly expected: BundleExpected;
+}
+
+export function bundleContent(result: RunResult, firedrill: string, node: string): BundleContent {
+  const { plan, traceHash, verdict, property, events, traceCheckpoints } = result;
+  const expected = { hash: traceHash, verdict, property, events, checkpoints: traceCheckpoints };
+  return { version: BUNDLE_VERSION, firedrill, node, plan, expected };
+}
+
+/** The text of a bundle file. The checksum covers everything else in it: its values, not their layout or line ends. */
+export function bundleText(content: BundleContent): string {
+  return `${JSON.stringify({ ...content, checksum: checksumOf(content) }, null, 1)}\n`;
+}
+
+export function checksumOf(content: object): string {
+  return createHash('sha256').update(JSON.stringify(content)).digest('hex');
+}
+
+/** Where a run's bundle goes: the first eight digits of the hash keep two plans of one seed apart. */
+export function bundlePath(reports: string, { plan, traceHash }: Pick<RunResult, 'plan' | 'traceHash'>): string {
+  return join(reports, 'runs', `${plan.scenario}-${plan.variant}-${plan.seed}-${traceHash.slice(0, 8)}.json`);
+}

@@ -1,0 +1,35 @@
+/** What a gate says about the systems of the user's config. */
+import type { GateReason } from '../../campaign/gate/rules.ts';
+import { addedSystems } from '../../systems/registry.ts';
+import { activeConfig } from '../active-config.ts';
+import type { Attestation } from './attestation.ts';
+
+export interface OwnCode {
+  /** The user's systems that had a run with a verdict. */
+  readonly code: NonNullable<Attestation['code']>;
+  readonly reasons: readonly GateReason[];
+  readonly warnings: readonly string[];
+}
+
+/** `judged`: the ids of all systems with a run that passed or failed. `tried`: of all that ran. */
+export function ownCode(judged: ReadonlySet<string>, tried: ReadonlySet<string>): OwnCode {
+  const config = activeConfig();
+  const code = addedSystems()
+    .filter(({ id }) => judged.has(id))
+    .map(({ id, digest = '' }) => ({ system: id, digest }));
+  const missed = addedSystems()
+    .filter(({ id }) => !judged.has(id))
+    .map(({ id }) => ({
+      isRequired: tried.has(id) || (config?.isFound === false && code.length === 0),
+      text: tried.has(id)
+        ? `every run of ${id} was inconclusive, so the gate says nothing about it`
+        : `the policy never runs ${id} of ${config?.file}, so the gate says nothing about it; write "system: ${id}" under drawn`,
+    }));
+  return {
+    code,
+    reasons: missed.flatMap(({ isRequired, text }) =>
+      isRequired ? [{ rule: 'required-run-missing', text, replay: null }] : [],
+    ),
+    warnings: missed.flatMap(({ isRequired, text }) => (isRequired ? [] : [text])),
+  };
+}

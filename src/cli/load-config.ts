@@ -1,0 +1,50 @@
+/** Decides which systems of the user's config a command gets. */
+import { existsSync } from 'node:fs';
+import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
+import { isUserError } from '../plan/user-error.ts';
+import { drawnId } from '../systems/drawn.ts';
+import { register, systemIds } from '../systems/registry.ts';
+import { type ActiveConfig, setActiveConfig } from './active-config.ts';
+import type { ScenarioPlaces } from './scenarios/scenario-source.ts';
+
+/** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
+const NEEDING: readonly string[] = ['run', 'fuzz'];
+
+/** Loads the config that is named or found. `tell` hears which one was found. */
+export async function loadConfig(command: string, places: ScenarioPlaces, tell: (text: string) => void): Promise<void> {
+  register();
+  setActiveConfig(undefined);
+  const isFound = places.config === undefined;
+  if (places.noConfig === true || (isFound && namesOnlyBuiltIn(places))) return;
+  const file = places.config ?? findConfig();
+  if (file === undefined) return;
+  const config: ActiveConfig = { file, isFound };
+  try {
+    const systems = await readConfig(file);
+    const names = systems.map(({ name }) => name);
+    if (isFound) tell(`using ${file} (${names.join(', ')}); --no-config turns this off`);
+    const named = systems.filter(({ name }) => name === places.system || places.named?.includes(drawnId(name)));
+    await addSystems(named.length > 0 && (places.named?.length ?? 0) <= named.length ? named : systems);
+    setActiveConfig(config);
+  } catch (error) {
+    if (!isFound || !isUserError(error)) throw error;
+    const hint = `${file} cannot be used; --no-config leaves it out`;
+    if (NEEDING.includes(command)) {
+      tell(hint);
+      throw error;
+    }
+    tell(`warning: ${hint}:\n${error.message}`);
+    register();
+    setActiveConfig({ ...config, problem: error });
+  }
+}
+
+/** Such a command works as it does without a config, whatever state the config is in. */
+function namesOnlyBuiltIn({ system, named = [], folder }: ScenarioPlaces): boolean {
+  const ids = systemIds();
+  if (folder !== undefined) return false;
+  if (system !== undefined) return ids.includes(system);
+  const isOurs = (name: string) =>
+    ids.some((id) => drawnId(id) === name || existsSync(`${import.meta.dirname}/../../scenarios/${id}/${name}.yaml`));
+  return named.length > 0 && named.every(isOurs);
+}
