@@ -6,7 +6,7 @@ import type { Subject } from '../../engine/subject.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { MINUTE, SECOND } from '../../sim/time.ts';
+import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { Postgres } from '../services/postgres/server.ts';
 import { ChainNode } from './chain/chain-node.ts';
@@ -16,6 +16,7 @@ import { isOpen, jobKept, jobOnce, jobTerminal, receiptOnce } from './judges/job
 import { keyClasses, quota } from './judges/keys.ts';
 import { staysAvailable, verifies } from './judges/procedures.ts';
 import { ApiClient } from './market/api-client.ts';
+import { JOB_TTL_US } from './market/job-table.ts';
 import { Tenant } from './market/tenant.ts';
 import { operationsOf } from './operations/operations.ts';
 import { outageOf, serving } from './outages.ts';
@@ -29,8 +30,6 @@ export class PlatformSubject implements Subject {
   readonly members: readonly number[];
   readonly surface: FaultSurface;
   readonly properties: readonly Property[];
-  /** A kubelet's longest back-off, and a roll-out behind it. */
-  readonly restUsMax = 7 * MINUTE;
   readonly sliceUs = SECOND;
   readonly screen = { heads: { term: 'era', held: 'held', settled: 'final' }, columns: [] };
   private readonly rows: AckedRows;
@@ -67,6 +66,15 @@ export class PlatformSubject implements Subject {
       corruptMemory: () => false,
       crashClient: (host) => platform.machine(host).stop('crash'),
     };
+  }
+
+  /**
+   * A kubelet's longest back-off, a roll-out behind it, and the time for the jobs that wait. Tenants may submit faster than
+   * the miners work, and the queue that this leaves is no failure to recover. No job waits longer than its time to live.
+   */
+  get restUsMax(): Us {
+    const waiting = [...this.rows.rows.values()].filter(isOpen).length;
+    return 7 * MINUTE + Math.min(JOB_TTL_US, waiting * 2 * this.platform.settings.jobUs);
   }
 
   start(): void {

@@ -27,7 +27,7 @@ export const SCHEMA = `
   CREATE TABLE offers (gpu text PRIMARY KEY, price integer);
   INSERT INTO offers VALUES ('a100', 12), ('h100', 30)`;
 
-const JOB_TTL_US: Us = 900 * SECOND;
+export const JOB_TTL_US: Us = 900 * SECOND;
 
 // A repeated request writes again: a mere read could answer from a commit that the replica does not have yet.
 const INSERT = `INSERT INTO jobs VALUES ($1, 'QUEUED', -1, 0, $2, $3, '', 1) ON CONFLICT (id) DO UPDATE SET version = jobs.version + 1`;
