@@ -54,7 +54,9 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
 
 /** An engine with the plan's system, built and not yet started. */
 export function begin(system: System, plan: RunPlan, options: RunOptions, decisions: Decisions | null): Engine {
-  const { recording, recordOnly = plan.mutant !== null, stopAt = null, coverage = false, observer = null } = options;
+  const only = plan.endsOnlyAt === undefined ? null : { property: plan.endsOnlyAt };
+  const { recordOnly = plan.mutant !== null || only !== null, stopAt = only } = options;
+  const { recording, coverage = false, observer = null } = options;
   const isBlind = plan.alerts?.blindIn?.includes(plan.profile) === true;
   const engine = new Engine(isBlind ? withoutAlerts(plan) : plan, { recordOnly, stopAt });
   const logging = recording || plan.operator !== null;

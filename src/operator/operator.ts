@@ -101,7 +101,8 @@ function stepAsExpected(engine: Engine): Property {
   return {
     id: 'INV-STEP-AS-EXPECTED',
     onEvent(event) {
-      if (event.kind === 'step' && event.deviation !== null) engine.report(this.id, event.step.phase, event.deviation);
+      if (event.kind !== 'step' || event.deviation === null || event.step.unchecked) return;
+      engine.report(this.id, event.step.phase, event.deviation);
     },
   };
 }

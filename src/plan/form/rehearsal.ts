@@ -15,6 +15,8 @@ const step = z.strictObject({
   expectNoMatch: z.array(z.string()),
   /** A script that takes longer than this has failed. */
   timeoutUs: us,
+  /** The operator goes on however the step ends. Drills use it for the steps that they change. */
+  unchecked: z.literal(true).exactOptional(),
 });
 
 export const operator = z.strictObject({

@@ -199,6 +199,12 @@ const fails = z.strictObject({
   reason: text.optional().describe('why only some seeds fail'),
 });
 
+const follows = z
+  .enum(['text', 'correction'])
+  .describe('whose steps these are; by default a correction if the literal variant has other steps or alerts');
+
+const instruction = text.describe('where the document gives the instruction; variants with equal words count once');
+
 export const scenarioSchema = z.strictObject({
   id: id.describe('id of the catalogue; the name of the file'),
   system: name,
@@ -235,8 +241,8 @@ export const scenarioSchema = z.strictObject({
   loses_data: z.literal(true).optional().describe('every disk may be lost: what is rehearsed is a declared loss (R16)'),
   fault_phase: duration.optional().describe('how long faults may strike'),
   variants: z.strictObject({
-    safe: z.strictObject(replaceable).optional(),
-    literal: z.strictObject({ ...replaceable, fails }).optional(),
+    safe: z.strictObject({ ...replaceable, follows: follows.optional() }).optional(),
+    literal: z.strictObject({ ...replaceable, instruction: instruction.optional(), fails }).optional(),
   }),
 });
 
@@ -244,7 +250,7 @@ export const scenarioSchema = z.strictObject({
 export type Scenario = z.output<typeof scenarioSchema>;
 export type ScenarioFault = z.output<typeof fault>;
 export type ScenarioStep = z.output<typeof step>;
-export type ScenarioVariant = NonNullable<Scenario['variants']['safe']>;
+export type ScenarioVariant = Omit<NonNullable<Scenario['variants']['safe']>, 'follows'>;
 
 /** JSON Schema of a scenario file for editors (`# yaml-language-server: $schema=...`). */
 export function scenarioJsonSchema(): object {

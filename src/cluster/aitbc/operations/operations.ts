@@ -21,10 +21,10 @@ function verifications(platform: Platform, log: IncidentLog): Property {
   let outBefore: readonly Area[] = [];
   return {
     id: 'INV-VERIFY',
-    onEvent({ kind }) {
-      if (kind !== 'step') return;
+    onEvent(event) {
+      if (event.kind !== 'step') return;
       const record = log.commands().at(-1);
-      const area = areaOf(record?.step ?? '');
+      const area = event.step.unchecked ? undefined : areaOf(record?.step ?? '');
       if (area !== undefined && record?.endedUs === platform.world.nowUs) {
         const { step, startedUs: sinceUs, code } = record;
         platform.tell({
