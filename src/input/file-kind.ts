@@ -22,5 +22,5 @@ export function kindOfText(text: string): FileKind | undefined {
 }
 
 function keys(names: string): RegExp {
-  return new RegExp(`(^ {0,2}|^[^#\\n]*[{,] ?|")(${names})["']? *:`, 'im');
+  return new RegExp(`(^[ \\u00a0]{0,2}|^[^#\\n]*[{,] ?|")(${names})["']? *:`, 'im');
 }

@@ -16,6 +16,7 @@ import {
 import type { z } from 'zod';
 import { InputError, Located, MISTAKES_MAX, type Mistake, type Parsed, type Path, wholeFile } from './diagnostics.ts';
 import { formMistakes } from './issues.ts';
+import { pastingErrors } from './pasted.ts';
 
 /** The parser takes about a second for each MiB. */
 const LENGTH_MAX = 16 * 1024 * 1024;
@@ -37,7 +38,8 @@ export function parseYamlNodes(text: string, file: string): Parsed<Document> {
   const second = others.find(({ contents }) => !isScalar(contents) || contents.value !== null);
   if (second !== undefined)
     broken.push(located.atOffset(second.range[0], 'a second document begins', 'give each a file of its own'));
-  if (broken.length > 0) throw new InputError(broken);
+  const causes = broken.length > 0 ? pastingErrors(text, located, broken) : [];
+  if (broken.length > 0) throw new InputError(causes.length > 0 ? causes : broken);
   checkAliases(document, located);
   return { value: document, located };
 }
@@ -72,7 +74,8 @@ export function readForm<S extends z.ZodType>(
   standIns: Readonly<Record<string, unknown>> = {},
 ): Parsed<z.output<S>> {
   const { value, located } = parseYaml(text, file);
-  const whole = schema.safeParse(value, { reportInput: true });
+  let whole = schema.safeParse(value, { reportInput: true });
+  if (!whole.success && unquote(value, whole.error.issues, [])) whole = schema.safeParse(value, { reportInput: true });
   const mistakes = whole.success ? [] : formMistakes(whole.error.issues, schema);
   const wrong = mistakes.map(({ path }) => path);
   for (const path of wrong) takeOut(value, path, standIns);
@@ -85,8 +88,27 @@ export function readForm<S extends z.ZodType>(
     if (!follows && !told.has(key)) mistakes.push(mistake);
     told.add(key);
   }
-  if (!whole.success || mistakes.length > 0) throw located.error(mistakes);
-  return { value: whole.data, located };
+  if (whole.success && mistakes.length === 0) return { value: whole.data, located };
+  // A no-break space is often valid YAML, and ends up in a key or a value.
+  const { diagnostics } = located.error(mistakes);
+  throw new InputError([...pastingErrors(text, located, diagnostics), ...diagnostics]);
+}
+
+/** Turns each number in quotes into a number where the schema wants one. False when there was none. */
+function unquote(value: unknown, issues: readonly z.core.$ZodIssue[], base: Path): boolean {
+  let changed = false;
+  for (const issue of issues) {
+    const path = [...base, ...issue.path];
+    if (issue.code === 'invalid_union') changed = unquote(value, issue.errors.flat(), path) || changed;
+    const wantsNumber =
+      (issue.code === 'invalid_type' && issue.expected === 'number') ||
+      (issue.code === 'invalid_value' && typeof issue.values[0] === 'number');
+    const parent = path.slice(0, -1).reduce((each: object, key) => Object(Reflect.get(each, key)), Object(value));
+    const given: unknown = Reflect.get(parent, path.at(-1) ?? '');
+    if (wantsNumber && typeof given === 'string' && /^-?\d+(\.\d+)?$/.test(given))
+      changed = Reflect.set(parent, path.at(-1)!, Number(given));
+  }
+  return changed;
 }
 
 function takeOut(value: unknown, path: Path, standIns: Readonly<Record<string, unknown>>): void {

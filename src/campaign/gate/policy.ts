@@ -30,7 +30,7 @@ const words = z.string().trim().min(1, 'is empty');
 
 const rehearsals = z
   .strictObject({
-    systems: z.array(words).min(1).optional().describe('every scenario of these systems must run'),
+    systems: z.array(words.toLowerCase()).min(1).optional().describe('every scenario of these systems must run'),
     scenarios: z.array(words).min(1).optional().describe('these scenarios must run'),
     variants: z
       .array(z.enum(['safe', 'literal']))
@@ -53,7 +53,7 @@ const drawn = z
       .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
       .optional()
       .describe('wall time instead of a number of seeds, a second at least'),
-    system: words.optional().describe('whose plans are drawn; by default the first of rehearsals.systems'),
+    system: words.toLowerCase().optional().describe('whose plans are drawn; by default the first of rehearsals.systems, else those of the config'),
     strategies: z.array(z.enum(STRATEGIES)).min(1).default(['portfolio']),
   })
   .refine(({ seeds, time }) => (seeds === undefined) !== (time === undefined), {
