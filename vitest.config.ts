@@ -7,6 +7,9 @@ import { workerFlags } from './src/campaign/worker-flags.ts';
 // Hundreds of processes load the same sources: their types are stripped once.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/compiled');
 
+// `explore` writes a bundle for each failure, and many tests expect one.
+process.env['FIREDRILL_REPORTS'] ??= join(import.meta.dirname, 'node_modules/.cache/reports');
+
 // Checking all scenario files costs a command seconds. The build's check holds while no source is newer than it.
 const prebuilt = join(import.meta.dirname, 'dist/cli/scenarios/prebuilt.json');
 const builtMs = statSync(prebuilt, { throwIfNoEntry: false })?.mtimeMs ?? 0;

@@ -29,7 +29,7 @@ function signatureOf(node, text) {
   const upTo = (end) => text.slice(node.start, end).trimEnd();
   if (node.type === 'FunctionDeclaration') return upTo(node.body.start);
   if (node.type === 'ClassDeclaration')
-    return `${upTo(node.body.body.find(({ kind }) => kind === 'constructor').start)}\n}`;
+    return `${upTo(node.body.body.find(({ kind }) => kind === 'constructor')?.start ?? node.end - 1)}\n}`;
   return upTo(node.declarations?.[0].id.typeAnnotation?.end ?? node.end);
 }
 

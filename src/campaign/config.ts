@@ -4,7 +4,7 @@ import { registerHooks } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { systemReason, UserError } from '../plan/user-error.ts';
-import { type Defined, isDefined, prepared } from '../systems/defined.ts';
+import { type Defined, isDefined, prepared, setConfigOf } from '../systems/defined.ts';
 import { addedSystems, findSystem, register } from '../systems/known.ts';
 
 const REMEDY = 'give --config a module that ends with: export default defineSystem({ ... })';
@@ -40,6 +40,7 @@ export async function readConfig(file: string): Promise<Defined[]> {
   const twice = systems.find(({ name }, at) => systems.findIndex((other) => other.name === name) < at);
   if (twice !== undefined)
     throw new UserError(`${file} exports two systems that are called ${twice.name}`, 'give each a `name` of its own');
+  for (const system of systems) setConfigOf(system, resolve(file));
   return systems;
 }
 

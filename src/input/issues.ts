@@ -58,8 +58,7 @@ function problemOf(issue: Issue): string {
 function remedyOf(issue: Issue): string {
   const wanted =
     issue.code === 'invalid_type' ? issue.expected : issue.code === 'invalid_value' ? typeof issue.values[0] : '';
-  if (wanted === 'number' && typeof issue.input === 'string')
-    return 'write digits, without separators or a unit';
+  if (wanted === 'number' && typeof issue.input === 'string') return 'write digits, without separators or a unit';
   if (wanted === 'boolean') return 'write true or false';
   switch (issue.code) {
     case 'invalid_type':

@@ -8,7 +8,11 @@ const CAUSES: readonly (readonly [sign: RegExp, problem: string, remedy: string]
     'a no-break space stands where YAML needs an ordinary space',
     'replace it with a space; it looks the same, and usually comes from copying a web page',
   ],
-  [/(?<=^ *)\t(?=\s*(-\s|[\w-]+:(\s|$)))/m, 'a tab is used as indentation, which YAML does not allow', 'indent with spaces'],
+  [
+    /(?<=^ *)\t(?=\s*(-\s|[\w-]+:(\s|$)))/m,
+    'a tab is used as indentation, which YAML does not allow',
+    'indent with spaces',
+  ],
 ];
 
 /**

@@ -1,13 +1,22 @@
-/** Which runs `explore` makes. */
+/**
+ * Which runs `explore` makes. The environment overrules it: `FIREDRILL_SEED=17` runs that seed alone, and
+ * `FIREDRILL_SEEDS=5000` (or `1000..1999`) and `FIREDRILL_FOR=30m` replace `seeds` and `timeMs`.
+ */
 export interface ExploreOptions {
-  /** How many; 100 unless given. */
+  /** How many; 100 unless this or `timeMs` is given. */
   readonly seeds?: number;
+  /** No new seed begins after so much real time. Shrinking a failure comes on top. */
+  readonly timeMs?: number;
   /** 1 unless given. */
   readonly firstSeed?: number;
   /** How many smaller plans are tried after a failure; 150 unless given. */
   readonly shrinkRuns?: number;
   /** Names of `sometimes` that some run must reach. */
   readonly mustReach?: readonly string[];
+  /** The folder of kept failures (`firedrill corpus add`), which run first; `corpus` unless given. */
+  readonly corpus?: string | URL | false;
+  /** A failure's bundle goes to `runs` in this folder; `FIREDRILL_REPORTS` or `reports` unless given. */
+  readonly reports?: string | URL | false;
 }
 
 /** What `explore` has done when nothing failed. */
@@ -45,4 +54,14 @@ export class RunFailure extends Error {
     this.seed = seed;
     this.failure = failure;
   }
+}
+
+/** No run failed, but the runs did not test what they were meant to. */
+export class NothingProved extends Error {
+  override readonly name = 'NothingProved';
+}
+
+/** A seed failed, and went otherwise when it ran again. */
+export class NotRepeatable extends Error {
+  override readonly name = 'NotRepeatable';
 }

@@ -53,7 +53,10 @@ const drawn = z
       .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
       .optional()
       .describe('wall time instead of a number of seeds, a second at least'),
-    system: words.toLowerCase().optional().describe('whose plans are drawn; by default the first of rehearsals.systems, else those of the config'),
+    system: words
+      .toLowerCase()
+      .optional()
+      .describe('whose plans are drawn; by default the first of rehearsals.systems, else those of the config'),
     strategies: z.array(z.enum(STRATEGIES)).min(1).default(['portfolio']),
   })
   .refine(({ seeds, time }) => (seeds === undefined) !== (time === undefined), {

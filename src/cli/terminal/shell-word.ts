@@ -1,9 +1,7 @@
+import { shellWord } from '../../plan/shell-word.ts';
 import { activeConfig } from '../active-config.ts';
 
-/** A path that can be pasted into a shell. */
-export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}
+export { shellWord };
 
 /** A file or scenario in a command that is printed for people to type, with the `--config` that it needs. */
 export function targetWords(target: string): string {
