@@ -152,18 +152,20 @@ function profilesOption(values: Record<string, unknown>): Pick<RunCommandOptions
 const REPLAY: CommandRow = {
   name: 'replay',
   usage: 'replay [bundle]',
-  summary: 'run a bundle again, compare the hash, show the trace around the failure',
+  summary: 'run a bundle again, check that it reproduces, and explain why it failed',
   positionals: [['bundle', 'a file that firedrill run wrote to reports/runs (default: the newest)']],
   options: [
+    flag('raw', 'show the last records of the trace before the failure, in place of the explanation'),
     value('from', 'show the trace from this virtual time on, such as 12.5s or 300ms'),
     value('until', 'show it up to this virtual time'),
     value('node', 'only this host, by number'),
-    value('kind', 'only these kinds, separated by commas, such as fault,crash,mark'),
+    value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
     value('history', 'write what the clients called and were answered to this file, for check-history'),
     JSON_FLAG,
   ],
   examples: [
-    ['$0 replay reports/runs/scn3-clock-literal-1-0123abcd.json', 'the last records before the failure'],
+    ['$0 replay reports/runs/scn3-clock-literal-1-0123abcd.json', 'the steps that led to the failure'],
+    ['$0 replay reports/runs/b.json --kind operator', 'the commands that the operator typed, with their output'],
     ['$0 replay reports/runs/b.json --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
   ],
   notes:
@@ -173,6 +175,7 @@ const REPLAY: CommandRow = {
     options: {
       bundle: text(values, 'bundle') ?? '',
       ...readPart(text(values, 'from'), text(values, 'until')),
+      ...(isSet(values, 'raw') ? { raw: true } : {}),
       node: readNode(text(values, 'node')),
       kinds: (text(values, 'kind') ?? '').split(',').filter((kind) => kind !== ''),
       json: isSet(values, 'json'),

@@ -3,6 +3,7 @@ import { DOMAIN, mix2, mix3 } from '../sim/mix.ts';
 import { isolateOne } from '../sim/network/partition.ts';
 import type { Us } from '../sim/time.ts';
 import type { Engine } from './engine.ts';
+import { leaveNote, NOTE } from './narrator.ts';
 
 /** How often convergence is looked at. */
 const SLICE_US: Us = 50_000;
@@ -16,6 +17,7 @@ export const CALM_AGAIN_PERCENT = 30;
 /** Ends all faults, brings every host up but `dead` and lets links open; latent damage stays and must be repaired. */
 export function heal(engine: Engine, dead: readonly number[] = []): void {
   const { world, subject } = engine;
+  leaveNote(world, `${NOTE.phase}ends all faults, and waits for the system to recover`);
   engine.nemesis.stopAll();
   world.scheduling?.clear();
   engine.disturbedUs = world.nowUs;
@@ -53,7 +55,7 @@ export function awaitVoters(engine: Engine): boolean {
 }
 
 /** A subset of voters that is to converge, with the others cut off, or all of them: drawn by key (R12). */
-export function chooseCore({ subject, plan: { seed } }: Engine): readonly number[] {
+export function chooseCore({ subject, world: { seed } }: Engine): readonly number[] {
   const all = subject.members;
   if (mix2(seed | 0, DOMAIN.core, 0, 0) % 2 === 0) return all;
   const recoverable = subject.survey?.();
@@ -71,8 +73,7 @@ export function chooseCore({ subject, plan: { seed } }: Engine): readonly number
 export function freezeOthers(engine: Engine, core: readonly number[]): void {
   const { members, servers, surface } = engine.subject;
   engine.frozen = core.length < members.length;
-  const { seed } = engine.plan;
-  const { network } = engine.world;
+  const { network, seed } = engine.world;
   const hosts = [...servers, ...surface.clientHosts];
   const partial = mix2(seed | 0, DOMAIN.core, 2, 0) % 2 === 0;
   for (const host of members) {
@@ -84,6 +85,10 @@ export function freezeOthers(engine: Engine, core: readonly number[]): void {
     );
     if (partial) links = links.filter((link) => mix3(seed | 0, DOMAIN.core, 3, link.from, link.to) % 2 === 0);
     network.cut(`frozen-${host}`, links);
+  }
+  if (engine.frozen) {
+    const names = core.map((host) => `host ${host}`).join(', ');
+    leaveNote(engine.world, `${NOTE.phase}leaves only ${names} fully connected, which must be enough to recover`);
   }
   engine.disturbedUs = engine.world.nowUs;
 }

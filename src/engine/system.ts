@@ -8,6 +8,7 @@ import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import type { Engine } from './engine.ts';
 import type { KnownMark } from './marks.ts';
+import type { Narrator } from './narrator.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import type { Property } from './property.ts';
 import type { Subject } from './subject.ts';
@@ -60,8 +61,10 @@ export interface System {
   readonly mutants: readonly PlantedBug[];
   /** What it means when one of its properties fails, by id. An id means the same in every system that has it. */
   readonly meanings: Readonly<Record<string, string>>;
-  /** Tells a recorded run in its own words, a line each: all of it, or what leads to a finding. */
+  /** The whole of a recorded run in its own words, a line each. */
   story?(plan: RunPlan, records: readonly TraceRecord[], finding?: Finding): string[];
+  /** Its words for the explanation of a failure. Absent: faults, commands, alerts and the finding are all there is. */
+  readonly narrator?: Narrator;
   readonly shrinking?: Shrinking;
   /** Begins to take down what the clients of one run call and are answered (`--history`). */
   history?(): History;

@@ -27,12 +27,9 @@ export function reasonMeaning(reason: InconclusiveReason): string {
   return REASON[reason];
 }
 
-/**
- * One finding in one line: what failed, when and where it was seen, and the facts that it names. With `nameOf` a client is
- * called by its host, as everywhere else in a report; its id at the protocol is `life * 1024 + host`.
- */
+/** One finding in one line: what failed, when and where it was seen, and the facts that it names. */
 export function findingText({ property, site, atUs, args }: Finding, nameOf?: (host: number) => string): string {
-  const facts = Object.entries(args).map(([name, value]) => `${words(name)} ${factText(name, value, nameOf)}`);
+  const facts = factsOf(args, nameOf);
   const meaning = meaningOf(property);
   const head = meaning === undefined ? property : `${property}: ${meaning}`;
   return `${head} (${instantText(atUs)} s, ${[site, ...facts].join(', ')})`;
@@ -70,8 +67,30 @@ function words(name: string): string {
   return name.replace(/Us$/, '').replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 }
 
-function factText(name: string, value: number | string, nameOf?: (host: number) => string): string {
-  if (name === 'client' && typeof value === 'number' && value > 0 && nameOf !== undefined)
-    return `${nameOf(value % 1_024)} (id ${value})`;
-  return name.endsWith('Us') && typeof value === 'number' ? durationText(value) : String(value);
+/** Arguments of findings that are numbers of hosts. */
+const HOST_ARGUMENTS: readonly string[] = ['replica', 'host', 'leader', 'primary', 'other'];
+
+/** The arguments of a finding in words. With `nameOf`, hosts have the names that they have in the trace. */
+export function factsOf(args: Finding['args'], nameOf?: (host: number) => string): string[] {
+  return Object.entries(args).map(([name, value]) => {
+    const text = factText(name, value, nameOf);
+    return name === 'replica' && text !== String(value) ? `on ${text}` : `${words(name)} ${text}`;
+  });
+}
+
+/** The names of a plan's hosts, for {@link findingText}. */
+export function hostNames(plan: RunResult['plan']): (host: number) => string {
+  const hosts = systemOf(plan.system).hosts(plan);
+  return (host) => hosts[host]?.name ?? `host-${host}`;
+}
+
+export function factText(name: string, value: number | string, nameOf?: (host: number) => string): string {
+  if (typeof value === 'string') {
+    if (nameOf === undefined || name !== 'pending') return value;
+    return value.replace(/\breplica (\d+)\b/g, (_, host) => nameOf(Number(host)));
+  }
+  // A client's id in the protocol is `life * 1024 + host`.
+  if (nameOf !== undefined && name === 'client' && value > 0) return `${nameOf(value % 1_024)} (id ${value})`;
+  if (nameOf !== undefined && HOST_ARGUMENTS.includes(name) && value >= 0) return nameOf(value);
+  return name.endsWith('Us') ? durationText(value) : String(value);
 }

@@ -1,6 +1,6 @@
 import { conclusionText } from './conclusion.ts';
 import { durationText } from './duration.ts';
-import { explanation, findingText } from './findings.ts';
+import { explanation, findingText, hostNames } from './findings.ts';
 import { fittedTable, wrappedCell } from './fitted-table.ts';
 import type { Painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
@@ -118,7 +118,9 @@ function explainedRun({ result, again }: JudgedRun, paint: Painter): string[] {
   const verdict = result.verdict === 'inconclusive' ? paint.doubtful(result.verdict) : paint.bad(result.verdict);
   const lines = [`${plan.scenario} ${plan.variant} seed ${plan.seed}: ${verdict}${declared}`];
   if (findings.length === 0 && words !== '') lines.push(`  ${words}`);
-  lines.push(...findings.slice(0, FINDINGS_MAX).map((finding) => `  ${plainText(findingText(finding))}`));
+  lines.push(
+    ...findings.slice(0, FINDINGS_MAX).map((finding) => `  ${plainText(findingText(finding, hostNames(result.plan)))}`),
+  );
   if (findings.length > FINDINGS_MAX) lines.push(`  ... and ${findings.length - FINDINGS_MAX} more findings`);
   for (const command of result.commands) {
     if (!command.asExpected)

@@ -2,8 +2,8 @@ import Table from 'cli-table3';
 import type { PlanDecision } from '../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../plan/plan.ts';
 import type { Finding } from '../plan/result.ts';
-import { durationText, instantText } from './duration.ts';
-import { findingText } from './findings.ts';
+import { durationText } from './duration.ts';
+import { type Explanation, explanationLines } from './explanation.ts';
 
 /** How long a story is: what `src/campaign/shrink` counts, up to the failure. */
 export interface StoryCounts {
@@ -33,6 +33,8 @@ export type StoryEvent =
 /** One change to the minimal plan and whether it then passes; the nearest first. */
 export interface StoryNeighbour {
   readonly passes: boolean;
+  /** Why its run proves nothing; '' when it passes or fails. */
+  readonly inconclusive: string;
   /** The property by which it fails instead; '' when it passes or fails alike. */
   readonly instead: string;
   readonly change:
@@ -51,13 +53,9 @@ export interface Story {
   readonly runs: number;
   readonly ended: 'done' | 'runs' | 'time' | 'cancelled';
   readonly events: readonly StoryEvent[];
-  /** The system's own account, in the place of the events. */
-  readonly lines?: readonly string[] | undefined;
+  readonly explanation: Explanation;
   readonly neighbours: readonly StoryNeighbour[];
 }
-
-/** Lines of the middle part; of a longer story only faults, decisions and steps are told. */
-const LINES_MAX = 24;
 
 const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
   ['faults', 'faults'],
@@ -65,30 +63,26 @@ const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
   ['decisions', 'chance decisions'],
   ['operations', 'client operations'],
   ['clients', 'clients'],
-  ['replicas', 'replicas'],
+  ['replicas', 'servers'],
   ['events', 'events'],
 ];
 
-/** The story of a shrunk failure: how small it became, what happens in it, and what little would make it pass. */
+/** The story of a shrunk failure: what happens in it, what little would make it pass, and how small it became. */
 export function storyText(story: Story, hostName: (host: number) => string): string {
   return [
     headLine(story.plan),
+    ...explanationLines(story.explanation),
+    '',
+    ...neighbourLines(story, hostName),
     '',
     countsTable(story),
     `${story.runs} runs; ${endText(story.ended)}.`,
     '',
-    ...(story.lines ?? eventLines(story, hostName)),
-    `  ${findingText(story.finding)}`,
-    '',
-    ...neighbourLines(story, hostName),
-    '',
   ].join('\n');
 }
 
-function headLine({ scenario, variant, seed, mutant, cluster }: RunPlan): string {
-  const bug = mutant === null ? '' : `, planted bug ${mutant}`;
-  const { replicaCount, clientCount } = cluster;
-  return `${scenario} ${variant} seed ${seed}${bug}: ${plural(replicaCount, 'replica')}, ${plural(clientCount, 'client')}`;
+function headLine({ scenario, variant, seed, mutant }: RunPlan): string {
+  return `${scenario} ${variant} seed ${seed}${mutant === null ? '' : `, planted bug ${mutant}`}, shrunk:`;
 }
 
 function countsTable({ original, minimal }: Story): string {
@@ -114,52 +108,6 @@ function endText(ended: Story['ended']): string {
   }
 }
 
-function eventLines({ plan, finding, events }: Story, hostName: (host: number) => string): string[] {
-  const before = [...events].filter(({ atUs }) => atUs <= finding.atUs).sort((left, right) => left.atUs - right.atUs);
-  const told = before.length <= LINES_MAX ? before : before.filter(({ kind }) => kind !== 'process' && kind !== 'mark');
-  const line = (event: StoryEvent): string => `  ${instantText(event.atUs)} s  ${eventText(plan, event, hostName)}`;
-  if (told.length <= LINES_MAX) return told.map(line);
-  // Too long to be told: the faults, and how much chance there is beside them.
-  const rest = told.filter(({ kind }) => kind !== 'decision');
-  const chance = told.length - rest.length;
-  const left = Math.max(0, rest.length - LINES_MAX);
-  return [
-    ...rest.slice(0, LINES_MAX).map(line),
-    ...(left > 0 ? [`  ... and ${left} more`] : []),
-    ...(chance > 0 ? [`  ... and ${chance} chance decisions: lost, late or doubled packets, un-synced sectors`] : []),
-  ];
-}
-
-function eventText(plan: RunPlan, event: StoryEvent, hostName: (host: number) => string): string {
-  switch (event.kind) {
-    case 'fault': {
-      const fault = plan.faults.find(({ label }) => label === event.label);
-      const what = `${fault?.kind ?? ''} (${event.label})`;
-      if (event.ends) return `${what} ends`;
-      const where = event.where.replace(/^hosts? /, '').replace(/\d+/g, (host) => hostName(Number(host)));
-      return `${what} strikes ${where}${fault === undefined ? '' : paramsText(fault)}`;
-    }
-    case 'decision':
-      return decisionText(event.decision, hostName);
-    case 'process':
-      return `${hostName(event.host)}: ${event.text}`;
-    case 'mark':
-      return event.host < 0 ? event.mark : `${hostName(event.host)}: ${event.mark}`;
-    case 'step':
-      return `operator on ${event.on}: step ${event.step} exits ${event.code}`;
-  }
-}
-
-function paramsText({ params, durationUs }: FaultPlan): string {
-  const parts = Object.entries(params).map(([name, value]) =>
-    name.endsWith('Us') && typeof value === 'number'
-      ? `${name.slice(0, -2)} ${durationText(value)}`
-      : `${name} ${String(value)}`,
-  );
-  if (durationUs > 0) parts.push(`for ${durationText(durationUs)}`);
-  return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
-}
-
 const PACKET_TEXT = { loss: 'is lost', duplicate: 'comes twice', corrupt: 'is damaged on the way' } as const;
 
 export function decisionText(decision: PlanDecision, hostName: (host: number) => string): string {
@@ -182,24 +130,26 @@ export function decisionText(decision: PlanDecision, hostName: (host: number) =>
   }
 }
 
+/** Only a run that passed is said to pass. A minimal plan often does too little for that, which is said, too. */
 function neighbourLines({ plan, neighbours, minimal, events }: Story, hostName: (host: number) => string): string[] {
-  const passing = neighbours.filter(({ passes, change }) => passes && change.kind !== 'without-bug');
-  const lines: string[] = [];
-  const [nearest] = passing;
-  if (nearest !== undefined) {
-    lines.push(`nearest passing neighbour: ${changeText(plan, nearest.change, events, hostName)} it passes.`);
-  } else if (minimal.faults + minimal.steps + minimal.decisions > 0) {
-    const other = neighbours.find(({ instead, change }) => instead !== '' && change.kind !== 'without-bug');
-    if (neighbours.length === 0) lines.push('nearest passing neighbour: not looked for.');
-    else lines.push('nearest passing neighbour: none; whatever single element is changed, something still fails.');
-    if (other !== undefined) {
-      const without = changeText(plan, other.change, events, hostName);
-      lines.push(`nearest without this failure: ${without} it fails by ${other.instead} instead.`);
-    }
-  } else lines.push('nothing is left that could be taken away: it fails without any fault.');
-  const bug = neighbours.find(({ change }) => change.kind === 'without-bug');
-  if (bug?.passes) lines.push(`Without the planted bug ${plan.mutant ?? ''} it passes.`);
-  return lines;
+  const sentence = ({ change, passes, inconclusive, instead }: StoryNeighbour): string => {
+    const changed = changeText(plan, change, events, hostName);
+    const start = `${changed.charAt(0).toUpperCase()}${changed.slice(1)}`;
+    if (passes) return `${start} it passes.`;
+    if (inconclusive !== '') return `${start} nothing fails, but that run is inconclusive (${inconclusive}).`;
+    return `${start} it fails in another way, by ${instead}.`;
+  };
+  const differing = neighbours.filter(
+    ({ passes, inconclusive, instead }) => passes || inconclusive !== '' || instead !== '',
+  );
+  const others = differing.filter(({ change }) => change.kind !== 'without-bug');
+  const nearest =
+    others.find(({ passes }) => passes) ?? others.find(({ inconclusive }) => inconclusive !== '') ?? others[0];
+  const ofBug = differing.filter(({ change }) => change.kind === 'without-bug').map(sentence);
+  if (nearest !== undefined) return [sentence(nearest), ...ofBug];
+  if (minimal.faults + minimal.steps + minimal.decisions === 0) return ['It fails without any fault.', ...ofBug];
+  if (neighbours.length === 0) return ['The budget ended before single changes to this plan could be tried.'];
+  return ['It still fails alike after each single change that was tried.', ...ofBug];
 }
 
 function changeText(
@@ -235,8 +185,4 @@ function faultName(plan: RunPlan, fault: FaultPlan, events: readonly StoryEvent[
 function ordinal(number: number): string {
   const words = ['first', 'second', 'third', 'fourth', 'fifth'];
   return words[number - 1] ?? `${number}th`;
-}
-
-function plural(count: number, word: string): string {
-  return `${count} ${word}${count === 1 ? '' : 's'}`;
 }

@@ -199,7 +199,8 @@ export class World implements WorldCore {
   mark(name: string, host: number): void {
     const count = (this.marks.get(name) ?? 0) + 1;
     this.marks.set(name, count);
-    if (this.trace.recording) this.trace.record(this.nowUs, RECORD.mark, host, count, 0, 0, name);
+    // The third number says whose handler is running, for marks that belong to no host.
+    if (this.trace.recording) this.trace.record(this.nowUs, RECORD.mark, host, count, this.queue.host + 1, 0, name);
     if (this.onMark !== null) this.onMark(name, host, count);
   }
 

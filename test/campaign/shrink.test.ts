@@ -47,15 +47,14 @@ describe('shrinking a planted bug', () => {
     expect(honest.result.findings).toEqual([]);
   });
 
-  it('names the nearest neighbour that passes', () => {
-    const [nearest] = shrunk.neighbours;
-    expect(nearest).toMatchObject({ passes: true });
-    expect(shrunk.neighbours.find(({ change }) => change.kind === 'without-bug')).toMatchObject({ passes: true });
+  it('says of a neighbour that does too little that it is inconclusive, not that it passes', () => {
+    const proveNothing = { passes: false, inconclusive: expect.stringMatching(/^vacuous/), instead: '' };
+    expect(shrunk.neighbours.find(({ change }) => change.kind === 'without-bug')).toMatchObject(proveNothing);
     // The journal's loss is the heart of the storm.
     const heart = shrunk.neighbours.find(
       ({ change }) => change.kind === 'without-fault' && change.fault.kind === 'disk.file-lost',
     );
-    expect(heart).toMatchObject({ passes: true });
+    expect(heart).toMatchObject(proveNothing);
   });
 
   it('tells the story', async () => {
@@ -64,7 +63,7 @@ describe('shrinking a planted bug', () => {
     const text = storyText(storyOf(shrunk, outcome), (host) => traceHostName(plan, host));
     // Times move with every change of the protocol; the story does not.
     expect(text.replace(/\d+(\.\d+)?/g, '#').replace(/[│┌└├┤┐┘┬┴┼─]+ ?/g, '|')).toMatch(
-      /planted bug blank-voter[\s\S]*faults[\s\S]*client operations[\s\S]*disk\.file-lost \(storm-loss\) strikes replica-#[\s\S]*INV-DURABLE-ACK[\s\S]*nearest passing neighbour: with[\s\S]* it passes\.\nWithout the planted bug blank-voter it passes\./,
+      /planted bug blank-voter.*replica-# +fault disk\.file-lost.*INV-DURABLE-ACK.*\nWithout the planted bug blank-voter nothing fails, but.*faults.*client operations/s,
     );
   });
 

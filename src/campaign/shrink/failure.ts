@@ -6,7 +6,23 @@ import { systemOf } from '../../systems/known.ts';
 export interface Failure {
   readonly property: string;
   readonly site: string;
+  /** One check can fail for many reasons, such as "node# is down" or "# voters, not #". Absent where it gives none. */
+  readonly reason?: string;
 }
+
+/** The arguments in which a finding says what is wrong, rather than where or with which data. */
+const REASONS: readonly string[] = [
+  'pending',
+  'problem',
+  'error',
+  'step',
+  'alert',
+  'alerts',
+  'outage',
+  'command',
+  'gate',
+  'figure',
+];
 
 /** The property that a plan declares: its mutant's, or that of its literal variant; '' for others. */
 export function declaredProperty(plan: RunPlan): string {
@@ -21,10 +37,23 @@ export function failureOf(result: RunResult): Failure | null {
     result.findings.find(({ property }) => property === declared) ??
     result.findings.find(({ property }) => property === result.property) ??
     result.findings[0];
-  return found === undefined ? null : { property: found.property, site: found.site };
+  if (found === undefined) return null;
+  const reason = reasonOf(found);
+  return { property: found.property, site: found.site, ...(reason === '' ? {} : { reason }) };
 }
 
 /** The finding by which a run fails alike, or null. */
-export function findingOf(result: RunResult, { property, site }: Failure): Finding | null {
-  return result.findings.find((finding) => finding.property === property && finding.site === site) ?? null;
+export function findingOf(result: RunResult, { property, site, reason }: Failure): Finding | null {
+  const isAlike = (finding: Finding): boolean =>
+    finding.property === property && finding.site === site && (reason === undefined || reasonOf(finding) === reason);
+  return result.findings.find(isAlike) ?? null;
+}
+
+/** Numbers and quoted data are left out, because they change while the plan gets smaller. */
+function reasonOf({ args }: Finding): string {
+  const said = REASONS.flatMap((name) => args[name] ?? []).join('; ');
+  return said
+    .replace(/"[^"]*"|'[^']*'/g, '""')
+    .replace(/\d+([.,\s-]+\d+)*/g, '#')
+    .slice(0, 120);
 }

@@ -1,6 +1,8 @@
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, OperatorStep, RunPlan } from '../../plan/plan.ts';
+import { MS } from '../../sim/time.ts';
 import { ddmin } from './ddmin.ts';
+import { withSteps } from './guilty-steps.ts';
 import type { Search } from './search.ts';
 
 /** Faults and steps that had not happened before the failure go (R26, 2). */
@@ -21,7 +23,7 @@ export async function dropUnfired(search: Search): Promise<void> {
   await search.improve(
     withSteps(
       search.best.plan,
-      operator.steps.filter(({ id }) => done.has(id)),
+      operator.steps.filter(({ id }) => done.has(id) || search.keptSteps.has(id)),
     ),
   );
 }
@@ -78,13 +80,24 @@ export async function reduceFaults(search: Search): Promise<void> {
 
 export async function reduceSteps(search: Search): Promise<void> {
   const steps = (): readonly OperatorStep[] => search.best.plan.operator?.steps ?? [];
+  const free = (): readonly OperatorStep[] => steps().filter(({ id }) => !search.keptSteps.has(id));
+  const withOnly = (part: readonly OperatorStep[]): RunPlan =>
+    withSteps(
+      search.best.plan,
+      steps().filter((step) => part.includes(step) || search.keptSteps.has(step.id)),
+    );
   await ddmin(
-    steps(),
-    async (part) => ((await search.improve(withSteps(search.best.plan, part))) ? steps() : null),
+    free(),
+    async (part) => ((await search.improve(withOnly(part))) ? free() : null),
     () => search.over !== '',
   );
 }
 
-function withSteps(plan: RunPlan, steps: readonly OperatorStep[]): RunPlan {
-  return plan.operator === null ? plan : { ...plan, operator: { ...plan.operator, steps } };
+/** Shrinking the numbers can leave a fault that lasts an instant. Often it then does nothing, and can go. */
+export async function dropBriefFaults(search: Search): Promise<void> {
+  for (const { label, durationUs } of search.best.plan.faults) {
+    if (durationUs === 0 || durationUs > MS) continue;
+    const { plan } = search.best;
+    await search.improve({ ...plan, faults: plan.faults.filter((fault) => fault.label !== label) });
+  }
 }

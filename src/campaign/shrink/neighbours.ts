@@ -17,6 +17,8 @@ export interface Neighbour {
   /** When the changed plan's run leaves the failing one; -1: from the start. */
   readonly fromUs: number;
   readonly passes: boolean;
+  /** Why its run proves nothing; '' when it passes or fails. */
+  readonly inconclusive: string;
   /** The property by which it fails instead; '' when it passes or fails alike. */
   readonly instead: string;
 }
@@ -40,12 +42,12 @@ export async function nearestPassing(search: Search): Promise<Neighbour[]> {
     if (search.over !== '') break;
     const outcome = await search.look(changed(plan, change), false);
     if (outcome === null) continue;
-    const { verdict, reason } = outcome.result;
-    // A minimal plan does too little to prove anything, so `vacuous` is all that a run without a failure can say.
-    const passes = verdict === 'passed' || (verdict === 'inconclusive' && reason === 'vacuous');
+    const { verdict, reason, pending } = outcome.result;
+    const passes = verdict === 'passed';
+    const inconclusive = verdict === 'inconclusive' ? `${reason}${pending === '' ? '' : `: ${pending}`}` : '';
     const alike = findingOf(outcome.result, search.failure) !== null;
     const instead = alike || verdict !== 'failed' ? '' : outcome.result.property;
-    neighbours.push({ change, fromUs, passes, instead });
+    neighbours.push({ change, fromUs, passes, inconclusive, instead });
   }
   return neighbours.sort((left, right) => Number(right.passes) - Number(left.passes) || right.fromUs - left.fromUs);
 }

@@ -53,6 +53,8 @@ const EVENTS_SLACK = 5_000;
 export class Search {
   best: Attempt;
   runs: number;
+  /** Steps of the operator that every candidate must still run, by id. */
+  keptSteps: ReadonlySet<string> = new Set();
   private readonly runPlan: RunPlanFunction;
   readonly failure: Failure;
   private readonly budget: ShrinkBudget;
@@ -123,7 +125,12 @@ export class Search {
     const key = JSON.stringify(candidate);
     if (this.rejected.has(key) || readPlan(JSON.parse(key)).kind !== 'plan') return false;
     const attempt = await this.attempt(candidate, untilUs);
-    if (attempt === null || !takes(attempt.counts) || !(await this.honestPasses(attempt))) {
+    if (
+      attempt === null ||
+      !takes(attempt.counts) ||
+      !this.runsKeptSteps(attempt) ||
+      !(await this.honestPasses(attempt))
+    ) {
       this.rejected.add(key);
       return false;
     }
@@ -141,6 +148,13 @@ export class Search {
       virtualUsMax: Math.min(candidate.limits.virtualUsMax, Math.floor((finding.atUs * 5) / 4) + SLACK_US, untilUs),
     };
     return attemptOf(candidate, limits, this.failure, this.runPlan);
+  }
+
+  /** A step can also be lost by never being reached, as when no alert calls the operator any more. */
+  private runsKeptSteps({ result }: Attempt): boolean {
+    const hasBegun = ({ reached }: RunResult, id: string): boolean =>
+      reached.some(([mark]) => mark === `operator:${id}`);
+    return [...this.keptSteps].every((id) => hasBegun(result, id));
   }
 
   private async honestPasses({ plan, finding }: Attempt): Promise<boolean> {

@@ -2,7 +2,8 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { RunPlanFunction } from '../worker-protocol.ts';
 import { moveToEarlierOperations } from './earlier.ts';
 import { type Failure, failureOf } from './failure.ts';
-import { dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
+import { guiltySteps } from './guilty-steps.ts';
+import { dropBriefFaults, dropUnfired, materialise, reduceDecisions, reduceFaults, reduceSteps } from './lists.ts';
 import { reduceOperations, reduceReplicas, tighten } from './load.ts';
 import { type Neighbour, nearestPassing } from './neighbours.ts';
 import { LONG, tryOtherSeeds } from './reseed.ts';
@@ -45,7 +46,7 @@ const SEEDS_FEW = 8;
 const SEEDS_MANY = 30;
 
 /**
- * Makes a failing plan small by running smaller ones, in the order of R26. The failure keeps its property and site. Null
+ * Makes a failing plan small by running smaller ones, in the order of R26. The failure keeps its property, site and reason. Null
  * when the plan does not fail. The same budget in runs gives the same plan; a bound in time may cut the search anywhere.
  */
 export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: ShrinkOptions): Promise<Shrunk | null> {
@@ -57,9 +58,11 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   if (first === null) return null;
   const search = new Search(first, failure, runPlan, options, startMs);
   search.allow(SEARCH);
+  search.keptSteps = await guiltySteps(search);
   const materialised = await passes(plan, search, options);
   const ended = search.over === '' ? 'done' : search.over;
   search.allow(1);
+  await dropBriefFaults(search);
   const neighbours = search.over === 'cancelled' ? [] : await nearestPassing(search);
   return { failure, original: first.counts, minimal: search.best, runs: search.runs, ended, materialised, neighbours };
 }

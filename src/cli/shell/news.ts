@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import { findingText } from '../../report/findings.ts';
+import { findingText, hostNames } from '../../report/findings.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { TextOutput } from '../terminal/output.ts';
 
@@ -17,7 +17,8 @@ export class News {
   /** Names each property that has failed, once. */
   tell(): void {
     for (const finding of this.engine.findings) {
-      if (!this.told.has(finding.property)) this.out.stderr(`firedrill: ${findingText(finding)}\n`);
+      if (!this.told.has(finding.property))
+        this.out.stderr(`firedrill: ${findingText(finding, hostNames(this.engine.plan))}\n`);
       this.told.add(finding.property);
     }
   }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
+import { explain } from '../../explain/explain.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
@@ -170,7 +171,14 @@ function report(
     const { failure, materialised } = shrunk;
     const { scenario, variant, seed } = bundle.plan;
     const document = { bundle: options.bundle, scenario, variant, seed, failure, original, minimal, runs, ended };
-    const rest = { materialised, finding: story.finding, events: story.events, neighbours, plan: story.plan };
+    const rest = {
+      materialised,
+      finding: story.finding,
+      explanation: story.explanation,
+      events: story.events,
+      neighbours,
+      plan: story.plan,
+    };
     const hash = final.result.traceHash;
     out.stdout(`${JSON.stringify({ ...document, ...rest, shrunk: { ...kept, hash } }, null, 2)}\n`);
     return;
@@ -181,7 +189,8 @@ function report(
 }
 
 /** Puts the parts of a story together, from the recorded run of the minimal plan. */
-export function storyOf(shrunk: Shrunk, { records, decisions = [], result }: RunOutcome): Story {
+export function storyOf(shrunk: Shrunk, outcome: RunOutcome): Story {
+  const { records, decisions = [], result } = outcome;
   const { minimal, original, runs, ended, neighbours } = shrunk;
   const { plan } = minimal;
   const events: StoryEvent[] = [
@@ -200,6 +209,6 @@ export function storyOf(shrunk: Shrunk, { records, decisions = [], result }: Run
     ),
   ];
   const { finding, counts } = minimal;
-  const lines = systemOf(plan.system).story?.(plan, records, finding);
-  return { plan, finding, original, lines, minimal: counts, runs, ended, events, neighbours };
+  const explanation = explain(systemOf(plan.system), outcome, finding);
+  return { plan, finding, original, explanation, minimal: counts, runs, ended, events, neighbours };
 }

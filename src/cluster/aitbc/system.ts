@@ -7,9 +7,9 @@ import { STORE_FAULTS } from './faults/stores.ts';
 import { hostsOf } from './layout.ts';
 import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MEANINGS } from './meanings.ts';
+import { NARRATOR } from './narrator.ts';
 import { GUARDS, MUTANTS } from './rules.ts';
 import { planMistakes, SETTINGS } from './settings.ts';
-import { storyOf } from './story.ts';
 import { PlatformSubject } from './subject.ts';
 
 /** A compute marketplace with a chain, on Kubernetes or systemd: docs/aitbc.md. */
@@ -29,6 +29,6 @@ export const AITBC: System = {
   guards: GUARDS,
   mutants: MUTANTS,
   meanings: MEANINGS,
-  story: storyOf,
+  narrator: NARRATOR,
   build: (engine, options) => new PlatformSubject(engine, options),
 };

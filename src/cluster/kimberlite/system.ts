@@ -1,4 +1,5 @@
 import { MUTANT_FIRED } from '../../engine/marks.ts';
+import { leaveNote, NOTE } from '../../engine/narrator.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { HONEST_RULES } from '../vsr/rules.ts';
@@ -9,6 +10,7 @@ import { STANDBY_ID_MIN, serverCount } from './hosts.ts';
 import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MEANINGS } from './meanings.ts';
 import { GUARDS, MUTANTS, rulesOf } from './mutants/table.ts';
+import { NARRATOR } from './narrator.ts';
 import { hostAliases, planLimits } from './plan-limits.ts';
 import { SHRINKING } from './shrinking.ts';
 import { OWN_FAULTS } from './subject/fault-kinds.ts';
@@ -36,6 +38,7 @@ export const KIMBERLITE: System = {
   guards: [...GUARDS.keys(), ...COMMAND_GUARDS.map(({ name }) => name)],
   mutants: MUTANTS,
   meanings: MEANINGS,
+  narrator: NARRATOR,
   shrinking: SHRINKING,
   history,
   zones: ZONE_NAMES,
@@ -43,6 +46,7 @@ export const KIMBERLITE: System = {
   build: (engine, options) => {
     const rules = rulesOf(engine.plan, HONEST_RULES, () => {
       if (!engine.world.marks.has(MUTANT_FIRED)) engine.world.mark(MUTANT_FIRED, -1);
+      else leaveNote(engine.world, NOTE.mutant, engine.world.queue.host);
     });
     return new KimberliteSubject(engine, { ...options, rules, checks: checksOf });
   },

@@ -2,10 +2,10 @@ import type { System } from '../../engine/system.ts';
 import { drawPlan } from './drawn.ts';
 import { FAULTS } from './faults/kinds.ts';
 import { HOSTS } from './layout.ts';
+import { NARRATOR } from './narrator.ts';
 import { JOB_MARKS } from './pipeline/job.ts';
 import { GUARDS, MUTANTS } from './rules.ts';
 import { SETTINGS, settingMistakes } from './settings.ts';
-import { storyOf } from './story.ts';
 import { Pipeline } from './subject/subject.ts';
 
 const DRAWN_MARKS: readonly string[] = [
@@ -66,6 +66,6 @@ export const OFFLOAD: System = {
     'INV-NO-ORPHAN': 'after the runbook a job lives on for which nobody waits',
     'INV-OBS': 'after the runbook the scheduler runs and cannot be scraped',
   },
-  story: storyOf,
+  narrator: NARRATOR,
   build: (engine, options) => new Pipeline(engine, options),
 };

@@ -8,11 +8,11 @@ import { history } from './judges/history.ts';
 import { MEANINGS } from './judges/judges.ts';
 import { MARKS, OTHER_MARKS } from './marks.ts';
 import { MUTANTS } from './mutants.ts';
+import { NARRATOR } from './narrator.ts';
 import { REHEARSAL_FAULTS } from './operations/faults.ts';
 import { PROCEDURE_MEANINGS } from './operations/judges/table.ts';
 import { planLimits, SETTINGS } from './settings.ts';
 import { OPERATOR_STEPS, ZONES } from './subject/faults.ts';
-import { story } from './subject/story.ts';
 import { RaftKv } from './subject/subject.ts';
 
 /** RaftKV as the engine knows it. */
@@ -33,7 +33,7 @@ export const RAFTKV: System = {
   marks: MARKS,
   otherMarks: OTHER_MARKS,
   shrinking: SHRINKING,
-  story,
+  narrator: NARRATOR,
   history,
   zones: ZONES,
   workloads: WORKLOADS,

@@ -10,6 +10,7 @@ import { isBuiltIn, lend } from '../../systems/known.ts';
 import type { Definition } from '../definition.ts';
 import { type Course, partsOf } from './course.ts';
 import { type Calm, drawPlan, withStrikes } from './draw.ts';
+import { NARRATOR } from './narrator.ts';
 import { storyLines } from './story.ts';
 
 /** Events bound a run; time need not, and a definition may ask for days. */
@@ -45,7 +46,8 @@ export async function systemFrom(
     guards: [],
     mutants: [],
     meanings: {},
-    story: (plan, records, finding) => storyLines(names, plan, records, finding),
+    story: (plan, records) => storyLines(system, plan, records),
+    narrator: NARRATOR,
     build(engine, options) {
       const { cluster } = engine.plan;
       // This also keeps shrinking from taking a client away, whose absence `atEnd` might take for the failure.

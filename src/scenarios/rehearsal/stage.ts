@@ -15,6 +15,7 @@ import { alertClears, alertFires, noFalseAlert } from './alert-properties.ts';
 import { Gates } from './gates.ts';
 import { Monitor } from './monitor.ts';
 import { recoversInTime } from './recovers.ts';
+import { ruleNotes } from './rule-notes.ts';
 
 /** What stands around a system in a rehearsal. */
 export interface Stage {
@@ -58,6 +59,7 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
     alertFires(engine, monitor),
     noFalseAlert(engine, monitor),
     alertClears(engine, monitor),
+    ruleNotes(engine, monitor, rules),
     recoversInTime(engine),
     new Gates(engine, { pagedUs: () => monitor.firstFiringUs(paging), commands, acts: operations.acts ?? [] }),
     ...(operations.properties ?? []),

@@ -3,6 +3,7 @@ import { recordRun } from '../../../src/cli/recording/record.ts';
 import { knownNames } from '../../../src/cli/scenarios/known-names.ts';
 import { drawLiteralPlan, drawPlan } from '../../../src/cluster/aitbc/drawn/plans.ts';
 import { AITBC } from '../../../src/cluster/aitbc/system.ts';
+import { explainRun } from '../../../src/explain/explain.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { withoutResolve } from '../../../src/plan/without.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
@@ -75,7 +76,8 @@ it('recording a run does not change it, and its story has the commands', async (
   const plan = drawLiteralPlan(31);
   const { result, records } = await runPlan(plan, { recording: true });
   expect(result.traceHash).toBe((await run(plan)).traceHash);
-  expect(AITBC.story?.(plan, records).join('\n')).toMatch(/pg_ctl promote.*new timeline.*process starts/s);
+  const steps = explainRun(AITBC, { result, records })?.steps.map(({ text }) => text);
+  expect(steps?.join('\n')).toMatch(/pg_ctl promote.*new timeline/s);
 });
 
 it('wrong settings and parameters of its own faults are told with their places', () => {

@@ -4,10 +4,12 @@ import { HOST } from '../../../src/cluster/offload/layout.ts';
 import { JOB_MARKS } from '../../../src/cluster/offload/pipeline/job.ts';
 import { type Bug, MUTANTS } from '../../../src/cluster/offload/rules.ts';
 import { OFFLOAD } from '../../../src/cluster/offload/system.ts';
+import { explainRun } from '../../../src/explain/explain.ts';
 import { nameMistakes } from '../../../src/scenarios/format/plan-names.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 import { failsAsNamed } from '../../../src/selfcheck/hunt.ts';
 import { MINUTE } from '../../../src/sim/time.ts';
+import { RECORD } from '../../../src/sim/trace.ts';
 import { deployed, fault, outcome, rehearsal, run } from './kit.ts';
 
 describe('the pipeline as it is deployed', () => {
@@ -53,8 +55,8 @@ describe('the pipeline as it is deployed', () => {
     const lost = fault('spark.executor-lost', HOST.spark, 'file-begun');
     const plan = { ...deployed([lost]), settings: { executors: 1 } };
     const { result, records } = await runPlan(plan, { recording: true });
-    const story = OFFLOAD.story?.(plan, records).join('\n');
-    expect(story).toMatch(/Lost task 0.0 in stage 1.0: ExecutorLostFailure\n(.*(FAULT|\/data\/).*\n){2,3}.*a commit\n/);
+    const logged = records.flatMap(({ kind, text }) => (kind === RECORD.log ? [text] : [])).join('\n');
+    expect(logged).toMatch(/Lost task 0.0 in stage 1.0: ExecutorLostFailure\n(.*\/data\/.*\n){1,3}.*\/metadata\//);
     expect(result.verdict).toBe('passed');
   });
 });
@@ -68,9 +70,9 @@ describe('drawn plans', () => {
 
   it('tell a failure as a story', async () => {
     const plan = deployed([fault('process.crash', HOST.spark, 'snapshot-committed')]);
-    const { result, records } = await runPlan(plan, { recording: true });
-    const story = OFFLOAD.story?.(plan, records, result.findings[0]).join('\n');
-    expect(story).toMatch(/(watermark is .{19}).*snapshot committed.*FAULT.*\1/s);
+    const explained = explainRun(OFFLOAD, await runPlan(plan, { recording: true }));
+    const steps = explained?.steps.map(({ text }) => text).join('\n');
+    expect(steps).toMatch(/(from the watermark .{19}).*commits a snapshot.*fault process\.crash.*\1/s);
   });
 
   it('refuse settings that mean nothing', () => {

@@ -1,0 +1,77 @@
+import type { RunPlan } from '../plan/plan.ts';
+import type { Finding } from '../plan/result.ts';
+import { RECORD, type TraceRecord } from '../sim/trace.ts';
+import type { World } from '../sim/world.ts';
+
+/** A system's own words for the explanation of a failure. `src/explain` adds faults, commands and alerts, and chooses. */
+export interface Narrator {
+  /** Whatever may belong into the explanation. It may be far more than fits. */
+  moments(run: FailedRun): readonly Moment[];
+  /**
+   * A sentence for each check (`site`) that says more than the meaning of its property. `{name}` is replaced by that
+   * argument of the finding, and `{@name}` by the name of the host with that number.
+   */
+  readonly violations?: Readonly<Record<string, string>>;
+  /** The safeguards that are off in this run and may matter to the property, each with its consequence. */
+  weaknesses?(plan: RunPlan, failedProperty: string): readonly string[];
+}
+
+/** A recorded run up to its failure. */
+export interface FailedRun {
+  readonly plan: RunPlan;
+  readonly finding: Finding;
+  readonly records: readonly TraceRecord[];
+  nameOf(host: number): string;
+}
+
+/** Something that happened, and may become a step of the explanation. */
+export interface Moment {
+  /** The position of its record in {@link FailedRun.records}. */
+  readonly place: number;
+  readonly host: number;
+  /** A `defect` is a known flaw that acted, and a `wait` is something that never finished. */
+  readonly kind: 'fault' | 'command' | 'alert' | 'check' | 'event' | 'defect' | 'wait';
+  /** Without the name of the host. */
+  readonly text: string;
+  /** 1 for routine, 5 for what an engineer would point at, 10 for what is certainly part of the cause. */
+  readonly weight: number;
+  /** Moments with the same topic are repeats of each other. By default it is the text without its numbers. */
+  readonly topic?: string;
+  readonly details?: readonly string[];
+  /** File and line in the user's code. */
+  readonly source?: string;
+  /** How the headline refers to it after the word "after". */
+  readonly cause?: string;
+}
+
+/** Records of this kind whose text matches become moments. Without `text`, the record's own words are kept. */
+export type Wording = readonly [kind: 'log' | 'mark' | 'note', pattern: RegExp, weight: number, text?: string];
+
+/** The moments that a table of wordings finds. The first row that matches counts, and a weight of 0 drops the record. */
+export function worded(records: readonly TraceRecord[], wordings: readonly Wording[]): Moment[] {
+  const moments: Moment[] = [];
+  for (const [place, { kind, host, text }] of records.entries()) {
+    if (kind !== RECORD.log && kind !== RECORD.mark && kind !== RECORD.note) continue;
+    const said = kind === RECORD.log ? text.slice(text.indexOf(': ') + 2) : text;
+    const [, pattern, weight = 0, words] = wordings.find((row) => RECORD[row[0]] === kind && row[1].test(said)) ?? [];
+    if (pattern === undefined || weight === 0) continue;
+    const sentence = words === undefined ? `logs "${said}"` : said.replace(pattern, words);
+    moments.push({ place, host, kind: 'event', text: sentence, weight });
+  }
+  return moments;
+}
+
+/** What the notes in a trace begin with that are written for explanations. */
+export const NOTE = {
+  /** The engine begins a phase of its checks. */
+  phase: 'check: ',
+  /** The state of an alert's rule when a property about that alert failed. */
+  rule: 'rule: ',
+  /** An injected bug acted again, where only its first time is a mark. */
+  mutant: 'mutant acts',
+} as const;
+
+/** Leaves a note in a recorded trace. Notes are no part of the hash. */
+export function leaveNote({ trace, nowUs }: World, text: string, host = -1): void {
+  if (trace.recording) trace.record(nowUs, RECORD.note, host, 0, 0, 0, text);
+}

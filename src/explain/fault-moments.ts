@@ -1,0 +1,107 @@
+import type { FailedRun, Moment } from '../engine/narrator.ts';
+import type { FaultKind } from '../faults/kind.ts';
+import { faultKind } from '../faults/kinds.ts';
+import { labelKey } from '../faults/strike.ts';
+import type { FaultPlan } from '../plan/plan.ts';
+import { durationText } from '../report/duration.ts';
+import { secondsText } from '../report/explanation.ts';
+import { MS } from '../sim/time.ts';
+import { RECORD } from '../sim/trace.ts';
+import { shownLines } from './commands.ts';
+import { countText, cut, listText } from './words.ts';
+
+/** A fault that took effect before the failure. */
+export interface FaultMoment extends Moment {
+  readonly fault: FaultPlan;
+  readonly hosts: readonly number[];
+  /** Infinity while it lasts at the failure. */
+  readonly endUs: number;
+}
+
+/** A fault that lasts no longer than this is over before anything but one event can meet it. */
+export const BRIEF_US = MS;
+
+/** Faults that only slow things down, or move clocks. They are seldom the cause of anything but a timeout or a wrong time. */
+const MILD = /^(clock\.|cpu\.|load\.|market\.|disk\.(latency|iops|queue|burst|competing))/;
+const ABOUT_TIME = /TIME|TTL|AVAIL|ALERT|RECOVERS|LATENCY|NEEDLESS/;
+/** They last until the process runs again, whatever their duration is. */
+const STOPPING = /^(process\.crash|host\.(power-loss|down)|client\.crash|zone\.)/;
+
+export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []): FaultMoment[] {
+  const { plan, records, finding } = run;
+  const faults = new Map(plan.faults.map((fault) => [labelKey(fault) | 0, fault]));
+  const turns = [...records.entries()].filter(([, { kind }]) => kind === RECORD.fault);
+  return turns.flatMap(([place, { a, c, host, atUs, text }]): FaultMoment[] => {
+    const fault = faults.get(c | 0);
+    if (fault === undefined || a % 2 === 1) return [];
+    const kind = faultKind(fault.kind, ownKinds);
+    const hosts = (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);
+    const endedUs = turns.find(([, end]) => end.c === c && end.a % 2 === 1)?.[1].atUs;
+    const lasts = kind?.lasts === 'lasting' || (fault.durationUs > 0 && kind?.lasts !== 'armed');
+    const stops = STOPPING.test(fault.kind);
+    const endUs = stops ? restartUs(run, place, host) : lasts ? (endedUs ?? Infinity) : atUs;
+    const words = wordsOf(fault, kind, listText(hosts.map(run.nameOf)));
+    const moment: FaultMoment = {
+      place,
+      host,
+      kind: 'fault',
+      text: `fault ${fault.kind}: ${words}${paramsText(fault, kind)}${stops ? downText(atUs, endUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
+      weight: MILD.test(fault.kind) && plan.alerts === null && !ABOUT_TIME.test(finding.property) ? 3.5 : 7,
+      topic: `fault ${fault.kind}`,
+      details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
+      cause: `the ${fault.kind} fault${hosts.length === 0 ? '' : ` on ${listText(hosts.map(run.nameOf))}`}`,
+      fault,
+      hosts,
+      endUs,
+    };
+    return [moment];
+  });
+}
+
+function wordsOf({ kind, params }: FaultPlan, known: FaultKind | null, names: string): string {
+  const shape = params['shape'] ?? 'symmetric';
+  if (kind !== 'net.partition' || names === '') return known?.words ?? kind;
+  if (shape === 'symmetric' || shape === 'region') return 'cut off from the other servers';
+  if (shape === 'isolate-one' && (params['direction'] ?? 'both') === 'both') return 'cut off from the other servers';
+  return shape === 'clients' ? `the clients are cut off from ${names}` : (known?.words ?? kind);
+}
+
+/** The parameters that differ from their defaults, and the part of the disk that is hit. */
+function paramsText({ params }: FaultPlan, kind: FaultKind | null): string {
+  const isUsual = (name: string): boolean =>
+    name !== 'zone' && kind?.params.find((spec) => spec.name === name)?.default === params[name];
+  const parts = Object.entries(params)
+    .filter(([name]) => !['script', 'bootUs', 'outageUs'].includes(name) && !isUsual(name))
+    .map(([name, value]) => {
+      if (typeof value !== 'number') return `${name} ${value}`;
+      if (name.endsWith('Per65536')) return `${name.slice(0, -8)} ${Math.round(value / 655.36)}%`;
+      const sign = value < 0 ? '-' : '';
+      return /Us(M..)?$/.test(name)
+        ? `${name.replace('Us', '')} ${sign}${durationText(Math.abs(value))}`
+        : `${name} ${value}`;
+    });
+  return parts.length === 0 ? '' : ` (${cut(parts.join(', '), 90)})`;
+}
+
+function restartUs({ records }: FailedRun, place: number, host: number): number {
+  return records.find((each, at) => at > place && each.kind === RECORD.start && each.host === host)?.atUs ?? Infinity;
+}
+
+function downText(atUs: number, endUs: number): string {
+  if (endUs === Infinity) return '; still down at the failure';
+  return endUs - atUs > BRIEF_US ? `; running again at ${secondsText(endUs)}` : '; it restarts at once';
+}
+
+function lastingText(run: FailedRun, atUs: number, endUs: number): string {
+  if (endUs === Infinity) return '; still in effect at the failure';
+  if (endUs - atUs > BRIEF_US) return `; for ${durationText(endUs - atUs)}, until ${secondsText(endUs)}`;
+  const isWithin = (us: number): boolean => us >= atUs && us <= endUs;
+  const dropped = run.records.filter((record) => record.kind === RECORD.drop && isWithin(record.atUs));
+  const [first] = dropped;
+  if (first === undefined) return '; only for an instant, which affects what is in progress just then';
+  const packet = first.text.replace(
+    /^.*?->(\d+) /,
+    (_, to) => `${run.nameOf(first.host)} to ${run.nameOf(Number(to))}: `,
+  );
+  return `; just long enough to drop ${countText(dropped.length, 'packet')} (${cut(packet, 80)})`;
+}

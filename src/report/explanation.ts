@@ -1,0 +1,99 @@
+import { type Painter, painter } from './paint.ts';
+import { plainText } from './plain-text.ts';
+
+/** Why a run failed, as every view shows it first. Plain data, made by `src/explain`. */
+export interface Explanation {
+  /** One sentence. */
+  readonly headline: string;
+  /** At most {@link STEPS_MAX}, in the order of time. The last one is the violation. */
+  readonly steps: readonly Step[];
+  /** What else a reader has to know: that the failure is expected, safeguards that are off, faults that are not shown. */
+  readonly notes: readonly string[];
+  /** What `firedrill why` found, where it was run. */
+  readonly odds?: Odds;
+}
+
+export const STEPS_MAX = 10;
+
+export interface Step {
+  readonly atUs: number;
+  /** The position in the trace, as `firedrill replay --raw` shows it. */
+  readonly event: number;
+  /** -1 for the operator and for firedrill itself. */
+  readonly host: number;
+  /** Who acts or is affected: host names, `operator`, or `firedrill`. */
+  readonly actor: string;
+  readonly kind: 'fault' | 'command' | 'alert' | 'check' | 'event' | 'defect' | 'wait' | 'violation';
+  readonly text: string;
+  /** Lines below the text, such as commands with their output. */
+  readonly details: readonly string[];
+  /** `file:line` in the user's code. */
+  readonly source?: string;
+  /** How the odds of the failure change at this step or just after it, in words. */
+  readonly jump?: string;
+}
+
+/** How often the same failure follows when the run is kept up to a moment and continued at random. */
+export interface Odds {
+  /** Ascending in time. */
+  readonly points: readonly OddsPoint[];
+  readonly jumps: readonly OddsJump[];
+  /** What the measurement shows, or why it is unclear. */
+  readonly summary: string;
+  readonly isClear: boolean;
+}
+
+export interface OddsPoint {
+  /** All events up to this time were kept. -1: none. */
+  readonly atUs: number;
+  readonly runs: number;
+  readonly failures: number;
+}
+
+/** A significant rise of the odds between two neighbouring points. */
+export interface OddsJump {
+  readonly from: OddsPoint;
+  readonly to: OddsPoint;
+  /** What happened in between. */
+  readonly what: string;
+}
+
+/** Seconds with three decimals, which is enough to tell steps apart. */
+export function secondsText(atUs: number): string {
+  return `${(Math.floor(Math.max(0, atUs) / 1_000) / 1_000).toFixed(3)} s`;
+}
+
+/** A step in one line, without its number and details. */
+export function stepText({ actor, text, source }: Step): string {
+  return `${actor}: ${text}${source === undefined ? '' : ` (${source})`}`;
+}
+
+const ACTOR_WIDTH_MAX = 20;
+
+/** The explanation as lines for a terminal, a log or an error message. */
+export function explanationLines({ headline, steps, notes }: Explanation, paint: Painter = painter(false)): string[] {
+  const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
+  const timeWidth = widthOf(steps.map(({ atUs }) => secondsText(atUs)));
+  const actorWidth = widthOf(steps.map(({ actor }) => actor).filter(({ length }) => length <= ACTOR_WIDTH_MAX));
+  const indent = ' '.repeat(timeWidth + 8);
+  const lines = steps.flatMap((step, index) => {
+    const time = paint.faint(secondsText(step.atUs).padStart(timeWidth));
+    const source = step.source === undefined ? '' : paint.faint(`  [${oneLine(step.source)}]`);
+    const words = `${tone(step, paint)(oneLine(step.text))}${source}`;
+    return [
+      `${String(index + 1).padStart(2)}. ${time}  ${oneLine(step.actor).padEnd(actorWidth)}  ${words}`,
+      ...step.details.map((detail) => `${indent}${oneLine(detail)}`),
+      ...(step.jump === undefined ? [] : [`${indent}${paint.bad(`>>> ${step.jump}`)}`]),
+    ];
+  });
+  return [oneLine(headline), '', ...lines, ...(notes.length === 0 ? [] : ['']), ...notes.map(oneLine)];
+}
+
+function tone({ kind }: Step, paint: Painter): (text: string) => string {
+  if (kind === 'violation') return paint.bad;
+  return kind === 'fault' || kind === 'defect' || kind === 'wait' ? paint.doubtful : (text) => text;
+}
+
+function oneLine(text: string): string {
+  return plainText(text).replaceAll('\n', '\\n');
+}
