@@ -5,7 +5,7 @@ export interface ServerPart {
   /** The name of the function that made it. */
   readonly server: string;
   /** Loads the server's code and starts the real server. It is called once for each host that has this entry. */
-  prepare(host: string): Promise<Server>;
+  prepare(host: string, services: Readonly<Record<string, unknown>>): Promise<Server>;
 }
 
 export function isServerPart(part: unknown): part is ServerPart {

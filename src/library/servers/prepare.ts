@@ -26,7 +26,8 @@ export async function prepareServers(definition: Definition<unknown>): Promise<P
     if (isServerPart(part)) throw new UserError(`the client ${name} is ${part.server}()`, 'list it under `services`');
   const placed: PlacedServer[] = [];
   for (const [host, [name, part]] of Object.entries(definition.services).entries())
-    if (isServerPart(part)) placed.push({ host, name, definedBy: part.server, server: await part.prepare(name) });
+    if (isServerPart(part))
+      placed.push({ host, name, definedBy: part.server, server: await part.prepare(name, definition.services) });
   return placed;
 }
 

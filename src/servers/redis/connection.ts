@@ -1,0 +1,73 @@
+import type { StreamEnd } from '../../node/syscalls.ts';
+import type { Command } from './commands.ts';
+import { Conversation } from './conversation.ts';
+
+/** The simulated TLS is one line in each direction. Plain bytes follow. */
+const TLS_HELLO = 'FIREDRILL-TLS hello ';
+const TLS_ACCEPT = 'FIREDRILL-TLS accept {}\n';
+
+/** A simulated TCP connection of the real server. */
+export class Connection {
+  /** The real server's library knows it by this number. It is negative when the server has opened it. */
+  readonly id: number;
+  readonly end: StreamEnd;
+  readonly conversation: Conversation;
+  /** A replica reads this connection. */
+  isReplica = false;
+  /** What the replica is not sent while it lags. */
+  withheld = '';
+  last: Command | null = null;
+  /** The command that the trace has shown as waiting. */
+  shownWaiting: Command | null = null;
+  /** The MULTI that is open. */
+  transaction: { readonly sinceUs: number; readonly site: string } | null = null;
+  /** The first bytes, for as long as they may be the beginning of TLS. */
+  private opening: string | null;
+  private unsent: Uint8Array[] = [];
+  private isClosing = false;
+
+  constructor(id: number, end: StreamEnd) {
+    this.id = id;
+    this.end = end;
+    this.conversation = new Conversation(id < 0);
+    this.opening = id < 0 ? null : '';
+  }
+
+  /** What is left for the server of bytes that have arrived. */
+  withoutTls(bytes: string): string {
+    if (this.opening === null) return bytes;
+    const text = this.opening + bytes;
+    const mayBeTls = text.startsWith(TLS_HELLO) || TLS_HELLO.startsWith(text);
+    const lineEnd = text.indexOf('\n');
+    this.opening = mayBeTls && lineEnd < 0 ? text : null;
+    if (!mayBeTls) return text;
+    if (lineEnd < 0) return '';
+    this.send(TLS_ACCEPT);
+    return text.slice(lineEnd + 1);
+  }
+
+  send(bytes: string): void {
+    if (bytes === '') return;
+    this.unsent.push(Buffer.from(bytes, 'latin1'));
+    if (this.unsent.length === 1) this.flush();
+  }
+
+  /** Closes the connection when everything has been sent. */
+  close(): void {
+    this.isClosing = true;
+    this.flush();
+  }
+
+  flush(): void {
+    for (let [bytes] = this.unsent; bytes !== undefined; [bytes] = this.unsent) {
+      const result: unknown = this.end.write(bytes);
+      const taken = typeof result === 'number' ? result : bytes.length;
+      if (taken < bytes.length) {
+        this.unsent[0] = bytes.subarray(taken);
+        return;
+      }
+      this.unsent.shift();
+    }
+    if (this.isClosing) this.end.close();
+  }
+}

@@ -1,0 +1,78 @@
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+
+const AOF_FOLDER = 'appendonlydir';
+const MANIFEST = 'appendonly.aof.manifest';
+
+/** The real folder in which the server keeps its snapshot and its append-only file (AOF) during a run. */
+export class DataFolder {
+  /** How much of the newest AOF the server has synced. A power loss can take only what lies behind that. */
+  syncedBytes = 0;
+  private readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  /** Leaves only the configuration. */
+  reset(config: string): void {
+    rmSync(this.path, { recursive: true, force: true });
+    mkdirSync(this.path);
+    writeFileSync(join(this.path, 'redis.conf'), config);
+    this.syncedBytes = 0;
+  }
+
+  /** Cuts the AOF. `keep` chooses how many of its unsynced bytes have reached the disk. Returns how many are lost. */
+  losePower(keep: (unsyncedBytes: number) => number): number {
+    const folder = join(this.path, AOF_FOLDER);
+    const manifest = existsSync(join(folder, MANIFEST)) ? readFileSync(join(folder, MANIFEST), 'utf8') : '';
+    const newest = [...manifest.matchAll(/^file (\S+) .*type i\b/gm)].at(-1)?.[1];
+    const unsynced = newest === undefined ? 0 : statSync(join(folder, newest)).size - this.syncedBytes;
+    if (unsynced <= 0) return 0;
+    const kept = keep(unsynced);
+    this.syncedBytes += kept;
+    truncateSync(join(folder, newest!), this.syncedBytes);
+    return unsynced - kept;
+  }
+
+  snapshot(): Buffer {
+    return readFileSync(join(this.path, 'dump.rdb'));
+  }
+
+  /** Makes a snapshot all that the next start finds. With an AOF, the server loads the snapshot as the AOF's base. */
+  replaceBy(snapshot: Buffer, hasAof: boolean): void {
+    for (const name of readdirSync(this.path))
+      if (name !== 'redis.conf') rmSync(join(this.path, name), { recursive: true });
+    this.syncedBytes = 0;
+    const base = 'appendonly.aof.1.base.rdb';
+    if (hasAof) {
+      mkdirSync(join(this.path, AOF_FOLDER));
+      writeFileSync(join(this.path, AOF_FOLDER, MANIFEST), `file ${base} seq 1 type b\n`);
+    }
+    writeFileSync(hasAof ? join(this.path, AOF_FOLDER, base) : join(this.path, 'dump.rdb'), snapshot);
+  }
+
+  /** Takes away the snapshot that replication or SAVE has left, for a server that is to keep nothing. */
+  dropSnapshot(): void {
+    rmSync(join(this.path, 'dump.rdb'), { force: true });
+  }
+
+  /** The last lines of the server's log, without the process id and time before each. */
+  logTail(): string {
+    const path = join(this.path, 'log');
+    const lines = existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];
+    return lines
+      .slice(-3)
+      .join('\n')
+      .replace(/^.*? [#*] /gm, '');
+  }
+}

@@ -1,0 +1,276 @@
+import type { StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { MS } from '../../sim/time.ts';
+import type { ServerHost } from '../server.ts';
+import { Alarm } from './alarm.ts';
+import {
+  asDefaultUser,
+  type Command,
+  classOf,
+  isReplicaRequest,
+  needsTimers,
+  setsPasswords,
+  TIMED_SETTINGS,
+  unsupportedIn,
+  withoutAllocatorFigures,
+} from './commands.ts';
+import type { Settings } from './config.ts';
+import { Connection } from './connection.ts';
+import { AFTER, BEFORE } from './faults.ts';
+import type { RealRedis } from './real.ts';
+import { KIND, type LinkRecord } from './records.ts';
+import { decode, ErrorReply, encode, endOfReply, INCOMPLETE, type Reply, toBytes } from './resp.ts';
+import { showAnswer, showLoss, showMessage, showWaiting } from './trace.ts';
+import { commandText } from './words.ts';
+
+/** The number of firedrill's own connection, far from those of clients. */
+const OWN = 2_000_000_000;
+/** A server that has ended by itself is started again after so long, as any service is. */
+const RESTART_US = 100 * MS;
+const UNSUPPORTED_REMEDY = 'it would make the run depend on the real machine; docs/redis.md lists these commands';
+
+/** What the starts of a host share in one run. */
+export interface RunState {
+  readonly real: RealRedis;
+  readonly settings: Settings;
+  /** How many connections the host has had. */
+  sessions: number;
+}
+
+/** Stands between the simulated network and the real server, from one start of the host to its next crash. */
+export class Front {
+  readonly connections = new Map<number, Connection>();
+  /** Called when a new server process has started. */
+  onBoot = (): void => {};
+  private readonly host: ServerHost;
+  private readonly state: RunState;
+  private readonly real: RealRedis;
+  private readonly alarm: Alarm;
+  private checksPasswords = false;
+  private isRestarting = false;
+  /** What the server has reported to clients while it answered firedrill's own connection. */
+  private undelivered: LinkRecord[] = [];
+
+  constructor(host: ServerHost, state: RunState) {
+    this.host = host;
+    this.state = state;
+    this.real = state.real;
+    this.alarm = new Alarm(host, state.settings, () => this.run());
+    host.listen(state.settings.port, (end) => this.accept(end));
+  }
+
+  /** Starts the real server unless it runs. This waits for the first client, because many restarts never get one. */
+  boot(keepsSnapshot = false): void {
+    if (this.real.isUp) return;
+    const { config, replicaOf, persist } = this.state.settings;
+    if (persist === 'none' && !('save' in config) && !keepsSnapshot) this.real.data.dropSnapshot();
+    this.isRestarting = false;
+    this.checksPasswords = 'requirepass' in config || 'user' in config;
+    this.alarm.isExact = replicaOf !== undefined || Object.keys(config).some((name) => TIMED_SETTINGS.test(name));
+    const report = this.real.start(this.host.random(), this.host);
+    if (!this.real.isUp) throw new Error(`Redis does not start again: ${this.real.lastWords()}`);
+    this.deliver(report, true);
+    this.onBoot();
+  }
+
+  /** Kills the real server. Its clients' connections are reset. */
+  kill(): void {
+    this.real.kill();
+    this.alarm.cancel();
+    this.undelivered = [];
+    for (const { end } of this.connections.values()) end.reset();
+    this.connections.clear();
+  }
+
+  /** Lets the server do what is queued, at the present time. */
+  run(doing = (): string => 'its timers', isBusy = false): void {
+    if (this.real.isUp) this.deliver(this.real.run(this.host, doing), isBusy);
+  }
+
+  /**
+   * Runs commands on a connection of firedrill's own, which no fault hits and no trace shows. No time passes, and nothing
+   * is sent to clients before the next `run`. So it may be called during an event of another host.
+   */
+  ask(...commands: (readonly (string | number)[])[]): Reply[] {
+    const { real } = this;
+    const { requirepass } = this.state.settings.config;
+    const login = requirepass === undefined ? [] : [['AUTH', toBytes(String(requirepass))]];
+    const doing = (): string =>
+      commands.map((words) => commandText({ name: `${words[0]}`, words: words.map(String), site: '' })).join('; ');
+    real.queue(KIND.OPEN, OWN, '127.0.0.1 1');
+    real.queue(KIND.DATA, OWN, [...login, ...commands].map(encode).join(''));
+    const report = real.run(null, doing);
+    real.queue(KIND.CLOSE, OWN);
+    if (real.isUp) report.push(...real.run(null, doing));
+    this.undelivered.push(...report.filter(({ id }) => id !== OWN));
+    const text = report.map(({ kind, id, text }) => (kind === KIND.DATA && id === OWN ? text : '')).join('');
+    let at = 0;
+    const replies = [...login, ...commands].map((): Reply => {
+      const end = endOfReply(text, at);
+      if (end === INCOMPLETE) return new ErrorReply('the command waits, and no time passes here');
+      return decode(text.slice(at, (at = end)));
+    });
+    return replies.slice(login.length);
+  }
+
+  /** Sends the replicas what they have missed, unless they still lag. */
+  feedReplicas(): void {
+    if (this.host.inForce('redis.replica-lag') || this.host.inForce('redis.failover')) return;
+    for (const connection of this.connections.values()) {
+      connection.send(connection.withheld);
+      connection.withheld = '';
+    }
+  }
+
+  private accept(end: StreamEnd): StreamEvents {
+    const connection = new Connection(++this.state.sessions, end);
+    const onOpen = (): void => {
+      if (this.isRestarting) end.reset();
+      else {
+        this.boot();
+        this.connections.set(connection.id, connection);
+        this.real.queue(KIND.OPEN, connection.id, `${end.remote.address} ${end.remote.port}`);
+      }
+    };
+    return this.eventsOf(() => connection, onOpen);
+  }
+
+  /** The server connects to its primary, or to the target of MIGRATE. */
+  private connect(id: number, target: string): void {
+    const [port, name = ''] = target.split(' ');
+    const address = this.host.resolve(name);
+    if (address === null) {
+      this.real.queue(KIND.CLOSE, id);
+      return;
+    }
+    const onOpen = (): void => {
+      this.real.queue(KIND.OPEN, id, `${address} ${port}`);
+      this.run();
+    };
+    const end = this.host.connect(
+      { address, port: Number(port) },
+      this.eventsOf(() => connection, onOpen),
+    );
+    const connection: Connection = new Connection(id, end);
+    this.connections.set(id, connection);
+  }
+
+  private eventsOf(connection: () => Connection, onOpen: () => void): StreamEvents {
+    const onEnd = (): void => {
+      if (this.connections.get(connection().id) !== connection()) return;
+      this.real.queue(KIND.CLOSE, connection().id);
+      this.run();
+    };
+    return {
+      onOpen,
+      onData: (bytes: Uint8Array, site = '') => this.receive(connection(), bytes, site),
+      onDrain: () => connection().flush(),
+      onEnd,
+      onError: onEnd,
+    };
+  }
+
+  private receive(connection: Connection, data: Uint8Array, site: string): void {
+    const { host } = this;
+    const { conversation, id, end } = connection;
+    if (this.connections.get(id) !== connection) return;
+    const text = connection.withoutTls(Buffer.from(data.buffer, data.byteOffset, data.length).toString('latin1'));
+    let passed = '';
+    let lost: [Command, FaultPlan] | undefined;
+    for (const { command, bytes } of conversation.requests(text, site, host.monotonicUs(), host.trueUs())) {
+      const unsupported = command === null ? '' : unsupportedIn(command);
+      if (unsupported !== '') return void host.unsupported(`Redis's ${unsupported}`, site, UNSUPPORTED_REMEDY);
+      const fault = command === null ? undefined : host.pass(BEFORE, classOf(command), end);
+      if (fault !== undefined) {
+        lost = [command!, fault];
+        break;
+      }
+      passed += (command && this.admit(connection, command)) ?? bytes;
+    }
+    if (passed !== '') {
+      this.real.queue(KIND.DATA, id, passed);
+      this.run(() => conversation.unanswered.slice(0, 5).map(commandText).join('; ') || 'replication', true);
+    }
+    if (lost === undefined || !this.connections.has(id)) return;
+    showLoss(host, connection, lost[0]);
+    this.cut(connection, lost[1]);
+    this.run();
+  }
+
+  /** Takes note of a command on its way to the server. Returns other bytes for it, or null. */
+  private admit(connection: Connection, command: Command): string | null {
+    connection.conversation.expect(command);
+    connection.last = command;
+    connection.isReplica ||= isReplicaRequest(command.name);
+    this.alarm.isExact ||= needsTimers(command);
+    this.checksPasswords ||= setsPasswords(command);
+    const login = this.checksPasswords ? null : asDefaultUser(command);
+    return login && encode(login);
+  }
+
+  private deliver(report: readonly LinkRecord[], isBusy: boolean): void {
+    const output = new Map<number, string>();
+    const closed: number[] = [];
+    for (const { kind, id, text } of [...this.undelivered.splice(0), ...report]) {
+      if (kind === KIND.DATA) output.set(id, (output.get(id) ?? '') + text);
+      else if (kind === KIND.CLOSE) closed.push(id);
+      else if (kind === KIND.CONNECT) this.connect(id, text);
+    }
+    // The server's order of connections can depend on their addresses in memory.
+    const cut = [...output].sort(([left], [right]) => left - right).filter(([id, text]) => !this.reply(id, text));
+    for (const id of closed) {
+      this.connections.get(id)?.close();
+      this.connections.delete(id);
+    }
+    if (this.host.isRecording) for (const connection of this.connections.values()) showWaiting(this.host, connection);
+    if (!this.real.isUp) this.restartLater(report.at(-1)!.id);
+    else if (cut.length > 0) this.run();
+    else this.alarm.set(this.real.timerMs, this.connections.values(), isBusy);
+  }
+
+  /** Passes the server's output on. Returns false when a fault has cut the connection instead. */
+  private reply(id: number, text: string): boolean {
+    const { host } = this;
+    const connection = this.connections.get(id);
+    if (connection === undefined) return true;
+    let passed = '';
+    let fault: FaultPlan | undefined;
+    for (const { command, bytes } of connection.conversation.responses(text, host.monotonicUs())) {
+      if (command === null) showMessage(host, connection, bytes);
+      else {
+        fault ??= host.pass(AFTER, classOf(command), connection.end);
+        showAnswer(host, connection, command, bytes, fault !== undefined);
+      }
+      if (fault === undefined) passed += command === null ? bytes : withoutAllocatorFigures(command, bytes);
+    }
+    if (connection.isReplica) {
+      connection.withheld += passed;
+      this.feedReplicas();
+    } else connection.send(passed);
+    if (fault !== undefined) this.cut(connection, fault);
+    return fault === undefined;
+  }
+
+  private cut(connection: Connection, { params }: FaultPlan): void {
+    if (params['by'] === 'close') connection.close();
+    else connection.end.reset();
+    this.connections.delete(connection.id);
+    this.real.queue(KIND.CLOSE, connection.id);
+  }
+
+  /** The server ends on SHUTDOWN, and when it cannot write an append-only file that it must sync. */
+  private restartLater(code: number): void {
+    if (code > 1)
+      throw new UserError(
+        `the real Redis crashed with code ${code}: ${this.real.lastWords()}`,
+        'try another version of the server, and report the seed to firedrill',
+      );
+    this.host.note(`exits with ${code}${code === 0 ? '' : `: ${this.real.lastWords().split('\n').at(-1)}`}`, '');
+    for (const connection of this.connections.values()) connection.close();
+    this.connections.clear();
+    this.alarm.cancel();
+    this.isRestarting = true;
+    this.host.after(RESTART_US, () => this.boot());
+  }
+}
