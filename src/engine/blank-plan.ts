@@ -77,3 +77,18 @@ export function blankPlan(system: string, seed: number, cluster: Partial<Cluster
     rarities: false,
   };
 }
+
+/** Keys of scenario files that every plan of version 1 has a place for, and only a system on VSR reads. */
+export const VSR_KEYS: readonly string[] = [
+  ...['journal_slots', 'slot', 'checkpoint_ops', 'pipeline', 'sessions', 'prepare_retry', 'standbys', 'naming'].map(
+    (key) => `cluster.${key}`,
+  ),
+  'load.kind',
+  'load.streams',
+  'batching',
+  'compaction',
+  'hosts',
+];
+
+/** The same for systems that elect a leader. */
+export const ELECTION_KEYS: readonly string[] = ['cluster.heartbeat', 'cluster.election_timeout'];

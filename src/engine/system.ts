@@ -55,6 +55,8 @@ export interface System {
   readonly otherMarks?: readonly string[];
   /** Kinds of faults that only it can suffer (`ownKind`). */
   readonly faults?: readonly FaultKind[];
+  /** Keys of scenario files that it never reads, as in `cluster.slot`. `lint` warns of them. */
+  readonly ignores?: readonly string[];
   /** What plans may switch off (`guards_off`). */
   readonly guards: readonly string[];
   /** Bugs that can be planted in it, each with the property that must catch it. */

@@ -6,6 +6,7 @@ import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../in
 import { FILE_KINDS, type FileKind, kindOfText } from '../../input/file-kind.ts';
 import { readLines, readText } from '../../input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { ignoredKeys } from '../../scenarios/format/ignored-keys.ts';
 import { readBundle } from '../bundles/bundle.ts';
 import { readHistoryFile } from '../check-history/read.ts';
 import type { Engine } from '../engine.ts';
@@ -85,8 +86,10 @@ async function read(
       };
     });
   }
+  if (kind === 'scenario' && !holdsPlan(file))
+    return [...ignoredKeys(readText(file, kind), file, reader.read(file).scenario.system)];
   const readers = {
-    scenario: () => (holdsPlan(file) ? readPlanScenario(file) : reader.read(file)),
+    scenario: () => readPlanScenario(file),
     policy: async () => readPolicy(readText(file, kind), file, policyNames((await engine.source()).list())),
     configuration: () => readConfig(readText(file, kind), file),
     plan: () => readPlanFile(file),

@@ -1,3 +1,4 @@
+import { ELECTION_KEYS, VSR_KEYS } from '../../engine/blank-plan.ts';
 import type { System } from '../../engine/system.ts';
 import { drawLiteralPlan, drawPlan } from './drawn/plans.ts';
 import { PROCEDURES } from './drawn/procedures.ts';
@@ -26,6 +27,7 @@ export const AITBC: System = {
   faults: [...POD_FAULTS, ...STORE_FAULTS, ...DISK_FAULTS, ...PROCEDURES],
   marks: MARKS,
   otherMarks: OTHER_MARKS,
+  ignores: [...VSR_KEYS, ...ELECTION_KEYS, 'load.body_min', 'load.body_max', 'load.reads', 'load.retry'],
   guards: GUARDS,
   mutants: MUTANTS,
   meanings: MEANINGS,

@@ -1,3 +1,4 @@
+import { ELECTION_KEYS, VSR_KEYS } from '../../engine/blank-plan.ts';
 import type { System } from '../../engine/system.ts';
 import { drawPlan } from './drawn.ts';
 import { FAULTS } from './faults/kinds.ts';
@@ -48,6 +49,7 @@ export const OFFLOAD: System = {
     'spark-out-of-memory',
     'clickhouse-optimized',
   ],
+  ignores: [...VSR_KEYS.filter((key) => !key.startsWith('load.')), ...ELECTION_KEYS, 'load', 'deployment'],
   guards: GUARDS,
   mutants: MUTANTS,
   meanings: {

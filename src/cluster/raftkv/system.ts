@@ -1,3 +1,4 @@
+import { VSR_KEYS } from '../../engine/blank-plan.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { nodeName } from './config.ts';
@@ -27,6 +28,7 @@ export const RAFTKV: System = {
   limits: planLimits,
   draw: drawPlan,
   faults: [...OPERATOR_STEPS, ...REHEARSAL_FAULTS],
+  ignores: VSR_KEYS,
   guards: DEFECTS.map(([guard]) => guard),
   mutants: MUTANTS,
   meanings: { ...MEANINGS, ...PROCEDURE_MEANINGS },

@@ -207,7 +207,7 @@ const instruction = text.describe('where the document gives the instruction; var
 
 export const scenarioSchema = z.strictObject({
   id: id.describe('id of the catalogue; the name of the file'),
-  system: name,
+  system: name.toLowerCase(),
   title: text,
   severity: z.string().regex(/^P[0-4]$/, 'is not P0 to P4'),
   covers: z.array(id).min(1, 'is empty').describe('ids of the catalogue that this file rehearses'),
