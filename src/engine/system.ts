@@ -2,7 +2,6 @@ import type { FaultKind } from '../faults/kind.ts';
 import type { ZoneName } from '../faults/surface.ts';
 import type { PlanMistake } from '../plan/contradictions.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import type { Finding } from '../plan/result.ts';
 import type { Decisions } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
@@ -64,7 +63,7 @@ export interface System {
   /** What it means when one of its properties fails, by id. An id means the same in every system that has it. */
   readonly meanings: Readonly<Record<string, string>>;
   /** The whole of a recorded run in its own words, a line each. */
-  story?(plan: RunPlan, records: readonly TraceRecord[], finding?: Finding): string[];
+  story?(plan: RunPlan, records: readonly TraceRecord[]): string[];
   /** Its words for the explanation of a failure. Absent: faults, commands, alerts and the finding are all there is. */
   readonly narrator?: Narrator;
   readonly shrinking?: Shrinking;

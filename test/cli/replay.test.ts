@@ -63,7 +63,7 @@ describe('a bundle with parts missing', () => {
 
 describe('replay', () => {
   it('reproduces, shows the trace around the failure, and exits as the run itself', async () => {
-    const { code, out } = await start(await bundleFile('a.json', broken));
+    const { code, out } = await start(await bundleFile('a.json', broken), { raw: true });
     expect(code).toBe(1);
     expect(out).toContain('reproduced: hash 0000000500000001, 3500 events');
     const lines = out.split('\n');

@@ -86,7 +86,7 @@ describe('a state machine that counts seconds', () => {
     const strikes = [{ fault: 'process.crash', host: 's', atMs: 3_500 }];
     const keepsUp = (seconds: number, nowUs: number) => nowUs > 9e6 || seconds >= nowUs / 1e6 - 1;
     await judged('always', keepsUp);
-    await expect(judged('always', keepsUp, { strikes })).rejects.toThrow('FAULT process.crash');
+    await expect(judged('always', keepsUp, { strikes })).rejects.toThrow('fault process.crash');
   });
 });
 

@@ -1,8 +1,11 @@
 /** A failed run, shrunk and put into words. It is loaded at the first failure. */
+
 import { shrink } from '../../campaign/shrink/shrink.ts';
 import type { System } from '../../engine/system.ts';
+import { explain } from '../../explain/explain.ts';
+import { countText } from '../../explain/words.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { decisionText } from '../../report/story.ts';
+import { explanationLines } from '../../report/explanation.ts';
 import { NotRepeatable, RunFailure } from '../results.ts';
 import { headline } from './seeds.ts';
 import { runOn } from './system.ts';
@@ -32,19 +35,14 @@ export async function failureOf(
       `seed ${plan.seed} failed, and went otherwise when it ran again: does a check or a process keep something between runs?`,
     );
   const { plan: minimal, finding, counts } = shrunk.minimal;
-  const { records, result } = await runOn(system, minimal, { recording: true });
-  const chances = (minimal.decisions ?? [])
-    .slice(0, 4)
-    .map((decision) => `  ${decisionText(decision, (host) => system.hosts(plan)[host]?.name ?? '')}`);
+  const recorded = await runOn(system, minimal, { recording: true });
   const lines = [
     `seed ${plan.seed} fails: ${headline(finding)}`,
-    `It takes ${counts.faults} of its ${plan.faults.length} faults${counts.decisions > 0 ? `, and ${counts.decisions} of its chance decisions:` : '.'}`,
-    ...chances,
+    ...explanationLines(explain(system, recorded, finding)),
     '',
-    ...(system.story?.(minimal, records, finding) ?? []),
-    '',
+    `Shrunk from ${countText(plan.faults.length, 'fault')} to ${counts.faults}.`,
     `The whole run: (await replay(system, ${plan.seed})).story`,
-    ...ending(result),
+    ...ending(recorded.result),
   ];
   return new RunFailure(lines.join('\n'), plan.seed, finding.site);
 }

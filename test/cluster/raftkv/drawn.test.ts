@@ -5,7 +5,8 @@ import { MEANINGS } from '../../../src/cluster/raftkv/judges/judges.ts';
 import { MARKS } from '../../../src/cluster/raftkv/marks.ts';
 import { MUTANTS } from '../../../src/cluster/raftkv/mutants.ts';
 import { planLimits } from '../../../src/cluster/raftkv/settings.ts';
-import { story } from '../../../src/cluster/raftkv/subject/story.ts';
+import { RAFTKV } from '../../../src/cluster/raftkv/system.ts';
+import { explainRun } from '../../../src/explain/explain.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { readPlan } from '../../../src/plan/plan-file.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
@@ -96,6 +97,7 @@ it.each([
   const plan = { ...drawPlan(seed), profile: 'as_built' };
   const { result, records } = await runPlan(plan, { recording: true });
   expect(result.findings[0]?.site).toBe(site);
-  expect(story(plan, records, result.findings[0])[0]).toContain(mended);
+  const defects = explainRun(RAFTKV, { result, records })?.steps.filter(({ kind }) => kind === 'defect');
+  expect(defects?.map(({ text }) => text).join()).toContain(mended);
   expect((await run({ ...plan, settings: { ...plan.settings, mended } })).findings[0]?.site).not.toBe(site);
 });
