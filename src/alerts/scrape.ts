@@ -14,6 +14,8 @@ export class ScrapeTarget {
   private readonly store: SeriesStore;
   private readonly targetLabels: Labels;
   private readonly seenAtScrape = new Map<Series, number>();
+  /** The samples of the last answer with their series. The next answer mostly lists the same ones in the same order. */
+  private last: (readonly [Sample, Series])[] = [];
   private scrapeCount = 0;
 
   /** `labels` are the target's own, usually `instance` and `job`. */
@@ -28,10 +30,16 @@ export class ScrapeTarget {
    */
   answered(timeUs: Us, samples: readonly Sample[]): void {
     this.scrapeCount++;
-    for (const sample of samples) {
-      const series = this.store.append(sample.name, this.withTarget(sample), timeUs, sample.value);
+    this.last = samples.map((sample, index) => {
+      const [before, known] = this.last[index] ?? [];
+      // The store forgets a series only when it has no sample left.
+      const isKnown = before !== undefined && known !== undefined && known.length > 0 && isSameSeries(before, sample);
+      const series = isKnown
+        ? this.store.extend(known, timeUs, sample.value)
+        : this.store.append(sample.name, this.withTarget(sample), timeUs, sample.value);
       this.seenAtScrape.set(series, this.scrapeCount);
-    }
+      return [sample, series];
+    });
     this.markMissing(timeUs);
     this.store.append('up', this.targetLabels, timeUs, 1);
   }
@@ -67,4 +75,9 @@ export class ScrapeTarget {
       this.store.markStale(series, timeUs);
     }
   }
+}
+
+function isSameSeries(one: Sample, other: Sample): boolean {
+  if (one.name !== other.name || one.labels.length !== other.labels.length) return false;
+  return one.labels.every((pair, index) => pair[0] === other.labels[index]![0] && pair[1] === other.labels[index]![1]);
 }

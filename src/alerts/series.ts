@@ -126,7 +126,11 @@ export class SeriesStore {
    * that is not after the series' newest sample.
    */
   append(name: string, labels: Labels, timeUs: Us, value: number): Series {
-    const series = this.find(name, labels) ?? this.create(name, labels);
+    return this.extend(this.find(name, labels) ?? this.create(name, labels), timeUs, value);
+  }
+
+  /** Adds one sample to a series that the store has. */
+  extend(series: Series, timeUs: Us, value: number): Series {
     this.write(series, timeUs, value, false);
     return series;
   }

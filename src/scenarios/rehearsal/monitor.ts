@@ -76,8 +76,8 @@ export class Monitor {
   private scrape(target: Target, series: ScrapeTarget): void {
     const { network, nowUs } = this.world;
     const cut = network.isCut(this.host, target.host) || network.isCut(target.host, this.host);
-    const samples = (cut ? null : target.scrape())?.map((sample) => ({ ...sample, labels: labelsOf(sample.labels) }));
-    if (samples === undefined) series.failed(nowUs);
+    const samples = cut ? null : target.scrape();
+    if (samples === null) series.failed(nowUs);
     else series.answered(nowUs, samples);
   }
 
