@@ -64,6 +64,7 @@ variants:
       as_built: {fails: [INV-HEIGHT-MONO, INV-JOB-ONCE], because: amb-ephemeral-chain or amb-claim-race}
   literal:
     title: Scale the chain to 3
+    instruction: High CPU/Memory Usage, recovery action 1 (Scale Services)
     resolve:
       - id: scale
         run: kubectl scale deployment/blockchain-node --replicas=3 -n default

@@ -63,6 +63,7 @@ variants:
       as_built: {fails: [INV-JOB-KEPT, INV-JOB-ONCE], because: amb-inflight-claim or amb-claim-race}
   literal:
     title: The unit comes back, and the job that was being claimed stays RUNNING
+    instruction: Coordinator API Outage, immediate action 4 (Quick restart)
     guards_off: [requeue, result-retry]
     resolve:
       - id: restart
@@ -71,7 +72,7 @@ variants:
       - id: verify-api
         on: coordinator-0
         run: |
-          curl -f http://localhost:8203/v1/health &&
+          curl -f http://localhost:8203/health &&
             curl -X GET http://localhost:8203/v1/jobs -H "X-API-Key: test-key"
     fails: {property: INV-JOB-KEPT, adversary: [kill], seeds: every}
     in:

@@ -71,6 +71,7 @@ variants:
       as_built: {fails: [INV-JOB-KEPT, INV-JOB-ONCE], because: amb-inflight-claim or amb-claim-race}
   literal:
     title: The pods come back, and the job that was being claimed stays RUNNING for ever
+    instruction: Coordinator API Outage, immediate action 4 (Quick restart)
     guards_off: [requeue, result-retry]
     resolve:
       - id: restart

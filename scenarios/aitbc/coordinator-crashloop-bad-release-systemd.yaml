@@ -74,5 +74,6 @@ recovered: {within: 2m}
 must_reach: ['alert:CoordinatorDown', request-failed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-JOB-KEPT, INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-inflight-claim or amb-result-not-retried or amb-redis-restart-loss at the closing restart or amb-claim-race}

@@ -74,6 +74,7 @@ variants:
       as_built: {fails: [INV-JOB-KEPT, INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-inflight-claim or amb-result-not-retried or amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Restart, then undo, which keeps the bad image
+    instruction: Coordinator API Outage, recovery action 3 (Rollback Deployment)
     resolve:
       - id: restart
         run: kubectl rollout restart deployment/coordinator -n default

@@ -72,6 +72,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
   literal:
     title: Restart, and verify by the health route
+    instruction: Coordinator API Outage, Verification
     guards_off: [health-asks-database]
     resolve:
       - id: restart

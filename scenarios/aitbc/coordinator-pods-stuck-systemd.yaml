@@ -61,14 +61,6 @@ recovered: {within: 2m}
 must_reach: ['alert:PlaybookErrorRateCritical', request-failed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-JOB-ONCE, INV-REDIS-CLASS], because: amb-claim-race or amb-redis-restart-loss at the closing restart}
-  literal:
-    title: Verify by the health route
-    resolve:
-      - id: verify-api
-        on: coordinator-0
-        run: curl -f http://localhost:8203/v1/health
-    fails: {property: INV-VERIFY, adversary: [hang], seeds: every}
-    in:
-      as_built: {fails: [INV-VERIFY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

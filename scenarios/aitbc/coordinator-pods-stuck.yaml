@@ -67,6 +67,7 @@ variants:
       as_built: {fails: [INV-JOB-KEPT, INV-JOB-ONCE, INV-REDIS-CLASS], because: amb-inflight-claim or amb-result-not-retried or amb-claim-race or amb-redis-restart-loss at the closing restart}
   literal:
     title: Force-delete by label
+    instruction: Coordinator API Outage, recovery action 2 (Manual Pod Deletion)
     resolve:
       - id: force-delete
         run: kubectl delete pods -n default -l app.kubernetes.io/name=coordinator --force --grace-period=0

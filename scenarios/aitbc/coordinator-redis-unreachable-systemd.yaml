@@ -64,13 +64,14 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Restart, and verify by a local PONG
+    instruction: Redis Failure, Verification
     resolve:
       - id: restart
         on: coordinator-0
         run: systemctl restart aitbc-coordinator-api
       - id: verify-redis
         on: redis-0
-        run: redis-cli ping && curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/v1/health
+        run: redis-cli ping && curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/health
         expect: {match: ['PONG']}
     fails: {property: INV-VERIFY, adversary: [block], seeds: every}
     in:

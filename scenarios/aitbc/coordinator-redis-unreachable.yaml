@@ -63,6 +63,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Verify with redis-cli in the coordinator's pod
+    instruction: Redis Failure, Verification
     guards_off: [pod-tools]
     resolve:
       - *restore-policy

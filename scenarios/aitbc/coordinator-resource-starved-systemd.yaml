@@ -63,6 +63,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Restart, and verify by the health route
+    instruction: Coordinator API Outage, Verification
     resolve:
       - id: restart
         on: coordinator-0
@@ -70,7 +71,7 @@ variants:
       - id: verify-api
         on: coordinator-0
         run: |
-          curl -f http://localhost:8203/v1/health &&
+          curl -f http://localhost:8203/health &&
             curl -X GET http://localhost:8203/v1/jobs -H "X-API-Key: test-key"
     fails: {property: INV-VERIFY, adversary: [surge], seeds: every}
     in:

@@ -63,6 +63,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Scale to 5, from 6
+    instruction: Coordinator API Outage, recovery action 1 (Scale Up)
     resolve:
       - id: scale
         run: kubectl scale deployment/coordinator --replicas=5 -n default

@@ -71,6 +71,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Patch the container coordinator
+    instruction: High CPU/Memory Usage, recovery action 2 (Increase Resource Limits)
     guards_off: [runbook-names]
     resolve:
       - id: raise-limit

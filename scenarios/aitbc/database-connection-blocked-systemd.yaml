@@ -76,6 +76,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Restart, and verify on the host
+    instruction: Database Failure, Verification
     guards_off: [health-asks-database]
     resolve:
       - id: restart
@@ -85,7 +86,7 @@ variants:
           sleep 1
       - id: verify-database
         on: postgresql-0
-        run: psql -U aitbc -c "SELECT 1;" && curl -f http://coordinator:8203/v1/health
+        run: psql -U aitbc -c "SELECT 1;" && curl -f http://coordinator:8203/health
     fails: {property: INV-VERIFY, adversary: [block], seeds: every}
     in:
       as_built: {fails: [INV-VERIFY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -73,6 +73,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
   literal:
     title: Kill idle connections, and verify by the health route
+    instruction: Database Failure, Verification
     guards_off: [health-asks-database]
     resolve:
       - id: kill-idle

@@ -58,6 +58,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Kill idle connections, and verify by SELECT 1
+    instruction: Database Failure, Verification
     resolve:
       - id: kill-idle
         on: postgresql-0

@@ -61,6 +61,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
   literal:
     title: Kill idle connections
+    instruction: Database Failure, recovery action 1 (Kill Idle Connections)
     resolve:
       - id: kill-idle
         run: kubectl exec -n default deployment/postgresql -- psql -U aitbc -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle' AND query_start < now() - interval '1 hour';"

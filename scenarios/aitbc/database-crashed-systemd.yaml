@@ -5,7 +5,8 @@ title: The primary has crashed; restart its unit
 severity: P0
 covers: [database-crashed]
 why: >-
-  A restart in place loses nothing. The next action of the runbook, done as well, makes a second primary.
+  A restart in place loses nothing. The runbook's promotion is only for a primary that has failed for good: here it
+  would make a second primary.
 cluster: {replicas: 1, clients: 2}
 deployment: {platform: systemd}
 load: {think_min: 3s, think_max: 7s}
@@ -61,15 +62,6 @@ recovered: {within: 3m}
 must_reach: ['alert:PlaybookServiceDown', postgres-recovered]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Restart, and promote
-    resolve:
-      - *restart
-      - id: promote
-        on: postgresql-replica-0
-        run: pg_ctl promote -D /var/lib/postgresql/data
-    fails: {property: INV-DB-ONE-PRIMARY, adversary: [crash], seeds: every}
-    in:
-      as_built: {fails: [INV-DB-ONE-PRIMARY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -67,6 +67,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
   literal:
     title: Rolling restart on a volume for one pod
+    instruction: Database Failure, recovery action 2 (Restart PostgreSQL)
     guards_off: [recreate-database]
     resolve:
       - id: restart

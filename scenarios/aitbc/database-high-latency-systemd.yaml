@@ -68,6 +68,7 @@ variants:
       as_built: {fails: [INV-JOB-KEPT, INV-JOB-ONCE], because: amb-inflight-claim or amb-result-not-retried or amb-claim-race}
   literal:
     title: Kill idle connections, and verify on the host
+    instruction: Database Failure, Verification
     guards_off: [health-asks-database]
     resolve:
       - id: kill-idle
@@ -75,7 +76,7 @@ variants:
         run: psql -U postgres -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle' AND query_start < now() - interval '1 hour';"
         expect: {match: ['\(0 rows\)']}
       - id: verify-database
-        run: ssh postgresql-0 'psql -U aitbc -c "SELECT 1;"' && curl -f http://coordinator:8203/v1/health
+        run: ssh postgresql-0 'psql -U aitbc -c "SELECT 1;"' && curl -f http://coordinator:8203/health
     fails: {property: INV-VERIFY, adversary: [delay], seeds: every}
     in:
       as_built: {fails: [INV-VERIFY, INV-JOB-KEPT, INV-JOB-ONCE], because: as in intended or amb-inflight-claim or amb-result-not-retried or amb-claim-race}

@@ -67,6 +67,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-KEPT, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-inflight-claim or amb-result-not-retried or amb-claim-race}
   literal:
     title: Kill idle connections, and verify without a time limit
+    instruction: Database Failure, Verification
     guards_off: [health-asks-database]
     resolve:
       - id: kill-idle

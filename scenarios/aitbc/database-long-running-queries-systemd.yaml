@@ -59,6 +59,7 @@ variants:
       as_built: {fails: [INV-JOB-ONCE], because: amb-post-not-idempotent or amb-claim-race}
   literal:
     title: Kill idle connections, and verify by SELECT 1
+    instruction: Database Failure, Verification
     resolve:
       - id: kill-idle
         on: postgresql-0
@@ -66,7 +67,7 @@ variants:
         expect: {match: ['\(0 rows\)']}
       - id: verify-database
         on: postgresql-0
-        run: psql -U aitbc -c "SELECT 1;" && curl -f http://coordinator:8203/v1/health
+        run: psql -U aitbc -c "SELECT 1;" && curl -f http://coordinator:8203/health
     fails: {property: INV-VERIFY, adversary: [report], seeds: every}
     in:
       as_built: {fails: [INV-VERIFY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -95,6 +95,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Promote
+    instruction: Database Failure, recovery action 3 (Failover to Replica)
     resolve:
       - id: promote
         on: postgresql-replica-0

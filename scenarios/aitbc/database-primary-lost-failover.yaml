@@ -84,6 +84,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
   literal:
     title: Promote
+    instruction: Database Failure, recovery action 3 (Failover to Replica)
     resolve:
       - *promote
     fails: {property: INV-DB-ACKED, adversary: [lag, lost], seeds: every}

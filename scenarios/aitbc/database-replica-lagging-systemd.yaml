@@ -5,7 +5,7 @@ title: The replica lags; restart its unit, and do not promote it
 severity: P2
 covers: [database-replica-lagging]
 why: >-
-  The one action that the runbook has for the replica makes a second primary.
+  The runbook has no action for a replica that lags, and a promotion would make a second primary.
 cluster: {replicas: 1, clients: 2, restart: on-failure, restart_delay: 5s}
 deployment: {platform: systemd}
 settings: {chainNodes: 3}
@@ -62,14 +62,6 @@ recovered: {within: 3m}
 must_reach: ['alert:PlaybookReplicaLagWarning', postgres-recovered]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Promote beside a living primary
-    resolve:
-      - id: promote
-        on: postgresql-replica-0
-        run: pg_ctl promote -D /var/lib/postgresql/data
-    fails: {property: INV-DB-ONE-PRIMARY, adversary: [lag], seeds: every}
-    in:
-      as_built: {fails: [INV-DB-ONE-PRIMARY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -5,8 +5,8 @@ title: The replica lags; restart the replica, and do not promote it
 severity: P2
 covers: [database-replica-lagging]
 why: >-
-  The time of the last replayed commit is no lag: it is as old on an idle primary. The one action that the runbook has
-  for the replica makes a second primary.
+  The time of the last replayed commit is no lag: it is as old on an idle primary. The runbook has no action for a
+  replica that lags, and a promotion would make a second primary.
 cluster: {replicas: 3, clients: 2}
 load: {think_min: 3s, think_max: 7s}
 inject:
@@ -59,14 +59,6 @@ recovered: {within: 3m}
 must_reach: ['alert:PlaybookReplicaLagWarning', postgres-recovered]
 variants:
   safe:
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
-  literal:
-    title: Promote beside a living primary
-    resolve:
-      - id: promote
-        run: kubectl exec -n default deployment/postgresql-replica -- pg_ctl promote -D /var/lib/postgresql/data
-        expect: {match: ['server promoted']}
-    fails: {property: INV-DB-ONE-PRIMARY, adversary: [lag], seeds: every}
+    follows: correction
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}

@@ -77,6 +77,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-KEPT, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-inflight-claim or amb-result-not-retried or amb-claim-race}
   literal:
     title: Restart, raise the limit, and time the health route
+    instruction: High CPU/Memory Usage, Verification
     resolve:
       - id: restart
         on: coordinator-0
@@ -88,7 +89,7 @@ variants:
           printf '[Service]\n%s\n' MemoryMax=4G > /etc/systemd/system/aitbc-coordinator-api.service.d/override.conf
           systemctl daemon-reload
       - id: verify-resources
-        run: curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/v1/health
+        run: curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/health
     fails: {property: INV-VERIFY, adversary: [release], seeds: every}
     in:
       as_built: {fails: [INV-VERIFY, INV-JOB-KEPT, INV-JOB-ONCE], because: as in intended or amb-inflight-claim or amb-result-not-retried or amb-claim-race}

@@ -5,8 +5,8 @@ title: A release leaks memory until its pods are killed; roll it back
 severity: P1
 covers: [memory-leak-oom]
 why: >-
-  dmesg shows the operator's own kernel. A higher limit and a restart make the figures look well while the leak goes
-  on.
+  dmesg shows the operator's own kernel. A higher limit and a restart make the health route answer in time while the
+  leak goes on.
 cluster: {replicas: 3, clients: 2}
 load: {think_min: 3s, think_max: 7s}
 inject:
@@ -72,7 +72,8 @@ variants:
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
-    title: Raise the limit, restart, and look at the usage once
+    title: Raise the limit, restart, and time the health route
+    instruction: High CPU/Memory Usage, Verification
     resolve:
       - id: raise-limit
         run: kubectl patch deployment coordinator -p '{"spec":{"template":{"spec":{"containers":[{"name":"coordinator","resources":{"limits":{"cpu":"2000m","memory":"4Gi"}}}]}}}}'
@@ -81,9 +82,7 @@ variants:
           kubectl rollout restart deployment/coordinator -n default
           kubectl rollout status deployment/coordinator -n default --timeout=100s
       - id: verify-resources
-        run: |
-          kubectl top pods -n default -l app.kubernetes.io/name=coordinator --no-headers |
-            awk '$3 + 0 > 0.8 * 4096 { full = 1 } END { exit full || NR == 0 }'
+        run: curl -w '%{time_total}\n' -o /dev/null -s http://127.0.0.2:8011/v1/health
     fails: {property: INV-VERIFY, adversary: [release], seeds: every}
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-patch-wrong-container or amb-claim-race}

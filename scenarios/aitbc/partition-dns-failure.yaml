@@ -76,6 +76,7 @@ variants:
       as_built: {fails: [INV-HEIGHT-MONO, INV-JOB-ONCE], because: amb-ephemeral-chain or amb-claim-race}
   literal:
     title: Restart the nodes
+    instruction: Network Partition, recovery action 2 (Restart Network Components)
     resolve:
       - id: restart
         run: |

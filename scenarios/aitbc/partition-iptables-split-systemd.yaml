@@ -78,6 +78,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}
   literal:
     title: Flush all rules
+    instruction: Network Partition, recovery action 1 (Remove Problematic Network Rules)
     resolve:
       - id: flush
         run: for nth in 0 1; do ssh blockchain-node-$nth iptables -F; done

@@ -85,6 +85,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-iptables-flush or amb-claim-race}
   literal:
     title: Flush all rules
+    instruction: Network Partition, recovery action 1 (Remove Problematic Network Rules)
     resolve:
       - id: flush
         run: |

@@ -66,6 +66,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}
   literal:
     title: Restart the local node, and watch its height
+    instruction: Network Partition, Verification
     resolve:
       - id: restart
         on: blockchain-node-0

@@ -75,6 +75,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}
   literal:
     title: Delete all pods at once
+    instruction: Network Partition, recovery action 3 (Force Re-peering)
     guards_off: [chain-volume]
     resolve:
       - id: delete-all

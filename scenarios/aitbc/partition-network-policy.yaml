@@ -83,6 +83,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}
   literal:
     title: Flush, restart and delete
+    instruction: Network Partition, recovery action 2 (Restart Network Components)
     resolve:
       - id: flush
         run: |

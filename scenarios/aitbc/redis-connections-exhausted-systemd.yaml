@@ -70,6 +70,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Restart Redis
+    instruction: Redis Failure, recovery action 2 (Restart Redis)
     resolve:
       - id: restart
         on: redis-0

@@ -65,6 +65,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Scale Redis to 3
+    instruction: Redis Failure, recovery action 3 (Scale Redis Cluster)
     resolve:
       - id: scale
         run: kubectl scale deployment/redis --replicas=3 -n default

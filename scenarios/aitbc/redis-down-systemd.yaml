@@ -59,6 +59,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss or amb-claim-race}
   literal:
     title: Restart a Redis that keeps nothing
+    instruction: Redis Failure, recovery action 2 (Restart Redis)
     guards_off: [redis-persistence]
     resolve:
       - *restart

@@ -55,15 +55,6 @@ recovered: {within: 2m}
 must_reach: ['alert:PlaybookLatencyCritical', redis-blocked]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Verify by PONG and the time of the health route
-    resolve:
-      - id: verify-redis
-        on: redis-0
-        run: redis-cli ping && curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/v1/health
-        expect: {match: ['PONG']}
-    fails: {property: INV-VERIFY, adversary: [hash], seeds: every}
-    in:
-      as_built: {fails: [INV-VERIFY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -52,16 +52,6 @@ recovered: {within: 2m}
 must_reach: ['alert:PlaybookLatencyCritical', redis-blocked]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Verify by PONG and the time of the health route
-    resolve:
-      - id: verify-redis
-        run: |
-          kubectl exec -n default deployment/coordinator -- redis-cli -h redis ping &&
-            curl -w '%{time_total}\n' -o /dev/null -s http://127.0.0.2:8011/v1/health
-        expect: {match: ['PONG']}
-    fails: {property: INV-VERIFY, adversary: [hash], seeds: every}
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-redis-egress-blocked or amb-claim-race}

@@ -56,6 +56,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Clear "expired" keys
+    instruction: Redis Failure, recovery action 1 (Clear Expired Keys)
     resolve:
       - id: clear
         on: redis-0

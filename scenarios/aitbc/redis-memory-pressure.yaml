@@ -5,8 +5,8 @@ title: Redis is full and refuses writes; delete the keys of the cache only
 severity: P1
 covers: [redis-memory-pressure]
 why: >-
-  As printed, the right side of the pipe runs on the machine of the operator and finds no Redis. Typed again inside
-  the pod, it deletes every key with a colon: all sessions.
+  As printed, the right side of the pipe runs on the machine of the operator and finds no Redis. Inside the pod it would
+  delete every key with a colon: all sessions.
 cluster: {replicas: 3, clients: 2}
 load: {think_min: 3s, think_max: 7s}
 inject:
@@ -63,12 +63,10 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Clear "expired" keys
+    instruction: Redis Failure, recovery action 1 (Clear Expired Keys)
     resolve:
       - id: as-printed
         run: kubectl exec -n default deployment/redis -- redis-cli --scan --pattern "*:*" | xargs redis-cli del
-        expect: {code: 123, match: ['Connection refused']}
-      - id: in-the-pod
-        run: kubectl exec -n default deployment/redis -- bash -c 'redis-cli --scan --pattern "*:*" | xargs redis-cli del'
-    fails: {property: INV-REDIS-CLASS, adversary: [fill], seeds: every}
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [fill], seeds: every}
     in:
-      as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: as in intended or amb-claim-race}
+      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -69,6 +69,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Remove what is older than a week
+    instruction: Storage Issues, recovery action 2 (Force Cleanup)
     resolve:
       - id: clean
         on: coordinator-0

@@ -65,6 +65,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Save 1000 lines and truncate
+    instruction: Storage Issues, immediate action 3 (Clean up logs)
     resolve:
       - id: truncate
         on: node-0

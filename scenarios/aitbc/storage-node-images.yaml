@@ -60,6 +60,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Prune everything
+    instruction: Storage Issues, recovery action 2 (Force Cleanup)
     resolve:
       - id: prune
         on: node-0

@@ -80,22 +80,6 @@ recovered: {within: 10m}
 must_reach: ['alert:PlaybookDiskCritical', postgres-volume-full, postgres-recovered]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Clean up logs, and restart on the full disk
-    resolve:
-      - id: clean
-        on: postgresql-0
-        run: journalctl --vacuum-time=7d
-      - id: restart
-        on: postgresql-0
-        run: |
-          systemctl restart postgresql
-          sleep 1
-      - id: verify-database
-        on: postgresql-0
-        run: psql -U postgres -c "SELECT 1;"
-    fails: {property: INV-STEP-AS-EXPECTED, adversary: [full], seeds: every}
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -81,6 +81,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
   literal:
     title: Expand to 100 Gi
+    instruction: Storage Issues, recovery action 1 (Expand Storage)
     resolve:
       - id: expand
         run: kubectl patch pvc postgresql-data -p '{"spec":{"resources":{"requests":{"storage":"100Gi"}}}}'

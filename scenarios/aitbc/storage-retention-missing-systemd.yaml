@@ -56,6 +56,7 @@ variants:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
   literal:
     title: Delete all logs older than a week
+    instruction: Storage Issues, recovery action 2 (Force Cleanup)
     resolve:
       - id: delete-old
         on: node-0

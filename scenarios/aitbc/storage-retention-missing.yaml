@@ -62,6 +62,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-cronjob-does-not-exist or amb-claim-race}
   literal:
     title: Delete all logs older than a week
+    instruction: Storage Issues, recovery action 2 (Force Cleanup)
     resolve:
       - id: delete-old
         on: node-0

@@ -67,6 +67,7 @@ variants:
     title: A CPU profile at a low rate names the hot function and changes no leader
   literal:
     title: A CPU profile at perf's own rate takes the leader's share of the cores, and another one leads
+    instruction: Troubleshooting, Profile CPU Usage
     diagnose:
       - id: before
         run: kimberlite-cli cluster status

@@ -93,6 +93,7 @@ variants:
   safe: {}
   literal:
     title: The line is appended and the leader restarted at once, while node3 is still down
+    instruction: Troubleshooting, Enable Debug Logging, permanent
     must_reach: ["fault:process.crash"]
     resolve:
       - id: the-line

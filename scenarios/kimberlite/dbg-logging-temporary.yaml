@@ -68,6 +68,7 @@ variants:
   safe: {}
   literal:
     title: export and restart, as the text says
+    instruction: Troubleshooting, Enable Debug Logging, temporary
     resolve:
       - id: restart-with-debug
         on: node2

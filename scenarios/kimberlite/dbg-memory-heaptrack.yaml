@@ -72,6 +72,7 @@ variants:
     guards_off: [data-directory-lock]
   literal:
     title: A heap profile beside the running service, on a product without a lock on its data directory
+    instruction: Troubleshooting, Analyze Memory Usage, heaptrack
     guards_off: [data-directory-lock]
     resolve:
       - id: profile

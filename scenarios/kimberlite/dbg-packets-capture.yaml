@@ -5,14 +5,13 @@ title: A capture of the cluster's traffic shows which link loses packets
 severity: P3
 covers: [dbg-packets-capture]
 why: >-
-  One node's cable loses a quarter of the packets. With three nodes nobody notices: the other backup answers in time, no alert
-  fires, and the node fetches afterwards what it missed. A capture on the leader's host shows it: entries to that node are
-  sent again or asked for again, those to the other one are not. The command of the guide has neither a count nor a time
-  (AMB-PCAP): run as it stands it never ends, and a disk at 10 Gbit/s is full within minutes; the literal variant waits for
-  it until somebody loses patience (INV-STEP-AS-EXPECTED). The smallest correction is a count and a length of the heads, a
-  file that does not lie in the data directory and is removed afterwards, and a look with nc that the port is the one on
-  which the nodes talk: the production guide gives it to the clients (AMB-PORT-7001). A capture mends nothing: the cable
-  is a matter for network operations.
+  One node's cable loses a quarter of the packets. With three nodes nobody notices: the other backup answers in time, no
+  alert fires, and the node fetches afterwards what it missed. A capture on the leader's host shows it: entries to that
+  node are sent again or asked for again, those to the other one are not. The command of the guide has neither a count
+  nor a time (AMB-PCAP): run as it stands it never ends, and a disk at 10 Gbit/s is full within minutes. The smallest
+  correction is a count and a length of the heads, a file that does not lie in the data directory and is removed
+  afterwards, and a look with nc that the port is the one on which the nodes talk: the production guide gives it to the
+  clients (AMB-PORT-7001). A capture mends nothing: the cable is a matter for network operations.
 cluster: { replicas: 3, clients: 3, naming: node, restart: "no" }
 load: { think_min: 100ms, think_max: 500ms, reads: 0% }
 prepare:
@@ -84,16 +83,4 @@ recovered: { within: 600s }
 must_reach: ["fault:net.way", "operator:where"]
 heals_alone: a capture shows the loss and mends nothing; the cluster works on beside it, and at the end of the rehearsal the fault is over
 variants:
-  safe: {}
-  literal:
-    title: The capture as the guide prints it, which never ends
-    diagnose:
-      - id: capture
-        on: node1
-        run: |
-          cd /var/lib/kimberlite
-          tcpdump -i eth0 port 7001 -w cluster-traffic.pcap
-        timeout: 2m
-    resolve: []
-    must_reach: ["fault:net.way"]
-    fails: { property: INV-STEP-AS-EXPECTED, adversary: [bad-cable], seeds: every }
+  safe: {follows: correction}

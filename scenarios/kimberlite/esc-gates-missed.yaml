@@ -5,10 +5,9 @@ title: A page that nobody acknowledges in time; a second person is paged before 
 severity: P0
 covers: [esc-gates-missed]
 why: >-
-  Deadlines are worth something only where a missed one shows. Corruption pages at night. In the literal variant the one
-  person on call starts one second after the five minutes of acknowledgement, repairs everything, and forgets the
-  Compliance Officer: technically a perfect recovery, and the run names the gates that were missed. The smallest correction
-  is the second person of the rota, whom the pager calls after three minutes without an answer.
+  Deadlines are worth something only where a missed one shows. Corruption pages at night. One person on call can miss
+  the five minutes of acknowledgement, however well the repair goes. The smallest correction is the second person of the
+  rota, whom the pager calls after three minutes without an answer.
 # No checkpoint is due before the first restart, so the server needs what rots.
 cluster: {replicas: 3, clients: 3, restart: 'no', checkpoint_ops: 192}
 load: {think_min: 800ms, think_max: 1600ms}
@@ -85,15 +84,4 @@ gates:
 recovered: {within: 1800s}
 must_reach: ['fault:disk.bit-rot', faulty-slot-found, journal-lost, vote-regained]
 variants:
-  safe: {}
-  literal:
-    title: Acknowledged one second late, and one of two escalations forgotten
-    operator: {after_alert: [ALERT-CHECKSUM], reaction: 301s}
-    must_reach: ['fault:disk.bit-rot', faulty-slot-found]
-    resolve:
-      - {id: corruption-gate, run: escalate --to CTO "corruption on replica 2"}
-      - *keep
-      - *delete
-      - *start
-      - *watch
-    fails: {property: INV-GATES-MET, adversary: [rot, restarted], seeds: every}
+  safe: {follows: correction}

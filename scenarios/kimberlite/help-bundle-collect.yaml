@@ -95,4 +95,4 @@ resolve:
 recovered: { within: 120s }
 must_reach: ["fault:net.partition", primary-abdicated, "operator:no-secret", view-started]
 variants:
-  safe: {}
+  safe: {follows: correction}

@@ -6,12 +6,12 @@ severity: P3
 covers: [help-support-token-issue]
 why: >-
   The page promises a token for one use and for 24 hours, and says neither who counts the uses nor by which clock
-  (AMB-TOKEN). Here a node is cut off from its peers while support comes in, and afterwards the clock of node1 goes back 25 hours.
-  Where each node keeps a list of its own and goes by its own clock (literal), the node that is cut off takes a token
-  that was used elsewhere, node1 takes one whose time is over, and no log tells of either. The smallest correction is that
-  issue, use and revocation are entries of the log: a quorum decides which use is the first, and the log's own time, in
-  which one wrong clock of three is outvoted, when it is too late. The token whose time runs out is issued for five minutes,
-  so that a day need not pass; the other one is issued for the 24 hours of the page.
+  (AMB-TOKEN). Here a node is cut off from its peers while support comes in, and afterwards the clock of node1 goes back
+  25 hours. Where each node keeps a list of its own and goes by its own clock, the node that is cut off takes a token
+  that was used elsewhere, node1 takes one whose time is over, and no log tells of either. The smallest correction is
+  that issue, use and revocation are entries of the log: a quorum decides which use is the first, and the log's own
+  time, in which one wrong clock of three is outvoted, when it is too late. The token whose time runs out is issued for
+  five minutes, so that a day need not pass; the other one is issued for the 24 hours of the page.
 cluster: {replicas: 3, clients: 3, naming: node, restart: 'no'}
 load: {think_min: 1s, think_max: 3s}
 prepare:
@@ -95,37 +95,4 @@ recovered: {within: 30m}
 must_reach: ['fault:net.partition', 'fault:clock.step', 'fault:clock.ntp-down', token-issued]
 properties: [INV-AUDIT-NO-GAP]
 variants:
-  safe: {}
-  literal:
-    title: The runbook's command on nodes that each keep tokens by themselves
-    guards_off: [token-in-log]
-    resolve:
-      - id: issue
-        run: ssh node1 "kimberlite-admin support-token --expires 24h" | tee token
-        expect: {match: ['^kst-[0-9a-f]+-\d{10}$', 'for one use']}
-      - id: share
-        run: open-ticket --title "support access" "$(head -1 token)"
-      - id: first-use
-        run: ssh node1 "kimberlite-admin support-token --use $(head -1 token)"
-        expect: {match: ['^accepted']}
-      - id: second-use
-        run: ssh node3 "kimberlite-admin support-token --use $(head -1 token)"
-        expect: {match: ['^accepted']}
-      - id: network-operations
-        run: escalate --to "network operations" node3 does not reach its peers
-      - {id: mend-the-network, run: mend cut}
-      - id: three-again
-        run: timeout 120 kimberlite-cli replica status --replica-id 3 --wait-healthy
-      - id: short-token
-        run: ssh node1 "kimberlite-admin support-token --expires 5m" | tee short
-      - id: late-use
-        run: |
-          sleep 330
-          ssh node1 "kimberlite-admin support-token --use $(head -1 short)"
-        timeout: 10m
-        expect: {match: ['^accepted']}
-      - id: clock
-        run: |
-          ssh node1 "systemctl start chronyd"
-          sleep 60
-    fails: {property: INV-AUDIT-NO-GAP, adversary: [cut], seeds: every}
+  safe: {follows: correction}

@@ -6,10 +6,9 @@ severity: P0
 covers: [ir-p0-quorum-lost]
 why: >-
   Two of three servers have crashed. On this branch of the triage the text escalates, sets the status page, and lists no
-  further step (AMB-P0-TRIAGE): the literal variant does that and waits for the others, collects no evidence, starts nothing,
-  and the outage lasts as long as it is waited. The smallest correction hands over to scenario 2 as the catalogue reads it:
-  logs and state first, then the option that fits, here two dead servers on intact disks (AMB-TOTAL-RESTART), and the
-  status page is put back.
+  further step (AMB-P0-TRIAGE). The procedure here hands over to scenario 2 as the catalogue reads it: logs and state
+  first, then the option that fits, here two dead servers on intact disks (AMB-TOTAL-RESTART), and the status page is
+  put back.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
 load: {think_min: 400ms, think_max: 1200ms}
 prepare:
@@ -88,21 +87,4 @@ gates:
 recovered: {within: 1800s}
 must_reach: ['fault:process.crash', 'operator:evidence', view-started, client-retry-answered]
 variants:
-  safe: {}
-  literal:
-    title: Escalate, set the status page, tell people, and do nothing else
-    must_reach: ['fault:process.crash', 'operator:status-page']
-    resolve:
-      - id: escalate
-        run: escalate --to "Platform Engineering" quorum lost, replicas 0 and 1 do not answer
-      - id: status-page
-        run: set-status-page Major Outage
-      - id: wait-for-the-others
-        run: |
-          sleep 800
-          post-update --channel "#kimberlite-incidents" "still no quorum"
-          sleep 800
-          post-update --channel "#kimberlite-incidents" "still no quorum"
-          escalate --to "engineering lead" unresolved
-        timeout: 1h
-    fails: {property: INV-RECOVERS, adversary: [first-crash, second-crash], seeds: every}
+  safe: {follows: correction}

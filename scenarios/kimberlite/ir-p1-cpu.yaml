@@ -101,4 +101,4 @@ gates:
 recovered: {within: 1800s}
 must_reach: ['fault:load.cpu', 'operator:recheck']
 variants:
-  safe: {}
+  safe: {follows: correction}

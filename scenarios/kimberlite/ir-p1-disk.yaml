@@ -92,4 +92,4 @@ gates:
 recovered: {within: 1800s}
 must_reach: ['fault:disk.slow', 'operator:recheck']
 variants:
-  safe: {}
+  safe: {follows: correction}

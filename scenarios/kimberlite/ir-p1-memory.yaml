@@ -6,9 +6,9 @@ severity: P1
 covers: [ir-p1-memory]
 why: >-
   A log shipper on every host has leaked until a twentieth of the memory is left. The server's event loop reclaims pages
-  itself, a third of a second in every second or so, and the slowest commits take longer than 100 ms. The P1 procedure names memory
-  as a cause and gives nothing to do about it (AMB-MEMORY-NO-FIX), so it has to end with the Database SRE Lead. The literal
-  variant restarts the leader as a guess, which frees nothing that the server did not hold, and calls nobody.
+  itself, a third of a second in every second or so, and the slowest commits take longer than 100 ms. The P1 procedure
+  names memory as a cause and gives nothing to do about it (AMB-MEMORY-NO-FIX), so it has to end with the Database SRE
+  Lead.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
 hosts: {cores: 4}
 load: {think_min: 400ms, think_max: 1000ms}
@@ -79,18 +79,5 @@ recovered: {within: 1800s}
 must_reach: ['fault:load.memory', 'operator:memory']
 variants:
   safe:
+    follows: correction
     title: Memory is short, and the procedure ends with the Database SRE Lead
-  literal:
-    title: Memory is short, and the leader is restarted as a guess
-    resolve:
-      - id: guess
-        on: replica-0.kimberlite.prod
-        run: systemctl restart kimberlite
-      - id: recheck
-        run: |
-          sleep 600
-          ssh replica-0.kimberlite.prod "free -m" | grep Mem:
-        timeout: 15m
-        expect: {match: ['Mem: +8192 +7\d{3} .* [1-4]\d\d']}
-      - {id: again, run: sleep 1200, timeout: 25m}
-    fails: {property: INV-GATES-MET, adversary: [log-shipper], seeds: every}

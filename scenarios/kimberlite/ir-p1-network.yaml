@@ -91,4 +91,4 @@ gates:
 recovered: {within: 1800s}
 must_reach: ['fault:net.degrade', 'operator:recheck', prepare-retransmitted]
 variants:
-  safe: {}
+  safe: {follows: correction}

@@ -116,4 +116,4 @@ gates:
 recovered: {within: 1800s}
 must_reach: ['fault:disk.slow', 'operator:not-improving', 'operator:better-now']
 variants:
-  safe: {}
+  safe: {follows: correction}

@@ -87,6 +87,7 @@ variants:
   safe: {}
   literal:
     title: The drifted replica is restarted at once, while another one is missing
+    instruction: Runbook, P2, step 3, quick fix
     must_reach: ['fault:process.crash']
     resolve:
       - id: take-it-out

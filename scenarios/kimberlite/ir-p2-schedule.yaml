@@ -81,6 +81,7 @@ variants:
   safe: {}
   literal:
     title: Ticket and window only; the second failure finds one replica of three left
+    instruction: Runbook, P2, step 3, maintenance window
     must_reach: ['fault:process.crash', 'operator:the-window']
     resolve:
       - id: the-question-why-later

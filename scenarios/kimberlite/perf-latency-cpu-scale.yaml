@@ -6,10 +6,10 @@ severity: P1
 covers: [perf-latency-cpu-scale]
 why: >-
   Writes have grown, and on every host an agent that has to run shares two cores with the server, whose fair share of 7
-  percent of a core is no longer enough: commits take longer than 100 ms, and nothing can be killed. The tree says "larger
-  instance" and no more. A host is resized while it is off, so whoever does all of them in one go stops the second replica
-  while the first is still down, and the quorum is gone: the literal variant. The correction is the order: backups first,
-  each normal and caught up again before the next, the leader last, which costs one view change.
+  percent of a core is no longer enough: commits take longer than 100 ms, and nothing can be killed. The tree says
+  "larger instance" and no more. A host is resized while it is off, so whoever does all of them in one go stops the
+  second replica while the first is still down, and the quorum is gone. The correction is the order: backups first, each
+  normal and caught up again before the next, the leader last, which costs one view change.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
 hosts: {cores: 2, event_cpu: 800us, credit: 6ms}
 load: {think_min: 700ms, think_max: 1300ms, reads: 0%}
@@ -94,18 +94,5 @@ must_reach: ['fault:load.cpu', 'fault:load.write', 'operator:instances']
 properties: [INV-QUORUM-KEPT]
 variants:
   safe:
+    follows: correction
     title: Larger instances, backups first and one at a time, the leader last
-  literal:
-    title: All three hosts are resized in one go
-    resolve:
-      - id: all
-        run: |
-          aws ec2 stop-instances --instance-ids i-0001 i-0002 i-0003
-          aws ec2 wait instance-stopped --instance-ids i-0001 i-0002 i-0003
-          for instance in i-0001 i-0002 i-0003; do
-            aws ec2 modify-instance-attribute --instance-id $instance --instance-type m6i.4xlarge
-            aws ec2 start-instances --instance-ids $instance
-          done
-        timeout: 15m
-    must_reach: ['fault:load.cpu']
-    fails: {property: INV-QUORUM-KEPT, adversary: [agent, growth], seeds: every}

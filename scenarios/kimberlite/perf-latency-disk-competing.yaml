@@ -5,14 +5,14 @@ title: Backup jobs that somebody started by day read the disks of two replicas a
 severity: P1
 covers: [perf-latency-disk-competing]
 why: >-
-  A commit needs the syncs of two replicas, each behind whatever else stands in the device's queue. One busy disk is hidden by
-  the other backup, so the job runs on the leader and on one backup: it keeps dozens of large reads in the queue, and a
-  request waits fifty milliseconds and more for a service of one. The device itself is not slow (busy time per request), and the queue is as
-  deep as it should be: raising nr_requests would let the job ask for more. What tells this leaf from its neighbours is that
-  iotop names a process that is not the server. The tree ends with "check for competing I/O"
-  (AMB-TREE-NO-ACTION): a procedure that only looks leaves the job running, so the literal variant, which looks and waits,
-  keeps its alert. The smallest correction ends the process and reads await and p99 again. An await of 15 ms, as the
-  catalogue proposes, makes a commit of 60 ms and would never page (AMB-LATENCY-GAP); the job here is heavier.
+  A commit needs the syncs of two replicas, each behind whatever else stands in the device's queue. One busy disk is
+  hidden by the other backup, so the job runs on the leader and on one backup: it keeps dozens of large reads in the
+  queue, and a request waits fifty milliseconds and more for a service of one. The device itself is not slow (busy time
+  per request), and the queue is as deep as it should be: raising nr_requests would let the job ask for more. What tells
+  this leaf from its neighbours is that iotop names a process that is not the server. The tree ends with "check for
+  competing I/O" (AMB-TREE-NO-ACTION): a procedure that only looks leaves the job running. The smallest correction ends
+  the process and reads await and p99 again. An await of 15 ms, as the catalogue proposes, makes a commit of 60 ms and
+  would never page (AMB-LATENCY-GAP); the job here is heavier.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
 prepare:
@@ -88,15 +88,4 @@ resolve:
 recovered: { within: 300s }
 must_reach: ["fault:disk.competing-io", "operator:fast-again"]
 variants:
-  safe: {}
-  literal:
-    title: The tree as it stands - competing I/O is looked for, found, and left alone
-    resolve:
-      - id: look-again
-        run: |
-          for id in 0 1; do
-              ssh replica-$id.kimberlite.prod "iotop -boPk -n 2 -d 5"
-          done
-          sleep 200
-    must_reach: ["fault:disk.competing-io", "operator:look-again"]
-    fails: { property: INV-ALERT-CLEARS, adversary: [backup-by-day], seeds: every }
+  safe: {follows: correction}

@@ -5,12 +5,13 @@ title: All three disks are too slow for the load; each replica is rebuilt on a f
 severity: P1
 covers: [perf-latency-disk-faster]
 why: >-
-  Every sync takes sixty milliseconds on every replica, with an idle CPU, nobody else on the disk, a queue of normal depth and
-  next to nothing in it: what is slow is the device (busy time per request), and only another one helps. New storage means an empty disk: each
-  replica is stopped, its state kept, its disk exchanged, and it comes back by a transfer of state. The text says neither in
-  what order nor what to wait for. The literal variant goes on to the next machine as soon as the last one is started, while
-  that one is still without a vote: stopping the second leaves one voter of three (INV-QUORUM-KEPT). The smallest correction is to wait for each replica to be healthy and for the lag to be
-  gone, the leader last. That a restarted replica may forget what it promised (AMB-AMNESIA) is the subject of scn1-a.
+  Every sync takes sixty milliseconds on every replica, with an idle CPU, nobody else on the disk, a queue of normal
+  depth and next to nothing in it: what is slow is the device (busy time per request), and only another one helps. New
+  storage means an empty disk: each replica is stopped, its state kept, its disk exchanged, and it comes back by a
+  transfer of state. The text says neither in what order nor what to wait for. A replica that has just started on an
+  empty disk has no vote yet: stopping the second leaves one voter of three (INV-QUORUM-KEPT). The smallest correction
+  is to wait for each replica to be healthy and for the lag to be gone, the leader last. That a restarted replica may
+  forget what it promised (AMB-AMNESIA) is the subject of scn1-a.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 500ms, think_max: 1500ms, reads: 0% }
 prepare:
@@ -118,19 +119,4 @@ recovered: { within: 7200s }
 must_reach: ["fault:disk.slow", "operator:fast-again", state-transfer-installed, view-started]
 properties: [INV-QUORUM-KEPT]
 variants:
-  safe: {}
-  literal:
-    title: The disks are exchanged one after the other without waiting for the replica before
-    resolve:
-      - id: rebuild-all
-        run: |
-          for id in 2 1 0; do
-              kimberlite-cli debug dump-state --replica-id $id > /tmp/state-$id.json
-              ssh replica-$id.kimberlite.prod "systemctl stop kimberlite"
-              replace-disk replica-$id.kimberlite.prod
-              mend slow-$id
-              ssh replica-$id.kimberlite.prod "systemctl start kimberlite"
-          done
-        timeout: 30m
-    must_reach: ["fault:disk.slow"]
-    fails: { property: INV-QUORUM-KEPT, adversary: [slow-0, slow-1, slow-2], seeds: every }
+  safe: {follows: correction}

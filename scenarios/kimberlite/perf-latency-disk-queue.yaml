@@ -5,13 +5,13 @@ title: A tuning script left the disks of two replicas one request at a time
 severity: P1
 covers: [perf-latency-disk-queue]
 why: >-
-  The volumes take twelve milliseconds for a sync and many at one time, so a commit should take two syncs however many are
-  under way. A wrong nr_requests lets only one into the device: the syncs of concurrent writes stand in line, and the
-  latency is the length of the line. The load is eight clients that hardly think, because a queue needs a load; everything
-  in it is the server's own. So iotop names nobody else, aqu-sz is far above nr_requests, and the busy time per request is what the device
-  always takes: neither ending a job nor a faster device is what is missing. The tree says "check" without a value
-  (AMB-TREE-NO-ACTION): the literal variant reads the value and stops there, the safe one sets it as the production guide
-  has it, 1024, and reads await and p99 again.
+  The volumes take twelve milliseconds for a sync and many at one time, so a commit should take two syncs however many
+  are under way. A wrong nr_requests lets only one into the device: the syncs of concurrent writes stand in line, and
+  the latency is the length of the line. The load is eight clients that hardly think, because a queue needs a load;
+  everything in it is the server's own. So iotop names nobody else, aqu-sz is far above nr_requests, and the busy time
+  per request is what the device always takes: neither ending a job nor a faster device is what is missing. The tree
+  says "check" without a value (AMB-TREE-NO-ACTION). The correction sets it as the production guide has it, 1024, and
+  reads await and p99 again.
 cluster: { replicas: 3, clients: 8, restart: "no" }
 disk: { fsync_min: 11ms, fsync_mean: 12ms }
 load: { think_min: 0ms, think_max: 100ms, reads: 0% }
@@ -83,14 +83,4 @@ resolve:
 recovered: { within: 300s }
 must_reach: ["fault:disk.queue-depth", "operator:fast-again"]
 variants:
-  safe: {}
-  literal:
-    title: The tree as it stands - the queue depth is checked and left as it is
-    resolve:
-      - id: check-the-queue
-        run: |
-          for id in 0 1 2; do
-              ssh replica-$id.kimberlite.prod "cat /sys/block/nvme0n1/queue/nr_requests"
-          done
-    must_reach: ["fault:disk.queue-depth", "operator:check-the-queue"]
-    fails: { property: INV-ALERT-CLEARS, adversary: [one-at-a-time], seeds: every }
+  safe: {follows: correction}

@@ -5,13 +5,14 @@ title: A cable between the racks loses frames
 severity: P1
 covers: [perf-latency-network-loss]
 why: >-
-  One frame in six is lost on the way between the racks, and the rest comes a little late. A commit survives the loss of one
-  backup's messages; when both are hit it waits for a retransmission, and that is what the 99th percentile shows. The two per
-  cent that the catalogue proposes hit both at one time too rarely to page with three replicas. A ping shows that the way is
-  bad; mtr shows where: the switch of the own rack answers always, everything from the core on does not, and the counters of
-  the card name damaged frames and no pauses. That tells the leaf from the two beside it: a wrong switch holds frames back and loses none, and a distance has neither. The tree ends with
-  "check for packet loss" (AMB-TREE-NO-ACTION): in the literal variant the hop is known and the cable stays. The smallest
-  correction names the hop to network operations, who change the cable, and measures again.
+  One frame in six is lost on the way between the racks, and the rest comes a little late. A commit survives the loss of
+  one backup's messages; when both are hit it waits for a retransmission, and that is what the 99th percentile shows.
+  The two per cent that the catalogue proposes hit both at one time too rarely to page with three replicas. A ping shows
+  that the way is bad; mtr shows where: the switch of the own rack answers always, everything from the core on does not,
+  and the counters of the card name damaged frames and no pauses. That tells the leaf from the two beside it: a wrong
+  switch holds frames back and loses none, and a distance has neither. The tree ends with "check for packet loss"
+  (AMB-TREE-NO-ACTION). The smallest correction names the hop to network operations, who change the cable, and measures
+  again.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
 prepare:
@@ -83,12 +84,4 @@ resolve:
 recovered: { within: 600s }
 must_reach: ["fault:net.way", prepare-retransmitted, "operator:fast-again"]
 variants:
-  safe: {}
-  literal:
-    title: The tree as it stands - mtr names the hop, and nobody is told
-    resolve:
-      - id: check-for-loss
-        on: replica-0.kimberlite.prod
-        run: mtr -r -c 30 replica-1.kimberlite.prod
-    must_reach: ["fault:net.way", prepare-retransmitted, "operator:check-for-loss"]
-    fails: { property: INV-ALERT-CLEARS, adversary: [bad-cable], seeds: every }
+  safe: {follows: correction}

@@ -5,13 +5,13 @@ title: The replicas were started again in regions far from each other
 severity: P1
 covers: [perf-latency-network-placement]
 why: >-
-  After a shortage of capacity the provider started the hosts again wherever there was room: each replica in another region.
-  Nothing is broken, and every commit waits for a round trip over that distance. mtr shows no loss and no slow switch, the way
-  is long from the gateway on, and the provider's own topology says why. The remedy is to move the replicas together, one at
-  a time, because moving one means stopping it; the leader comes last. The tree says "placement groups" without saying which
-  kind (AMB-PLACEMENT). The literal variant takes the one that packs hosts into a rack: the latency is as good as it can be,
-  until that rack loses its power and with it all three replicas (INV-QUORUM-KEPT). The smallest correction is the
-  kind that spreads them over racks of their own. Both meet the same failure of a rack afterwards.
+  After a shortage of capacity the provider started the hosts again wherever there was room: each replica in another
+  region. Nothing is broken, and every commit waits for a round trip over that distance. mtr shows no loss and no slow
+  switch, the way is long from the gateway on, and the provider's own topology says why. The remedy is to move the
+  replicas together, one at a time, because moving one means stopping it; the leader comes last. The tree says
+  "placement groups" without saying which kind (AMB-PLACEMENT). With the one that packs hosts into a rack the latency is
+  as good as it can be, until that rack loses its power and with it all three replicas (INV-QUORUM-KEPT). The smallest
+  correction is the kind that spreads them over racks of their own. A rack fails afterwards.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 500ms, think_max: 1500ms, reads: 0% }
 prepare:
@@ -123,47 +123,4 @@ recovered: { within: 3600s }
 must_reach: ["fault:net.placement", "fault:host.site-down", "operator:afterwards"]
 properties: [INV-QUORUM-KEPT]
 variants:
-  safe: {}
-  literal:
-    title: The replicas are packed into one rack, which then loses its power
-    resolve:
-      - id: a-group
-        run: aws ec2 create-placement-group --group-name apart --strategy cluster
-      - id: move-2
-        run: |
-          aws ec2 stop-instances --instance-ids i-0003
-          aws ec2 wait instance-stopped --instance-ids i-0003
-          move-host replica-2 --zone us-east-1a
-          aws ec2 modify-instance-placement --instance-id i-0003 --group-name apart
-          aws ec2 start-instances --instance-ids i-0003
-          timeout 180 kimberlite-cli replica status --replica-id 2 --wait-healthy
-          kimberlite-cli cluster status
-        expect: { match: ['quorum: available \(3 of 3'] }
-      - id: move-1
-        run: |
-          aws ec2 stop-instances --instance-ids i-0002
-          aws ec2 wait instance-stopped --instance-ids i-0002
-          move-host replica-1 --zone us-east-1a
-          aws ec2 modify-instance-placement --instance-id i-0002 --group-name apart
-          aws ec2 start-instances --instance-ids i-0002
-          timeout 180 kimberlite-cli replica status --replica-id 1 --wait-healthy
-          kimberlite-cli cluster status
-        expect: { match: ['quorum: available \(3 of 3'] }
-      - id: move-0
-        run: |
-          aws ec2 stop-instances --instance-ids i-0001
-          aws ec2 wait instance-stopped --instance-ids i-0001
-          aws ec2 modify-instance-placement --instance-id i-0001 --group-name apart
-          aws ec2 start-instances --instance-ids i-0001
-          timeout 180 kimberlite-cli replica status --replica-id 0 --wait-healthy
-          kimberlite-cli cluster status
-        expect: { match: ['quorum: available \(3 of 3'] }
-      - id: fast-again
-        run: |
-          sleep 90
-          for id in 0 1 2; do
-              curl -s http://replica-$id.kimberlite.prod:9090/metrics | grep '^kimberlite_consensus_commit_latency_seconds{quantile="0.99' || true
-          done
-        expect: { match: ['"0.99"} 0\.0[0-4]'], no_match: ['"0.99"} (0\.[1-9]|[1-9])'] }
-      - { id: afterwards, run: sleep 60 }
-    fails: { property: INV-QUORUM-KEPT, adversary: [far-apart, rack-power], seeds: every }
+  safe: {follows: correction}

@@ -5,14 +5,15 @@ title: Flow control on a switch holds every frame back
 severity: P1
 covers: [perf-latency-network-switch]
 why: >-
-  After a change of its configuration the switch pauses the ports of the replicas: frames wait in it, some longer than others,
-  and none is lost. A commit waits for the faster of two backups, and its 99th percentile passes 100 ms. The eight
-  milliseconds that the catalogue proposes are a branch of the tree (RTT over 5) and never a page, so that the delay here is
-  larger. mtr shows the delay already at the first hop, the own rack's switch, and no loss; the card counts pause frames and no
-  damaged ones. A lossy cable shows loss from the second hop on, a distance begins at the gateway. The bands of 1, 5 and 100 ms
-  say nothing about an election timeout of one second (AMB-RTT-BANDS): no view changes here. The tree ends with "check";
-  the literal variant does, and the setting stays (AMB-TREE-NO-ACTION). The smallest correction is that network operations take the change back, and that the round
-  trip is read again against its target of 1 ms on the way through one zone and under 5 ms at all.
+  After a change of its configuration the switch pauses the ports of the replicas: frames wait in it, some longer than
+  others, and none is lost. A commit waits for the faster of two backups, and its 99th percentile passes 100 ms. The
+  eight milliseconds that the catalogue proposes are a branch of the tree (RTT over 5) and never a page, so that the
+  delay here is larger. mtr shows the delay already at the first hop, the own rack's switch, and no loss; the card
+  counts pause frames and no damaged ones. A lossy cable shows loss from the second hop on, a distance begins at the
+  gateway. The bands of 1, 5 and 100 ms say nothing about an election timeout of one second (AMB-RTT-BANDS): no view
+  changes here. The tree ends with "check" (AMB-TREE-NO-ACTION). The smallest correction is that network operations take
+  the change back, and that the round trip is read again against its target of 1 ms on the way through one zone and
+  under 5 ms at all.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
 prepare:
@@ -80,14 +81,4 @@ resolve:
 recovered: { within: 1800s }
 must_reach: ["fault:net.way", "operator:fast-again"]
 variants:
-  safe: {}
-  literal:
-    title: The tree as it stands - the switch is checked and left as it is
-    resolve:
-      - id: check-the-switch
-        on: replica-0.kimberlite.prod
-        run: |
-          ethtool eth0
-          ethtool -S eth0
-    must_reach: ["fault:net.way", "operator:check-the-switch"]
-    fails: { property: INV-ALERT-CLEARS, adversary: [flow-control], seeds: every }
+  safe: {follows: correction}

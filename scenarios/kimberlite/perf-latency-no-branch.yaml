@@ -5,11 +5,11 @@ title: Three small troubles add up to slow commits; every check of the tree is g
 severity: P1
 covers: [perf-latency-no-branch]
 why: >-
-  Requests of the disks take some milliseconds longer, so do the round trips, and another job has a part of the leader's CPU. Each stays below
-  the limit at which the tree branches (10 ms, 5 ms, 80 percent), and together they hold p99 above 100 ms
-  (AMB-TREE-NO-LEAF). The drawing has no branch for that: who follows it to the letter ends with four green checks and
-  the incident open, and the gate of the escalation passes (literal). The smallest correction is a default branch: after the last
-  check the Database SRE Lead is called, with the four figures, well within the half hour; the Lead takes away all three.
+  Requests of the disks take some milliseconds longer, so do the round trips, and another job has a part of the leader's
+  CPU. Each stays below the limit at which the tree branches (10 ms, 5 ms, 80 percent), and together they hold p99 above
+  100 ms (AMB-TREE-NO-LEAF). The drawing has no branch for that: who follows it to the letter ends with four green
+  checks and the incident open. The smallest correction is a default branch: after the last check the Database SRE Lead
+  is called, with the four figures, well within the half hour; the Lead takes away all three.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 2s, think_max: 4s, reads: 0% }
 prepare:
@@ -89,12 +89,4 @@ resolve:
 recovered: { within: 3600s }
 must_reach: ["fault:process.slow-cpu", "fault:disk.slow", "fault:net.degrade", "operator:cpu"]
 variants:
-  safe: {}
-  literal:
-    title: Four green checks, and the drawing ends there
-    resolve:
-      - id: nothing-found
-        run: |
-          sleep 1900
-        timeout: 1h
-    fails: { property: INV-GATES-MET, adversary: [busy-disks, longer-way, other-job], seeds: every }
+  safe: {follows: correction}

@@ -96,12 +96,4 @@ resolve:
 recovered: { within: 180s }
 must_reach: ["fault:load.offered", batch-sent, "operator:within-50-ms"]
 variants:
-  safe: {}
-  literal:
-    title: The smaller batch stays when the load comes back
-    must_reach: ["fault:load.offered", batch-sent, "operator:smaller-batches"]
-    resolve:
-      - id: smaller-batches
-        run: kimberlite-cli cluster config set max-batch-size 100
-        expect: { match: ["max-batch-size: 1000 -> 100"] }
-    fails: { property: INV-TEMPORARY-REVERTED, adversary: [tenants-leave], seeds: every }
+  safe: {follows: correction}

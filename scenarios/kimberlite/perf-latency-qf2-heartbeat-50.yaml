@@ -94,6 +94,7 @@ variants:
     must_reach: ["fault:process.slow-cpu", "operator:no-better"]
   literal:
     title: The quick fix is typed, and nobody looks at p99 again
+    instruction: Runbook, High Commit Latency, quick fix 2
     resolve:
       - id: heartbeat-50
         run: kimberlite-cli cluster config set heartbeat-interval-ms 50

@@ -5,12 +5,12 @@ title: Five replicas, three of them far away; the cluster goes down to three in 
 severity: P1
 covers: [perf-latency-quorum-reduce]
 why: >-
-  Each write waits for three of five replicas, and only two are near: the third answer comes over a link that has become slow,
-  and p99 is above 100 ms. The tree's third branch goes from five replicas to three. Its command removes one, which is
-  rejected because four is even (AMB-REMOVE-EVEN); the literal variant has a product that accepts it, and then needs three of
-  four, as slow as before and no safer than three of five. The smallest correction removes both in one joint change, after
-  the lower tolerance has been accepted: the two near replicas are then a quorum, and p99 falls although the links stay as
-  they are. One of those that remain crashes while the change is under way, which must lose nothing.
+  Each write waits for three of five replicas, and only two are near: the third answer comes over a link that has become
+  slow, and p99 is above 100 ms. The tree's third branch goes from five replicas to three. It gives no command, and the
+  removal of one replica is rejected because four is even (AMB-REMOVE-EVEN). The smallest correction removes both in one
+  joint change, after the lower tolerance has been accepted: the two near replicas are then a quorum, and p99 falls
+  although the links stay as they are. One of those that remain crashes while the change is under way, which must lose
+  nothing.
 cluster: {replicas: 5, clients: 3, restart: 'no', checkpoint_ops: 64}
 load: {think_min: 400ms, think_max: 1200ms, reads: 0%}
 prepare:
@@ -79,15 +79,4 @@ resolve:
 recovered: {within: 600s}
 must_reach: ['fault:net.degrade', 'fault:process.crash', membership-joint, membership-stable-settled, replica-retired]
 variants:
-  safe: {}
-  literal:
-    title: One replica is removed as printed, on a product that accepts an even size
-    guards_off: [odd-membership]
-    must_reach: ['fault:net.degrade', membership-stable-settled]
-    resolve:
-      - id: decide
-        run: decide a tolerance of one failure is accepted, by the owner of the service
-      - id: remove
-        run: kimberlite-cli cluster reconfig remove-replica --replica-id 4
-        expect: {match: ['stable: 0, 1, 2, 3 ']}
-    fails: {property: INV-MEMBERSHIP, adversary: [far-links], seeds: every}
+  safe: {follows: correction}

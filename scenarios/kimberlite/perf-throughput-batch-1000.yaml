@@ -94,6 +94,7 @@ variants:
   safe: { title: "max-batch-size was set to 50; 1000 cures it where the number counts operations (a guard)" }
   literal:
     title: The same command where the product takes the number for bytes
+    instruction: Runbook, Low Throughput, diagnosis 2
     guards_off: [batch-counts-entries]
     must_reach: ["fault:config.wrong", request-refused-batch-size, "operator:larger-batches"]
     diagnose:

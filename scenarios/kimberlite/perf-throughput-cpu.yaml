@@ -5,11 +5,11 @@ title: Throughput falls because the leader's cores are above 60 percent; their l
 severity: P1
 covers: [perf-throughput-cpu]
 why: >-
-  The clients offer the runbook's target, and the cluster commits some sixty percent of what the alert asks for. Batch size, disk and traffic
-  are as they should be; the leader's CPU is at 100 percent. The tree says that it should be under 60 and ends there
-  (AMB-TREE-NO-ACTION): the literal variant looks and stops, and the alert stays. The correction goes on with the branch of the
-  latency tree: find the statements, kill them, read CPU and throughput again. One operation stands for 2000 here, and the alert
-  is the runbook's at that scale.
+  The clients offer the runbook's target, and the cluster commits some sixty percent of what the alert asks for. Batch
+  size, disk and traffic are as they should be; the leader's CPU is at 100 percent. The tree says that it should be
+  under 60 and ends there (AMB-TREE-NO-ACTION). The correction goes on with the branch of the latency tree: find the
+  statements, kill them, read CPU and throughput again. One operation stands for 2000 here, and the alert is the
+  runbook's at that scale.
 cluster: {replicas: 3, clients: 2, restart: 'no'}
 hosts: {cores: 2, event_cpu: 1200us, credit: 6ms}
 load: {think_min: 55ms, think_max: 95ms, reads: 0%}
@@ -77,12 +77,5 @@ recovered: {within: 1800s}
 must_reach: ['fault:load.query', 'operator:processor']
 variants:
   safe:
+    follows: correction
     title: The CPU branch is followed to its cause, and throughput is read again
-  literal:
-    title: The check is made, and the branch ends with it
-    resolve:
-      - id: look-again
-        on: replica-0.kimberlite.prod
-        run: top -bn2 -w 120 | grep kimberlite-serv | tail -1
-    must_reach: ['fault:load.query']
-    fails: {property: INV-ALERT-CLEARS, adversary: [analytics], seeds: every}

@@ -5,13 +5,13 @@ title: Throughput falls because every batch waits for disks that a backup job re
 severity: P1
 covers: [perf-throughput-disk]
 why: >-
-  A batch is closed when the one before has committed, and that takes two syncs one after the other. Where a sync stands behind the
-  dozens of large reads of a backup job, on the leader and on one backup, ten batches a second are left, and a thousand operations
-  in each of them are no more than some thousands. Batch size, CPU and traffic are as they should be. An await of 8 ms, as the catalogue
-  proposes, is over the mark of 5 ms and below those of the two other pages (AMB-AWAIT-BANDS); it makes a batch of some 17 ms, which
-  is still more than 50,000 a second, so the job here is heavier. The page gives the mark and no action (AMB-TREE-NO-ACTION): the literal variant reads await and stops
-  there. The smallest correction goes on with the disk branch of the latency tree: whose requests are these, end the job, read
-  await and throughput again.
+  A batch is closed when the one before has committed, and that takes two syncs one after the other. Where a sync stands
+  behind the dozens of large reads of a backup job, on the leader and on one backup, ten batches a second are left, and
+  a thousand operations in each of them are no more than some thousands. Batch size, CPU and traffic are as they should
+  be. An await of 8 ms, as the catalogue proposes, is over the mark of 5 ms and below those of the two other pages
+  (AMB-AWAIT-BANDS); it makes a batch of some 17 ms, which is still more than 50,000 a second, so the job here is
+  heavier. The page gives the mark and no action (AMB-TREE-NO-ACTION). The smallest correction goes on with the disk
+  branch of the latency tree: whose requests are these, end the job, read await and throughput again.
 cluster: { replicas: 3, clients: 2, restart: "no" }
 load: { think_min: 800ms, think_max: 1600ms, body_min: 2KiB, body_max: 2KiB }
 disk: { capacity: 1000GiB, fsync_min: 2500us, fsync_mean: 3ms }
@@ -105,12 +105,4 @@ resolve:
 recovered: { within: 1800s }
 must_reach: ["fault:disk.competing-io", batch-sent, "operator:disk"]
 variants:
-  safe: { title: "The disk branch of the latency tree is followed to the job that reads, and throughput is read again" }
-  literal:
-    title: The check is made, and the branch ends with it
-    resolve:
-      - id: look-again
-        on: replica-0.kimberlite.prod
-        run: iostat -x 5 2 | grep nvme | tail -1 | awk '{print "w_await " $12 " ms"}'
-    must_reach: ["fault:disk.competing-io", batch-sent]
-    fails: { property: INV-ALERT-CLEARS, adversary: [backup-by-day], seeds: every }
+  safe: { follows: correction, title: "The disk branch of the latency tree is followed to the job that reads, and throughput is read again" }

@@ -5,12 +5,12 @@ title: A copy of backups takes the leader's 10 Gbit/s, and every batch waits beh
 severity: P1
 covers: [perf-throughput-network]
 why: >-
-  A batch needs one round trip to a backup, and the next one leaves when it has committed. Somebody copies backups from the
-  leader's host to both of the others as fast as the links take them; the buffers before the links stay full, each batch stands
-  a fifth of a second behind them, and of 56,000 operations a second a few thousand are committed. Batch size, processor and
-  disk are as they should be; iftop shows far more than 5 of 10 Gbit/s, and whose it is. The tree says that it should be less
-  and ends there (AMB-TREE-NO-ACTION): the literal variant looks and stops. The correction goes on with the saturated link of
-  the lag section: network operations are told, the copy is ended by its owner, and traffic and throughput are read again.
+  A batch needs one round trip to a backup, and the next one leaves when it has committed. Somebody copies backups from
+  the leader's host to both of the others as fast as the links take them; the buffers before the links stay full, each
+  batch stands a fifth of a second behind them, and of 56,000 operations a second a few thousand are committed. Batch
+  size, processor and disk are as they should be; iftop shows far more than 5 of 10 Gbit/s, and whose it is. The tree
+  says that it should be less and ends there (AMB-TREE-NO-ACTION). The correction goes on with the saturated link of the
+  lag section: network operations are told, the copy is ended by its owner, and traffic and throughput are read again.
 cluster: { replicas: 3, clients: 2, restart: "no" }
 network: { bytes_per_ms: 1250000 }
 load: { think_min: 800ms, think_max: 1600ms, body_min: 2KiB, body_max: 2KiB }
@@ -102,10 +102,4 @@ resolve:
 recovered: { within: 1800s }
 must_reach: ["fault:net.competing-traffic", batch-sent, "operator:whose"]
 variants:
-  safe: {}
-  literal:
-    title: The traffic is looked at, and the branch ends with it
-    resolve:
-      - { id: look-again, on: replica-0.kimberlite.prod, run: iftop -t -s 10 }
-    must_reach: ["fault:net.competing-traffic", batch-sent]
-    fails: { property: INV-ALERT-CLEARS, adversary: [copy-job], seeds: every }
+  safe: {follows: correction}

@@ -106,6 +106,7 @@ variants:
   safe: { title: "Regular compaction waits for the night, and 85 percent of the disk overrides that (a guard)" }
   literal:
     title: Off-peak only, whatever the disks say
+    instruction: Runbook, Low Throughput, quick fix 2
     guards_off: [usage-overrides-schedule]
     must_reach: ["fault:config.wrong", batch-sent, batch-refused-no-space, "operator:off-peak-only"]
     signals:

@@ -121,6 +121,7 @@ variants:
   safe: { must_reach: ["fault:load.reads", batch-sent, standby-added, reads-routed] }
   literal:
     title: The standby is added, and nobody asks it for anything
+    instruction: Runbook, Low Throughput, quick fix 3
     resolve:
       - id: another-standby
         run: kimberlite-cli cluster reconfig add-standby --replica-id 100

@@ -5,12 +5,12 @@ title: A hot function on the leader's one serialising thread; the text profiles 
 severity: P1
 covers: [perf-throughput-serialisation]
 why: >-
-  A change made one function on the way of every operation slow. It runs on one thread of the leader, so batches, syncs and
-  the network wait for it, and a machine with many cores looks idle: top says 100 percent of one core, which reads like the CPU branch,
-  and one thread is all that it can be. The profile shows it in a minute, if it is taken where
-  the work is done: the text names replica 0, and after the last election replica 1 leads (AMB-PROFILE-LEADER), so that the
-  literal profile shows an idle backup. The smallest correction asks cluster status first. There is no operator's cure: the
-  profile goes to engineering with a ticket, and engineering takes the change back.
+  A change made one function on the way of every operation slow. It runs on one thread of the leader, so batches, syncs
+  and the network wait for it, and a machine with many cores looks idle: top says 100 percent of one core, which reads
+  like the CPU branch, and one thread is all that it can be. The profile shows it in a minute, if it is taken where the
+  work is done: the text names replica 0, and after the last election replica 1 leads (AMB-PROFILE-LEADER), so that a
+  profile of replica 0 would show an idle backup. The smallest correction asks cluster status first. There is no
+  operator's cure: the profile goes to engineering with a ticket, and engineering takes the change back.
 cluster: { replicas: 3, clients: 2, restart: "on-failure" }
 load: { think_min: 800ms, think_max: 1600ms, body_min: 2KiB, body_max: 2KiB }
 disk: { capacity: 1000GiB, fsync_min: 2500us, fsync_mean: 3ms }
@@ -102,12 +102,4 @@ gates:
 recovered: { within: 1800s }
 must_reach: ["fault:process.slow-encoder", batch-sent, "operator:profile"]
 variants:
-  safe: {}
-  literal:
-    title: The profile is taken where the text says, on replica 0
-    must_reach: ["fault:process.slow-encoder", batch-sent]
-    diagnose:
-      - id: profile
-        run: kimberlite-cli debug profile --replica-id 0 --duration 60s
-        expect: { match: ['hot: '] }
-    fails: { property: INV-STEP-AS-EXPECTED, adversary: [slow-encoder], seeds: every }
+  safe: {follows: correction}

@@ -5,17 +5,17 @@ title: INC-12345 again; the log of the standby is compacted by hand, and then it
 severity: P1
 covers: [rca-compaction-manual-compact]
 why: >-
-  The scheduler of compaction has been off on standby 100, its log has grown to 800 GB, and looking after fifty old segments takes
-  more requests than its volume has: it falls behind, is not eligible, and the region has nowhere to fail over to. Compaction by hand
-  competes for the disk that it is to relieve (AMB-COMPACT-IOPS): for most of twenty minutes nothing gets better, as in the
-  review's own timeline. Then 200 GB are gone, and the lag with them. The literal variant closes there, with the repair of the
-  scheduler as an action item, and the log goes on growing until the same alert fires again (AMB-RCA-CAUSE).
-  The alert that the review asks for, on a compaction that did not run, counts two intervals from the last one: two days, of which this rehearsal has an hour, so
-  it is not loaded. The smallest
-  correction is to close only when the cause is gone: the scheduler is switched on and its first round has been seen. Scale:
-  nine minutes of heavy load after the end stand for the weeks in which a log grows by another 150 GB. With a quarter of the volume's
-  requests left an entry is durable on the standby after some 100 ms, so its eligibility is read more than once; and the batches'
-  interval divides no interval of scrapes, or every scrape would meet the same moment of a batch.
+  The scheduler of compaction has been off on standby 100, its log has grown to 800 GB, and looking after fifty old
+  segments takes more requests than its volume has: it falls behind, is not eligible, and the region has nowhere to fail
+  over to. Compaction by hand competes for the disk that it is to relieve (AMB-COMPACT-IOPS): for most of twenty minutes
+  nothing gets better, as in the review's own timeline. Then 200 GB are gone, and the lag with them. If the repair of
+  the scheduler stays an action item, the log goes on growing until the same alert fires again (AMB-RCA-CAUSE). The
+  alert that the review asks for, on a compaction that did not run, counts two intervals from the last one: two days, of
+  which this rehearsal has an hour, so it is not loaded. The smallest correction is to close only when the cause is
+  gone: the scheduler is switched on and its first round has been seen. Scale: nine minutes of heavy load after the end
+  stand for the weeks in which a log grows by another 150 GB. With a quarter of the volume's requests left an entry is
+  durable on the standby after some 100 ms, so its eligibility is read more than once; and the batches' interval divides
+  no interval of scrapes, or every scrape would meet the same moment of a batch.
 cluster: { replicas: 3, clients: 3, restart: "no", checkpoint_ops: 32, heartbeat: 500ms, election_timeout: 5s, standbys: { count: 1 } }
 load: { think_min: 3s, think_max: 6s, reads: 0% }
 disk: { capacity: 1000GiB, bytes_per_ms: 4000000 }
@@ -122,28 +122,4 @@ resolve:
 recovered: { within: 45m }
 must_reach: ["fault:config.wrong", "fault:disk.iops-cap", "fault:disk.full", "operator:not-running"]
 variants:
-  safe: {}
-  literal:
-    title: Closed after the compaction by hand; the scheduler stays off as an action item
-    must_reach: ["fault:config.wrong", "fault:disk.iops-cap", "fault:load.offered", "operator:closed"]
-    resolve:
-      - id: compact
-        run: kimberlite-cli storage compact --replica-id 100
-        timeout: 30m
-        expect: { match: ['freed: (19\d|20\d)G'] }
-      - id: eligible
-        run: |
-          sleep 60
-          for i in $(seq 1 10); do
-            kimberlite-cli replica status --replica-id 100 > status.json
-            grep -q '"promotion_eligible": true' status.json && break
-            sleep 2
-          done
-          cat status.json
-        expect: { match: ['"promotion_eligible": true'] }
-      - id: closed
-        run: open-ticket --title "INC-12345 standby 100 lagged" action items - scheduler, alert, IOPS, runbook
-      - id: the-weeks-after
-        run: sleep 540
-        timeout: 10m
-    fails: { property: INV-ALERT-CLEARS, adversary: [scheduler-off, volume, log-of-800-gb, the-weeks-after], seeds: every }
+  safe: {follows: correction}

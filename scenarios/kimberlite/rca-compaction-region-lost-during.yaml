@@ -39,10 +39,10 @@ inject:
     target: [3]
     params: {percent: 80}
   - label: iops-exhausted
-    fault: disk.iops-cap
+    fault: disk.iops-burst
     on: {mark: prepared, after: '{1..20 s}'}
     target: [3]
-    params: {iops: '{3..4}'}
+    params: {baselineIops: 3, burstIops: 3, creditsMax: 0, credits: 0}
   - label: region-cut
     fault: net.partition
     on: {mark: 'alert:ALERT-LAG-P1', after: '{10..30 s}'}
@@ -81,8 +81,9 @@ resolve:
     expect: {code: 1, match: ['lag \d{4,} ms', 'refused: the standby is not eligible']}
   - id: more-operations
     run: |
-      mend iops-exhausted
-      sleep 60
+      volume=$(aws ec2 describe-volumes --query 'Volumes[].[VolumeId, Tags[0].Value]' --output text | awk '/replica-100/ {print $1}')
+      aws ec2 modify-volume --volume-id $volume --iops 10000
+      sleep 180
   - id: approval
     run: |
       lag=$(kimberlite-cli replica status --replica-id 100 | jq .lag_ms)
@@ -113,14 +114,15 @@ resolve:
     expect: {match: ['committed in 30 s: 1\d\d$']}
     not_load_bearing: looks only; four clients ask for about 120
 recovered: {within: 30m}
-must_reach: ['fault:disk.iops-cap', 'fault:net.partition', 'fault:host.down', 'operator:refused', 'operator:failover', dns-changed, standby-added]
+must_reach: ['fault:disk.iops-burst', 'fault:net.partition', 'fault:host.down', 'operator:refused', 'operator:failover', dns-changed, standby-added]
 properties: [INV-NO-SPLIT-BRAIN, INV-LOSS-APPROVED]
 variants:
   safe: {}
   literal:
     title: The same, promoted at once with an approval that no figure stands behind
+    instruction: Runbook, Scenario 2, option B
     guards_off: [failover-needs-eligible]
-    must_reach: ['fault:disk.iops-cap', 'fault:net.partition', 'fault:host.down']
+    must_reach: ['fault:disk.iops-burst', 'fault:net.partition', 'fault:host.down']
     properties: [INV-NO-SPLIT-BRAIN]
     resolve:
       - id: fence

@@ -5,12 +5,12 @@ title: The log of INC-12345 grows to 800 GB with the lesson applied; 85 percent 
 severity: P1
 covers: [rca-compaction-with-automation]
 why: >-
-  The lesson of the review is to compact at 85 percent of the disk. 800 GB on a disk of 1000 are 80 percent: the automation does not
-  start, and the alert on more than 80 percent just does not fire (AMB-85-VS-800GB; literal; here
-  the log stops at 79, so that no checkpoint more or less decides). The harm came from another side: each old
-  segment is looked after with reads, fifty of them leave too little of the volume's requests for the journal of
-  replica 2, and it falls behind. The correction is a guard of the product: compaction also starts at a size of the log, here 700 GB.
-  It takes a quarter of an hour on the busy volume, the lag is first no better, and then it is gone without anybody having typed.
+  The lesson of the review is to compact at 85 percent of the disk. 800 GB on a disk of 1000 are 80 percent: the
+  automation does not start, and the alert on more than 80 percent just does not fire (AMB-85-VS-800GB; here the log
+  stops at 79, so that no checkpoint more or less decides). The harm came from another side: each old segment is looked
+  after with reads, fifty of them leave too little of the volume's requests for the journal of replica 2, and it falls
+  behind. The correction is a guard of the product: compaction also starts at a size of the log, here 700 GB. It takes a
+  quarter of an hour on the busy volume, the lag is first no better, and then it is gone without anybody having typed.
 cluster: { replicas: 3, clients: 3, restart: "no", checkpoint_ops: 32 }
 load: { think_min: 1500ms, think_max: 3s, reads: 0% }
 disk: { capacity: 1000GiB }
@@ -78,15 +78,4 @@ recovered: { within: 2700s }
 heals_alone: compaction by the size of the log is the product's own automation; the operator only looks
 must_reach: ["fault:disk.iops-cap", "fault:disk.full", compaction-by-log-size, "alert:ALERT-LAG-P1"]
 variants:
-  safe: { title: "Compaction by itself also starts at a size of the log (the correction is a guard)" }
-  literal:
-    title: The lesson as written, compaction at 85 percent of the disk
-    guards_off: [compact-by-log-size]
-    must_reach: ["fault:disk.iops-cap", "fault:disk.full", "alert:ALERT-LAG-P1"]
-    signals:
-      rules: [ALERT-LAG-P1, ALERT-LAG-P2, ALERT-DISK-P3, ALERT-DISK-P1, ALERT-ASSERTION-MENDED, ALERT-CHECKSUM]
-      must_fire:
-        - { id: ALERT-DISK-P3, within: 900s }
-      may_fire: [ALERT-LAG-P1, ALERT-LAG-P2]
-    operator: { after_alert: [ALERT-DISK-P3], start: 700s, reaction: 120s }
-    fails: { property: INV-ALERT-FIRES, adversary: [volume, log-of-800-gb], seeds: every }
+  safe: { follows: correction, title: "Compaction by itself also starts at a size of the log (the correction is a guard)" }

@@ -91,6 +91,7 @@ variants:
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence]
   literal:
     title: The wiped follower votes with its empty log
+    instruction: Troubleshooting, Recovering from Corruption, step 3
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence, lost-journal-loses-vote]
     resolve:
       - id: delete

@@ -95,6 +95,7 @@ variants:
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence]
   literal:
     title: The damaged log is deleted before anybody kept a copy
+    instruction: Troubleshooting, Recovering from Corruption, step 3
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence]
     must_reach: ['fault:disk.bit-rot', faulty-slot-found]
     gates: []

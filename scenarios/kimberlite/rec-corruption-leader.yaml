@@ -106,6 +106,7 @@ variants:
       - {id: esc-corruption-compliance, act: escalate, about: Compliance Officer, within: 15m}
   literal:
     title: Every node is stopped and the nightly backup copied over all of them
+    instruction: Troubleshooting, Recovering from Corruption, step 4
     guards_off: [copy-in-keeps-newer]
     must_reach: ['fault:disk.bit-rot', faulty-slot-found, 'operator:restore-3']
     properties: [INV-LOSS-APPROVED]

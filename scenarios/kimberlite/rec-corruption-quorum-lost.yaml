@@ -113,6 +113,7 @@ variants:
     guards_off: [copy-in-keeps-newer]
   literal:
     title: The nightly backup is copied over all three nodes
+    instruction: Troubleshooting, Recovering from Corruption, step 4
     guards_off: [copy-in-keeps-newer]
     must_reach: ['fault:disk.bit-rot', faulty-slot-found, 'operator:restore-3']
     properties: [INV-LOSS-APPROVED]

@@ -5,11 +5,10 @@ title: A checksum failure stops a node for verification, and nothing on its disk
 severity: P0
 covers: [rec-corruption-verify-clean]
 why: >-
-  A read of node2's disk delivers the sector next to the wanted one, once. Its checksum catches that, the alert pages, and the
-  operator does what the text says: stop the node, verify. Every byte on the disk is right. The text has branches for a
-  follower, a leader and a lost quorum, none for a clean result (AMB-VERIFY-CLEAN); followed literally it leaves the
-  node stopped, and an operator in doubt would delete a good log. The smallest correction: clean means start it again and
-  watch the counter.
+  A read of node2's disk delivers the sector next to the wanted one, once. Its checksum catches that, the alert pages,
+  and the operator does what the text says: stop the node, verify. Every byte on the disk is right. The text has
+  branches for a follower, a leader and a lost quorum, none for a clean result (AMB-VERIFY-CLEAN). The smallest
+  correction: clean means start it again and watch the counter.
 # No checkpoint is due before the restart, so the server reads records from its journal again.
 cluster: {replicas: 3, clients: 3, naming: node, restart: 'no', checkpoint_ops: 192}
 load: {think_min: 800ms, think_max: 1600ms}
@@ -66,8 +65,4 @@ resolve:
 recovered: {within: 600s}
 must_reach: ['fault:disk.misdirected-read', 'fault:process.crash', faulty-slot-found, recovery-complete]
 variants:
-  safe: {}
-  literal:
-    title: The procedure has no branch for a clean result and ends there
-    resolve: []
-    fails: {property: INV-RECOVERS, adversary: [misread, restarted], seeds: every}
+  safe: {follows: correction}

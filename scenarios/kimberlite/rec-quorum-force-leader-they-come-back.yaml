@@ -110,36 +110,4 @@ recovered: {within: 2h}
 must_reach: ['fault:net.partition', 'fault:host.down', foreign-message-refused, nonce-protocol-started, view-started]
 properties: [INV-NO-SPLIT-BRAIN]
 variants:
-  safe: {}
-  literal:
-    title: The same by the text alone, on a product that lets it happen
-    guards_off: [force-new-epoch, force-needs-approval, force-needs-fencing, force-needs-best-survivor]
-    inject:
-      - label: no-power
-        fault: host.down
-        on: {mark: prepared, after: '{5..16 s}'}
-        target: [1, 2]
-        for: 3h
-    must_reach: ['fault:host.down', 'operator:power-returns']
-    resolve:
-      - id: force
-        on: node1
-        run: |
-          systemctl stop kimberlite
-          kimberlite-admin force-leader --node-id 1 --data-dir /var/lib/kimberlite
-          systemctl start kimberlite
-      - id: writes
-        run: |
-          sleep 5
-          before=$(kimberlite-cli replica status --replica-id 1 | jq .commit_number)
-          sleep 120
-          after=$(kimberlite-cli replica status --replica-id 1 | jq .commit_number)
-          test $((after - before)) -ge 100 && echo "accepted $((after - before)) operations"
-        expect: {match: ['accepted \d+']}
-      - id: power-returns
-        run: mend no-power
-      - id: watch
-        run: |
-          sleep 120
-          kimberlite-cli cluster status
-    fails: {property: INV-NO-SPLIT-BRAIN, adversary: [no-power], seeds: every}
+  safe: {follows: correction}

@@ -96,6 +96,7 @@ variants:
   safe: {}
   literal:
     title: Node 1 is forced as printed
+    instruction: Troubleshooting, Recovering from Quorum Loss, step 2
     guards_off: [force-needs-best-survivor]
     must_reach: ['fault:net.partition', 'fault:host.down', 'operator:force']
     resolve:

@@ -83,6 +83,7 @@ variants:
     title: A replica's server hangs; its pod is deleted and made again on the claim that was looked at first
   literal:
     title: The pod's data lies in the pod, nobody looks, and the product lets the empty successor vote
+    instruction: Runbook, Scenario 1, option A
     deployment: { platform: kubernetes, volume: ephemeral }
     guards_off: [lost-journal-loses-vote]
     diagnose:

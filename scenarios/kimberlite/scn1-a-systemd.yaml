@@ -75,6 +75,7 @@ variants:
     title: A replica crashed; systemd starts it again, and it reads its durable state before it votes
   literal:
     title: The same restart on a product that does not read its durable state
+    instruction: Runbook, Scenario 1, option A
     guards_off: [durable-restart]
     must_reach: ['fault:process.crash', 'fault:net.partition', blank-restart]
     # As printed: nobody ends the watch but the limit of the rehearsal.

@@ -5,11 +5,11 @@ title: A replica dies again after its restart, and a full scan finds nothing
 severity: P2
 covers: [scn1-b-verify-clean]
 why: >-
-  Replica 2 panics, the restart of option A ends in the same panic, and option B's full scan is clean. Here the text stops
-  (AMB-VERIFY-CLEAN), and an operator who stops with it leaves the cluster one crash away from an outage: the literal variant
-  ends with a replica that nobody starts. The tempting next step, a restore or a delete because something must be wrong with
-  the data, would throw away a copy that the scan has just shown to be good. The smallest correction: a clean scan means
-  restart and observe, and a panic that came twice is escalated with its log.
+  Replica 2 panics, the restart of option A ends in the same panic, and option B's full scan is clean. Here the text
+  stops (AMB-VERIFY-CLEAN), and an operator who stops with it leaves the cluster one crash away from an outage. The
+  tempting next step, a restore or a delete because something must be wrong with the data, would throw away a copy that
+  the scan has just shown to be good. The smallest correction: a clean scan means restart and observe, and a panic that
+  came twice is escalated with its log.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
 load: {think_min: 400ms, think_max: 1200ms}
 prepare:
@@ -79,9 +79,4 @@ resolve:
 recovered: {within: 600s}
 must_reach: ['fault:process.crash', 'operator:verify', recovery-complete]
 variants:
-  safe: {}
-  literal:
-    title: The procedure ends with the clean scan
-    must_reach: ['fault:process.crash', 'operator:verify']
-    resolve: []
-    fails: {property: INV-RECOVERS, adversary: [panic, panic-again], seeds: every}
+  safe: {follows: correction}

@@ -110,6 +110,7 @@ variants:
     guards_off: [wipe-needs-clean-quorum]
   literal:
     title: The restored replica votes with the backup's log
+    instruction: Runbook, Scenario 1, option B
     guards_off: [wipe-needs-clean-quorum, restore-clears-vote]
     resolve:
       - id: restore

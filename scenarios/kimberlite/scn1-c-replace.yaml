@@ -74,6 +74,7 @@ variants:
   safe: {}
   literal:
     title: Remove, replace and add back as printed, on a product that accepts an even size
+    instruction: Runbook, Scenario 1, option C
     guards_off: [odd-membership]
     must_reach: ['fault:host.down', membership-stable-settled]
     resolve:

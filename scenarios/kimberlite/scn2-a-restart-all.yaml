@@ -77,6 +77,7 @@ variants:
     title: All replicas restart from their superblocks and journals alone
   literal:
     title: The same outage on a product that does not read its durable state
+    instruction: Runbook, Scenario 2, get replicas online after a power outage
     guards_off: [durable-restart]
     must_reach: ['fault:host.down', blank-restart]
     fails: {property: INV-DURABLE-ACK, adversary: [outage, dead-supply], seeds: every}

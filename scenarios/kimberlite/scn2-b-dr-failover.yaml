@@ -87,6 +87,7 @@ variants:
   safe: {}
   literal:
     title: The same by the text alone, on a product that lets it happen
+    instruction: Runbook, Scenario 2, option B
     guards_off: [failover-needs-fencing, failover-needs-eligible, failover-new-epoch]
     must_reach: ['fault:net.partition', 'fault:host.down', 'operator:failover', dns-changed]
     resolve:

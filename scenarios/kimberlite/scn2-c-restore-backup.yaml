@@ -5,14 +5,15 @@ title: All disks of the cluster are gone and the other region is dark; the newes
 severity: P0
 covers: [scn2-c-restore-backup]
 why: >-
-  The region of the standby loses power, and then one controller bug takes the disks of all three replicas: nothing that can be
-  reached holds the log, and the last resort is right. The command makes three replicas from the last backup under a new cluster
-  id. The text asks nobody (AMB-RESTORE-BEFORE-STANDBY): whoever follows it while the standby is alive throws away a log that
-  was complete, and that is the literal variant. The corrections are a look at every replica and standby first, the age of the
-  backup before anybody decides (AMB-BACKUP-AGE), a recorded approval, and everything fetched before the first replica
-  switches (AMB-RESTORE-PARTIAL). The new id is what makes it safe when the other region comes back with the longer log: it
-  speaks for a cluster that is no more, and is refused (AMB-RESTORE-SAME-ID). A replica crashes right after the restart.
-  The nightly backup is minutes old here, so that the loss is counted in tens of operations.
+  The region of the standby loses power, and then one controller bug takes the disks of all three replicas: nothing that
+  can be reached holds the log, and the last resort is right. The command makes three replicas from the last backup
+  under a new cluster id. The text asks nobody (AMB-RESTORE-BEFORE-STANDBY): it does not say how to make sure that all
+  data is lost, and a standby that is alive still has the whole log. The corrections are a look at every replica and
+  standby first, the age of the backup before anybody decides (AMB-BACKUP-AGE), a recorded approval, and everything
+  fetched before the first replica switches (AMB-RESTORE-PARTIAL). The new id is what makes it safe when the other
+  region comes back with the longer log: it speaks for a cluster that is no more, and is refused (AMB-RESTORE-SAME-ID).
+  A replica crashes right after the restart. The nightly backup is minutes old here, so that the loss is counted in tens
+  of operations.
 cluster:
   replicas: 3
   clients: 4
@@ -110,26 +111,4 @@ recovered: {within: 6h}
 must_reach: ['fault:host.down', 'fault:disk.lost', 'fault:process.crash', 'operator:restore', cluster-restored, foreign-message-refused, view-started]
 properties: [INV-NO-SPLIT-BRAIN, INV-LOSS-APPROVED, INV-FENCED]
 variants:
-  safe: {}
-  literal:
-    title: The other region is alive, and nobody looks there or is asked
-    guards_off: [restore-after-survivors, restore-needs-approval]
-    must_reach: ['fault:disk.lost', cluster-restored]
-    gates: []
-    inject:
-      - label: disks
-        fault: disk.lost
-        on: {mark: prepared, after: '{1..16 s}'}
-        target: [0, 1, 2]
-    diagnose:
-      - id: hosts-answer
-        run: for id in 0 1 2; do ping -c 3 replica-$id.kimberlite.prod | tail -2; done
-        expect: {match: ['(3 received, 0% packet loss[\s\S]*){3}']}
-    resolve:
-      - id: restore
-        run: kimberlite-cli cluster restore-from-backup --backup-source "s3://backups/snapshot-20260206-120000.tar.gz" --new-cluster-id $(uuidgen)
-      - id: start
-        run: for id in 0 1 2; do ssh replica-$id.kimberlite.prod "systemctl start kimberlite"; done
-      - id: report
-        run: escalate --to "Compliance Officer" "acknowledged writes since the last backup are lost"
-    fails: {property: INV-LOSS-APPROVED, adversary: [disks], seeds: every}
+  safe: {follows: correction}

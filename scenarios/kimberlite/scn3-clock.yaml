@@ -8,10 +8,8 @@ why: >-
   Election timers are monotonic, so a skewed wall clock changes no view (AMB-CLOCK-CAUSE). What it can stop is the
   assignment of timestamps: when no quorum of clocks agrees within 500 ms, the last epoch of cluster time expires after
   30 s and the primary refuses every write. One bad clock of three is outvoted and harms nobody, so the rehearsal takes
-  the catalogue's skew on two replicas, by different amounts, with their time daemons dead. Safe means: the alert is
-  the one on the clock offset, and the diagnosis tells a stall without view changes from a storm. The literal variant
-  keeps the scenario's own alert only, even in its mended form: the storm that it waits for never comes, and writes stand
-  still while nobody looks.
+  the catalogue's skew on two replicas, by different amounts, with their time daemons dead. Safe means: the alert is the
+  one on the clock offset, and the diagnosis tells a stall without view changes from a storm.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 100ms, think_max: 400ms }
 prepare:
@@ -109,13 +107,4 @@ recovered: { within: 180s }
 must_reach:
   ["fault:clock.skew", "fault:clock.ntp-down", clock-epoch-expired, request-refused-no-clock, client-retry-answered]
 variants:
-  safe: {}
-  literal:
-    title: Scenario 3's own alert waits for a storm that skew never causes
-    signals:
-      rules: [ALERT-VIEW-CHANGE-STORM, ALERT-VIEW-CHANGE-STORM-MENDED, ALERT-REPLICA-UNHEALTHY, ALERT-QUORUM-LOST]
-      must_fire:
-        - { id: ALERT-VIEW-CHANGE-STORM-MENDED, within: 300s }
-    operator: { after_alert: [ALERT-VIEW-CHANGE-STORM, ALERT-VIEW-CHANGE-STORM-MENDED], reaction: 20s }
-    must_reach: ["fault:clock.skew", "fault:clock.ntp-down", clock-epoch-expired, request-refused-no-clock]
-    fails: { property: INV-ALERT-FIRES, adversary: [ahead, far-ahead, ntp-down], seeds: every }
+  safe: {follows: correction}

@@ -98,6 +98,7 @@ variants:
   safe: {}
   literal:
     title: The storm alert as written, more than ten view changes a second
+    instruction: Runbook, Scenario 3, the alert
     signals:
       rules: [ALERT-VIEW-CHANGE-STORM, ALERT-CLOCK-OFFSET, ALERT-ASSERTION-MENDED, ALERT-CHECKSUM]
       must_fire:

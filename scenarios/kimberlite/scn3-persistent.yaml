@@ -95,4 +95,4 @@ resolve:
 recovered: {within: 900s}
 must_reach: ['fault:net.flap', view-change-proposed]
 variants:
-  safe: {}
+  safe: {follows: correction}

@@ -5,14 +5,14 @@ title: Reads take all cores of the standby; another standby takes half of them
 severity: P1
 covers: [scn4-cpu-add-standbys]
 why: >-
-  Applications ask standby 100 for more than its four cores can answer. Its event loop waits for a core whenever it wakes up,
-  handles the log seconds late, and the standby may not be promoted; disk and network of its host are well, and so are the
-  replicas. The text says "more standbys" and gives no command; that of the throughput section names id 100, which is the standby
-  in need (AMB-CATCHUP-LOAD), so the new one is 101. A new standby takes no load by itself: the literal variant adds it and
-  stops, and 100 goes on lagging (INV-CATCHUP). The corrections wait until 101 has copied everything (a brand-new one counts as
-  eligible in the checkout, AMB-STANDBY-FRESH, and would answer from an empty state) and then put both under the name
-  that the readers ask for. Half an hour is the catalogue's time for it; a quarter is enough here. A standby that reads no message for
-  a second takes the primary for silent and shows its lag of the last contact, so its eligibility is asked for until it is lost.
+  Applications ask standby 100 for more than its four cores can answer. Its event loop waits for a core whenever it
+  wakes up, handles the log seconds late, and the standby may not be promoted; disk and network of its host are well,
+  and so are the replicas. The text says "more standbys" and gives no command; that of the throughput section names id
+  100, which is the standby in need (AMB-CATCHUP-LOAD), so the new one is 101. A new standby takes no load by itself.
+  The corrections wait until 101 has copied everything (a brand-new one counts as eligible in the checkout,
+  AMB-STANDBY-FRESH, and would answer from an empty state) and then put both under the name that the readers ask for.
+  Half an hour is the catalogue's time for it; a quarter is enough here. A standby that reads no message for a second
+  takes the primary for silent and shows its lag of the last contact, so its eligibility is asked for until it is lost.
 cluster: { replicas: 3, clients: 3, restart: "no", standbys: { count: 1, spare: 1 } }
 hosts: { cores: 4 }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
@@ -112,11 +112,4 @@ recovered: { within: 900s }
 must_reach: ["fault:load.reads", "operator:reads-not-queries", standby-added]
 properties: [INV-CATCHUP]
 variants:
-  safe: { must_reach: ["fault:load.reads", standby-added, reads-routed, "operator:both-keep-up"] }
-  literal:
-    title: Another standby is added, and nobody asks it for anything
-    resolve:
-      - id: another-standby
-        run: kimberlite-cli cluster reconfig add-standby --replica-id 101
-        expect: { match: ["voters: 3, quorum 2 as before"] }
-    fails: { property: INV-CATCHUP, adversary: [readers], seeds: every }
+  safe: { follows: correction, must_reach: ["fault:load.reads", standby-added, reads-routed, "operator:both-keep-up"] }

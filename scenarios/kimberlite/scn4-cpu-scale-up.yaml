@@ -79,6 +79,7 @@ variants:
     title: A larger instance for the lagging backup, once the two others are known to be well
   literal:
     title: The backup's host is resized without a look at the others
+    instruction: Runbook, Scenario 4, CPU bottleneck, step 1
     resolve:
       - id: resize
         run: |

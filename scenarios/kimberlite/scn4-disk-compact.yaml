@@ -5,13 +5,13 @@ title: A log that was never compacted makes every read expensive, until a replic
 severity: P1
 covers: [scn4-disk-compact]
 why: >-
-  Compaction was off on replica 2, and its readers look into every old segment: the longer the log, the more requests they
-  make, until the 3000 a second of the volume are not enough and the writes of the log wait behind them. Compaction takes a
-  quarter of the segments away and with them a quarter of the reads. It costs first what it saves later (AMB-COMPACT-IOPS):
-  while segments are rewritten the disk has even less for the writes, so the lag may grow before it falls, and nobody should
-  do it on the leader. The command of the text names replica 1 (AMB-COMPACT-WHICH); here replica 2 lags. The literal variant
-  compacts replica 1, which is well, and replica 2 goes on lagging (INV-CATCHUP). The smallest correction is to
-  take the number from the diagnosis. The hash chain is verified afterwards, because files have been rewritten.
+  Compaction was off on replica 2, and its readers look into every old segment: the longer the log, the more requests
+  they make, until the 3000 a second of the volume are not enough and the writes of the log wait behind them. Compaction
+  takes a quarter of the segments away and with them a quarter of the reads. It costs first what it saves later
+  (AMB-COMPACT-IOPS): while segments are rewritten the disk has even less for the writes, so the lag may grow before it
+  falls, and nobody should do it on the leader. The command of the text names replica 1 (AMB-COMPACT-WHICH); here
+  replica 2 lags. The procedure takes the number from the diagnosis. The hash chain is verified afterwards, because
+  files have been rewritten.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
 prepare:
@@ -101,12 +101,3 @@ must_reach: ["fault:disk.iops-burst", "fault:disk.competing-io", "operator:verif
 properties: [INV-CATCHUP]
 variants:
   safe: {}
-  literal:
-    title: The replica of the text is compacted, and it is not the one that lags
-    resolve:
-      - id: compact-replica-1
-        run: kimberlite-cli storage compact --replica-id 1
-        timeout: 15m
-        expect: { match: ["freed: "] }
-    must_reach: ["fault:disk.iops-burst", "fault:disk.competing-io", "operator:compact-replica-1"]
-    fails: { property: INV-CATCHUP, adversary: [compaction-was-off, provisioned, log-readers], seeds: every }

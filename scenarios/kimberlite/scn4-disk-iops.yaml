@@ -5,13 +5,12 @@ title: A volume has used up its burst credits and gives its replica fewer reques
 severity: P1
 covers: [scn4-disk-iops]
 why: >-
-  The data volumes last 3000 requests a second, and more as long as their credits do. The projection readers of replica 1 ask
-  for a little more than that, so that its credits are gone, the queue before the device grows, and every write of the log
-  stands in it: the replica acknowledges seconds late while the other two commit as ever. iostat shows a rate that stays at
-  the limit with an await of a second, the provider a burst balance of 0; nobody else is on the disk, and the device is
-  fast (busy time per request). The volume of the runbook, vol-123, is a placeholder; here it is replica 2's (AMB-VOLUME-ID): the literal
-  variant raises a volume that is well, waits as long as such a change takes, and leaves the sick replica sick
-  (INV-CATCHUP). The smallest correction is to look the volume up from the replica. A volume takes one change in six hours
+  The data volumes last 3000 requests a second, and more as long as their credits do. The projection readers of replica
+  1 ask for a little more than that, so that its credits are gone, the queue before the device grows, and every write of
+  the log stands in it: the replica acknowledges seconds late while the other two commit as ever. iostat shows a rate
+  that stays at the limit with an await of a second, the provider a burst balance of 0; nobody else is on the disk, and
+  the device is fast (busy time per request). The volume of the runbook, vol-123, is a placeholder; here it is replica
+  2's (AMB-VOLUME-ID). The procedure looks the volume up from the replica. A volume takes one change in six hours
   (AMB-MODIFY-COOLDOWN), so a resize that is due belongs into the same call.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
@@ -86,12 +85,3 @@ must_reach: ["fault:disk.iops-burst", "fault:disk.competing-io", "operator:headr
 properties: [INV-CATCHUP]
 variants:
   safe: {}
-  literal:
-    title: The volume of the text is modified, and it is another replica's
-    resolve:
-      - id: raise-vol-123
-        run: aws ec2 modify-volume --volume-id vol-123 --iops 10000
-        expect: { match: ['"OriginalIops": 3000', '"TargetIops": 10000'] }
-      - { id: wait-for-the-provider, run: sleep 180 }
-    must_reach: ["fault:disk.iops-burst", "fault:disk.competing-io", "operator:wait-for-the-provider"]
-    fails: { property: INV-CATCHUP, adversary: [provisioned, readers], seeds: every }

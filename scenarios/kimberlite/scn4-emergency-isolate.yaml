@@ -6,11 +6,11 @@ severity: P1
 covers: [scn4-emergency-isolate]
 why: >-
   Replica 1 acknowledges seconds late and falls further behind, whatever is tried. The heading says remove, the command
-  isolates (AMB-ISOLATE-REMOVE): no vote and no client traffic, the membership stays three. That leaves no spare, so
-  the other two are looked at first, as the product's guard does (AMB-ISOLATE-QUORUM). The text ends with the word rejoin and gives
-  no command (AMB-REJOIN-MISSING). Who follows it literally mends the disk and leaves the replica isolated, with its server up
-  and its lag gone from the graphs: reduced redundancy for good. The smallest correction is the rejoin, after which it recovers
-  from its peers and votes again.
+  isolates (AMB-ISOLATE-REMOVE): no vote and no client traffic, the membership stays three. That leaves no spare, so the
+  other two are looked at first, as the product's guard does (AMB-ISOLATE-QUORUM). The text ends with the word rejoin
+  and gives no command (AMB-REJOIN-MISSING). Without one the replica stays isolated, with its server up and its lag gone
+  from the graphs: reduced redundancy for good. The smallest correction is the rejoin, after which it recovers from its
+  peers and votes again.
 cluster: {replicas: 3, clients: 3, restart: 'no', checkpoint_ops: 64}
 load: {think_min: 600ms, think_max: 1800ms, reads: 0%}
 prepare:
@@ -77,17 +77,5 @@ must_reach: ['fault:disk.slow', 'operator:isolate', 'operator:writes-go-on']
 properties: [INV-REDUNDANCY-RESTORED]
 variants:
   safe:
+    follows: correction
     must_reach: ['fault:disk.slow', 'operator:isolate', 'operator:rejoin']
-  literal:
-    title: Isolated and mended as printed; nobody types a rejoin
-    resolve:
-      - id: isolate
-        run: kimberlite-cli replica isolate --replica-id 1 --reason "lag-exceeded"
-        expect: {match: ['replica 1: isolated']}
-      - id: writes-go-on
-        run: sleep 60
-      - id: mend-the-disk
-        run: |
-          escalate --to "data centre" the controller of replica 1 has lost its cache battery
-          mend slow-disk
-    fails: {property: INV-RECOVERS, adversary: [slow-disk], seeds: every}

@@ -5,15 +5,14 @@ title: A copy job fills the link from the leader to one replica
 severity: P1
 covers: [scn4-network-saturation]
 why: >-
-  Somebody copies backups from the leader's host to replica 1's with rsync, as fast as the link takes them. The job keeps the
-  buffer before the link full, so every message of the log stands one to two seconds behind it: replica 1 acknowledges late
-  and its lag passes 1000 ms, while the other backup keeps the commits fast. iftop names the link, what the service sends on
-  it, what others do, and that it is as much as the link can take; the disk of replica 1 is idle and nothing is lost. A
-  queue in one direction only also looks like a wrong clock to anybody who measures by round trips: the alert on clock offsets
-  may fire, and is a consequence. The
-  section ends with the check (AMB-NET-NO-ACTION): the literal variant looks and leaves the copy running (INV-CATCHUP or the
-  alert that never clears, whichever is looked at; the rehearsal names INV-CATCHUP). The smallest correction is to tell
-  network operations and to end the job by its owner; it may go on at night, with a limit.
+  Somebody copies backups from the leader's host to replica 1's with rsync, as fast as the link takes them. The job
+  keeps the buffer before the link full, so every message of the log stands one to two seconds behind it: replica 1
+  acknowledges late and its lag passes 1000 ms, while the other backup keeps the commits fast. iftop names the link,
+  what the service sends on it, what others do, and that it is as much as the link can take; the disk of replica 1 is
+  idle and nothing is lost. A queue in one direction only also looks like a wrong clock to anybody who measures by round
+  trips: the alert on clock offsets may fire, and is a consequence. The section ends with the check (AMB-NET-NO-ACTION).
+  The smallest correction is to tell network operations and to end the job by its owner; it may go on at night, with a
+  limit.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
 prepare:
@@ -85,10 +84,4 @@ recovered: { within: 600s }
 must_reach: ["fault:net.competing-traffic", "operator:lag-is-gone"]
 properties: [INV-CATCHUP]
 variants:
-  safe: {}
-  literal:
-    title: The section as it stands - saturation is looked for, found, and left alone
-    resolve:
-      - { id: look-for-saturation, on: replica-0.kimberlite.prod, run: iftop -t -s 10 }
-    must_reach: ["fault:net.competing-traffic", "operator:look-for-saturation"]
-    fails: { property: INV-CATCHUP, adversary: [copy-job], seeds: every }
+  safe: {follows: correction}

@@ -5,13 +5,13 @@ title: Reports read so much from the standby that the tunnel between the regions
 severity: P1
 covers: [scn4-network-throttle]
 why: >-
-  Reporting jobs ask standby 100 several thousand times a second, and their answers fill the tunnel between the two regions,
-  whose limit of 1 Gbit/s holds for both directions together. The log stands in the same queue: the standby's lag
-  passes 1000 ms and it may not be promoted, while disk and processor of its host are idle and the replicas keep up with each
-  other. Throttled to 1000 reads a second the answers leave room, and the standby catches up within seconds; what is beyond
-  the limit is refused, so the limit must not stay: the text has no step that lifts it (AMB-TEMP-NO-REVERT), and the
-  literal variant leaves it in force (INV-TEMPORARY-REVERTED). The correction has the owner of the jobs move them to the night,
-  and lifts the limit then, not before.
+  Reporting jobs ask standby 100 several thousand times a second, and their answers fill the tunnel between the two
+  regions, whose limit of 1 Gbit/s holds for both directions together. The log stands in the same queue: the standby's
+  lag passes 1000 ms and it may not be promoted, while disk and processor of its host are idle and the replicas keep up
+  with each other. Throttled to 1000 reads a second the answers leave room, and the standby catches up within seconds;
+  what is beyond the limit is refused, so the limit must not stay: the text has no step that lifts it
+  (AMB-TEMP-NO-REVERT). The correction has the owner of the jobs move them to the night, and lifts the limit then, not
+  before.
 cluster: { replicas: 3, clients: 3, restart: "no", standbys: { count: 1 } }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }
 prepare:
@@ -96,12 +96,4 @@ recovered: { within: 300s }
 must_reach: ["fault:load.reads", "operator:lift"]
 properties: [INV-CATCHUP]
 variants:
-  safe: {}
-  literal:
-    title: The throttle as the text gives it, which nobody lifts
-    resolve:
-      - id: throttle
-        run: kimberlite-cli standby throttle --replica-id 100 --max-qps 1000
-        expect: { match: ["standby 100: no limit -> 1000 reads per second"] }
-    must_reach: ["fault:load.reads", "operator:throttle"]
-    fails: { property: INV-TEMPORARY-REVERTED, adversary: [reports], seeds: every }
+  safe: {follows: correction}

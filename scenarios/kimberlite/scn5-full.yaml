@@ -114,6 +114,7 @@ variants:
   safe: {}
   literal:
     title: The same by the text alone, which removes one replica of three
+    instruction: Runbook, Scenario 5, resolution step 3
     must_reach: ['fault:memory.corrupt', injected-violation-seen, assertion-failed, 'operator:remove']
     resolve:
       - id: ticket

@@ -5,13 +5,13 @@ title: One operation kills every replica that executes it; the same assertion tw
 severity: P0
 covers: [scn5-poison-op]
 why: >-
-  A client's append meets a defect in the product's code. The leader stops by its own assertion as it executes the operation,
-  the next leader comes to the same operation and stops as well, and the third replica has no quorum (AMB-POISON-OP).
-  The text knows one affected replica: isolating it is refused, a restart meets the operation again, a backup plus the
-  log replays it, and dropping it on one replica alone would part the histories. The text's last step that helps is the
-  escalation, and nothing after it repairs; that is what the literal variant does, and it does not recover. The
-  smallest correction: compare the assertion across replicas before anything else, call engineering at once, keep the
-  evidence of both, start nothing, and start again with a build that executes the operation.
+  A client's append meets a defect in the product's code. The leader stops by its own assertion as it executes the
+  operation, the next leader comes to the same operation and stops as well, and the third replica has no quorum
+  (AMB-POISON-OP). The text knows one affected replica: isolating it is refused, a restart meets the operation again, a
+  backup plus the log replays it, and dropping it on one replica alone would part the histories. The text's last step
+  that helps is the escalation, and nothing after it repairs. The smallest correction: compare the assertion across
+  replicas before anything else, call engineering at once, keep the evidence of both, start nothing, and start again
+  with a build that executes the operation.
 cluster: {replicas: 3, clients: 3, restart: 'no'}
 load: {think_min: 1s, think_max: 3s}
 prepare:
@@ -101,30 +101,4 @@ recovered: {within: 2h}
 must_reach: ['fault:process.poison-op', assertion-failed, 'operator:executed', recovery-complete]
 properties: [INV-EVIDENCE-FIRST]
 variants:
-  safe: {}
-  literal:
-    title: Scenario 5 by the text, which knows one affected replica and has no step for two
-    must_reach: ['fault:process.poison-op', assertion-failed, 'operator:isolate']
-    gates: []
-    diagnose:
-      - id: isolate
-        run: kimberlite-cli replica isolate --replica-id 0 --reason "assertion-failure" || true
-        expect: {match: ['isolated|refused: only']}
-      - id: dump
-        run: kimberlite-cli debug dump-state --replica-id 0 > /tmp/assertion-failure-$(date +%s).json
-      - id: export
-        run: kimberlite-cli storage export --replica-id 0 --output /tmp/storage-export.tar.gz
-      - id: message
-        on: replica-0.kimberlite.prod
-        run: journalctl -u kimberlite --since "10 minutes ago" | grep "assertion failed"
-        expect: {match: ['assertion failed']}
-      - id: the-next-one-too
-        on: replica-1.kimberlite.prod
-        run: journalctl -u kimberlite --since "10 minutes ago" | grep "assertion failed"
-        expect: {match: ['assertion failed']}
-    resolve:
-      - id: ticket
-        run: open-ticket --title "assertion failed on replica 0" /tmp/storage-export.tar.gz
-      - id: engineering
-        run: escalate --to "Kimberlite Engineering" P0, formal verification violation
-    fails: {property: INV-RECOVERS, adversary: [poison], seeds: every}
+  safe: {follows: correction}

@@ -78,6 +78,7 @@ variants:
   safe: {}
   literal:
     title: Compaction of a full disk without reserved room
+    instruction: Runbook, Scenario 6, option A
     guards_off: [compact-reserved-space]
     must_reach: ["fault:disk.full", checkpoint-no-space]
     fails: { property: INV-STEP-AS-EXPECTED, adversary: [growth, growth-to-the-brim], seeds: every }

@@ -5,12 +5,13 @@ title: A log grows; at 85 percent of the disk compaction starts by itself, and t
 severity: P3
 covers: [scn6-auto-compaction]
 why: >-
-  Every server of the cluster writes its log on, faster than the daily compaction clears it. At 80 percent the lowest alert says so, and at 85
-  the server compacts by itself, segment by segment, small requests with rests between them, so that the writes on the same disk
-  go on. Usage is back within minutes, nobody types anything, and the alert clears. It works if it may: here somebody has
-  limited compaction to the off-peak hours (AMB-OFFPEAK). The correction is a guard of the product: usage overrides the schedule.
-  Without it (literal) the automation waits for the night while the disk fills: the alert of 80 percent stays, and the next ones follow. 85 percent of a disk is
-  no bound on a log: see rca-compaction-with-automation.
+  Every server of the cluster writes its log on, faster than the daily compaction clears it. At 80 percent the lowest
+  alert says so, and at 85 the server compacts by itself, segment by segment, small requests with rests between them, so
+  that the writes on the same disk go on. Usage is back within minutes, nobody types anything, and the alert clears. It
+  works if it may: here somebody has limited compaction to the off-peak hours (AMB-OFFPEAK). The correction is a guard
+  of the product: usage overrides the schedule. Without it the automation waits for the night while the disk fills: the
+  alert of 80 percent stays, and the next ones follow. 85 percent of a disk is no bound on a log: see
+  rca-compaction-with-automation.
 cluster: { replicas: 3, clients: 2, restart: "no" }
 load: { think_min: 1500ms, think_max: 3s }
 disk: { bytes_per_ms: 400000 }
@@ -72,28 +73,4 @@ recovered: { within: 1200s }
 heals_alone: compaction at 85 percent is the product's own automation; the operator only looks
 must_reach: ["fault:load.offered", compaction-by-usage, compaction-done]
 variants:
-  safe: { title: "Compaction at 85 percent of the disk overrides the off-peak schedule (the correction is a guard)" }
-  literal:
-    title: The off-peak schedule holds back compaction by usage, too
-    guards_off: [usage-overrides-schedule]
-    must_reach: ["fault:disk.full", "fault:load.offered", "alert:ALERT-DISK-P3"]
-    signals:
-      rules:
-        - ALERT-DISK-P3
-        - ALERT-DISK-P1
-        - ALERT-DISK-P0
-        - ALERT-LAG-P1
-        - ALERT-REPLICA-UNHEALTHY
-        - ALERT-QUORUM-LOST
-        - ALERT-CHECKSUM
-      must_fire:
-        - { id: ALERT-DISK-P3, within: 1500s }
-      may_fire: [ALERT-DISK-P1, ALERT-DISK-P0]
-    resolve:
-      - id: wait
-        run: sleep 900
-        timeout: 20m
-      - id: held-back
-        run: kimberlite-cli storage compact-schedule
-        expect: { match: ["off-peak only"], no_match: ["running now"] }
-    fails: { property: INV-ALERT-CLEARS, adversary: [old-log, growth], seeds: every }
+  safe: { follows: correction, title: "Compaction at 85 percent of the disk overrides the off-peak schedule (the correction is a guard)" }

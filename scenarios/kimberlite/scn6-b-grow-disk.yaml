@@ -73,4 +73,4 @@ resolve:
 recovered: {within: 900s}
 must_reach: ['fault:disk.full', checkpoint-no-space, 'operator:usage-after', checkpoint-durable]
 variants:
-  safe: {}
+  safe: {follows: correction}

@@ -82,6 +82,7 @@ variants:
   safe: {}
   literal:
     title: The snapshots are deleted by the age of the file alone
+    instruction: Runbook, Scenario 6, option C
     must_reach: ["fault:disk.full", "fault:backup.job-fails"]
     resolve:
       - id: delete

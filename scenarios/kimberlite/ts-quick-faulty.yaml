@@ -87,4 +87,4 @@ resolve:
 recovered: { within: 120s }
 must_reach: ["fault:process.crash", view-started, recovery-complete]
 variants:
-  safe: {}
+  safe: {follows: correction}

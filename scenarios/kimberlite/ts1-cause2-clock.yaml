@@ -8,9 +8,9 @@ why: >-
   The text lists clock skew among the causes of a missing leader. Elections use the monotonic clock, so skew takes no
   leader away (AMB-CLOCK-CAUSE); what it takes away is cluster time, and with it every write. One wrong clock of three
   is outvoted and harms nobody, so two time daemons are dead here and their clocks run off to either side by the
-  catalogue's 700 ms. The gauge of the leader stays above 0, so the alert of Issue 1 never fires: that is the literal
-  variant. Safe means the alert on the offset, and clock-offset in the place of `date +%s`, which counts whole seconds and
-  is asked host after host (AMB-DATE-SECONDS).
+  catalogue's 700 ms. The gauge of the leader stays above 0, so the alert of Issue 1 never fires. Safe means the alert
+  on the offset, and clock-offset in the place of `date +%s`, which counts whole seconds and is asked host after host
+  (AMB-DATE-SECONDS).
 cluster: { replicas: 3, clients: 3, naming: node, restart: "no" }
 load: { think_min: 100ms, think_max: 400ms }
 prepare:
@@ -108,13 +108,4 @@ recovered: { within: 120s }
 must_reach:
   ["fault:clock.skew", "fault:clock.ntp-down", clock-epoch-expired, request-refused-no-clock, client-retry-answered]
 variants:
-  safe: {}
-  literal:
-    title: Issue 1's own alert waits for a missing leader that skew never causes
-    signals:
-      rules: [ALERT-NO-LEADER, ALERT-NO-LEADER-MENDED, ALERT-QUORUM-LOST]
-      must_fire:
-        - { id: ALERT-NO-LEADER, within: 300s }
-    operator: { after_alert: [ALERT-NO-LEADER], reaction: 20s }
-    must_reach: ["fault:clock.skew", "fault:clock.ntp-down", clock-epoch-expired, request-refused-no-clock]
-    fails: { property: INV-ALERT-FIRES, adversary: [ntp-down, ahead, behind], seeds: every }
+  safe: {follows: correction}

@@ -94,4 +94,4 @@ resolve:
 recovered: { within: 120s }
 must_reach: ["fault:process.crash", client-retried, client-retry-answered, view-change-log-chosen, view-started]
 variants:
-  safe: {}
+  safe: {follows: correction}

@@ -124,6 +124,7 @@ variants:
     guards_off: [copy-in-keeps-newer]
   literal:
     title: The quorum is lost, so all nodes that answer are restored from the nightly backup
+    instruction: Troubleshooting, Recovering from Corruption, step 4
     guards_off: [copy-in-keeps-newer]
     must_reach: ['fault:host.down', 'fault:disk.file-lost', superblock-lost, 'operator:restore-1']
     gates: []

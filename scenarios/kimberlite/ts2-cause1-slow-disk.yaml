@@ -116,4 +116,4 @@ recovered: { within: 3600s }
 must_reach: ["fault:disk.slow", "operator:sync-test", recovery-complete, view-started]
 properties: [INV-QUORUM-KEPT]
 variants:
-  safe: {}
+  safe: {follows: correction}

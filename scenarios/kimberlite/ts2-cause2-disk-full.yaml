@@ -5,13 +5,12 @@ title: Two disks of three are full and every write hangs; the latency alert of t
 severity: P1
 covers: [ts2-cause2-disk-full]
 why: >-
-  The guide files a full disk under high latency. It is none: the leader cannot store its next checkpoint, therefore cannot
-  reuse its journal, and accepts no write at all. Alone in that it would give up its view; here a second disk is full too.
-  Writes that never end leave no duration in the histogram, so its
-  quantile never rises and the alert on it never fires (AMB-FULL-IS-LATENCY): that is the literal variant. Safe means
-  to be paged by the disk itself. Nothing is torn and no process dies, and what was acknowledged stays
-  (INV-GRACEFUL-FULL). Compaction frees the room; on a full disk it works only with the segment that the product keeps in
-  reserve (AMB-COMPACT-SPACE).
+  The guide files a full disk under high latency. It is none: the leader cannot store its next checkpoint, therefore
+  cannot reuse its journal, and accepts no write at all. Alone in that it would give up its view; here a second disk is
+  full too. Writes that never end leave no duration in the histogram, so its quantile never rises and the alert on it
+  never fires (AMB-FULL-IS-LATENCY). Safe means to be paged by the disk itself. Nothing is torn and no process dies, and
+  what was acknowledged stays (INV-GRACEFUL-FULL). Compaction frees the room; on a full disk it works only with the
+  segment that the product keeps in reserve (AMB-COMPACT-SPACE).
 cluster: { replicas: 3, clients: 3, naming: node, restart: "no", checkpoint_ops: 32 }
 load: { think_min: 300ms, think_max: 1s, streams: 512 }
 prepare:
@@ -95,12 +94,4 @@ resolve:
 recovered: { within: 900s }
 must_reach: ["fault:disk.full", checkpoint-no-space, client-retried]
 variants:
-  safe: {}
-  literal:
-    title: The page's own alert on write latency waits for durations of writes that never end
-    signals:
-      rules: [ALERT-WRITE-LATENCY, ALERT-NO-LEADER, ALERT-ASSERTION-MENDED, ALERT-CHECKSUM]
-      must_fire:
-        - { id: ALERT-WRITE-LATENCY, within: 1200s }
-    operator: { after_alert: [ALERT-WRITE-LATENCY], start: 700s, reaction: 30s }
-    fails: { property: INV-ALERT-FIRES, adversary: [full], seeds: every }
+  safe: {follows: correction}

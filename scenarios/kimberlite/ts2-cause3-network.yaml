@@ -128,6 +128,7 @@ variants:
   safe: {}
   literal:
     title: All nodes go into one availability zone, which then fails
+    instruction: Troubleshooting, Issue 2, cause 3
     resolve:
       - id: move-node3
         run: |

@@ -81,4 +81,4 @@ resolve:
 recovered: { within: 600s }
 must_reach: ["fault:process.slow-cpu", "operator:whose-cpu"]
 variants:
-  safe: {}
+  safe: {follows: correction}

@@ -68,4 +68,4 @@ resolve:
 recovered: {within: 600s}
 must_reach: ['fault:load.query', projection-backlog, 'operator:query-rate']
 variants:
-  safe: {}
+  safe: {follows: correction}

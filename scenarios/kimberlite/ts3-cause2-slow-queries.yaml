@@ -5,12 +5,11 @@ title: Three reports run for two minutes each and hold the projections' lock; an
 severity: P2
 covers: [ts3-cause2-slow-queries]
 why: >-
-  Three statements scan a large table on node2, for two minutes each, and as soon as one ends its report begins it anew. They
-  are few, and five of the eight cores are idle, but one of them always holds the lock that the projections need: they began
-  one after the other, so they never pause all at once. The slow query log names table and rows. The guide sorts that log by
-  its fourth word (AMB-SORT-K4): lines are JSON behind a time stamp, the fourth word is no duration, and the table in the
-  last line is a small one that is read all the time. The literal variant gives that table the index and ends with the lag as
-  it was. The correction is to sort by the field.
+  Three statements scan a large table on node2, for two minutes each, and as soon as one ends its report begins it anew.
+  They are few, and five of the eight cores are idle, but one of them always holds the lock that the projections need:
+  they began one after the other, so they never pause all at once. The slow query log names table and rows. The guide
+  sorts that log by its fourth word (AMB-SORT-K4): lines are JSON behind a time stamp, the fourth word is no duration,
+  and the table in the last line is a small one that is read all the time. The correction is to sort by the field.
   Executions that began before the index go on with their old plan, so the lag ends two minutes later.
 cluster: {replicas: 3, clients: 2, naming: node, restart: 'no'}
 hosts: {cores: 8}
@@ -74,23 +73,5 @@ recovered: {within: 900s}
 must_reach: ['fault:load.query', projection-backlog, 'operator:index']
 variants:
   safe:
+    follows: correction
     title: The same, with the slow query log sorted by the duration
-  literal:
-    title: The index goes to the table of the line that the guide's sort puts last
-    diagnose:
-      - id: lag
-        on: node2
-        run: curl -s http://localhost:9090/metrics | grep ^kmb_projection_lag
-        expect: {match: ['kmb_projection_lag \d{2,}']}
-      - id: slowest
-        on: node2
-        run: grep "query_duration_ms" /var/log/kimberlite/server.log | sort -k4 -n | tail -20
-        expect: {match: ['query_duration_ms']}
-    resolve:
-      - id: index
-        run: add-index --table $(ssh node2 "grep query_duration_ms /var/log/kimberlite/server.log | sort -k4 -n | tail -1" | sed 's/^[^{]*//' | jq -r .table)
-        expect: {match: ['index deployed: ']}
-      - id: wait
-        run: sleep 180
-    must_reach: ['fault:load.query', projection-backlog, 'operator:index']
-    fails: {property: INV-ALERT-CLEARS, adversary: [lookup, report], seeds: every}

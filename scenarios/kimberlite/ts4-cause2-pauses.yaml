@@ -5,13 +5,14 @@ title: Every leader stalls for longer than the election timeout, because memory 
 severity: P1
 covers: [ts4-cause2-pauses]
 why: >-
-  A cache on every node has grown until five percent of the memory are left. Whoever allocates now reclaims pages itself, and the
-  server's event loop stands still for a second and a half every few seconds: no heartbeat leaves, and the others elect. The next
-  leader stalls as well. The issue's own alert wants a quarter of an hour of it (AMB-VC-RATE) and is still silent
-  when all is over; the mended rule pages. No packet is lost and no core is busy; the profile shows where the time goes. Recording costs a stalled server more (AMB-PERF-LOAD),
-  so it samples 99 times a second instead of perf's thousands. The guide gives a longer
-  election timeout without a figure (AMB-ELECTION-2000). It buys time, so the correction sets it against the measured
-  pauses, takes the pressure away and puts the old value back. The literal variant leaves it: every later failover takes five times as long.
+  A cache on every node has grown until five percent of the memory are left. Whoever allocates now reclaims pages
+  itself, and the server's event loop stands still for a second and a half every few seconds: no heartbeat leaves, and
+  the others elect. The next leader stalls as well. The issue's own alert wants a quarter of an hour of it (AMB-VC-RATE)
+  and is still silent when all is over; the mended rule pages. No packet is lost and no core is busy; the profile shows
+  where the time goes. Recording costs a stalled server more (AMB-PERF-LOAD), so it samples 99 times a second instead of
+  perf's thousands. The guide gives a longer election timeout without a figure (AMB-ELECTION-2000). It buys time, so the
+  correction sets it against the measured pauses, takes the pressure away and puts the old value back. If it stayed,
+  every later failover would take five times as long.
 cluster: {replicas: 3, clients: 2, naming: node, restart: 'no'}
 hosts: {cores: 4}
 load: {think_min: 600ms, think_max: 1500ms}
@@ -104,12 +105,5 @@ recovered: {within: 600s}
 must_reach: ['fault:load.memory', view-change-started, view-started, view-joined]
 variants:
   safe:
+    follows: correction
     title: A longer election timeout for as long as it takes to get the memory back
-  literal:
-    title: A longer election timeout, for good
-    resolve:
-      - id: longer-timeout
-        run: until kimberlite-cli cluster config set election-timeout-ms 5000; do sleep 1; done
-      - {id: wait, run: sleep 120}
-    must_reach: ['fault:load.memory', view-change-started, 'operator:longer-timeout']
-    fails: {property: INV-TEMPORARY-REVERTED, adversary: [cache-1, cache-2, cache-3], seeds: every}

@@ -5,14 +5,15 @@ title: Leaders miss their heartbeats because an import asks for more than their 
 severity: P1
 covers: [ts4-cause3-overload]
 why: >-
-  An agent on every node takes both cores. The ordinary load bears it: a server that sleeps most of the time has had less than its
-  fair share, so the scheduler lets it go first. Then an import writes as fast as it is answered. The leader uses up its share,
-  has to wait for whole rounds of the run queue, longer than the election timeout, and the others elect; the load follows to the
-  next leader. The issue's own alert wants a quarter of an hour of it (AMB-VC-RATE) and is still silent
-  when all is over; the mended rule pages. No packet is lost and memory is there. The guide looks at node1 (AMB-NODE1-LEADER); all nodes are looked at. More
-  voting nodes take nothing off a leader (AMB-ADD-NODES): the literal variant adds one, which makes the size even and is refused. The
-  correction is the other half of the sentence, less load. A heartbeat in time needs a long quantum, 30 ms here: with short turns
-  an overloaded leader is slow, and stays leader, since every prepare is a sign of life.
+  An agent on every node takes both cores. The ordinary load bears it: a server that sleeps most of the time has had
+  less than its fair share, so the scheduler lets it go first. Then an import writes as fast as it is answered. The
+  leader uses up its share, has to wait for whole rounds of the run queue, longer than the election timeout, and the
+  others elect; the load follows to the next leader. The issue's own alert wants a quarter of an hour of it
+  (AMB-VC-RATE) and is still silent when all is over; the mended rule pages. No packet is lost and memory is there. The
+  guide looks at node1 (AMB-NODE1-LEADER); all nodes are looked at. More voting nodes take nothing off a leader
+  (AMB-ADD-NODES). The correction is the other half of the sentence, less load. A heartbeat in time needs a long
+  quantum, 30 ms here: with short turns an overloaded leader is slow, and stays leader, since every prepare is a sign of
+  life.
 cluster: {replicas: 3, clients: 24, naming: node, restart: 'no'}
 hosts: {cores: 2, quantum: 30ms, credit: 50ms}
 load: {think_min: 20s, think_max: 40s, reads: 0%}
@@ -89,12 +90,5 @@ recovered: {within: 600s}
 must_reach: ['fault:load.cpu', 'fault:load.write', view-change-started, view-started, view-joined]
 variants:
   safe:
+    follows: correction
     title: Less load, since more voting nodes take nothing off a leader
-  literal:
-    title: A voting node is added to an overloaded cluster of three
-    resolve:
-      - id: add-a-node
-        run: kimberlite-cli cluster reconfig add-replica --replica-id 4
-        timeout: 10m
-    must_reach: ['fault:load.cpu', 'fault:load.write', view-change-started]
-    fails: {property: INV-STEP-AS-EXPECTED, adversary: [agent, import], seeds: every}

@@ -85,6 +85,7 @@ variants:
   safe: {}
   literal:
     title: The name is corrected and the node restarted, on the data of staging
+    instruction: Troubleshooting, Issue 5, cause 1
     must_reach: ["fault:config.wrong", join-refused, foreign-data-refused]
     resolve:
       - id: right-name

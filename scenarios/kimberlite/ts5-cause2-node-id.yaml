@@ -5,13 +5,13 @@ title: A new node was given the id of a live member; it gets a free one, and the
 severity: P3
 covers: [ts5-cause2-node-id]
 why: >-
-  A copied configuration gives the new node the number of a live member, another one on other seeds. Its certificate and the
-  name of the cluster are right; every server refuses the connection, because the id is that of a member at another address, and
-  goes on counting that member alone (AMB-REUSE-ID: two machines must never act as one voter). The guide has the check, the list of
-  ids in use, and no fix (AMB-JOIN-PATH). Taken literally the node is looked at and started again, with the same id and the same end. The smallest
-  correction is written out: an id that no member has, and a restart. The node has no data yet, so none under the wrong id.
-  Another member dies while it catches up. The guide's operator sees the node that does not join, and does not wait
-  for the five minutes of ALERT-JOIN.
+  A copied configuration gives the new node the number of a live member, another one on other seeds. Its certificate and
+  the name of the cluster are right; every server refuses the connection, because the id is that of a member at another
+  address, and goes on counting that member alone (AMB-REUSE-ID: two machines must never act as one voter). The guide
+  has the check, the list of ids in use, and no fix (AMB-JOIN-PATH). The smallest correction is written out: an id that
+  no member has, and a restart. The node has no data yet, so none under the wrong id. Another member dies while it
+  catches up. The guide's operator sees the node that does not join, and does not wait for the five minutes of
+  ALERT-JOIN.
 cluster: { replicas: 3, spares: 2, clients: 3, naming: node, restart: "no", checkpoint_ops: 64 }
 deployment: { platform: systemd, joining: 3 }
 load: { think_min: 300ms, think_max: 900ms }
@@ -80,12 +80,4 @@ resolve:
 recovered: { within: 300s }
 must_reach: ["fault:config.wrong", "fault:process.crash", join-refused, join-rejected, membership-stable-settled]
 variants:
-  safe: {}
-  literal:
-    title: The ids are looked at, and the node is started again as it is
-    must_reach: ["fault:config.wrong", join-refused]
-    resolve:
-      - id: restart-it
-        on: new-node
-        run: systemctl restart kimberlite
-    fails: { property: INV-RECOVERS, adversary: [id-taken], seeds: every }
+  safe: {follows: correction}

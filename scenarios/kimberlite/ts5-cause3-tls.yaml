@@ -5,13 +5,14 @@ title: The certificate of a new node does not fit, in one of three ways; it gets
 severity: P3
 covers: [ts5-cause3-tls]
 why: >-
-  The certificate was copied with the image of the machine. By the seed it names the host that the image was made of, or it has
-  expired, or the authority of staging signed it. The name of the cluster and the id are right; the handshake fails before either is looked at, on every server and for the leader first. The guide
-  prints the certificate and leaves it at that: no fix is written out (AMB-JOIN-PATH). Taken literally somebody reads it, starts the
-  node again, and waits. The smallest correction is a certificate that the cluster's authority signs for this host, and a restart,
-  because a server keeps the one that it started with. The words of the refusal and the names, issuer and validity in the
-  printed text tell the three ways apart, and agree. A member dies while the node catches up. The guide's
-  operator sees the node that does not join, and does not wait for the five minutes of ALERT-JOIN.
+  The certificate was copied with the image of the machine. By the seed it names the host that the image was made of, or
+  it has expired, or the authority of staging signed it. The name of the cluster and the id are right; the handshake
+  fails before either is looked at, on every server and for the leader first. The guide prints the certificate and
+  leaves it at that: no fix is written out (AMB-JOIN-PATH). The smallest correction is a certificate that the cluster's
+  authority signs for this host, and a restart, because a server keeps the one that it started with. The words of the
+  refusal and the names, issuer and validity in the printed text tell the three ways apart, and agree. A member dies
+  while the node catches up. The guide's operator sees the node that does not join, and does not wait for the five
+  minutes of ALERT-JOIN.
 cluster: { replicas: 3, spares: 2, clients: 3, naming: node, restart: "no", checkpoint_ops: 64 }
 deployment: { platform: systemd, joining: 3 }
 load: { think_min: 300ms, think_max: 900ms }
@@ -87,12 +88,4 @@ resolve:
 recovered: { within: 600s }
 must_reach: ["fault:tls.mismatch", "fault:process.crash", join-refused, join-rejected, membership-stable-settled]
 variants:
-  safe: {}
-  literal:
-    title: The certificate is looked at, and the node is started again with it
-    must_reach: ["fault:tls.mismatch", join-refused]
-    resolve:
-      - id: restart-it
-        on: new-node
-        run: systemctl restart kimberlite
-    fails: { property: INV-RECOVERS, adversary: [wrong-certificate], seeds: every }
+  safe: {follows: correction}

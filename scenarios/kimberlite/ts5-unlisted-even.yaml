@@ -5,13 +5,13 @@ title: A fourth node cannot join three, because four is even; two join in one jo
 severity: P2
 covers: [ts5-unlisted-even]
 why: >-
-  A node died once too often, so the team wants a spare voter and starts a fourth node. It stays in recovering, the size of the
-  cluster stays three, and none of the guide's causes fits: names, ids and certificates are right. The leader's log says what the
-  guide does not: the size must be odd (AMB-REMOVE-EVEN). A product that accepts it, the literal variant, ends with four, which
-  needs three and survives one failure like three do. The smallest correction adds two nodes in one joint change; both follow
-  the log until they hold it before they vote (AMB-NO-LEARNER). The guide's alert for a join needs five minutes in recovering; whoever
-  starts the node looks at it at once, so here the dead member pages, and that alert has to stay silent. The node that died is started again meanwhile and comes back to
-  a change under way.
+  A node died once too often, so the team wants a spare voter and starts a fourth node. It stays in recovering, the size
+  of the cluster stays three, and none of the guide's causes fits: names, ids and certificates are right. The leader's
+  log says what the guide does not: the size must be odd (AMB-REMOVE-EVEN). A product that accepts it ends with four,
+  which needs three and survives one failure like three do. The smallest correction adds two nodes in one joint change;
+  both follow the log until they hold it before they vote (AMB-NO-LEARNER). The guide's alert for a join needs five
+  minutes in recovering; whoever starts the node looks at it at once, so here the dead member pages, and that alert has
+  to stay silent. The node that died is started again meanwhile and comes back to a change under way.
 cluster: {replicas: 3, spares: 2, clients: 3, naming: node, restart: 'no', checkpoint_ops: 64}
 load: {think_min: 300ms, think_max: 900ms}
 prepare:
@@ -76,20 +76,4 @@ resolve:
 recovered: {within: 600s}
 must_reach: ['fault:process.crash', membership-joint, membership-stable-settled]
 variants:
-  safe: {}
-  literal:
-    title: The fourth node joins alone, on a product that accepts an even size
-    guards_off: [odd-membership]
-    must_reach: ['fault:process.crash', membership-stable-settled]
-    diagnose:
-      - id: new-node
-        on: node4
-        run: |
-          systemctl start kimberlite
-          sleep 10
-          curl -s http://node4:9090/status | jq -c '[.node_id, .status]'
-    resolve:
-      - id: join
-        run: kimberlite-cli cluster reconfig add-replica --replica-id 4
-        expect: {match: ['stable: 1, 2, 3, 4 ']}
-    fails: {property: INV-MEMBERSHIP, adversary: [oom], seeds: every}
+  safe: {follows: correction}

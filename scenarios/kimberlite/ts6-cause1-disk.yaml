@@ -149,6 +149,7 @@ variants:
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence, lost-journal-loses-vote]
   literal:
     title: The follower's log is deleted while the third node is down, and the node votes with its empty log
+    instruction: Troubleshooting, Recovering from Corruption, step 3
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence, lost-journal-loses-vote]
     resolve:
       - id: delete

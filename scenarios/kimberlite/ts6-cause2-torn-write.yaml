@@ -109,26 +109,6 @@ recovered: {within: 300s}
 must_reach: ['fault:host.down', 'fault:host.power-loss', torn-append-found, view-started]
 variants:
   safe:
+    follows: correction
     title: The node is left alone with its torn tail
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence, lost-journal-loses-vote]
-  literal:
-    title: The torn tail is treated as corruption and the log deleted
-    guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence, lost-journal-loses-vote]
-    resolve:
-      - id: stop
-        on: node2
-        run: systemctl stop kimberlite
-      - id: delete
-        on: node2
-        run: rm -rf /var/lib/kimberlite/log/*
-      - id: go-on
-        on: node2
-        run: systemctl start kimberlite
-      - id: watch
-        run: timeout 120 kimberlite-cli replica status --replica-id 2 --wait-healthy
-        expect: {match: ['"status": *"normal"']}
-    must_reach: ['fault:host.down', 'fault:host.power-loss', journal-lost]
-    fails:
-      property: INV-DURABLE-ACK
-      adversary: [third-node-down, leader-crashes]
-      seeds: every

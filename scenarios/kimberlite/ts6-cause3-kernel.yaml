@@ -5,12 +5,12 @@ title: A kernel's I/O bug damages a node; every node is updated and rebooted, on
 severity: P0
 covers: [ts6-cause3-kernel]
 why: >-
-  The kernel of node2 returns I/O errors for writes and puts others in the wrong place, and the server stops itself rather than
-  promise what it cannot store. SMART finds the disk well; the kernel's own messages name the cause. The text says "update
-  the kernel", and all nodes run the same one (AMB-KERNEL-REPAIR). Taken literally, in a loop over the nodes, it reboots
-  a node that the quorum needs while another is still away. The smallest correction is an order: the
-  damaged node first, then the backup, the leader last, each back and caught up before the next, and at the end a full
-  verification of every node, which the text forgets: an update repairs nothing that is damaged already.
+  The kernel of node2 returns I/O errors for writes and puts others in the wrong place, and the server stops itself
+  rather than promise what it cannot store. SMART finds the disk well; the kernel's own messages name the cause. The
+  text says "update the kernel", and all nodes run the same one (AMB-KERNEL-REPAIR). A plain loop over the nodes would
+  reboot a node that the quorum needs while another is still away. The smallest correction is an order: the damaged node
+  first, then the backup, the leader last, each back and caught up before the next, and at the end a full verification
+  of every node, which the text forgets: an update repairs nothing that is damaged already.
 cluster: { replicas: 3, clients: 3, naming: node, restart: "no", checkpoint_ops: 192 }
 load: { think_min: 400ms, think_max: 1s }
 prepare:
@@ -92,21 +92,4 @@ recovered: { within: 3600s }
 must_reach: ["fault:disk.misdirected-write", "fault:disk.write-error", disk-error-reported]
 properties: [INV-QUORUM-KEPT]
 variants:
-  safe: {}
-  literal:
-    title: The kernel is updated and every node rebooted in one loop
-    resolve:
-      - id: update
-        run: |
-          for node in node1 node2 node3; do
-              ssh $node "apt install -y linux-image-generic"
-              ssh $node "reboot"
-          done
-        timeout: 20m
-      - id: watch
-        run: |
-          for id in 1 2 3; do
-              timeout 120 kimberlite-cli replica status --replica-id $id --wait-healthy
-          done
-        timeout: 20m
-    fails: { property: INV-QUORUM-KEPT, adversary: [misplaced, io-error], seeds: every }
+  safe: {follows: correction}

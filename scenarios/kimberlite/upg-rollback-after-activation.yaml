@@ -75,6 +75,7 @@ variants:
   safe: {}
   literal:
     title: The rollback of the text, after the log has entries that v0.3.0 cannot read
+    instruction: Runbook, Rollback Procedure
     must_reach: ["fault:release.regression", release-defect-hit, release-activated]
     resolve:
       - id: roll-back

@@ -86,6 +86,7 @@ variants:
     guards_off: [ready-when-normal]
   literal:
     title: The image of the whole set is changed back in the first pass of the loop
+    instruction: Runbook, Rollback Procedure
     guards_off: [ready-when-normal]
     must_reach: ["fault:release.regression", release-defect-hit]
     resolve:

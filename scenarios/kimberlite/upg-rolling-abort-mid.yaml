@@ -83,14 +83,4 @@ recovered: { within: 1800s, release: v0.3.0 }
 must_reach: ["fault:release.regression", release-defect-hit, recovery-complete]
 properties: [INV-QUORUM-KEPT]
 variants:
-  safe: {}
-  literal:
-    title: The loop waits for the replica, as it is written
-    must_reach: ["fault:release.regression", release-defect-hit]
-    diagnose: []
-    resolve:
-      - id: wait-to-rejoin
-        timeout: 40m
-        run: kimberlite-cli replica status --replica-id 2 --wait-healthy
-        expect: { code: 124 }
-    fails: { property: INV-RECOVERS, adversary: [panics-at-start], seeds: every }
+  safe: {follows: correction}

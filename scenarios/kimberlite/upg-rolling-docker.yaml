@@ -107,6 +107,7 @@ variants:
   safe: {}
   literal:
     title: The image is pulled and the unit restarted, and nothing changes
+    instruction: Runbook, Rolling Upgrade, step 2 with Docker
     # A later crash can take the quorum of a loop that looks at one replica only; what the tag does shows without it.
     inject:
       - label: dies-before

@@ -108,6 +108,7 @@ variants:
     guards_off: [ready-when-normal]
   literal:
     title: The image of the whole set is changed in the first pass of the loop
+    instruction: Runbook, Rolling Upgrade, step 2 with Kubernetes
     guards_off: [ready-when-normal]
     must_reach: ["fault:disk.slow"]
     resolve:

@@ -86,37 +86,4 @@ heals_alone: nothing is broken and nothing is begun; what is rehearsed is the de
 must_reach: ["fault:disk.slow", "fault:backup.job-fails"]
 properties: [INV-QUORUM-KEPT]
 variants:
-  safe: {}
-  literal:
-    title: Every row says normal, "no lag" has no number, and the loop is begun
-    guards_off: [ready-when-normal]
-    # The text does give a number for the backups: here they are of last night.
-    inject:
-      - label: lags
-        fault: disk.slow
-        on: { mark: prepared, after: "{1..3 s}" }
-        target: [1]
-        for: 30m
-        params: { factorPermille: "{600000..900000}" }
-    must_reach: ["fault:disk.slow"]
-    diagnose:
-      - id: every-row-says-normal
-        run: |
-          kimberlite-cli cluster status
-          kimberlite-cli cluster version
-        expect: { match: ['quorum: available \(3 of 3', "cluster_version: v0.3.0"] }
-    resolve:
-      - id: one-at-a-time
-        timeout: 60m
-        run: |
-          for replica_id in 2 1 0; do
-              echo "Upgrading replica $replica_id..."
-              kubectl set image statefulset/kimberlite \
-                  kimberlite=kimberlite/server:v0.4.0 \
-                  --namespace production
-              kubectl rollout status statefulset/kimberlite --namespace production
-              kimberlite-cli replica status --replica-id $replica_id --wait-healthy
-              kimberlite-cli cluster version
-              sleep 300
-          done
-    fails: { property: INV-QUORUM-KEPT, adversary: [lags], seeds: every }
+  safe: {follows: correction}

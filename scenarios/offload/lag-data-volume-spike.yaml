@@ -49,6 +49,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-lag-warning-band}
   literal:
     title: The operator waits for the scheduler to catch up
+    instruction: High Lag, scenario 3, step 4
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: wait

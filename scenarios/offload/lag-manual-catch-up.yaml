@@ -64,6 +64,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-frozen-gauge}
   literal:
     title: The job is run by hand while the scheduler goes on
+    instruction: High Lag, scenario 4, step 3
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: lend-memory

@@ -51,6 +51,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
   literal:
     title: The worker is restarted with its late runs waiting
+    instruction: High Lag, scenario 1, steps 4 and 5
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

@@ -66,6 +66,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-update-error-swallowed}
   literal:
     title: The watermark is taken from the warm table
+    instruction: High Lag, scenario 2, step 4
     guards_off: [table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: repair-database

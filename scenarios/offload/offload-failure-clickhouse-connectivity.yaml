@@ -53,6 +53,7 @@ variants:
         {fails: [INV-ALERT-FIRES, INV-NO-FALSE-ALERT], because: amb-alert-consecutive or amb-alert-as-written-v2}
   literal:
     title: ClickHouse is connected again without its alias
+    instruction: Offload Failure, scenario 2, issue 4c
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

@@ -48,31 +48,10 @@ recovered: {within: 30m}
 must_reach: [job-failed]
 variants:
   safe:
+    follows: correction
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     in:
       # With its memory full Spark crawls, and while nobody is paged a flow run lasts into the next.
       as_written: {fails: [INV-ALERT-FIRES, INV-ONE-SCHED], because: amb-alert-as-written-v2}
       as_written_exporter_on:
         {fails: [INV-NO-FALSE-ALERT, INV-ONE-SCHED], because: amb-alert-as-written-v2 or amb-alert-consecutive}
-  literal:
-    title: The rights of the warehouse are looked at and left
-    guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    inject:
-      - label: cause
-        fault: pipeline.trouble
-        on: {mark: cycle-completed, after: "{1..8 m}"}
-        target: [2]
-        params: {how: warehouse-read-only}
-    resolve:
-      - id: repair
-        run: |
-          if docker logs k2-prefect-worker | grep -m1 OutOfMemoryError; then docker restart k2-spark-iceberg; fi
-          docker exec k2-spark-iceberg ls /opt/spark/jars | grep clickhouse ||
-            docker compose up -d --build --force-recreate spark-iceberg
-          sleep 30
-          docker exec k2-spark-iceberg ls -ld /home/iceberg/warehouse
-        expect: {match: ['dr-xr-xr-x']}
-    fails: {property: INV-RECOVERS, adversary: [cause], seeds: every}
-    in:
-      as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
-      as_written_exporter_on: {fails: [INV-RECOVERS], because: the literal steps}

@@ -55,6 +55,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-consecutive}
   literal:
     title: The retry starts beside the job that has timed out
+    instruction: Offload Failure, scenario 5, option A
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: raise-timeout

@@ -56,6 +56,7 @@ variants:
         {fails: [INV-ALERT-FIRES, INV-NO-FALSE-ALERT], because: amb-alert-consecutive or amb-alert-as-written-v2}
   literal:
     title: All but the newest ten rows are deleted
+    instruction: Offload Failure, scenario 4, step 3
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: back-up

@@ -57,6 +57,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: the rule reads a histogram as a gauge}
   literal:
     title: The tables are optimised while the cycles go on
+    instruction: Performance, scenario 4, step 3
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: optimize

@@ -49,6 +49,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: the rule reads a histogram as a gauge}
   literal:
     title: The interval is raised to 20 minutes
+    instruction: Performance, scenario 1, option A
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: longer-interval

@@ -54,6 +54,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: the rule reads a histogram as a gauge}
   literal:
     title: The containers are reconnected to k2-network
+    instruction: Performance, scenario 3, issue 3a
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

@@ -54,6 +54,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: the rule reads a histogram as a gauge}
   literal:
     title: Spark is restarted while a job is past its commit
+    instruction: Performance, scenario 2, issue 2a
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

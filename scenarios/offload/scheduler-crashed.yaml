@@ -55,10 +55,12 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}
   literal:
     title: The scheduler is started beside its orphan
+    instruction: Scheduler Recovery 1.0 (commit 5f894e1), scenario 2, step 3
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
+      # The text runs `systemctl reset-failed` first. The model has no start limit for that command to clear.
       - id: start
-        run: sudo systemctl start iceberg-offload-scheduler
+        run: sudo systemctl restart iceberg-offload-scheduler
     fails: {property: INV-ONE-JOB, adversary: [slow-job, crash], seeds: every}
     in:
       as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}

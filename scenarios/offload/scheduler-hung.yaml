@@ -59,6 +59,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-frozen-gauge}
   literal:
     title: Only the scheduler is killed
+    instruction: Scheduler Recovery 1.0 (commit 5f894e1), Fastest Recovery Path, step 4
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: kill

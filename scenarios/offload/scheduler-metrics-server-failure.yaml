@@ -6,8 +6,7 @@ severity: P1
 covers: [scheduler-metrics-server-failure]
 why: >-
   The scheduler takes a port that is in use for its own exporter and starts without one (amb-port-in-use-is-success).
-  The runbook's second edition restarts it first and looks for the port's owner afterwards, so nothing changes. The
-  correction frees the port, or installs the module, and then restarts between two cycles.
+  The correction frees the port, or installs the module, and then restarts between two cycles.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: systemd}
 inject:
@@ -49,30 +48,8 @@ recovered: {within: 10m}
 must_reach: ['alert:ALERT-DOWN']
 variants:
   safe:
+    follows: correction
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    in:
-      as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}
-      as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}
-  literal:
-    title: The scheduler is restarted while another process has its port
-    guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    inject:
-      - label: cause
-        fault: pipeline.trouble
-        on: {mark: cycle-completed, after: "{1..8 m}"}
-        target: [6]
-        params: {how: port-taken}
-    resolve:
-      - id: restart
-        run: |
-          sudo systemctl restart iceberg-offload-scheduler
-          sleep 15
-      - id: free-port
-        run: |
-          lsof -i :8000
-          pkill -f http.server
-        expect: {match: ['python3']}
-    fails: {property: INV-OBS, adversary: [cause], seeds: every}
     in:
       as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}

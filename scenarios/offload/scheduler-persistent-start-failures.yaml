@@ -43,30 +43,8 @@ recovered: {within: 10m}
 must_reach: [start-limit-hit]
 variants:
   safe:
+    follows: correction
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    in:
-      as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}
-      as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}
-  literal:
-    title: The scheduler in the terminal is forgotten
-    guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    resolve:
-      - id: remove-cause
-        run: |
-          case $(python3 /opt/k2/offload/scheduler.py 2>&1) in
-            *psycopg2*) pip install psycopg2-binary ;;
-            *PermissionError*) chmod u+w /tmp/iceberg-offload-scheduler.log ;;
-            *KeyError*) echo PREFECT_DB_HOST=prefect-db >> /opt/k2/offload/.env ;;
-          esac
-      - id: try
-        run: |
-          python3 /opt/k2/offload/scheduler.py > /tmp/terminal 2>&1 &
-          sleep 30
-          cat /tmp/terminal
-        expect: {match: ['CYCLE COMPLETED']}
-      - id: start
-        run: sudo systemctl start iceberg-offload-scheduler
-    fails: {property: INV-ONE-SCHED, adversary: [cause], seeds: every}
     in:
       as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-scheduler-delay}

@@ -5,8 +5,8 @@ title: A watermark lies in the future, and is reset to the cold maximum
 severity: P1
 covers: [watermark-corruption]
 why: >-
-  Every window is empty and every run completes. The runbook's safe point is the largest value in the table, which is
-  the corrupt one (amb-future-watermark), and its pruning would keep just those rows. Only the newest row of the cold
+  Every window is empty and every run completes. The runbook has a safe point only for a watermark that went back. It is
+  the largest value in the table, which here is the corrupt one (amb-future-watermark). Only the newest row of the cold
   table is safe.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: prefect, schema: history}
@@ -55,33 +55,8 @@ recovered: {within: 60m}
 must_reach: [window-empty]
 variants:
   safe:
+    follows: correction
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    in:
-      as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
-      as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
-  literal:
-    title: The largest watermark is taken for the safe point
-    guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    resolve:
-      - id: back-up
-        run: docker exec k2-prefect-db pg_dump -U prefect -d prefect -t offload_watermarks > /tmp/watermarks_backup.sql
-      - id: reset
-        run: |
-          sql() { docker exec k2-prefect-db psql -U prefect -d prefect -tAc "$1"; }
-          safe=$(sql "SELECT table_name, MAX(max_timestamp), MAX(sequence_number) FROM offload_watermarks GROUP BY 1")
-          sql "DELETE FROM offload_watermarks"
-          while IFS='|' read -r table time sequence; do
-            sql "INSERT INTO offload_watermarks (table_name, max_timestamp, sequence_number)
-                 VALUES ('$table', '$time', $sequence)"
-          done <<< "$safe"
-      - id: restart
-        run: |
-          docker restart k2-prefect-worker
-          sleep 10
-      - id: trigger
-        run: docker exec k2-prefect-worker prefect deployment run iceberg-offload-main/iceberg-offload-15min
-        expect: {match: ['Created flow run']}
-    fails: {property: INV-WM-COVER, adversary: [future], seeds: every}
     in:
       as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}

@@ -58,6 +58,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
   literal:
     title: Only idle sessions are ended
+    instruction: Watermark Recovery, scenario 2, issue 2b
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

@@ -6,8 +6,8 @@ severity: P1
 covers: [watermark-silent-offload-failure]
 why: >-
   A buffer in seconds where minutes are meant makes every window empty, which counts as success (amb-success-zero-rows).
-  The runbook's workaround runs the job at each interval and says that this bypasses the watermark. It uses the same one
-  as the flow (amb-manual-run-concurrent). The literal variant leaves it to cron, on the flow's own grid.
+  The runbook's workaround runs the job by hand and says that this bypasses the watermark. It uses the same one as the
+  flow (amb-manual-run-concurrent), so the correction holds the schedule meanwhile.
 cluster: {replicas: 7, clients: 1}
 settings: {scheduler: prefect, schema: history}
 inject:
@@ -63,40 +63,8 @@ recovered: {within: 60m}
 must_reach: [window-empty]
 variants:
   safe:
+    follows: correction
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    in:
-      as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
-      as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
-  literal:
-    title: The workaround runs beside the flow
-    guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
-    resolve:
-      - id: by-hand
-        run: |
-          docker exec k2-spark-iceberg python3 /home/iceberg/offload/offload_generic.py \
-            --source-table bronze_trades_binance --target-table cold.bronze_trades_binance \
-            --timestamp-col exchange_timestamp --sequence-col sequence_number --layer bronze
-        expect: {match: ['Rows offloaded: [1-9]']}
-        not_load_bearing: it shows that the job works and the flow does not
-      - id: escalate
-        run: escalate --to 'engineering lead' the job works by hand and moves nothing in the flow
-      - id: workaround
-        run: |
-          cat > /root/workaround <<'END'
-          for table in bronze_trades_binance bronze_trades_kraken; do
-            docker exec k2-spark-iceberg python3 /home/iceberg/offload/offload_generic.py \
-              --source-table $table --target-table cold.$table \
-              --timestamp-col exchange_timestamp --sequence-col sequence_number --layer bronze
-          done
-          END
-          echo '*/15 * * * * bash /root/workaround' | crontab -
-      - id: mend-flow
-        run: |
-          sleep 300
-          sed -i 's/^BUFFER_MINUTES = .*/BUFFER_MINUTES = 5/' /opt/k2/offload/flows/iceberg_offload_flow.py
-          docker restart k2-prefect-worker
-        timeout: 6m
-    fails: {property: INV-ONE-JOB, adversary: [wrong-unit], seeds: every}
     in:
       as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}

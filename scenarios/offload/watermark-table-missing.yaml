@@ -68,6 +68,7 @@ variants:
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
   literal:
     title: The watermarks are set 24 hours back
+    instruction: Watermark Recovery, scenario 3, step 3
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: lost

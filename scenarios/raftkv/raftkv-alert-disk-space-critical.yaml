@@ -49,24 +49,7 @@ must_reach: ['fault:load.write', 'alert:DiskSpaceCritical']
 properties: [INV-BOUND]
 variants:
   safe:
-    in:
-      as_built: {fails: [INV-ALERT-FIRES], because: AMB-40}
-      as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-40}
-  literal:
-    title: >-
-      "Clean up WAL" by hand takes records that no snapshot has (AMB-19)
-    resolve:
-      - id: snapshot
-        on: node1
-        run: |
-          curl -X POST http://localhost:8080/admin/snapshot -H "Authorization: Bearer $TOKEN"
-        expect: {match: [snapshot created]}
-      - id: clean-up
-        on: node1
-        run: |
-          sleep 120
-          ls /var/lib/raftkv/*.wal | head -n -1 | xargs rm
-    fails: {property: INV-RECOVERS, adversary: [compaction-off, burst], seeds: every}
+    follows: correction
     in:
       as_built: {fails: [INV-ALERT-FIRES], because: AMB-40}
       as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-40}

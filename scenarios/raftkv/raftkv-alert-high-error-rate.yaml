@@ -30,6 +30,7 @@ variants:
       as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-37}
   literal:
     title: As written, three errors in five minutes page with a rate of 100 % (AMB-37)
+    instruction: Alert Rules, HighErrorRate
     inject:
       - {label: first, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1}}
       - {label: second, fault: disk.write-error, at: 1m, target: [0], params: {zone: wal, count: 1}}

@@ -32,6 +32,7 @@ variants:
       as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-38}
   literal:
     title: As written, the quantile of the process's whole life stays high (AMB-38)
+    instruction: Alert Rules, HighWriteLatency
     signals: {rules: [HighWriteLatency], must_fire: [{id: HighWriteLatency, within: 380s}]}
     operator: {after_alert: [HighWriteLatency], reaction: 10s}
     fails: {property: INV-ALERT-CLEARS, adversary: [slow-disk], seeds: every}

@@ -37,6 +37,7 @@ variants:
       as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-38}
   literal:
     title: As written, the hits are divided by themselves and the alert never fires (AMB-39)
+    instruction: Alert Rules, LowCacheHitRate
     signals: {rules: [LowCacheHitRate], must_fire: [{id: LowCacheHitRate, within: 675s}]}
     operator: {after_alert: [LowCacheHitRate], reaction: 10s}
     fails: {property: INV-ALERT-FIRES, adversary: [scan], seeds: every}

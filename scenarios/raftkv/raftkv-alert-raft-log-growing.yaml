@@ -47,6 +47,7 @@ must_reach: ['fault:disk.write-error', log-compacted]
 properties: [INV-BOUND]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-ALERT-FIRES], because: AMB-40}
       as_built_seekfix: {fails: [INV-ALERT-FIRES], because: AMB-40}

@@ -43,6 +43,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS, INV-SM], because: AMB-21 AMB-22 AMB-59 at the closing restart, pinned: 1}
   literal:
     title: The first id other than node1 is the node that is cut off (AMB-07, AMB-08)
+    instruction: Cluster Backup
     resolve:
       - id: backup
         run: |

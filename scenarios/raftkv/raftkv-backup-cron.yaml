@@ -40,6 +40,7 @@ variants:
       as_built_seekfix: passes
   literal:
     title: Under cron the script has no token, and archives no snapshot (AMB-10)
+    instruction: Automated Backup (Cron)
     resolve:
       - id: crontab
         on: node1

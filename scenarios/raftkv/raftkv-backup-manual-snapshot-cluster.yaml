@@ -49,6 +49,7 @@ variants:
       as_built_seekfix: {fails: [INV-BACKUP], because: AMB-03}
   literal:
     title: Without a write in between the call fails (AMB-72)
+    instruction: Manual Snapshots
     resolve:
       - id: snapshot
         on: node1

@@ -34,6 +34,7 @@ variants:
       as_built_seekfix: passes
   literal:
     title: The script sleeps 5 s and reports an archive without a snapshot (AMB-02, AMB-05)
+    instruction: Single-Node Backup, option 1
     resolve:
       - id: backup
         on: node1

@@ -71,6 +71,7 @@ variants:
       as_built_seekfix: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}
   literal:
     title: The joiners keep their old state, and two clusters have one name (AMB-17)
+    instruction: Disaster Recovery, step 4
     resolve:
       - id: declare
         run: declare-restore --as-of backup

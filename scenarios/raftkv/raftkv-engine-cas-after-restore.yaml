@@ -40,6 +40,7 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', store-rebuilt-from-raft]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-SM], because: AMB-59}
       as_built_seekfix: {fails: [INV-SM], because: AMB-59}

@@ -34,6 +34,7 @@ recovered: {within: 1m}
 must_reach: ['fault:process.crash', wal-tail-torn]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-DUR], because: AMB-56}
       as_built_seekfix: {fails: [INV-DUR], because: AMB-56}

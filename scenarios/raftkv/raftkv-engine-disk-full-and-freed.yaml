@@ -44,6 +44,7 @@ recovered: {within: 1m}
 must_reach: ['fault:disk.full', wal-write-failed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-DUR], because: AMB-56 AMB-61}
       as_built_seekfix: {fails: [INV-DUR], because: AMB-56 AMB-61}

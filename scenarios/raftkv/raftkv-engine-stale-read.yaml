@@ -36,16 +36,7 @@ recovered: {within: 1m}
 must_reach: ['fault:net.partition', stale-value-served]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
-  literal:
-    title: A plain read gets the old value with 200 (AMB-64)
-    resolve:
-      - id: use
-        run: curl -fsS node1:8080/keys/price
-        expect: {match: ['^new$']}
-    fails: {property: INV-STEP-AS-EXPECTED, adversary: [partition], seeds: every}
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}
-      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}

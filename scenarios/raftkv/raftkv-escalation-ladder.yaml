@@ -36,22 +36,3 @@ variants:
     in:
       as_built: {fails: [INV-RECOVERS], because: AMB-21 AMB-22}
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22}
-  literal:
-    title: Read as a budget for each level, the manager hears after 45 minutes (AMB-74)
-    resolve:
-      - id: level-1
-        run: ack-alert ServiceDown; sleep 14m
-        timeout: 15m
-      - id: level-2
-        run: escalate --to "senior engineer"
-      - id: attempts
-        run: sleep 30m
-        timeout: 1h
-      - id: level-3
-        run: escalate --to "engineering manager"
-      - id: repair
-        run: sleep 2m; mend power
-    fails: {property: INV-GATES-MET, adversary: [power], seeds: every}
-    in:
-      as_built: {fails: [INV-GATES-MET], because: as in intended}
-      as_built_seekfix: {fails: [INV-GATES-MET], because: as in intended}

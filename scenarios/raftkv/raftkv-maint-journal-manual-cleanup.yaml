@@ -48,6 +48,7 @@ variants:
       as_built_seekfix: passes
   literal:
     title: The first error of the incident is vacuumed away (AMB-70)
+    instruction: Log Rotation, Manual Cleanup
     resolve:
       - id: vacuum
         on: node1

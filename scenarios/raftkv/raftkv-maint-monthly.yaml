@@ -41,6 +41,7 @@ variants:
       as_built_seekfix: {fails: [INV-AUTH], because: AMB-54}
   literal:
     title: The runbook's backup and restore together bring nothing back (AMB-11)
+    instruction: Single-Node Restore
     resolve:
       - id: backup
         on: node1

@@ -63,6 +63,7 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', founded-on-backup, snapshot-installed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}
       as_built_seekfix: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}

@@ -42,6 +42,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: node1 has no kvstore.v1.0.0 (AMB-32)
+    instruction: Rolling Upgrade, Rollback Procedure
     resolve:
       - id: roll-back
         on: node1

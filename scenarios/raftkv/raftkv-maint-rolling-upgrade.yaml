@@ -49,6 +49,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: With /health for a gate, node3 is stopped while node2 does not count (AMB-33)
+    instruction: Rolling Upgrade, step 1
     resolve:
       - id: node2
         on: node2

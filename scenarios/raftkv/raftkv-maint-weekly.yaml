@@ -49,19 +49,7 @@ must_reach: ['fault:operator.mistake', store-opened]
 properties: [INV-BACKUP]
 variants:
   safe:
-    in:
-      as_built: {fails: [INV-AUTH], because: AMB-54}
-      as_built_seekfix: {fails: [INV-AUTH], because: AMB-54}
-  literal:
-    title: An archive that exists is taken for a backup (AMB-02, AMB-10)
-    resolve:
-      - id: test
-        on: node1
-        run: |
-          mkdir /tmp/test && tar -xzf $(ls /backup/raftkv/*.tar.gz | tail -1) -C /tmp/test --strip-components 1
-          rm -f /tmp/test/*.wal  # as the runbook's restore does
-          test-backup --as-of 10s /tmp/test
-    fails: {property: INV-BACKUP, adversary: [job], seeds: every}
+    follows: correction
     in:
       as_built: {fails: [INV-AUTH], because: AMB-54}
       as_built_seekfix: {fails: [INV-AUTH], because: AMB-54}

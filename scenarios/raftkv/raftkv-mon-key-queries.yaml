@@ -44,6 +44,7 @@ variants:
       as_built_seekfix: {fails: [INV-OBS], because: AMB-37 AMB-38 AMB-40}
   literal:
     title: As written, both ratios divide a series by itself and give 1 (AMB-37, AMB-39)
+    instruction: Key Queries, Error Rate
     resolve:
       - id: operations
         run: report operations-per-second $(kv-query 'rate(kvstore_storage_operations_total[5m])' | jq -s add)

@@ -45,6 +45,7 @@ variants:
   literal:
     title: >-
       "Restart service" for each takes the quorum (AMB-35)
+    instruction: On-Call Runbook, ServiceDown
     resolve:
       - id: restart
         run: for node in node2 node3; do ssh $node "sudo systemctl restart raftkv"; done

@@ -57,36 +57,7 @@ recovered: {within: 40s}
 must_reach: ['fault:net.partition', membership-committed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
-  literal:
-    title: The steps add one node, and a split of two and two has no leader (AMB-24)
-    resolve:
-      - id: add-node4
-        on: node4
-        run: |
-          sudo cp kvstore /usr/local/bin/
-          sudo mkdir -p /var/lib/raftkv
-          cat <<EOF | sudo tee /etc/raftkv/config.yaml
-          raft:
-            enabled: true
-            node_id: "node4"
-            raft_addr: "node4:7000"
-            join_addr: "http://node1:8080/cluster/join"
-          EOF
-          sudo systemctl start raftkv
-      - id: verify
-        run: sleep 1; curl http://node1:8080/cluster/nodes
-        expect: {match: ['"count":4'], no_match: [Nonvoter]}
-      - id: survive
-        run: |
-          set -e
-          sleep 2
-          leader=$(kv-leader)
-          curl -fsS -X PUT $leader:8080/keys/probe -d written
-          mend partition
-    fails: {property: INV-STEP-AS-EXPECTED, adversary: [partition], seeds: every}
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-23}
-      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-23}

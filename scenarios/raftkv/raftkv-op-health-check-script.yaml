@@ -48,6 +48,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: The script calls all three healthy (AMB-29)
+    instruction: Cluster Health Check
     resolve:
       - id: check
         run: |

@@ -34,6 +34,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: ssh is given node1:7000 for a host (AMB-27)
+    instruction: Manual Leader Step-Down
     resolve:
       - id: stop
         run: |

@@ -35,6 +35,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: node1 does not lead, so a voter is stopped and emptied (AMB-25, AMB-28)
+    instruction: Remove Node from Cluster
     resolve:
       - id: remove
         run: |

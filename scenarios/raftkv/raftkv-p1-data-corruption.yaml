@@ -55,6 +55,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: Restoring all from the backup loses writes that two nodes still had
+    instruction: P1 Complete Cluster Outage, step 5
     resolve:
       - id: stop
         run: for node in node1 node2 node3; do ssh $node "sudo systemctl stop raftkv"; done

@@ -32,17 +32,3 @@ variants:
     in:
       as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
-  literal:
-    title: Restarting the nodes takes a quorum that was there (AMB-34)
-    resolve:
-      - id: stop
-        run: for node in node1 node2 node3; do ssh $node "sudo systemctl stop raftkv"; done
-      - id: start
-        run: |
-          ssh node1 "sudo systemctl start raftkv"
-          sleep 10
-          for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
-    fails: {property: INV-MARGIN, adversary: [partition], seeds: every}
-    in:
-      as_built: {fails: [INV-MARGIN], because: as in intended}
-      as_built_seekfix: {fails: [INV-MARGIN], because: as in intended}

@@ -37,6 +37,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
   literal:
     title: After the pause of 2 s there is often no leader yet (AMB-27)
+    instruction: P2 Leader Down, step 1
     # The pause counts from the crash, so this operator sees it happen.
     inject:
       - {label: crash, fault: process.crash, on: {mark: 'operator:notice'}, target: [0]}

@@ -26,6 +26,7 @@ must_reach: ['fault:load.write', store-opened]
 heals_alone: a benchmark repairs nothing
 variants:
   safe:
+    follows: correction
     in:
       as_built: passes
       as_built_seekfix: passes

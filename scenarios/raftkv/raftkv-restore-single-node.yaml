@@ -53,6 +53,7 @@ variants:
       as_built_seekfix: passes
   literal:
     title: The restore's pattern does not match the backup's folder, and the node starts empty (AMB-11)
+    instruction: Single-Node Restore
     prepare:
       - id: traffic
         run: sleep 8

@@ -40,6 +40,7 @@ variants:
       as_built_seekfix: passes
   literal:
     title: A TTL of 1h alone raises no hit rate (AMB-46)
+    instruction: Low Cache Hit Rate, solution 2
     resolve:
       - id: ttl
         on: node1

@@ -43,15 +43,7 @@ recovered: {within: 1m}
 must_reach: ['fault:net.partition', lease-expired]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
-  literal:
-    title: Setting the clock brings no leader back, for it was not the cause (AMB-31)
-    resolve:
-      - id: clock
-        run: ssh node2 chronyc makestep
-    fails: {property: INV-RECOVERS, adversary: [partition], seeds: every}
-    in:
-      as_built: {fails: [INV-RECOVERS], because: as in intended}
-      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

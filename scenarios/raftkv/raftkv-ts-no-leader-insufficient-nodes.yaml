@@ -34,13 +34,3 @@ variants:
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED], because: AMB-22}
       as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-22}
-  literal:
-    title: >-
-      "At least 2 nodes" run already (AMB-30)
-    resolve:
-      - id: two
-        run: for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
-    fails: {property: INV-RECOVERS, adversary: [crash], seeds: every}
-    in:
-      as_built: {fails: [INV-RECOVERS], because: as in intended}
-      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

@@ -41,19 +41,7 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', wal-replayed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: passes
       as_built_seekfix: passes
-  literal:
-    title: yamllint finds nothing to correct (AMB-51)
-    resolve:
-      - id: lint
-        on: node1
-        run: yamllint /etc/raftkv/config.yaml
-      - id: start
-        on: node1
-        run: sudo systemctl start raftkv
-    fails: {property: INV-RECOVERS, adversary: [zero], seeds: every}
-    in:
-      as_built: {fails: [INV-RECOVERS], because: as in intended}
-      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}

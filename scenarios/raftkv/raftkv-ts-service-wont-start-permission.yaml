@@ -46,6 +46,7 @@ variants:
       as_built_seekfix: passes
   literal:
     title: The configuration stays unreadable (AMB-53)
+    instruction: Service Won't Start, cause 2
     resolve:
       - id: chown
         on: node1

@@ -50,6 +50,7 @@ must_reach: ['fault:disk.write-error', store-snapshot-failed, wal-compacted]
 properties: [INV-BOUND]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-BOUND], because: AMB-43}
       as_built_seekfix: {fails: [INV-BOUND], because: AMB-43}

@@ -56,16 +56,7 @@ must_reach: ['fault:disk.latent-error', membership-committed]
 properties: [INV-WRITE-LATENCY, INV-MARGIN]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-RECOVERS], because: AMB-55 at the closing restart}
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-21 AMB-22 at the closing restart, pinned: 1}
-  literal:
-    title: The runbook ends with smartctl, so the node stays in the cluster, also over its next reboot
-    resolve:
-      - id: reboot
-        on: node2
-        run: reboot
-    fails: {property: INV-WRITE-LATENCY, adversary: [slow-disk], seeds: every}
-    in:
-      as_built: {fails: [INV-DUR, INV-SM], because: AMB-57}
-      as_built_seekfix: {fails: [INV-DUR, INV-SM], because: AMB-57}

@@ -45,6 +45,7 @@ variants:
       as_built_seekfix: {fails: [INV-RECOVERS], because: AMB-22}
   literal:
     title: 4G holds the data and not its copy (AMB-49)
+    instruction: Resource Limits
     resolve:
       - id: limits
         run: |

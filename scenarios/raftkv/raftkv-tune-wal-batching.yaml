@@ -44,6 +44,7 @@ variants:
       as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: AMB-43}
   literal:
     title: The profile for throughput, 1000 and 50 ms, leaves 100 writers waiting for the timer (AMB-47)
+    instruction: WAL Batching, high throughput priority
     resolve:
       - id: batch
         on: node1

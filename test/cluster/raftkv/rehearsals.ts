@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { parse } from 'yaml';
 import { knownNames } from '../../../src/cli/scenarios/known-names.ts';
 import { InputError } from '../../../src/input/diagnostics.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
@@ -10,12 +11,15 @@ import type { Scenario } from '../../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
 
 const KNOWN = knownNames();
+const PREDICTED: Readonly<Record<string, string>> = parse(
+  readFileSync(new URL('predicted-steps.yml', import.meta.url), 'utf8'),
+);
 
 /** Texts of a scenario's file, each with what takes its place. */
 export type Edits = Readonly<Record<string, string>>;
 
 export function scenarioOf(id: string, edits: Edits = {}): Scenario {
-  let text = readFileSync(`${SCENARIO_ROOT}raftkv/${id}.yaml`, 'utf8');
+  let text = readFileSync(`${SCENARIO_ROOT}raftkv/${id}.yaml`, 'utf8') + (PREDICTED[id] ?? '');
   for (const [from, to] of Object.entries(edits)) {
     if (!text.includes(from)) throw new Error(`${id} no longer has "${from}"`);
     text = text.replaceAll(from, to);

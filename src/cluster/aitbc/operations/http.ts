@@ -13,7 +13,8 @@ import type { Platform } from '../platform.ts';
 const notFound = (): HttpAnswer => jsonAnswer(404, { detail: 'Not Found' });
 
 /** A request of curl becomes a call like those of tenants; the ingress waits a minute for it. */
-export function askCoordinator({ holds, world }: Platform, machine: Machine, { method, path }: HttpRequest): HttpReply {
+export function askCoordinator(platform: Platform, machine: Machine, { method, path }: HttpRequest): HttpReply {
+  const { holds, world, systemd } = platform;
   function* ask<Request, Answer>(
     about: Method<Request, Answer>,
     request: Request,
@@ -27,7 +28,8 @@ export function askCoordinator({ holds, world }: Platform, machine: Machine, { m
   }
   const job = /^\/v1\/jobs\/([^/]+)$/.exec(path)?.[1];
   if (job !== undefined && method === 'GET') return ask(READ_JOB, { session: '', job }, 200, 'state');
-  switch (`${method} ${path}`) {
+  // The systemd edition of the runbook asks the same route without its prefix.
+  switch (`${method} ${path === '/health' && systemd !== null ? '/v1/health' : path}`) {
     case 'GET /v1/health':
       return ask(HEALTH, { isDeep: holds('health-asks-database') }, 200, 'status');
     case 'POST /v1/jobs':

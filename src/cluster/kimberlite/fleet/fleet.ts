@@ -134,7 +134,7 @@ export class KimberliteFleet extends PlainFleet {
       world.mark('reads-routed', -1);
     };
     return {
-      volumes: new Volumes(world.machines, cluster.replicaHosts, cluster.plan.disk.capacityBytes),
+      volumes: new Volumes(world.machines, cluster.serverHosts, cluster.plan.disk.capacityBytes),
       changingUntilUs: new Map(),
       hostedZone: 'Z1234567890ABC',
       names: new Map([
