@@ -9,6 +9,8 @@ import type { CheckHistoryOptions } from './check-history/check-history.ts';
 import { CHECK_HISTORY } from './check-history/row.ts';
 import type { CorpusOptions } from './corpus/corpus.ts';
 import { CORPUS } from './corpus/row.ts';
+import type { DrillOptions } from './drill/drill.ts';
+import { DRILL } from './drill/row.ts';
 import type { ExplainOptions } from './explain/explain.ts';
 import { EXPLAIN } from './explain/row.ts';
 import type { FuzzOptions } from './fuzz/options.ts';
@@ -47,6 +49,7 @@ export type Command =
   | { readonly name: 'explain'; readonly options: ExplainOptions }
   | { readonly name: 'lint'; readonly options: LintOptions }
   | { readonly name: 'run'; readonly options: RunCommandOptions }
+  | { readonly name: 'drill'; readonly options: DrillOptions }
   | { readonly name: 'fuzz'; readonly options: FuzzOptions }
   | { readonly name: 'replay'; readonly options: ReplayOptions }
   | { readonly name: 'gate'; readonly options: GateOptions }
@@ -95,6 +98,8 @@ const RUN: CommandRow = {
     value('jobs', 'worker processes (default: one a core); the results do not depend on it'),
     value('without', 'take out all faults (must prove nothing) or the repair (must fail)', ['faults', 'resolve']),
     flag('check-determinism', 'run everything twice and compare the hashes; a difference exits 3'),
+    flag('table', 'print a row for each scenario and variant, also when more than 20 scenarios run'),
+    flag('controls', 'run the controls of literal variants again, instead of using their stored results'),
     flag('bundle', 'write a bundle for every failure, not only for unexpected ones'),
     value('reports', 'folder of the reports; bundles go to its folder runs (default: reports)'),
     value('history', 'of a single run: write what its clients called and were answered, for check-history'),
@@ -137,6 +142,8 @@ function readRun(values: Record<string, unknown>): RunCommandOptions {
     checkDeterminism: isSet(values, 'check-determinism'),
     json: isSet(values, 'json'),
     bundle: isSet(values, 'bundle'),
+    ...(isSet(values, 'table') && { table: true }),
+    ...(isSet(values, 'controls') && { controls: true }),
     reports: text(values, 'reports') ?? 'reports',
     ...historyOption(values),
   };
@@ -164,7 +171,7 @@ const REPLAY: CommandRow = {
     JSON_FLAG,
   ],
   examples: [
-    ['$0 replay reports/runs/scn3-clock-literal-1-0123abcd.json', 'the steps that led to the failure'],
+    ['$0 replay reports/runs/scn3-network-literal-1-0123abcd.json', 'the steps that led to the failure'],
     ['$0 replay reports/runs/b.json --kind operator', 'the commands that the operator typed, with their output'],
     ['$0 replay reports/runs/b.json --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
   ],
@@ -280,6 +287,7 @@ export const COMMANDS: readonly CommandRow[] = [
   EXPLAIN,
   LINT,
   RUN,
+  DRILL,
   FUZZ,
   REPLAY,
   TUI,

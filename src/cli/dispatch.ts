@@ -56,6 +56,8 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
       return (await import('./lint/lint.ts')).lint(command.options, out, engine);
     case 'run':
       return (await import('./run/run.ts')).run(command.options, out, engine);
+    case 'drill':
+      return (await import('./drill/drill.ts')).drill(command.options, out, engine);
     case 'fuzz':
       return (await import('./fuzz/fuzz.ts')).fuzz(command.options, out, engine);
     case 'replay':

@@ -1,5 +1,6 @@
 import type { RunPlanFunction } from '../campaign/worker-protocol.ts';
 import type { Versions } from './bundles/versions.ts';
+import type { ScenarioPages } from './explain/scenario-pages.ts';
 import type { ScenarioSource } from './scenarios/scenario-source.ts';
 
 /** Everything that a command needs from the layers below; loaded when a command first asks for it. */
@@ -10,6 +11,8 @@ export interface Engine {
   /** Wall time after which a run in a worker is killed and repeated alone. */
   readonly watchdogMs: number;
   source(): Promise<ScenarioSource>;
+  /** The pages of the scenarios. Without them a command writes no HTML report of its own. */
+  pages?(): Promise<ScenarioPages>;
   runPlan(): Promise<RunPlanFunction>;
   /** A seed that nobody chose. Entropy enters here and nowhere else. */
   entropy(): number;

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { ReportModel } from '../report/model.ts';
 import { Coverage, Mutants } from './coverage.tsx';
 import { Detail } from './detail.tsx';
+import { Drills } from './drills.tsx';
 import { Failures } from './failures.tsx';
 import { isForPage } from './keys.ts';
 import { Overview } from './overview.tsx';
@@ -67,6 +68,8 @@ function Place({ model, route, onChoose }: PlaceProps) {
       return <Coverage model={model} />;
     case 'mutants':
       return <Mutants model={model} />;
+    case 'drills':
+      return <Drills drills={model.drills ?? []} />;
     case 'runbook':
       return <RunbookFindings model={model} />;
     case 'failure': {
@@ -91,6 +94,7 @@ function Place({ model, route, onChoose }: PlaceProps) {
 /** Parts that have something to show. */
 function tabsOf(model: ReportModel): (readonly [name: string, to: Route])[] {
   const tabs: (readonly [string, Route])[] = [['Overview', { view: 'overview' }]];
+  if (model.drills !== undefined) tabs.push(['Drills', { view: 'drills' }]);
   if (model.shown !== null) tabs.push(['The run', { view: 'failure', number: 0, event: -1 }]);
   if (model.signatures.length > 0) tabs.push(['Failures', { view: 'failures' }]);
   if (model.runs.length > 0) tabs.push(['Runs', { view: 'runs' }]);

@@ -71,7 +71,9 @@ export function Rehearsal({ model, id }: { model: ReportModel; id: string }) {
         </p>
       </Section>
       <Section title="What one types">
-        <p>{page.starts}</p>
+        <p>
+          {page.procedure} {page.starts}
+        </p>
         <Steps title="Before anything breaks" steps={page.prepare} />
         <Steps title="Diagnose" steps={page.diagnose} />
         <Steps title="Resolve" steps={page.resolve} />
@@ -130,6 +132,12 @@ function Wrong({ page }: { page: Page }) {
       <p>
         {wrong.title}: fails by <b>{wrong.property}</b>, {wrong.meaning}
       </p>
+      {wrong.class !== undefined && (
+        <p>
+          <b>{wrong.class}</b>. {wrong.shown}
+        </p>
+      )}
+      <List items={wrong.controls ?? []} />
       <List items={page.source?.ambiguities ?? []} />
       <Steps title="Its steps" steps={wrong.steps} />
     </Section>
@@ -165,14 +173,22 @@ function List({ items }: { items: readonly string[] }) {
 export function RunbookFindings({ model }: { model: ReportModel }) {
   return (
     <Section title="Procedures that fail when they are followed to the letter">
-      <Table heads={['procedure', 'source', 'fails by', 'failed of literal runs']}>
+      <p class="quiet">The most serious class comes first. Rows that name the same instruction count as one finding.</p>
+      <Table heads={['procedure', 'class', 'source', 'fails by', 'failed of literal runs']}>
         {model.runbookFindings.map((found) => (
           <tr key={found.scenario}>
             <td>
               <a href={addressOf({ view: 'rehearsal', id: found.scenario })}>{found.scenario}</a>
               <div>{found.title}</div>
             </td>
-            <td class="quiet">{found.source}</td>
+            <td>
+              {found.class}
+              <div class="quiet">{found.shown}</div>
+            </td>
+            <td class="quiet">
+              {found.source}
+              <div>{found.instruction}</div>
+            </td>
             <td>
               {found.property}
               <div class="quiet">{found.meaning}</div>

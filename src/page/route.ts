@@ -1,10 +1,10 @@
 /** What the address after `#/` shows. Every place of the page has one, so that a link leads back to it. */
 export type Route =
-  | { readonly view: 'overview' | 'runs' | 'failures' | 'rehearsals' | 'coverage' | 'mutants' | 'runbook' }
+  | { readonly view: 'overview' | 'runs' | 'failures' | 'rehearsals' | 'coverage' | 'mutants' | 'runbook' | 'drills' }
   | { readonly view: 'rehearsal'; readonly id: string }
   | { readonly view: 'failure'; readonly number: number; readonly event: number };
 
-const PLAIN = ['runs', 'failures', 'rehearsals', 'coverage', 'mutants', 'runbook'] as const;
+const PLAIN = ['runs', 'failures', 'rehearsals', 'coverage', 'mutants', 'runbook', 'drills'] as const;
 
 /** The place of an address; an unknown one is the overview. Failure 0 is the run of a bundle that did not fail. */
 export function routeOf(hash: string): Route {

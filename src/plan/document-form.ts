@@ -54,7 +54,53 @@ export const runDocumentForm: Form = formOf(
     bundle: text.nullable(),
     again: text,
     findings: z.array(z.looseObject({ property: text, site: text })),
+    finding: z
+      .looseObject({
+        class: text,
+        property: text,
+        at: text,
+        steps: z.array(text),
+        faults: z.array(text),
+        guards: z.array(text),
+        controls: z.array(z.looseObject({ change: text, names: z.array(text), others: z.array(text) })),
+      })
+      .optional(),
   }),
+);
+
+const counterexample = z.looseObject({
+  seed: z.int(),
+  faults: z.array(text),
+  steps: z.array(z.looseObject({ id: text, on: text, script: text })),
+  bundle: text.nullable(),
+});
+
+const drilledStep = z.looseObject({
+  id: text,
+  script: text,
+  role: z.enum(['necessary', 'protective', 'no effect seen', 'not tried']),
+  property: text,
+  against: z.array(text),
+  runs: z.int(),
+  runsWithout: z.int(),
+  dangers: z.array(z.looseObject({ mistake: text.min(1), how: text, property: text, noticedBy: text, counterexample })),
+});
+
+/** What a report takes from `drills` of `firedrill drill --json`. The document of `run` has none. */
+export const drillsForm: Form = formOf(
+  z
+    .array(
+      z.looseObject({
+        scenario: text,
+        title: text,
+        seeds: z.array(z.int()),
+        runs: z.int(),
+        problem: text,
+        lost: z.array(text),
+        steps: z.array(drilledStep),
+      }),
+    )
+    .optional(),
 );
 
 /** The form that a JSON Schema describes. */

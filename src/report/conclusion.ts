@@ -1,76 +1,65 @@
+import { ALL_CLASSES, foundRuns, proceduresOf, sumsOf } from './class-sums.ts';
+import { classText, listed, procedureText } from './class-words.ts';
 import type { JudgedRun } from './run-report.ts';
 
-/** A rehearsal of one scenario and variant, with all its seeds. */
-interface Rehearsal {
-  readonly isUnsafe: boolean;
-  /** True while every run has passed, or failed where it is declared to. */
-  isRight: boolean;
-  /** Whether some run has shown the declared failure. */
-  isShown: boolean;
-}
-
 /**
- * What rehearsals have shown, for somebody who has never seen one: how many procedures are sound, and how many instructions are
- * unsafe when followed to the letter. '' where no rehearsal ran. Where a scenario ran in several profiles, each has its sentence.
+ * What the runs of scenarios have shown, in a few sentences: which procedures passed, and the classes of the instructions that
+ * failed as written. '' where no scenario ran. Where a scenario ran in several profiles, each profile has its own sentences.
  */
 export function conclusionText(runs: readonly JudgedRun[]): string {
   const judged = runs.filter(({ observed }) => observed !== true);
   const plans = judged.map(({ result }) => result.plan);
   const lastProfiles = new Map(plans.map(({ scenario, profile }) => [scenario, profile]));
-  if (plans.every(({ scenario, profile }) => lastProfiles.get(scenario) === profile)) return sentenceOf(judged);
+  if (plans.every(({ scenario, profile }) => lastProfiles.get(scenario) === profile)) return sentencesOf(judged);
   return [...new Set(plans.map(({ profile }) => profile))]
     .flatMap((profile) => {
-      const sentence = sentenceOf(judged.filter(({ result }) => result.plan.profile === profile));
-      return sentence === '' ? [] : [`In ${profile}: ${sentence}`];
+      const sentences = sentencesOf(judged.filter(({ result }) => result.plan.profile === profile));
+      return sentences === '' ? [] : [`In ${profile}: ${sentences}`];
     })
     .join(' ');
 }
 
-function sentenceOf(runs: readonly JudgedRun[]): string {
-  const rehearsals = [...rehearsalsOf(runs).values()];
-  const procedures = rehearsals.filter(({ isUnsafe }) => !isUnsafe);
-  const unsafe = rehearsals.filter(({ isUnsafe }) => isUnsafe);
-  const parts = [procedureText(procedures), unsafeText(unsafe)].filter((part) => part !== '');
-  return parts.length === 0 ? '' : `${parts.join('; ')}.`;
+function sentencesOf(runs: readonly JudgedRun[]): string {
+  return [proceduresText(runs), findingsText(runs), ...otherLiteralTexts(runs)].filter((part) => part !== '').join(' ');
 }
 
-function rehearsalsOf(runs: readonly JudgedRun[]): Map<string, Rehearsal> {
-  const found = new Map<string, Rehearsal>();
-  for (const { result, expected } of runs) {
-    const { scenario, variant, expectedFailure } = result.plan;
-    // Drawn plans rehearse nothing.
-    if (variant === 'swarm') continue;
-    const isUnsafe = variant === 'literal' && expectedFailure !== null;
-    const key = `${scenario} ${variant} ${isUnsafe}`;
-    // Such as a run without its faults or steps, which must not end well: it says nothing of the procedure.
-    if (expected && (result.verdict === 'inconclusive' || (expectedFailure === null && result.verdict === 'failed')))
-      continue;
-    const known = found.get(key) ?? { isUnsafe, isRight: true, isShown: false };
-    found.set(key, known);
-    // A corrected procedure that a profile's defect defeats, as declared, is not sound there.
-    if (!expected || (!isUnsafe && expectedFailure !== null)) known.isRight = false;
-    if (expected && result.verdict === 'failed') known.isShown = true;
+function proceduresText(runs: readonly JudgedRun[]): string {
+  const [first, second] = proceduresOf(runs);
+  if (first === undefined) return '';
+  if (second === undefined) {
+    if (!first.passed) return 'The procedure did not pass.';
+    return `The procedure passed.${first.procedure === undefined ? '' : ` It ${procedureText(first.procedure)}.`}`;
   }
-  return found;
+  const { procedures, passed, followText, corrected, useMend } = sumsOf('', runs);
+  const head = `${passed === procedures ? '' : `${passed} of `}${procedures} procedures passed`;
+  if (followText + corrected === 0) return `${head}.`;
+  const mended = useMend === 0 ? '' : ` ${useMend} of them only with mend, which removes a fault without showing how.`;
+  return `${head}: ${followText} as the document has them and ${corrected} corrected${mended === '' ? '.' : `,${mended}`}`;
 }
 
-function procedureText(procedures: readonly Rehearsal[]): string {
-  const count = procedures.length;
-  const sound = procedures.filter(({ isRight }) => isRight).length;
-  if (count === 0) return '';
-  if (sound === count) return count === 1 ? 'The procedure is sound' : `${count} procedures are sound`;
-  return count === 1 ? 'The procedure was not shown to be sound' : `${sound} of ${count} procedures are sound`;
+function findingsText(runs: readonly JudgedRun[]): string {
+  const [first, second] = foundRuns(runs);
+  if (first === undefined) return '';
+  if (second === undefined) return `As written: ${first.finding.class}. ${classText(first.finding)}`;
+  const { variants, instructions } = sumsOf('', runs);
+  const total = ALL_CLASSES.reduce((sum, name) => sum + instructions[name], 0);
+  const parts = ALL_CLASSES.flatMap((name) => (instructions[name] === 0 ? [] : [`${instructions[name]} ${name}`]));
+  const what = total === 1 ? '1 instruction' : `${total} instructions`;
+  return `${variants} literal variants failed, which test ${what}: ${listed(parts)}.`;
 }
 
-function unsafeText(unsafe: readonly Rehearsal[]): string {
-  const count = unsafe.length;
-  const shown = unsafe.filter(({ isRight, isShown }) => isRight && isShown).length;
-  if (count === 0) return '';
-  if (count === 1) {
-    const end = shown === 1 ? 'was shown to fail' : 'was not shown to fail here';
-    return `1 instruction of the runbook is unsafe as written, and ${end}`;
-  }
-  const each =
-    shown === count ? 'each was shown to fail' : `${shown} of them ${shown === 1 ? 'was' : 'were'} shown to fail here`;
-  return `${count} instructions of the runbook are unsafe as written, and ${each}`;
+/** Literal variants that have no class: those that did not fail, and those of another profile or of a plan file. */
+function otherLiteralTexts(runs: readonly JudgedRun[]): string[] {
+  const literal = runs.filter(({ result: { plan, verdict }, expected }) => {
+    return plan.variant === 'literal' && plan.expectedFailure !== null && !(expected && verdict === 'inconclusive');
+  });
+  const groups = [...Map.groupBy(literal, ({ result }) => result.plan.scenario).values()];
+  const open = groups.filter((group) => group.every(({ finding }) => finding === undefined));
+  const failed = open.filter((group) => group.some(({ result, expected }) => expected && result.verdict === 'failed'));
+  const say = (count: number, end: string): string[] =>
+    count === 0 ? [] : [`${count} literal ${count === 1 ? 'variant' : 'variants'} ${end}.`];
+  return [
+    ...say(failed.length, 'failed as expected; no controls were run'),
+    ...say(open.length - failed.length, 'did not show the expected failure'),
+  ];
 }

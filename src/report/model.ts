@@ -1,4 +1,5 @@
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
+import type { DrillView } from './drill-view.ts';
 import type { MutantFate } from './mutant-table.ts';
 import type { ScenarioPage } from './scenario-page.ts';
 import type { TraceModel } from './trace-model.ts';
@@ -39,6 +40,8 @@ export interface ReportModel {
   readonly mutants: readonly MutantFate[];
   /** What rehearsing the runbooks has shown about their texts. */
   readonly runbookFindings: readonly RunbookFinding[];
+  /** Only in the report of `firedrill drill`. */
+  readonly drills?: readonly DrillView[];
   /** What a gate decided; null in every other report. */
   readonly gate: ReportGate | null;
   /** What could not be had, in words; a reader must see them. */
@@ -243,6 +246,11 @@ export interface RunbookFinding {
   readonly source: string;
   readonly property: string;
   readonly meaning: string;
+  /** Rows of one system with the same instruction are one finding. Missing in reports of former releases. */
+  readonly instruction?: string;
+  /** The class, and what the control runs showed, in words. Missing where no controls have run. */
+  readonly class?: string;
+  readonly shown?: string;
   /** Literal runs of this report, and how many of them failed by that property; 0 of 0 where none ran. */
   readonly runs: number;
   readonly failed: number;

@@ -1,3 +1,4 @@
+import type { LiteralFinding, Procedure } from '../plan/classified.ts';
 import type { AlertRecord, Certificate, CommandRecord, Finding, RunResult } from '../plan/result.ts';
 
 /** Version of the document of `firedrill run --json`. A field that is added leaves it as it is. */
@@ -14,10 +15,14 @@ export interface JudgedRun {
   readonly bundle: string | null;
   /** The command line that makes this run again. */
   readonly again: string;
+  /** Of a literal run that failed as declared, in its scenario's own profile: its class. */
+  readonly finding?: LiteralFinding;
+  /** Of a safe run: whose steps it follows, and how it repairs. */
+  readonly procedure?: Procedure;
 }
 
 /** One run in the JSON of `firedrill run`. Times are virtual microseconds, `wallMs` excepted. */
-export interface RunReport {
+export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   /** Missing in documents of former releases. */
   readonly system?: string;
   readonly scenario: string;
@@ -52,7 +57,7 @@ export interface Totals {
   readonly unexpected: number;
 }
 
-export function runReport({ result, expected, wallMs, bundle, again }: JudgedRun): RunReport {
+export function runReport({ result, expected, wallMs, bundle, again, finding, procedure }: JudgedRun): RunReport {
   return {
     system: result.plan.system,
     scenario: result.plan.scenario,
@@ -76,6 +81,8 @@ export function runReport({ result, expected, wallMs, bundle, again }: JudgedRun
     pending: result.pending,
     bundle,
     again,
+    ...(finding && { finding }),
+    ...(procedure && { procedure }),
   };
 }
 

@@ -1,3 +1,5 @@
+import { foundRuns } from './class-sums.ts';
+import { classText } from './class-words.ts';
 import { conclusionText } from './conclusion.ts';
 import { durationText } from './duration.ts';
 import { explanation, findingText, hostNames } from './findings.ts';
@@ -20,7 +22,12 @@ const WORDS_COLUMN = 46;
 export function runTable(runs: readonly JudgedRun[], paint: Painter, columns = Number.POSITIVE_INFINITY): string {
   const rows = groups(runs).map((group) => row(group, paint));
   const parts = [fittedTable(HEAD, rows, columns), '', totalsText(runs, paint), ...explained(runs, paint)];
-  const conclusion = conclusionText(runs);
+  const found = foundRuns(runs).map(
+    ({ result, finding }) => `${result.plan.scenario}: ${finding.class}. ${classText(finding)}`,
+  );
+  // A single finding is in the conclusion.
+  if (found.length > 1) parts.push('', ...found.map((line) => wrappedCell(plainText(line), columns)));
+  const conclusion = plainText(conclusionText(runs));
   if (conclusion !== '') parts.push('', ...wrappedCell(conclusion, columns).split('\n'));
   return [...parts, ''].join('\n');
 }
@@ -97,7 +104,7 @@ function wordsOf(group: readonly JudgedRun[]): string {
     .join(', ');
 }
 
-function totalsText(runs: readonly JudgedRun[], paint: Painter): string {
+export function totalsText(runs: readonly JudgedRun[], paint: Painter): string {
   const { passed, failed, inconclusive, unexpected } = totalsOf(runs);
   const text = `${runs.length} ${runs.length === 1 ? 'run' : 'runs'}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive; `;
   return text + (unexpected === 0 ? paint.good('all as declared') : paint.bad(`${unexpected} not as declared`));

@@ -20,6 +20,8 @@ export interface ScenarioPage {
   /** Alerts that may fire beside those, and how many others are watched that must stay silent. */
   readonly mayFire: readonly string[];
   readonly silentCount: number;
+  /** Whose steps these are, and how they repair. Missing in reports of former releases. */
+  readonly procedure?: string;
   /** When the first command is typed. */
   readonly starts: string;
   readonly prepare: readonly PageStep[];
@@ -62,6 +64,11 @@ export interface PageLiteral {
   /** Labels of the faults under which it fails. */
   readonly adversary: readonly string[];
   readonly guardsOff: readonly string[];
+  readonly instruction?: string;
+  /** The class, what the controls showed, and each control run. Missing where no results of controls are stored. */
+  readonly class?: string;
+  readonly shown?: string;
+  readonly controls?: readonly string[];
   /** The steps that it puts in the place of the safe ones; empty when the steps are the same. */
   readonly steps: readonly PageStep[];
 }
@@ -89,6 +96,7 @@ export function scenarioPageText(page: ScenarioPage, columns = WIDTH_MAX): strin
     ...alertLines(page, wrapped),
     '',
     'WHAT TO TYPE',
+    ...(page.procedure === undefined ? [] : wrapped(page.procedure, '  ')),
     ...wrapped(page.starts, '  '),
     ...stepLines('before anything breaks', page.prepare),
     ...stepLines('diagnose', page.diagnose),
@@ -148,14 +156,20 @@ function stepLines(head: string, steps: readonly PageStep[]): string[] {
 }
 
 function wrongLines(wrong: PageLiteral | null, wrapped: Wrap): string[] {
-  if (wrong === null) return ['  No literal variant: the text itself is what is rehearsed.'];
+  if (wrong === null)
+    return ['  There is no literal variant. firedrill drill shows what mistakes in these steps lead to.'];
   const { title, property, meaning, seeds, adversary, guardsOff, steps } = wrong;
   return [
     ...wrapped(`To the letter: ${title}.`, '  '),
+    ...(wrong.instruction === undefined ? [] : wrapped(`The instruction: ${wrong.instruction}.`, '  ')),
     ...wrapped(`It fails ${property}: ${meaning}; ${seeds}, under ${adversary.join(', ') || 'no fault at all'}.`, '  '),
     ...(guardsOff.length === 0
       ? []
       : wrapped(`With these protections of the product switched off: ${guardsOff.join(', ')}.`, '  ')),
+    ...(wrong.class === undefined
+      ? wrapped('Its class is not known yet: firedrill run with --variant literal runs its controls.', '  ')
+      : wrapped(`Class: ${wrong.class}. ${wrong.shown} The control runs:`, '  ')),
+    ...(wrong.controls ?? []).flatMap((text) => wrapped(text, '  ', '- ')),
     ...stepLines('instead of the steps above', steps),
   ];
 }

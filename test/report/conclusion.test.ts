@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { FindingClass } from '../../src/plan/classified.ts';
 import { conclusionText } from '../../src/report/conclusion.ts';
 import type { JudgedRun } from '../../src/report/run-report.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
@@ -15,31 +16,59 @@ function run(scenario: string, verdict: 'passed' | 'failed', declared: boolean, 
   return { result, expected, wallMs: 1, bundle: null, again: '' };
 }
 
-describe('the last sentence of a run', () => {
-  it('counts procedures and unsafe instructions, whatever their seeds', () => {
-    const runs = [run('a', 'passed', false), run('a', 'passed', false), run('b', 'passed', false)];
-    const literal = [run('a', 'failed', true), run('b', 'failed', true)];
-    expect(conclusionText([...runs, ...literal])).toBe(
-      '2 procedures are sound; 2 instructions of the runbook are unsafe as written, and each was shown to fail.',
+const classed = (scenario: string, instruction: string, kind: FindingClass): JudgedRun => ({
+  ...run(scenario, 'failed', true),
+  finding: { ...SHOWN, class: kind, instruction },
+});
+const SHOWN = {
+  seed: 1,
+  property: 'INV-A',
+  at: '',
+  steps: ['wipe'],
+  faults: [],
+  guards: [],
+  controls: [],
+  title: '',
+  severity: 'P1',
+};
+
+describe('the last sentences of a run', () => {
+  it('count each procedure once, by whose steps it follows and how it repairs', () => {
+    const written: JudgedRun = { ...run('a', 'passed', false), procedure: { follows: 'text', repair: 'commands' } };
+    const mended: JudgedRun = { ...run('b', 'passed', false), procedure: { follows: 'correction', repair: 'mend' } };
+    expect(conclusionText([written, written, mended])).toBe(
+      '2 procedures passed: 1 as the document has them and 1 corrected, 1 of them only with mend, which removes a fault without showing how.',
     );
-    expect(conclusionText([runs[0]!, literal[0]!])).toBe(
-      'The procedure is sound; 1 instruction of the runbook is unsafe as written, and was shown to fail.',
+    expect(conclusionText([written])).toBe(
+      "The procedure passed. It follows the document's text and repairs with real commands.",
     );
   });
 
-  it('speaks of each profile by itself', () => {
+  it('count an instruction once, under its most serious class', () => {
+    const runs = [
+      classed('a', 'step 3', 'ineffective'),
+      classed('a-systemd', 'step 3', 'harmful'),
+      classed('b', 'step 4', 'misleading'),
+    ];
+    expect(conclusionText(runs)).toBe(
+      '3 literal variants failed, which test 2 instructions: 1 harmful and 1 misleading.',
+    );
+    expect(conclusionText([runs[1]!])).toBe('As written: harmful. Step wipe breaks INV-A, which holds without it.');
+  });
+
+  it('speak of each profile by itself', () => {
     const sound = run('a', 'passed', false);
     const plan = { ...sound.result.plan, profile: 'as_built', expectedFailure };
     expect(conclusionText([sound, { ...sound, result: failedResult(['INV-A'], { plan }) }])).toBe(
-      'In intended: The procedure is sound. In as_built: The procedure was not shown to be sound.',
+      'In intended: The procedure passed. In as_built: The procedure did not pass.',
     );
   });
 
-  it('claims nothing that was not shown', () => {
+  it('claim nothing that was not shown', () => {
     const sound = run('a', 'passed', false);
-    expect(conclusionText([sound, run('b', 'failed', false, false)])).toBe('1 of 2 procedures are sound.');
+    expect(conclusionText([sound, run('b', 'failed', false, false)])).toBe('1 of 2 procedures passed.');
     expect(conclusionText([run('a', 'failed', true), run('b', 'passed', true, false)])).toBe(
-      '2 instructions of the runbook are unsafe as written, and 1 of them was shown to fail here.',
+      '1 literal variant failed as expected; no controls were run. 1 literal variant did not show the expected failure.',
     );
     // As with --without resolve: it failed, as it should without its steps.
     expect(conclusionText([run('a', 'failed', false)])).toBe('');

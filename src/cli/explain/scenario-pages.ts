@@ -1,17 +1,21 @@
 import type { AlertRule } from '../../alerts/rule.ts';
 import { loadRuleSet, type RuleFileText } from '../../alerts/rule-file.ts';
 import { faultKind } from '../../faults/kinds.ts';
+import type { Classified } from '../../plan/classified.ts';
+import { classText, controlText, procedureText } from '../../report/class-words.ts';
 import { durationText } from '../../report/duration.ts';
 import { propertyMeaning } from '../../report/findings.ts';
 import type { PageAlert, PageFault, PageLiteral, PageStep, ScenarioPage } from '../../report/scenario-page.ts';
 import { subjectOf } from '../../report/subject.ts';
-import { clusterOf } from '../../scenarios/format/expand.ts';
+import { instructionOf, procedureOf } from '../../scenarios/controls/procedure.ts';
+import { clusterOf, toPlan } from '../../scenarios/format/expand.ts';
 import { type CatalogueSection, readSections, ruleFiles } from '../../scenarios/format/files.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from '../../scenarios/format/schema.ts';
 import { type Range, unitOfName, type Words } from '../../scenarios/format/units.ts';
 import { systemOf } from '../../systems/registry.ts';
 import { traceHostName } from '../recording/host-names.ts';
 import { readShelf, type Shelf, type Shelved } from '../scenarios/shelf.ts';
+import { storedClasses } from '../scenarios/stored-controls.ts';
 
 /** The pages of `firedrill explain`. */
 export interface ScenarioPages {
@@ -22,6 +26,7 @@ export interface ScenarioPages {
 /** The pages of a shelf's scenarios, by id or path. */
 export function ownPages({ scenarios }: Shelf = readShelf({}, () => {})): ScenarioPages {
   const sections = new Map<string, ReadonlyMap<string, CatalogueSection>>();
+  const stored = storedClasses();
   return {
     ids: scenarios.map(({ scenario }) => scenario.id),
     page: (name) => {
@@ -29,12 +34,15 @@ export function ownPages({ scenarios }: Shelf = readShelf({}, () => {})): Scenar
       if (shelved === undefined) return null;
       const { system } = shelved.scenario;
       if (!sections.has(system)) sections.set(system, readSections(system));
-      return pageOf(shelved, sectionOf(shelved.scenario, sections.get(system)!));
+      const { scenario, own } = shelved;
+      const hasStored = own === undefined && scenario.variants.literal !== undefined;
+      const found = hasStored ? stored((seed) => toPlan(scenario, 'literal', seed)) : undefined;
+      return pageOf(shelved, sectionOf(scenario, sections.get(system)!), found);
     },
   };
 }
 
-function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null): ScenarioPage {
+function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null, found?: Classified): ScenarioPage {
   const safe = scenario.variants.safe ?? {};
   const { system, id, title, severity, why } = scenario;
   const signals = safe.signals ?? scenario.signals;
@@ -53,12 +61,13 @@ function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null): Sc
     alerts: alertsOf(ruleFiles(system, own?.rules), must),
     mayFire: may,
     silentCount: Math.max(0, (signals?.rules.length ?? 0) - must.length - may.length),
+    procedure: `The safe variant ${procedureText(procedureOf(scenario))}.`,
     starts: startText(safe.operator ?? scenario.operator),
     prepare: (safe.prepare ?? scenario.prepare ?? []).map(pageStep),
     diagnose: (safe.diagnose ?? scenario.diagnose).map(pageStep),
     resolve: (safe.resolve ?? scenario.resolve).map(pageStep),
     gates: (safe.gates ?? scenario.gates ?? []).map(gateText),
-    wrong: literalOf(scenario),
+    wrong: literalOf(scenario, found),
     ...(elsewhere.length > 0 && { elsewhere }),
     proven: provenOf(scenario, safe),
   };
@@ -180,7 +189,8 @@ function gateText(gate: NonNullable<Scenario['gates']>[number]): string {
   return `${gate.id}: ${gate.act}${about} ${every}${open}`;
 }
 
-function literalOf({ variants, title }: Scenario): PageLiteral | null {
+function literalOf(scenario: Scenario, found?: Classified): PageLiteral | null {
+  const { variants, title } = scenario;
   const { literal } = variants;
   if (literal === undefined) return null;
   const { property, adversary, seeds, reason } = literal.fails;
@@ -191,6 +201,12 @@ function literalOf({ variants, title }: Scenario): PageLiteral | null {
     seeds: seeds === 'every' ? 'on every seed' : `on some seeds (${reason ?? ''})`,
     adversary,
     guardsOff: literal.guards_off ?? [],
+    instruction: instructionOf(scenario),
+    ...(found && {
+      class: found.class,
+      shown: classText(found),
+      controls: found.controls.map((control) => controlText(control, found.property)),
+    }),
     steps: [...(literal.prepare ?? []), ...(literal.diagnose ?? []), ...(literal.resolve ?? [])].map(pageStep),
   };
 }

@@ -1,3 +1,4 @@
+import type { Classified } from '../../plan/classified.ts';
 import {
   REPORT_VERSION,
   type ReportDetail,
@@ -35,7 +36,8 @@ export class ReportAssembly {
     this.declared = new Map();
   }
 
-  add(run: ReportRun): void {
+  add(run: ReportRun, classified?: Classified): void {
+    if (classified !== undefined) this.scenarios.classes.set(run.scenario, classified);
     const key = `${run.scenario} ${run.variant}`;
     const declared = this.declared.get(key) ?? declaredProperty(this.context, run);
     this.declared.set(key, declared);

@@ -1,4 +1,7 @@
+import type { Classified } from '../../plan/classified.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { ALL_CLASSES } from '../../report/class-sums.ts';
+import { classText } from '../../report/class-words.ts';
 import type { ReportOrigin, ReportRun, ReportScenario, RunbookFinding } from '../../report/model.ts';
 import { timingOf } from '../../report/report-sums.ts';
 import { builtBy } from '../bundles/built-by.ts';
@@ -43,6 +46,8 @@ export function declaredProperty(
 
 /** Gathers, run by run, what the pages of the rehearsals show beside their texts. */
 export class ScenarioSums {
+  /** The classes that came with the runs. Other scenarios have those that are stored with them. */
+  readonly classes = new Map<string, Classified>();
   private readonly recoveriesUs: Map<string, number[]>;
   private readonly literal: Map<string, { runs: number; failed: number }>;
 
@@ -74,15 +79,21 @@ export class ScenarioSums {
   }
 
   findings({ pages }: ReportContext): RunbookFinding[] {
-    return this.ids().flatMap((id) => {
+    const rows = this.ids().flatMap((id): RunbookFinding[] => {
       const page = pages.page(id);
       if (page?.wrong == null) return [];
       const { property, meaning, title } = page.wrong;
       const { source } = page;
       const place = source === null ? '' : `${source.document}, ${source.section}`;
       const { runs, failed } = this.literal.get(id) ?? { runs: 0, failed: 0 };
-      return [{ scenario: id, title, source: place, property, meaning, runs, failed }];
+      const found = this.classes.get(id);
+      const { class: kind, shown = '' } = found === undefined ? page.wrong : { ...found, shown: classText(found) };
+      const classed = { instruction: page.wrong.instruction ?? id, ...(kind !== undefined && { class: kind, shown }) };
+      return [{ scenario: id, title, source: place, property, meaning, runs, failed, ...classed }];
     });
+    const rank = (row: RunbookFinding): number =>
+      ALL_CLASSES.findIndex((each) => each === (row.class ?? 'unclassified'));
+    return rows.sort((one, other) => rank(one) - rank(other));
   }
 
   private ids(): string[] {

@@ -1,13 +1,12 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
-import { ReportAssembly } from './assemble.ts';
 import { bundleModel } from './bundle.ts';
 import { campaignModel } from './campaign.ts';
 import type { ReportContext } from './context.ts';
+import { modelOfRuns } from './of-runs.ts';
 import type { ReportOptions } from './options.ts';
 import { readMutants, readReportSource } from './read.ts';
-import { runOfDocument } from './run.ts';
 
 /** Reads what is to be reported, whatever it is. */
 export async function reportModel(options: ReportOptions, context: ReportContext): Promise<ReportModel> {
@@ -19,12 +18,12 @@ export async function reportModel(options: ReportOptions, context: ReportContext
   switch (source.kind) {
     case 'report':
       return source.model;
-    case 'run': {
-      const assembly = new ReportAssembly(context);
-      for (const run of source.runs) assembly.add(runOfDocument(run));
-      const parts = { kind: 'run', title: `runs of ${what}`, source: what, mutants } as const;
-      return assembly.model(parts, async () => null);
-    }
+    case 'run':
+      return modelOfRuns(
+        source.runs,
+        { title: `runs of ${what}`, source: what, mutants, drills: source.drills },
+        context,
+      );
     case 'bundle':
       return bundleModel(what, context, mutants);
   }

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRecord, parseJson } from '../../input/json.ts';
 import { readText } from '../../input/text.ts';
-import { type Form, formOfSchema, runDocumentForm } from '../../plan/document-form.ts';
+import { drillsForm, type Form, formOfSchema, runDocumentForm } from '../../plan/document-form.ts';
+import type { Drill } from '../../plan/drilled.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { REPORT_VERSION } from '../../report/model.ts';
@@ -11,7 +12,7 @@ import { RUNS_VERSION, type RunReport } from '../../report/run-report.ts';
 
 /** What a file to be reported turned out to be. */
 export type ReportSource =
-  | { readonly kind: 'run'; readonly runs: readonly RunReport[] }
+  | { readonly kind: 'run'; readonly runs: readonly RunReport[]; readonly drills?: readonly Drill[] | undefined }
   | { readonly kind: 'bundle' }
   | { readonly kind: 'report'; readonly model: ReportModel };
 
@@ -37,7 +38,9 @@ export function readReportSource(path: string): ReportSource {
     if (Array.isArray(value['runs']) && isRecord(value['totals']) && value['format'] === undefined) {
       // Documents from before the version was named have the first one's form.
       checkVersion(path, value['version'] ?? RUNS_VERSION, RUNS_VERSION, 'run document');
-      return { kind: 'run', runs: value['runs'].map((run, index) => readRun(path, run, index)) };
+      const runs = value['runs'].map((run, index) => readRun(path, run, index));
+      checkForm(drillsForm, value['drills'], path, 'drills', 'hand in what firedrill drill --json printed');
+      return { kind: 'run', runs, drills: value['drills'] as readonly Drill[] | undefined };
     }
     if (isRecord(value['plan']) && isRecord(value['expected']) && 'checksum' in value) return { kind: 'bundle' };
     if (value['format'] === 'firedrill-report') return { kind: 'report', model: readModel(path, value) };

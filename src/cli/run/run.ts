@@ -1,12 +1,15 @@
 import { availableParallelism } from 'node:os';
-import { type PoolRun, runPool } from '../../campaign/pool.ts';
+import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
+import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { painter } from '../../report/paint.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
+import { runSummary } from '../../report/run-summary.ts';
 import { runTable } from '../../report/run-table.ts';
+import type { RunPlans } from '../../scenarios/controls/edits.ts';
 import { bundleOf, bundlePath, writeBundle } from '../bundles/bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -24,6 +27,7 @@ import { type Progress, progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { refuseOwnInput } from '../write-file.ts';
 import { findDivergences } from './check-determinism.ts';
+import { type Described, describeRuns } from './classes.ts';
 
 export interface RunCommandOptions extends Selection {
   /** Runs this plan file and nothing else. */
@@ -38,14 +42,26 @@ export interface RunCommandOptions extends Selection {
   readonly reports: string;
   /** Of a single run: writes what its clients called and were answered to this file. */
   readonly history?: string;
+  /** Prints the whole table, however many scenarios run. */
+  readonly table?: boolean;
+  /** Runs the controls of literal variants even where their results are stored. */
+  readonly controls?: boolean;
 }
+
+/** With more scenarios than this the table no longer fits a screen, and a summary takes its place. */
+const TABLE_SCENARIOS_MAX = 20;
+/** Lines of progress in a log above a summary; together they fit a screen. */
+const SUMMARY_PROGRESS_LINES = 4;
 
 /** Runs plans, judges them against what they declare, reports, and returns the exit code. */
 export async function run(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<number> {
   const jobs = await jobsOf(options, out, engine);
   await writeHistory(jobs, options, engine);
-  const progress = await progressOn(out, options.json);
+  const scenarios = new Set(jobs.map(({ plan }) => plan.scenario));
+  const isBrief = scenarios.size > TABLE_SCENARIOS_MAX && options.table !== true && !options.json;
+  const progress = await progressOn(out, options.json, isBrief ? SUMMARY_PROGRESS_LINES : undefined);
   let runs: PoolRun[];
+  let described: Described[];
   let divergences: Divergence[] | null = null;
   try {
     runs = await runJobs(jobs, 'running', options, engine, progress);
@@ -54,13 +70,35 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
       const again = await runJobs([...jobs].reverse(), 'running again', options, engine, progress);
       divergences = await findDivergences(runs, again.reverse(), engine);
     }
+    described = await describe(runs, options, engine);
   } finally {
     progress.end();
   }
-  const { judged, problem } = keepBundles(jobs, runs, options, engine);
-  report(judged, divergences, options, out);
+  const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
+  const judged = plain.map((each, index) => ({ ...each, ...described[index] }));
+  report(judged, divergences, { json: options.json, isBrief }, out);
+  if (isBrief) {
+    const { writeOwnReport } = await import('../report/of-runs.ts');
+    const about = { name: 'run', title: `runs of ${scenarios.size} scenarios`, source: 'firedrill run' };
+    out.stdout(
+      `\n${await writeOwnReport(judged.map(runReport), about, engine, options.reports)} (--table prints every run)\n`,
+    );
+  }
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   return exitOf(judged, divergences ?? [], problem !== null);
+}
+
+/** Plan files and runs under `--without` are not what a scenario describes, so they get no class. */
+async function describe(runs: readonly PoolRun[], options: RunCommandOptions, engine: Engine): Promise<Described[]> {
+  if (options.planFile !== null || options.without !== null || options.scenarios.some(holdsPlan)) return [];
+  const { worker, watchdogMs } = engine;
+  const pool = new Pool({ jobs: options.jobs ?? availableParallelism(), worker, watchdogMs, onRun: () => {} });
+  try {
+    const runPlans: RunPlans = async (plans) => (await pool.run(plans)).map(({ result }) => result);
+    return await describeRuns(runs, await engine.source(), runPlans, options.controls === true);
+  } finally {
+    pool.close();
+  }
 }
 
 /** Workers hand back results only, so the run whose history is wanted is also run here. */
@@ -170,16 +208,22 @@ function againText(
 function report(
   judged: readonly JudgedRun[],
   divergences: readonly Divergence[] | null,
-  { json }: RunCommandOptions,
+  { json, isBrief }: { readonly json: boolean; readonly isBrief: boolean },
   out: CommandOutput,
 ): void {
   if (json) {
     const determinism = divergences === null ? {} : { determinism: { checked: judged.length, divergences } };
-    const document = { version: RUNS_VERSION, runs: judged.map(runReport), totals: totalsOf(judged), ...determinism };
+    const document = {
+      version: RUNS_VERSION,
+      runs: judged.map(runReport),
+      totals: totalsOf(judged),
+      systems: sumsBySystem(judged),
+      ...determinism,
+    };
     out.stdout(`${JSON.stringify(document, null, 2)}\n`);
     return;
   }
-  out.stdout(runTable(judged, painter(out.colour), columnsOf(out)), 'painted');
+  out.stdout((isBrief ? runSummary : runTable)(judged, painter(out.colour), columnsOf(out)), 'painted');
   for (const { bundle, expected } of judged) {
     if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);
   }

@@ -1,5 +1,6 @@
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { instructionOf, procedureOf } from '../../scenarios/controls/procedure.ts';
 import { expectedIn, toPlan } from '../../scenarios/format/expand.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
 import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
@@ -59,6 +60,7 @@ function planOfShelved({ scenario, own }: Shelved, variant: Variant, seed: numbe
 
 function entryOf(scenario: Scenario): ScenarioEntry {
   const { id, system, title, severity, covers, recovered, must_reach: mustReach, heals_alone: healsAlone } = scenario;
+  const { safe, literal } = scenario.variants;
   const variants = (['safe', 'literal'] as const).filter(
     (each): each is Variant => scenario.variants[each] !== undefined,
   );
@@ -72,5 +74,7 @@ function entryOf(scenario: Scenario): ScenarioEntry {
     mttrUs: recovered.within,
     mustReach,
     healsAlone: healsAlone !== undefined,
+    ...(safe && { procedure: procedureOf(scenario) }),
+    ...(literal && { literal: { title: literal.title ?? title, instruction: instructionOf(scenario) } }),
   };
 }

@@ -1,3 +1,4 @@
+import type { Procedure } from '../../plan/classified.ts';
 import type { ExpectedFailure, RunPlan, Variant } from '../../plan/plan.ts';
 
 /** What `list` shows of a scenario, and what `run` has to know before it makes a plan. */
@@ -20,6 +21,9 @@ export interface ScenarioEntry {
   readonly mustReach: readonly string[];
   /** The incident ends without its operator, so `--without resolve` must pass. */
   readonly healsAlone: boolean;
+  /** Of its safe variant, and of its literal one. */
+  readonly procedure?: Procedure;
+  readonly literal?: { readonly title: string; readonly instruction: string };
 }
 
 /** What a command line says about where scenarios are. */

@@ -16,6 +16,7 @@ export function markdownReport(model: ReportModel): string {
     groupsPart(model),
     recoveryPart(model),
     findingsPart(model),
+    drillsPart(model),
     mutantsPart(model),
     marksPart(model),
   ].filter((part) => part !== '');
@@ -128,10 +129,19 @@ function recoveryPart({ scenarios }: ReportModel): string {
 
 function findingsPart({ runbookFindings }: ReportModel): string {
   if (runbookFindings.length === 0) return '';
-  const rows = runbookFindings.map(({ scenario, title, source, property, meaning, runs, failed }) =>
-    row([safe(scenario), safe(title), safe(source), `${safe(property)}: ${safe(meaning)}`, `${failed} of ${runs}`]),
+  const rows = runbookFindings.map(({ scenario, title, source, property, meaning, runs, failed, ...found }) => {
+    const kind = found.class === undefined ? '-' : safe(`${found.class}. ${found.shown ?? ''}`);
+    const what = `${safe(property)}: ${safe(meaning)}`;
+    return row([safe(scenario), safe(title), safe(source), what, `${failed} of ${runs}`, kind]);
+  });
+  return table('## Followed to the letter', ['scenario', 'procedure', 'where', 'what fails', 'failed', 'class'], rows);
+}
+
+function drillsPart({ drills = [] }: ReportModel): string {
+  const rows = drills.flatMap(({ scenario, steps }) =>
+    steps.map(({ id, role, dangerousWhen }) => row([safe(scenario), safe(id), safe(role), safe(dangerousWhen)])),
   );
-  return table('## Followed to the letter', ['scenario', 'procedure', 'where', 'what fails', 'failed'], rows);
+  return rows.length === 0 ? '' : table('## Drills', ['scenario', 'step', 'finding', 'dangerous when'], rows);
 }
 
 function mutantsPart({ mutants }: ReportModel): string {

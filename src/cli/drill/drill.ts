@@ -1,0 +1,165 @@
+import { hash } from 'node:crypto';
+import { availableParallelism } from 'node:os';
+import { performance } from 'node:perf_hooks';
+import { Pool } from '../../campaign/pool.ts';
+import type { Drill } from '../../plan/drilled.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { isUserError, UserError } from '../../plan/user-error.ts';
+import { drillText } from '../../report/drill-table.ts';
+import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
+import { incidentSteps } from '../../scenarios/controls/edits.ts';
+import { isLost } from '../../scenarios/drill/budget.ts';
+import { drillProcedure } from '../../scenarios/drill/drill.ts';
+import { bundleOf, bundlePath, writeBundle } from '../bundles/bundle.ts';
+import type { Engine } from '../engine.ts';
+import { EXIT, worstExit } from '../exit-codes.ts';
+import { againOf } from '../report/context.ts';
+import { viewOf, writeOwnReport } from '../report/of-runs.ts';
+import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
+import { refuseBroken, selectEntries } from '../scenarios/select.ts';
+import { type CommandOutput, columnsOf } from '../terminal/output.ts';
+
+export interface DrillOptions {
+  readonly scenarios: readonly string[];
+  readonly system: string | null;
+  readonly seeds: { readonly from: number; readonly to: number };
+  /** Both limits hold for each scenario. */
+  readonly wallMsMax: number;
+  readonly runsMax: number;
+  readonly jobs: number | null;
+  readonly reports: string;
+  readonly json: boolean;
+}
+
+/** Nobody waits longer without a word of what is done. */
+const SILENT_MS_MAX = 10_000;
+
+/** Drills the procedures, prints what each step is good for, writes the HTML report, and returns the exit code. */
+export async function drill(options: DrillOptions, out: CommandOutput, engine: Engine): Promise<number> {
+  const source = await engine.source();
+  const session = new Session(options, out, engine, source);
+  try {
+    for (const entry of drillable(options, source)) await session.drill(entry);
+  } finally {
+    session.pool.close();
+  }
+  const { drills, unchanged, problem } = session;
+  const runs = unchanged.map(runReport);
+  const name = drills.length === 1 ? `drill-${drills[0]!.scenario}` : 'drill';
+  const title = drills.length === 1 ? `drill of ${drills[0]!.scenario}` : `drill of ${drills.length} procedures`;
+  const written = await writeOwnReport(
+    runs,
+    { name, title, source: 'firedrill drill', drills },
+    engine,
+    options.reports,
+  );
+  if (options.json) {
+    out.stdout(`${JSON.stringify({ version: RUNS_VERSION, drills, runs, totals: totalsOf(unchanged) }, null, 2)}\n`);
+    out.stderr(`${written}\n`);
+  } else out.stdout(`${written}\n`);
+  if (problem !== null) out.stderr(`firedrill drill: ${problem}\n`);
+  return worstExit([
+    ...unchanged.map(({ result }) => exitOf(result)),
+    ...drills.map(({ lost }) => (lost.length > 0 ? EXIT.internal : EXIT.expected)),
+    problem === null ? EXIT.expected : EXIT.usage,
+  ]);
+}
+
+function exitOf(result: RunResult): number {
+  if (isLost(result)) return EXIT.internal;
+  return { passed: EXIT.expected, failed: EXIT.unexpected, inconclusive: EXIT.inconclusive }[result.verdict];
+}
+
+/** A scenario without a procedure is an error where it is named, and is passed over where a whole system is asked for. */
+function drillable(options: DrillOptions, source: ScenarioSource): ScenarioEntry[] {
+  const isNamed = options.scenarios.length > 0;
+  if (!isNamed) refuseBroken(source);
+  const hasSteps = ({ id, variants }: ScenarioEntry): boolean =>
+    variants.includes('safe') && incidentSteps(source.plan(id, 'safe', options.seeds.from)).length > 0;
+  const entries = selectEntries(
+    options,
+    source.list().map((entry) => ({ ...entry, usual: false })),
+  );
+  const without = entries.find((entry) => !hasSteps(entry));
+  const remedy = 'a drill needs a scenario whose safe variant has steps under diagnose or resolve';
+  if (isNamed && without !== undefined) throw new UserError(`${without.id} has no procedure to drill`, remedy);
+  if (!entries.some(hasSteps)) throw new UserError('no procedure is left by these options', remedy);
+  return entries.filter(hasSteps);
+}
+
+/** The drills of one command, which share its workers. */
+class Session {
+  readonly pool: Pool;
+  readonly drills: Drill[] = [];
+  readonly unchanged: JudgedRun[] = [];
+  /** Why a bundle could not be written. It is reported once, after the results. */
+  problem: string | null = null;
+  private readonly options: DrillOptions;
+  private readonly out: CommandOutput;
+  private readonly engine: Engine;
+  private readonly source: ScenarioSource;
+  private readonly jobs: number;
+  private readonly wallMs = new WeakMap<RunResult, number>();
+
+  constructor(options: DrillOptions, out: CommandOutput, engine: Engine, source: ScenarioSource) {
+    this.options = options;
+    this.out = out;
+    this.engine = engine;
+    this.source = source;
+    this.jobs = options.jobs ?? availableParallelism();
+    const { worker, watchdogMs } = engine;
+    this.pool = new Pool({
+      jobs: this.jobs,
+      worker,
+      watchdogMs,
+      onRun: (run) => this.wallMs.set(run.result, run.wallMs),
+    });
+  }
+
+  async drill(entry: ScenarioEntry): Promise<void> {
+    const { options, out } = this;
+    const startedMs = performance.now();
+    let [runs, toldMs] = [0, startedMs];
+    out.stderr(`drilling ${entry.id}\n`);
+    const { drill: done, unchanged } = await drillProcedure({
+      title: entry.title,
+      seeds: options.seeds,
+      runsMax: options.runsMax,
+      timeUsed: () => (performance.now() - startedMs) / options.wallMsMax,
+      batch: this.jobs === 1 ? 1 : 2 * this.jobs,
+      planOf: (seed) => this.source.plan(entry.id, 'safe', seed),
+      keep: (result) => this.keep(result),
+      runPlans: async (plans) => {
+        runs += plans.length;
+        if (performance.now() - toldMs > SILENT_MS_MAX) {
+          toldMs = performance.now();
+          out.stderr(`drilling ${entry.id}: ${runs} runs\n`);
+        }
+        return (await this.pool.run(plans)).map(({ result }) => result);
+      },
+    });
+    this.drills.push(done);
+    for (const result of unchanged) {
+      const again = againOf(result.plan, new Map([[entry.id, entry]]));
+      const wallMs = this.wallMs.get(result) ?? 0;
+      this.unchanged.push({ result, expected: result.verdict === 'passed', wallMs, bundle: null, again });
+    }
+    if (options.json) return;
+    out.stdout(drillText(viewOf(done), columnsOf(out)));
+    out.stdout(done.problem === '' ? '\n' : `  ${this.unchanged.at(-1)!.again}\n\n`);
+  }
+
+  private keep(result: RunResult): string | null {
+    // Two mistakes can lead to the same trace, so the plan names the file.
+    const traceHash = hash('sha256', JSON.stringify(result.plan));
+    const path = bundlePath(this.options.reports, { plan: result.plan, traceHash });
+    try {
+      writeBundle(path, bundleOf(result, this.engine.versions));
+      return path;
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      this.problem = error.message;
+      return null;
+    }
+  }
+}

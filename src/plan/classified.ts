@@ -1,0 +1,55 @@
+/** What control runs have shown about a literal variant, and what a safe variant consists of (docs/verdicts.md). */
+
+/** The classes of a failing literal variant, the most serious first. */
+export const CLASSES = [
+  'harmful',
+  'harmful with a second fault',
+  'product defect',
+  'misleading',
+  'ineffective',
+] as const;
+
+/** `unclassified`: a control run that the class depends on gave no result. */
+export type FindingClass = (typeof CLASSES)[number] | 'unclassified';
+
+/** One run of the literal variant with one thing changed. */
+export interface Control {
+  readonly change: 'without steps' | 'without faults' | 'with guards' | 'with corrected alerts';
+  /** The steps, faults or guards that were changed. Empty where the variant has none, so that nothing had to run. */
+  readonly names: readonly string[];
+  /** Whether the property still fails. `unknown`: the run was lost, or ended before the time of the failure. */
+  readonly outcome: 'fails' | 'holds' | 'unknown';
+  /** The other properties that failed in that run. */
+  readonly others: readonly string[];
+}
+
+export interface Classified {
+  readonly class: FindingClass;
+  /** The seed of the literal run and of all its controls. */
+  readonly seed: number;
+  readonly property: string;
+  /** The step that the finding itself names: one that did not end as expected, or a check that was wrong. */
+  readonly at: string;
+  /** The steps without which the property holds. */
+  readonly steps: readonly string[];
+  /** The faults beyond the first one without which the property holds, after that first one; else empty. */
+  readonly faults: readonly string[];
+  /** The guards with which the property holds. */
+  readonly guards: readonly string[];
+  readonly controls: readonly Control[];
+}
+
+/** A literal variant as `run` and the reports show it. */
+export interface LiteralFinding extends Classified {
+  readonly title: string;
+  readonly severity: string;
+  /** Variants of one system that have the same instruction count once. */
+  readonly instruction: string;
+}
+
+/** A safe variant. */
+export interface Procedure {
+  readonly follows: 'text' | 'correction';
+  /** `mend`: at least one step only tells the simulator to end a fault. `none`: there is no repair step. */
+  readonly repair: 'commands' | 'mend' | 'none';
+}

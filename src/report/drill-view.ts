@@ -1,0 +1,102 @@
+import type { Danger, Drill, DrilledStep } from '../plan/drilled.ts';
+import { listed } from './class-words.ts';
+import { propertyMeaning } from './findings.ts';
+
+/** A drill in words, for the terminal and for reports. All texts are ready to print. */
+export interface DrillView {
+  readonly scenario: string;
+  readonly title: string;
+  /** How far the drill got. */
+  readonly extent: string;
+  readonly steps: readonly {
+    readonly id: string;
+    readonly script: string;
+    readonly role: string;
+    readonly runs: number;
+    readonly dangerousWhen: string;
+  }[];
+  /** Harm comes before failures to recover. */
+  readonly dangers: readonly {
+    readonly step: string;
+    readonly text: string;
+    readonly counterexample: string;
+    /** What the operator types in the counterexample. */
+    readonly typed: string;
+    /** '' where there is no bundle. */
+    readonly replay: string;
+  }[];
+  /** About runs in which firedrill itself failed; '' without any. */
+  readonly lost: string;
+}
+
+/** `replay` gives the command that replays a bundle. */
+export function drillView(drill: Drill, replay: (bundle: string) => string): DrillView {
+  const { scenario, title, lost } = drill;
+  const steps = drill.seeds.length === 0 ? [] : drill.steps;
+  const dangers = steps.flatMap(({ id, dangers: own }) => own.map((danger) => ({ step: id, danger })));
+  dangers.sort((one, other) => Number(other.danger.harm) - Number(one.danger.harm));
+  const firstLost = `which say nothing about the procedure. The first: ${lost[0]?.split('\n')[0]}`;
+  return {
+    scenario,
+    title,
+    extent: extentText(drill),
+    steps: steps.map((step) => ({
+      id: step.id,
+      script: step.script,
+      role: roleText(step),
+      runs: step.runs,
+      dangerousWhen: step.dangers.map(({ mistake, harm }) => (harm ? mistake : `${mistake} (no recovery)`)).join(', '),
+    })),
+    dangers: dangers.map(({ step, danger }) => ({
+      step,
+      text: dangerText(danger),
+      counterexample: counterexampleText(step, danger),
+      typed: danger.counterexample.steps.map(({ on, script }) => `${on}$ ${script}`).join('\n'),
+      replay: danger.counterexample.bundle === null ? '' : replay(danger.counterexample.bundle),
+    })),
+    lost: lost.length === 0 ? '' : `firedrill itself failed in ${runsText(lost.length)}, ${firstLost}`,
+  };
+}
+
+const runsText = (count: number): string => `${count} ${count === 1 ? 'run' : 'runs'}`;
+
+/** What leaving the step out has shown. */
+function roleText({ role, property, against, runsWithout }: DrilledStep): string {
+  switch (role) {
+    case 'necessary':
+      return `necessary (${property === 'INV-STEP-AS-EXPECTED' ? 'a later step fails' : property})`;
+    case 'protective':
+      return `protective against ${listed(against)} (${property})`;
+    case 'no effect seen':
+      return `no effect seen in ${runsText(runsWithout)}`;
+    case 'not tried':
+      return 'not tried';
+  }
+}
+
+function dangerText({ mistake, how, property, harm, noticedBy }: Danger): string {
+  const done = `When the step is ${mistake}${mistake === 'skipped' ? '' : ` (${how})`}`;
+  const when = mistake.startsWith('a fault') ? `When the step runs after ${how}` : done;
+  const effect = harm
+    ? `${property} fails: ${propertyMeaning(property)}`
+    : `the incident stays unresolved (${property})`;
+  const noticed = noticedBy === '' ? '' : ` Step ${noticedBy} notices it, so the operator must also ignore that step.`;
+  return `${when}, ${effect}.${noticed}`;
+}
+
+function counterexampleText(step: string, { mistake, counterexample }: Danger): string {
+  const { seed, faults, steps, isSmallest } = counterexample;
+  const kind = isSmallest ? 'Smallest counterexample' : 'Counterexample (the budget ended before it was fully reduced)';
+  const typed = steps.map(({ id, script }) => {
+    if (script === 'true') return `${id} (skipped)`;
+    return id === step && !mistake.startsWith('a fault') ? `${id} (${mistake})` : id;
+  });
+  return `${kind}: seed ${seed}; faults ${faults.join(', ') || 'none'}; steps ${typed.join(', ')}.`;
+}
+
+function extentText({ runs, seeds, isComplete, problem }: Drill): string {
+  const where = seeds.length < 2 ? `seed ${seeds[0]}` : `seeds ${seeds[0]}..${seeds.at(-1)}`;
+  const done = seeds.length === 0 ? 'Nothing was varied.' : `${runsText(runs)} on ${where}.`;
+  if (problem !== '') return `${done} The drill stopped because ${problem}.`;
+  return isComplete ? done : `${done} The budget ended before all variations had run.`;
+}

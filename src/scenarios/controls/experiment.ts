@@ -1,0 +1,102 @@
+import type { Control } from '../../plan/classified.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding, RunResult } from '../../plan/result.ts';
+import {
+  durationIn,
+  hasBegun,
+  idleStep,
+  incidentSteps,
+  type RunPlans,
+  startingAsIn,
+  withoutFaultsNamed,
+  withSteps,
+} from './edits.ts';
+
+export const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
+
+/** A profile other than `intended` switches guards off, too. Controls name it like a guard. */
+const profileGuard = (profile: string): string => `profile ${profile}`;
+
+/** The control runs of one failed run. Each changes one thing, and asks whether the same property still fails. */
+export class Experiment {
+  readonly controls: Control[] = [];
+  readonly finding: Finding;
+  /** The step that did not end as expected, where that is the failure. No control takes it out. */
+  readonly failedStep: string;
+  private readonly failed: RunResult;
+  private readonly base: RunPlan;
+  private readonly run: RunPlans;
+
+  constructor(failed: RunResult, finding: Finding, run: RunPlans) {
+    const { property, args } = finding;
+    this.failed = failed;
+    this.finding = finding;
+    this.run = run;
+    this.failedStep = property === STEP_PROPERTY ? String(args['step']) : '';
+    const plan = { ...startingAsIn(failed.plan, failed), mustReach: [], endsOnlyAt: property };
+    // Another step that goes wrong in a control must not be taken for the same failure.
+    const isAside = (id: string): boolean => property === STEP_PROPERTY && id !== this.failedStep;
+    this.base = withSteps(plan, (step) => [isAside(step.id) ? { ...step, unchecked: true } : step]);
+  }
+
+  /** The steps that the operator had begun when the run failed. */
+  steps(phase?: 'diagnose' | 'resolve'): string[] {
+    return incidentSteps(this.base)
+      .filter((step) => hasBegun(this.failed, step) && step.id !== this.failedStep)
+      .filter((step) => phase === undefined || step.phase === phase)
+      .map(({ id }) => id);
+  }
+
+  /** The first fault that took effect is the incident. These are the others. */
+  additionalFaults(): string[] {
+    return this.failed.faultsFired.slice(1);
+  }
+
+  guards(): string[] {
+    const { guardsOff, profile } = this.base;
+    return [...guardsOff, ...(profile === 'intended' ? [] : [profileGuard(profile)])];
+  }
+
+  /** Runs one control for each list of names. A control that changes nothing is the failed run itself. */
+  async try(change: Control['change'], lists: readonly (readonly string[])[], corrected?: RunPlan): Promise<Control[]> {
+    const isNew = (names: readonly string[]): boolean => names.length > 0 && this.known(change, names) === undefined;
+    const wanted = lists.filter(isNew);
+    const results = await this.run(wanted.map((names) => this.planOf(change, names, corrected)));
+    this.controls.push(...wanted.map((names, index) => ({ change, names, ...this.outcomeOf(results[index]!) })));
+    if (lists.some((names) => names.length === 0))
+      this.controls.push({ change, names: [], outcome: 'fails', others: [] });
+    return lists.map((names) => this.known(change, names)!);
+  }
+
+  private known(change: Control['change'], names: readonly string[]): Control | undefined {
+    return this.controls.find((each) => each.change === change && String(each.names) === String(names));
+  }
+
+  private planOf(change: Control['change'], names: readonly string[], corrected?: RunPlan): RunPlan {
+    const { base, failed } = this;
+    switch (change) {
+      case 'without steps':
+        // The time of a step still passes, so that only its effect is missing. Steps after the failure cannot have caused it.
+        return withSteps(base, (step) => [
+          names.includes(step.id) || !hasBegun(failed, step) ? idleStep(step, durationIn(failed, step)) : step,
+        ]);
+      case 'without faults':
+        return withoutFaultsNamed(base, names);
+      case 'with guards': {
+        const profile = names.includes(profileGuard(base.profile)) ? 'intended' : base.profile;
+        return { ...base, profile, guardsOff: base.guardsOff.filter((guard) => !names.includes(guard)) };
+      }
+      case 'with corrected alerts':
+        return { ...base, alerts: corrected?.alerts ?? base.alerts };
+    }
+  }
+
+  private outcomeOf({ findings, reason, virtualUs }: RunResult): Pick<Control, 'outcome' | 'others'> {
+    const { property, atUs } = this.finding;
+    const properties = [...new Set(findings.map((each) => each.property))];
+    const others = properties.filter((each) => each !== property);
+    if (properties.includes(property)) return { outcome: 'fails', others };
+    const isCutShort = reason === 'crashed' || reason === 'hung' || (reason === 'out-of-budget' && virtualUs <= atUs);
+    return { outcome: isCutShort ? 'unknown' : 'holds', others };
+  }
+}
