@@ -1,4 +1,4 @@
-# A policy to start from (docs/gates.md says what each key means).
+# A policy with every kind of rule, for the built-in model of Kimberlite. For your own system see firedrill.gate.yaml.
 version: 1
 name: before a deploy
 rehearsals:

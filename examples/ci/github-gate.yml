@@ -1,6 +1,5 @@
-# Copy to .github/workflows/: one verdict before a deploy, against the policy that comes with firedrill or a copy of your own.
-# A deploy job needs this one and can cite reports/gate/attestation.json. ACCEPTED names the attestation of the last accepted
-# run, if you keep one.
+# Gives one verdict on your system before a deploy. A deploy job can depend on this one and cite its attestation.json.
+# ACCEPTED names the attestation of the last accepted run, if you keep one.
 name: firedrill gate
 on:
   push:
@@ -9,7 +8,7 @@ on:
 permissions:
   contents: read
 env:
-  POLICY: node_modules/firedrill/examples/ci/gate.yaml
+  POLICY: firedrill.gate.yaml
   ACCEPTED: ''
 jobs:
   gate:
@@ -22,7 +21,7 @@ jobs:
           node-version: 24
       - run: npm ci
       - name: gate
-        run: npx firedrill gate --policy "$POLICY" --commit "$GITHUB_SHA" --out reports/gate ${ACCEPTED:+--accepted "$ACCEPTED"}
+        run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --out reports/gate ${ACCEPTED:+--accepted "$ACCEPTED"}
       - name: summary
         if: always()
         run: |

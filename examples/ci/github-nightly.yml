@@ -1,4 +1,4 @@
-# Copy to .github/workflows/: many seeds at night, new failures told from known ones, nothing lost when it is killed.
+# Runs many seeds of your system at night. Known failures are told apart from new ones, and a kill loses no result.
 name: firedrill nightly
 on:
   schedule:
@@ -21,18 +21,16 @@ jobs:
       # Signatures that triage has marked as known stay known from night to night.
       - uses: actions/cache/restore@v6
         with:
-          path: reports/campaigns.db
+          path: reports/campaigns.db*
           key: firedrill-campaigns-${{ github.run_id }}
           restore-keys: firedrill-campaigns-
       - name: campaign
-        run: |
-          mkdir -p reports
-          npx firedrill fuzz --for "$FIREDRILL_FOR" --db reports/campaigns.db
-      # A night that found something fails, and its database is the one that matters.
+        run: npx firedrill fuzz --config firedrill.config.ts --for "$FIREDRILL_FOR" --db reports/campaigns.db
+      # A night that found something fails, and its database is the one that matters. After a kill it has a -wal file.
       - uses: actions/cache/save@v6
         if: always()
         with:
-          path: reports/campaigns.db
+          path: reports/campaigns.db*
           key: firedrill-campaigns-${{ github.run_id }}-${{ github.run_attempt }}
       - name: summary
         if: always()

@@ -1,5 +1,4 @@
-# Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, the gate on tags, before the stage deploy.
-stages: [test, gate, deploy]
+# Include from .gitlab-ci.yml. The campaign runs in scheduled pipelines, and the gate on tags.
 
 .firedrill:
   image: node:24
@@ -16,32 +15,36 @@ firedrill-nightly:
     FIREDRILL_FOR: 2h
   cache:
     key: firedrill-campaigns
-    paths: [reports/campaigns.db]
+    paths:
+      - reports/campaigns.db*
     when: always
   script:
-    - mkdir -p reports
-    - npx firedrill fuzz --for "$FIREDRILL_FOR" --db reports/campaigns.db
+    - npx firedrill fuzz --config firedrill.config.ts --for "$FIREDRILL_FOR" --db reports/campaigns.db
   after_script:
     - npx firedrill report reports/campaigns.db --format junit --out reports/junit.xml
     - npx firedrill report reports/campaigns.db --format json --out reports/report.json
   artifacts:
     when: always
-    paths: [reports/runs/, reports/report.json, reports/junit.xml]
+    paths:
+      - reports/runs/
+      - reports/report.json
+      - reports/junit.xml
     reports:
       junit: reports/junit.xml
 
 firedrill-gate:
   extends: .firedrill
-  stage: gate
+  stage: test
   rules:
     - if: $CI_COMMIT_TAG
   timeout: 2h
   variables:
-    POLICY: node_modules/firedrill/examples/ci/gate.yaml
+    POLICY: firedrill.gate.yaml
   script:
-    - npx firedrill gate --policy "$POLICY" --commit "$CI_COMMIT_SHA" --out reports/gate
+    - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --out reports/gate
   artifacts:
     when: always
-    paths: [reports/gate/]
+    paths:
+      - reports/gate/
     reports:
       junit: reports/gate/junit.xml

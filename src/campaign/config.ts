@@ -21,14 +21,14 @@ export function findConfig(from = '.'): string | undefined {
   return undefined;
 }
 
-/** A folder and its parents: up to the root of its git repository, or else up to the nearest package.json. */
-export function projectFolders(folder: string): string[] {
+/** A folder and its parents: up to the root of its git repository, or else up to the nearest or farthest package.json. */
+export function projectFolders(folder: string, farthest = false): string[] {
   const folders = [folder];
   for (let at = folder; dirname(at) !== at; at = dirname(at)) folders.push(dirname(at));
-  const root = ['.git', 'package.json']
-    .map((name) => folders.findIndex((each) => existsSync(join(each, name))))
-    .find((index) => index >= 0);
-  return folders.slice(0, (root ?? 0) + 1);
+  const has = (name: string) => (each: string) => existsSync(join(each, name));
+  const git = folders.findIndex(has('.git'));
+  const root = git >= 0 ? git : folders[farthest ? 'findLastIndex' : 'findIndex'](has('package.json'));
+  return folders.slice(0, Math.max(root, 0) + 1);
 }
 
 /** The systems that a config exports, the default export first. None of them is prepared yet. */

@@ -13,10 +13,14 @@ import type { DrillOptions } from './drill/drill.ts';
 import { DRILL } from './drill/row.ts';
 import type { ExplainOptions } from './explain/explain.ts';
 import { EXPLAIN } from './explain/row.ts';
+import type { ExploreCommandOptions } from './explore/explore.ts';
+import { EXPLORE } from './explore/row.ts';
 import type { FuzzOptions } from './fuzz/options.ts';
 import { FUZZ } from './fuzz/row.ts';
 import type { GateOptions } from './gate/gate.ts';
 import { GATE } from './gate/row.ts';
+import type { InitOptions } from './init/answers.ts';
+import { INIT } from './init/row.ts';
 import type { LintOptions } from './lint/lint.ts';
 import { LINT } from './lint/row.ts';
 import type { ListOptions } from './list/list.ts';
@@ -45,6 +49,8 @@ const COMPARE_EVENTS_MAX = 25_000_000;
 
 /** A command with its options, read and checked. */
 export type Command =
+  | { readonly name: 'init'; readonly options: InitOptions }
+  | { readonly name: 'explore'; readonly options: ExploreCommandOptions }
   | { readonly name: 'list'; readonly options: ListOptions }
   | { readonly name: 'explain'; readonly options: ExplainOptions }
   | { readonly name: 'lint'; readonly options: LintOptions }
@@ -283,6 +289,8 @@ function withConfig(row: CommandRow): CommandRow {
 
 /** Every command, in the order of the help. */
 export const COMMANDS: readonly CommandRow[] = [
+  INIT,
+  EXPLORE,
   LIST,
   EXPLAIN,
   LINT,

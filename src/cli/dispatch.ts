@@ -48,6 +48,10 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
   const doing = SILENT.get(command.name);
   if (doing !== undefined && out.terminal) out.stderr(`${doing} ...\n`);
   switch (command.name) {
+    case 'init':
+      return (await import('./init/init.ts')).init(command.options, out);
+    case 'explore':
+      return (await import('./explore/explore.ts')).explore(command.options, out);
     case 'list':
       return (await import('./list/list.ts')).list(command.options, out, engine);
     case 'explain':

@@ -8,7 +8,7 @@ import { type ActiveConfig, setActiveConfig } from './active-config.ts';
 import type { ScenarioPlaces } from './scenarios/scenario-source.ts';
 
 /** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
-const NEEDING: readonly string[] = ['run', 'fuzz'];
+const NEEDING: readonly string[] = ['run', 'fuzz', 'explore'];
 
 /** Loads the config that is named or found. `tell` hears which one was found. */
 export async function loadConfig(command: string, places: ScenarioPlaces, tell: (text: string) => void): Promise<void> {

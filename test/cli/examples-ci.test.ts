@@ -21,8 +21,7 @@ const yaml = (name: string): unknown => parse(readFileSync(join(ROOT, 'examples/
 /** A gate small enough for a test; the commands are those of the examples. */
 const SMALL = `version: 1
 name: a small gate
-rehearsals: {scenarios: [scn1-a-systemd]}
-drawn: {seeds: 2}
+drawn: {seeds: 20}
 inconclusive_max: 100%
 `;
 
@@ -37,19 +36,25 @@ describe('examples/ci in a project that only depends on firedrill', () => {
     for (const name of ['package.json', ...files]) cpSync(join(ROOT, name), join(installed, name), { recursive: true });
     symlinkSync(join(ROOT, 'node_modules'), join(installed, 'node_modules'));
     writeFileSync(join(project, 'small.yaml'), SMALL);
+    writeFileSync(join(project, 'package.json'), '{"type": "module"}');
+    cpSync(join(ROOT, 'examples/shop'), project, { recursive: true });
+    cpSync(join(ROOT, 'examples/ci/firedrill.gate.yaml'), join(project, 'firedrill.gate.yaml'));
   }, 900_000);
 
   afterAll(() => rmSync(dirname(project), { recursive: true, force: true }));
 
   /** Runs a script as CI does, with `npx firedrill` being the installed one; returns what it printed. */
-  function run(script: string, env: Readonly<Record<string, string>>): string {
+  function run(script: string, env: Readonly<Record<string, string>>, code = 0): string {
     // One worker: the other cores belong to the other tests.
     const jobs = 'case $1 in fuzz | gate) set -- "$@" --jobs 1 ;; esac';
     const own = `npx() { shift; ${jobs}; "${process.execPath}" node_modules/firedrill/dist/cli/main.js "$@"; }\n`;
-    const options = { cwd: project, encoding: 'utf8', env: { ...process.env, ...env } } as const;
+    const options = {
+      cwd: project,
+      encoding: 'utf8',
+      env: { ...process.env, BANK: './bank-corrected.ts', ...env },
+    } as const;
     const { status, stdout, stderr } = spawnSync('bash', ['-e', '-c', own + script], options);
-    // Of the few runs of some seconds one may prove nothing, which a campaign answers with 2.
-    expect(script.includes(' fuzz ') ? [0, 2] : [0], `${script}\n${stdout}\n${stderr}`).toContain(status);
+    expect(status, `${script}\n${stdout}\n${stderr}`).toBe(code);
     return stdout;
   }
 
@@ -83,6 +88,12 @@ describe('examples/ci in a project that only depends on firedrill', () => {
       verdict: 'passed',
       commit: sha,
     });
+  }, 900_000);
+
+  it('both workflows end red for the bank that charges twice', () => {
+    const env = { BANK: './bank.ts', FIREDRILL_FOR: '5s', POLICY: 'small.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
+    for (const name of ['github-nightly.yml', 'github-gate.yml'])
+      expect(run(scripts(yaml(name) as Workflow)[0]!, env, 1)).toContain('charged twice');
   }, 900_000);
 
   it('both jobs of GitLab', () => {

@@ -1,0 +1,181 @@
+import { existsSync, lstatSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { createInterface } from 'node:readline/promises';
+import { findConfig } from '../../campaign/config.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { EXIT } from '../exit-codes.ts';
+import type { CommandOutput } from '../terminal/output.ts';
+import { makeFolder, writeWhole } from '../write-file.ts';
+import { type Answers, type Ask, answersOf, type InitOptions } from './answers.ts';
+import { type FirstRun, firstRun } from './first-run.ts';
+import { Package } from './project.ts';
+import { unsupportedStores } from './stores.ts';
+import { CLIENT, CONFIG, ciFiles, clientText, commandOf, configText, example, POLICY, testFile } from './templates.ts';
+
+/** Requests that the written client keeps: a run should stay short. */
+const REQUESTS_MAX = 24;
+
+interface Report {
+  readonly found: Readonly<Record<string, string>>;
+  readonly written: readonly string[];
+  /** Files that were there already. */
+  readonly kept: readonly string[];
+  readonly firstRun: 'passed' | 'failed' | 'not run';
+  readonly missing: readonly string[];
+}
+
+/** Writes what a project needs for firedrill, runs one seed without faults, and says what is still missing. */
+export async function init(
+  options: InitOptions,
+  out: CommandOutput,
+  ask: Ask = askerFor(options, out),
+): Promise<number> {
+  const answers = await answersOf(options, ask);
+  const present = findConfig();
+  const config = present !== undefined && dirname(present) === '.' ? present : CONFIG;
+  const files = [
+    [config, configText(answers)],
+    [CLIENT, clientText(answers.requests)],
+    testFile(answers),
+    [POLICY, example(POLICY)],
+    ...ciFiles(answers),
+  ] as const;
+  const written = files.filter(([path, text]) => writeNew(path, text)).map(([path]) => path);
+  const blockers = notInstalled(answers);
+  if (blockers.length === 0 && !options.json) out.stderr('running one seed without faults ...\n');
+  const run = blockers.length === 0 ? await firstRun(config) : undefined;
+  const isOurs = written.includes(CLIENT) && written.includes(config);
+  const aboutClient = isOurs ? keepWorkingRequests(answers, run) : [];
+  const report: Report = {
+    found: foundOf(answers),
+    written,
+    kept: files.map(([path]) => path).filter((path) => !written.includes(path)),
+    firstRun: run === undefined ? 'not run' : run.problems.length === 0 ? 'passed' : 'failed',
+    missing: [...blockers, ...(run?.problems ?? []), ...aboutClient, ...otherGaps(answers, written, run)],
+  };
+  out.stdout(options.json ? `${JSON.stringify({ version: 1, ...report }, null, 2)}\n` : reportText(report, answers));
+  return report.firstRun === 'passed' ? EXIT.expected : EXIT.inconclusive;
+}
+
+function askerFor({ yes, json }: InitOptions, out: CommandOutput): Ask {
+  return async (question) => {
+    if (yes || json || !out.terminal || !process.stdin.isTTY) return '';
+    const lines = createInterface({ input: process.stdin, output: process.stderr });
+    try {
+      return (await lines.question(`${question} `)).trim();
+    } catch {
+      throw new UserError(
+        'init was ended before it had written anything',
+        'run it again; --help lists a flag for each answer',
+      );
+    } finally {
+      lines.close();
+    }
+  };
+}
+
+/** False when something is there already, be it only a broken link. */
+function writeNew(path: string, text: string): boolean {
+  try {
+    if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) return false;
+    makeFolder(dirname(path));
+    writeFileSync(path, text, { flag: 'wx' });
+    return true;
+  } catch (error) {
+    throw new UserError(`cannot write ${path}: ${systemReason(error)}`, 'make the folder writable, and run init again');
+  }
+}
+
+function notInstalled({ own, tooling }: Answers): string[] {
+  if (existsSync(`${tooling.installIn}/.pnp.cjs`))
+    return ["Yarn's Plug'n'Play is not supported. Set `nodeLinker: node-modules` in .yarnrc.yml and install again."];
+  const absent = Object.keys(own.manifest.dependencies ?? {}).filter((name) => own.installed(name) === undefined);
+  return [
+    ...(new Package('.').installed('firedrill') === undefined
+      ? ['firedrill is not installed in this project, and the config imports it. Add it as a development dependency.']
+      : []),
+    ...(absent.length > 0
+      ? [`These dependencies are not installed: ${some(absent)}. Run ${tooling.manager} install.`]
+      : []),
+  ];
+}
+
+const some = (names: readonly string[]): string =>
+  `${names.slice(0, 8).join(', ')}${names.length > 8 ? ` and ${names.length - 8} more` : ''}`;
+
+/** Takes wrong guesses out of the client that was just written. Returns what is left for the user to do there. */
+function keepWorkingRequests({ requests, openapi }: Answers, run: FirstRun | undefined): string[] {
+  const statusesOf = ({ method, path }: Answers['requests'][number]) => run?.statuses.get(`${method} ${path}`) ?? [];
+  const best = (request: Answers['requests'][number]): number => Math.min(...statusesOf(request).filter(Boolean), 999);
+  const known = requests.filter((each) => openapi !== undefined || ![404, 405].includes(best(each)));
+  const ranked = new Set(
+    known.toSorted((left, right) => Number(best(left) >= 400) - Number(best(right) >= 400)).slice(0, REQUESTS_MAX),
+  );
+  const kept = known.filter((each) => ranked.has(each));
+  writeWhole(CLIENT, clientText(kept.length > 0 ? kept : [{ method: 'GET', path: '/' }]));
+  if (run === undefined || run.statuses.size <= 1) return [];
+  const failing = kept.filter((each) => best(each) >= 400 && best(each) < 999);
+  const lines = failing.map((each) => `${each.method} ${each.path} (${best(each)})`);
+  if (kept.length === 0) return [`No route of the service was found. Write its requests into ${CLIENT}.`];
+  return failing.length === 0
+    ? []
+    : [
+        `${failing.length} of the ${kept.length} requests in ${CLIENT} never succeed, so they test little: ${some(lines)}. Give them a login or a body, or remove them.`,
+      ];
+}
+
+function otherGaps(answers: Answers, written: readonly string[], run: FirstRun | undefined): string[] {
+  const { own, postgres, migrations, unset } = answers;
+  const hasErrors = run?.problems.length !== 0 || [...run.statuses.values()].flat().some((status) => status >= 500);
+  const compilesConfig =
+    existsSync('tsconfig.json') && !/"(include|files)"\s*:/.test(readFileSync('tsconfig.json', 'utf8'));
+  return [
+    ...own.problems,
+    ...unsupportedStores(own),
+    ...(postgres && migrations === undefined && hasErrors
+      ? [
+          'No migrations were found, so the database is empty. Give postgres() a `setup` or `migrate`, unless the service creates its tables.',
+        ]
+      : []),
+    ...(unset.length > 0 && hasErrors
+      ? [`The sources read variables that the config does not set: ${some(unset)}.`]
+      : []),
+    ...(compilesConfig && written.includes(CONFIG)
+      ? [`tsconfig.json has no \`include\`, so your build would compile ${CONFIG}. Add it to \`exclude\`.`]
+      : []),
+    ...(written.some((path) => path.endsWith('gitlab-ci.yml'))
+      ? ['Add `include: firedrill.gitlab-ci.yml` to .gitlab-ci.yml.']
+      : []),
+  ];
+}
+
+function foundOf({ service, port, postgres, redis, migrations, openapi, runner, tooling }: Answers): Report['found'] {
+  const schema =
+    migrations && ('sql' in migrations ? migrations.sql : [migrations.entry, ...migrations.args].join(' '));
+  return {
+    service: `${service.entry}, port ${port}`,
+    postgres: postgres ? `yes, schema from ${schema ?? 'nowhere'}` : 'no',
+    redis: redis ? 'yes' : 'no',
+    requests: openapi ?? 'guessed from the routes in the sources',
+    tests: `${runner === 'node' ? 'node:test' : runner}, ${tooling.manager}`,
+  };
+}
+
+function reportText({ found, written, kept, firstRun: verdict, missing }: Report, answers: Answers): string {
+  const command = commandOf(answers);
+  return [
+    ...Object.entries(found).map(([name, text]) => `${name.padEnd(9)} ${text}`),
+    '',
+    ...written.map((path) => `wrote     ${path}`),
+    ...kept.map((path) => `kept      ${path}, which was there already`),
+    '',
+    `One seed without faults: ${verdict}.`,
+    ...(missing.length === 0 ? [] : ['', 'Still missing:']),
+    ...missing.map((text) => `  - ${text.replaceAll('\n', '\n    ')}`),
+    '',
+    verdict === 'passed'
+      ? `Next: ${command} explore, or ${command} fuzz --for 5m on all cores. Both write to reports/, which git should ignore.`
+      : `When that is fixed, run ${command} init again. It overwrites nothing, and repeats this check.`,
+    '',
+  ].join('\n');
+}

@@ -1,0 +1,54 @@
+import { readInteger } from '../argument-values.ts';
+import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import type { InitOptions } from './answers.ts';
+
+const YES_OR_NO = ['yes', 'no'];
+
+export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }> = {
+  name: 'init',
+  usage: 'init',
+  summary: 'set up firedrill for the Node service in this folder',
+  positionals: [],
+  options: [
+    value('entry', 'the file that starts the service (default: from the scripts of package.json)'),
+    value('package', 'at the root of a workspace: the folder of the package that has the service'),
+    value('name', 'the name of the system in reports (default: that of the package)'),
+    value('port', 'the port that the service listens on'),
+    value('postgres', 'whether it needs PostgreSQL', YES_OR_NO),
+    value('redis', 'whether it needs Redis', YES_OR_NO),
+    value('migrations', 'an SQL file, a folder of them, a program that migrates, or none'),
+    value('openapi', "the OpenAPI document for the client's requests, or none"),
+    value('runner', 'the test runner', ['vitest', 'jest', 'node']),
+    value('ci', 'whose CI files to write', ['github', 'gitlab', 'none']),
+    value('package-manager', 'for the commands in the CI files', ['npm', 'pnpm', 'yarn']),
+    { ...flag('yes', 'never ask'), short: 'y' },
+    JSON_FLAG,
+  ],
+  examples: [
+    ['$0 init', 'read the project, and ask what it does not show'],
+    ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
+  ],
+  notes:
+    'It writes a config, a client, a test, a gate policy and CI files, and overwrites nothing. It then runs one seed without faults. It exits 0 if that passes, and 2 if something is still missing for it.',
+  read: (values) => ({ name: 'init', options: readInit(values) }),
+};
+
+function readInit(values: Record<string, unknown>): InitOptions {
+  const wanted = (name: string): boolean | undefined => (name in values ? values[name] === 'yes' : undefined);
+  const port = text(values, 'port');
+  return {
+    name: text(values, 'name'),
+    package: text(values, 'package'),
+    entry: text(values, 'entry'),
+    port: port === undefined ? undefined : readInteger('--port', port, 1, 65_535),
+    postgres: wanted('postgres'),
+    redis: wanted('redis'),
+    migrations: text(values, 'migrations'),
+    openapi: text(values, 'openapi'),
+    runner: text(values, 'runner') as InitOptions['runner'],
+    ci: text(values, 'ci') as InitOptions['ci'],
+    manager: text(values, 'package-manager') as InitOptions['manager'],
+    yes: isSet(values, 'yes'),
+    json: isSet(values, 'json'),
+  };
+}

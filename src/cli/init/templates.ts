@@ -1,0 +1,190 @@
+/** The files that `init` writes. What comes from the project enters them as a string literal, never as code. */
+import { readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+import { shellWord } from '../../plan/shell-word.ts';
+import type { Answers } from './answers.ts';
+import { near } from './project.ts';
+import type { Request } from './requests.ts';
+import type { Launch } from './scripts.ts';
+
+export const CONFIG = 'firedrill.config.ts';
+export const CLIENT = 'firedrill.client.mjs';
+export const POLICY = 'firedrill.gate.yaml';
+
+export const example = (name: string): string =>
+  readFileSync(new URL(`../../../examples/ci/${name}`, import.meta.url), 'utf8');
+
+const quoted = (text: string): string =>
+  `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
+const file = (path: string): string => `file(${quoted(`./${path.replace(/[%#?]/g, encodeURIComponent)}`)})`;
+
+function program({ entry, args }: Launch, env = 'env'): string {
+  return `{ entry: ${file(entry)}, ${args.length === 0 ? '' : `args: [${args.map(quoted).join(', ')}], `}${env} }`;
+}
+
+export function configText({ name, service, port, postgres, redis, migrations }: Answers): string {
+  const schema =
+    migrations && ('sql' in migrations ? `{ setup: ${file(migrations.sql)} }` : `{ migrate: ${program(migrations)} }`);
+  const variables = Object.entries(service.env).map(
+    ([key, value]) => `  ${/^[A-Z_]\w*$/.test(key) ? key : quoted(key)}: ${quoted(value)},`,
+  );
+  const services = [
+    ...(postgres ? [`db: postgres(${schema ?? ''}),`] : []),
+    ...(redis ? ["cache: redis({ persist: 'everysec' }),"] : []),
+    `api: ${program(service)},`,
+  ];
+  return `import { defineSystem${postgres ? ', postgres' : ''}${redis ? ', redis' : ''} } from 'firedrill/node';
+
+const file = (path: string) => new URL(path, import.meta.url);
+
+// This is all of the service's environment. Neither .env nor the real environment gets in.
+const env = {
+${variables.join('\n')}
+};
+
+export default defineSystem({
+  name: ${quoted(name)},
+  // Each key is a host, and the hosts reach each other by these names.
+  services: {
+${services.map((line) => `    ${line}`).join('\n')}
+  },
+  clients: {
+    client: { entry: ${file(CLIENT)}, env: { BASE_URL: 'http://api:${port}' } },
+  },
+});
+`;
+}
+
+export function clientText(requests: readonly Request[]): string {
+  const calls = requests.map(
+    ({ method, path, body }) =>
+      `  await call(${quoted(method)}, ${quoted(path)}${body === undefined ? '' : `, ${JSON.stringify(body)}`});`,
+  );
+  return `// What your users do. firedrill runs this on a simulated host while it injects faults into the service.
+// Edit it: log in, create data, read it back, and use node:assert on the answers.
+import { setTimeout as sleep } from 'node:timers/promises';
+
+async function visit() {
+${calls.join('\n')}
+}
+
+/** Resolves with the status and the body. A fault may break any request: the status is then 0. */
+async function call(method, path, body, headers = {}) {
+  try {
+    const response = await fetch(process.env.BASE_URL + path, {
+      method,
+      headers: body === undefined ? headers : { 'content-type': 'application/json', ...headers },
+      body: JSON.stringify(body),
+      redirect: 'manual',
+      // Longer than the checks wait for an answer, so that they see a request that hangs.
+      signal: AbortSignal.timeout(180_000),
+    });
+    const text = await response.text();
+    console.log(response.status, method, path);
+    const isJson = text !== '' && response.headers.get('content-type')?.includes('json');
+    return { status: response.status, body: isJson ? JSON.parse(text) : text };
+  } catch (error) {
+    console.log(0, method, path, error.cause?.code ?? error.name);
+    return { status: 0, body: undefined };
+  }
+}
+
+// Wait until the service listens.
+for (let pauseMs = 50; (await call('HEAD', '/')).status === 0; pauseMs = Math.min(2 * pauseMs, 30_000)) await sleep(pauseMs);
+
+// Two users at the same time, three visits each.
+await Promise.all(
+  [1, 2].map(async () => {
+    for (let round = 0; round < 3; round++) {
+      await visit();
+      await sleep(200 * Math.random());
+    }
+  }),
+);
+`;
+}
+
+const EXEC = { npm: 'npx', pnpm: 'pnpm exec', yarn: 'yarn run' } as const;
+
+export const commandOf = ({ tooling }: Answers): string => `${EXEC[tooling.manager]} firedrill`;
+
+const ABOUT = '// FIREDRILL_SEED=17 replays one seed. FIREDRILL_SEEDS=5000 or FIREDRILL_FOR=30m searches for longer.';
+const TITLE = "'the service survives faults'";
+
+/** Beside the project's own tests and named like them, because its runner may look nowhere else. */
+export function testFile(answers: Answers): readonly [path: string, text: string] {
+  const { runner, own } = answers;
+  const other = own.find('**/*.{test,spec}.{js,mjs,cjs,ts,mts}').find((each) => !/e2e/.test(each));
+  const isModule = own.manifest.type === 'module';
+  const ending = /\.(test|spec)\.\w+$/.exec(other ?? '')?.[0] ?? (runner === 'jest' ? '.test.js' : '.test.mjs');
+  const needsModule = runner === 'node' && !isModule;
+  const path = posix.join(
+    posix.dirname(other ?? '.'),
+    `firedrill${needsModule ? ending.replace(/\w+$/, 'mjs') : ending}`,
+  );
+  if (runner === 'jest') return [path, jestText(answers, isModule || /\.(m?ts|mjs)$/.test(path))];
+  const config = posix.relative(posix.dirname(path), CONFIG);
+  return [
+    path,
+    `import { test } from '${runner === 'vitest' ? 'vitest' : 'node:test'}';
+import { explore } from 'firedrill/node';
+
+${ABOUT}
+test(${TITLE}, { timeout: ${runner === 'vitest' ? '0' : 'Infinity'} }, async () => {
+  await explore(new URL(${quoted(config.startsWith('.') ? config : `./${config}`)}, import.meta.url), { seeds: 50 });
+});
+`,
+  ];
+}
+
+function jestText(answers: Answers, hasImports: boolean): string {
+  return `${hasImports ? "import { spawnSync } from 'node:child_process';" : "const { spawnSync } = require('node:child_process');"}
+
+// Jest loads modules in a sandbox of its own, so firedrill runs in a child process.
+${ABOUT}
+test(${TITLE}, () => {
+  const { status, stdout, stderr } = spawnSync('${commandOf(answers)} explore --config ${CONFIG}', {
+    shell: true,
+    encoding: 'utf8',
+    env: { FIREDRILL_SEEDS: process.env.FIREDRILL_FOR ? '' : '50', ...process.env },
+  });
+  if (status !== 0) throw new Error(stdout + stderr);
+});
+`;
+}
+
+/** The files of examples/ci, with this project's package manager, servers and folder. */
+export function ciFiles(answers: Answers): (readonly [path: string, text: string])[] {
+  const { ci, tooling, postgres, redis } = answers;
+  const names = {
+    github: [
+      ['github-nightly.yml', '.github/workflows/firedrill-nightly.yml'],
+      ['github-gate.yml', '.github/workflows/firedrill-gate.yml'],
+    ],
+    gitlab: [['gitlab.yml', 'firedrill.gitlab-ci.yml']],
+    none: [],
+  }[ci];
+  const fromRoot = (path: string): string => posix.relative(posix.resolve(tooling.root), posix.resolve(path));
+  const frozen = tooling.manager === 'yarn' && tooling.isModernYarn ? '--immutable' : '--frozen-lockfile';
+  const plain = tooling.manager === 'npm' ? 'npm ci' : `corepack enable && ${tooling.manager} install ${frozen}`;
+  const servers = [...(postgres ? ['postgresql'] : []), ...(redis ? ['redis-server'] : [])];
+  const sudo = ci === 'github' ? 'sudo ' : '';
+  const [here, isBelow] = [fromRoot('.'), fromRoot('.') !== ''];
+  const steps = [
+    ...(ci === 'gitlab' && isBelow ? [`cd ${shellWord(here)}`] : []),
+    tooling.installIn === '.' ? plain : `(cd ${shellWord(tooling.installIn)} && ${plain})`,
+    ...(servers.length === 0 ? [] : [`${sudo}apt-get update && ${sudo}apt-get install -y gcc ${servers.join(' ')}`]),
+  ];
+  const adapted = (text: string): string => {
+    const own = text
+      .replace(/^(.*)npm ci$/m, (_, head) => steps.map((step) => head + step).join('\n'))
+      .replaceAll('npx firedrill', commandOf(answers));
+    if (!isBelow) return own;
+    // Caches and artifacts are named from the root of the repository, commands from this folder.
+    return own
+      .replace(/^jobs:/m, () => `defaults:\n  run:\n    working-directory: ${JSON.stringify(here)}\njobs:`)
+      .replace(/^( +(?:path: |junit: |- )?)(reports\/\S*)$/gm, (_, head, path) => `${head}${here}/${path}`)
+      .replace(/^( +)after_script:\n/m, (line, indent) => `${line}${indent}  - cd ${shellWord(here)}\n`);
+  };
+  return names.map(([from, to]) => [near(posix.join(tooling.root, to!)), adapted(example(from!))]);
+}

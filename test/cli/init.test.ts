@@ -1,0 +1,127 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { serviceVariables } from '../../src/cli/init/environment.ts';
+import { Package } from '../../src/cli/init/project.ts';
+import { documentedRequests } from '../../src/cli/init/requests.ts';
+import { serviceOf } from '../../src/cli/init/scripts.ts';
+import { migrationsOf } from '../../src/cli/init/stores.ts';
+import { example } from '../../src/cli/init/templates.ts';
+import { firedrillIn } from '../support/firedrill.ts';
+import { userProject } from '../support/user-project.ts';
+
+const SERVER = `require('node:http').createServer((request, response) => {
+  response.statusCode = request.url === '/notes' ? 200 : 404;
+  response.end();
+}).listen(process.env.PORT || 8080);`;
+const manifest = (fields: object) => JSON.stringify(fields);
+const init = (cwd: string, ...flags: string[]) => {
+  const { code, out, err } = firedrillIn(cwd, 'init', '--json', ...flags);
+  return { code, err, ...JSON.parse(out || '{}'), read: (path: string) => readFileSync(join(cwd, path), 'utf8') };
+};
+
+describe('init', () => {
+  it('sets up a CommonJS project whose test passes, and overwrites nothing', () => {
+    const cwd = userProject({
+      'package.json': manifest({ name: '@us/Notes', type: 'commonjs', scripts: { start: 'node server.js' } }),
+      'server.js': SERVER,
+      '.env.example': `PORT=4000\nGREETING="it's \\ \${x"`,
+      '.env': 'SECRET=real',
+    });
+    const first = init(cwd);
+    expect(first).toMatchObject({ code: 0, firstRun: 'passed', missing: [], kept: [] });
+    expect(first.read('firedrill.config.ts')).not.toContain("real'");
+    expect(first.read('firedrill.client.mjs').match(/ {2}await call\(.*/g)).toEqual(["  await call('GET', '/notes');"]);
+    for (const name of ['nightly', 'gate'])
+      expect(first.read(`.github/workflows/firedrill-${name}.yml`)).toBe(example(`github-${name}.yml`));
+    const env = { FIREDRILL_SEEDS: '3' };
+    expect(spawnSync(process.execPath, ['--test'], { cwd, env, encoding: 'utf8' }).stdout).toMatch(/pass 1\n/);
+    writeFileSync(join(cwd, 'firedrill.client.mjs'), '// mine');
+    const second = init(cwd);
+    expect([second.written, second.read('firedrill.client.mjs')]).toEqual([[], '// mine']);
+  });
+
+  it('lists all that is missing, and writes CI for a package of a pnpm workspace', () => {
+    const dependencies = { pg: '8', ioredis: '5', mongoose: '8' };
+    const root = userProject({
+      'pnpm-workspace.yaml': 'packages: [apps/*]',
+      'apps/api/package.json': manifest({ dependencies, devDependencies: { jest: '30' }, main: 'server.js' }),
+      'apps/api/server.js': SERVER,
+      'apps/api/compose.yaml': 'services: [',
+      'apps/web/package.json': manifest({ scripts: { start: 'node web.js' } }),
+      'apps/web/web.js': '',
+    });
+    mkdirSync(join(root, '.git'));
+    expect(init(root)).toMatchObject({ code: 64, err: expect.stringContaining('--package') });
+    const made = init(join(root, 'apps/api'));
+    expect(made).toMatchObject({ code: 2, firstRun: 'not run' });
+    expect(made.missing.join('\n')).toMatch(/pg, ioredis, mongoose. Run pnpm.*compose.yaml.*MongoDB.*No migrations/s);
+    expect(made.read('firedrill.test.js')).toContain('pnpm exec firedrill explore');
+    const workflow = parse(made.read('../../.github/workflows/firedrill-gate.yml'));
+    expect(workflow.defaults.run['working-directory']).toBe('apps/api');
+    expect(JSON.stringify(workflow)).toMatch(/pnpm install.*postgresql redis-server.*"apps\/api\/reports\/gate\/"/);
+  });
+
+  it('writes nothing where it cannot tell what the service is', () => {
+    const cwd = userProject();
+    expect(init(cwd)).toMatchObject({ code: 64, err: expect.stringContaining('--entry') });
+    expect(() => readFileSync(join(cwd, 'firedrill.config.ts'))).toThrow();
+  });
+});
+
+it.each([
+  ['cross-env NODE_ENV=production node -r dotenv/config dist/main.js', 'src/main.ts'],
+  ['npm run migrate && npm run serve', 'bin/www'],
+  ['tsx watch --env-file .env src/main.ts | pino-pretty', 'src/main.ts'],
+  ['nodemon --watch src --exec "ts-node src/main.ts"', 'src/main.ts'],
+  ['nest start', 'src/main.ts'],
+])('the script %j starts %s', (start, entry) => {
+  const scripts = { start, serve: start.startsWith('npm') ? 'node ./bin/www' : '', migrate: 'node migrate.js' };
+  const files = { 'src/main.ts': 'app.listen(1)', 'bin/www': '', 'migrate.js': '' };
+  const own = new Package(userProject({ 'package.json': manifest({ scripts }), ...files }));
+  expect(serviceOf(own)?.entry).toBe(own.path(entry));
+});
+
+it('finds migrations', () => {
+  const of = (fields: object, files: Record<string, string>) => {
+    const own = new Package(userProject({ 'package.json': manifest(fields), ...files }));
+    return JSON.stringify(migrationsOf(own, { images: [], env: {}, initSql: undefined })).replace(`${own.folder}/`, '');
+  };
+  expect(of({ dependencies: { prisma: '7' } }, { 'prisma/migrations/1_a/migration.sql': '' })).toBe(
+    '{"sql":"prisma/migrations/"}',
+  );
+  expect(of({}, { 'db/schema.sql': '' })).toBe('{"sql":"db/schema.sql"}');
+  const knex = { 'node_modules/knex/package.json': manifest({ bin: { knex: 'bin/cli.js' } }), 'migrations/1.js': '' };
+  expect(of({ dependencies: { knex: '3' } }, knex)).toContain(
+    '"node_modules/knex/bin/cli.js","args":["migrate:latest"]',
+  );
+});
+
+it('turns addresses to the simulated hosts', () => {
+  const declared = {
+    DATABASE_URL: 'postgresql://me:pw@localhost:6543/shop?schema=a',
+    REDIS_HOST: '127.0.0.1',
+    HOST: 'localhost',
+  };
+  expect(serviceVariables(declared, ['JWT_SECRET', 'OTHER'], { postgres: true, redis: true, port: 80 })).toEqual({
+    DATABASE_URL: 'postgresql://me:pw@db:5432/shop?schema=a',
+    REDIS_HOST: 'cache',
+    HOST: '0.0.0.0',
+    PORT: '80',
+    JWT_SECRET: expect.stringContaining('placeholder'),
+  });
+});
+
+it('makes requests from an OpenAPI document', () => {
+  const note = { type: 'object', properties: { id: { readOnly: true }, by: { type: 'string', format: 'email' } } };
+  const paths = {
+    '/notes/{id}': { get: { parameters: [{ name: 'id', in: 'path', schema: { type: 'integer', minimum: 7 } }] } },
+    '/notes': { post: { requestBody: { content: { 'application/json': { schema: { $ref: '#/components/note' } } } } } },
+  };
+  expect(documentedRequests({ servers: [{ url: 'https://x.test/v1/' }], paths, components: { note } })).toEqual([
+    { method: 'POST', path: '/v1/notes', body: { by: 'user@example.com' } },
+    { method: 'GET', path: '/v1/notes/7' },
+  ]);
+});
