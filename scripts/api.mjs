@@ -14,6 +14,15 @@ function exportsOf(file) {
       for (const { local, exported } of specifiers) found.set(exported.name, there.get(local.name));
       continue;
     }
+    if (declaration === null) {
+      for (const { local, exported } of specifiers) {
+        const from = program.body.find(
+          (each) => each.source && each.specifiers?.some((one) => one.local.name === local.name),
+        );
+        found.set(exported.name, exportsOf(new URL(from.source.value, file)).get(local.name));
+      }
+      continue;
+    }
     const comment = comments.find(({ end }) => end === start - 1)?.value ?? '';
     const { name } = declaration.id ?? declaration.declarations[0].id;
     const about = comment.replace(/^ *\* ?/gm, '').trim();

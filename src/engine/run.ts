@@ -5,6 +5,7 @@ import { Decisions, type TakenDecision } from '../sim/decisions.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import { type Ending, runDrawn } from './drawn-run.ts';
 import { Engine } from './engine.ts';
+import type { Subject } from './subject.ts';
 import type { Observer, System } from './system.ts';
 
 /** What a run is asked to do beside its plan. */
@@ -36,20 +37,27 @@ export interface RunOutcome {
 /** Takes a built system through its run. Plans with alerts need the one of `src/scenarios`. */
 export type Drive = (engine: Engine) => Ending;
 
+/** A run whose events are over. Its subject may still report until the outcome is taken. */
+export interface DrivenRun {
+  readonly subject: Subject;
+  outcome(): RunOutcome;
+}
+
 /** Runs a plan of this system: `run(plan)` is a function. Nothing in it waits for a promise. */
-export function runSystem(system: System, plan: RunPlan, options: RunOptions, drive: Drive = runDrawn): RunOutcome {
+export function runSystem(system: System, plan: RunPlan, options: RunOptions, drive: Drive = runDrawn): DrivenRun {
   const limited =
     options.untilEvent === undefined ? plan : { ...plan, limits: { ...plan.limits, eventsMax: options.untilEvent } };
   const decisions = decisionsOf(plan, options.recordDecisions ?? false);
   const engine = begin(system, limited, options, decisions);
   const ending = drive(engine);
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
-  return {
+  const outcome = (): RunOutcome => ({
     result: result(plan, engine, ending, options.coverage ?? false),
     records: engine.world.trace.records,
     ...(decisions === null ? {} : { decisions: decisions.taken }),
     invoked: engine.invoked,
-  };
+  });
+  return { subject: engine.subject, outcome };
 }
 
 /** An engine with the plan's system, built and not yet started. */

@@ -61,6 +61,16 @@ export interface Outcome extends World {
   /** Fails the run unless the history is linearizable. The model is `keyValueModel()` unless one is given. */
   check<State, Input, Output>(history: History, model?: SequentialModel<State, Input, Output>): void;
   readonly fail: Fail;
+  /** Whether a fault hit this host at any time. */
+  touched(host: string): boolean;
+  /**
+   * Whether a fault was in force, on any host or on the one named, during a request or an operation of `history`. A fault
+   * counts for a while after its end: see docs/checks.md.
+   */
+  touched(
+    request: History[number] | { readonly startUs: number; readonly endUs: number | null },
+    host?: string,
+  ): boolean;
 }
 
 /** The contract of a system whose hosts each run a `Part`. Keys are host names: lower-case letters, digits, dots and dashes. */
@@ -85,8 +95,8 @@ export interface Definition<Part> {
   readonly settleMs?: number;
   /** How long clients may still take when the faults have ended; 600,000 unless given. */
   readonly timeoutMs?: number;
-  /** Judges a run. It must be synchronous; what it throws (`assert`, `expect`) fails the run. */
-  atEnd?(outcome: Outcome): void;
+  /** Checks a run. It may be async. What it throws (`assert`, `expect`) fails the run. */
+  atEnd?(outcome: Outcome): unknown;
 }
 
 /** What `defineSystem` and `defineProtocol` return: give it to `explore`, or export it from `firedrill.config.ts`. */

@@ -121,7 +121,7 @@ it.each<[object, RegExp]>([
     /cannot copy .*absent to a/,
   ],
   [{ faults: ['fire'] }, /faults.0: .*net.partition/],
-  [{ atEnd: async () => {} }, /atEnd returns a promise/],
+  [{ atEnd: async ({ touched }) => touched('x') } satisfies Partial<SystemDefinition>, /has no host x/],
   [{ atEnd: ({ logs }) => logs('nobody') } satisfies Partial<SystemDefinition>, /no host nobody/],
   [{ atEnd: ({ check, history }) => check(history) } satisfies Partial<SystemDefinition>, /history is empty/],
 ])('tells the mistake in %j', (more, message) => expect(runAlone(program(''), more)).rejects.toThrow(message));

@@ -10,6 +10,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
+import type { Judging } from '../../systems/run-to-end.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
 import { type Calm, endOf } from './draw.ts';
 import { Evidence } from './evidence.ts';
@@ -26,7 +27,7 @@ export function partsOf<Part>({ services, clients, auditors }: Definition<Part>)
 }
 
 /** A run of a user's system: faults while clients work, healing, a restart of all services, auditors, `atEnd`. */
-export abstract class Course implements Subject {
+export abstract class Course implements Subject, Judging {
   readonly world: World;
   readonly surface: FaultSurface;
   readonly servers: readonly number[];
@@ -34,6 +35,8 @@ export abstract class Course implements Subject {
   readonly properties = [];
   readonly restUsMax: Us;
   readonly evidence: Evidence;
+  /** Of an async `atEnd`. */
+  judging: Promise<void> | undefined;
   protected readonly view: View;
   protected readonly engine: Engine;
   private readonly definition: Definition<unknown>;
@@ -73,6 +76,7 @@ export abstract class Course implements Subject {
   protected abstract nameOnDisk(file: string): string;
 
   start(): void {
+    if (this.definition.atEnd !== undefined) this.evidence.exposure.watch(this.engine);
     for (const { supervisor } of this.world.machines)
       Object.assign(supervisor, { policy: 'on-failure', delayUs: 100 * MS });
     for (const host of this.servers) this.machine(host).scheduleStart(0);
@@ -81,7 +85,7 @@ export abstract class Course implements Subject {
 
   drive(): string {
     const { engine, evidence } = this;
-    if (this.work() && this.converges() && this.restart()) evidence.atEnd(this.definition, this.view);
+    if (this.work() && this.converges() && this.restart()) this.judging = evidence.atEnd(this.definition, this.view);
     if (evidence.mistake !== null) throw evidence.mistake;
     return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
       ? 'no fault struck before the clients had ended'
@@ -109,7 +113,9 @@ export abstract class Course implements Subject {
   }
 
   /** Clients set their own pace. */
-  quiet(): void {}
+  quiet(): void {
+    this.evidence.exposure.isHealed = true;
+  }
 
   probe(): void {}
 

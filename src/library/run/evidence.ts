@@ -4,10 +4,15 @@ import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { checkHistory } from '../check.ts';
 import type { Definition, Fail, Outcome, World } from '../definition.ts';
+import { Exposure } from './exposure.ts';
+
+/** Real time for an async `atEnd`. It is below the time after which a campaign takes a worker for hung. */
+const AT_END_MS = 15_000;
 
 /** What a run leaves for the user's checks, and the way from those to findings. */
 export class Evidence {
   readonly history: Operation<unknown, unknown>[] = [];
+  readonly exposure = new Exposure();
   isUndecided = false;
   /** Why the run cannot go on, and has no verdict. */
   mistake: UserError | null = null;
@@ -29,8 +34,11 @@ export class Evidence {
 
   invoke(host: number, input: unknown): (output: unknown) => void {
     const operation = { input, output: undefined as unknown, callSeq: this.sequence++, returnSeq: NEVER_RETURNED };
+    const span = { startUs: this.engine.world.nowUs, endUs: null as number | null };
     this.history.push(operation);
+    this.exposure.note(operation, span);
     return (output) => {
+      span.endUs = this.engine.world.nowUs;
       operation.output = output ?? null;
       operation.returnSeq = this.sequence++;
       this.engine.returns(host);
@@ -77,8 +85,7 @@ export class Evidence {
         'make it synchronous; what has to ask a service goes under `auditors`',
       );
     } catch (error) {
-      if (isUserError(error)) throw error;
-      fail(`${name} throws`, { error: String(error).replace(/\s+/g, ' ') });
+      thrown(name, fail, error);
     }
   }
 
@@ -100,11 +107,16 @@ export class Evidence {
     };
   }
 
-  atEnd(definition: Definition<unknown>, world: World): void {
+  /** Returns a promise only where `atEnd` does. */
+  atEnd(definition: Definition<unknown>, world: World): Promise<void> | undefined {
     const fail = this.failing('INV-AT-END');
     const outcome: Outcome = {
       ...world,
       fail,
+      touched: (subject: string | object, host?: string) => {
+        const [request, name] = typeof subject === 'string' ? [undefined, subject] : [subject ?? {}, host];
+        return this.exposure.touched(request, name === undefined ? undefined : this.machine(name).id);
+      },
       check: (history, model) => {
         if (this.history.length === 0)
           throw new UserError(
@@ -117,6 +129,28 @@ export class Evidence {
           fail('not linearizable', { input: checked.operation.input, output: checked.operation.output });
       },
     };
-    this.judge('atEnd', fail, () => definition.atEnd?.(outcome));
+    let returned: unknown;
+    this.judge('atEnd', fail, () => void (returned = definition.atEnd?.(outcome)));
+    if (typeof Object(returned).then !== 'function') return undefined;
+    return inTime(returned).catch((error) => thrown('atEnd', fail, error));
   }
+}
+
+function thrown(name: string, fail: Fail, error: unknown): void {
+  if (isUserError(error)) throw error;
+  fail(`${name} throws`, { error: String(error).replace(/\s+/g, ' ') });
+}
+
+async function inTime(promise: unknown): Promise<void> {
+  let timer: NodeJS.Timeout | undefined;
+  const late = new Promise((_, reject) => {
+    const remedy = 'simulated time stands still in atEnd: what has to ask a service goes under `auditors`';
+    const giveUp = () => reject(new UserError(`atEnd has not ended after ${AT_END_MS / 1_000} s`, remedy));
+    if (!isDebugged()) timer = setTimeout(giveUp, AT_END_MS);
+  });
+  await Promise.race([promise, late]).finally(() => clearTimeout(timer));
+}
+
+export function isDebugged(): boolean {
+  return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
 }

@@ -7,6 +7,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
 import { isBuiltIn, lend } from '../../systems/known.ts';
+import { runToEnd } from '../../systems/run-to-end.ts';
 import type { Definition } from '../definition.ts';
 import { type Course, partsOf } from './course.ts';
 import { type Calm, drawPlan, withStrikes } from './draw.ts';
@@ -23,7 +24,10 @@ export async function runOn(system: System, plan: RunPlan, options: RunOptions) 
   if (isBuiltIn(system.id))
     throw new UserError(`${system.id} is the name of one of firedrill's own systems`, 'choose another `name`');
   lend(system);
-  return { ...runSystem({ ...system, build }, plan, options), course: course as Course };
+  return {
+    ...(await runToEnd(system.id, () => runSystem({ ...system, build }, plan, options))),
+    course: course as Course,
+  };
 }
 
 /** A user's definition on the contract of a system. It runs once without faults, to learn where to draw them. */
