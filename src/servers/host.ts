@@ -45,8 +45,7 @@ export class ServerKernel extends Kernel {
   actOnServer(action: (server: ServerProcess) => void): void {
     this.machine.act(() => {
       this.host.enter(() => this.server !== null && action(this.server));
-      this.sockets.flush();
-      this.agenda.arm();
+      this.finishEvent();
     });
   }
 
@@ -62,6 +61,7 @@ class Host implements ServerHost, Owner {
   readonly name: string;
   readonly isRecording: boolean;
   readonly opened = new Set<Closable>();
+  readonly writesWhole = true;
   isAlive = true;
   private readonly kernel: Kernel;
   private readonly machine: Machine;
@@ -115,7 +115,7 @@ class Host implements ServerHost, Owner {
   }
 
   listen(port: number, accept: (end: StreamEnd) => StreamEvents): Bound {
-    return this.kernel.sockets.listen(this, { address: '0.0.0.0', port }, accept)!;
+    return this.kernel.sockets.listen(this, { address: '0.0.0.0', port }, accept) as Bound;
   }
 
   connect(to: Address, events: StreamEvents): StreamEnd {

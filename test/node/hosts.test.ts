@@ -25,9 +25,9 @@ describe('TCP', () => {
   const idle = (more: string) => `import net from 'node:net'; setTimeout(() => process.exit(), 60_000);
     const socket = net.connect(7, 's').on('error', ({ code }) => console.log(code)); ${more}`;
 
-  it('resets the peers of a killed process, and refuses them until it is back', async () => {
+  it('closes the connections of a killed process, and refuses new ones until it is back', async () => {
     const again = idle(`socket.on('close', () => net.connect(7, 's').on('error', ({ code }) => console.log(code)))`);
-    expect(await seen('c', ['process.crash'], ECHO, again)).toEqual(['ECONNREFUSED', 'ECONNRESET']);
+    expect(await seen('c', ['process.crash'], ECHO, again)).toEqual(['ECONNREFUSED']);
   });
 
   it('stays half open after a power loss, until keep-alive asks', async () => {

@@ -140,8 +140,9 @@ function listenToDisk(machine: Machine, enter: Enter): void {
   };
   const write = disk.write.bind(disk);
   disk.write = (incarnation, file, offsetBytes, bytes, token, tag) => {
-    write(incarnation, file, offsetBytes, bytes, token, tag);
+    const error = write(incarnation, file, offsetBytes, bytes, token, tag);
     note('write', file, offsetBytes);
+    return error;
   };
   const read = disk.read.bind(disk);
   disk.read = (incarnation, file, offsetBytes, lengthBytes, token, tag) => {

@@ -1,9 +1,11 @@
 import type { Host } from '../../sim/api.ts';
 import type { Us } from '../../sim/time.ts';
 import type { Closable } from '../syscalls.ts';
+import type { TurnClock } from './clock.ts';
 
 interface Entry extends Closable {
   readonly dueUs: Us;
+  readonly number: number;
   action: (() => void) | null;
 }
 
@@ -12,13 +14,16 @@ const SWEEP_MIN = 32;
 /** Any number of timers on one timer of a host. Those that are due together fire in the order in which they were set. */
 export class Agenda {
   private readonly host: Host;
+  private readonly clock: TurnClock;
+  private count = 0;
   /** The next one stands last: most new entries are due soon. Closed ones stay until they get there, or are swept. */
   private entries: Entry[] = [];
   private sweepAt = SWEEP_MIN;
   private armedFor: Entry | undefined;
 
-  constructor(host: Host) {
+  constructor(host: Host, clock: TurnClock) {
     this.host = host;
+    this.clock = clock;
   }
 
   after(delayUs: Us, action: () => void): Closable {
@@ -28,7 +33,7 @@ export class Agenda {
       this.sweepAt = SWEEP_MIN + 2 * this.entries.length;
     }
     const { entries } = this;
-    const entry: Entry = { dueUs: this.host.monotonicUs() + delayUs, action, close };
+    const entry: Entry = { dueUs: this.clock.monotonicUs() + delayUs, number: this.count++, action, close };
     let low = 0;
     for (let high = entries.length; low < high; ) {
       const middle = (low + high) >> 1;
@@ -40,11 +45,21 @@ export class Agenda {
     return entry;
   }
 
-  /** The host's timer has fired. */
+  /** The host's timer has fired: runs the entries that are due, but none that they add. */
   fire(): void {
+    const { clock, count } = this;
+    const nowUs = clock.monotonicUs();
+    this.disarm();
+    for (let next = this.entries.at(-1); next !== undefined && !clock.isBusy; next = this.entries.at(-1)) {
+      if (next.dueUs > nowUs || next.number >= count) return;
+      this.entries.pop();
+      next.action?.();
+    }
+  }
+
+  /** The host's timer is no longer set. */
+  disarm(): void {
     this.armedFor = undefined;
-    const next = this.entries.at(-1);
-    if (next !== undefined && next.dueUs <= this.host.monotonicUs()) this.entries.pop()?.action?.();
   }
 
   /** To be called at the end of each event. */
@@ -55,7 +70,7 @@ export class Agenda {
     if (next === this.armedFor) return;
     this.armedFor = next;
     if (next === undefined) host.cancelTimer(0);
-    else host.setTimer(0, Math.max(0, next.dueUs - host.monotonicUs()), 0, 0);
+    else host.setTimer(0, Math.max(next.dueUs, this.clock.monotonicUs()) - host.monotonicUs(), 0, 0);
   }
 }
 

@@ -1,9 +1,11 @@
 import type { Host } from '../../sim/api.ts';
+import { DOMAIN, mix1, mix2, mix3, scale } from '../../sim/mix.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { type Address, type Closable, LOOPBACK, type StreamEnd, type StreamEvents } from '../syscalls.ts';
+import type { Address, Closable, Site, StreamEnd, StreamEvents } from '../syscalls.ts';
 import type { Agenda } from './agenda.ts';
+import { Inbox } from './inbox.ts';
 import type { Owner } from './owner.ts';
-import { addressOf, type Flow, NO_BYTES, type Packet, packetOf } from './packet.ts';
+import { type Flow, NO_BYTES, type Packet, packetOf } from './packet.ts';
 
 /** Linux's defaults: the bounds of the retransmission timeout, tcp_syn_retries, tcp_retries2. */
 const RETRY_US_MIN = 200 * MS;
@@ -16,13 +18,21 @@ const PROBES = 10;
 const SEGMENT_BYTES = 16_384;
 const WINDOW_SEGMENTS = 64;
 const BUFFER_BYTES = 262_144;
+/** How late a reader may come, how far apart two pieces may arrive, and how long a reset waits for data that it overtook. */
+const LATE_US_MAX = 10 * MS;
+const APART_US_MAX = 500;
+const OVERTAKEN_US = 5 * MS;
 
 /** What connections need of their host. */
 export interface Wire {
   readonly host: Host;
+  readonly seed: number;
   readonly agenda: Agenda;
   /** Connections that have something to send at the end of the event. */
   readonly due: Connection[];
+  /** Connections that may have something for their programs. */
+  readonly readable: Set<Connection>;
+  send(to: number, packet: Packet): void;
   isPowered(host: number): boolean;
   forget(connection: Connection): void;
 }
@@ -35,6 +45,7 @@ export class Connection implements StreamEnd {
   readonly flow: Flow;
   /** Null once the program has let go. */
   events: StreamEvents | null = null;
+  isFull = false;
   private readonly wire: Wire;
   private readonly owner: Owner;
   private state: 'connecting' | 'open' | 'gone' = 'open';
@@ -45,11 +56,16 @@ export class Connection implements StreamEnd {
   private confirmed = 0;
   private sent = 0;
   private bufferedBytes = 0;
-  private isFull = false;
+  private writtenBytes = 0;
+  private readonly sites: Site[] = [];
   private hasEnded = false;
-  /** Segments from number `read` on, with gaps. */
-  private readonly arrived: (Uint8Array | undefined)[] = [];
-  private read = 0;
+  private isClosed = false;
+  /** Why the connection is gone, until the program has been told. */
+  private error = '';
+  private readonly inbox = new Inbox();
+  /** The reader is late, and has been for the bytes at this offset. */
+  private isLate = false;
+  private lateAt = -1;
   private hasPeerEnded = false;
   private isReading = true;
   private owesAck = false;
@@ -59,14 +75,13 @@ export class Connection implements StreamEnd {
   private idle: Closable | null = null;
   private idleUs: Us = 0;
 
-  constructor(wire: Wire, owner: Owner, peer: number, flow: Flow) {
+  constructor(wire: Wire, owner: Owner, peer: number, flow: Flow, local: Address, remote: Address) {
     this.wire = wire;
     this.owner = owner;
     this.peer = peer;
     this.flow = flow;
-    const isLocal = peer === wire.host.id;
-    this.local = { address: isLocal ? LOOPBACK : addressOf(wire.host.id), port: flow.fromPort };
-    this.remote = { address: isLocal ? LOOPBACK : addressOf(peer), port: flow.toPort };
+    this.local = local;
+    this.remote = remote;
     owner.opened.add(this);
   }
 
@@ -81,13 +96,29 @@ export class Connection implements StreamEnd {
     }
   }
 
-  write(bytes: Uint8Array): boolean {
-    if (this.hasEnded || this.state === 'gone' || bytes.length === 0) return true;
-    this.written.push(Buffer.from(bytes));
+  /** The attempt to connect fails without a packet. */
+  refuse(code: string): void {
+    this.state = 'connecting';
+    this.retry = this.wire.agenda.after(0, () => this.fail(code));
+  }
+
+  write(bytes: Uint8Array, site = ''): number {
+    if (this.error !== '') {
+      this.isFull = true;
+      this.wire.readable.add(this);
+      return 0;
+    }
+    if (this.hasEnded || this.state === 'gone' || !this.owner.isAlive) return bytes.length;
+    const room = BUFFER_BYTES - this.bufferedBytes;
+    const count = this.owner.writesWhole ? bytes.length : Math.min(bytes.length, room);
+    this.isFull = bytes.length > room;
+    if (count === 0) return 0;
+    this.written.push(Buffer.from(count < bytes.length ? bytes.subarray(0, count) : bytes));
+    if (site !== (this.sites.at(-1)?.[1] ?? '')) this.sites.push([this.writtenBytes, site]);
     if (this.wire.due.at(-1) !== this) this.wire.due.push(this);
-    this.bufferedBytes += bytes.length;
-    this.isFull = this.bufferedBytes > BUFFER_BYTES;
-    return !this.isFull;
+    this.bufferedBytes += count;
+    this.writtenBytes += count;
+    return count;
   }
 
   end(): void {
@@ -98,12 +129,14 @@ export class Connection implements StreamEnd {
     this.wire.due.push(this);
   }
 
-  /** As close(2): what was written is still delivered, unless something is left unread. */
   close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
     this.events = null;
     this.owner.opened.delete(this);
     this.keepAlive(0);
-    if (this.state === 'connecting') this.abandon();
+    if (this.state !== 'open') this.abandon();
+    else if (this.inbox.hasBytes) this.abort();
     else {
       this.end();
       this.deliver();
@@ -111,13 +144,22 @@ export class Connection implements StreamEnd {
   }
 
   reset(): void {
-    this.flush();
-    if (this.state === 'open') this.send('reset');
-    this.abandon();
+    if (this.owner.isAlive) this.abort();
+  }
+
+  /** Whether a program holds it, and it is open. */
+  get isEstablished(): boolean {
+    return this.state === 'open' && !this.isClosed;
+  }
+
+  /** Something between the two ends resets both, as a firewall or a load balancer does. */
+  sever(): void {
+    this.send('reset');
+    this.fail('ECONNRESET');
   }
 
   setReading(isReading: boolean): void {
-    if (isReading && !this.isReading) this.wire.agenda.after(0, () => this.deliver());
+    if (isReading && !this.isReading) this.wire.readable.add(this);
     this.isReading = isReading;
   }
 
@@ -131,7 +173,8 @@ export class Connection implements StreamEnd {
     const { kind } = packet;
     if (kind === 'reset') {
       if (this.state === 'connecting') this.fail('ECONNREFUSED');
-      else this.fail(this.hasPeerEnded ? 'EPIPE' : 'ECONNRESET');
+      else if (!this.inbox.lacks(packet.sequence)) this.onReset();
+      else this.wire.agenda.after(OVERTAKEN_US, () => this.onReset());
       return;
     }
     this.unanswered = 0;
@@ -144,9 +187,35 @@ export class Connection implements StreamEnd {
     if (this.idleUs > 0) this.keepAlive(this.idleUs);
     if (packet.read > this.confirmed) this.confirm(packet.read);
     const isSegment = kind === 'data' || kind === 'fin';
-    if (isSegment && packet.sequence >= this.read) this.arrived[packet.sequence - this.read] = packet.bytes;
+    if (isSegment) {
+      this.inbox.put(packet);
+      this.wire.readable.add(this);
+    }
     if (isSegment || kind === 'probe') this.owesAck = true;
-    this.deliver();
+    this.wire.due.push(this);
+  }
+
+  /** Hands the program what one read after another would return. */
+  deliver(): void {
+    const { inbox, owner } = this;
+    if (this.isClosed) this.discard();
+    while (this.events !== null && this.isReading && !this.isLate && !this.hasPeerEnded) {
+      const { events } = this;
+      const readyBytes = inbox.readyBytes();
+      const count = readyBytes > 0 ? this.chooseRead(readyBytes) : readyBytes;
+      if (count < 0) break;
+      const bytes = inbox.take(count);
+      const sites = inbox.sitesOfLast(count);
+      this.owesAck = true;
+      this.hasPeerEnded = count === 0;
+      owner.enter(() => (count === 0 ? events.onEnd() : events.onData(bytes, sites[0]?.[1] ?? '', sites)));
+    }
+    this.wire.due.push(this);
+    const { events, error } = this;
+    if (error === '' || events === null) return;
+    if (!this.isFull && (!this.isReading || this.isLate || this.hasPeerEnded)) return;
+    this.abandon();
+    owner.enter(() => events.onError(error));
   }
 
   /** Sends what the event has left. */
@@ -169,35 +238,60 @@ export class Connection implements StreamEnd {
     const { written, unconfirmed } = this;
     if (written.length === 0) return;
     let bytes = written.length === 1 ? written.pop()! : Buffer.concat(written.splice(0));
-    // TCP keeps no boundaries: a program that takes one `data` for one message must be found out.
-    const key = Math.imul(this.flow.connection, 65_599) + this.confirmed + unconfirmed.length;
-    const isSplit = bytes.length > 1 && this.wire.host.may('split-segment', key | 0);
-    const size = Math.min(SEGMENT_BYTES, isSplit ? (bytes.length + 1) >> 1 : bytes.length);
-    for (; bytes.length > size; bytes = bytes.subarray(size)) unconfirmed.push(bytes.subarray(0, size));
+    for (; bytes.length > SEGMENT_BYTES; bytes = bytes.subarray(SEGMENT_BYTES))
+      unconfirmed.push(bytes.subarray(0, SEGMENT_BYTES));
     unconfirmed.push(bytes);
   }
 
   private confirm(read: number): void {
     for (; this.confirmed < read; this.confirmed++) this.bufferedBytes -= this.unconfirmed.shift()?.length ?? 0;
     this.calm();
-    if (!this.isFull || this.bufferedBytes > BUFFER_BYTES) return;
+    if (!this.isFull || this.bufferedBytes >= BUFFER_BYTES) return;
     this.isFull = false;
     this.owner.enter(() => this.events?.onDrain());
   }
 
-  private deliver(): void {
-    this.wire.due.push(this);
-    while (this.state === 'open' && (this.isReading || this.events === null)) {
-      const { events } = this;
-      const bytes = this.arrived[0];
-      if (bytes === undefined) return;
-      this.arrived.shift();
-      this.read++;
-      this.owesAck = true;
-      if (bytes.length === 0) this.hasPeerEnded = true;
-      if (events !== null) this.owner.enter(() => (bytes.length === 0 ? events.onEnd() : events.onData(bytes)));
-      else if (bytes.length > 0) this.reset();
+  /**
+   * How many of the bytes that are ready the next read returns; -1 when the reader comes later, and may find more. TCP
+   * keeps no boundaries: a program that takes one `data` for one message must be found out.
+   */
+  private chooseRead(readyBytes: number): number {
+    const { host, seed } = this.wire;
+    const { offset } = this.inbox;
+    const key = mix3(0, DOMAIN.program, this.peer, this.flow.connection, offset | 0) | 0;
+    const isLate = this.lateAt !== offset && host.may('late-read', key);
+    if (!isLate && !(readyBytes > 1 && host.may('split-segment', key))) return readyBytes;
+    const draw = mix2(seed, DOMAIN.program, host.id, key);
+    this.isLate = true;
+    this.lateAt = offset;
+    this.wire.agenda.after(scale(draw, 1, isLate ? LATE_US_MAX : APART_US_MAX), () => {
+      this.isLate = false;
+      this.wire.readable.add(this);
+    });
+    if (isLate) return -1;
+    // Half of the cuts are near an end, where lengths and delimiters are.
+    const place = mix1(draw, DOMAIN.program, 0);
+    const count = scale(place, 1, place & 1 ? readyBytes - 1 : Math.min(readyBytes - 1, 8));
+    return place & 2 ? count : readyBytes - count;
+  }
+
+  /** Nobody reads any more: bytes are answered with a reset, and the end of the stream is acknowledged. */
+  private discard(): void {
+    if (this.inbox.hasBytes) this.abort();
+    else if (this.inbox.readyBytes() === 0) {
+      this.inbox.take(0);
+      this.owesAck = this.hasPeerEnded = true;
     }
+  }
+
+  private abort(): void {
+    this.flush();
+    if (this.state === 'open') this.send('reset', this.sent);
+    this.abandon();
+  }
+
+  private onReset(): void {
+    if (this.state === 'open') this.fail(this.hasPeerEnded || this.inbox.hasEnd ? 'EPIPE' : 'ECONNRESET');
   }
 
   /** Also the probe of a peer that does not read: while it answers, the connection lasts. */
@@ -221,7 +315,7 @@ export class Connection implements StreamEnd {
 
   private send(kind: Packet['kind'], sequence = 0, bytes = NO_BYTES): void {
     this.owesAck = false;
-    this.wire.host.send(this.peer, packetOf(kind, this.flow, sequence, this.read, bytes));
+    this.wire.send(this.peer, packetOf(kind, this.flow, sequence, this.inbox.read, bytes, this.sites));
   }
 
   private calm(): void {
@@ -230,19 +324,26 @@ export class Connection implements StreamEnd {
     this.retries = 0;
   }
 
+  /** The program can still read what has arrived, and then learns of the error. */
   private fail(code: string): void {
-    const { events } = this;
-    this.abandon();
-    if (events !== null) this.owner.enter(() => events.onError(code));
+    // Whoever waits for a connection is told like one who waits to write.
+    if (this.state === 'connecting') this.isFull = true;
+    this.error = code;
+    this.stop();
+    this.wire.readable.add(this);
+  }
+
+  private stop(): void {
+    if (this.state !== 'gone') this.wire.forget(this);
+    this.state = 'gone';
+    this.calm();
+    this.idle?.close();
   }
 
   /** Ends without a word to anybody. */
   abandon(): void {
-    this.state = 'gone';
+    this.stop();
     this.events = null;
-    this.calm();
-    this.idle?.close();
     this.owner.opened.delete(this);
-    this.wire.forget(this);
   }
 }

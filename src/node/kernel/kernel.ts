@@ -1,23 +1,29 @@
 import type { DiskOp, Message, Process } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { SECOND } from '../../sim/time.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { Agenda } from './agenda.ts';
+import { TurnClock } from './clock.ts';
+import { FileChanges } from './file-changes.ts';
 import { FileRequests } from './file-requests.ts';
-import { Files, type Inodes } from './files.ts';
-import { type Packet, packetOf } from './packet.ts';
-import { type Facilities, Program } from './program.ts';
+import { Files } from './files.ts';
+import type { Inodes } from './inodes.ts';
+import type { Packet } from './packet.ts';
+import { type Conditions, type Facilities, Program } from './program.ts';
 import { Sockets } from './sockets.ts';
 import type { Surroundings, Unit } from './unit.ts';
 
 /** From SIGTERM to SIGKILL, as `docker stop` has it. */
-const GRACE_US = 10 * SECOND;
+export const GRACE_US = 10 * SECOND;
 
 /** What of a host outlasts its kernel. */
 export interface Installation {
   readonly units: readonly Unit[];
   readonly inodes: Inodes;
   readonly accepted: Set<number>;
+  readonly conditions: Conditions;
+  /** Its latest kernel. */
+  kernel?: Kernel;
 }
 
 /** To the world, the one process of a host. To its programs, Linux and their supervisor. */
@@ -25,21 +31,41 @@ export class Kernel implements Process, Facilities {
   readonly world: World;
   readonly machine: Machine;
   readonly around: Surroundings;
+  readonly conditions: Conditions;
+  readonly clock: TurnClock;
   readonly agenda: Agenda;
   readonly sockets: Sockets;
+  readonly changes: FileChanges;
   readonly files: FileRequests;
   readonly units: readonly Unit[];
+  /** I/O that has ended. It is handled after the timers that are due. */
+  readonly ready: (() => void)[] = [];
+  /** What programs want to do after the I/O that is ready. */
+  readonly afterIo: (() => void)[] = [];
+  /** The boot of the host to which this kernel belongs. */
+  readonly boot: Machine['boot'];
   private readonly running = new Map<Unit, Program>();
   private readonly replaced = new Set<Unit>();
+  private isHalted = false;
+  private resumedUs: Us = -1;
+  private wakeUs: Us = -1;
 
-  constructor(world: World, machine: Machine, { units, inodes, accepted }: Installation, around: Surroundings) {
+  constructor(world: World, machine: Machine, installation: Installation, around: Surroundings) {
+    const { units, inodes, accepted, kernel: before } = installation;
+    // When only the programs were killed, closing connections and dirty pages are still there.
+    const kept = before?.boot === machine.boot ? before : undefined;
+    installation.kernel = this;
     this.world = world;
     this.machine = machine;
     this.around = around;
+    this.conditions = installation.conditions;
     this.units = units;
-    this.agenda = new Agenda(machine);
-    this.sockets = new Sockets(machine, this.agenda, accepted, (host) => world.machines[host]?.powered === true);
-    this.files = new FileRequests(machine, new Files(machine.disk, inodes, () => this.unixMs()));
+    this.boot = machine.boot;
+    this.clock = before?.clock ?? new TurnClock(machine, world.seed);
+    this.agenda = kept?.agenda ?? new Agenda(machine, this.clock);
+    this.sockets = kept?.sockets ?? new Sockets(world, machine, this.agenda, this.clock, accepted);
+    this.changes = kept?.changes ?? new FileChanges(world, machine, this.agenda, this.conditions.writesBack);
+    this.files = new FileRequests(machine, new Files(machine, world.seed, inodes, this.changes, () => this.unixMs()));
   }
 
   onStart(): void {
@@ -48,22 +74,32 @@ export class Kernel implements Process, Facilities {
   }
 
   onMessage(from: number, message: Message): void {
-    this.sockets.receive(from, message as Packet);
+    if (this.mustWait()) this.ready.push(() => this.sockets.receive(from, message as Packet));
+    else this.sockets.receive(from, message as Packet);
     this.finishEvent();
   }
 
   onTimer(): void {
+    this.mustWait();
     this.agenda.fire();
     this.finishEvent();
   }
 
   onDisk(op: DiskOp): void {
-    this.files.complete(op);
+    if (this.mustWait()) this.ready.push(() => this.files.complete(op));
+    else this.files.complete(op);
     this.finishEvent();
   }
 
+  /** A packet for a host that has power, and whose programs were killed. */
+  onMessageWhileDown(from: number, packet: Packet): void {
+    this.sockets.receive(from, packet);
+    this.sockets.deliver();
+    this.sockets.flush();
+  }
+
   unixMs(): number {
-    return this.around.startUnixMs + Math.floor(this.machine.wallUs() / 1_000);
+    return this.around.startUnixMs + Math.floor(this.clock.wallUs() / 1_000);
   }
 
   kill(pid: number, signal: string): boolean {
@@ -81,39 +117,84 @@ export class Kernel implements Process, Facilities {
     if (restarts) this.agenda.after(unit.restartUs, () => this.launch(unit));
   }
 
+  /** Whether any program runs that has not been told to stop. */
+  get isWorking(): boolean {
+    return [...this.running.keys()].some((unit) => !this.replaced.has(unit));
+  }
+
   /** Stops a program in order, and starts what its unit now names. */
   replace(unit: Unit): void {
-    const program = this.running.get(unit);
-    if (program === undefined) this.launch(unit);
-    else {
-      this.replaced.add(unit);
-      this.agenda.after(GRACE_US, () => program.signal('SIGKILL'));
-      program.signal('SIGTERM');
-    }
+    if (this.running.has(unit)) this.terminate(GRACE_US, [unit]);
+    else this.launch(unit);
     this.finishEvent();
   }
 
-  /** All programs have been killed. A host that still has power tells their peers; else those stay half open. */
-  halt(tellsPeers: boolean): void {
-    for (const program of this.running.values()) program.vanish();
+  /** Sends SIGTERM to running programs, and SIGKILL after `graceUs`. They start again when they have ended. */
+  terminate(graceUs: Us, units = this.units): void {
+    for (const unit of units) {
+      const program = this.running.get(unit);
+      if (program === undefined) continue;
+      this.replaced.add(unit);
+      this.agenda.after(0, () => program.signal('SIGTERM'));
+      this.agenda.after(graceUs, () => program.signal('SIGKILL'));
+    }
+  }
+
+  /** Whether a program has been told to stop and has not started again. */
+  get isRestarting(): boolean {
+    return this.replaced.size > 0;
+  }
+
+  /** All programs have been killed. A host that still has power closes their connections; else those stay half open. */
+  halt(hasPower: boolean): void {
+    const programs = [...this.running.values()];
+    this.isHalted = true;
     this.running.clear();
-    if (!tellsPeers) return;
-    for (const { peer, flow } of this.sockets.connections.values())
-      this.world.network.send(this.machine.id, peer, packetOf('reset', flow));
+    for (const program of programs) program.vanish();
+    if (!hasPower) return;
+    this.agenda.disarm();
+    this.closeAll(programs);
+  }
+
+  /** Does what the event has left: I/O for programs, what they do after it, packets, and the timer. */
+  finishEvent(): void {
+    const { ready, afterIo, sockets, clock } = this;
+    while (ready.length + afterIo.length + sockets.readable.size > 0 && !clock.isBusy) {
+      while (ready.length > 0 && !clock.isBusy) ready.shift()!();
+      sockets.deliver();
+      if (afterIo.length > 0 && !clock.isBusy) for (const action of afterIo.splice(0)) action();
+    }
+    if (clock.isBusy && this.wakeUs !== clock.monotonicUs()) {
+      this.wakeUs = clock.monotonicUs();
+      this.agenda.after(0, () => {});
+    }
+    sockets.flush();
+    this.agenda.arm();
+  }
+
+  private closeAll(programs: readonly Program[]): void {
+    for (const program of programs) program.closeAll();
+    this.sockets.closeAll();
+    this.sockets.flush();
+  }
+
+  /** After a pause, all that waited arrives in one instant. It is collected, so that due timers run first, as in libuv. */
+  private mustWait(): boolean {
+    const { resumedUs } = this.machine;
+    if (resumedUs === this.world.nowUs && resumedUs !== this.resumedUs) {
+      this.resumedUs = resumedUs;
+      this.clock.pass(1);
+    }
+    return this.clock.isBusy || this.ready.length > 0;
   }
 
   private launch(unit: Unit): void {
-    if (this.running.has(unit)) return;
+    if (this.running.has(unit) || this.isHalted) return;
     unit.lives++;
     unit.exitCode = null;
     const program = new Program(this, unit, this.units.indexOf(unit));
     this.running.set(unit, program);
     if (unit.lives > 1) program.note('starts again', '');
     program.begin();
-  }
-
-  private finishEvent(): void {
-    this.sockets.flush();
-    this.agenda.arm();
   }
 }

@@ -1,6 +1,6 @@
 import type { Message } from '../../sim/api.ts';
 import { digestBytes } from '../../sim/disk/digest.ts';
-import { LOOPBACK } from '../syscalls.ts';
+import { LOOPBACK, type Site } from '../syscalls.ts';
 
 /** The numbers enter keys and hashes. */
 const TAGS = { syn: 1, accept: 2, data: 3, fin: 4, ack: 5, reset: 6, probe: 7, datagram: 8 } as const;
@@ -9,12 +9,15 @@ const TAGS = { syn: 1, accept: 2, data: 3, fin: 4, ack: 5, reset: 6, probe: 7, d
 const HEADER_BYTES = 40;
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
+export const NO_SITES: readonly Site[] = [];
 
 /** Whose a packet is. `connection` tells apart all that two hosts ever had. */
 export interface Flow {
   readonly connection: number;
   readonly fromPort: number;
   readonly toPort: number;
+  /** The address or path that the first packet was sent to. */
+  readonly address: string;
 }
 
 /** A TCP segment or a datagram. Segments are numbered, not bytes. */
@@ -24,9 +27,18 @@ export interface Packet extends Message, Flow {
   /** How many of the peer's segments the sender's program has read. */
   readonly read: number;
   readonly bytes: Uint8Array;
+  /** Where the sender wrote its whole stream. It is for traces only, and in no hash. */
+  readonly sites: readonly Site[];
 }
 
-export function packetOf(kind: Packet['kind'], flow: Flow, sequence = 0, read = 0, bytes = NO_BYTES): Packet {
+export function packetOf(
+  kind: Packet['kind'],
+  flow: Flow,
+  sequence = 0,
+  read = 0,
+  bytes = NO_BYTES,
+  sites = NO_SITES,
+): Packet {
   return {
     kind,
     tag: TAGS[kind],
@@ -37,14 +49,16 @@ export function packetOf(kind: Packet['kind'], flow: Flow, sequence = 0, read = 
     connection: flow.connection,
     fromPort: flow.fromPort,
     toPort: flow.toPort,
+    address: flow.address,
     sequence,
     read,
     bytes,
+    sites,
   };
 }
 
-export function reversed({ connection, fromPort, toPort }: Flow): Flow {
-  return { connection, fromPort: toPort, toPort: fromPort };
+export function reversed({ connection, fromPort, toPort, address }: Flow): Flow {
+  return { connection, fromPort: toPort, toPort: fromPort, address };
 }
 
 /** What a host answers to a packet that none of its programs waits for. */
@@ -66,6 +80,11 @@ export function addressOf(host: number): string {
   return `${SUBNET}${host + 1}`;
 }
 
+export const isLoopback = (address: string): boolean =>
+  address === LOOPBACK || address === '::1' || /^127\.\d+\.\d+\.\d+$/.test(address);
+
+/** -1 for an address outside the hosts' subnet. */
 export function hostAt(address: string, own: number): number {
-  return address === LOOPBACK ? own : Number(address.slice(SUBNET.length)) - 1;
+  if (address.startsWith(SUBNET)) return Number(address.slice(SUBNET.length)) - 1;
+  return isLoopback(address) ? own : -1;
 }

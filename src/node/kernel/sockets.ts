@@ -1,4 +1,5 @@
-import type { Host } from '../../sim/api.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import type { World } from '../../sim/world.ts';
 import {
   type Address,
   type Bound,
@@ -8,58 +9,80 @@ import {
   type StreamEvents,
 } from '../syscalls.ts';
 import type { Agenda } from './agenda.ts';
+import type { TurnClock } from './clock.ts';
 import { Connection, type Wire } from './connection.ts';
 import type { Owner } from './owner.ts';
-import { addressOf, hostAt, type Packet, packetOf, rebuff, reversed } from './packet.ts';
+import { addressOf, hostAt, isLoopback, type Packet, packetOf, rebuff, reversed } from './packet.ts';
+import { destinationOf, isWildcard, Ports, type Receiver } from './ports.ts';
 
 /** Linux's ip_local_port_range. */
 const PORT_MIN = 32_768;
 const PORTS = 28_232;
+/** Unix sockets are told apart by their paths, and share a port that TCP cannot have. */
+const UNIX_PORT = 0;
 
-type Receiver = (from: number, packet: Packet) => void;
-
-/** The ports and connections of a host. */
+/** The ports and connections of a host. They outlast its programs, but not its power. */
 export class Sockets implements Wire {
-  readonly host: Host;
+  readonly host: Machine;
+  readonly seed: number;
   readonly agenda: Agenda;
   readonly due: Connection[] = [];
+  readonly readable = new Set<Connection>();
   readonly connections = new Map<number, Connection>();
-  readonly isPowered: (host: number) => boolean;
-  private readonly listening = new Map<number, Receiver>();
-  private readonly bound = new Map<number, Receiver>();
+  private readonly world: World;
+  private readonly clock: TurnClock;
+  private readonly listening = new Ports();
+  private readonly bound = new Ports();
   /** Every connection that this host ever accepted, over restarts too: a late copy of its packets opens none. */
   private readonly accepted: Set<number>;
+  /** Packets that wait until the host is no longer busy. */
+  private readonly held: [to: number, packet: Packet][] = [];
   private count = 0;
 
-  constructor(host: Host, agenda: Agenda, accepted: Set<number>, isPowered: (host: number) => boolean) {
+  constructor(world: World, host: Machine, agenda: Agenda, clock: TurnClock, accepted: Set<number>) {
+    this.world = world;
+    this.seed = world.seed;
     this.host = host;
     this.agenda = agenda;
+    this.clock = clock;
     this.accepted = accepted;
-    this.isPowered = isPowered;
   }
 
-  connect(owner: Owner, to: Address, events: StreamEvents): StreamEnd {
-    const fromPort = this.freePort();
-    const flow = { connection: (this.host.incarnation << 20) + this.count, fromPort, toPort: to.port };
-    const connection = new Connection(this, owner, hostAt(to.address, this.host.id), flow);
-    if (!owner.isAlive) {
-      connection.abandon();
-      return connection;
-    }
-    this.connections.set(keyOf(connection.peer, flow.connection, fromPort), connection);
+  /** With `refusal`, the attempt fails with that errno. */
+  connect(owner: Owner, to: Address, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
+    const { path } = to;
+    const address = path ?? destinationOf(to.address);
+    const peer = path === undefined ? this.hostAt(address) : this.host.id;
+    const freePort = this.freePort();
+    const fromPort = localPort || freePort;
+    const toPort = path === undefined ? to.port : UNIX_PORT;
+    const flow = { connection: (this.host.incarnation << 20) + this.count, fromPort, toPort, address };
+    const local = path === undefined ? { address: sourceOf(this.host.id, address), port: fromPort } : unixAddress('');
+    const remote = path === undefined ? { address, port: toPort } : unixAddress(path);
+    const connection = new Connection(this, owner, peer, flow, local, remote);
+    const isTaken = localPort !== 0 && this.listening.has(localPort);
+    const error = refusal || (peer < 0 ? 'ENETUNREACH' : isTaken ? 'EADDRINUSE' : '');
     connection.events = events;
-    connection.connect();
+    if (!owner.isAlive) connection.abandon();
+    else if (error !== '') connection.refuse(error);
+    else {
+      this.connections.set(keyOf(peer, flow.connection, fromPort), connection);
+      connection.connect();
+    }
     return connection;
   }
 
-  listen(owner: Owner, at: Address, accept: (end: StreamEnd) => StreamEvents): Bound | null {
-    return this.take(this.listening, owner, at.port, (from, packet) => {
+  listen(owner: Owner, at: Address, accept: (end: StreamEnd) => StreamEvents): Bound | string {
+    return this.take(this.listening, owner, at, (from, packet) => {
       const key = keyOf(from, packet.connection, packet.toPort);
-      if (this.accepted.has(key) || (at.address === LOOPBACK && from !== this.host.id)) {
+      if (this.accepted.has(key)) {
         this.rebuff(from, packet);
         return;
       }
-      const connection = new Connection(this, owner, from, reversed(packet));
+      const { address, fromPort, toPort } = packet;
+      const local = at.path === undefined ? { address, port: toPort } : unixAddress(at.path);
+      const remote = at.path === undefined ? { address: sourceOf(from, address), port: fromPort } : unixAddress('');
+      const connection = new Connection(this, owner, from, reversed(packet), local, remote);
       this.accepted.add(key);
       this.connections.set(key, connection);
       connection.receive(packet);
@@ -70,46 +93,88 @@ export class Sockets implements Wire {
     });
   }
 
-  bind(owner: Owner, port: number, receive: (from: Address, bytes: Uint8Array) => void): DatagramPort | null {
+  bind(owner: Owner, at: Address, receive: (from: Address, bytes: Uint8Array) => void): DatagramPort | string {
     const { host } = this;
-    const bound = this.take(this.bound, owner, port, (from, { fromPort, bytes }) => {
-      owner.enter(() => receive({ address: from === host.id ? LOOPBACK : addressOf(from), port: fromPort }, bytes));
+    const bound = this.take(this.bound, owner, at, (from, { address, fromPort, bytes }) => {
+      owner.enter(() => receive({ address: sourceOf(from, address), port: fromPort }, bytes));
     });
-    if (bound === null) return null;
+    if (typeof bound === 'string') return bound;
     const counts: number[] = [];
     const send = (to: Address, bytes: Uint8Array): void => {
-      const peer = hostAt(to.address, host.id);
-      const flow = { connection: (host.incarnation << 16) + bound.port, fromPort: bound.port, toPort: to.port };
+      const address = destinationOf(to.address);
+      const peer = this.hostAt(address);
+      if (peer < 0 || !owner.isAlive) return;
+      const flow = {
+        connection: (host.incarnation << 16) + bound.port,
+        fromPort: bound.port,
+        toPort: to.port,
+        address,
+      };
       counts[peer] = (counts[peer] ?? 0) + 1;
-      if (owner.isAlive) host.send(peer, packetOf('datagram', flow, counts[peer], 0, Buffer.from(bytes)));
+      this.send(peer, packetOf('datagram', flow, counts[peer], 0, Buffer.from(bytes)));
     };
     return { ...bound, send };
   }
 
   receive(from: number, packet: Packet): void {
-    const { kind, toPort } = packet;
+    const { kind, address, toPort } = packet;
     if (kind === 'datagram') {
-      this.bound.get(toPort)?.(from, packet);
+      this.bound.find(address, toPort)?.(from, packet);
       return;
     }
     const connection = this.connections.get(keyOf(from, packet.connection, toPort));
+    const listener = kind === 'syn' ? this.listening.find(address, toPort) : undefined;
     if (connection !== undefined) connection.receive(packet);
-    else if (kind === 'syn' && this.listening.has(toPort)) this.listening.get(toPort)?.(from, packet);
+    else if (listener !== undefined) listener(from, packet);
     else this.rebuff(from, packet);
+  }
+
+  /** Hands programs what has arrived for them. */
+  deliver(): void {
+    for (const connection of this.readable) {
+      if (this.clock.isBusy) return;
+      this.readable.delete(connection);
+      connection.deliver();
+    }
   }
 
   /** To be called at the end of each event. */
   flush(): void {
+    if (this.clock.isBusy) return;
+    if (this.held.length > 0) for (const [to, packet] of this.held.splice(0)) this.send(to, packet);
     for (let next = this.due.shift(); next !== undefined; next = this.due.shift()) next.flush();
+  }
+
+  send(to: number, packet: Packet): void {
+    if (this.clock.isBusy) this.held.push([to, packet]);
+    else if (this.host.isUp) this.host.send(to, packet);
+    else this.world.network.send(this.host.id, to, packet);
+  }
+
+  /** Every program of the host has been killed. */
+  closeAll(): void {
+    for (const connection of this.connections.values()) connection.close();
+    this.listening.clear();
+    this.bound.clear();
+  }
+
+  isPowered(host: number): boolean {
+    return this.world.machines[host]?.powered === true;
   }
 
   forget({ peer, flow }: Connection): void {
     this.connections.delete(keyOf(peer, flow.connection, flow.fromPort));
   }
 
+  /** -1 for an address that no host has. */
+  private hostAt(address: string): number {
+    const host = hostAt(address, this.host.id);
+    return this.world.machines[host] === undefined ? -1 : host;
+  }
+
   private rebuff(from: number, packet: Packet): void {
     const answer = rebuff(packet);
-    if (answer !== null) this.host.send(from, answer);
+    if (answer !== null) this.send(from, answer);
   }
 
   private freePort(): number {
@@ -119,14 +184,24 @@ export class Sockets implements Wire {
     }
   }
 
-  private take(ports: Map<number, Receiver>, owner: Owner, wanted: number, receiver: Receiver): Bound | null {
-    const port = wanted === 0 ? this.freePort() : wanted;
-    if (ports.has(port) || !owner.isAlive) return null;
-    const bound = { port, close: () => void (owner.opened.delete(bound) && ports.delete(port)) };
-    ports.set(port, receiver);
+  private take(ports: Ports, owner: Owner, at: Address, receiver: Receiver): Bound | string {
+    const address = at.path ?? (isWildcard(at.address) ? '' : destinationOf(at.address));
+    if (at.path === undefined && address !== '' && this.hostAt(address) !== this.host.id) return 'EADDRNOTAVAIL';
+    const port = at.path === undefined ? at.port || this.freePort() : UNIX_PORT;
+    const giveBack = owner.isAlive ? ports.take(address, port, receiver) : null;
+    if (giveBack === null) return 'EADDRINUSE';
+    const bound = { port, close: () => void (owner.opened.delete(bound) && giveBack()) };
     owner.opened.add(bound);
     return bound;
   }
+}
+
+const unixAddress = (path: string): Address => ({ address: '', port: 0, path });
+
+/** The address from which a host sends to `destination`. */
+function sourceOf(host: number, destination: string): string {
+  if (!isLoopback(destination)) return addressOf(host);
+  return destination === '::1' ? destination : LOOPBACK;
 }
 
 /** At most 64 hosts, so that this stays below 2^53. */

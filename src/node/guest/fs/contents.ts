@@ -101,9 +101,9 @@ function* readFile(file: File, options?: Options | BufferEncoding): Steps<Buffer
 }
 
 function* writeAll(fd: number, bytes: Buffer, { flush, signal }: Options): Steps {
-  for (let at = 0; at < bytes.length; at += CHUNK_BYTES) {
+  for (let at = 0; at < bytes.length; ) {
     if (signal?.aborted) throw abortError(signal);
-    yield* write(fd, bytes.subarray(at, at + CHUNK_BYTES));
+    at += yield* write(fd, bytes.subarray(at, at + CHUNK_BYTES));
   }
   if (flush) yield* call('fsync', fd);
 }

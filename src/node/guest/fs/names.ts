@@ -36,7 +36,8 @@ function* stat(
   options?: { throwIfNoEntry?: boolean; bigint?: boolean },
 ): Steps<Stats | undefined> {
   if (options?.throwIfNoEntry === false && typeof (yield ['stat', fileOf(file)]) === 'string') return undefined;
-  const { isFolder, size, ino, mtimeMs } = yield* call('stat', fileOf(file));
+  const { kind, size, ino, mtimeMs } = yield* call('stat', fileOf(file));
+  const isFolder = kind === 'folder';
   const mode = isFolder ? 0o40755 : 0o100644;
   const numbers = {
     dev: 1,
@@ -64,7 +65,7 @@ function* access(file: Path | number): Steps {
 }
 
 function utimes(file: Path | number, _: unknown, mtime: Date | number | string): Steps {
-  return call('utime', fileOf(file), Number(mtime) * (typeof mtime === 'object' ? 1 : 1_000));
+  return call('utime', fileOf(file), 0, Number(mtime) * (typeof mtime === 'object' ? 1 : 1_000));
 }
 
 function* mkdir(path: Path, options?: { recursive?: boolean }): Steps<string | undefined> {
@@ -72,7 +73,7 @@ function* mkdir(path: Path, options?: { recursive?: boolean }): Steps<string | u
   if (!options?.recursive) return yield* call('mkdir', whole);
   const error = (yield ['mkdir', whole]) as string | undefined;
   if (error === undefined) return whole;
-  if (error === 'EEXIST' && (yield* call('stat', whole)).isFolder) return undefined;
+  if (error === 'EEXIST' && (yield* call('stat', whole)).kind === 'folder') return undefined;
   if (error !== 'ENOENT') throw fileError(error, 'mkdir', whole);
   const first = yield* mkdir(posix.dirname(whole), options);
   const last = yield* mkdir(whole, options);
@@ -97,7 +98,7 @@ function* rm(path: Path, options?: { recursive?: boolean; force?: boolean }): St
   const whole = (options?.force ? absolute : sought)(path);
   const status = (yield ['stat', whole]) as FileStatus | string;
   let error: unknown = status;
-  if (typeof status !== 'string' && status.isFolder) {
+  if (typeof status !== 'string' && status.kind === 'folder') {
     if (!options?.recursive)
       throw coded('ERR_FS_EISDIR', `Path is a directory: rm returned EISDIR (is a directory) ${path}`);
     const names = yield ['scandir', whole];
@@ -111,7 +112,7 @@ function* rm(path: Path, options?: { recursive?: boolean; force?: boolean }): St
 function* cp(from: Path, to: Path, options?: { recursive?: boolean }): Steps {
   for (const name of Object.keys(options ?? {})) if (name !== 'recursive') refuse(`the option ${name} of node:fs.cp`);
   const [source, target] = [sought(sought(from), 'folder'), absolute(to)];
-  const { isFolder } = yield* call('stat', source);
+  const isFolder = (yield* call('stat', source)).kind === 'folder';
   if (isFolder && !options?.recursive) throw coded('ERR_FS_EISDIR', `Path is a directory: ${from}`);
   if (`${target}/`.startsWith(`${source}/`)) throw coded('ERR_FS_CP_EINVAL', `Cannot copy ${from} into itself`);
   yield* mkdir(isFolder ? target : posix.dirname(target), { recursive: true });

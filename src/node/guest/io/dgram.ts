@@ -26,7 +26,7 @@ class Socket extends EventEmitter {
     if (this.#port !== null) throw coded('ERR_SOCKET_ALREADY_BOUND', 'Socket is already bound');
     const [{ port }, callback] = endpointOf(args);
     if (callback !== undefined) this.once('listening', callback);
-    this.#port = life.host.bind(port, (from, bytes) => {
+    const bound = life.host.bind({ address: '0.0.0.0', port }, (from, bytes) => {
       this.emit('message', Buffer.from(bytes), {
         address: from.address,
         family: 'IPv4',
@@ -34,6 +34,7 @@ class Socket extends EventEmitter {
         size: bytes.length,
       });
     });
+    this.#port = typeof bound === 'string' ? null : bound;
     this.#hold.setActive(this.#port !== null);
     const error = this.#port === null ? systemError('EADDRINUSE', 'bind') : null;
     nextTick(() => (error === null ? this.emit('listening') : this.emit('error', error)));

@@ -41,7 +41,8 @@ export class Server extends (Emitter as unknown as new (existing?: object) => Ev
     if (callback !== undefined) this.once('listening', callback);
     signal?.addEventListener('abort', () => this.close());
     this.#address = address;
-    this.#bound = life.host.listen({ address, port }, (end) => this.#accept(end));
+    const bound = life.host.listen({ address, port }, (end) => this.#accept(end));
+    this.#bound = typeof bound === 'string' ? null : bound;
     this.#hold.setActive(this.listening);
     if (this.listening) nextTick(() => this.emit('listening'));
     else {

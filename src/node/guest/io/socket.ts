@@ -63,6 +63,7 @@ export class Socket extends Duplex {
   readonly #hold = new Hold();
   #end: StreamEnd | null = null;
   #idle: Timeout | null = null;
+  #unsent: Uint8Array = new Uint8Array(0);
   #drained: Done | null = null;
   #keepAliveMs = 0;
 
@@ -150,7 +151,7 @@ export class Socket extends Duplex {
     this.#idle?.refresh();
     this.bytesWritten += bytes.length;
     if (this.#end === null) done(coded('ERR_SOCKET_CLOSED', 'Socket is closed'));
-    else if (!this.#end.write(bytes)) this.#drained = done;
+    else if (!this.#send(bytes)) this.#drained = done;
     else if (this.connecting) this.once('connect', done);
     else done();
   }
@@ -185,6 +186,11 @@ export class Socket extends Duplex {
     end.keepAlive(this.#keepAliveMs * 1_000);
   }
 
+  #send(bytes: Uint8Array): boolean {
+    this.#unsent = bytes.subarray(this.#end?.write(bytes));
+    return this.#unsent.length === 0;
+  }
+
   #drain(error?: Error): void {
     const done = this.#drained;
     this.#drained = null;
@@ -208,7 +214,7 @@ export class Socket extends Duplex {
         this.push(null);
         this.read(0);
       },
-      onDrain: () => this.#drain(),
+      onDrain: () => void (this.#send(this.#unsent) && this.#drain()),
       onError: carry((code: string) => {
         const { remoteAddress: address, remotePort: port } = this;
         const error = stackless(() =>

@@ -1,0 +1,43 @@
+import type { FileStatus } from '../syscalls.ts';
+
+export interface Inode {
+  readonly ino: number;
+  kind: FileStatus['kind'];
+  mode: number;
+  uid: number;
+  gid: number;
+  atimeMs: number;
+  mtimeMs: number;
+  ctimeMs: number;
+  readonly birthtimeMs: number;
+  /** Of a symbolic link. */
+  target: string;
+  /** Whether it was ever given a second name. */
+  isLinked: boolean;
+}
+
+/** The one user of a host. */
+const USER = 1_000;
+
+export function newInode(ino: number, kind: Inode['kind'], nowMs: number): Inode {
+  const times = { atimeMs: nowMs, mtimeMs: nowMs, ctimeMs: nowMs, birthtimeMs: nowMs };
+  const mode = kind === 'folder' ? 0o755 : 0o644;
+  return { ino, kind, mode, uid: USER, gid: USER, ...times, target: '', isLinked: false };
+}
+
+export function statusOf(inode: Inode, size: number, nlink = 1): FileStatus {
+  const { target: _target, isLinked: _isLinked, ...status } = inode;
+  return { ...status, size, nlink };
+}
+
+/** What a file system knows of files besides names and bytes. It is kept beside the disk, and no fault touches it. */
+export class Inodes {
+  /** By the disk's identity of a file, which follows it through renames and power losses; by name for built-in folders. */
+  readonly byFile = new Map<object | string, Inode>();
+  /** Names that were ever on the disk. */
+  readonly used = new Set<string>();
+  /** Paths that the definition names and folders that programs made: what is absent there is meant to be. */
+  readonly claimed = new Set<string>();
+  hasSymlinks = false;
+  count = 0;
+}
