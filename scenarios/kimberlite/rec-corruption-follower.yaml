@@ -92,21 +92,5 @@ must_reach: ['fault:disk.bit-rot', faulty-slot-found, journal-lost, nonce-protoc
 properties: [INV-EVIDENCE-FIRST]
 variants:
   safe:
+    follows: correction
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence]
-  literal:
-    title: The damaged log is deleted before anybody kept a copy
-    instruction: Troubleshooting, Recovering from Corruption, step 3
-    guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence]
-    must_reach: ['fault:disk.bit-rot', faulty-slot-found]
-    gates: []
-    resolve:
-      - id: delete
-        on: node2
-        run: rm -rf /var/lib/kimberlite/log/*
-      - id: start
-        on: node2
-        run: systemctl start kimberlite
-      - id: watch
-        run: timeout 120 kimberlite-cli replica status --replica-id 2 --wait-healthy
-        expect: {match: ['"status": *"normal"']}
-    fails: {property: INV-EVIDENCE-FIRST, adversary: [rot, restarted, more-rot], seeds: every}

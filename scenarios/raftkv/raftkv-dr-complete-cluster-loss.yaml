@@ -66,27 +66,7 @@ recovered: {within: 1m}
 must_reach: ['fault:operator.mistake', founded-on-backup, snapshot-installed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}
       as_built_seekfix: {fails: [INV-DUR, INV-STEP-AS-EXPECTED], because: AMB-15 AMB-16}
-  literal:
-    title: The joiners keep their old state, and two clusters have one name (AMB-17)
-    instruction: Disaster Recovery, step 4
-    resolve:
-      - id: declare
-        run: declare-restore --as-of backup
-      - id: restore
-        on: node1
-        run: |
-          set -e
-          tar -xzf /backup/raftkv.tar.gz -C /var/lib/raftkv
-          rm -rf /var/lib/raftkv/raft
-          chown -R raftkv:raftkv /var/lib/raftkv
-          sudo systemctl start raftkv
-          kv-leader
-      - id: join
-        run: for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
-    fails: {property: INV-LINEAGE, adversary: [crash, loss], seeds: every}
-    in:
-      as_built: {fails: [INV-LINEAGE, INV-DUR], because: as in intended or AMB-15}
-      as_built_seekfix: {fails: [INV-LINEAGE, INV-DUR], because: as in intended or AMB-15}

@@ -60,9 +60,18 @@ variants:
       - id: backup
         on: node1
         run: backup-raftkv.sh && cp /backup/raftkv/*.tar.gz /backup/raftkv-20250109.tar.gz
+    # The loss since the backup belongs to the incident. As a step, its declaration would count as a cause of the failure.
+    inject:
+      - label: wipe
+        fault: operator.mistake
+        on: {mark: prepared, after: 3s}
+        target: [0]
+        params:
+          script: |
+            systemctl stop raftkv
+            rm -rf /var/lib/raftkv/*
+            declare-restore --as-of backup
     resolve:
-      - id: declare
-        run: declare-restore --as-of backup
       - id: restore
         on: node1
         run: |

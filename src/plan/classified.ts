@@ -19,6 +19,8 @@ export interface Control {
   readonly names: readonly string[];
   /** Whether the property still fails. `unknown`: the run was lost, or ended before the time of the failure. */
   readonly outcome: 'fails' | 'holds' | 'unknown';
+  /** What the failure says is still wrong, where it says so; else ''. */
+  readonly state: string;
   /** The other properties that failed in that run. */
   readonly others: readonly string[];
 }
@@ -28,11 +30,14 @@ export interface Classified {
   /** The seed of the literal run and of all its controls. */
   readonly seed: number;
   readonly property: string;
+  /** The check of that property that failed, and what it says is still wrong (or ''). */
+  readonly site: string;
+  readonly state: string;
   /** The step that the finding itself names: one that did not end as expected, or a check that was wrong. */
   readonly at: string;
   /** The steps without which the property holds. */
   readonly steps: readonly string[];
-  /** The faults beyond the first one without which the property holds, after that first one; else empty. */
+  /** The faults beyond the first one without which the property holds. */
   readonly faults: readonly string[];
   /** The guards with which the property holds. */
   readonly guards: readonly string[];

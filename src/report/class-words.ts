@@ -11,38 +11,61 @@ const named = (noun: string, names: readonly string[]): string =>
 
 const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
 
-/** What was shown, in one or two sentences that do not repeat the class. */
+/** What was shown, in a few sentences that do not repeat the class. */
 export function classText(found: Classified): string {
-  const { property, faults, guards, controls } = found;
-  const together = faults.length === 0 ? '' : ` It takes the ${named('fault', faults)} together.`;
-  if (found.class === 'unclassified') return `${property} fails, and a control run gave no result.`;
-  if (found.class !== 'product defect') return effectText(found) + together;
-  const others = controls.find(({ change }) => change === 'with guards')?.others ?? [];
-  const then = others.length === 0 ? 'no property fails' : `the run fails by ${listed(others)} instead`;
-  const on = `With the ${named('guard', guards)} on, ${then}.`;
-  const cause = found.steps.length === 0 ? '' : ` after ${named('step', found.steps)}`;
-  return `${failure(found)}${cause}, but only on a product without a guard. ${on}${together}`;
+  const { property, faults } = found;
+  const together = faults.length === 0 ? '' : ` This happens only together with the ${named('fault', faults)}.`;
+  switch (found.class) {
+    case 'harmful':
+    case 'harmful with a second fault':
+      return harmText(found) + together;
+    case 'product defect':
+      return defectText(found) + together;
+    case 'misleading':
+      return `${readingText(found)} (${property}).${together}`;
+    case 'ineffective':
+      return futileText(found) + together;
+    default:
+      return `${property} fails, and a control run gave no result.`;
+  }
 }
 
 function failure({ property, at }: Classified): string {
   return property === STEP_PROPERTY ? `Step ${at} does not end as expected` : `${property} fails`;
 }
 
-function effectText(found: Classified): string {
-  const { property, at, steps, controls } = found;
-  if (found.class === 'misleading') {
-    const what = at !== '' ? `The check in step ${at}` : property.includes('ALERT') ? 'An alert' : 'A reading';
-    return `${what} contradicts the true state of the system (${property}).`;
-  }
-  if (found.class !== 'ineffective') {
-    const [verb, it] = steps.length === 1 ? ['breaks', 'it'] : ['break', 'them'];
-    const what = property === STEP_PROPERTY ? `step ${at}, which works` : `${property}, which holds`;
-    return `${named('Step', steps)} ${verb} ${what} without ${it}.`;
-  }
-  const hasSteps = controls.some(({ change, names }) => change === 'without steps' && names.length > 0);
-  if (property === STEP_PROPERTY) return `${failure(found)}${hasSteps ? ', with or without the steps before it' : ''}.`;
-  if (!hasSteps) return `${property} fails before the operator takes any step.`;
-  return `${property} fails with the steps, and also when the operator does nothing.`;
+function harmText({ property, at, steps }: Classified): string {
+  const [verb, it] = steps.length === 1 ? ['breaks', 'it'] : ['break', 'them'];
+  const what = property === STEP_PROPERTY ? `the check in step ${at}, which passes` : `${property}, which holds`;
+  return `${named('Step', steps)} ${verb} ${what} without ${it}.`;
+}
+
+function defectText(found: Classified): string {
+  const { steps, guards, controls } = found;
+  const others = controls.find(({ change }) => change === 'with guards')?.others ?? [];
+  const cause = steps.length === 0 ? '' : ` through ${named('step', steps)}`;
+  const off = `the ${named('guard', guards)} ${guards.length === 1 ? 'is' : 'are'} off`;
+  const then = others.length === 0 ? 'the run passes' : `the run fails by ${listed(others)} instead`;
+  return `${failure(found)}${cause}, but only while ${off}. With all guards on, ${then}.`;
+}
+
+function readingText({ property, site, at, state }: Classified): string {
+  if (property === 'INV-ALERT-FIRES') return 'An alert stays silent during the incident';
+  if (property === 'INV-ALERT-CLEARS') return 'An alert goes on firing after the corrected alert has cleared';
+  if (property === 'INV-NO-FALSE-ALERT') return 'An alert fires without its incident';
+  if (site === 'passes-during-outage') return `Step ${at} reports health during the outage: ${state}`;
+  if (site === 'fails-when-healthy') return `Step ${at} reports an outage of a healthy system`;
+  return 'What the operator reads off differs from the true state';
+}
+
+function futileText(found: Classified): string {
+  const { property, state, controls } = found;
+  const idle = controls.find(({ change, names }) => change === 'without steps' && names.length > 0);
+  if (property === STEP_PROPERTY) return `${failure(found)}${idle ? ', with or without the steps before it' : ''}.`;
+  if (idle === undefined) return `${property} fails before the operator takes any step.`;
+  const [withSteps, without] =
+    state === idle.state ? ['', ''] : [state, idle.state].map((text) => text && ` (${text})`);
+  return `${property} fails with the steps${withSteps}, and also without them${without}.`;
 }
 
 /** One control and its result, in a line. */

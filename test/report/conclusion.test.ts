@@ -23,6 +23,8 @@ const classed = (scenario: string, instruction: string, kind: FindingClass): Jud
 const SHOWN = {
   seed: 1,
   property: 'INV-A',
+  site: '',
+  state: '',
   at: '',
   steps: ['wipe'],
   faults: [],

@@ -3,7 +3,7 @@ import type { Classified, Control, FindingClass } from '../../plan/classified.ts
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunPlans } from './edits.ts';
-import { Experiment } from './experiment.ts';
+import { Experiment, stateOf } from './experiment.ts';
 
 /** Properties that compare what a check or an alert reports with the true state of the system. */
 export const READINGS: readonly string[] = ['INV-VERIFY', 'INV-OBS', 'INV-ALERT-FIRES', 'INV-NO-FALSE-ALERT'];
@@ -13,10 +13,10 @@ const STILL_FIRING = 'INV-ALERT-CLEARS';
 
 /** Runs the controls of a run that failed as declared. `corrected` is the plan of the safe variant, if there is one. */
 export async function classify(failed: RunResult, run: RunPlans, corrected?: RunPlan): Promise<Classified> {
-  const { plan, findings, faultsFired } = failed;
+  const { plan, findings } = failed;
   const finding = findings.find(({ property }) => property === plan.expectedFailure?.property) ?? findings[0];
   if (finding === undefined) throw new Error(`${plan.scenario} did not fail, so there is nothing to classify`);
-  const { property, args } = finding;
+  const { property, site, args } = finding;
   const experiment = new Experiment(failed, finding, run);
   const steps = await decisive(experiment, 'without steps', experiment.steps(), [
     experiment.steps('resolve'),
@@ -32,9 +32,11 @@ export async function classify(failed: RunResult, run: RunPlans, corrected?: Run
     class: classOf(property, controls),
     seed: plan.seed,
     property,
+    site,
+    state: stateOf(finding),
     at: String(args['step'] ?? ''),
     steps,
-    faults: faults.length === 0 ? [] : [...faultsFired.slice(0, 1), ...faults],
+    faults,
     guards,
     controls,
   };
@@ -67,9 +69,11 @@ async function decisive(
 export function classOf(property: string, controls: readonly Control[]): FindingClass {
   const outcome = (change: Control['change']) => controls.find((each) => each.change === change)?.outcome;
   const [steps, faults, guards] = [outcome('without steps'), outcome('without faults'), outcome('with guards')];
-  if ([steps, faults, guards].some((each) => each === undefined || each === 'unknown')) return 'unclassified';
+  if ([steps, faults, guards].includes(undefined) || guards === 'unknown') return 'unclassified';
   if (guards === 'holds') return 'product defect';
   if (READINGS.includes(property) || outcome('with corrected alerts') === 'holds') return 'misleading';
+  if (steps === 'unknown' || outcome('with corrected alerts') === 'unknown') return 'unclassified';
   if (steps === 'fails') return 'ineffective';
+  if (faults === 'unknown') return 'unclassified';
   return faults === 'holds' ? 'harmful with a second fault' : 'harmful';
 }

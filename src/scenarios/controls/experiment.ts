@@ -17,6 +17,8 @@ export const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
 /** A profile other than `intended` switches guards off, too. Controls name it like a guard. */
 const profileGuard = (profile: string): string => `profile ${profile}`;
 
+export const stateOf = ({ args }: Finding): string => String(args['pending'] ?? args['outage'] ?? '');
+
 /** The control runs of one failed run. Each changes one thing, and asks whether the same property still fails. */
 export class Experiment {
   readonly controls: Control[] = [];
@@ -64,7 +66,7 @@ export class Experiment {
     const results = await this.run(wanted.map((names) => this.planOf(change, names, corrected)));
     this.controls.push(...wanted.map((names, index) => ({ change, names, ...this.outcomeOf(results[index]!) })));
     if (lists.some((names) => names.length === 0))
-      this.controls.push({ change, names: [], outcome: 'fails', others: [] });
+      this.controls.push({ change, names: [], outcome: 'fails', state: '', others: [] });
     return lists.map((names) => this.known(change, names)!);
   }
 
@@ -91,12 +93,13 @@ export class Experiment {
     }
   }
 
-  private outcomeOf({ findings, reason, virtualUs }: RunResult): Pick<Control, 'outcome' | 'others'> {
+  private outcomeOf({ findings, reason, virtualUs }: RunResult): Pick<Control, 'outcome' | 'state' | 'others'> {
     const { property, atUs } = this.finding;
     const properties = [...new Set(findings.map((each) => each.property))];
     const others = properties.filter((each) => each !== property);
-    if (properties.includes(property)) return { outcome: 'fails', others };
+    const same = findings.find((each) => each.property === property);
+    if (same !== undefined) return { outcome: 'fails', state: stateOf(same), others };
     const isCutShort = reason === 'crashed' || reason === 'hung' || (reason === 'out-of-budget' && virtualUs <= atUs);
-    return { outcome: isCutShort ? 'unknown' : 'holds', others };
+    return { outcome: isCutShort ? 'unknown' : 'holds', state: '', others };
   }
 }

@@ -112,6 +112,8 @@ export class Evidence {
     if (FORMAL.includes(property)) return;
     const harm = await this.isHarm(property, passed);
     if (!harm && !COMPLETE.includes(variation.mistake)) return;
+    const alone = variation.alone?.(procedure);
+    if (alone !== undefined && !failsBy(await this.budget.one({ ...alone, endsOnlyAt: property }), property)) return;
     const control = variation.control?.(procedure);
     if (control !== undefined && !holdsIn(await this.budget.one({ ...control, endsOnlyAt: property }), property))
       return;

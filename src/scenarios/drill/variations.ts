@@ -20,6 +20,8 @@ export interface Variation {
   apply(plan: RunPlan): RunPlan;
   /** The same change with the step out of its reach. If that fails alike, the failure is not about this step. */
   control?(plan: RunPlan): RunPlan;
+  /** The variation without the later steps. If that does not fail, the failure is about one of those. */
+  alone?(plan: RunPlan): RunPlan;
 }
 
 /** A step of a run that passed, and which round of the drill this is: each round takes other hosts, times and faults. */
@@ -145,7 +147,7 @@ function misdirected({ step, passed, round }: Occasion): Variation[] {
 /** Changes the faults at the start of a short pause before the step. The control leaves the step out. */
 function before(
   mistake: Mistake,
-  { step }: Occasion,
+  { step, passed }: Occasion,
   how: string,
   change: (faults: readonly FaultPlan[], on: NonNullable<FaultPlan['endsOn']>) => readonly FaultPlan[],
 ): Variation {
@@ -153,7 +155,12 @@ function before(
   const on = { kind: 'on', mark: `operator:${pause.id}`, nth: 1, host: -1, delayUs: 0 } as const;
   const around = (steps: readonly OperatorStep[]) => (plan: RunPlan) =>
     unhurried({ ...replacing(step, steps)(plan), faults: change(plan.faults, on) }, pause.timeoutUs);
-  return { mistake, step, how, apply: around([pause, step]), control: around([pause, idleStep(step)]) };
+  const ids = incidentSteps(passed.plan).map(({ id }) => id);
+  const later = ids.slice(ids.indexOf(step.id) + 1);
+  const apply = around([pause, step]);
+  const alone = (plan: RunPlan): RunPlan =>
+    withSteps(apply(plan), (each) => [later.includes(each.id) ? idleStep(each, durationIn(passed, each)) : each]);
+  return { mistake, step, how, apply, control: around([pause, idleStep(step)]), alone };
 }
 
 export const ADDED_FAULT = 'added-by-drill';

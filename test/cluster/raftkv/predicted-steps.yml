@@ -156,3 +156,24 @@ raftkv-ts-write-latency-failing-disk: |2
       in:
         as_built: {fails: [INV-DUR, INV-SM], because: AMB-57}
         as_built_seekfix: {fails: [INV-DUR, INV-SM], because: AMB-57}
+raftkv-dr-complete-cluster-loss: |2
+    literal:
+      title: The joiners keep their old state, and two clusters have one name (AMB-17)
+      resolve:
+        - id: declare
+          run: declare-restore --as-of backup
+        - id: restore
+          on: node1
+          run: |
+            set -e
+            tar -xzf /backup/raftkv.tar.gz -C /var/lib/raftkv
+            rm -rf /var/lib/raftkv/raft
+            chown -R raftkv:raftkv /var/lib/raftkv
+            sudo systemctl start raftkv
+            kv-leader
+        - id: join
+          run: for node in node2 node3; do ssh $node "sudo systemctl start raftkv"; done
+      fails: {property: INV-LINEAGE, adversary: [crash, loss], seeds: every}
+      in:
+        as_built: {fails: [INV-LINEAGE, INV-DUR], because: as in intended or AMB-15}
+        as_built_seekfix: {fails: [INV-LINEAGE, INV-DUR], because: as in intended or AMB-15}
