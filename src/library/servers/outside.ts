@@ -26,7 +26,12 @@ const API = z.strictObject(
     ports: z.array(z.int().min(1).max(65_535)).optional(),
   },
   // A handler runs inside the simulation, so it cannot be a function of the test's own file.
-  { error: ({ code }) => (code === 'invalid_type' ? "expected a file that exports the handler, such as new URL('./api.ts', import.meta.url)" : undefined) },
+  {
+    error: ({ code }) =>
+      code === 'invalid_type'
+        ? "expected a file that exports the handler, such as new URL('./api.ts', import.meta.url)"
+        : undefined,
+  },
 );
 const FORM = z.object({ outside: z.record(z.string(), z.preprocess(apiOf, API)) });
 
@@ -56,13 +61,17 @@ export class OutsideHosts {
       if (api === undefined) return own;
       const { image, ...program } = own[0]!;
       const ports = [...new Set(api.ports)].filter((port) => port !== 80 && port !== 443);
-      const locate: typeof image.locate = (script, ...place) => (script === SERVE_PATH ? null : image.locate(script, ...place));
+      const locate: typeof image.locate = (script, ...place) =>
+        script === SERVE_PATH ? null : image.locate(script, ...place);
       return [
         {
           ...program,
           image: Object.assign(Object.create(image, { path: { value: SERVE_PATH } }), { locate }),
           args: [image.path, ...ports.map(String)],
-          given: [['/firedrill', 'folder'], [SERVE_PATH, readFileSync(SERVE)]],
+          given: [
+            ['/firedrill', 'folder'],
+            [SERVE_PATH, readFileSync(SERVE)],
+          ],
         },
       ];
     });

@@ -41,7 +41,12 @@ export const OUTSIDE_FAULTS: readonly OutsideFault[] = [
     instruction: () => ({ status: 500 }),
   },
   { kind: 'outside.slow-before', words: 'the request takes effect late', when: { point: BEFORE }, ...late },
-  { kind: 'outside.slow', words: 'the request takes effect, and the answer comes late', when: { point: AFTER }, ...late },
+  {
+    kind: 'outside.slow',
+    words: 'the request takes effect, and the answer comes late',
+    when: { point: AFTER },
+    ...late,
+  },
   {
     kind: 'outside.500-after',
     words: 'the request takes effect, and the API answers 500',

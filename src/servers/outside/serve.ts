@@ -11,7 +11,11 @@ type Handler = (request: Request) => Response | undefined | Promise<Response | u
 
 /** What we use of a handler of Mock Service Worker. */
 interface MswHandler {
-  run(options: { request: Request; requestId: string; resolutionContext: object }): Promise<{ response?: Response } | null>;
+  run(options: {
+    request: Request;
+    requestId: string;
+    resolutionContext: object;
+  }): Promise<{ response?: Response } | null>;
 }
 
 /** A load balancer keeps an idle connection for about a minute. */
@@ -32,7 +36,11 @@ function handlerIn(exported: unknown): Handler | undefined {
 let mswRequests = 0;
 
 async function runMsw(handlers: readonly MswHandler[], request: Request): Promise<Response | undefined> {
-  const options = { request, requestId: `${++mswRequests}`, resolutionContext: { baseUrl: new URL(request.url).origin } };
+  const options = {
+    request,
+    requestId: `${++mswRequests}`,
+    resolutionContext: { baseUrl: new URL(request.url).origin },
+  };
   for (const each of handlers) {
     const response = (await each.run(options))?.response;
     // `passthrough()` asks for the real network, which is not there.
@@ -61,7 +69,12 @@ async function relay(response: Response, outgoing: ServerResponse | null): Promi
   return Buffer.concat(chunks).toString();
 }
 
-async function serve(handler: Handler, scheme: string, incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+async function serve(
+  handler: Handler,
+  scheme: string,
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+): Promise<void> {
   const { method = 'GET', socket } = incoming;
   const from = socket.remoteAddress ?? '';
   // A request that never arrives whole has no effect.

@@ -75,18 +75,24 @@ const ALLOCATOR_IN_SCRIPT = new RegExp(
   'i',
 );
 
+/** The Lua source that a command carries, if any. */
+export function scriptIn({ name, words }: Command): string | undefined {
+  if (name === 'EVAL' || name === 'EVAL_RO') return words[1];
+  return (name === 'SCRIPT' || name === 'FUNCTION') && upper(words[1]) === 'LOAD' ? words.at(-1) : undefined;
+}
+
 /** The name of what a command does that is not simulated, or ''. */
-export function unsupportedIn({ name, words }: Command): string {
-  if (name === 'EVAL' || name === 'EVAL_RO') return unsupportedInScript(words[1]);
-  if (name === 'SCRIPT' || name === 'FUNCTION')
-    return upper(words[1]) === 'LOAD' ? unsupportedInScript(words.at(-1)) : '';
+export function unsupportedIn(command: Command): string {
+  const { name, words } = command;
+  const script = scriptIn(command);
+  if (script !== undefined) return unsupportedInScript(script);
   if (name === 'MEMORY') return ALLOCATOR_REPORT.test(upper(words[1])) ? `MEMORY ${upper(words[1])}` : '';
   if (name !== 'CONFIG' || upper(words[1]) !== 'SET') return '';
   const fixed = words.find((word, at) => at >= 2 && at % 2 === 0 && FIXED_SETTINGS.test(word));
   return fixed === undefined ? '' : `CONFIG SET ${fixed}`;
 }
 
-function unsupportedInScript(source = ''): string {
+function unsupportedInScript(source: string): string {
   const found = ALLOCATOR_IN_SCRIPT.exec(source);
   if (found === null) return '';
   return `${found[1] ? 'INFO memory' : `MEMORY ${upper(found[3])}`} inside a script`;

@@ -10,6 +10,7 @@ import {
   classOf,
   isReplicaRequest,
   needsTimers,
+  scriptIn,
   setsPasswords,
   TIMED_SETTINGS,
   unsupportedIn,
@@ -22,7 +23,7 @@ import type { RealRedis } from './real.ts';
 import { KIND, type LinkRecord } from './records.ts';
 import { decode, ErrorReply, encode, endOfReply, INCOMPLETE, type Reply, toBytes } from './resp.ts';
 import { showAnswer, showLoss, showMessage, showWaiting } from './trace.ts';
-import { commandText } from './words.ts';
+import { commandText, unfinishedText } from './words.ts';
 
 /** The number of firedrill's own connection, far from those of clients. */
 const OWN = 2_000_000_000;
@@ -47,6 +48,8 @@ export class Front {
   private readonly state: RunState;
   private readonly real: RealRedis;
   private readonly alarm: Alarm;
+  /** The scripts that clients have sent, to name one that never ends. */
+  private readonly scripts = new Set<string>();
   private checksPasswords = false;
   private isRestarting = false;
   /** What the server has reported to clients while it answered firedrill's own connection. */
@@ -190,7 +193,7 @@ export class Front {
     }
     if (passed !== '') {
       this.real.queue(KIND.DATA, id, passed);
-      this.run(() => conversation.unanswered.slice(0, 5).map(commandText).join('; ') || 'replication', true);
+      this.run(() => unfinishedText(conversation.unanswered, this.scripts), true);
     }
     if (lost === undefined || !this.connections.has(id)) return;
     showLoss(host, connection, lost[0]);
@@ -202,6 +205,8 @@ export class Front {
   private admit(connection: Connection, command: Command): string | null {
     connection.conversation.expect(command);
     connection.last = command;
+    const script = scriptIn(command);
+    if (script !== undefined) this.scripts.add(script);
     connection.isReplica ||= isReplicaRequest(command.name);
     this.alarm.isExact ||= needsTimers(command);
     this.checksPasswords ||= setsPasswords(command);

@@ -8,6 +8,10 @@ import { decode, ErrorReply, fromBytes, type Reply } from './resp.ts';
 const WORD_LENGTH_MAX = 48;
 const COMMAND_LENGTH_MAX = 100;
 const REPLY_LENGTH_MAX = 80;
+const SCRIPT_LENGTH_MAX = 2_000;
+const UNFINISHED_MAX = 5;
+
+const shaOf = (source: string): string => hash('sha1', Buffer.from(source, 'latin1'));
 
 /** Every client sends these when it connects. They are shown only when they fail. */
 export function isGreeting({ name, words }: Command): boolean {
@@ -26,6 +30,20 @@ export function commandText({ name, words }: Command): string {
   return joined([wordText(name, false), ...rest], ' ', COMMAND_LENGTH_MAX);
 }
 
+/** Commands that the server has not finished, for an error. A script is given with its text, which is among `scripts`. */
+export function unfinishedText(commands: readonly Command[], scripts: ReadonlySet<string>): string {
+  const texts = commands.slice(0, UNFINISHED_MAX).map((command) => {
+    const { name, words } = command;
+    const isNamed = (source: string): boolean => source === words[1] || shaOf(source) === words[1]?.toLowerCase();
+    const source = name.startsWith('EVAL') ? [...scripts].find(isNamed) : undefined;
+    const text = commandText(command);
+    return source === undefined || text.includes(source)
+      ? text
+      : `${text}, whose script is:\n${fromBytes(source.slice(0, SCRIPT_LENGTH_MAX))}\n`;
+  });
+  return texts.join('; ') || 'replication';
+}
+
 /** `reply` is complete RESP. */
 export function replyText(reply: string): string {
   const value = decode(reply);
@@ -41,7 +59,7 @@ function valueText(value: Reply): string {
 /** A long script is named as EVALSHA will name it. */
 function scriptText(source: string): string {
   if (source.length <= WORD_LENGTH_MAX) return wordText(source, true);
-  return `(script ${hash('sha1', Buffer.from(source, 'latin1')).slice(0, 8)})`;
+  return `(script ${shaOf(source).slice(0, 8)})`;
 }
 
 export function wordText(bytes: string, isQuoted: boolean): string {

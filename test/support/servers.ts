@@ -1,0 +1,17 @@
+import { beforeEach } from 'vitest';
+import { findBinary, type Wanted } from '../../src/servers/binaries.ts';
+
+/** Skips the file's tests, with the reason, where a real server cannot run. `.ci/run` sets the variable that makes them fail instead. */
+export function skipWithout(server: Wanted): void {
+  let reason = process.platform === 'linux' ? '' : `${server.title} is simulated only on Linux`;
+  try {
+    findBinary(server);
+    findBinary({ ...server, title: 'A C compiler', names: ['cc', 'gcc', 'clang'], variable: 'FIREDRILL_CC' });
+  } catch (error) {
+    reason ||= Object(error).problem;
+  }
+  beforeEach(({ skip }) => {
+    if (reason !== '' && process.env['FIREDRILL_NEEDS_SERVERS']) throw new Error(reason);
+    skip(reason !== '', reason);
+  });
+}
