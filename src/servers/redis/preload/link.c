@@ -73,14 +73,6 @@ static void set_loading(bool is_loading) {
   else stop(1);
 }
 
-/* The clocks are two doubles. The monotonic one may be ahead already, because the server has slept. */
-static void set_clocks(const char *data) {
-  double clocks[2];
-  memcpy(clocks, data, sizeof clocks);
-  wall_us = (int64_t)clocks[0];
-  if (clocks[1] > monotonic_us) monotonic_us = (int64_t)clocks[1];
-}
-
 void await_order(int timeout_ms) {
   report(IDLE, timeout_ms, NULL, 0);
   send_report();

@@ -15,7 +15,9 @@ extern long __sysconf(int name);
 /* This is above Linux's largest process id, so it can never be taken for a real process. */
 #define SERVER_PID 5000000
 
-int64_t wall_us, monotonic_us;
+int64_t monotonic_us;
+/* The monotonic clock is ahead of the simulator's by what the server has slept. */
+static int64_t wall_us, slept_us;
 bool is_disk_full, is_child;
 static uint64_t random_state;
 /* The append-only file that was opened last, which is the one that the server writes to. */
@@ -24,6 +26,13 @@ static int aof_fd = -1;
 void machine_starts(uint32_t seed) {
   random_state = seed;
   if (chdir("data") != 0) _exit(1);
+}
+
+void set_clocks(const char *data) {
+  double clocks[2];
+  memcpy(clocks, data, sizeof clocks);
+  wall_us = (int64_t)clocks[0];
+  monotonic_us = (int64_t)clocks[1] + slept_us;
 }
 
 static uint64_t read_monotonic_us(void) { return monotonic_us; }
@@ -57,10 +66,14 @@ time_t time(time_t *now) {
 
 clock_t clock(void) { return 0; }
 
-/* Sleeping takes no real time. The next order sets the wall clock right again. */
+/*
+ * Valkey sleeps at its start to measure the processor. That takes no real time, and the next order sets the wall clock
+ * right again. Valkey reads the wall clock only once in a monotonic millisecond, so a further one passes until then.
+ */
 int usleep(useconds_t us) {
   wall_us += us;
   monotonic_us += us;
+  slept_us += us + 1000;
   return 0;
 }
 

@@ -57,8 +57,10 @@ void socket_ends(int32_t id);
 bool is_socket(int fd);
 
 /* machine.c */
-extern int64_t wall_us, monotonic_us;
+extern int64_t monotonic_us;
 extern bool is_disk_full, is_child;
+/* `data` is two doubles: the wall clock and the monotonic clock in microseconds. */
+void set_clocks(const char *data);
 void machine_starts(uint32_t seed);
 ssize_t write_file(int fd, const void *data, size_t length);
 void file_closes(int fd);
