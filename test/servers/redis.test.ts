@@ -78,6 +78,7 @@ describe('the faults of Redis', () => {
   it.each([
     ['redis.readonly', 'READONLY'],
     ['redis.loading', 'LOADING'],
+    ['redis.down', 'lost'],
   ] as const)('%s makes it answer %s for a while', async (fault, error) => {
     const { replies, kept } = await counted({}, at(fault));
     expect(replies.filter((reply) => reply.startsWith(error))).toHaveLength(10);

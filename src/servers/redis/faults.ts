@@ -32,6 +32,11 @@ export function faultsOf(settings: Settings, hasReplica: boolean): ServerFault[]
       ...ENDING,
     },
     {
+      kind: 'redis.down',
+      words: 'the server is killed, and connections are refused until it starts again',
+      when: 'lasting',
+    },
+    {
       kind: 'redis.evict',
       words: 'keys are evicted, as if memory were short',
       when: 'instant',

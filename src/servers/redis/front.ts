@@ -1,4 +1,4 @@
-import type { StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { Closable, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { MS } from '../../sim/time.ts';
@@ -51,7 +51,7 @@ export class Front {
   /** The scripts that clients have sent, to name one that never ends. */
   private readonly scripts = new Set<string>();
   private checksPasswords = false;
-  private isRestarting = false;
+  private listener: Closable | null = null;
   /** What the server has reported to clients while it answered firedrill's own connection. */
   private undelivered: LinkRecord[] = [];
 
@@ -60,7 +60,17 @@ export class Front {
     this.state = state;
     this.real = state.real;
     this.alarm = new Alarm(host, state.settings, () => this.run());
-    host.listen(state.settings.port, (end) => this.accept(end));
+  }
+
+  get isListening(): boolean {
+    return this.listener !== null;
+  }
+
+  /** Takes connections, unless the server is to stay down. A replica also starts at once, because it has work of its own. */
+  listen(): void {
+    if (this.host.inForce('redis.down')) return;
+    this.listener ??= this.host.listen(this.state.settings.port, (end) => this.accept(end));
+    if (this.state.settings.replicaOf !== undefined) this.boot();
   }
 
   /** Starts the real server unless it runs. This waits for the first client, because many restarts never get one. */
@@ -68,7 +78,6 @@ export class Front {
     if (this.real.isUp) return;
     const { config, replicaOf, persist } = this.state.settings;
     if (persist === 'none' && !('save' in config) && !keepsSnapshot) this.real.data.dropSnapshot();
-    this.isRestarting = false;
     this.checksPasswords = 'requirepass' in config || 'user' in config;
     this.alarm.isExact = replicaOf !== undefined || Object.keys(config).some((name) => TIMED_SETTINGS.test(name));
     const report = this.real.start(this.host.random(), this.host);
@@ -77,10 +86,12 @@ export class Front {
     this.onBoot();
   }
 
-  /** Kills the real server. Its clients' connections are reset. */
+  /** Kills the real server. Its clients' connections are reset, and new ones are refused until `listen`. */
   kill(): void {
     this.real.kill();
     this.alarm.cancel();
+    this.listener?.close();
+    this.listener = null;
     this.undelivered = [];
     for (const { end } of this.connections.values()) end.reset();
     this.connections.clear();
@@ -129,12 +140,9 @@ export class Front {
   private accept(end: StreamEnd): StreamEvents {
     const connection = new Connection(++this.state.sessions, end);
     const onOpen = (): void => {
-      if (this.isRestarting) end.reset();
-      else {
-        this.boot();
-        this.connections.set(connection.id, connection);
-        this.real.queue(KIND.OPEN, connection.id, `${end.remote.address} ${end.remote.port}`);
-      }
+      this.boot();
+      this.connections.set(connection.id, connection);
+      this.real.queue(KIND.OPEN, connection.id, `${end.remote.address} ${end.remote.port}`);
     };
     return this.eventsOf(() => connection, onOpen);
   }
@@ -274,8 +282,7 @@ export class Front {
     this.host.note(`exits with ${code}${code === 0 ? '' : `: ${this.real.lastWords().split('\n').at(-1)}`}`, '');
     for (const connection of this.connections.values()) connection.close();
     this.connections.clear();
-    this.alarm.cancel();
-    this.isRestarting = true;
-    this.host.after(RESTART_US, () => this.boot());
+    this.kill();
+    this.host.after(RESTART_US, () => this.listen());
   }
 }

@@ -31,7 +31,7 @@ export class RedisProcess implements ServerProcess {
       if (['redis.loading', 'redis.readonly', 'redis.disk-full'].some((kind) => host.inForce(kind)))
         this.followFaults();
     };
-    if (state.settings.replicaOf !== undefined) this.front.boot();
+    this.front.listen();
   }
 
   stop(cause: StopCause | 'end-of-run'): void {
@@ -49,7 +49,10 @@ export class RedisProcess implements ServerProcess {
 
   inject(kind: string, params: FaultParams): boolean {
     if (kind === 'redis.replica-lag' || kind === 'redis.failover') return this.successor() !== undefined;
-    if (kind === 'redis.loading') this.front.kill();
+    if (!this.front.isListening) return false;
+    if (kind === 'redis.down' || kind === 'redis.loading') this.front.kill();
+    if (kind === 'redis.down') return true;
+    this.front.listen();
     this.front.boot();
     if (kind === 'redis.evict') return this.evict(Number(params['keys'] ?? 1));
     this.followFaults();
@@ -58,6 +61,7 @@ export class RedisProcess implements ServerProcess {
 
   heal(kind: string): void {
     if (kind === 'redis.failover') this.failOver();
+    this.front.listen();
     this.front.feedReplicas();
     if (this.state.real.isUp) this.followFaults();
   }
@@ -155,7 +159,7 @@ export class RedisProcess implements ServerProcess {
    * the same when the primary's host restarts with the replica's data, which is what happens here.
    */
   private failOver(): void {
-    const successor = this.successor();
+    const successor = this.front.isListening ? this.successor() : undefined;
     if (successor === undefined || successor.front.ask(['SAVE'])[0] !== 'OK') {
       this.host.note('stays the primary, because no replica is ready to take over', '');
       return;
