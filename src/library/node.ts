@@ -3,6 +3,7 @@ import type { DefinedSystem } from './definition.ts';
 import type { SystemDefinition } from './programs/definition.ts';
 
 export type { Operation, SequentialModel } from '../histories/sequential-model.ts';
+export type { OutsideRequest } from '../servers/outside/protocol.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from './check.ts';
 export {
   type DefinedSystem,
@@ -18,7 +19,7 @@ export {
 } from './definition.ts';
 export { explore, replay } from './explore.ts';
 export { always, operation, sometimes } from './probes.ts';
-export type { Entry, Program, SystemDefinition, SystemOutcome } from './programs/definition.ts';
+export type { Entry, OutsideApi, Program, SystemDefinition, SystemOutcome } from './programs/definition.ts';
 export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
 export { type RedisOptions, redis } from './servers/redis.ts';
 

@@ -39,6 +39,8 @@ export abstract class Course implements Subject, Judging {
   judging: Promise<void> | undefined;
   protected readonly view: View;
   protected readonly engine: Engine;
+  /** The last restart is under way, and it is to lose nothing that was written. */
+  protected keepsUnsynced = false;
   private readonly definition: Definition<unknown>;
   private readonly clients: readonly number[];
   private readonly marks = new Map<string, { mark: string; host: number; count: number }>();
@@ -168,6 +170,7 @@ export abstract class Course implements Subject, Judging {
     const losesPower = (this.definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
     const text = `at the end all services ${losesPower ? 'lose power' : 'are killed'} and start again`;
     if (world.trace.recording) world.trace.record(world.nowUs, RECORD.operator, -1, 0, 0, 0, text);
+    this.keepsUnsynced = !losesPower;
     for (const machine of this.servers.map((host) => this.machine(host))) {
       if (!losesPower) machine.disk.syncAll();
       machine.powerLoss('epilogue', 'mix');

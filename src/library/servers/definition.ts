@@ -1,3 +1,6 @@
+import { UserError } from '../../plan/user-error.ts';
+import type { OutsideRequest } from '../../servers/outside/protocol.ts';
+import type { OutsideRun } from '../../servers/outside/run.ts';
 import type { Server } from '../../servers/server.ts';
 
 /** A real server as an entry of `services`: what `postgres()` and `redis()` return. */
@@ -20,4 +23,20 @@ export interface Queries {
   /** Runs a command on a `redis()` host and returns its reply. */
   // biome-ignore lint/suspicious/noExplicitAny: only the caller knows the reply
   command<Reply = any>(host: string, ...words: readonly (string | number)[]): Reply;
+}
+
+/** What `atEnd` can ask the outside APIs. */
+export interface OutsideQueries {
+  /** The requests that have reached the handler of an `outside` host, whether or not their answers arrived. */
+  requests(host: string): readonly OutsideRequest[];
+}
+
+export function requestsTo(name: string, outside: ReadonlyMap<number, OutsideRun>): readonly OutsideRequest[] {
+  const runs = [...outside.values()];
+  const found = runs.find(({ machine }) => machine.name === name);
+  if (found !== undefined) return found.requests;
+  throw new UserError(
+    `requests(): ${name} is no outside host`,
+    runs.length === 0 ? 'add it under `outside`' : `name one of ${runs.map(({ machine }) => machine.name).join(', ')}`,
+  );
 }

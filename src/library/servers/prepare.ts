@@ -37,8 +37,9 @@ export function withServers(
   definition: Definition<unknown>,
   servers: readonly PlacedServer[],
   first: { readonly calm: Calm; readonly passages: readonly Passage[] },
+  outside: readonly Suffering[] = [],
 ): System {
-  const hosts: readonly Suffering[] = servers;
+  const hosts: readonly Suffering[] = [...servers, ...outside];
   checkFaults(definition, hosts);
   if (hosts.length === 0) return system;
   for (const { server } of servers) server.afterFirstRun?.();

@@ -15,8 +15,8 @@ const BODY_SHOWN_MAX = 60;
 export class OutsideRun {
   /** In the order in which the handler was called. */
   readonly requests: Entry[] = [];
+  readonly machine: Machine;
   private readonly world: World;
-  private readonly machine: Machine;
   private readonly faults: ServerFaults;
   private readonly abandon: (error: UserError) => void;
   private readonly arrived: Entry[] = [];

@@ -23,8 +23,6 @@ export class Connection {
   transaction: { readonly sinceUs: number; readonly site: string } | null = null;
   /** The first bytes, for as long as they may be the beginning of TLS. */
   private opening: string | null;
-  private unsent: Uint8Array[] = [];
-  private isClosing = false;
 
   constructor(id: number, end: StreamEnd) {
     this.id = id;
@@ -46,28 +44,8 @@ export class Connection {
     return text.slice(lineEnd + 1);
   }
 
+  /** The kernel takes all bytes of a server, however full its buffer is. */
   send(bytes: string): void {
-    if (bytes === '') return;
-    this.unsent.push(Buffer.from(bytes, 'latin1'));
-    if (this.unsent.length === 1) this.flush();
-  }
-
-  /** Closes the connection when everything has been sent. */
-  close(): void {
-    this.isClosing = true;
-    this.flush();
-  }
-
-  flush(): void {
-    for (let [bytes] = this.unsent; bytes !== undefined; [bytes] = this.unsent) {
-      const result: unknown = this.end.write(bytes);
-      const taken = typeof result === 'number' ? result : bytes.length;
-      if (taken < bytes.length) {
-        this.unsent[0] = bytes.subarray(taken);
-        return;
-      }
-      this.unsent.shift();
-    }
-    if (this.isClosing) this.end.close();
+    if (bytes !== '') this.end.write(Buffer.from(bytes, 'latin1'));
   }
 }

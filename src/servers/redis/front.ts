@@ -175,8 +175,8 @@ export class Front {
     };
     return {
       onOpen,
-      onData: (bytes: Uint8Array, site = '') => this.receive(connection(), bytes, site),
-      onDrain: () => connection().flush(),
+      onData: (bytes, site) => this.receive(connection(), bytes, site),
+      onDrain() {},
       onEnd,
       onError: onEnd,
     };
@@ -233,7 +233,7 @@ export class Front {
     // The server's order of connections can depend on their addresses in memory.
     const cut = [...output].sort(([left], [right]) => left - right).filter(([id, text]) => !this.reply(id, text));
     for (const id of closed) {
-      this.connections.get(id)?.close();
+      this.connections.get(id)?.end.close();
       this.connections.delete(id);
     }
     if (this.host.isRecording) for (const connection of this.connections.values()) showWaiting(this.host, connection);
@@ -266,7 +266,7 @@ export class Front {
   }
 
   private cut(connection: Connection, { params }: FaultPlan): void {
-    if (params['by'] === 'close') connection.close();
+    if (params['by'] === 'close') connection.end.close();
     else connection.end.reset();
     this.connections.delete(connection.id);
     this.real.queue(KIND.CLOSE, connection.id);
@@ -280,7 +280,7 @@ export class Front {
         'try another version of the server, and report the seed to firedrill',
       );
     this.host.note(`exits with ${code}${code === 0 ? '' : `: ${this.real.lastWords().split('\n').at(-1)}`}`, '');
-    for (const connection of this.connections.values()) connection.close();
+    for (const connection of this.connections.values()) connection.end.close();
     this.connections.clear();
     this.kill();
     this.host.after(RESTART_US, () => this.listen());
