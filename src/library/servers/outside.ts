@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { z } from 'zod';
+import type { Image } from '../../node/realm/image.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ServerFaults } from '../../servers/faults.ts';
 import { OUTSIDE_FAULTS } from '../../servers/outside/faults.ts';
 import { OutsideRun } from '../../servers/outside/run.ts';
 import type { World } from '../../sim/world.ts';
-import type { Compiled } from '../programs/course.ts';
 import type { OutsideApi, SystemDefinition } from '../programs/definition.ts';
 import { partsOf } from '../run/course.ts';
 import { checkForm } from '../run/form.ts';
@@ -55,11 +55,12 @@ export class OutsideHosts {
   }
 
   /** The programs of all hosts. An outside host runs firedrill's server, which imports the user's file. */
-  served(programs: readonly (readonly Compiled[])[]): (readonly Compiled[])[] {
+  served<Compiled extends { readonly image: Image }>(programs: readonly Compiled[][]): Compiled[][] {
     return programs.map((own, host) => {
       const api = this.apis.get(this.hosts.find((each) => each.host === host)?.name ?? '');
       if (api === undefined) return own;
-      const { image, ...program } = own[0]!;
+      const program = own[0]!;
+      const { image } = program;
       const ports = [...new Set(api.ports)].filter((port) => port !== 80 && port !== 443);
       const locate: typeof image.locate = (script, ...place) =>
         script === SERVE_PATH ? null : image.locate(script, ...place);
