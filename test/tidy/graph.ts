@@ -73,6 +73,7 @@ const BEGINS = [
   'src/node/guest/runtime/for-streams.ts',
   'src/library/bench/server.ts',
   'src/library/bench/client.ts',
+  'src/servers/outside/serve.ts',
 ];
 
 export function deadFiles(paths: readonly string[], imports: readonly Import[]): Finding[] {
