@@ -8,5 +8,6 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-GATES-MET': 'an acknowledgement, update or escalation came later than its deadline, or not at all',
   'INV-NO-EXCEPTION': 'a process ended by an exception that it did not catch',
   'INV-ALWAYS': 'a fact that must always hold does not',
+  'INV-CHECK': 'a built-in check found that a service does not recover after the faults have ended',
   'INV-AT-END': 'the check at the end of the run found something wrong',
 };

@@ -5,6 +5,7 @@ import type { SystemDefinition } from './programs/definition.ts';
 export type { Operation, SequentialModel } from '../histories/sequential-model.ts';
 export type { OutsideRequest } from '../servers/outside/protocol.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from './check.ts';
+export type { Checks, ClientRequest } from './checks/definition.ts';
 export {
   type DefinedSystem,
   type Definition,

@@ -51,6 +51,8 @@ ${services.map((line) => `    ${line}`).join('\n')}
   clients: {
     client: { entry: ${file(CLIENT)}, env: { BASE_URL: 'http://api:${port}' } },
   },
+  // These checks need no invariant; docs/checks.md of firedrill explains them. Add your own as atEnd.
+  checks: true,
 });
 `;
 }

@@ -51,7 +51,7 @@ export class Exposure {
     if (typeof span?.startUs !== 'number')
       throw new UserError(
         'touched() got neither a host nor a request',
-        'pass a name, or an entry of `history` or `requests`',
+        'pass a name, or an entry of `history` or `clientRequests`',
       );
     return this.hits.some(
       ({ hosts, startUs, endUs }) =>

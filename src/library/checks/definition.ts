@@ -1,0 +1,34 @@
+/**
+ * Checks that need no invariant. They look at the system after the faults have ended, before its last restart. All are
+ * on unless set to false. Each makes an assumption, which its failure repeats.
+ */
+export interface Checks {
+  /** A service answers each HTTP request for which a client waits. Assumes that no request rightly takes `waitMs`. */
+  readonly requestsAnswered?: boolean;
+  /** A request that succeeds without faults succeeds again. Assumes that a status from 500 on means failure. */
+  readonly requestsRecover?: boolean;
+  /** No transaction or lock stays open at a `postgres()` or `redis()` host. Assumes that none rightly idles for `waitMs`. */
+  readonly transactionsEnd?: boolean;
+  /** A service's connections stop growing. Assumes that requests which come one after the other need no more and more. */
+  readonly connectionsBounded?: boolean;
+  /** How long the system gets to recover, in virtual time: 90,000, or eight times `faultMsMax` if that is more. */
+  readonly waitMs?: number;
+  /**
+   * Whether the checks may send a client's POST, PUT, PATCH and DELETE again, as they do with GET. That changes what
+   * `atEnd` and auditors see, so it is on only for a system without them, unless given.
+   */
+  readonly repeatWrites?: boolean;
+}
+
+/** An HTTP request of a client to a service. Times are true time, as `nowUs`. */
+export interface ClientRequest {
+  readonly client: string;
+  readonly service: string;
+  readonly method: string;
+  readonly path: string;
+  /** The status that the service sent, whether or not it arrived; null if it sent none. */
+  readonly status: number | null;
+  readonly startUs: number;
+  /** When the client had the beginning of the answer or gave up; null if neither happened. */
+  readonly endUs: number | null;
+}

@@ -1,0 +1,56 @@
+import { z } from 'zod';
+import type { Packet } from '../../node/kernel/packet.ts';
+import type { World } from '../../sim/world.ts';
+import type { SystemDefinition } from '../programs/definition.ts';
+import { Baseline, BuiltInChecks, type Checked } from './checks.ts';
+import { Exchanges } from './exchanges.ts';
+
+const flag = z.boolean().optional();
+
+/** The form of `checks`. A union would not say which key is wrong. */
+export const CHECKS = z.preprocess(
+  (value) => (typeof value === 'boolean' ? {} : value),
+  z.strictObject({
+    requestsAnswered: flag,
+    requestsRecover: flag,
+    transactionsEnd: flag,
+    connectionsBounded: flag,
+    repeatWrites: flag,
+    waitMs: z.int().min(1_000).max(1_000_000_000).optional(),
+  }),
+);
+
+/** By what all runs of one prepared system share. */
+const baselines = new WeakMap<object, Baseline>();
+
+export interface Watch {
+  /** Undefined where nobody would read them. */
+  readonly exchanges: Exchanges | undefined;
+  readonly checks: BuiltInChecks | undefined;
+}
+
+/** Begins to read the clients' requests, and sets up the built-in checks of a run. The first run of a system has no faults. */
+export function watch(
+  run: Omit<Checked, 'exchanges'>,
+  definition: SystemDefinition,
+  system: object,
+  world: World,
+): Watch {
+  if (!definition.checks && definition.atEnd === undefined) return { exchanges: undefined, checks: undefined };
+  const exchanges = new Exchanges(world, run.services.length);
+  const before = world.network.tap;
+  world.network.tap = {
+    onSend(from, to, packet) {
+      exchanges.onSend(from, to, packet as Packet);
+      before?.onSend(from, to, packet);
+    },
+    onDeliver(from, to, packet) {
+      exchanges.onDeliver(from, to, packet as Packet);
+      before?.onDeliver(from, to, packet);
+    },
+  };
+  if (!definition.checks) return { exchanges, checks: undefined };
+  const isFirst = !baselines.has(system);
+  if (isFirst) baselines.set(system, new Baseline());
+  return { exchanges, checks: new BuiltInChecks({ ...run, exchanges }, definition, baselines.get(system)!, isFirst) };
+}
