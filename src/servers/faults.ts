@@ -59,6 +59,10 @@ export class ServerFaults {
     ofRun.set(world, this);
   }
 
+  get isOver(): boolean {
+    return this.nemesis().hasStopped;
+  }
+
   /** See `ServerHost.pass`. */
   pass(host: number, point: string, what: string, peer: number): FaultPlan | undefined {
     const mark = markOf({ point, what });

@@ -153,6 +153,10 @@ class Host implements ServerHost, Owner {
     return this.faults.inForce(this.machine.id, kind);
   }
 
+  get isHealed(): boolean {
+    return this.faults.isOver;
+  }
+
   unsupported(what: string, site: string, remedy?: string): void {
     this.kernel.around.refused(this.machine.id, what, site || this.name, remedy);
   }

@@ -115,6 +115,8 @@ export interface ServerHost {
   pass(point: string, what: string, end?: StreamEnd): FaultPlan | undefined;
   /** The parameters of a lasting fault while it is in force, also after a restart of the host. */
   inForce(kind: string): FaultParams | undefined;
+  /** Whether the faults are over, so that a stop of the host is the last restart of all services. */
+  readonly isHealed: boolean;
   /** Ends the run without a verdict, because `what` is not simulated. */
   unsupported(what: string, site: string, remedy?: string): void;
 }

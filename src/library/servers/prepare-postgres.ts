@@ -1,0 +1,72 @@
+import { z } from 'zod';
+import { START_WALL_MS } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { Cluster } from '../../servers/postgres/cluster.ts';
+import { install } from '../../servers/postgres/install.ts';
+import { scriptsOf } from '../../servers/postgres/scripts.ts';
+import { Postgres } from '../../servers/postgres/server.ts';
+import type { Server } from '../../servers/server.ts';
+import type { Entry, Program } from '../programs/definition.ts';
+import { preparePrograms } from '../programs/prepare.ts';
+import { checkForm } from '../run/form.ts';
+import { runOn } from '../run/system.ts';
+import type { PostgresOptions, SqlSource } from './postgres.ts';
+
+const SOURCE = z.union([z.string(), z.instanceof(URL)]);
+const MIGRATE = z.union([SOURCE, z.looseObject({ entry: SOURCE })], 'expected a file, or { entry, args, env }');
+const FORM = z
+  .strictObject({
+    setup: z.union(
+      [SOURCE, z.array(SOURCE), z.strictObject({ migrate: MIGRATE })],
+      'expected SQL, the URL of a file or folder, a list of these, or { migrate }',
+    ),
+    migrate: MIGRATE,
+    settings: z.record(z.string().regex(/^[\w.]+$/), z.union([z.string(), z.number(), z.boolean()])),
+    port: z.int().min(1).max(65_535),
+    bin: z.string(),
+    engine: z.enum(['server', 'pglite']),
+  })
+  .partial();
+/** Of a failed migration's output, so many last lines are shown. */
+const LOG_LINES = 15;
+
+export async function preparePostgres(host: string, options: PostgresOptions): Promise<Server> {
+  checkForm('postgres', FORM, options);
+  const { setup = [], settings = {}, port = 5_432 } = options;
+  const isProgram = typeof setup === 'object' && 'migrate' in setup;
+  if (isProgram && options.migrate !== undefined) throw new UserError('postgres: migrate is given twice', 'keep one');
+  const migrate = isProgram ? setup.migrate : options.migrate;
+  const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
+  const installed = install(options.bin, settings);
+  try {
+    const configuration = { version: installed.version, port, startUnixMs: START_WALL_MS, options: settings };
+    const server = new Postgres(new Cluster(installed), configuration, scripts);
+    if (migrate !== undefined) await server.migrate(() => runMigration(host, server, migrate));
+    return server;
+  } catch (error) {
+    installed.daemon.stop();
+    throw error;
+  }
+}
+
+/** Preparing a system runs it once without faults. Here that run is the migration. Returns the digest of its code and trace. */
+async function runMigration(host: string, server: Server, program: Entry | Program): Promise<string> {
+  const client = `${host}-migration`;
+  let hasEnded = false;
+  const system = await preparePrograms('migration', {
+    services: { [host]: { server: 'postgres', prepare: async () => server } },
+    clients: { [client]: program },
+    faults: [],
+    atEnd() {
+      hasEnded = true;
+    },
+  });
+  if (hasEnded) return system.digest ?? '';
+  const { result, course } = await runOn(system, system.draw(0), { recording: false });
+  const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
+  const lines = course.evidence.logs(course.evidence.machine(client).id).slice(-LOG_LINES);
+  throw new UserError(
+    [`postgres: the migration of ${host} fails: ${[site, ...Object.values(args)].join(', ')}`, ...lines].join('\n  '),
+    `correct it; it reaches the database as postgres://postgres@${host}/postgres, and must end by itself`,
+  );
+}

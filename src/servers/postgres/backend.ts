@@ -1,0 +1,107 @@
+import type { Link } from '../daemon.ts';
+import { NO_BYTES } from './wire.ts';
+
+/** The simulator's end of lock-step. src/servers/postgres/preload/preload.h has the layout of orders and reports. */
+
+export const SIGNAL = { interrupt: 2, terminate: 15 } as const;
+
+const ORDER_BYTES = 64;
+const REPORT_BYTES = 32;
+const FLAG = { isClientGone: 1, freeze: 2, namesBlockers: 4 } as const;
+const REASONS = ['reads', 'waits', 'commits', 'exits', 'unsupported'] as const;
+const WORD = 2 ** 32;
+
+export interface Clock {
+  readonly wallUs: number;
+  readonly monotonicUs: number;
+}
+
+/** Lets a backend run until it would read from its client, wait or commit. */
+export interface Order extends Clock {
+  readonly input?: Buffer;
+  /** A bit for each signal. */
+  readonly signals?: number;
+  readonly isClientGone?: boolean;
+  readonly namesBlockers?: boolean;
+  readonly stallUs?: number;
+  readonly flushLsn?: number;
+}
+
+export interface Report {
+  readonly reason: (typeof REASONS)[number];
+  /** When it wants to run again without being woken, on the monotonic clock. */
+  readonly dueUs: number;
+  /** For the client. With the reason `unsupported`, what the statement has tried to do. */
+  readonly output: Buffer;
+  readonly signals: readonly (readonly [pid: number, signal: number])[];
+  /** The pids of those who hold the lock that it waits for, if the order has asked. */
+  readonly blockers: readonly number[];
+  /** The end of a commit that is not on disk yet, or 0. */
+  readonly unflushedLsn: number;
+}
+
+/** What a backend is told when it is forked. */
+export interface Identity {
+  readonly pid: number;
+  readonly seed: number;
+  readonly startedWallUs: number;
+}
+
+export interface Backend {
+  /** `doing` names the statement, for the case that it never ends. */
+  turn(order: Order, doing: () => string): Report;
+}
+
+export function freezeOrder(): Buffer {
+  const bytes = Buffer.alloc(ORDER_BYTES);
+  bytes.writeUInt32LE(FLAG.freeze, 52);
+  return bytes;
+}
+
+export function exchange(link: Link, identity: Identity, order: Order, doing: () => string): Report {
+  link.write(encode(identity, order));
+  const parts: Buffer[] = [];
+  let head = NO_BYTES;
+  for (let length = 0; head.length < REPORT_BYTES || length < lengthOf(head); length += parts.at(-1)!.length) {
+    parts.push(Buffer.from(link.read(doing)));
+    if (head.length < REPORT_BYTES) head = joined(parts);
+  }
+  return decode(joined(parts));
+}
+
+const joined = (parts: readonly Buffer[]): Buffer => (parts.length === 1 ? parts[0]! : Buffer.concat(parts));
+
+function lengthOf(head: Buffer): number {
+  return REPORT_BYTES + head.readUInt32LE(20) + 8 * head.readUInt32LE(24) + 4 * head.readUInt32LE(28);
+}
+
+function encode({ pid, seed, startedWallUs }: Identity, order: Order): Buffer {
+  const { wallUs, monotonicUs, input = NO_BYTES, signals = 0, stallUs = 0, flushLsn = 0 } = order;
+  const flags = (order.isClientGone ? FLAG.isClientGone : 0) | (order.namesBlockers ? FLAG.namesBlockers : 0);
+  const bytes = Buffer.allocUnsafe(ORDER_BYTES + input.length);
+  let at = 0;
+  for (const long of [wallUs, monotonicUs, startedWallUs, flushLsn, stallUs])
+    at = bytes.writeInt32LE(Math.floor(long / WORD), bytes.writeUInt32LE(long >>> 0, at));
+  for (const word of [pid, seed, signals, flags, input.length, 0]) at = bytes.writeUInt32LE(word >>> 0, at);
+  input.copy(bytes, at);
+  return bytes;
+}
+
+function decode(bytes: Buffer): Report {
+  const longAt = (at: number): number => bytes.readInt32LE(at + 4) * WORD + bytes.readUInt32LE(at);
+  const end = REPORT_BYTES + bytes.readUInt32LE(20);
+  const signals: [number, number][] = [];
+  const blockers: number[] = [];
+  let at = end;
+  for (let left = bytes.readUInt32LE(24); left > 0; left--, at += 8)
+    signals.push([bytes.readInt32LE(at), bytes.readInt32LE(at + 4)]);
+  for (; at < bytes.length; at += 4) blockers.push(bytes.readInt32LE(at));
+  return {
+    reason: REASONS[bytes.readUInt32LE(16)]!,
+    dueUs: longAt(0) > Number.MAX_SAFE_INTEGER ? Infinity : longAt(0),
+    output: bytes.subarray(REPORT_BYTES, end),
+    signals,
+    blockers,
+    unflushedLsn: longAt(8),
+  };
+}

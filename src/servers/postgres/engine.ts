@@ -1,0 +1,16 @@
+import type { Backend, Identity } from './backend.ts';
+
+/** What runs the SQL: the processes of a real PostgreSQL, or PGlite. */
+export interface Engine {
+  /** A crash empties these, so it cannot be replaced by ending all sessions. */
+  readonly hasUnloggedTables: boolean;
+  /** Starts from the snapshot, with the same transaction ids, OIDs and row order each time. */
+  reset(): void;
+  /** Starts from the snapshot. What happens up to the next `freeze` becomes a part of it. */
+  reopen(): void;
+  /** The present state becomes the snapshot. No session may be open. */
+  freeze(): void;
+  /** Ends every session at once. The next connection finds a server that has recovered. */
+  crash(): void;
+  connect(identity: Identity): Backend;
+}

@@ -1,0 +1,47 @@
+import { number } from '../../faults/kind.ts';
+import type { Stream } from '../../sim/random.ts';
+import type { ServerFault } from '../server.ts';
+
+export const POINT = {
+  connect: 'postgres accepts a connection',
+  before: 'postgres gets a statement',
+  after: 'postgres has run a statement',
+  committed: 'postgres has committed',
+} as const;
+
+export const FAULT = {
+  resetBefore: 'postgres.reset-before',
+  resetAfter: 'postgres.reset-after',
+  resetAfterCommit: 'postgres.reset-after-commit',
+  slow: 'postgres.slow',
+  slowConnect: 'postgres.slow-connect',
+  terminate: 'postgres.terminate',
+  crash: 'postgres.crash',
+  startingUp: 'postgres.starting-up',
+  tooManyConnections: 'postgres.too-many-connections',
+} as const;
+
+const DELAY = {
+  params: [number('ms', 1, 1_000_000_000, 1_000)],
+  /** Every order of magnitude is equally likely, because the program's timeouts are not known. */
+  draw(random: Stream, faultMsMax: number) {
+    const ceilingMs = Math.ceil(faultMsMax / (1 << random.int(0, 7)));
+    return { ms: random.int(Math.ceil(ceilingMs / 2), ceilingMs) };
+  },
+};
+
+export const FAULTS: readonly ServerFault[] = [
+  { kind: FAULT.resetBefore, words: 'the connection is reset before a statement runs', when: { point: POINT.before } },
+  { kind: FAULT.resetAfter, words: 'a statement runs, and a reset loses its answer', when: { point: POINT.after } },
+  {
+    kind: FAULT.resetAfterCommit,
+    words: 'a transaction commits, and a reset loses its answer',
+    when: { point: POINT.committed },
+  },
+  { kind: FAULT.slow, words: 'a statement is slowed', when: { point: POINT.before }, ...DELAY },
+  { kind: FAULT.slowConnect, words: 'a login is delayed', when: { point: POINT.connect }, ...DELAY },
+  { kind: FAULT.terminate, words: 'all sessions are terminated, as by pg_terminate_backend', when: 'instant' },
+  { kind: FAULT.crash, words: 'PostgreSQL crashes, and rejects logins while it recovers', when: 'lasting' },
+  { kind: FAULT.startingUp, words: 'PostgreSQL is restarted, and rejects logins while it starts up', when: 'lasting' },
+  { kind: FAULT.tooManyConnections, words: 'max_connections is reached, so logins are rejected', when: 'lasting' },
+];

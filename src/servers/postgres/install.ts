@@ -1,0 +1,159 @@
+import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  existsSync,
+  readdirSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { UserError } from '../../plan/user-error.ts';
+import { findBinary, versionOf, type Wanted } from '../binaries.ts';
+import { cacheFolder, compileLibrary } from '../compile.ts';
+import { Daemon } from '../daemon.ts';
+import { serverFolder } from '../folder.ts';
+
+export const POSTGRES: Wanted = {
+  title: 'PostgreSQL',
+  names: ['postgres'],
+  variable: 'FIREDRILL_POSTGRES',
+  folders: [
+    '/usr/lib/postgresql/1[5-8]/bin',
+    '/usr/pgsql-1[5-8]/bin',
+    '/home/linuxbrew/.linuxbrew/opt/postgresql@*/bin',
+  ],
+  packages: { apt: 'postgresql', dnf: 'postgresql-server', brew: 'postgresql@18', conda: 'postgresql' },
+};
+
+const MAJORS = [15, 16, 17, 18];
+const SOURCES = ['postmaster.c', 'backend.c', 'world.c', 'files.c', 'preload.h'];
+const NOBODY = { uid: 65_534, gid: 65_534 };
+const INITDB = ['--username=postgres', '--auth=trust', '--no-sync', '--encoding=UTF8', '--wal-segsize=1'];
+
+/** Lock-step depends on these. They keep every other process from starting, and every backend from waiting for one. */
+const FIXED: Readonly<Record<string, string>> = {
+  listen_addresses: '',
+  port: '5432',
+  unix_socket_directories: '@firedrill',
+  autovacuum: 'off',
+  max_worker_processes: '0',
+  max_parallel_workers_per_gather: '0',
+  max_parallel_maintenance_workers: '0',
+  max_logical_replication_workers: '0',
+  max_wal_senders: '0',
+  max_wal_size: '1TB',
+  wal_recycle: 'off',
+  archive_mode: 'off',
+  synchronous_standby_names: '',
+  logging_collector: 'off',
+  log_startup_progress_interval: '0',
+  dynamic_shared_memory_type: 'mmap',
+  shared_memory_type: 'mmap',
+  huge_pages: 'off',
+  io_method: 'sync',
+  ssl: 'off',
+  // A crash kills processes and not the real machine, so nothing has to reach the real disk.
+  fsync: 'off',
+};
+
+/** These only make it fast, small and the same on every machine. */
+const DEFAULTS: Readonly<Record<string, string>> = {
+  max_connections: '100',
+  shared_buffers: '4MB',
+  wal_level: 'minimal',
+  wal_init_zero: 'off',
+  full_page_writes: 'off',
+  jit: 'off',
+  timezone: 'UTC',
+  log_timezone: 'UTC',
+  log_min_messages: 'fatal',
+  log_checkpoints: 'off',
+  update_process_title: 'off',
+};
+
+/** A PostgreSQL of the real machine, with a temporary folder for its data. */
+export interface Installed {
+  readonly version: string;
+  readonly daemon: Daemon;
+  /** Replaces the data folder by an empty database. */
+  wipe(): void;
+}
+
+export function install(
+  bin: string | undefined,
+  settings: Readonly<Record<string, string | number | boolean>>,
+): Installed {
+  if (process.platform !== 'linux')
+    throw new UserError(
+      `postgres() needs Linux to run a real PostgreSQL, and this is ${process.platform}`,
+      "run the tests in a Linux container, or choose postgres({ engine: 'pglite' }), which tests no races between transactions",
+    );
+  const binary = realpathSync(findBinary(POSTGRES, bin));
+  const version = versionOf(binary);
+  const major = Number.parseInt(version, 10);
+  if (!MAJORS.includes(major))
+    throw new UserError(
+      `${binary} is PostgreSQL ${version}, and firedrill supports 15 to 18`,
+      `install one of these, and set ${POSTGRES.variable} to its folder`,
+    );
+  const fixed = Object.keys(settings).find((name) => Object.hasOwn(FIXED, name.toLowerCase()));
+  if (fixed !== undefined) throw new UserError(`postgres: settings: ${fixed} cannot be changed`, 'take it out');
+  const options = Object.entries({ ...DEFAULTS, ...settings, ...FIXED })
+    .filter(([name]) => name !== 'io_method' || major >= 18)
+    .flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+  const folder = serverFolder();
+  const sources = SOURCES.map((name) => new URL(`./preload/${name}`, import.meta.url));
+  const env = { LD_PRELOAD: compileLibrary(sources, folder) };
+  // PostgreSQL does not run as root.
+  const user = process.getuid?.() === 0 ? NOBODY : undefined;
+  if (user !== undefined) chownSync(folder, user.uid, user.gid);
+  const command = [binary, '-D', join(folder, 'data'), ...options];
+  const daemon = new Daemon({ title: 'PostgreSQL', folder, command, env, user, readyFiles: ['control'] });
+  return { version, daemon, wipe: () => wipe(binary, version, daemon) };
+}
+
+/** `initdb` takes a second, so its result is cached. */
+function wipe(binary: string, version: string, { options: { folder, user } }: Daemon): void {
+  const data = join(folder, 'data');
+  for (const name of ['data', 'saved', 'clients']) rmSync(join(folder, name), { recursive: true, force: true });
+  const key = hash('sha256', JSON.stringify([binary, statSync(binary).mtimeMs, INITDB])).slice(0, 16);
+  const cached = join(cacheFolder() ?? folder, `postgresql-${version}-${key}`);
+  if (existsSync(cached)) {
+    cpSync(cached, data, { recursive: true });
+    chmodSync(data, 0o700);
+    if (user === undefined) return;
+    for (const name of ['', ...readdirSync(data, { recursive: true, encoding: 'utf8' })])
+      chownSync(join(data, name), user.uid, user.gid);
+    return;
+  }
+  const initdb = join(dirname(binary), 'initdb');
+  const run = (locale: string) =>
+    spawnSync(initdb, ['-D', data, `--locale=${locale}`, ...INITDB], {
+      ...user,
+      cwd: folder,
+      env: {},
+      encoding: 'utf8',
+    });
+  const first = run('C.UTF-8');
+  const { status, error, stderr } = first.status === 0 ? first : run('C');
+  if (status !== 0)
+    throw new UserError(
+      `${initdb} fails: ${error?.message ?? stderr.trim()}`,
+      user === undefined
+        ? 'check the installation'
+        : 'as root, firedrill runs it as the user nobody, who must be able to read it',
+    );
+  const draft = `${cached}.${process.pid}`;
+  try {
+    cpSync(data, draft, { recursive: true });
+    renameSync(draft, cached);
+  } catch {
+    // Another process was quicker, or the cache is full.
+    rmSync(draft, { recursive: true, force: true });
+  }
+}

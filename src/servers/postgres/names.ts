@@ -1,0 +1,71 @@
+import { type Admin, asAdmin, quoted } from './admin.ts';
+import type { Clock } from './backend.ts';
+import type { Engine } from './engine.ts';
+
+/** A copy of the database as `setup` and `migrate` have left it. Nobody may connect to it. */
+const TEMPLATE = 'firedrill_template';
+/** firedrill's own statements run here, so that they never keep a user's database from being copied or dropped. */
+export const ADMIN_DATABASE = 'template1';
+
+/** PostgreSQL cuts names at 63 bytes, and so does the type `name`. */
+const FIND = `SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = $1::name) AS role,
+  EXISTS (SELECT FROM pg_database WHERE datname = $2::name) AS database`;
+
+export interface Login {
+  readonly user: string;
+  readonly database: string;
+}
+
+/** Keeps a copy of `database` for the databases that programs will name. */
+export function saveTemplate(admin: Admin, database: string): void {
+  admin.query(`DROP DATABASE IF EXISTS ${TEMPLATE}`);
+  admin.query(`CREATE DATABASE ${TEMPLATE} TEMPLATE ${quoted(database)} STRATEGY file_copy ALLOW_CONNECTIONS false`);
+}
+
+/** The users and databases of one run. Any name that a program logs in with exists, as in a container made for it. */
+export class Names {
+  /** What had to be created, in order. Taken into the snapshot, it costs later runs nothing. */
+  readonly created: Partial<Login>[] = [];
+  /** The databases that programs have connected to, in order. */
+  readonly used = new Set<string>();
+  private readonly engine: Engine;
+  private readonly users: Set<string>;
+  private readonly databases: Set<string>;
+
+  constructor(engine: Engine, inSnapshot: readonly Login[]) {
+    this.engine = engine;
+    this.users = new Set(inSnapshot.map(({ user }) => user));
+    this.databases = new Set(inSnapshot.map(({ database }) => database));
+  }
+
+  provide({ user, database }: Login, clock: Clock): void {
+    this.used.add(database);
+    if (this.users.has(user) && this.databases.has(database)) return;
+    asAdmin(this.engine, ADMIN_DATABASE, clock, (admin) => {
+      const [exists] = admin.query(FIND, [user, database]);
+      const missing = {
+        // PostgreSQL reserves some names, and then rejects the login itself.
+        ...(!exists!['role'] && !this.users.has(user) && !/^(pg_.*|public|none)$/.test(user) && { user }),
+        ...(!exists!['database'] && !this.databases.has(database) && { database }),
+      };
+      create(admin, missing);
+      if (Object.keys(missing).length > 0) this.created.push(missing);
+    });
+    this.users.add(user);
+    this.databases.add(database);
+  }
+}
+
+export function create(admin: Admin, { user, database }: Partial<Login>): void {
+  if (user !== undefined) admin.query(`CREATE ROLE ${quoted(user)} SUPERUSER LOGIN`);
+  if (database !== undefined)
+    admin.query(`CREATE DATABASE ${quoted(database)} TEMPLATE ${TEMPLATE} STRATEGY file_copy`);
+}
+
+/** Logins that together name every user and every database. */
+export function existingLogins(admin: Admin): Login[] {
+  return admin.query(
+    `SELECT rolname AS user, 'postgres' AS database FROM pg_roles
+     UNION ALL SELECT 'postgres', datname FROM pg_database WHERE datallowconn`,
+  ) as unknown as Login[];
+}

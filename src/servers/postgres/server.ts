@@ -1,0 +1,100 @@
+import { hash } from 'node:crypto';
+import { UserError } from '../../plan/user-error.ts';
+import type { Server, ServerRun } from '../server.ts';
+import { type Admin, asAdmin } from './admin.ts';
+import type { Clock } from './backend.ts';
+import type { Engine } from './engine.ts';
+import { FAULTS } from './faults.ts';
+import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate } from './names.ts';
+import { PostgresProcess } from './process.ts';
+import { runScript, type Script } from './scripts.ts';
+
+export interface Configuration {
+  readonly version: string;
+  readonly port: number;
+  /** The time at which every run starts. */
+  readonly startUnixMs: number;
+  /** What else changes its behaviour, for the digest. */
+  readonly options: unknown;
+}
+
+/** One PostgreSQL over all runs. It keeps the snapshot that each of them starts from. */
+export class Postgres implements Server {
+  readonly product = 'postgresql';
+  readonly version: string;
+  readonly faults = FAULTS;
+  readonly usesDisk = false;
+  digest: string;
+  private readonly engine: Engine;
+  private readonly port: number;
+  private readonly clock: Clock;
+  private logins: readonly Login[] = [];
+  /** The database that has the schema: `postgres`, unless a migration program has named another. */
+  private database = 'postgres';
+  private names: Names | null = null;
+  private isMigrating = false;
+  private adminSessions = 0;
+
+  /** `engine` runs an empty database. */
+  constructor(engine: Engine, { version, port, startUnixMs, options }: Configuration, scripts: readonly Script[]) {
+    this.engine = engine;
+    this.version = version;
+    this.port = port;
+    this.clock = { wallUs: startUnixMs * 1_000, monotonicUs: 0 };
+    this.digest = hash('sha256', JSON.stringify([options, scripts.map(({ text }) => text)]));
+    for (const script of scripts) this.admin(this.database, (admin) => runScript(admin, script));
+    this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
+    this.freeze();
+  }
+
+  /** Takes what happens during `migration` into the snapshot. It makes one run on this server, and returns its digest. */
+  async migrate(migration: () => Promise<string>): Promise<void> {
+    this.isMigrating = true;
+    this.digest = hash('sha256', this.digest + (await migration()));
+    this.isMigrating = false;
+    const used = [...(this.names?.used ?? [])];
+    if (used.length === 0)
+      throw new UserError(
+        'postgres: the migration program has ended without connecting to the database',
+        'give it the URL under `env`, as the services get it',
+      );
+    this.database = used.find((name) => name !== 'postgres') ?? 'postgres';
+    this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
+    this.freeze();
+  }
+
+  beginRun(): ServerRun {
+    const { engine, port, isMigrating: isMigration } = this;
+    if (isMigration) engine.reopen();
+    else engine.reset();
+    const names = new Names(engine, this.logins);
+    const counts = { starts: 0, sessions: 0, transactions: 0 };
+    const run = { engine, names, port, usualDatabase: this.database, counts, isMigration };
+    this.names = names;
+    return { start: (host) => new PostgresProcess(host, run) };
+  }
+
+  /** The first run has shown which users and databases the programs log in with. */
+  afterFirstRun(): void {
+    const created = this.names?.created ?? [];
+    if (this.isMigrating || created.length === 0) return;
+    this.engine.reopen();
+    this.admin(ADMIN_DATABASE, (admin) => {
+      for (const login of created) create(admin, login);
+    });
+    this.freeze();
+  }
+
+  private freeze(): void {
+    this.logins = this.admin(ADMIN_DATABASE, existingLogins);
+    // The first login to a database reads its catalog and writes a cache file, which no run should have to pay for.
+    for (const name of new Set(this.logins.map(({ database }) => database))) this.admin(name, () => {});
+    this.admin(ADMIN_DATABASE, (admin) => admin.query('CHECKPOINT'));
+    this.engine.freeze();
+  }
+
+  /** Each session has a seed of its own, so that two scripts do not generate the same UUIDs. */
+  private admin<Result>(database: string, action: (admin: Admin) => Result): Result {
+    return asAdmin(this.engine, database, this.clock, action, ++this.adminSessions);
+  }
+}

@@ -1,0 +1,238 @@
+import type { Closable, Site, StreamEnd } from '../../node/syscalls.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import type { ServerHost } from '../server.ts';
+import type { Backend, Clock, Report } from './backend.ts';
+import { FAULT, POINT } from './faults.ts';
+import { Narrator } from './narrator.ts';
+import { classOf, type Statement, Statements, textOf } from './statements.ts';
+import { Framer, NO_BYTES, typeOf } from './wire.ts';
+
+/** Round figures of our own: one step of a backend, and the wait for the disk in a commit. */
+const STEP_US = [20, 320] as const;
+const COMMIT_US = [100, 1_000] as const;
+/** These statements go through the executor, where a backend can be slowed from within. */
+const EXECUTED = /^(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH)\b/;
+
+/** What a session needs of its server. */
+export interface Postmaster {
+  readonly host: ServerHost;
+  clock(): Clock;
+  /** Takes over what a turn did to others: signals, and a commit that is not on disk yet. */
+  reported(report: Report): void;
+  numberOf(pid: number): number;
+  nextTransaction(): number;
+  exited(session: Session): void;
+}
+
+interface Arrived {
+  readonly message: Buffer;
+  readonly site: string;
+  readonly atUs: Us;
+}
+
+/** One connection and its backend. The seed decides how long each of its steps takes, and so the order of all backends. */
+export class Session {
+  readonly end: StreamEnd;
+  readonly narrator: Narrator;
+  readonly statements: Statements;
+  /** Where the backend stands. */
+  reason: Report['reason'] = 'reads';
+  /** The pid and the secret that a cancel request must repeat. */
+  cancelKey = NO_BYTES;
+  mayHoldAdvisoryLocks = false;
+  private readonly postmaster: Postmaster;
+  private readonly host: ServerHost;
+  private readonly backend: Backend;
+  private readonly requests = new Framer();
+  private readonly answers = new Framer();
+  private inbox: Arrived[] = [];
+  /** What the backend gets in its next turn. */
+  private input: Buffer;
+  private stallUs: Us = 0;
+  private signals = 0;
+  private flushLsn = 0;
+  private isBusy = false;
+  private hasClientEnded = false;
+  private isReset = false;
+  private isAbandoned = false;
+  private timer: Closable | null = null;
+  /** The class of the last statement that wrote, by which faults tell commits apart. */
+  private lastWrite = '';
+
+  constructor(postmaster: Postmaster, number: number, end: StreamEnd, backend: Backend, startup: Buffer) {
+    this.postmaster = postmaster;
+    this.host = postmaster.host;
+    this.end = end;
+    this.backend = backend;
+    this.input = startup;
+    this.statements = new Statements(this.host.isRecording);
+    this.narrator = new Narrator(postmaster, number, end, this.statements);
+    this.wake();
+  }
+
+  onData(bytes: Buffer, sites: readonly Site[]): void {
+    let end = -this.requests.length;
+    for (const message of this.requests.add(bytes)) {
+      end += message.length;
+      const site = sites.findLast(([offset]) => offset < end)?.[1] ?? '';
+      this.inbox.push({ message, site, atUs: this.host.nowUs });
+    }
+    this.wakeForInput();
+  }
+
+  /** The backend still reads what has arrived. As a real one, it notices nothing while it waits for a lock. */
+  onEnd(): void {
+    this.hasClientEnded = true;
+    this.wakeForInput();
+  }
+
+  onReset(): void {
+    this.isReset = true;
+    this.inbox = [];
+    this.onEnd();
+  }
+
+  onDrain(): void {
+    this.wakeForInput();
+  }
+
+  signal(number: number): void {
+    this.signals |= 1 << number;
+    this.wake();
+  }
+
+  flush(lsn: number): void {
+    this.flushLsn = lsn;
+    this.wake();
+  }
+
+  /** Ends an idle backend at once, without a word to its client. False when it is in the middle of a statement. */
+  dismiss(): boolean {
+    const order = { ...this.postmaster.clock(), isClientGone: true };
+    if (this.reason === 'reads') this.reason = this.backend.turn(order, () => 'the end of a session').reason;
+    return this.reason === 'exits';
+  }
+
+  /** The backend has been killed, and its socket closes. */
+  abandon(): void {
+    this.isAbandoned = true;
+    this.end.close();
+  }
+
+  private wakeForInput(): void {
+    const hasNews = this.inbox.length > 0 || this.hasClientEnded;
+    if (this.reason === 'reads' && hasNews && (this.isReset || !this.end.isFull)) this.wake();
+  }
+
+  private wake(): void {
+    if (this.isBusy || this.reason === 'exits') return;
+    this.isBusy = true;
+    this.timer?.close();
+    this.later(this.reason === 'commits' ? COMMIT_US : STEP_US, () => this.step());
+  }
+
+  private later([minUs, maxUs]: readonly [Us, Us], action: () => void): void {
+    this.after(minUs + (this.host.random() % (maxUs - minUs)), action);
+  }
+
+  private after(delayUs: Us, action: () => void): Closable {
+    return this.host.after(delayUs, () => this.isAbandoned || action());
+  }
+
+  private step(): void {
+    const statement = this.reason === 'reads' && this.input.length === 0 ? this.takeRequest() : null;
+    const what = statement === null ? '' : classOf(statement.sql);
+    const fault = statement === null ? undefined : this.host.pass(POINT.before, what, this.end);
+    if (fault?.kind === FAULT.resetBefore) {
+      this.narrator.tell(statement!, 'never runs: the connection is reset');
+      this.input = NO_BYTES;
+      this.reset();
+    }
+    const slowUs = fault?.kind === FAULT.slow ? Number(fault.params['ms']) * MS : 0;
+    if (/^(INSERT|UPDATE|DELETE|MERGE|WITH)/.test(what)) this.lastWrite = what;
+    this.mayHoldAdvisoryLocks ||= statement !== null && /advisory_lock/i.test(statement.sql);
+    if (slowUs > 0 && !EXECUTED.test(what)) this.after(slowUs, () => this.run());
+    else {
+      this.stallUs = slowUs;
+      this.run();
+    }
+  }
+
+  /** Takes the messages up to the end of one statement, so that other backends can run between those of a pipeline. */
+  private takeRequest(): Statement | null {
+    const messages: Buffer[] = [];
+    let statement: Statement | null = null;
+    for (const { message, site, atUs } of this.inbox) {
+      if (statement !== null && (statement.bind === null || !'SH'.includes(typeOf(message)))) break;
+      statement = this.statements.sent(message, site, atUs) ?? statement;
+      messages.push(message);
+    }
+    this.inbox.splice(0, messages.length);
+    this.input = messages.length === 1 ? messages[0]! : Buffer.concat(messages);
+    return statement;
+  }
+
+  private run(): void {
+    const { host, statements, input, signals, stallUs, flushLsn } = this;
+    const { wallUs, monotonicUs } = this.postmaster.clock();
+    const isClientGone = this.hasClientEnded && this.inbox.length === 0;
+    const order = {
+      wallUs,
+      monotonicUs,
+      input,
+      signals,
+      stallUs,
+      flushLsn,
+      isClientGone,
+      namesBlockers: host.isRecording,
+    };
+    const doing = (): string => (statements.last === null ? 'a login' : `the statement ${textOf(statements.last)}`);
+    const report = this.backend.turn(order, doing);
+    const wasCommitting = this.reason === 'commits';
+    this.input = NO_BYTES;
+    this.signals = this.flushLsn = 0;
+    this.reason = report.reason;
+    if (report.reason === 'unsupported') {
+      host.unsupported(`${report.output} (in ${doing()})`, statements.last?.site ?? '', 'do without it under test');
+      return;
+    }
+    this.postmaster.reported(report);
+    if (this.follow(report, wasCommitting)) {
+      this.narrator.tell(statements.last, 'its answer is lost: the connection is reset');
+      this.reset();
+    }
+    this.later(STEP_US, () => this.finish(report));
+  }
+
+  /** Reads the backend's answers. True when a fault loses them. */
+  private follow(report: Report, wasCommitting: boolean): boolean {
+    const { host, end } = this;
+    const messages = this.answers.add(report.output);
+    if (this.cancelKey.length === 0)
+      this.cancelKey = messages.find((each) => typeOf(each) === 'K')?.subarray(5) ?? NO_BYTES;
+    const answers = this.statements.received(messages);
+    this.narrator.follow(report, messages, answers);
+    if (this.isReset) return false;
+    const hasCommitted = wasCommitting && !messages.some((each) => typeOf(each) === 'E');
+    if (hasCommitted && host.pass(POINT.committed, this.lastWrite, end) !== undefined) return true;
+    return answers.some(({ statement }) => host.pass(POINT.after, classOf(statement.sql), end) !== undefined);
+  }
+
+  private finish({ reason, output, dueUs }: Report): void {
+    this.isBusy = false;
+    if (!this.isReset && output.length > 0) this.end.write(output);
+    if (reason === 'exits') {
+      this.postmaster.exited(this);
+      this.end.close();
+    }
+    if (reason === 'commits' || this.signals !== 0 || this.flushLsn !== 0) this.wake();
+    else this.wakeForInput();
+    if (!this.isBusy && dueUs < Infinity)
+      this.timer = this.after(Math.max(0, dueUs - this.host.monotonicUs()), () => this.wake());
+  }
+
+  private reset(): void {
+    this.end.reset();
+    this.onReset();
+  }
+}
