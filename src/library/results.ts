@@ -19,6 +19,14 @@ export interface ExploreOptions {
   readonly reports?: string | URL | false;
 }
 
+/** A call that got an error because firedrill does not simulate it, after which the program went on. */
+export interface UnsupportedUse {
+  /** Such as `child_process.execSync`. */
+  readonly what: string;
+  /** Its file and line. */
+  readonly site: string;
+}
+
 /** What `explore` has done when nothing failed. */
 export interface Explored {
   readonly passed: number;
@@ -27,6 +35,7 @@ export interface Explored {
   readonly events: number;
   /** In how many runs each `sometimes` held. */
   readonly sometimes: Readonly<Record<string, number>>;
+  readonly unsupported: readonly UnsupportedUse[];
   /** Of the traces of all runs. */
   readonly hash: string;
 }
@@ -37,6 +46,7 @@ export interface Replayed {
   /** What failed, or why nothing was proved; '' when it passed. */
   readonly reason: string;
   readonly hash: string;
+  readonly unsupported: readonly UnsupportedUse[];
   /** All that programs did and that befell them, a line each. */
   readonly story: string;
   logs(host: string): string[];

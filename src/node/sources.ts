@@ -1,23 +1,95 @@
+/** What the loader inside a realm knows of the program's files. All paths are those that the program sees. */
+
 /** The code of the error that a program gets for something that is not simulated. */
 export const NOT_SIMULATED = 'ERR_NOT_SIMULATED';
 
-/** Ends the text of a module that waits for its imports, after it has defined its exports. */
-export const GATED = '\n// gated';
-export type How = 'require' | 'import';
-export type Failure = { readonly code: string; readonly message: string };
+/** Requests that resolve to this prefix name one of firedrill's stand-ins for addons and workers. */
+export const STAND_IN = 'firedrill:';
 
-/** What a compiled file needs of the loader. */
-export interface Form {
-  readonly how: How;
-  readonly imports: readonly string[];
-  readonly awaits: boolean;
-  readonly isRewritten: boolean;
+export type How = 'require' | 'import';
+
+export interface Failure {
+  readonly code: string;
+  readonly message: string;
 }
 
-/** The files of a program, by their virtual paths. Answers do not depend on what was asked before. */
+/** One `import` or `export ... from` statement. */
+export interface Request {
+  readonly specifier: string;
+  /** The import attribute `type`. */
+  readonly type: string | undefined;
+  readonly line: number;
+}
+
+/** A name that is taken from one of a module's requests. A null name is the whole namespace. */
+export interface Binding {
+  readonly request: number;
+  readonly name: string | null;
+  /** In TypeScript, the name may be that of a type, which nothing exports at run time. */
+  readonly mayBeType?: boolean;
+}
+
+/** What an ES module imports and exports. */
+export interface Linkage {
+  readonly requests: readonly Request[];
+  readonly imports: readonly Binding[];
+  /** A number is the index of one of the module's own variables. */
+  readonly exports: ReadonlyMap<string, number | Binding>;
+  /** The requests of `export * from`. */
+  readonly stars: readonly number[];
+  /** Whether it has a top-level `await`. */
+  readonly awaits: boolean;
+}
+
+/** What the loader needs to know about a compiled file. */
+export interface Form {
+  /** Null for a file that runs as CommonJS. */
+  readonly linkage: Linkage | null;
+  /** Whether its function takes the loader's helpers. */
+  readonly isRewritten: boolean;
+  /** Whether it was TypeScript, whose imports may name types that no longer exist. */
+  readonly isTyped: boolean;
+}
+
+export interface Compiled extends Form {
+  readonly body: (...args: unknown[]) => unknown;
+}
+
+/** The names that an ES module can import from a CommonJS module, and the modules whose names it passes on. */
+export interface CommonNames {
+  readonly exports: readonly string[];
+  readonly reexports: readonly string[];
+}
+
+export interface Argon2Input {
+  readonly password: Uint8Array;
+  readonly salt: Uint8Array;
+  readonly secret?: Uint8Array;
+  readonly data?: Uint8Array;
+  readonly hashLength: number;
+  readonly m: number;
+  readonly t: number;
+  readonly p: number;
+  readonly type: number;
+  readonly version: number;
+}
+
+/** Password hashes, which are computed outside the realm so that all runs share the results. */
+export interface Hashers {
+  bcrypt(password: string, salt: string): string;
+  argon2(input: Argon2Input): Uint8Array;
+}
+
+/** The files of a program. No answer depends on what was asked before. */
 export interface Sources {
-  resolve(request: string, folder: string, how: How): string | Failure;
-  searched(folder: string): readonly string[];
+  readonly builtinModules: readonly string[];
+  readonly hashers: Hashers;
+  isBuiltin(request: string): boolean;
+  /** The file that a request means in the file `parent`. */
+  resolve(request: string, parent: string, how: How): string | Failure;
   text(path: string): string | undefined;
-  open(path: string, text: string): (Form & { readonly body: (...args: unknown[]) => unknown }) | Failure;
+  compile(path: string, text: string): Compiled | Failure;
+  commonNames(path: string, text: string): CommonNames;
+  /** Code for `eval` or `Function` in which each `import(` has become a call of `callee`. */
+  withImports(code: string, callee: string): string;
 }

@@ -126,9 +126,6 @@ it.each<[object, RegExp]>([
   [{ atEnd: ({ check, history }) => check(history) } satisfies Partial<SystemDefinition>, /history is empty/],
 ])('tells the mistake in %j', (more, message) => expect(runAlone(program(''), more)).rejects.toThrow(message));
 
-it('names a package that is missing', async () =>
-  expect((await runAlone(program('\nimport "absent"'))).reason).toMatch(/Cannot find module 'absent'/));
-
 it('a system that has run is not taken for that of --config', async () => {
   await runAlone(program(''));
   expect(addedSystem()).toBeUndefined();

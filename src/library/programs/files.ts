@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Image } from '../../node/realm/image.ts';
 import { HOME } from '../../node/syscalls.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { Program } from './definition.ts';
@@ -22,6 +23,21 @@ export function givenFiles({ files = {} }: Program): GivenFile[] {
         "name a file or folder as new URL('./config.json', import.meta.url)",
       );
     }
+  });
+}
+
+/**
+ * Programs find a given file from the working folder, or from `__dirname`. So it is also placed beside the entry file,
+ * unless it would hide a part of the program there.
+ */
+export function besideEntry(given: readonly GivenFile[], { path: entry, project }: Image): GivenFile[] {
+  const folder = posix.dirname(entry);
+  if (folder === HOME || folder.includes('/node_modules/')) return [];
+  return given.flatMap(([path, content]): GivenFile[] => {
+    const beside = folder + path.slice(HOME.length);
+    const real = project.at(beside);
+    const hides = real !== null && (real.isFolder || /\.[cm]?[jt]sx?$/.test(beside));
+    return path.startsWith(`${HOME}/`) && !path.startsWith(`${folder}/`) && !hides ? [[beside, content]] : [];
   });
 }
 

@@ -11,6 +11,7 @@ import { systemReason, UserError } from '../../plan/user-error.ts';
 import { explanation } from '../../report/findings.ts';
 import { configOf } from '../../systems/defined.ts';
 import type { DefinedSystem } from '../definition.ts';
+import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import { type Explored, type ExploreOptions, NothingProved } from '../results.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { runSeed, systemOf } from './seeds.ts';
@@ -40,6 +41,7 @@ export async function exploreSeeds(
     const runsMax = budget.isReplay && isDebugged() ? 0 : shrinkRuns;
     return (await import('./failure.ts')).failureOf(system, result, runsMax, (minimal) => [
       ...(kept === undefined ? [] : [`This failure is kept in ${kept}.`]),
+      ...new UnsupportedUses().addMarked(result.reached).warning(),
       ...againLines(system, minimal, kept === undefined ? result.plan.seed : undefined, origin),
     ]);
   };
@@ -95,6 +97,7 @@ class Tally {
   private readonly name: string;
   private readonly budget: Budget;
   private readonly sometimes: Map<string, number>;
+  private readonly uses = new UnsupportedUses();
   private readonly hash = createHash('sha256');
   private readonly beganMs = performance.now();
   private shownMs = 0;
@@ -123,6 +126,7 @@ class Tally {
       throw new NothingProved(`seed ${result.plan.seed} proves nothing: ${explanation(result)}`);
     this.events += result.events;
     this.hash.update(result.traceHash);
+    this.uses.addMarked(result.reached);
     for (const [mark] of result.reached) {
       const name = mark.slice(mark.indexOf(':') + 1);
       if (mark === HELD + name || mark === ASKED + name)
@@ -139,7 +143,15 @@ class Tally {
     if (passed === 0)
       throw new NothingProved(`no fault struck in any of ${runs} runs: give the clients more to do, or set durationMs`);
     const hash = this.hash.digest('hex').slice(0, 16);
-    return { passed, vacuous: runs - passed, events, sometimes: Object.fromEntries(sometimes), hash };
+    for (const line of this.uses.warning()) process.stderr.write(`firedrill: ${this.name}: ${line}\n`);
+    return {
+      passed,
+      vacuous: runs - passed,
+      unsupported: this.uses.list,
+      events,
+      sometimes: Object.fromEntries(sometimes),
+      hash,
+    };
   }
 
   private showProgress(): void {

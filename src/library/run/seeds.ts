@@ -4,6 +4,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { explanation } from '../../report/findings.ts';
 import { prepared } from '../../systems/defined.ts';
 import type { DefinedSystem } from '../definition.ts';
+import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import type { Replayed } from '../results.ts';
 import { SEED } from './budget.ts';
 import { hastened } from './draw.ts';
@@ -33,6 +34,7 @@ export async function replaySeed(defined: DefinedSystem, seed: number): Promise<
     verdict: result.verdict,
     reason: finding === undefined ? explanation(result) : headline(finding),
     hash: result.traceHash,
+    unsupported: new UnsupportedUses().addMarked(result.reached).list,
     story: system.story?.(result.plan, records).join('\n') ?? '',
     logs: (host) => course.evidence.logs(course.evidence.machine(host).id),
   };

@@ -1,28 +1,33 @@
+import { builtinModules, isBuiltin } from 'node:module';
 import type { Context } from 'node:vm';
-import type { Sources } from '../sources.ts';
+import { HASHERS } from '../loading/hashers.ts';
+import { withImports } from '../loading/rewrite.ts';
+import type { Compiled, Sources } from '../sources.ts';
 import type { Image } from './image.ts';
-import { foldersFrom, memo } from './project.ts';
 
-const searched = memo((folder) => foldersFrom(folder).map((each) => `${each.replace(/\/$/, '')}/node_modules`));
-
-/** A realm keeps the function of each file for all its lives, and with it what V8 has learnt about that code. */
-export function sourcesIn(context: Context, { project, translated }: Image): Sources {
-  const opened = memo((path) =>
-    memo((text): ReturnType<Sources['open']> => {
-      const made = translated(path, text);
+/** The files of a program for the loader of one realm. */
+export function sourcesIn(context: Context, { project, code }: Image): Sources {
+  return {
+    builtinModules,
+    hashers: HASHERS,
+    isBuiltin,
+    withImports,
+    resolve: (request, parent, how) => code.resolver.resolve(request, parent, how),
+    text: project.text,
+    compile(path, text) {
+      const made = code.translated(path, text);
       if ('code' in made) return made;
-      const { how, imports, awaits, isRewritten } = made;
+      const { linkage, isRewritten, isTyped } = made;
       try {
         return made.script.runInContext(context, { displayErrors: false });
       } catch (body) {
-        return { how, imports, awaits, isRewritten, body: body as () => unknown };
+        if (typeof body !== 'function') throw body;
+        return { linkage, isRewritten, isTyped, body: body as Compiled['body'] };
       }
-    }),
-  );
-  return {
-    resolve: (request, folder, how) => project.resolvers[how](folder)(request),
-    searched,
-    text: project.text,
-    open: (path, text) => opened(path)(text),
+    },
+    commonNames(path, text) {
+      const made = code.translated(path, text);
+      return 'code' in made ? { exports: [], reexports: [] } : made.commonNames();
+    },
   };
 }

@@ -1,0 +1,46 @@
+import { UserError } from '../../plan/user-error.ts';
+import type { UnsupportedUse } from '../results.ts';
+
+/** The start of the mark that a run sets for each use of something that is not simulated. The site and the use follow. */
+const MARK = 'unsupported:';
+const DO_WITHOUT =
+  'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated';
+
+const lineOf = ({ what, site }: UnsupportedUse): string => `${site}: ${what} is not simulated`;
+
+/** The uses of child processes, workers, addons and their like, in one run or in many. */
+export class UnsupportedUses {
+  private readonly uses = new Map<string, UnsupportedUse>();
+
+  get list(): UnsupportedUse[] {
+    return [...this.uses.values()];
+  }
+
+  /** Returns the mark by which the run's result carries the use. */
+  add(what: string, site: string): string {
+    const mark = `${MARK}${site} uses ${what}`;
+    this.uses.set(mark, { what, site });
+    return mark;
+  }
+
+  /** Takes the uses from the marks of a result. */
+  addMarked(reached: Iterable<readonly [string, ...unknown[]]>): this {
+    for (const [mark] of reached) {
+      const [, site, what] = (mark.startsWith(MARK) && /^(.*?) uses (.*)$/s.exec(mark.slice(MARK.length))) || [];
+      if (what !== undefined) this.add(what, site!);
+    }
+    return this;
+  }
+
+  /** For the reader of a verdict, who should know that the program ran without something. No lines if it did not. */
+  warning(): string[] {
+    if (this.uses.size === 0) return [];
+    return ['The programs got an error for these calls and went on:', ...this.list.map((use) => `  ${lineOf(use)}`)];
+  }
+
+  /** The error that ends a run without a verdict. It names all other uses too, so that one pass finds them all. */
+  error(problem = '', remedy = DO_WITHOUT): UserError {
+    const others = this.list.map(lineOf).filter((line) => !problem.startsWith(line));
+    return new UserError([problem, ...others].filter((line) => line !== '').join('\n'), remedy);
+  }
+}

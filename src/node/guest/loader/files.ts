@@ -1,0 +1,130 @@
+import { posix } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { type Compiled, type Failure, type How, type Sources, STAND_IN } from '../../sources.ts';
+import { coded } from '../runtime/errors.ts';
+import { life } from '../runtime/life.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: packages patch and fake the loader's objects freely
+export type Loose = any;
+
+/** What a realm remembers of a file for all its lives, so that loading it again costs only a few lookups. */
+export class SourceFile {
+  readonly path: string;
+  readonly folder: string;
+  readonly extension: string;
+  readonly isInstalled: boolean;
+  readonly resolved = { require: new Map<string, string | Failure>(), import: new Map<string, string | Failure>() };
+  /** The function is kept, and with it what V8 has learnt about its code. */
+  latest: { readonly text: string; readonly compiled: Compiled | Failure } | null = null;
+
+  constructor(path: string) {
+    this.path = path;
+    this.folder = posix.dirname(path);
+    this.extension = posix.extname(path);
+    this.isInstalled = path.includes('/node_modules/');
+  }
+}
+
+export let sources: Sources;
+export let builtin: (name: string) => Loose;
+const files = new Map<string, SourceFile>();
+
+export function setSources(given: Sources, load: (name: string) => object): void {
+  sources = given;
+  builtin = load;
+}
+
+export function fileAt(path: string): SourceFile {
+  let file = files.get(path);
+  if (file === undefined) files.set(path, (file = new SourceFile(path)));
+  return file;
+}
+
+export const isPath = (request: string): boolean => /^(\/|\.\.?(\/|$))/.test(request);
+export const pathOf = (name: unknown): string => (/^file:/.test(`${name}`) ? fileURLToPath(`${name}`) : `${name}`);
+export const urlOf = (id: string): string => (id[0] === '/' ? pathToFileURL(id).href : id);
+
+const isFile = (path: string): boolean => Object(life.host.fileNow(['stat', path])).kind === 'file';
+
+/** The host's disk lies above the project, so a file that `files` gave or a program wrote comes first. */
+export function textOf(file: SourceFile): string {
+  if (file.path.startsWith('data:')) return dataIn(file.path);
+  const isReplaced = !file.isInstalled && life.host.isOnDisk(file.path) && isFile(file.path);
+  const text = isReplaced ? undefined : sources.text(file.path);
+  return text ?? builtin('fs').readFileSync(file.path, 'utf8');
+}
+
+function dataIn(url: string): string {
+  const [, head = '', body = ''] = /^([^,]*),(.*)$/s.exec(url) ?? [];
+  return head.endsWith(';base64') ? Buffer.from(body, 'base64').toString() : decodeURIComponent(body);
+}
+
+export function compiledOf(file: SourceFile, text: string): Compiled {
+  if (file.latest?.text !== text) file.latest = { text, compiled: sources.compile(file.path, text) };
+  const { compiled } = file.latest;
+  if ('body' in compiled) return compiled;
+  // A file that a fault has torn is the program's problem, and not a mistake in the project.
+  if (text === sources.text(file.path)) life.host.cannotLoad(compiled.message, null, 'fix the syntax error');
+  throw new SyntaxError(compiled.message);
+}
+
+/** A module's id: the path of its file, or the name of a built-in module or a stand-in. */
+export function resolve(request: string, parent: SourceFile, how: How): string | Failure {
+  const resolved = parent.resolved[how];
+  let found = resolved.get(request);
+  if (found === undefined) resolved.set(request, (found = inProject(request, parent, how)));
+  if (typeof found === 'string') {
+    const isRemoved = !parent.isInstalled && found[0] === '/' && life.host.isOnDisk(found) && !isFile(found);
+    return isRemoved
+      ? {
+          code: how === 'import' ? 'ERR_MODULE_NOT_FOUND' : 'MODULE_NOT_FOUND',
+          message: `Cannot find module '${request}'`,
+        }
+      : found;
+  }
+  return found.code.endsWith('MODULE_NOT_FOUND') ? (onDisk(request, parent, how) ?? found) : found;
+}
+
+function inProject(request: string, parent: SourceFile, how: How): string | Failure {
+  if (request === 'firedrill/node' || request === 'firedrill/probes') return 'firedrill/probes';
+  if (sources.isBuiltin(request) || request.startsWith(STAND_IN)) return request;
+  if (request.startsWith('node:'))
+    return { code: 'ERR_UNKNOWN_BUILTIN_MODULE', message: `No such built-in module: ${request}` };
+  return sources.resolve(request, parent.path, how);
+}
+
+/** The folders in which a package is looked for. */
+export function packageFolders(folder: string): string[] {
+  const own = posix.basename(folder) === 'node_modules' ? [] : [posix.join(folder, 'node_modules')];
+  return folder === posix.dirname(folder) ? own : [...own, ...packageFolders(posix.dirname(folder))];
+}
+
+function onDisk(request: string, parent: SourceFile, how: How): string | undefined {
+  const isExact = how === 'import' && isPath(request);
+  for (const folder of isPath(request) ? [parent.folder] : packageFolders(parent.folder)) {
+    const path = posix.resolve(folder, request);
+    const manifest = `${path}/package.json`;
+    const main =
+      !isExact && life.host.isOnDisk(manifest) && isFile(manifest) && JSON.parse(textOf(fileAt(manifest))).main;
+    const stems = main ? [path, posix.join(path, main)] : [path];
+    const endings = isExact ? [''] : ['', '.js', '.json', '/index.js', '/index.json'];
+    const candidates = stems.flatMap((stem) => endings.map((ending) => stem + ending));
+    const found = candidates.find((each) => life.host.isOnDisk(each) && isFile(each));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/**
+ * The error for a request that leads nowhere. If the program dies of it, the project is incomplete and the run has no
+ * verdict. That does not hold for data or for a file that was on the disk: a fault may have taken those.
+ */
+export function notFound({ code, message }: Failure, request: string, parent: SourceFile, site = ''): Error {
+  const isData =
+    isPath(request) && (request.endsWith('.json') || life.host.isOnDisk(posix.resolve(parent.folder, request)));
+  const remedy = isPath(request)
+    ? 'fix the path, or choose a `root` and an `exclude` that leave the file visible'
+    : 'install the package, or name a stand-in under `substitutes`';
+  if (!isData || site !== '') life.host.cannotLoad(message, site, remedy);
+  return coded(code, message);
+}

@@ -1,0 +1,105 @@
+import { hash } from 'node:crypto';
+import { posix } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Failure } from '../sources.ts';
+import { memo } from './memo.ts';
+import type { Project } from './project.ts';
+import { type Resolver, TYPED } from './resolver.ts';
+import { type Setting, type Translated, translate } from './translate.ts';
+import { BadSyntax } from './typescript.ts';
+
+/** Tests define many systems from the same files. The latest translation of each file serves them all. */
+const latest = new Map<string, { readonly text: string; readonly made: Translated | Failure }>();
+
+/** Requests in a file's text. One too many or too few only changes what the digest covers. */
+const REQUESTS = /\b(?:from|import|require)\s*\(?\s*['"]([^'"\n]+)['"]/g;
+
+function isDebugged(): boolean {
+  return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
+}
+
+/** The modules that one program has loaded. */
+export class Code {
+  readonly resolver: Resolver;
+  private readonly project: Project;
+  private readonly entry: string;
+  private readonly loaded = new Map<string, Translated>();
+  private readonly byDebugUrl = new Map<string, string>();
+
+  constructor(project: Project, resolver: Resolver, entry: string) {
+    this.project = project;
+    this.resolver = resolver;
+    this.entry = entry;
+  }
+
+  translated(path: string, text: string): Translated | Failure {
+    let setting: Setting;
+    try {
+      setting = this.settingOf(path);
+    } catch {
+      return {
+        code: 'ERR_SYNTAX',
+        message: `${this.shown(path)}:1: its tsconfig.json, or a file that this extends, cannot be read`,
+      };
+    }
+    const key = JSON.stringify([setting, this.project.mounts.real(path)]);
+    if (latest.get(key)?.text !== text) latest.set(key, { text, made: attempt(setting, text) });
+    const { made } = latest.get(key)!;
+    if ('code' in made) return { code: made.code, message: this.shown(path) + made.message };
+    this.loaded.set(path, made);
+    if (setting.debugUrl !== null) this.byDebugUrl.set(setting.debugUrl, path);
+    return made;
+  }
+
+  /** A position in a stack as the user knows it. Null for a script that is not the program's. */
+  locate(script: string, line: number, column: number): string | null {
+    const path = this.byDebugUrl.get(script) ?? script;
+    const origin = this.loaded.get(path)?.origin(line, column);
+    return origin ? `${this.shown(path)}:${origin[0]}:${origin[1]}` : null;
+  }
+
+  /** Covers the files that were loaded, and the program's own files that these name. No real path enters it. */
+  digest(): string {
+    const files = new Set([this.entry, ...this.loaded.keys()]);
+    for (const file of files) {
+      if (file.includes('/node_modules/')) continue;
+      for (const [, request] of this.project.text(file)?.matchAll(REQUESTS) ?? []) {
+        const found = this.resolver.resolve(request!, file, 'require');
+        if (typeof found === 'string' && !found.includes('/node_modules/')) files.add(found);
+      }
+    }
+    return hash(
+      'sha256',
+      [...files]
+        .sort()
+        .map((file) => hash('sha1', `${file}\0${this.project.text(file)}`))
+        .join(),
+    );
+  }
+
+  /** A package's file from its node_modules on, and any other from the entry file's folder. */
+  readonly shown = memo((path): string => {
+    const at = path.lastIndexOf('/node_modules/');
+    return at < 0 ? posix.relative(posix.dirname(this.entry), path) : path.slice(at + 1);
+  });
+
+  private settingOf(path: string): Setting {
+    const letter = /\.([cm])[jt]s$/.exec(path)?.[1];
+    const real = isDebugged() ? this.project.at(path)?.path : undefined;
+    return {
+      path,
+      type: letter === undefined ? this.project.typeIn(posix.dirname(path)) : letter === 'm' ? 'module' : 'commonjs',
+      tsconfig: TYPED.test(path) ? this.resolver.optionsFor(path) : null,
+      debugUrl: real === undefined ? null : pathToFileURL(real).href,
+    };
+  }
+}
+
+function attempt(setting: Setting, text: string): Translated | Failure {
+  try {
+    return translate(setting, text);
+  } catch (error) {
+    if (!(error instanceof BadSyntax)) throw error;
+    return { code: 'ERR_SYNTAX', message: `:${error.line}: ${error.message}` };
+  }
+}
