@@ -55,8 +55,15 @@ export class CampaignOrder {
   }
 }
 
-/** Slots in groups of at most `runsMax` that one range can express: consecutive indexes and seeds of one case. */
-export function rangesOf(slots: readonly Slot[], runsMax: number): Slot[][] {
+/**
+ * Slots in groups of at most `runsMax` that one range can express: consecutive indexes and seeds of one case, and either all
+ * branches or none.
+ */
+export function rangesOf(
+  slots: readonly Slot[],
+  runsMax: number,
+  isBranch = (_index: number): boolean => false,
+): Slot[][] {
   const ranges: Slot[][] = [];
   let open: Slot[] = [];
   for (const slot of slots) {
@@ -65,6 +72,7 @@ export function rangesOf(slots: readonly Slot[], runsMax: number): Slot[][] {
       last !== undefined &&
       open.length < runsMax &&
       slot.index === last.index + 1 &&
+      isBranch(slot.index) === isBranch(last.index) &&
       slot.seed === last.seed + 1 &&
       slot.scenario === last.scenario &&
       slot.variant === last.variant;

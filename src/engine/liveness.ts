@@ -39,7 +39,8 @@ export function heal(engine: Engine, dead: readonly number[] = []): void {
 export function bearableDeaths({ subject, world, nemesis: { dead } }: Engine): readonly number[] {
   if (dead.length === 0) return [];
   const living = (hosts: readonly number[]): number[] => hosts.filter((host) => !dead.includes(host));
-  const [old = subject.members, ...wanted] = subject.surface.maintenance?.electorates() ?? [];
+  const [old = subject.members, ...present] = subject.surface.maintenance?.electorates() ?? [];
+  const wanted = [...present, ...(subject.electoratesToCome?.() ?? [])];
   if (wanted.length === 0) return subject.survey?.()(living(old)) === true ? dead : [];
   // A change needs a quorum of each side, and waits for every newcomer.
   const hasQuorums = [old, ...wanted].every((voters) => living(voters).length * 2 > voters.length);

@@ -59,6 +59,11 @@ export interface Subject {
   calmUs?(): Us;
   /** Looks at all disks, and says of any servers whether they can come to rest with the others cut off (R12). */
   survey?(): (servers: readonly number[]) => boolean;
+  /**
+   * Every set of voters that a change which is under way may still pass through. Absent: `Maintenance.electorates` lists
+   * them all.
+   */
+  electoratesToCome?(): readonly (readonly number[])[];
   /** The injected damage that excuses servers which do not come to rest (R11). Absent: nothing does. */
   certificates?(servers: readonly number[]): readonly Certificate[];
   /** One word, a literal of the source, for where servers that do not come to rest have stopped: part of the signature. */

@@ -1,8 +1,10 @@
 import type { FaultKind } from '../faults/kind.ts';
+import type { Point } from '../faults/search/branch.ts';
 import type { ZoneName } from '../faults/surface.ts';
 import type { PlanMistake } from '../plan/contradictions.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import type { Decisions } from '../sim/decisions.ts';
+import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import type { Engine } from './engine.ts';
@@ -47,6 +49,11 @@ export interface System {
   readonly profiles?: readonly ['intended', ...string[]];
   /** What campaigns draw their plans with. Absent: {@link draw} alone. */
   readonly generators?: readonly Generator[];
+  /**
+   * The plan with more faults from a coverage point on that a run of it has reached; null for a plan that bears no more.
+   * Absent: campaigns do not branch.
+   */
+  branch?(plan: RunPlan, point: Point, draw: Stream): RunPlan | null;
   /** Its own settings with their defaults; a name ends in its unit. Scenarios and plans change them under `settings`. */
   readonly settings?: Settings;
   /** Marks that a campaign misses where no run reaches them. Given, a scenario may name only these and `otherMarks`. */

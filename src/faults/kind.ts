@@ -47,6 +47,8 @@ export interface FaultKind<Name extends string = string> {
   readonly needsHistory?: true;
   /** The network has to keep what it has carried for it. */
   readonly needsTape?: true;
+  /** Its outcome has `onRarePoint`. */
+  readonly hearsRarePoints?: true;
   /** The healed system has to come to rest without its targets, if it can (R12). */
   readonly forGood?: true;
   /** The rule of `budget.ts` that applies, where it is not enough to ask about each sector that is hit. */

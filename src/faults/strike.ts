@@ -42,6 +42,8 @@ export type Outcome =
       readonly endAfterUs: Us;
       /** Called again and again while the fault lasts; returns the time until the next call. */
       readonly step: (() => Us) | null;
+      /** Called while the fault lasts, whenever a server reaches a coverage point that is rare for it. */
+      readonly onRarePoint?: (host: number) => void;
     }
   /** It waits for a disk request and has fired when the disk says so. */
   | { readonly kind: 'armed'; readonly end: () => void }

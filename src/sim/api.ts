@@ -103,6 +103,8 @@ export interface Process {
   onMessage(from: number, message: Message): void;
   onTimer(timer: number): void;
   onDisk(op: DiskOp): void;
+  /** For faults that aim at timers, from a process that keeps many of its own on one timer of the host. */
+  timersDueInUs?(): readonly Us[];
 }
 
 /** What a host's kernel does for connections, whether its process runs or not. */

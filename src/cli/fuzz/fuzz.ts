@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { branchingOf } from '../../campaign/branching.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
@@ -11,6 +12,7 @@ import { Triage } from '../../campaign/triage.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
+import { systemDrawnAs } from '../../systems/drawn.ts';
 import { ownCommit } from '../commit.ts';
 import type { Engine } from '../engine.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
@@ -172,7 +174,9 @@ const POINT_MS = 2_000;
 
 async function run({ record, order }: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
   const { options, out, store, interrupt, bundles, meter, endsMs } = session;
-  const { strategy, unrestricted, profile } = record.spec;
+  const { strategy, unrestricted, profile, seedFrom } = record.spec;
+  const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
+  const system = systemDrawnAs(record.spec.scenarios[0] ?? '');
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, meter), progress.everyMs),
@@ -185,7 +189,8 @@ async function run({ record, order }: OpenCampaign, engine: CampaignEngine, sess
       name: campaignName(record),
       order,
       engine,
-      plans: { strategy, unrestricted, ...(profile !== 'intended' && { profile }) },
+      plans,
+      branching: system === undefined ? null : branchingOf(strategy, { ...plans, system }, seedFrom),
       isOver: () => performance.now() >= endsMs,
       signal: interrupt.signal,
       onRun: (row, found) => {

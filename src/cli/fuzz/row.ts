@@ -14,6 +14,7 @@ export const STRATEGY_NAMES = [
   'disaster',
   'guided',
   'pct',
+  'mix',
   'uniform',
 ] as const;
 

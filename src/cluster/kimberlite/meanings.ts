@@ -25,7 +25,8 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-CLUSTER-TIME': 'an entry carries a time that no quorum of clocks can have agreed on',
   'INV-PROJECTION': 'the applied position of a projection went back or passed the commit number',
   'INV-SINGLE-INSTANCE': 'two server processes used one data directory',
-  'INV-SUPERBLOCK': 'the durable view, op or commit number of a voting replica was reset',
+  'INV-SUPERBLOCK':
+    'the durable view, op or commit number of a voting replica was reset, or an entry that it had dropped came back',
   'INV-QUORUM-KEPT': "an operator's step took the caught-up voters below a quorum",
   'INV-LOSS-APPROVED': 'a command lost acknowledged data without a recorded approval',
   'INV-FENCED': 'a host with a lost history spoke in the name of the configuration that replaced it',

@@ -4,6 +4,7 @@ import type { HostEntry, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { HONEST_RULES } from '../vsr/rules.ts';
 import { GENERATORS } from './drawn/generators.ts';
+import { branchPlan } from './drawn/mixed.ts';
 import { swarmPlan } from './drawn/swarm.ts';
 import { COMMAND_GUARDS } from './guards.ts';
 import { STANDBY_ID_MIN, serverCount } from './hosts.ts';
@@ -34,6 +35,7 @@ export const KIMBERLITE: System = {
   marks: MARKS,
   otherMarks: OTHER_MARKS,
   generators: GENERATORS,
+  branch: branchPlan,
   faults: OWN_FAULTS,
   guards: [...GUARDS.keys(), ...COMMAND_GUARDS.map(({ name }) => name)],
   mutants: MUTANTS,

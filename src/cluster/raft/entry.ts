@@ -8,6 +8,8 @@ export interface Payload {
 export interface Membership {
   readonly voters: readonly number[];
   readonly nonVoters: readonly number[];
+  /** By voter: the data directory to which its vote belongs ({@link diskIdOf}). Zeros are left out. */
+  readonly diskIds?: Readonly<Record<number, number>>;
 }
 
 export interface Position {
@@ -43,8 +45,22 @@ export function suffrageOf({ voters, nonVoters }: Membership, host: number): Suf
   return voters.includes(host) ? 'voter' : nonVoters.includes(host) ? 'non-voter' : 'none';
 }
 
-export function withSuffrage({ voters, nonVoters }: Membership, host: number, suffrage: Suffrage): Membership {
+/**
+ * A server that was emptied has forgotten its votes and entries, so it is another server under the old name. Each data
+ * directory of a host therefore has an id, higher than that of the one before, and a vote belongs to one of them. Otherwise
+ * a server that has missed the removal would count the blank one towards a majority of voters who have long been replaced.
+ */
+export function diskIdOf({ diskIds }: Membership, host: number): number {
+  return diskIds?.[host] ?? 0;
+}
+
+export function withSuffrage(before: Membership, host: number, suffrage: Suffrage, diskId: number): Membership {
   const list = (hosts: readonly number[], isIn: boolean): number[] =>
     [...hosts.filter((other) => other !== host), ...(isIn ? [host] : [])].sort((left, right) => left - right);
-  return { voters: list(voters, suffrage === 'voter'), nonVoters: list(nonVoters, suffrage === 'non-voter') };
+  const voters = list(before.voters, suffrage === 'voter');
+  const ids = voters
+    .map((each) => [each, each === host ? diskId : diskIdOf(before, each)])
+    .filter(([, id]) => id !== 0);
+  const nonVoters = list(before.nonVoters, suffrage === 'non-voter');
+  return { voters, nonVoters, ...(ids.length > 0 && { diskIds: Object.fromEntries(ids) }) };
 }

@@ -59,6 +59,8 @@ export class RaftMessage<Command extends Payload = Payload> implements Message {
   round = 0;
   hint = 0;
   commit = 0;
+  /** Of the sender's data directory. */
+  diskId = 0;
   entries: readonly Entry<Command>[] = NO_ENTRIES;
   chunk: Snapshot | null = null;
 

@@ -12,6 +12,8 @@ const IN_FLIGHT_MAX = 2;
  */
 export class Peer<Command extends Payload> {
   readonly id: number;
+  /** The newest data directory of that host which has answered. */
+  readonly diskId: number;
   matchIndex = 0;
   /** When it last answered, and the newest round of heartbeats that it has. */
   contactUs: Us;
@@ -24,18 +26,19 @@ export class Peer<Command extends Payload> {
   private sentUs: Us = 0;
   private sending: { readonly snapshot: Snapshot; offsetBytes: number } | null = null;
 
-  constructor(state: RaftState<Command>, id: number) {
+  constructor(state: RaftState<Command>, id: number, diskId: number) {
     this.state = state;
     this.id = id;
+    this.diskId = diskId;
     this.nextIndex = state.log.lastIndex;
     this.contactUs = state.host.monotonicUs();
   }
 
   heartbeat(round: number): void {
-    const { host, log, term, commitIndex } = this.state;
+    const { log, term, commitIndex } = this.state;
     const index = this.matchIndex < log.base.index ? 0 : this.matchIndex;
     const heartbeat = new RaftMessage(TAG.heartbeat, term, index, Math.max(0, log.termAt(index)), false);
-    host.send(this.id, heartbeat.inRound(round).committing(commitIndex));
+    this.state.send(this.id, heartbeat.inRound(round).committing(commitIndex));
   }
 
   replicate(): void {
@@ -51,7 +54,7 @@ export class Peer<Command extends Payload> {
       const last = previous + entries.length;
       if (!ports.storage.canRead(last)) return;
       const append = new RaftMessage<Command>(TAG.append, term, previous, log.termAt(previous), false);
-      host.send(this.id, append.withEntries(entries).committing(commitIndex));
+      this.state.send(this.id, append.withEntries(entries).committing(commitIndex));
       if (this.inFlight.push(last) > 1) host.reached('append-pipelined');
       if (!this.isProbing) this.nextIndex = last + 1;
     }
@@ -59,7 +62,7 @@ export class Peer<Command extends Payload> {
 
   /** A transfer that has begun keeps its snapshot, or a leader that compacts often would never end one. */
   private sendChunk(): void {
-    const { host, term, options, snapshot: newest } = this.state;
+    const { term, options, snapshot: newest } = this.state;
     if (this.sending === null || this.sending.offsetBytes === 0) this.sending = { snapshot: newest!, offsetBytes: 0 };
     const { snapshot, offsetBytes } = this.sending;
     const endBytes = offsetBytes + options.chunkBytes;
@@ -71,7 +74,7 @@ export class Peer<Command extends Payload> {
       snapshot.term,
       endBytes >= snapshot.bytes.length,
     );
-    host.send(this.id, message.hinting(offsetBytes).withChunk(chunk));
+    this.state.send(this.id, message.hinting(offsetBytes).withChunk(chunk));
     this.isProbing = true;
     this.inFlight = [snapshot.index];
   }

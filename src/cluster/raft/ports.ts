@@ -27,7 +27,9 @@ export type Safeguard =
   | 'own-term-before-change'
   | 'one-change-at-a-time'
   | 'own-term-before-read'
-  | 'majority-before-read';
+  | 'majority-before-read'
+  | 'stalled-leader-resigns'
+  | 'demoted-leader-follows';
 
 /** Stable storage. Changes become durable in the order in which they were asked for. */
 export interface Storage<Command extends Payload> {
@@ -46,6 +48,8 @@ export interface Storage<Command extends Payload> {
 export interface Recovered<Command extends Payload> {
   readonly term: number;
   readonly votedFor: number;
+  /** Tells this data directory from earlier ones of the host. */
+  readonly diskId: number;
   readonly snapshot: Snapshot | null;
   readonly base: Position;
   readonly entries: readonly Entry<Command>[];

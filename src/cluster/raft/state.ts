@@ -15,6 +15,7 @@ export class RaftState<Command extends Payload> {
   readonly ports: Ports<Command>;
   readonly host: Host;
   readonly options: RaftOptions;
+  readonly diskId: number;
   role: Role = 'follower';
   term: number;
   durableTerm: number;
@@ -27,17 +28,18 @@ export class RaftState<Command extends Payload> {
   /** When it last heard from the leader, or gave a vote; -1: never. */
   contactUs: Us = -1;
 
-  constructor(ports: Ports<Command>, { term, votedFor, snapshot, base, entries }: Recovered<Command>) {
+  constructor(ports: Ports<Command>, { term, votedFor, diskId, snapshot, base, entries }: Recovered<Command>) {
     this.ports = ports;
     this.host = ports.host;
     this.options = ports.options;
+    this.diskId = diskId;
     this.log = new RaftLog(snapshot, base, entries);
     this.term = Math.max(term, this.log.lastTerm);
     this.durableTerm = this.term;
     this.votedFor = this.term === term ? votedFor : NOBODY;
     this.snapshot = snapshot;
     this.commitIndex = snapshot?.index ?? 0;
-    ports.observer.onLog(this.host.id, this.log);
+    ports.observer.onStart(this.host.id, this.term, this.log);
   }
 
   get isChanging(): boolean {
@@ -58,8 +60,14 @@ export class RaftState<Command extends Payload> {
     });
   }
 
+  send(to: number, message: RaftMessage): void {
+    message.diskId = this.diskId;
+    this.ports.observer.onSend(this.host.id, to, message);
+    this.host.send(to, message);
+  }
+
   sendDurably(to: number, message: RaftMessage): void {
-    this.ports.storage.whenDurable(() => this.host.send(to, message));
+    this.ports.storage.whenDurable(() => this.send(to, message));
   }
 
   /** Whatever stands at the first one's index, and behind it, goes. */
@@ -73,7 +81,7 @@ export class RaftState<Command extends Payload> {
         log.revertMembershipsFrom(index);
       }
       host.log('warn', () => `clearing log suffix: from=${index} to=${log.lastIndex}`);
-      ports.observer.onCut(host.id, index);
+      ports.observer.onCut(host.id, this.term, entries[0]!);
       log.cutFrom(index);
     }
     for (const entry of entries) {

@@ -26,6 +26,8 @@ export interface Clientele {
   onInvoke(): void;
   onReturn(host: number): void;
   onUnknown(host: number): void;
+  /** A write has ended, which was first sent to that server. */
+  onWrite(server: number, isAnswered: boolean): void;
 }
 
 /**
@@ -45,6 +47,8 @@ export class Client implements Process {
   private call: Call | null = null;
   private isRedirected = false;
   private server = 0;
+  /** Where the operation in flight was sent first. */
+  private asked = 0;
   private readonly versions = new Map<string, number>();
 
   constructor(host: Host, all: Clientele) {
@@ -81,6 +85,7 @@ export class Client implements Process {
       if (call.op === 'put') this.isProbing = false;
       this.acknowledged++;
       all.onReturn(host.id);
+      if (call.op !== 'get') all.onWrite(this.asked, true);
       this.pause(0);
     } else this.fail(code === 500);
   }
@@ -97,7 +102,8 @@ export class Client implements Process {
     this.isRedirected = false;
     this.call = this.drawCall();
     this.all.onInvoke();
-    this.send(this.call.isStale || load.followsLeader === 0 ? this.anyServer() : this.server, this.call);
+    this.asked = this.call.isStale || load.followsLeader === 0 ? this.anyServer() : this.server;
+    this.send(this.asked, this.call);
   }
 
   private drawCall(): Call {
@@ -140,6 +146,7 @@ export class Client implements Process {
 
   private fail(isUnknown: boolean): void {
     if (isUnknown) this.all.onUnknown(this.host.id);
+    if (this.call!.op !== 'get') this.all.onWrite(this.asked, false);
     if (!this.call!.isStale) this.server = this.anyServer();
     this.pause(this.all.workload.retryUs >> 1);
   }

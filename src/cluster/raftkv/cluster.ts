@@ -27,6 +27,8 @@ export interface Cluster extends Subject {
    * {@link position} from `positionMin` on, or INV-CUT fails; all properties go on from that state.
    */
   declareRestore(positionMin: number): void;
+  /** The data of a server that was removed has been deleted. */
+  declareEmptied(host: number): void;
 }
 
 /** What outlives the processes of a host, beside its disk. */

@@ -39,6 +39,8 @@ export const DEFECTS = [
   ['redirect-to-http', 'AMB-66'],
   ['older-snapshot-tried', 'AMB-67'],
   ['cache-honours-ttl', 'AMB-69'],
+  ['vote-belongs-to-disk', 'AMB-75'],
+  ['stalled-leader-resigns', 'AMB-76'],
 ] as const;
 
 /** What the binary has, too: only a planted bug takes it away. */

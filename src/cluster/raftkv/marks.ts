@@ -23,6 +23,10 @@ const OF_RAFT = [
   'term-established',
   'membership-committed',
   'leader-removed',
+  'leader-demoted',
+  'stalled-leader-resigned',
+  'peer-has-new-disk',
+  'vote-of-other-disk-ignored',
   'read-waits-for-no-op',
   'append-pipelined',
   'append-resent',
@@ -67,6 +71,7 @@ const OF_THE_STORE = [
 export const MARKS: readonly KnownMark[] = [
   ...['ack', ...OF_RAFT, ...OF_THE_STORE].map((mark) => ({ mark, onlyElsewhere: '' })),
   { mark: 'follower-forgot', onlyElsewhere: 'needs a member that has lost its log, which Raft does not allow for' },
+  { mark: 'emptied-voter-demoted', onlyElsewhere: 'needs a voter that is emptied without being removed first' },
   { mark: 'store-refused-to-open', onlyElsewhere: 'needs damage to the only copy, which no budget admits' },
 ];
 

@@ -174,6 +174,28 @@ export const MUTANTS: readonly Mutant[] = [
     'Raft paper, 5.5',
     'entries that were lost on their way are not sent again',
   ),
+  mutant(
+    'raft-stalled-leader-stays',
+    'stalled-leader-resigns',
+    'INV-AVAIL',
+    'AMB-76',
+    'a leader whose disk hangs goes on sending heartbeats',
+  ),
+  mutant(
+    'raft-blank-server-counts',
+    'vote-belongs-to-disk',
+    'INV-LEADER-COMPLETE',
+    'AMB-75',
+    'a server that was removed and emptied votes under its old name',
+  ),
+  mutant(
+    'raft-demoted-leader-ends',
+    'demoted-leader-follows',
+    'INV-NO-NEEDLESS-EXIT',
+    'Raft dissertation, 4.2.2',
+    'a leader that has become a non-voter shuts down as if it were removed',
+  ),
+  mutant('raft-term-not-synced', 'vote-synced', 'INV-PROMISE', 'AMB-62', 'a loss of power brings an earlier term back'),
   mutant('raftkv-wal-not-synced', 'wal-synced', 'INV-DUR', 'R2', 'a write is answered before the WAL is synced'),
   mutant(
     'raftkv-index-outlives-log',

@@ -2,6 +2,7 @@ import { VSR_KEYS } from '../../engine/blank-plan.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { nodeName } from './config.ts';
+import { branchPlan, GENERATORS } from './drawn/generators.ts';
 import { drawPlan, WORKLOADS } from './drawn/plans.ts';
 import { SHRINKING } from './drawn/shrinking.ts';
 import { DEFECTS, PROFILES } from './guards.ts';
@@ -27,6 +28,8 @@ export const RAFTKV: System = {
   settings: SETTINGS,
   limits: planLimits,
   draw: drawPlan,
+  generators: GENERATORS,
+  branch: branchPlan,
   faults: [...OPERATOR_STEPS, ...REHEARSAL_FAULTS],
   ignores: VSR_KEYS,
   guards: DEFECTS.map(([guard]) => guard),

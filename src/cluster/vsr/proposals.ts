@@ -48,7 +48,10 @@ function sendProposal(r: Replica, target: number): void {
   message.nonce = target;
   message.request = r.connected();
   // While copies of the superblock are being repaired, its view is not durable enough to be named.
-  if (r.durableView >= 0) askEverybody(r, r.sealed(message, target, r.viewChange.round));
+  if (r.durableView >= 0) {
+    askEverybody(r, r.sealed(message, target, r.viewChange.round));
+    r.viewChange.proposalSent = Math.max(r.viewChange.proposalSent, target);
+  }
   r.host.setTimer(
     TIMER.viewChange,
     Math.floor(r.electionTimeoutUs() / 3),

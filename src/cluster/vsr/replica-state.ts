@@ -32,6 +32,8 @@ export class PrimaryState {
 export class ViewChangeState {
   /** View that this replica proposes, 0 for none, and who proposes which. */
   proposed: number = 0;
+  /** The highest view that it has asked the others for. */
+  proposalSent: number = 0;
   readonly proposals: Map<number, number> = new Map();
   readonly votes: Map<number, VsrMessage> = new Map();
   voteSent: boolean = false;
@@ -48,6 +50,19 @@ export class ViewChangeState {
   readonly complaintUs: Float64Array = new Float64Array(64);
   /** Complaints given in to: each makes the next wait twice as long. */
   complaintRound: number = 0;
+
+  /**
+   * The replica follows a primary again. The others may count on a proposal that it has sent, so that one stands. One that
+   * never left the host is withdrawn, or it would complete a quorum long after its reason has gone.
+   */
+  stopProposing(replica: number): void {
+    if (this.proposed > this.proposalSent) {
+      for (const [view, mask] of this.proposals) {
+        if (view > this.proposalSent) this.proposals.set(view, mask & ~(1 << replica));
+      }
+    }
+    this.proposed = 0;
+  }
 }
 
 /** What a replica lacks, and whom it asks. */

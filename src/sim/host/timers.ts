@@ -69,6 +69,11 @@ export class HostTimers {
     return state !== undefined && state.deadlineUs >= 0;
   }
 
+  /** The true times at which the armed timers are due. */
+  deadlinesUs(): Us[] {
+    return this.timers.flatMap((state) => (state !== undefined && state.deadlineUs >= 0 ? [state.deadlineUs] : []));
+  }
+
   /** A queue entry came up: whether `timer` is due now. One that comes too early is put back. */
   isDue(timer: number, incarnation: number): boolean {
     const now = this.world.nowUs;

@@ -25,6 +25,11 @@ export class Tape {
     else if (packets.push(packet) === 2 * KEPT_MIN) packets.splice(0, KEPT_MIN);
   }
 
+  /** A cluster is founded anew: the operator has seen to it that no packet of the old one is left. */
+  clear(): void {
+    this.kept.length = 0;
+  }
+
   /** What was sent to a host: one list for each kind of message, oldest first. */
   sentTo(host: number): readonly (readonly TapedPacket[])[] {
     return [...(this.kept[host]?.values() ?? [])];

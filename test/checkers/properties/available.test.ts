@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import type { Health } from '../../../src/checkers/healthy-majorities.ts';
 import { leaderlessUsMax, silenceUsMax } from '../../../src/cluster/vsr/properties/availability/bounds.ts';
-import type { Health } from '../../../src/cluster/vsr/properties/availability/healthy-majorities.ts';
 import { SECOND } from '../../../src/sim/time.ts';
 import { type Case, corpus, type Stage } from './stage.ts';
 

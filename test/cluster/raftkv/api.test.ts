@@ -102,7 +102,8 @@ describe('a cluster', () => {
     const bench = new Bench({ servers: 3 });
     bench.fill('a', 5);
     bench.restart(1, (disk) => disk.files().map((file) => disk.removeFile(file)));
-    expect([bench.keys(1), bench.cluster.world.marks.has('follower-forgot')]).toEqual([5, true]);
+    expect([bench.keys(1), bench.cluster.world.marks.has('emptied-voter-demoted')]).toEqual([5, true]);
+    expect(bench.cluster.status(0)?.raft).toMatchObject({ voters: [0, 1, 2], diskIds: { 1: 1 } });
   });
 });
 

@@ -51,6 +51,12 @@ const KILLS: Readonly<Record<string, number>> = {
   'raftkv-delete-before-commit': 41,
 };
 
+/** Plans of the general search, for the bugs that no written episode finds. */
+const PINNED: readonly RunPlan[] = readFileSync(new URL('kills.jsonl', import.meta.url), 'utf8')
+  .trimEnd()
+  .split('\n')
+  .map((line) => JSON.parse(line));
+
 describe('drawn plans', () => {
   it('can be read back', () => {
     for (let seed = 1; seed <= 100; seed++)
@@ -72,13 +78,20 @@ describe('drawn plans', () => {
 
 describe('planted bugs', () => {
   it.each(DRAWN)('$id fails by $property', async (mutant) => {
-    const plan = { ...drawPlan(KILLS[mutant.id]!), mutant: mutant.id };
+    const plan = PINNED.find((each) => each.mutant === mutant.id) ?? {
+      ...drawPlan(KILLS[mutant.id]!),
+      mutant: mutant.id,
+    };
     const { result } = await runPlan(plan, { recording: false, stopAt: { property: mutant.property } });
     expect(failsAsNamed(result, mutant)).toBe(true);
   });
 
   it.each([...new Set(Object.values(KILLS))])('seed %i passes without one', async (seed) => {
     expect((await run(drawPlan(seed))).verdict).toBe('passed');
+  });
+
+  it.each(PINNED)('the plan that kills $mutant passes without it', async (plan) => {
+    expect((await run({ ...plan, mutant: null })).verdict).toBe('passed');
   });
 
   it('name every property', () => {

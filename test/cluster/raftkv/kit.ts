@@ -22,7 +22,13 @@ export class Bench {
 
   constructor({ servers = 1, spares = 0, guardsOff = [], settings = {} }: Setup = {}) {
     const cluster = { replicaCount: servers + spares, clientCount: 0, ...(spares > 0 && { spares }) };
-    const plan = { ...blankPlan('raftkv', 1, { ...cluster, restart: 'no' }), guardsOff, settings };
+    // As in a scenario, files are changed by hand here, so the checkers that need to know of every damage are off.
+    const plan = {
+      ...blankPlan('raftkv', 1, { ...cluster, restart: 'no' }),
+      guardsOff,
+      settings,
+      variant: 'safe' as const,
+    };
     this.engine = begin(systemOf('raftkv'), plan, { recording: true, recordOnly: true }, null);
     this.cluster = this.engine.subject as Cluster;
     this.cluster.start();

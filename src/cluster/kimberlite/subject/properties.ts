@@ -40,6 +40,7 @@ export function checksOf(truth: GroundTruth, report: Report, simulation: Simulat
     },
     assertionDue: (replica) => simulation.assertionsDue.has(replica),
     isUnfit: (replica) => isUnfit(simulation, replica),
+    knowsDisks: plan.operator === null,
     isStable: () => isStable(simulation),
     pendingUsMax,
     silenceUs: (replica) => silenceUsOf(simulation.cluster, replica),

@@ -1,9 +1,9 @@
+import type { Health } from '../../../checkers/healthy-majorities.ts';
 import { slowestOf } from '../../../plan/hardware.ts';
 import type { LinkPlan } from '../../../plan/plan.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Timing } from '../../vsr/properties/availability/bounds.ts';
-import type { Health } from '../../vsr/properties/availability/healthy-majorities.ts';
 import type { Clocks } from '../../vsr/properties/log/cluster-time.ts';
 import type { LossyLinks } from '../../vsr/properties/views/losses.ts';
 import type { KimberliteCluster } from '../cluster.ts';
@@ -14,6 +14,9 @@ import type { Simulation } from './simulation.ts';
 
 /** A link that loses or damages more than 3 % is none over which replicas "can talk". */
 const LOSS_PER_65536_MAX = 1_966;
+
+/** Under these faults heartbeats say nothing of a link: they pass alone, or come again from a primary that is gone. */
+const MISLEADING: readonly string[] = ['net.hold', 'net.echo-on-change'];
 
 export function healthOf(simulation: Simulation): Health {
   const { cluster } = simulation;
@@ -39,6 +42,7 @@ function isHealthy({ cluster, engine }: Simulation, replica: number): boolean {
   if (seen === null || seen.mustRecover || seen.isolated || seen.retired === true) return false;
   if (machineOf(cluster, replica).paused || refusesLoad(cluster, replica)) return false;
   for (const { fault, hosts } of engine.nemesis.inForce) {
+    if (MISLEADING.includes(fault.kind)) return false;
     if (hosts.includes(replica) && !fault.kind.startsWith('net.')) return false;
   }
   return true;

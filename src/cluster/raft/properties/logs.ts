@@ -1,5 +1,5 @@
 import type { Report } from '../../../engine/property.ts';
-import type { Entry, Membership } from '../entry.ts';
+import type { Entry, Membership, Position } from '../entry.ts';
 import type { LogView } from '../observe.ts';
 
 /** An entry that has stood in some log. */
@@ -44,6 +44,10 @@ export class Logs {
       const seen = this.find(entry);
       if (seen !== undefined) seen.holders |= 1 << host;
     }
+  }
+
+  isSynced(host: number, position: Position): boolean {
+    return (((this.find(position)?.holders ?? 0) >> host) & 1) === 1;
   }
 
   /** A server whose log ends at the newest committed entry goes by the committed membership. */
@@ -111,7 +115,7 @@ export class Logs {
     return true;
   }
 
-  private find({ index, term }: Entry): Seen | undefined {
+  private find({ index, term }: Position): Seen | undefined {
     let seen = this.seen[index];
     while (seen !== undefined && seen.entry.term !== term) seen = seen.rival;
     return seen;

@@ -92,10 +92,13 @@ function drawSettings(draw: Stream): Script['settings'] {
 export function drawPlan(seed: number, replicaCount?: number): RunPlan {
   const draw = stream(seed, 'cluster');
   const script = new Script(stream(seed, 'faults'), replicaCount ?? draw.pick([1, 3, 3, 3, 3, 4, 5]));
-  const { voters, faults } = script;
-  const episodes = drawEpisodes(draw, voters);
+  return planOf(seed, script, draw, drawEpisodes(draw, script.voters));
+}
+
+/** The same cluster and load around the faults of any episodes. */
+export function planOf(seed: number, script: Script, draw: Stream, episodes: readonly Episode[]): RunPlan {
   const faultPhaseUs = episodes.reduce((atUs, episode) => atUs + episode(script, atUs), FIRST_FAULT_US);
-  const { spares } = script;
+  const { voters, faults, spares } = script;
   const clientCount = draw.int(2, 4);
   const restartDelayUs = draw.pick([50, 500]) * MS;
   const plan = blankPlan('raftkv', seed, {

@@ -11,7 +11,7 @@ export const AN_ELECTION: Us = 4 * SECOND;
 export const TWO_ELECTIONS: Us = 6 * SECOND;
 
 /** The faults of a plan while they are drawn, and what they need of the cluster and its settings. */
-export class Script extends FaultScript<'operator.transfer-lead' | 'operator.restore-all'> {
+export class Script extends FaultScript<`operator.${'transfer-lead' | 'restore-all' | 'switch-vote' | 'wipe'}`> {
   readonly voters: number;
   spares = 0;
   /** Clients mostly write, and give up early, so that a leader which is cut off collects many entries. */

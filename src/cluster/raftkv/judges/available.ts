@@ -3,7 +3,7 @@ import type { Us } from '../../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
 
 export const AVAILABLE_MEANING =
-  'a healthy majority stayed without a leader, or its leader was challenged without need';
+  'a healthy majority stayed without a leader or answered no write, or its leader was challenged or resigned without need';
 
 /** Election timeouts: three to notice, and room for many split votes. */
 const LEADERLESS_MAX = 20;
@@ -41,6 +41,12 @@ export class Available {
     const isSettled = this.timeoutsSince(this.reign.sinceUs) > SETTLED_AFTER;
     if (isAsked || leader < 0 || !isSettled || !this.isMember(replica) || !this.hasMajority(leader)) return;
     this.engine.report('INV-AVAIL', 'needless-election', { replica, leader });
+  }
+
+  /** The leader gives up for want of a majority, or of a disk. */
+  onResign(replica: number): void {
+    const isSettled = this.leader() === replica && this.timeoutsSince(this.reign.sinceUs) > SETTLED_AFTER;
+    if (isSettled && this.hasMajority(replica)) this.engine.report('INV-AVAIL', 'needless-resignation', { replica });
   }
 
   private leader(): number {

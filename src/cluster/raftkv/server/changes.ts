@@ -41,8 +41,12 @@ export class Changes {
 
   /** To be called after whatever Raft has done. */
   advance(): void {
-    if (this.isIdle) return;
     const { leader } = this.raft;
+    if (this.isIdle) {
+      const emptied = leader?.emptiedVoter;
+      if (emptied !== undefined) this.ask(emptied, 'voter', () => {});
+      return;
+    }
     const nowUs = this.context.host.monotonicUs();
     this.wishes = this.wishes.filter((wish) => {
       const isCommitted = this.isCommitted(wish);
@@ -56,6 +60,7 @@ export class Changes {
   private isCommitted({ host, suffrage }: Wish): boolean {
     const { log, commitIndex, term } = this.raft.state;
     const both = [log.membership, log.membershipAt(commitIndex)];
+    if (suffrage === 'voter' && this.raft.leader?.emptiedVoter === host) return false;
     return log.termAt(commitIndex) === term && both.every((membership) => suffrageOf(membership, host) === suffrage);
   }
 
@@ -64,6 +69,11 @@ export class Changes {
     const { host, guards } = this.context;
     const { log, commitIndex, options } = this.raft.state;
     const present = suffrageOf(log.membership, server);
+    if (suffrage === 'voter' && leader.emptiedVoter === server) {
+      // To give the vote to the new directory in one step would change two servers at once.
+      if (leader.change(server, 'non-voter') > 0) host.reached('emptied-voter-demoted');
+      return true;
+    }
     if (present === suffrage) return true;
     if (present === 'voter' && log.membership.voters.length === 1) return false;
     const isBehind = leader.matchOf(server) < Math.max(1, commitIndex - options.appendEntriesMax);

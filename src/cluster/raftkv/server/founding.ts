@@ -26,7 +26,7 @@ export function* beginLog(
   if ((store.index > 0 || store.items.size > 0) && !guards.waives('new-log-resets-index')) {
     yield* store.replace(founds ? store.items : new Map(), 0);
   }
-  if (!founds) return blank;
+  if (!founds) return { ...blank, diskId: storage.beginDirectory() };
   host.reached('cluster-founded');
   host.log('info', () => 'bootstrapping new cluster');
   const first = { index: 1, term: 1, membership: { voters: [host.id], nonVoters: [] } };

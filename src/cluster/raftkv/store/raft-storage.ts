@@ -14,6 +14,8 @@ const META = 'meta.json';
 const STATE = 'state.bin';
 
 type Vote = Pick<Recovered<Command>, 'term' | 'votedFor'>;
+/** An id of 0 is left out. */
+type Stable = Vote & { readonly diskId?: number };
 
 /** A change that is tried until it is durable, with those who wait for it. Votes and entries join one that has not begun. */
 interface Change {
@@ -31,6 +33,7 @@ export class RaftStorage implements Storage<Command> {
   private readonly log: RaftLogFile;
   /** The first is being written. */
   private readonly changes: Change[] = [];
+  private diskId = 0;
 
   constructor(context: Context) {
     this.context = context;
@@ -39,7 +42,9 @@ export class RaftStorage implements Storage<Command> {
 
   *open(): Task<Recovered<Command>> {
     const { host } = this.context;
-    const vote = yield* this.readVote();
+    const { diskId = 0, ...stored } = yield* this.readVote();
+    const vote = { ...stored, diskId };
+    this.diskId = diskId;
     const snapshot = yield* this.readSnapshot();
     const { base, entries } = yield* this.log.open();
     const { index, term } = snapshot ?? ORIGIN;
@@ -51,6 +56,16 @@ export class RaftStorage implements Storage<Command> {
     host.reached('install-completed-at-start');
     this.replaceLog({ index, term }, []);
     return { ...vote, snapshot, base: { index, term }, entries: [] };
+  }
+
+  /**
+   * Gives an empty directory its id, which is stored with the first term and so before any answer that counts. The number of
+   * the process stands for a random id with the time of its making.
+   */
+  beginDirectory(): number {
+    const { host, guards } = this.context;
+    if (host.incarnation > 1 && !guards.waives('vote-belongs-to-disk')) this.diskId = host.incarnation - 1;
+    return this.diskId;
   }
 
   saveVote(term: number, votedFor: number): void {
@@ -107,12 +122,13 @@ export class RaftStorage implements Storage<Command> {
   }
 
   private *work(): Task {
-    const { host, files } = this.context;
+    const { host, files, raftObserver } = this.context;
     const { changes } = this;
     while (changes.length > 0) {
       const { vote, entries, other, waiting } = changes[0]!;
       const error = yield* other?.() ?? (vote === null ? this.log.append(entries) : this.writeVote(vote));
       if (error === '') {
+        if (vote !== null) raftObserver.onTermSynced(host.id, vote.term);
         for (const done of waiting) done();
         changes.shift();
         continue;
@@ -126,14 +142,15 @@ export class RaftStorage implements Storage<Command> {
 
   private writeVote(vote: Vote): Task<FileError> {
     const { files, guards, slab } = this.context;
-    return files.replace(RAFT_STABLE, sealedJson(vote, slab), !guards.waives('vote-synced'));
+    const stable: Stable = this.diskId === 0 ? vote : { ...vote, diskId: this.diskId };
+    return files.replace(RAFT_STABLE, sealedJson(stable, slab), !guards.waives('vote-synced'));
   }
 
-  private *readVote(): Task<Vote> {
+  private *readVote(): Task<Stable> {
     const { host, files } = this.context;
     if (!host.fileExists(RAFT_STABLE)) return { term: 0, votedFor: NOBODY };
     yield* files.sync(RAFT_STABLE);
-    return unsealedJson<Vote>(yield* files.read(RAFT_STABLE)) ?? host.exit(`failed to load ${RAFT_STABLE}`);
+    return unsealedJson<Stable>(yield* files.read(RAFT_STABLE)) ?? host.exit(`failed to load ${RAFT_STABLE}`);
   }
 
   /** Newest first. */

@@ -40,6 +40,18 @@ export const OPERATOR_STEPS: readonly FaultKind[] = [
     strike: step((operator, { hosts }) => operator.transfer(hosts[0]!)),
   }),
   ownKind({
+    kind: 'operator.switch-vote',
+    words: 'an operator gives a non-voter its vote, or else makes this server a non-voter',
+    lasts: 'instant',
+    strike: step((operator, { hosts }) => operator.switchVote(hosts[0]!)),
+  }),
+  ownKind({
+    kind: 'operator.wipe',
+    words: 'an operator deletes the data of a server that was removed, and starts it again',
+    lasts: 'instant',
+    strike: step((operator, { hosts }) => operator.wipe(hosts[0]!)),
+  }),
+  ownKind({
     kind: 'operator.restore-all',
     words: 'an operator stops all servers, deletes the WAL and raft/, and starts them on their snapshots',
     lasts: 'instant',

@@ -16,6 +16,11 @@ export class DrawnOperator implements Maintenance {
   private readonly cluster: Cluster;
   private readonly servers: Servers;
   private hasChanged = false;
+  /** The voters when the last change was over, and the hosts whose vote has been given or taken since. */
+  private settled: readonly number[] = [];
+  private readonly changing = new Set<number>();
+  /** Hosts that were emptied, and have not been asked to join since. */
+  private readonly wiped = new Set<number>();
 
   constructor(engine: Engine, cluster: Cluster, servers: Servers) {
     this.engine = engine;
@@ -27,41 +32,98 @@ export class DrawnOperator implements Maintenance {
     return this.cluster.status(this.servers.leader())?.raft?.voters ?? this.servers.members;
   }
 
-  /** A change that nobody has committed can come back with any election, until the newest term has committed an entry. */
   electorates(): readonly (readonly number[])[] {
-    const { servers } = this;
-    if (!this.hasChanged) return [servers.members];
-    const replica = servers.at(servers.leader())?.replica;
-    const isOver =
-      replica?.raft.leader?.isEstablished === true &&
-      replica.changes.isIdle &&
-      !replica.raft.state.isChanging &&
-      servers.members.every((host) => servers.at(host)?.replica?.raft.state.term === replica.raft.state.term);
-    return isOver ? [servers.members] : [servers.members, this.voters()];
+    return this.isSettled() ? [this.servers.members] : [this.servers.members, this.voters()];
+  }
+
+  /** Raft changes one server at a time, and a leader may be lost at any step: each mixture of old and new can come. */
+  electoratesToCome(): readonly (readonly number[])[] {
+    if (this.isSettled()) return [];
+    let sets = [this.settled.filter((host) => !this.changing.has(host))];
+    for (const host of this.changing) sets = sets.flatMap((set) => [set, [...set, host]]);
+    return sets;
   }
 
   unused(): readonly number[] {
-    return this.servers.hosts.filter((host) => this.machine(host).incarnation === 0);
+    const neverRun = this.servers.hosts.filter((host) => this.machine(host).incarnation === 0);
+    return [...this.wiped, ...neverRun.filter((host) => this.machine(host).powered)];
   }
 
-  /** Asks the leader for all at once, and does not ask again. Nobody joins by itself from now on (AMB-25). */
+  /** Asks the leader for all at once, and does not ask again. */
   change(wanted: readonly number[]): string {
-    const { servers, cluster } = this;
-    const [leader, voters] = [servers.leader(), this.voters()];
-    if (servers.isForming || !this.answers(leader)) return 'no leader answers';
-    if (servers.hosts.some((host) => servers.at(host)?.joiner?.isJoining)) return 'a server is joining';
-    if (wanted.length < 2) return 'too few voters would be left';
-    this.hasChanged = true;
-    for (const installation of cluster.installations) installation.config = { ...installation.config, joinAddr: '' };
-    for (const host of wanted.filter((each) => !voters.includes(each))) {
+    const [leader, voters] = [this.servers.leader(), this.voters()];
+    const obstacle = this.obstacle(wanted.length);
+    if (obstacle !== '') return obstacle;
+    const coming = wanted.filter((each) => !voters.includes(each));
+    const going = voters.filter((each) => !wanted.includes(each));
+    this.begin([...coming, ...going]);
+    for (const host of coming) {
+      this.wiped.delete(host);
       this.machine(host).enabled = true;
       this.machine(host).start();
       this.post(leader, '/cluster/join', { node_id: nodeName(host), addr: raftAddress(host) });
     }
-    for (const host of voters.filter((each) => !wanted.includes(each))) {
-      this.post(leader, '/cluster/remove', { node_id: nodeName(host) });
-    }
+    for (const host of going) this.post(leader, '/cluster/remove', { node_id: nodeName(host) });
     return '';
+  }
+
+  /** Gives a non-voter its vote if there is one, and else takes the vote of this host, which goes on following. */
+  switchVote(target: number): string {
+    const leader = this.servers.leader();
+    const [nonVoter] = this.cluster.status(leader)?.raft?.nonVoters ?? [];
+    const [host, voter] = [nonVoter ?? target, nonVoter !== undefined];
+    const obstacle = this.obstacle(this.voters().length + (voter ? 1 : -1));
+    if (obstacle !== '') return obstacle;
+    if (!voter && !this.voters().includes(host)) return 'it has no vote';
+    this.begin([host]);
+    return this.post(leader, '/cluster/join', { node_id: nodeName(host), addr: raftAddress(host), voter });
+  }
+
+  /** As the runbook does before a rejoin: a server whose removal is through is stopped, emptied and started again. */
+  wipe(target: number): string {
+    const { servers, cluster } = this;
+    if (!this.isSettled()) return 'the change is not through';
+    const raft = cluster.status(servers.leader())?.raft;
+    if (!raft) return 'no leader answers';
+    const isOut = (each: number): boolean => !raft.voters.includes(each) && !raft.nonVoters.includes(each);
+    const removed = servers.hosts.filter((each) => isOut(each) && !this.wiped.has(each) && this.answers(each));
+    const host = removed.includes(target) ? target : removed[0];
+    if (host === undefined || !this.hasChanged) return 'no server that was removed answers';
+    const [machine, installation] = [this.machine(host), cluster.installations[host]!];
+    machine.stop('stop');
+    for (const file of machine.disk.files()) machine.disk.removeFile(file);
+    machine.disk.syncAll();
+    installation.config = { ...installation.config, bootstrap: 0 };
+    this.wiped.add(host);
+    cluster.declareEmptied(host);
+    machine.start();
+    return '';
+  }
+
+  private obstacle(votersLeft: number): string {
+    const { servers } = this;
+    if (servers.isForming || !this.answers(servers.leader())) return 'no leader answers';
+    if (servers.hosts.some((host) => servers.at(host)?.joiner?.isJoining)) return 'a server is joining';
+    return votersLeft < 2 ? 'too few voters would be left' : '';
+  }
+
+  /** Nobody joins by itself from now on (AMB-25). */
+  private begin(hosts: readonly number[]): void {
+    if (this.isSettled()) this.settled = this.servers.members;
+    for (const host of hosts) this.changing.add(host);
+    this.hasChanged = true;
+    for (const each of this.cluster.installations) each.config = { ...each.config, joinAddr: '' };
+  }
+
+  /** A change that nobody has committed can come back with any election, until the newest leader has committed an entry. */
+  private isSettled(): boolean {
+    const { servers, changing } = this;
+    const replica = changing.size === 0 ? null : servers.at(servers.leader())?.replica;
+    if (replica?.raft.leader?.isEstablished === true && replica.changes.isIdle) {
+      const { isChanging, term } = replica.raft.state;
+      if (!isChanging && term === servers.newestLedTerm) changing.clear();
+    }
+    return changing.size === 0;
   }
 
   /** All releases behave alike here, so it is a clean restart. */
@@ -95,6 +157,7 @@ export class DrawnOperator implements Maintenance {
       for (const file of machine.disk.files()) if (!isKept(file)) machine.disk.removeFile(file);
       machine.disk.syncAll();
     }
+    cluster.world.network.tape?.clear();
     cluster.declareRestore(Math.max(0, cluster.positionOf(backup.items)));
     servers.isForming = true;
     engine.appoint(engine.world.nowUs + downUs, () => servers.form([]));

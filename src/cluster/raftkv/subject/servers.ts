@@ -28,6 +28,10 @@ export class Servers {
     return this.isForming ? this.founders : (this.judge.membership?.voters ?? this.founders);
   }
 
+  get newestLedTerm(): number {
+    return this.judge.newestLedTerm;
+  }
+
   /** null unless it has read its disk. */
   at(host: number): Server | null {
     const server = this.world.machines[host]?.process;

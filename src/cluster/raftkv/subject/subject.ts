@@ -49,6 +49,7 @@ export class RaftKv implements Cluster {
   private readonly engine: Engine;
   private readonly judges: Judges;
   private readonly all: Servers;
+  private readonly operator: DrawnOperator;
   private readonly clientele: Clientele;
   private readonly around: Surroundings;
   /** By host: its last process, which the machine forgets before it tells of a stop. */
@@ -76,6 +77,7 @@ export class RaftKv implements Cluster {
     this.properties = this.judges.properties;
     this.all = new Servers(engine, world, this.judges.raft);
     this.servers = this.all.hosts;
+    this.operator = new DrawnOperator(engine, this, this.all);
     this.installations = this.servers.map((host) => ({
       config: configOf(plan, options.settings, host),
       walVersion: RECORD_VERSION,
@@ -115,6 +117,10 @@ export class RaftKv implements Cluster {
     this.judges.store.declareRestore(positionMin);
   }
 
+  declareEmptied(host: number): void {
+    this.judges.raft.forgetHost(host);
+  }
+
   status(host: number): Status | null {
     return this.all.at(host)?.status() ?? null;
   }
@@ -132,7 +138,7 @@ export class RaftKv implements Cluster {
 
   start(): void {
     this.all.form(this.surface.clientHosts);
-    if (this.servers.length > 1) this.judges.available.start();
+    if (this.servers.length > 1) this.judges.watchService();
   }
 
   operate(log: IncidentLog): Operations {
@@ -195,6 +201,10 @@ export class RaftKv implements Cluster {
     return (servers) => !this.all.isForming && servers.length * 2 > this.members.length;
   }
 
+  electoratesToCome(): readonly (readonly number[])[] {
+    return this.operator.electoratesToCome();
+  }
+
   remember(): Remembered {
     const audit = (): string => {
       for (const host of this.members) this.judges.store.audit(host, this.all.at(host)!.store);
@@ -207,15 +217,18 @@ export class RaftKv implements Cluster {
     return this.judges.store.linearizable.isUndecided;
   }
 
-  onMark(mark: string): void {
-    this.judges.onMark(mark);
+  onMark(mark: string, host: number): void {
+    this.judges.onMark(mark, host);
   }
 
-  onStart({ id, process: server }: Machine): void {
+  onStart(machine: Machine): void {
+    const { id, process: server } = machine;
+    this.judges.onStart(machine);
     if (server instanceof Server) this.lastServers[id] = server;
   }
 
-  onStop(machine: Machine, cause: StopCause): void {
+  onStop(machine: Machine, cause: StopCause, isOwn: boolean): void {
+    this.judges.onStop(machine, isOwn);
     const state = this.lastServers[machine.id]?.replica?.raft.state;
     if (cause !== 'stop' && state?.role === 'leader' && state.isChanging)
       machine.reached('change-interrupted-by-crash');
@@ -260,6 +273,8 @@ export class RaftKv implements Cluster {
       servers: () => this.members,
       onInvoke: () => engine.invokes(),
       onReturn: (host) => engine.returns(host),
+      onWrite: (server, isAnswered) =>
+        isAnswered ? this.judges.served.restart() : this.judges.served.onWriteFailed(server),
       onUnknown: (host) => world.trace.recording && engine.tell({ kind: 'outcome-unknown', host }),
     };
   }
@@ -272,7 +287,7 @@ export class RaftKv implements Cluster {
       clientHosts,
       quorum: (all.founders.length >> 1) + 1,
       zones: ZONES,
-      maintenance: new DrawnOperator(engine, this, all),
+      maintenance: this.operator,
       load: { connect: () => null, pace: (host, thinkUs) => this.clientele.paceUs.set(host, thinkUs) },
       primaryHost: () => all.leader(),
       isHealthy: (host) => all.unrest([host]) === null,

@@ -1,11 +1,12 @@
+import type { Health } from '../../../checkers/healthy-majorities.ts';
 import { Available } from './availability/available.ts';
 import type { Timing } from './availability/bounds.ts';
-import type { Health } from './availability/healthy-majorities.ts';
 import { ExactlyOnce } from './clients/exactly-once.ts';
 import { Linearizable, type SearchOptions, type StreamRules } from './clients/linearizable.ts';
 import { SessionKept } from './clients/session-kept.ts';
 import { DurableAck } from './durability/durable-ack.ts';
 import { type Claimed, DurableCopies } from './durability/durable-copies.ts';
+import { OwnLog } from './durability/own-log.ts';
 import { RecoverySafe } from './durability/recovery-safe.ts';
 import { SuperblockKept } from './durability/superblock-kept.ts';
 import { Agreement } from './log/agreement.ts';
@@ -56,6 +57,8 @@ export interface CheckOptions {
   readonly isUnfit?: (replica: number) => boolean;
   /** After how long without a heartbeat a replica may give its primary up. Not given: only stable times are judged. */
   readonly silenceUs?: (replica: number) => number;
+  /** No operator's shell changes files, so the ledger knows of all damage. */
+  readonly knowsDisks?: boolean;
   /** Not given: links lose nothing. */
   readonly links?: LossyLinks;
   /** Cluster time and availability are judged where the world tells of these. */
@@ -98,6 +101,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
     durableAck,
     new RecoverySafe(truth, report),
     new SuperblockKept(truth, options.sectorBytes, report),
+    ...(options.knowsDisks === true ? [new OwnLog(truth, committed, copies, report)] : []),
     new HashChain(report),
     new StateEqual(committed, report),
     new ExactlyOnce(truth, committed, report),

@@ -1,8 +1,8 @@
+import { type Health, HealthyMajorities, type Majority } from '../../../../checkers/healthy-majorities.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { VsrMessage } from '../../message.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
 import { leaderlessUsMax, silenceUsMax, type Timing } from './bounds.ts';
-import { type Health, HealthyMajorities, type Majority } from './healthy-majorities.ts';
 
 /** Least distance between two looks at the world. Pings and requests bring them about: a judge has no timer. */
 const LOOK_US: Us = 200_000;

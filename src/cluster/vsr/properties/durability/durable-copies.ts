@@ -114,6 +114,11 @@ export class DurableCopies {
     this.checkpoints[replica] = op;
   }
 
+  /** Whether the replica has announced a checkpoint that covers the op. */
+  isCheckpointed(replica: number, op: number): boolean {
+    return op <= (this.checkpoints[replica] as number);
+  }
+
   /**
    * Whether `replica` holds committed `op` synced: its record, a checkpoint that covers it, or nothing but because an
    * injected fault took a copy away that it had (see {@link wasTaken}).

@@ -1,25 +1,18 @@
+import { checkOwnExit, type ExitReasons } from '../../../../checkers/needless-exit.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
 
-/**
- * INV-NO-NEEDLESS-EXIT (R4, R15): a replica ends by its own wish only when its disk has refused something to this very
- * life, or when what is installed on its host cannot run there.
- * What an earlier life was refused excuses none, and a supervisor that starts it again hides nothing.
- */
+/** Passes the replicas' own exits to {@link checkOwnExit}. */
 export class NoNeedlessExit implements Property {
   readonly id = 'INV-NO-NEEDLESS-EXIT';
-  private readonly truth: Pick<GroundTruth, 'diskRefused'>;
-  private readonly isUnfit: (replica: number) => boolean;
+  private readonly reasons: ExitReasons;
   private readonly report: Report;
 
   constructor(truth: Pick<GroundTruth, 'diskRefused'>, isUnfit: (replica: number) => boolean, report: Report) {
-    this.isUnfit = isUnfit;
-    this.truth = truth;
+    this.reasons = { diskRefused: (replica, incarnation) => truth.diskRefused?.(replica, incarnation), isUnfit };
     this.report = report;
   }
 
   onStop(replica: number, incarnation: number, cause: string): void {
-    if (cause !== 'own-exit' || this.truth.diskRefused?.(replica, incarnation) !== false || this.isUnfit(replica))
-      return;
-    this.report(this.id, 'replica-gave-up', { replica, incarnation });
+    if (cause === 'own-exit') checkOwnExit(this.reasons, this.report, replica, incarnation);
   }
 }

@@ -1,4 +1,4 @@
-import type { Us } from '../../../../sim/time.ts';
+import type { Us } from '../sim/time.ts';
 
 type Electorates = readonly { readonly voters: readonly number[] }[];
 
@@ -26,7 +26,7 @@ const NEVER = Number.MAX_SAFE_INTEGER;
 
 /** Keeps since when each two replicas have been healthy and in touch, and finds the majorities in that. */
 export class HealthyMajorities {
-  private readonly health: Health;
+  private readonly health: Omit<Health, 'wholeSinceUs'>;
   private readonly count: number;
   /** By pair, the lower replica first; a replica with itself: since when it is healthy. */
   private readonly sinceUs: Float64Array;
@@ -35,7 +35,7 @@ export class HealthyMajorities {
   /** By replica, then by their text: those that it needed before, and until when. */
   private readonly former: Map<string, { readonly electorates: Electorates; readonly untilUs: Us }>[];
 
-  constructor(health: Health, replicaCount: number) {
+  constructor(health: Omit<Health, 'wholeSinceUs'>, replicaCount: number) {
     this.health = health;
     this.count = replicaCount;
     this.sinceUs = new Float64Array(replicaCount * replicaCount).fill(NEVER);
