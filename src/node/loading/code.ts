@@ -58,6 +58,17 @@ export class Code {
     return origin ? `${this.shown(path)}:${origin[0]}:${origin[1]}` : null;
   }
 
+  /** The paths of the modules that have been compiled, which are also the names of their scripts. */
+  loadedFiles(): string[] {
+    return [...this.loaded.keys()];
+  }
+
+  /** The line of the user's file for an offset that V8's coverage reports. Null for code that a compiler added. */
+  lineAt(path: string, offset: number): number | null {
+    const made = this.loaded.get(path);
+    return made?.origin(...made.position(offset))?.[0] ?? null;
+  }
+
   /** Covers the files that were loaded, and the program's own files that these name. No real path enters it. */
   digest(): string {
     const files = new Set([this.entry, ...this.loaded.keys()]);

@@ -16,10 +16,15 @@ export interface Setting {
   readonly debugUrl: string | null;
 }
 
-/** One file, compiled once for all realms. */
-export interface Translated extends Form {
+interface Wrapped {
   /** Throws the module's function. A script that returns would run its realm's promises in the middle of a turn. */
   readonly script: Script;
+  /** The line and column of an offset in the script's text, as a stack would give them. */
+  position(offset: number): readonly [number, number];
+}
+
+/** One file, compiled once for all realms. */
+export interface Translated extends Form, Wrapped {
   commonNames(): CommonNames;
   /** The line and column in the file of a position in the script. */
   origin(line: number, column: number): readonly [number, number] | null;
@@ -50,7 +55,7 @@ function fromCommonJs(setting: Setting, text: string): Translated {
   const rewritten = /\bimport\s*\(/.test(text) && MAY_IMPORT.test(text) ? parsing(() => rewriteScript(text)) : null;
   let names: CommonNames | undefined;
   return {
-    script: rewritten === null ? plain : scriptOf(setting, rewritten),
+    ...(rewritten === null ? plain : scriptOf(setting, rewritten)),
     linkage: null,
     isRewritten: rewritten !== null,
     isTyped: false,
@@ -71,7 +76,7 @@ function namesExportedBy(text: string): CommonNames {
 function fromModule(setting: Setting, text: string): Translated {
   const rewritten = parsing(() => new ParsedModule(text)).asModule();
   return {
-    script: scriptOf(setting, rewritten),
+    ...scriptOf(setting, rewritten),
     linkage: rewritten.linkage,
     isRewritten: true,
     isTyped: false,
@@ -100,7 +105,7 @@ function fromStripped(setting: Setting, { code, mappings }: Stripped): Translate
   const { linkage, ...rewritten } = isModule ? parsed.asModule(tsconfig?.emitDecoratorMetadata) : parsed.asCommonJs();
   const { requests, exports, stars } = parsed.syntax;
   return {
-    script: scriptOf(setting, rewritten, mappings),
+    ...scriptOf(setting, rewritten, mappings),
     linkage,
     isRewritten: true,
     isTyped: true,
@@ -118,11 +123,15 @@ function parsing<Result>(parse: () => Result): Result {
   }
 }
 
-function scriptOf({ path, debugUrl }: Setting, { head, code }: Omit<Rewritten, 'linkage'>, mappings?: string): Script {
+function scriptOf({ path, debugUrl }: Setting, { head, code }: Omit<Rewritten, 'linkage'>, mappings?: string): Wrapped {
   const before = `throw (${head}`;
   try {
     const text = `${before}${code}\n})${debugUrl === null ? '' : debugComment(debugUrl, mappings)}`;
-    return new Script(text, { filename: path, columnOffset: -before.length });
+    const position = (offset: number) => {
+      const lines = code.slice(0, Math.max(0, offset - before.length)).split('\n');
+      return [lines.length, lines.at(-1)!.length + 1] as const;
+    };
+    return { script: new Script(text, { filename: path, columnOffset: -before.length }), position };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw new BadSyntax(error.message, Number(/:(\d+)\n/.exec(error.stack ?? '')?.[1] ?? 1));
