@@ -76,10 +76,10 @@ function npmMistake([verb = '', name = '']: readonly string[]): string {
   return verb === 'ci' || scripts.includes(wanted) ? '' : `npm ${verb} ${name}: package.json has no script ${wanted}`;
 }
 
-/** Every line of the pages' shell blocks, `&&` taken apart. */
-const typed = PAGES.flatMap((path) =>
-  blocks(pageText(path), 'sh').flatMap((block) => block.split(/\n|&&/).map((line) => line.trim())),
-).filter((line) => line !== '' && !line.startsWith('#'));
+/** Every line of the pages' shell blocks, `&&` taken apart. The tutorial's lines are run by its own test. */
+const typed = PAGES.filter((path) => path !== 'docs/your-services.md')
+  .flatMap((path) => blocks(pageText(path), 'sh').flatMap((block) => block.split(/\n|&&/).map((line) => line.trim())))
+  .filter((line) => line !== '' && !line.startsWith('#'));
 
 describe('the pages', () => {
   it.each(PAGES)('%s: links and paths lead somewhere', (path) => {

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
+import { defineSystem, explore, postgres, replay, type SystemDefinition } from '../../src/library/node.ts';
+import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { skipWithout } from '../support/servers.ts';
 import { program } from './programs.ts';
 
 const serving = (handler: string, before = '') =>
@@ -57,6 +59,28 @@ await ${WRITE}.catch(() => { response.statusCode = 500; }); response.end();`,
       'const seen = new Set();',
     );
     await explore(defineSystem({ services: { api }, clients: { c: client('POST') }, checks: true }), { seeds: 20 });
+  });
+});
+
+describe('transactionsEnd', () => {
+  skipWithout(POSTGRES);
+  const part = postgres();
+  let prepared: ReturnType<typeof part.prepare> | undefined;
+  const db: typeof part = { ...part, prepare: (...args) => (prepared ??= part.prepare(...args)) };
+  const services = (mode: string) => ({
+    api: { entry: new URL('../fixtures/checks/accounts.mjs', import.meta.url), args: [mode] },
+    db,
+  });
+
+  it.each(['transaction', 'lock'])('finds a %s that an error path leaves open', async (mode) => {
+    expect(await reasonOf('', { services: services(mode) })).toContain(`a ${mode} of api stays open at db`);
+    expect(await reasonOf('', { services: services(mode), checks: { transactionsEnd: false } })).toBe('');
+  });
+
+  it('spares the service that releases its connection', async () => {
+    await explore(defineSystem({ services: services('correct'), clients: { c: client() }, checks: true }), {
+      seeds: 15,
+    });
   });
 });
 

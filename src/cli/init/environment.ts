@@ -74,7 +74,7 @@ export function usedVariables(own: Package): string[] {
   return [...new Set(names)].sort();
 }
 
-const DB = '^(?:\\w+_)?(?:DB|DATABASE|PG|POSTGRES|POSTGRESQL|PSQL|TYPEORM)_?';
+const DB = '^(?:\\w+_)?(?:DB|DATABASE|PG|POSTGRES|POSTGRESQL|PSQL|SQL|TYPEORM)_?';
 const named = (pattern: string): RegExp => new RegExp(`${pattern}$`);
 
 /** For a variable's name: the value that it always gets, or the one that it gets where it has none. */
@@ -85,8 +85,8 @@ const RULES: readonly (readonly [name: RegExp, needs: 'postgres' | 'redis' | '',
   [/^(\w+_)?(REDIS|VALKEY)\w*_UR[LI]$/, 'redis', 'redis://cache:6379'],
   [named(`${DB}HOST(NAME)?`), 'postgres', 'db', true],
   [named(`${DB}PORT`), 'postgres', '5432', true],
-  [named(`${DB}(UR[LI]|CONNECTION(_STRING)?)`), 'postgres', POSTGRES_URL],
-  [named(`${DB}(USER(NAME)?|PASS(WORD)?|NAME|DB|DATABASE)`), 'postgres', 'postgres'],
+  [named(`${DB}((MIGRATION|DIRECT|ADMIN)_)?(UR[LI]|CONNECTION(_STRING)?)`), 'postgres', POSTGRES_URL],
+  [named(`${DB}(USER(NAME)?|PASS(WORD)?|NAME|DB|DATABASE)(_NAME)?`), 'postgres', 'postgres'],
   [/^((APP|SERVER|HTTP|API|LISTEN|FASTIFY)_)?(HOST|ADDRESS)$/, '', '0.0.0.0', true],
   [/(^|_)SECRET(_KEY)?$/, '', 'a-placeholder-secret-for-simulated-runs'],
 ];

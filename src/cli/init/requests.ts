@@ -99,7 +99,10 @@ export function guessedRequests(own: Package): Request[] {
       ...all(text, /\.(get|post)(?:<[^(]*>)?\(\s*['"`](\/[\w/:.-]*)['"`]\s*,/g),
       ...all(text, /@(Get|Post)\(\s*(?:['"]([^'"]*)['"])?\s*\)/g),
       ...all(text, /\.route\(\s*['"](\/[\w/:.-]*)['"]\s*\)\s*\.(get|post)/g).map((each) => each.reverse()),
-      ...all(text, /\b(?:url|pathname) ===? ['"](\/[\w/.-]*)['"]/g).map(([path]) => ['get', path]),
+      ...all(text, /\b(?:url|pathname) ===? ['"](\/[\w/.-]*)['"]/g).flatMap(([path]) => [
+        ['post', path],
+        ['get', path],
+      ]),
     ];
     const isNamed = (prefix: string): boolean =>
       file.toLowerCase().includes(/([a-z]{3,}?)s?\/?$/.exec(prefix)?.[1] ?? '\0');

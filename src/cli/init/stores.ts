@@ -73,8 +73,8 @@ const DEFAULT_ARGS: Readonly<Record<string, readonly string[]>> = {
 /** Plain SQL comes first, because Prisma's and Drizzle's own tools need native programs. */
 export function migrationsOf(own: Package, compose: Compose): Migrations | undefined {
   const folder = own
-    .find('**/{migrations,migration,drizzle}/**/*.sql')
-    .map((file) => /^(.*?(^|\/)(migrations?|drizzle)(\/migrations)?)\//.exec(file)?.[1])[0];
+    .find('**/{migrations,migration,drizzle,flyway,patches}/**/*.sql')
+    .map((file) => /^(.*?(^|\/)(migrations?|drizzle|flyway|patches)(\/migrations)?)\//.exec(file)?.[1])[0];
   const isGenerated = own.uses('prisma', '@prisma/client', 'drizzle-kit', 'drizzle-orm') !== undefined;
   if (folder !== undefined && isGenerated) return { sql: `${folder}/` };
   for (const [name, script] of Object.entries(own.manifest.scripts ?? {})) {
@@ -83,6 +83,8 @@ export function migrationsOf(own: Package, compose: Compose): Migrations | undef
     const usual = Object.entries(DEFAULT_ARGS).find(([tool]) => launch.entry.includes(`node_modules/${tool}`))?.[1];
     return launch.args.length === 0 && usual !== undefined ? { ...launch, args: usual } : launch;
   }
+  const program = own.find('**/{migrate,run-migrations}.{js,mjs,cjs,ts}')[0];
+  if (program !== undefined) return migrationsAt(program);
   if (folder !== undefined) return { sql: `${folder}/` };
   for (const [tool, args] of Object.entries(DEFAULT_ARGS)) {
     const entry = own.find('**/migrations/*').length > 0 ? binOf(own, tool) : undefined;

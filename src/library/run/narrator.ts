@@ -8,7 +8,7 @@ export const NARRATOR: Narrator = {
   moments,
   violations: {
     'INV-AT-END': 'the check at the end failed with "{site}"',
-    'INV-CHECK': 'after the faults had ended, the check failed with "{site}"',
+    'INV-CHECK': 'a built-in check failed with "{site}"',
     'INV-ALWAYS': 'the assertion "{site}" failed',
     'INV-NO-EXCEPTION': '{on} crashed with {error}',
   },
