@@ -100,10 +100,6 @@ class Host implements ServerHost, Owner {
     return this.kernel.around.startUnixMs * 1_000 + this.machine.wallUs();
   }
 
-  trueUs(): Us {
-    return this.kernel.world.nowUs;
-  }
-
   random(): number {
     const draw = mix2(this.key, DOMAIN.program, 0, this.draws++);
     this.kernel.world.trace.foldDraw(draw);

@@ -92,8 +92,6 @@ export interface ServerHost {
   monotonicUs(): Us;
   /** The host's wall clock, in microseconds since 1970. Clock faults move it. */
   unixUs(): number;
-  /** The true time, which no host knows. It is only for the trace. */
-  trueUs(): Us;
   /** 32 bits, from the seed. */
   random(): number;
   after(delayUs: Us, action: () => void): Closable;

@@ -142,6 +142,19 @@ describe('the faults of Redis', () => {
   });
 });
 
+it('runs BullMQ while replies are lost, with equal hashes for equal seeds', async () => {
+  const queue = (role: string) => ({ entry: new URL('../fixtures/redis/queue.ts', import.meta.url), args: [role] });
+  const jobs = defineSystem({
+    services: { cache: redis(), worker: queue('worker') },
+    clients: { producer: queue('producer') },
+    faults: ['redis.reset-after'],
+    atEnd: ({ logs }) => expect(new Set(logs('worker'))).toEqual(new Set(['now', 'later'])),
+  });
+  const [first, other, again] = [await replay(jobs, 1), await replay(jobs, 2), await replay(jobs, 1)];
+  expect([first.reason, other.reason, again.hash]).toEqual(['', '', first.hash]);
+  expect(first.story).toContain('but the reply is lost');
+});
+
 describe('errors around Redis', () => {
   it.each([
     [{ persist: 'often' }, /redis\(\) of cache: persist: .*"always"/],

@@ -11,7 +11,7 @@ import { campaignCost } from './campaign.ts';
 import { type BenchResult, runWorkload } from './workloads.ts';
 
 export interface BenchOptions {
-  /** Empty: all of them. */
+  /** Empty: all that need no real server. */
   readonly workloads: readonly string[];
   readonly json: boolean;
 }
@@ -23,7 +23,9 @@ export async function bench({ json, workloads }: BenchOptions, out: CommandOutpu
   const known = [...offered.map(({ name }) => name), 'campaign'];
   const unknown = workloads.find((name) => !known.includes(name));
   if (unknown !== undefined) throw new UserError(`there is no workload ${unknown}`, `name some of ${known.join(', ')}`);
-  const names = workloads.length === 0 ? known : workloads;
+  // A machine need not have the real servers, so their workloads run only when they are named.
+  const onRequest = NODE_WORKLOADS.filter(({ needsServer }) => needsServer).map(({ name }) => name);
+  const names = workloads.length === 0 ? known.filter((name) => !onRequest.includes(name)) : workloads;
   const results: BenchResult[] = [];
   for (const workload of offered.filter(({ name }) => names.includes(name))) {
     if (names.length > 1 || missingFlags().length > 0) results.push(await inFreshProcess(workload.name, report));

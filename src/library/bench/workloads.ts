@@ -2,6 +2,8 @@ import { extname } from 'node:path';
 import type { Workload } from '../../engine/workload.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
 import { preparePrograms } from '../programs/prepare.ts';
+import { isServerPart } from '../servers/definition.ts';
+import { redis } from '../servers/redis.ts';
 
 const beside = (name: string): URL => new URL(name + extname(import.meta.url), import.meta.url);
 const ofShop = (name: string): URL => new URL(`../../../examples/shop/${name}.ts`, import.meta.url);
@@ -13,12 +15,14 @@ function asking(...args: string[]): SystemDefinition {
 const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
   ['node-tcp', 1, asking('tcp', '10000')],
   ['node-http', 1, asking('http', '1000')],
+  ['node-redis', 1, { ...asking('redis', '10000'), services: { server: redis({ persist: 'everysec' }) } }],
   ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
 ];
 
-/** Ordinary Node programs: two long runs, and short ones under faults. Each is bundled when it is measured. */
+/** Ordinary Node programs: long runs, and short ones under faults. Each is bundled when it is measured. */
 export const NODE_WORKLOADS = ROWS.map(([name, seeds, definition]) => ({
   name,
+  needsServer: Object.values(definition.services).some(isServerPart),
   async prepare(): Promise<Workload> {
     const { draw } = await preparePrograms(name, definition);
     return { name, measures: 'runs', plans: () => Array.from({ length: seeds }, (_, index) => draw(index + 1)) };

@@ -1,3 +1,4 @@
+import type { Site } from '../../node/syscalls.ts';
 import type { Us } from '../../sim/time.ts';
 import { type Command, endsConversation } from './commands.ts';
 import { endOfReply, INCOMPLETE, MALFORMED, readCommand } from './resp.ts';
@@ -36,14 +37,15 @@ export class Conversation {
   }
 
   /** The commands that `bytes` complete. A command that arrives in pieces has the site of its first piece. */
-  requests(bytes: string, site: string, nowUs: Us, sentUs: Us): Request[] {
+  requests(bytes: string, sites: readonly Site[], nowUs: Us, sentUs: Us): Request[] {
     const text = this.request + bytes;
     const requests: Request[] = [];
-    if (this.request === '') this.requestSite = site;
+    const before = this.request.length;
     if (this.unanswered.length === 0) this.waitsSinceUs = nowUs;
     let at = 0;
     while (at < text.length) {
       const words: string[] = [];
+      if (at >= before) this.requestSite = sites.findLast(([offset]) => offset <= at - before)?.[1] ?? '';
       const end = this.isOpaque ? MALFORMED : readCommand(text, at, words);
       if (end === INCOMPLETE) break;
       const command = { name: words[0]?.toUpperCase() ?? '', words, site: this.requestSite, sentUs };
@@ -51,7 +53,6 @@ export class Conversation {
       requests.push({ command: isCommand ? command : null, bytes: text.slice(at, end < 0 ? text.length : end) });
       if (end === MALFORMED || endsConversation(command)) this.isOpaque = true;
       at = end < 0 ? text.length : end;
-      this.requestSite = site;
     }
     this.request = text.slice(at);
     return requests;

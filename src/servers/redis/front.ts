@@ -1,4 +1,4 @@
-import type { Closable, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { Closable, Site, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { MS } from '../../sim/time.ts';
@@ -175,23 +175,23 @@ export class Front {
     };
     return {
       onOpen,
-      onData: (bytes, site) => this.receive(connection(), bytes, site),
+      onData: (bytes, _, sites) => this.receive(connection(), bytes, sites),
       onDrain() {},
       onEnd,
       onError: onEnd,
     };
   }
 
-  private receive(connection: Connection, data: Uint8Array, site: string): void {
+  private receive(connection: Connection, data: Uint8Array, sites: readonly Site[]): void {
     const { host } = this;
     const { conversation, id, end } = connection;
     if (this.connections.get(id) !== connection) return;
     const text = connection.withoutTls(Buffer.from(data.buffer, data.byteOffset, data.length).toString('latin1'));
     let passed = '';
     let lost: [Command, FaultPlan] | undefined;
-    for (const { command, bytes } of conversation.requests(text, site, host.monotonicUs(), host.trueUs())) {
+    for (const { command, bytes } of conversation.requests(text, sites, host.monotonicUs(), host.nowUs)) {
       const unsupported = command === null ? '' : unsupportedIn(command);
-      if (unsupported !== '') return void host.unsupported(`Redis's ${unsupported}`, site, UNSUPPORTED_REMEDY);
+      if (unsupported !== '') return void host.unsupported(`Redis's ${unsupported}`, command!.site, UNSUPPORTED_REMEDY);
       const fault = command === null ? undefined : host.pass(BEFORE, classOf(command), end);
       if (fault !== undefined) {
         lost = [command!, fault];

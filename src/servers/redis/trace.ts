@@ -10,7 +10,7 @@ function show(host: ServerHost, connection: Connection, command: Command, outcom
   const text = commandText(command);
   host.note(`${host.peerOf(connection.end).name}: ${text} -> ${outcome}`, site, {
     type: 'statement',
-    server: host.name,
+    server: 'redis',
     session: connection.id,
     client: host.peerOf(connection.end).id,
     site,
