@@ -37,6 +37,8 @@ import { SHRINK } from './shrink/row.ts';
 import type { ShrinkCommandOptions } from './shrink/shrink.ts';
 import { TUI } from './tui/row.ts';
 import type { TuiOptions } from './tui/tui.ts';
+import { WHY } from './why/row.ts';
+import type { WhyOptions } from './why/why.ts';
 import { WORKER } from './worker/row.ts';
 import type { WorkerCommandOptions } from './worker/worker.ts';
 
@@ -68,6 +70,7 @@ export type Command =
   | { readonly name: 'corpus'; readonly options: CorpusOptions }
   | { readonly name: 'bisect'; readonly options: BisectCommandOptions }
   | { readonly name: 'worker'; readonly options: WorkerCommandOptions }
+  | { readonly name: 'why'; readonly options: WhyOptions }
   | { readonly name: 'shrink'; readonly options: ShrinkCommandOptions };
 
 /** A command as yargs shows it and as we read it. */
@@ -300,6 +303,7 @@ export const COMMANDS: readonly CommandRow[] = [
   REPLAY,
   TUI,
   SHELL,
+  WHY,
   SHRINK,
   REPORT,
   GATE,

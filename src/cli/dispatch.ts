@@ -74,6 +74,8 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
       });
     case 'shell':
       return (await import('./shell/shell.ts')).shell(command.options, out, engine, process);
+    case 'why':
+      return (await import('./why/why.ts')).why(command.options, out, engine);
     case 'shrink':
       return (await import('./shrink/shrink.ts')).shrinkBundle(command.options, out, engine);
     case 'report':

@@ -2,6 +2,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult, Verdict } from '../plan/result.ts';
 import { withoutAlerts } from '../plan/without.ts';
 import { Decisions, type TakenDecision } from '../sim/decisions.ts';
+import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import { type Ending, runDrawn } from './drawn-run.ts';
 import { Engine } from './engine.ts';
@@ -23,6 +24,8 @@ export interface RunOptions {
   readonly coverage?: boolean;
   /** Hears what the properties hear, after them. It must not report and cannot change the run. */
   readonly observer?: Observer;
+  /** For each of these ascending times, `act` is called once, just before the first event that comes later. */
+  readonly pauses?: { readonly atUs: readonly Us[]; act(engine: Engine, atUs: Us): void };
 }
 
 export interface RunOutcome {
@@ -49,6 +52,7 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
     options.untilEvent === undefined ? plan : { ...plan, limits: { ...plan.limits, eventsMax: options.untilEvent } };
   const decisions = decisionsOf(plan, options.recordDecisions ?? false);
   const engine = begin(system, limited, options, decisions);
+  if (options.pauses !== undefined) pause(engine, options.pauses);
   const ending = drive(engine);
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
   const outcome = (): RunOutcome => ({
@@ -58,6 +62,17 @@ export function runSystem(system: System, plan: RunPlan, options: RunOptions, dr
     invoked: engine.invoked,
   });
   return { subject: engine.subject, outcome };
+}
+
+/** This stands in front of the world's step. An appointment in the queue would not be the same run. */
+function pause(engine: Engine, { atUs, act }: NonNullable<RunOptions['pauses']>): void {
+  const { world } = engine;
+  const step = world.step.bind(world);
+  const due = [...atUs];
+  world.step = () => {
+    while (due.length > 0 && world.queue.peekUs() > (due[0] as Us)) act(engine, due.shift() as Us);
+    return step();
+  };
 }
 
 /** An engine with the plan's system, built and not yet started. */

@@ -22,11 +22,13 @@ const DIVIDING: readonly Moment['kind'][] = ['fault', 'command', 'check', 'defec
 /**
  * Picks the moments that most likely explain the failure, in the order of time. This is a heuristic over one run: it
  * prefers what the system weighs highly, what happened shortly before the failure or a known defect, and what concerns
- * the hosts and the names of the finding. Only shrinking proves that a fault is needed.
+ * the hosts and the names of the finding, and what happened when the odds of the failure jumped.
+ * Only shrinking proves that a fault is needed.
  */
-export function choose(run: FailedRun, moments: readonly Moment[]): Chosen[] {
+export function choose(run: FailedRun, moments: readonly Moment[], jumpsUs: readonly number[] = []): Chosen[] {
   const groups = folded(moments.toSorted((one, other) => one.place - other.place));
-  const scores = scoresOf(run, groups);
+  const isAtJump = ({ place }: Moment): boolean => jumpsUs.includes(run.records[place]?.atUs ?? -1);
+  const scores = scoresOf(run, groups).map((score, at) => (isAtJump((groups[at] as Group).moment) ? score * 4 : score));
   const picked = new Map<number, number>();
   let lines = 0;
   while (picked.size < STEPS_MAX - 1) {

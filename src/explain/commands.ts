@@ -49,7 +49,7 @@ export function commandMoments({ records, finding }: FailedRun, result: RunResul
       place,
       host: -1,
       kind: 'command',
-      text: `step "${step.id}" on ${step.on} ${outcome}${ended?.asExpected === false ? ', which is not what the scenario expects' : ''}`,
+      text: `step "${step.id}"${step.on === 'operator' ? '' : ` on ${step.on}`} ${outcome}${ended?.asExpected === false ? ', which is not what the scenario expects' : ''}`,
       weight: isNamed ? 12 : isIdle ? 1 : !acts ? 2 : step.phase === 'resolve' ? 8 : 5,
       topic: `step ${step.id}`,
       details: [

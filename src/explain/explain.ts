@@ -3,7 +3,7 @@ import type { RunOutcome } from '../engine/run.ts';
 import type { System } from '../engine/system.ts';
 import { isExpected } from '../plan/expected.ts';
 import type { Finding, RunResult } from '../plan/result.ts';
-import { type Explanation, type Step, secondsText } from '../report/explanation.ts';
+import { type Explanation, type Odds, type OddsJump, oddsText, type Step, secondsText } from '../report/explanation.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
@@ -23,17 +23,24 @@ export function mainFinding(system: System, { plan, findings, property }: RunRes
 }
 
 /** Explains a failed run as it is, without running anything. Null for a run that did not fail. */
-export function explainRun(system: System, recorded: Recorded): Explanation | null {
+export function explainRun(system: System, recorded: Recorded, odds?: Odds): Explanation | null {
   const finding = mainFinding(system, recorded.result);
-  return finding === undefined || recorded.result.verdict !== 'failed' ? null : explain(system, recorded, finding);
+  return finding === undefined || recorded.result.verdict !== 'failed'
+    ? null
+    : explain(system, recorded, finding, odds);
 }
 
-export function explain(system: System, recorded: Recorded, finding: Finding): Explanation {
+export function explain(system: System, recorded: Recorded, finding: Finding, odds?: Odds): Explanation {
   const run = failedRun(system, recorded, finding);
   const moments = momentsOf(system, recorded, run);
-  const chosen = choose(run, moments);
+  const chosen = choose(
+    run,
+    moments,
+    odds?.jumps.map(({ to }) => to.atUs),
+  );
   const [sentence, facts] = violationOf(system, finding, run.nameOf);
-  const named = finding.args['replica'] ?? finding.args['host'];
+  const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
+  const named = finding.args['replica'] ?? finding.args['host'] ?? on;
   const violation: Step = {
     atUs: finding.atUs,
     event: run.records.at(-1)?.index ?? 0,
@@ -46,9 +53,34 @@ export function explain(system: System, recorded: Recorded, finding: Finding): E
   };
   return {
     headline: headlineOf(sentence, moments, chosen),
-    steps: [...chosen.map((each) => stepOf(each, run)), violation],
-    notes: [...expectedNotes(recorded.result), ...weaknessNotes(system, run), ...faultNotes(moments, chosen, run)],
+    steps: withJumps([...chosen.map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
+    ...(odds === undefined ? {} : { odds }),
+    notes: [
+      ...(odds === undefined ? [] : [odds.summary]),
+      ...expectedNotes(recorded.result),
+      ...weaknessNotes(system, run),
+      ...faultNotes(moments, chosen, run),
+    ],
   };
+}
+
+/** A jump stands at the step at which it happens, or else at the step that it follows. */
+function withJumps(steps: Step[], jumps: readonly OddsJump[]): Step[] {
+  for (const { from, to, what } of jumps) {
+    const same = steps.filter(({ atUs }) => atUs === to.atUs);
+    const step =
+      same.find(({ text }) => what.includes(text.slice(0, 40))) ??
+      same[0] ??
+      steps.findLast(({ atUs }) => atUs < to.atUs) ??
+      (steps[0] as Step);
+    const when =
+      same.length > 0 && to.atUs - from.atUs <= 1
+        ? 'Here'
+        : `Between ${secondsText(from.atUs)} and ${secondsText(to.atUs)}`;
+    const jump = `${when} the odds of this failure jump from ${oddsText(from)} to ${oddsText(to)}.`;
+    steps[steps.indexOf(step)] = { ...step, jump: step.jump === undefined ? jump : `${step.jump} ${jump}` };
+  }
+  return steps;
 }
 
 export function failedRun(system: System, { result: { plan }, records }: Recorded, finding: Finding): FailedRun {
@@ -72,7 +104,7 @@ export function momentsOf(system: System, { result, decisions = [] }: Recorded, 
 
 const ACTORS: Partial<Record<Moment['kind'], string>> = { command: 'operator', alert: 'monitor', check: 'firedrill' };
 
-export function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }: FailedRun): Step {
+function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }: FailedRun): Step {
   const { place, host, kind, text, details = [], source } = moment;
   const { atUs, index } = records[place] as TraceRecord;
   const alike = [...repeats, moment].filter((each) => each.text === text);
@@ -105,8 +137,8 @@ function headlineOf(sentence: string, moments: readonly Moment[], chosen: readon
   const [defect] = best('defect');
   const [wait] = best('wait');
   const repair = repairText(moments);
-  const faults = best('fault').slice(0, defect !== undefined ? 0 : repair === '' ? 2 : 1);
-  const causes = [...faults.sort((one, other) => one.place - other.place), defect].map((moment) => moment?.cause ?? '');
+  const faults = best('fault').slice(0, defect === undefined ? 1 : 0);
+  const causes = [...faults, defect].map((moment) => moment?.cause ?? '');
   const phrases = [...new Set([...causes, repair])].filter((phrase) => phrase !== '');
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
   if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;

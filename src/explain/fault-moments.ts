@@ -45,7 +45,7 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
       place,
       host,
       kind: 'fault',
-      text: `fault ${fault.kind}: ${words}${paramsText(fault, kind)}${stops ? downText(atUs, endUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
+      text: `fault ${fault.kind}: ${words}${words === kind?.words ? paramsText(fault, kind) : ''}${stops ? downText(atUs, endUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
       weight: MILD.test(fault.kind) && plan.alerts === null && !ABOUT_TIME.test(finding.property) ? 3.5 : 7,
       topic: `fault ${fault.kind}`,
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),

@@ -43,22 +43,24 @@ export function worldMoments({ records, finding, nameOf }: FailedRun): Moment[] 
   return moments;
 }
 
+export function mutantActs({ kind, text }: TraceRecord): boolean {
+  return kind === RECORD.mark ? text === MUTANT_FIRED : kind === RECORD.note && text === NOTE.mutant;
+}
+
 /** The last time that an injected bug made a difference before the failure. */
 export function mutantMoments({ plan, records }: FailedRun, mutants: readonly PlantedBug[]): Moment[] {
   const bug = mutants.find(({ id }) => id === plan.mutant);
-  const acts = ({ kind, text }: TraceRecord): boolean =>
-    kind === RECORD.mark ? text === MUTANT_FIRED : kind === RECORD.note && text === NOTE.mutant;
-  const place = records.findLastIndex(acts);
+  const place = records.findLastIndex(mutantActs);
   const last = records[place];
   if (bug === undefined || last === undefined) return [];
-  const firstUs = records.find(acts)?.atUs ?? last.atUs;
+  const firstUs = records.find(mutantActs)?.atUs ?? last.atUs;
   const before = firstUs === last.atUs ? '' : ` (it first did so at ${secondsText(firstUs)})`;
   const text = `the injected bug ${bug.id} acts: ${bug.what}${before}`;
   return [{ place, host: actingHost(last), kind: 'defect', text, weight: 20, cause: `the injected bug ${bug.id}` }];
 }
 
 /** The host whose handler set a mark that belongs to no host. */
-export function actingHost({ kind, host, b }: TraceRecord): number {
+function actingHost({ kind, host, b }: TraceRecord): number {
   return kind === RECORD.mark && host < 0 ? b - 1 : host;
 }
 

@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { ReportModel } from '../report/model.ts';
 import { Coverage, Mutants } from './coverage.tsx';
+import type { Chosen } from './cursor.ts';
 import { Detail } from './detail.tsx';
 import { Drills } from './drills.tsx';
 import { Failures } from './failures.tsx';
@@ -51,7 +52,7 @@ export function App({ model }: { model: ReportModel }) {
 interface PlaceProps {
   readonly model: ReportModel;
   readonly route: Route;
-  readonly onChoose: (event: number) => void;
+  readonly onChoose: (chosen: Chosen) => void;
 }
 
 function Place({ model, route, onChoose }: PlaceProps) {
@@ -81,7 +82,7 @@ function Place({ model, route, onChoose }: PlaceProps) {
           detail={detail}
           signature={signature}
           kind={model.kind}
-          event={route.event}
+          chosen={{ event: route.event, step: route.step ?? -1 }}
           onChoose={onChoose}
         />
       );

@@ -1,18 +1,21 @@
 import type { ReportDetail, ReportModel, ReportSignature } from '../report/model.ts';
+import { type Chosen, cursorOf, failedUsOf } from './cursor.ts';
 import { Events } from './events.tsx';
 import { Commands, Logs, States } from './logs.tsx';
 import { Figures, Section, ShellLine, Verdict } from './parts.tsx';
+import { Source } from './source.tsx';
 import { SpaceTime } from './space-time.tsx';
+import { Steps } from './steps.tsx';
 import { Timeline } from './timeline.tsx';
+import { Transactions } from './transactions.tsx';
 import { countOf, durationOf, grouped } from './words.ts';
 
 interface DetailProps {
   readonly detail: ReportDetail | null;
   readonly signature: ReportSignature | undefined;
   readonly kind: ReportModel['kind'];
-  /** Trace index of the event that the address names; -1: none. */
-  readonly event: number;
-  readonly onChoose: (event: number) => void;
+  readonly chosen: Chosen;
+  readonly onChoose: (chosen: Chosen) => void;
 }
 
 /** One run in full: its failure, what led to it, and everything around it. */
@@ -38,43 +41,91 @@ function WithoutDetail({ signature, kind }: Pick<DetailProps, 'signature' | 'kin
   );
 }
 
-interface ShownProps extends Pick<DetailProps, 'signature' | 'event' | 'onChoose'> {
+interface ShownProps extends Pick<DetailProps, 'signature' | 'chosen' | 'onChoose'> {
   readonly detail: ReportDetail;
 }
 
-function Shown({ detail, signature, event, onChoose }: ShownProps) {
-  const { trace, run } = detail;
-  const failedUs = detail.findings[0]?.atUs ?? -1;
+function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
+  const { explanation, run } = detail;
+  const panels = <Panels {...{ detail, chosen, onChoose }} />;
+  if (explanation === undefined) {
+    return (
+      <>
+        <Head detail={detail} signature={signature} />
+        {panels}
+      </>
+    );
+  }
   return (
     <>
-      <Head detail={detail} signature={signature} />
-      <Section title="Timeline of the run">
-        <Timeline trace={trace} failedUs={failedUs} />
-      </Section>
-      <Section title="Messages around the failure">
-        <SpaceTime detail={detail} failedUs={failedUs} chosen={event} onChoose={onChoose} />
-      </Section>
+      <h2 class="headline">{explanation.headline}</h2>
+      <p>
+        <Verdict verdict={run.verdict} expected={run.expected} />{' '}
+        <span class="quiet">{explanation.notes.join(' ')}</span>
+      </p>
+      <div class="explained">
+        <div class="spine">
+          <Steps
+            explanation={explanation}
+            current={cursorOf(detail, chosen).step}
+            onChoose={(step) => onChoose({ step, event: -1 })}
+          />
+          <p class="quiet">
+            Choose a step, or press <kbd>p</kbd> and <kbd>n</kbd>: all panels follow.
+          </p>
+        </div>
+        <div class="panels">
+          {panels}
+          <Head detail={detail} signature={signature} />
+        </div>
+      </div>
+    </>
+  );
+}
+
+/** A panel that has nothing to show for this system or this run is left out. */
+function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
+  const { trace, logs, commands, explanation } = detail;
+  const cursor = cursorOf(detail, chosen);
+  const onEvent = (event: number) => onChoose({ event, step: -1 });
+  return (
+    <>
+      {trace.spans.length === 0 && explanation === undefined ? null : (
+        <Section title="Timeline">
+          <Timeline detail={detail} cursor={cursor} onStep={(step) => onChoose({ step, event: -1 })} />
+        </Section>
+      )}
+      <Source detail={detail} cursor={cursor} />
+      <Transactions detail={detail} cursor={cursor} onChoose={onEvent} />
       <Section title="Events">
+        <Events detail={detail} chosen={cursor.event} onChoose={onEvent} />
         <p class="quiet">
           {countOf(trace.records.length, 'record')}; {grouped(detail.recordsBefore)} before and{' '}
-          {grouped(detail.recordsAfter)} after are left out.
+          {grouped(detail.recordsAfter)} after are left out. Trace hash <code>{detail.run.traceHash}</code>
         </p>
-        <Events detail={detail} chosen={event} onChoose={onChoose} />
       </Section>
-      <Section title="Replicas">
-        <States trace={trace} untilUs={failedUs} />
-      </Section>
-      <Section title="Logs side by side">
-        <Logs detail={detail} />
-      </Section>
-      {detail.commands.length > 0 ? (
-        <Section title="The operator's commands">
-          <Commands commands={detail.commands} />
+      <States trace={trace} untilUs={cursor.atUs} />
+      {trace.messages.length === 0 ? null : (
+        <Section title="Messages">
+          <SpaceTime
+            detail={detail}
+            failedUs={failedUsOf(detail)}
+            chosen={cursor.event}
+            step={chosen.step}
+            onChoose={onEvent}
+          />
         </Section>
-      ) : null}
-      <p class="quiet">
-        Trace hash <code>{run.traceHash}</code>
-      </p>
+      )}
+      {logs.rows.length === 0 ? null : (
+        <Section title="Logs side by side">
+          <Logs detail={detail} />
+        </Section>
+      )}
+      {commands.length === 0 ? null : (
+        <Section title="The operator's commands">
+          <Commands commands={commands} />
+        </Section>
+      )}
     </>
   );
 }

@@ -3,6 +3,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { ReportDetail } from '../report/model.ts';
 import type { TraceEntry } from '../report/trace-model.ts';
 import { chainPlaces } from './chain.ts';
+import { failedUsOf } from './cursor.ts';
 import { isForPage } from './keys.ts';
 import { Choice, Search } from './parts.tsx';
 import { countOf, matches, momentOf } from './words.ts';
@@ -79,9 +80,9 @@ export function Events({ detail, chosen, onChoose }: EventsProps) {
 }
 
 /** The last record up to the failure; -1 for a run without one. */
-function failedPlace({ findings, trace: { records } }: ReportDetail): number {
-  const failedUs = findings[0]?.atUs ?? -1;
-  return records.findLastIndex(({ atUs }) => atUs <= failedUs);
+function failedPlace(detail: ReportDetail): number {
+  const failedUs = failedUsOf(detail);
+  return detail.trace.records.findLastIndex(({ atUs }) => atUs <= failedUs);
 }
 
 /** Which record of the chosen event is marked: the one that was picked, else what the chain tells of it, else its first. */
@@ -160,19 +161,26 @@ class EventRow extends Component<EventRowProps> {
   }
 }
 
-function rowOf({ record: { index, atUs, kind, detail }, place, host, tone, onChoose }: EventRowProps) {
+function rowOf({ record: { index, atUs, kind, detail, skipped }, place, host, tone, onChoose }: EventRowProps) {
   return (
-    <tr data-event={index} data-place={place} class={tone} onClick={() => onChoose(place)}>
-      <td class="number">
-        <a href={eventAddress(index)} title="Link to this event" onClick={stayUnlessOpened}>
-          {index}
-        </a>
-      </td>
-      <td class="number">{momentOf(atUs)}</td>
-      <td class="name">{host}</td>
-      <td>{kind}</td>
-      <td class="text">{detail}</td>
-    </tr>
+    <>
+      {skipped === undefined ? null : (
+        <tr class="gap">
+          <td colSpan={5}>{countOf(skipped, 'record')} left out</td>
+        </tr>
+      )}
+      <tr data-event={index} data-place={place} class={tone} onClick={() => onChoose(place)}>
+        <td class="number">
+          <a href={eventAddress(index)} title="Link to this event" onClick={stayUnlessOpened}>
+            {index}
+          </a>
+        </td>
+        <td class="number">{momentOf(atUs)}</td>
+        <td class="name">{host}</td>
+        <td>{kind}</td>
+        <td class="text">{detail}</td>
+      </tr>
+    </>
   );
 }
 
@@ -182,7 +190,7 @@ function stayUnlessOpened(event: MouseEvent): void {
 }
 
 function eventAddress(index: number): string {
-  return `${location.hash.replace(/\/event\/.*$/, '')}/event/${index}`;
+  return `${location.hash.replace(/\/(event|step)\/.*$/, '')}/event/${index}`;
 }
 
 /** Brings a record to the middle of the list, without moving the page. */

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { LogEntry, ReplicaLogs, ReportDetail } from '../report/model.ts';
 import type { TraceModel, TraceState } from '../report/trace-model.ts';
-import { Table } from './parts.tsx';
+import { Section, Table } from './parts.tsx';
 import { countOf, durationOf, grouped, momentOf } from './words.ts';
 
 /** The system's names for its hosts and for a view. */
@@ -10,30 +10,47 @@ interface Names {
   readonly view: string;
 }
 
-/** How each replica stood when it failed, or at the end of the part that is shown. */
+/** How each server stood at the cursor, in the system's own words. Numbers that it does not have are left out. */
 export function States({ trace, untilUs }: { trace: TraceModel; untilUs: number }) {
   const last = new Map<number, TraceState>();
   for (const state of trace.states) if (untilUs < 0 || state.atUs <= untilUs) last.set(state.host, state);
-  const rows = trace.hosts.flatMap((host) => {
-    const state = last.get(host.host);
-    return state === undefined ? [] : [{ host, state }];
+  const rows = trace.hosts.flatMap(({ host, name }) => {
+    const state = last.get(host);
+    return state === undefined ? [] : [{ name, state }];
   });
-  const { view = 'view', op = 'op', commit = 'commit' } = trace.heads ?? {};
+  const heads = trace.heads ?? { view: 'view', op: 'op', commit: 'commit' };
+  const numbers = (['view', 'op', 'commit'] as const).filter((key) => trace.states.some((state) => state[key] !== 0));
+  const isReplicated = trace.servers !== 'services';
+  const title = `${isReplicated ? 'Replicas' : 'Services'}${untilUs < 0 ? '' : ` at ${momentOf(untilUs)}`}`;
+  if (rows.length === 0) return null;
+  if (numbers.length === 0) {
+    return (
+      <Section title={title}>
+        <p class="states">
+          {rows.map(({ name, state }) => `${name} is ${state.status === 'down' ? 'down' : 'up'}`).join(', ')}
+        </p>
+      </Section>
+    );
+  }
   return (
-    <Table heads={['replica', 'status', view, op, commit, 'since']}>
-      {rows.map(({ host, state }) => (
-        <tr key={host.host}>
-          <td>
-            {host.name} {state.isPrimary ? '(primary)' : ''}
-          </td>
-          <td>{state.status}</td>
-          <td class="number">{state.view}</td>
-          <td class="number">{grouped(state.op)}</td>
-          <td class="number">{grouped(state.commit)}</td>
-          <td class="number">{momentOf(state.atUs)}</td>
-        </tr>
-      ))}
-    </Table>
+    <Section title={title}>
+      <div class="states">
+        <Table heads={[isReplicated ? 'replica' : 'service', 'role', 'status', ...numbers.map((key) => heads[key])]}>
+          {rows.map(({ name, state }) => (
+            <tr key={name} class={state.status}>
+              <td>{name}</td>
+              <td>{state.status === 'down' ? '' : (state.role ?? (state.isPrimary ? 'primary' : 'backup'))}</td>
+              <td>{state.status === 'down' ? 'down' : (state.doing ?? state.status)}</td>
+              {numbers.map((key) => (
+                <td key={key}>
+                  {numbers.every((each) => state[each] === 0) && !isReplicated ? '' : grouped(state[key])}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </Table>
+      </div>
+    </Section>
   );
 }
 
@@ -45,7 +62,6 @@ export function Logs({ detail: { logs, trace } }: { detail: ReportDetail }) {
     host: (host) => trace.hosts.find((each) => each.host === host)?.name ?? `host ${host}`,
     view: trace.heads?.view ?? 'view',
   };
-  if (logs.rows.length === 0) return <p class="quiet">No replica applied anything.</p>;
   return (
     <>
       <p>

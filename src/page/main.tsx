@@ -14,6 +14,9 @@ async function start(): Promise<void> {
   try {
     const model = await readModel();
     document.title = `${model.title} · firedrill`;
+    // A bundle has one run, and whoever opens it wants to see that run.
+    if (model.kind === 'bundle' && location.hash === '' && model.problems.length === 0)
+      history.replaceState(null, '', `#/failure/${model.shown === null ? 1 : 0}`);
     root.replaceChildren();
     render(<App model={model} />, root);
     root.dataset['ready'] = 'yes';

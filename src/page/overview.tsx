@@ -68,6 +68,7 @@ function Gate({ model }: { model: ReportModel }) {
   if (gate === null) return null;
   return (
     <Section title={`The gate ${gate.verdict}`}>
+      {gate.verdict === 'passed' ? <Proved model={model} /> : null}
       <p class="quiet">
         Policy {gate.policy}, SHA-256 <code>{gate.policySha256}</code>
       </p>
@@ -80,6 +81,29 @@ function Gate({ model }: { model: ReportModel }) {
       </ol>
     </Section>
   );
+}
+
+/** What the runs of a passed gate showed, and what they did not. */
+function Proved({ model: { totals, groups, mutants, signatures } }: { model: ReportModel }) {
+  const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count, 0);
+  const drawn = sum(groups.filter(({ variant }) => variant === 'swarm').map(({ passed }) => passed));
+  const scenarios = new Set(
+    groups.filter(({ variant, passed }) => variant !== 'swarm' && passed > 0).map(({ scenario }) => scenario),
+  );
+  const expected = sum(
+    groups.filter(({ declared }) => declared !== '').map(({ failed, unexpected }) => Math.max(0, failed - unexpected)),
+  );
+  const waived = signatures.filter(({ unexpected }) => unexpected).length;
+  const lines = [
+    drawn > 0 && `${countOf(drawn, 'run')} with random faults passed.`,
+    scenarios.size > 0 && `${countOf(totals.passed - drawn, 'run')} of ${countOf(scenarios.size, 'scenario')} passed.`,
+    expected > 0 && `${countOf(expected, 'run')} failed in the way that the scenario expects.`,
+    mutants.length > 0 &&
+      `The checks caught ${mutants.filter(({ killed }) => killed).length} of ${countOf(mutants.length, 'injected bug')}.`,
+    totals.inconclusive > 0 && `Nothing was proved by ${countOf(totals.inconclusive, 'inconclusive run')}.`,
+    waived > 0 && `The policy tolerated ${countOf(waived, 'kind')} of failure, listed below.`,
+  ];
+  return <ul class="proved">{lines.map((line) => (line === false ? null : <li key={line}>{line}</li>))}</ul>;
 }
 
 /** The verdict table: a row for each scenario, variant and profile; what did not end as declared stands first. */

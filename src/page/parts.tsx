@@ -9,7 +9,7 @@ export function Verdict({ verdict, expected }: { verdict: string; expected: bool
   return (
     <span class={`verdict ${expected ? 'good' : 'bad'}`}>
       {sign} {verdict}
-      {expected && verdict === 'failed' ? ' (declared)' : ''}
+      {expected && verdict === 'failed' ? ', as expected' : ''}
     </span>
   );
 }

@@ -2,7 +2,7 @@
 export type Route =
   | { readonly view: 'overview' | 'runs' | 'failures' | 'rehearsals' | 'coverage' | 'mutants' | 'runbook' | 'drills' }
   | { readonly view: 'rehearsal'; readonly id: string }
-  | { readonly view: 'failure'; readonly number: number; readonly event: number };
+  | { readonly view: 'failure'; readonly number: number; readonly event: number; readonly step?: number };
 
 const PLAIN = ['runs', 'failures', 'rehearsals', 'coverage', 'mutants', 'runbook', 'drills'] as const;
 
@@ -11,7 +11,8 @@ export function routeOf(hash: string): Route {
   const [first, second, third, fourth] = hash.replace(/^#\/?/, '').split('/').map(decoded);
   if (first === 'failure' && /^\d+$/.test(second ?? '')) {
     const event = third === 'event' && /^\d+$/.test(fourth ?? '') ? Number(fourth) : -1;
-    return { view: 'failure', number: Number(second), event };
+    const step = third === 'step' && /^\d+$/.test(fourth ?? '') ? { step: Number(fourth) } : {};
+    return { view: 'failure', number: Number(second), event, ...step };
   }
   if (first === 'rehearsal' && second !== undefined) return { view: 'rehearsal', id: second };
   return { view: PLAIN.find((view) => view === first) ?? 'overview' };
@@ -21,6 +22,7 @@ export function routeOf(hash: string): Route {
 export function addressOf(route: Route): string {
   switch (route.view) {
     case 'failure':
+      if ((route.step ?? 0) > 0) return `#/failure/${route.number}/step/${route.step}`;
       return `#/failure/${route.number}${route.event < 0 ? '' : `/event/${route.event}`}`;
     case 'rehearsal':
       return `#/rehearsal/${encodeURIComponent(route.id)}`;
@@ -31,7 +33,7 @@ export function addressOf(route: Route): string {
 
 /** The address of a place without the event that is chosen there. */
 export function placeOf(route: Route): string {
-  return addressOf(route.view === 'failure' ? { ...route, event: -1 } : route);
+  return addressOf(route.view === 'failure' ? { ...route, event: -1, step: -1 } : route);
 }
 
 function decoded(part: string): string {

@@ -30,6 +30,15 @@ export function startRange({ trace: { records, messages }, chain }: ReportDetail
   return { fromUs: fromUs - pad, toUs: last + pad };
 }
 
+/** The records just before and after a moment. */
+export function rangeAround({ trace: { records } }: ReportDetail, atUs: number): Range {
+  const place = records.findLastIndex((record) => record.atUs <= atUs);
+  const [before, after] = [records[Math.max(0, place - FIRST_RECORDS / 2)], records[place + FIRST_RECORDS / 3]];
+  const [fromUs, toUs] = [before?.atUs ?? atUs, after?.atUs ?? atUs];
+  const pad = Math.max(SHORTEST_US, (toUs - fromUs) * 0.05);
+  return { fromUs: fromUs - pad, toUs: toUs + pad };
+}
+
 /** Where the records lie, and a little on both sides: beyond it there is nothing to see. */
 export function boundsOf({ trace: { records } }: ReportDetail): Range {
   const fromUs = records[0]?.atUs ?? 0;
@@ -64,7 +73,7 @@ export function shownHosts({ trace }: ReportDetail): TraceHost[] {
   const busy = new Set(trace.messages.flatMap(({ from, to }) => [from, to]));
   const order = ['replica', 'standby', 'client', 'operator', 'monitor', 'other'];
   return trace.hosts
-    .filter(({ host, role }) => busy.has(host) || role === 'replica')
+    .filter(({ host, role }) => busy.has(host) || (role === 'replica' && trace.servers !== 'services'))
     .sort((one, other) => order.indexOf(one.role) - order.indexOf(other.role) || one.host - other.host);
 }
 

@@ -7,6 +7,7 @@ import {
   arrowsOf,
   boundsOf,
   type Range,
+  rangeAround,
   shownHosts,
   startRange,
   within,
@@ -17,8 +18,8 @@ import { Signs } from './space-time-signs.tsx';
 import { useWheel } from './wheel.ts';
 import { countOf, durationOf, momentOf } from './words.ts';
 
-const LANE = 44;
-const LEFT = 110;
+const LANE = 30;
+const LEFT = 130;
 const WIDTH = 1_000;
 const TOP = 12;
 
@@ -26,13 +27,15 @@ interface SpaceTimeProps {
   readonly detail: ReportDetail;
   readonly failedUs: number;
   readonly chosen: number;
+  /** The step that was chosen, if one was. */
+  readonly step: number;
   readonly onChoose: (index: number) => void;
 }
 
 /** A line for each host, time to the right, an arrow for each message; those of the causal chain stand out. */
-export function SpaceTime({ detail, failedUs, chosen, onChoose }: SpaceTimeProps) {
-  const chosenUs = detail.trace.records.find(({ index }) => index === chosen)?.atUs ?? -1;
-  const [range, setRange] = useRange(detail, failedUs, chosenUs);
+export function SpaceTime({ detail, failedUs, chosen, step, onChoose }: SpaceTimeProps) {
+  const chosenUs = chosen < 0 ? -1 : atUsOf(detail, chosen, step);
+  const [range, setRange] = useRange(detail, failedUs, chosenUs, step);
   const diagram = useWheel((factor, share) => {
     setRange((before) => zoomedAt(before, factor, Math.max(0, (share * WIDTH - LEFT) / (WIDTH - LEFT))));
   });
@@ -88,6 +91,10 @@ export function SpaceTime({ detail, failedUs, chosen, onChoose }: SpaceTimeProps
   );
 }
 
+function atUsOf({ explanation, trace }: ReportDetail, event: number, step: number): number {
+  return (explanation?.steps[step - 1] ?? trace.records.find(({ index }) => index === event))?.atUs ?? -1;
+}
+
 /** When the part begins and ends. */
 function Ends({ range, y }: { range: Range; y: number }) {
   return (
@@ -119,7 +126,12 @@ function emptyText(chainOnly: boolean): string {
 }
 
 /** The part that is shown, never beyond the records; it moves to an event that is chosen outside of it. */
-function useRange(detail: ReportDetail, failedUs: number, chosenUs: number): [Range, Dispatch<StateUpdater<Range>>] {
+function useRange(
+  detail: ReportDetail,
+  failedUs: number,
+  chosenUs: number,
+  step: number,
+): [Range, Dispatch<StateUpdater<Range>>] {
   const bounds = useMemo(() => boundsOf(detail), [detail]);
   const [range, setAny] = useState<Range>(() => within(startRange(detail, failedUs), bounds));
   const setRange = (next: StateUpdater<Range>) =>
@@ -129,6 +141,7 @@ function useRange(detail: ReportDetail, failedUs: number, chosenUs: number): [Ra
     const half = (range.toUs - range.fromUs) / 2;
     setRange({ fromUs: chosenUs - half, toUs: chosenUs + half });
   }, [chosenUs]);
+  useEffect(() => (step > 0 && chosenUs >= 0 ? setRange(rangeAround(detail, chosenUs)) : undefined), [step]);
   return [range, setRange];
 }
 

@@ -1,4 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Chosen } from './cursor.ts';
 import { addressOf, placeOf, type Route, routeOf } from './route.ts';
 
 /** What the history keeps of a visit, so that coming back can be told from following a link. */
@@ -15,10 +16,10 @@ let visits = Date.now();
 const WRITE_MS = 250;
 
 /**
- * The place that the address names, and a function that chooses another event there. A link opens a part at its top (or
+ * The place that the address names, and a function that chooses another step or event there. A link opens a part at its top (or
  * at the event that it names), Back where it was left; the browser itself keeps the offset of the part before.
  */
-export function useRoute(): readonly [route: Route, choose: (event: number) => void] {
+export function useRoute(): readonly [route: Route, choose: (chosen: Chosen) => void] {
   const [at, setAt] = useState(arrived);
   const now = useRef(at.visit);
   useEffect(() => {
@@ -55,9 +56,9 @@ export function useRoute(): readonly [route: Route, choose: (event: number) => v
     stand(route, TOPS.get(visit));
     if (!first) focusHeading();
   }, [visit, place]);
-  const choose = (event: number) => {
+  const choose = ({ event, step }: Chosen) => {
     if (route.view !== 'failure') return;
-    const chosen = { ...route, event };
+    const chosen = { ...route, event, step };
     history.replaceState(history.state, '', addressOf(chosen));
     setAt({ visit, route: chosen });
   };

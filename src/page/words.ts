@@ -13,6 +13,10 @@ export function momentOf(us: number): string {
   return `${(us / 1_000_000).toFixed(6)} s`;
 }
 
+export function secondsOf(us: number): string {
+  return `${(Math.floor(us / 1_000) / 1_000).toFixed(3)} s`;
+}
+
 export function countOf(count: number, one: string, many = `${one}s`): string {
   return `${grouped(count)} ${count === 1 ? one : many}`;
 }

@@ -41,6 +41,8 @@ export interface Odds {
   /** What the measurement shows, or why it is unclear. */
   readonly summary: string;
   readonly isClear: boolean;
+  /** A continuation that had not failed by this time counts as not failing. */
+  readonly untilUs: number;
 }
 
 export interface OddsPoint {
@@ -61,6 +63,10 @@ export interface OddsJump {
 /** Seconds with three decimals, which is enough to tell steps apart. */
 export function secondsText(atUs: number): string {
   return `${(Math.floor(Math.max(0, atUs) / 1_000) / 1_000).toFixed(3)} s`;
+}
+
+export function oddsText({ runs, failures }: OddsPoint): string {
+  return `${failures} of ${runs} runs`;
 }
 
 /** A step in one line, without its number and details. */

@@ -1,5 +1,6 @@
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
 import type { DrillView } from './drill-view.ts';
+import type { Explanation } from './explanation.ts';
 import type { MutantFate } from './mutant-table.ts';
 import type { ScenarioPage } from './scenario-page.ts';
 import type { TraceModel } from './trace-model.ts';
@@ -150,6 +151,11 @@ export interface ReportSignature {
 /** One run in full: what happened around its failure (or its end). */
 export interface ReportDetail {
   readonly run: ReportRun;
+  /** Absent for a run that did not fail, and in reports of former releases. */
+  readonly explanation?: Explanation;
+  /** Of a user's service: its code at the steps, and the statements that real servers got near them. */
+  readonly excerpts?: readonly ReportExcerpt[];
+  readonly statements?: readonly ReportStatement[];
   readonly findings: readonly ReportFinding[];
   /** The window of the trace, at most `DETAIL_EVENTS_MAX` records, with whole-run figures of what lies outside. */
   readonly trace: TraceModel;
@@ -161,6 +167,30 @@ export interface ReportDetail {
   readonly commands: readonly CommandRecord[];
   /** Logs of the replicas by op, around the lowest that differs, else around the op that the failure is about. */
   readonly logs: ReplicaLogs;
+}
+
+export interface ReportExcerpt {
+  /** The number of the step, from 1. */
+  readonly step: number;
+  readonly file: string;
+  readonly line: number;
+  readonly firstLine: number;
+  readonly lines: readonly string[];
+}
+
+/** A statement to a real server, at the time of its answer. */
+export interface ReportStatement {
+  readonly event: number;
+  readonly atUs: number;
+  readonly sentUs: number;
+  /** The hosts of the server and of its client. */
+  readonly host: number;
+  readonly client: number;
+  readonly session: number;
+  readonly transaction?: number;
+  readonly site: string;
+  readonly text: string;
+  readonly outcome: string;
 }
 
 export interface ReportFinding {

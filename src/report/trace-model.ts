@@ -13,6 +13,8 @@ export interface TraceModel {
   readonly states: readonly TraceState[];
   /** Absent in the reports of 0.1.0, where each is called by its key. */
   readonly heads?: Heads;
+  /** What the servers are called. Absent in reports of former releases, which call them replicas. */
+  readonly servers?: 'replicas' | 'services';
   /** Of the whole run. */
   readonly virtualUs: number;
   readonly events: number;
@@ -38,6 +40,8 @@ export interface TraceEntry {
   readonly detail: string;
   /** Which of `TraceModel.messages` it sends, delivers or drops, by `id`; -1 for none. */
   readonly message: number;
+  /** So many records are left out between the one before and this one. */
+  readonly skipped?: number;
 }
 
 export interface TraceMessage {
@@ -78,6 +82,9 @@ export interface TraceState {
   /** `down` while no process runs. */
   readonly status: 'recovering' | 'normal' | 'view-change' | 'down';
   readonly isPrimary: boolean;
+  /** The system's own words for its role and status, such as `leader` and `busy`. */
+  readonly role?: string;
+  readonly doing?: string;
   readonly view: number;
   readonly op: number;
   readonly commit: number;

@@ -1,3 +1,4 @@
+import type { Step } from './explanation.ts';
 import type { TraceEntry, TraceModel, TraceState } from './trace-model.ts';
 
 /** A part of a trace with the number of records on both sides. */
@@ -27,6 +28,33 @@ export function windowAround(trace: TraceModel, centreUs: number, max: number): 
     states: statesOf(trace.states, fromUs, toUs),
   };
   return { trace: part, before: from, after: records.length - from - shown.length };
+}
+
+/** Records on each side of a step that are kept. */
+const BESIDE_STEP = 40;
+
+/** As {@link windowAround}, with a part of the `max` records spent on the surroundings of earlier steps. */
+export function windowWithSteps(trace: TraceModel, centreUs: number, steps: readonly Step[], max: number): TraceWindow {
+  const { records } = trace;
+  if (records.length <= max) return windowAround(trace, centreUs, max);
+  const main = windowAround(trace, centreUs, max - steps.length * 2 * BESIDE_STEP);
+  const places = new Set(main.trace.records.map((_, place) => main.before + place));
+  const states = new Set(main.trace.states);
+  for (const { event, atUs } of steps) {
+    const centre = records.findIndex((record) => record.atUs >= atUs && record.index >= event);
+    const [from, to] = [Math.max(0, centre - BESIDE_STEP), Math.min(records.length, centre + BESIDE_STEP)];
+    for (let place = from; place < to; place++) places.add(place);
+    for (const state of statesOf(trace.states, records[from]?.atUs ?? 0, records[to - 1]?.atUs ?? 0)) states.add(state);
+  }
+  const sorted = [...places].sort((one, other) => one - other);
+  const shown = sorted.map((place, at): TraceEntry => {
+    const skipped = place - (sorted[at - 1] ?? place - 1) - 1;
+    return skipped === 0 ? records[place]! : { ...records[place]!, skipped };
+  });
+  const there = new Set(shown.map(({ message }) => message));
+  const messages = trace.messages.filter(({ id }) => there.has(id));
+  const part = { ...trace, records: shown, messages, states: trace.states.filter((state) => states.has(state)) };
+  return { trace: part, before: records.length - shown.length - main.after, after: main.after };
 }
 
 function statesOf(states: readonly TraceState[], fromUs: number, toUs: number): TraceState[] {

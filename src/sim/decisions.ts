@@ -78,13 +78,19 @@ interface PacketIdentity {
 export class Decisions {
   /** Deviations that happened, in their order. A listed decision that nothing asked for is not among them. */
   readonly taken: TakenDecision[];
-  private readonly packets: ReadonlyMap<number, readonly PacketDecision[]> | null;
-  private readonly others: ReadonlyMap<string, Decision>;
+  private packets: ReadonlyMap<number, readonly PacketDecision[]> | null;
+  private others: ReadonlyMap<string, Decision>;
 
   constructor(listed: readonly Decision[] | null) {
     this.taken = [];
     this.packets = listed === null ? null : byPacket(listed);
     this.others = new Map((listed ?? []).map((decision) => [keyOf(decision), decision]));
+  }
+
+  /** From now on, what is drawn stands. */
+  forgetList(): void {
+    this.packets = null;
+    this.others = new Map();
   }
 
   /** Returns `drawn` or what the list says: 0 for the default, else 1 or (reorder) the delay in µs. */

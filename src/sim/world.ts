@@ -52,7 +52,7 @@ export type ControlHandler = (a: number, b: number, ref: unknown) => void;
  * gives it to its host and returns; all state of a run hangs from here (R24).
  */
 export class World implements WorldCore {
-  readonly seed: number;
+  seed: number;
   nowUs: Us;
   readonly trace: Trace;
   readonly ledger: Ledger;
@@ -86,7 +86,7 @@ export class World implements WorldCore {
   onFault: ((label: string) => void) | null;
   /** A readable text of a message, for recorded traces. */
   describe: (message: Message) => string;
-  private readonly tieStem: number;
+  private tieStem: number;
 
   constructor(options: WorldOptions) {
     this.seed = options.seed | 0;
@@ -133,6 +133,19 @@ export class World implements WorldCore {
     let tie = mixOn3(this.tieStem, 3, atUs, hi32(atUs), host);
     if (this.scheduling !== null) tie = this.scheduling.tie(host, tie >>> 0) | 0;
     this.queue.push(atUs, tie, kind, host, a, b, ref);
+  }
+
+  /** From now on the world draws from another seed, and a list of decisions no longer applies. */
+  reseed(seed: number): void {
+    this.seed = seed | 0;
+    this.tieStem = mixStem(this.seed, DOMAIN.tie);
+    this.decisions?.forgetList();
+    // These keep a part of their keys mixed in advance.
+    for (const { id, timers, disk } of this.machines) {
+      timers.stem ^= seed;
+      disk.reseed(seed);
+      for (const other of this.machines) this.network.link(id, other.id).latencyStem = 0;
+    }
   }
 
   /** An appointment of the engine's: `onControl(a, b, ref)` at `atUs`. */

@@ -1,5 +1,8 @@
+import { stepText } from '../report/explanation.ts';
 import { counterpart } from './compare.ts';
+import { cellText } from './line.ts';
 import { readBreakpoint, readFilter } from './match.ts';
+import { rowOfStep } from './panes/steps.ts';
 import { readInstant } from './read-instant.ts';
 import {
   failureRow,
@@ -60,6 +63,8 @@ function keyed(session: Session, view: View, key: string): View {
   if (view.prompt !== null) return typed(session, view, view.prompt, key);
   const quiet = { ...view, message: '' };
   if (view.help >= 0) return helpKey(quiet, key);
+  if (view.showsSteps) return stepsKey(session, quiet, key);
+  if (key === 'e' || key === 'return') return toSteps(session, quiet);
   const wanted = STRIDES.get(key);
   if (wanted !== undefined) return strides(session, quiet, wanted[0], wanted[1]);
   const asking = ASKING.get(key);
@@ -73,6 +78,32 @@ function helpKey(view: View, key: string): View {
   if (key === 'pagedown' || key === 'space') return { ...view, help: view.help + 10 };
   if (key === 'pageup') return { ...view, help: Math.max(0, view.help - 10) };
   return { ...view, help: -1 };
+}
+
+function toSteps(session: Session, view: View): View {
+  if (leadRun(session, view).facts.explained === undefined)
+    return { ...view, message: 'this run did not fail, so it has no steps' };
+  return { ...view, playing: false, showsSteps: true };
+}
+
+/** Any key that means nothing among the steps leaves them, and then does what it does in the trace. */
+function stepsKey(session: Session, view: View, key: string): View {
+  const run = leadRun(session, view);
+  const steps = run.facts.explained?.steps ?? [];
+  const step = steps[view.step];
+  const left = { ...view, showsSteps: false };
+  if (key === 'down' || key === 'j') return { ...view, step: Math.min(steps.length - 1, view.step + 1) };
+  if (key === 'up' || key === 'k') return { ...view, step: Math.max(0, view.step - 1) };
+  if (key === 'escape' || key === 'e') return left;
+  if (key === '?') return { ...view, help: 0 };
+  if (key !== 'return' || step === undefined) return keyed(session, left, key);
+  const there = {
+    ...left,
+    filter: null,
+    pane: 'log',
+    message: `step ${view.step + 1}: ${cellText(stepText(step))}`,
+  } as const;
+  return goes(there, rowOfStep(run, step), 'this step is older than the recording reaches');
 }
 
 function goes(view: View, row: number, missing: string): View {

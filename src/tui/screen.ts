@@ -1,11 +1,12 @@
 import { instantText } from '../report/duration.ts';
 import { beside, clip, fitLine, type Line, line, ruled } from './line.ts';
-import { headerLines, paceOf, spread, timelineLine, titleLines } from './panes/header.ts';
+import { headerLines, paceOf, spread, timelineLine, titleLine, titleLines } from './panes/header.ts';
 import { helpFooter, helpHeight, helpLines } from './panes/help.ts';
 import { alertLines, clientLines, faultLines, faultTitle } from './panes/incident.ts';
 import { linkLines, linkWidth } from './panes/links.ts';
 import { lowerLines, PANE_NAMES, paneLines, scrollMax, terminalLines } from './panes/lower.ts';
 import { replicaLines } from './panes/replicas.ts';
+import { stepsLines } from './panes/steps.ts';
 import type { Recording } from './recording/recording.ts';
 import { type Asking, leadRun, rowsOf, type Session, type View } from './view.ts';
 
@@ -39,15 +40,19 @@ export function screenLines(session: Session, view: View, size: ScreenSize): rea
       rows,
     ).map((each) => fitLine(each, columns));
   }
-  const body =
-    view.help >= 0
-      ? helpLines(view.help, rows - 1, columns)
-      : session.comparison === null
-        ? oneRun(session.runs[0], view, { columns, rows: rows - 1 })
-        : twoRuns(session, view, { columns, rows: rows - 1 });
-  const shown = clip(body, rows - 1);
+  const shown = clip(bodyOf(session, view, { columns, rows: rows - 1 }), rows - 1);
   const empty = Array.from({ length: rows - 1 - shown.length }, () => line(''));
   return [...shown, ...empty, footer(session, view, rows - 1)].map((each) => fitLine(each, columns));
+}
+
+function bodyOf(session: Session, view: View, size: ScreenSize): readonly Line[] {
+  const { columns, rows } = size;
+  if (view.help >= 0) return helpLines(view.help, rows, columns);
+  const run = leadRun(session, view);
+  const { explained } = run.facts;
+  if (view.showsSteps && explained !== undefined)
+    return [titleLine(run, run.endRow - 1, columns), ...stepsLines(explained, view.step, rows - 1, columns)];
+  return session.comparison === null ? oneRun(run, view, size) : twoRuns(session, view, size);
 }
 
 /** The view with what is scrolled kept within its text, which depends on the size of the screen. */
@@ -180,12 +185,14 @@ function leadLine(run: Recording, view: View, row: number, width: number): Line 
 }
 
 /** What helps and what ends come first: a narrow terminal cuts the rest. */
-const HINTS = '? keys  q quit  ! failure  arrows step  m c f o a next of each  / filter';
+const HINTS = '? keys  q quit  e steps  ! failure  arrows move  m c f o a next  / filter';
+const HINTS_OF_STEPS = '? keys  q quit  up, down choose a step  Enter goes there  Esc the trace';
 const HINTS_OF_TWO = '? keys  q quit  s other run  d first difference  ! failure  arrows step';
 
 function footer({ comparison }: Session, view: View, height: number): Line {
   if (view.help >= 0) return helpFooter(view.help, height);
   if (view.prompt !== null) return line(`${ASKED[view.prompt.asking]}: ${view.prompt.text}_`, 'title');
+  if (view.showsSteps) return line(HINTS_OF_STEPS, 'quiet');
   if (view.message !== '') return line(view.message, 'warn');
   return line(comparison === null ? HINTS : HINTS_OF_TWO, 'quiet');
 }

@@ -38,10 +38,13 @@ export interface View {
   readonly message: string;
   /** First line of the key list that is shown; -1 while it is not shown. */
   readonly help: number;
+  /** The chosen step of the explanation, from 0, and whether the steps fill the screen. */
+  readonly step: number;
+  readonly showsSteps: boolean;
   readonly quit: boolean;
 }
 
-/** The view with which a session opens: at the beginning, or where its runs first differ. */
+/** The view with which a session opens: the steps of a failure, the beginning of a run, or where two runs first differ. */
 export function firstView({ runs, comparison }: Session): View {
   const row = comparison === null ? runs[0].firstRow : Math.min(comparison.firstDifference, runs[0].endRow - 1);
   return {
@@ -57,6 +60,8 @@ export function firstView({ runs, comparison }: Session): View {
     prompt: null,
     message: '',
     help: -1,
+    step: 0,
+    showsSteps: comparison === null && runs[0].facts.explained !== undefined,
     quit: false,
   };
 }

@@ -32,7 +32,7 @@ describe.skipIf(CHROMIUM === undefined)('where a reader stands', () => {
     // A failure in the midst, as it is where a run goes on after it.
     const [signature] = model.signatures;
     const findings = [{ ...detail.findings[0]!, atUs: records[400]!.atUs }];
-    const signatures = [{ ...signature!, detail: { ...detail, findings } }];
+    const signatures = [{ ...signature!, detail: { ...detail, explanation: undefined, findings } }];
     const { page, heard } = await opened({ ...model, signatures }, '#/failure/1');
     const failed = records.findLastIndex(({ atUs }) => atUs <= findings[0]!.atUs);
     const place = async () => Number(await page.locator('.events tr.chosen').getAttribute('data-place'));
@@ -142,11 +142,11 @@ describe.skipIf(CHROMIUM === undefined)('where a reader stands', () => {
     expect(heard).toEqual([]);
   });
 
-  it('where nothing was sent and no chain is known the page says so, and prints what is folded and near', async () => {
+  it('where nothing was sent the page has no diagram, and without a chain it prints what is folded and near', async () => {
     const findings = Array.from({ length: 9 }, () => detail.findings[0]!);
     const bare = { ...detail, chain: [], findings, trace: { ...detail.trace, messages: [] } };
     const { page, heard } = await opened(modelOf([documentRun()], { kind: 'bundle', shown: bare }), '#/failure/0');
-    expect(await page.locator('.hovered').last().textContent()).toMatch(/^Nothing was sent in this part\./);
+    expect(await page.locator('.spacetime').count()).toBe(0);
     expect(await page.locator('details:not([open])').count()).toBeGreaterThan(0);
     await page.evaluate("dispatchEvent(new Event('beforeprint'))");
     await page.emulateMedia({ media: 'print' });

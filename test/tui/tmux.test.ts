@@ -26,11 +26,19 @@ function open(columns: number, rows: number, variables = ''): void {
 describe.skipIf(!present)('the terminal view in tmux', () => {
   afterEach(() => void spawnSync('tmux', ['-L', socket, 'kill-server']));
 
-  it('opens, goes to the failure and back, resizes, lists its keys, and gives the terminal back', async () => {
+  it('opens on the steps, jumps to one, goes to the failure and back, resizes, lists its keys, and gives the terminal back', async () => {
     open(80, 24);
-    await shows(/scn1-a-systemd literal seed 1 .* will fail INV-/);
+    await shows(/scn1-a-systemd literal seed 1 .* FAILED INV-.*\nAfter /);
+    await shows(/^> 1\. /m);
+    type('Down', 'Down');
+    await shows(/^> 3\. /m);
+    const [, seconds] = /^> 3\. +(\d+\.\d{3}) s/m.exec(screen()) ?? [];
+    type('Enter');
+    await shows(new RegExp(`will fail INV-.*\\nt ${seconds}.*^step 3: `, 'ms'));
+    type('e');
+    await shows(/^> 3\. /m);
     type('!');
-    await shows(/FAILED INV-DURABLE-ACK/);
+    await shows(/FAILED INV-DURABLE-ACK.*\nt /);
     const failure = screen();
     expect(failure).toMatch(/^>\s+\d+\.\d{6} replica-1/m);
     type('PageUp');
@@ -56,7 +64,7 @@ describe.skipIf(!present)('the terminal view in tmux', () => {
   it('gives the terminal back when it is ended by a signal', async () => {
     // CI, too, must not keep the view from being drawn.
     open(80, 24, 'CI=true NO_COLOR=1');
-    await shows(/will fail INV-/);
+    await shows(/FAILED INV-/);
     expect(tmux('capture-pane', '-p', '-e')).not.toMatch(/\[(3[0-7]|9[0-7])m/);
     const pid = tmux('display-message', '-p', '#{pane_pid}').trim();
     const child = execFileSync('ps', ['-o', 'pid=', '--ppid', pid], { encoding: 'utf8' }).trim().split(/\s+/)[0] ?? '';

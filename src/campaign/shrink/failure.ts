@@ -37,9 +37,12 @@ export function failureOf(result: RunResult): Failure | null {
     result.findings.find(({ property }) => property === declared) ??
     result.findings.find(({ property }) => property === result.property) ??
     result.findings[0];
-  if (found === undefined) return null;
-  const reason = reasonOf(found);
-  return { property: found.property, site: found.site, ...(reason === '' ? {} : { reason }) };
+  return found === undefined ? null : failureAt(found);
+}
+
+export function failureAt(finding: Finding): Failure {
+  const reason = reasonOf(finding);
+  return { property: finding.property, site: finding.site, ...(reason === '' ? {} : { reason }) };
 }
 
 /** The finding by which a run fails alike, or null. */

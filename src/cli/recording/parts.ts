@@ -11,7 +11,7 @@ export function partsOf(engine: Engine): RecordedParts {
   const servers = hosts.flatMap(({ role }, host) => (role === 'replica' || role === 'standby' ? [host] : []));
   return {
     hosts: hosts.map(({ name, role }) => ({ name, kind: role })),
-    heads: subject.screen?.heads ?? { term: 'term', held: 'held', settled: 'done' },
+    heads: subject.screen?.heads ?? { term: '', held: '', settled: '' },
     columns: columnsOf(engine).map(({ read: _, ...column }) => column),
     words: ['-'],
     serverCount: servers.length,

@@ -1,14 +1,19 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { explainRun } from '../../explain/explain.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { explanation } from '../../report/findings.ts';
+import { systemOf } from '../../systems/registry.ts';
 import type { Chunk } from '../../tui/recording/chunk.ts';
 import { Recording } from '../../tui/recording/recording.ts';
 import { kindNumber } from '../../tui/recording/words.ts';
+import { savedOdds } from '../why/saved-odds.ts';
 import { Recorder, type RecorderOptions } from './recorder.ts';
 
 export interface RecordOptions extends Pick<RecorderOptions, 'bytesMax'> {
   /** The hash that a bundle promises; null where there is none. */
   readonly expectedHash: string | null;
+  /** The file of that bundle, beside which `firedrill why` may have left its result. */
+  readonly bundle?: string | null;
   /** What the screen calls it; without one what {@link titleOf} says. */
   readonly title?: string;
 }
@@ -17,10 +22,12 @@ export interface RecordOptions extends Pick<RecorderOptions, 'bytesMax'> {
 export async function recordRun(
   plan: RunPlan,
   runPlan: RunPlanFunction,
-  { expectedHash, title, ...options }: RecordOptions,
+  { expectedHash, title, bundle = null, ...options }: RecordOptions,
 ): Promise<Recording> {
   const recorder = new Recorder(options);
-  const { result } = await runPlan(plan, { recording: true, watcher: recorder });
+  const recorded = await runPlan(plan, { recording: true, watcher: recorder });
+  const { result } = recorded;
+  const explained = explainRun(systemOf(plan.system), recorded, savedOdds(bundle, result.traceHash));
   recorder.end();
   const { layout, writer } = recorder.made;
   const rows = rowsOfKind(writer.chunks, kindNumber('finding'));
@@ -28,6 +35,7 @@ export async function recordRun(
     title: title ?? titleOf(plan),
     result,
     explanation: explanation(result),
+    ...(explained === null ? {} : { explained }),
     reproduced: expectedHash === null ? 'unknown' : expectedHash === result.traceHash ? 'yes' : 'no',
     faults: plan.faults,
     alerts: plan.alerts?.rules ?? [],

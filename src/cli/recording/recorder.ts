@@ -15,6 +15,9 @@ import { partsOf } from './parts.ts';
 import { StateSampler } from './sampler.ts';
 
 const OPERATOR_MARK = 'operator:';
+/** The explanation is made from the trace's own records. Of a very long run, routine ones are kept for its beginning only. */
+const RECORDS_KEPT = 300_000;
+const ROUTINE: ReadonlySet<number> = new Set([RECORD.send, RECORD.deliver, RECORD.timer, RECORD.disk, RECORD.drop]);
 const CAUSES: ReadonlySet<number> = new Set([RECORD.deliver, RECORD.disk]);
 
 /** The number of an op that a text of the trace mentions; -1: none. */
@@ -129,9 +132,10 @@ export class Recorder implements Watcher {
   }
 
   private standInFront({ world }: Engine, sampler: StateSampler): void {
-    const keep = this.options.whole ? world.trace.record.bind(world.trace) : null;
+    const keep = world.trace.record.bind(world.trace);
     world.trace.record = (atUs, kind, host, a, b, c, text) => {
-      keep?.(atUs, kind, host, a, b, c, text);
+      const { length } = world.trace.records;
+      if (this.options.whole || length < RECORDS_KEPT || !ROUTINE.has(kind)) keep(atUs, kind, host, a, b, c, text);
       this.record(atUs, kind, host, a, c, text);
     };
     const step = world.step.bind(world);
@@ -225,7 +229,8 @@ export class Recorder implements Watcher {
     const { layout, writer } = this.made;
     const plan = this.engine?.plan.faults[fault];
     const lasts = plan !== undefined && (plan.durationUs > 0 || plan.endsOn !== undefined);
-    const word = !begins ? 'over' : lasts ? 'active' : 'struck';
+    // A power loss is an instant in its plan, but its host stays dark until the fault ends.
+    const word = !begins ? 'over' : lasts || plan?.kind.endsWith('power-loss') ? 'active' : 'struck';
     writer.set(layout.fault(fault), FAULT_WORDS.indexOf(word));
   }
 
@@ -280,7 +285,7 @@ export class Recorder implements Watcher {
       const finding = all[this.findings.length];
       if (finding === undefined) return;
       const { writer } = this.made;
-      const text = findingText(finding);
+      const text = findingText(finding, (host) => this.hostName(host));
       const replica = finding.args['replica'];
       const host = typeof replica === 'number' ? replica : -1;
       const row = { atUs: finding.atUs, event: this.world().trace.count, kind: kindNumber('finding'), peer: -1 };

@@ -1,8 +1,11 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { withCommands } from '../../explain/commands.ts';
+import type { Recorded } from '../../explain/explain.ts';
+import { faultKind } from '../../faults/kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { Heads, TraceEntry, TraceHost, TraceModel, TraceSpan, TraceState } from '../../report/trace-model.ts';
-import { faultMoments } from '../../scenarios/rehearsal/moments.ts';
+import { faultMoments, markMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
 import { systemOf } from '../../systems/registry.ts';
 import type { Chunk } from '../../tui/recording/chunk.ts';
@@ -15,6 +18,7 @@ import { traceMessages } from './trace-messages.ts';
 /** A run made again with everything that a viewer shows. */
 export interface TracedRun {
   readonly result: RunResult;
+  readonly recorded: Recorded;
   readonly trace: TraceModel;
   readonly applied: AppliedLogs;
 }
@@ -22,14 +26,17 @@ export interface TracedRun {
 /** Runs a plan and keeps its whole trace. Watching changes nothing: the hash is that of any other run of the plan. */
 export async function traceRun(plan: RunPlan, runPlan: RunPlanFunction): Promise<TracedRun> {
   const recorder = new Recorder({ whole: true, bytesMax: Infinity });
-  const { result, records } = await runPlan(plan, { recording: true, watcher: recorder });
+  const recorded = await runPlan(plan, { recording: true, watcher: recorder });
+  const { result } = recorded;
+  const records = withCommands(result, recorded.records);
   // A `runPlan` that shows its run to no watcher still has a result and records to report.
-  if (!recorder.hasWatched) return { result, trace: traceModel(result, records, []), applied: recorder.applied };
+  if (!recorder.hasWatched)
+    return { result, recorded, trace: traceModel(result, records, []), applied: recorder.applied };
   recorder.end();
   const { layout, writer } = recorder.made;
   const { term: view, held: op, settled: commit } = layout.parts.heads;
   const trace = traceModel(result, records, statesOf(layout, writer.chunks), { view, op, commit });
-  return { result, trace, applied: recorder.applied };
+  return { result, recorded, trace, applied: recorder.applied };
 }
 
 /** How each server stood, whenever that changed. */
@@ -40,14 +47,32 @@ function statesOf(layout: StateLayout, chunks: readonly Chunk[]): TraceState[] {
   const moved = new Set<number>();
   const hostOf = new Map<number, number>();
   for (let host = 0; host < serverCount; host++) {
-    for (const name of ['role', 'phase', 'term', 'held', 'settled'] as const)
+    for (const name of ['role', 'status', 'phase', 'term', 'held', 'settled'] as const)
       hostOf.set(layout.server(host, name), host);
   }
   const stateOf = (host: number, atUs: number): TraceState => {
     const value = (name: ServerCell): number => cells[layout.server(host, name)] as number;
     const status = value('phase') === 0 ? 'down' : (words[value('phase')] as TraceState['status']);
-    const isPrimary = words[value('role')] === 'primary';
-    return { atUs, host, status, isPrimary, view: value('term'), op: value('held'), commit: value('settled') };
+    const [role = '-', doing = '-'] = [words[value('role')], words[value('status')]];
+    const isPrimary = role === 'primary' || role === 'leader';
+    return {
+      atUs,
+      host,
+      status,
+      isPrimary,
+      role,
+      doing,
+      view: value('term'),
+      op: value('held'),
+      commit: value('settled'),
+    };
+  };
+  // A server that is starting is still down, and says so only once.
+  const running = new Set<number>();
+  const keep = (state: TraceState): void => {
+    if (state.status !== 'down') running.add(state.host);
+    else if (!running.delete(state.host)) return;
+    states.push(state);
   };
   const change = (cell: number, value: number): void => {
     cells[cell] = value;
@@ -57,7 +82,7 @@ function statesOf(layout: StateLayout, chunks: readonly Chunk[]): TraceState[] {
   for (const chunk of chunks) {
     for (let row = chunk.firstRow; row < chunk.firstRow + chunk.rowCount; row++) {
       chunk.changesAt(row, change);
-      for (const host of moved) states.push(stateOf(host, chunk.timeAt(row)));
+      for (const host of moved) keep(stateOf(host, chunk.timeAt(row)));
       if (moved.size > 0) moved.clear();
     }
   }
@@ -71,6 +96,7 @@ function traceModel(
   heads?: Heads,
 ): TraceModel {
   const { plan, virtualUs, events } = result;
+  const isReplicated = systemOf(plan.system).narrator?.isReplicated === true;
   const { messages, messageOf } = traceMessages(records);
   const entries = records.map((record, place): TraceEntry => {
     const { event, atUs, host, kind, detail } = traceLine(record);
@@ -80,7 +106,12 @@ function traceModel(
     hosts: hostsOf(plan, entries),
     records: entries,
     messages,
-    spans: spansOf(result, records, stateSpans(states, virtualUs, heads)),
+    spans: spansOf(
+      result,
+      records,
+      stateSpans(states, virtualUs, heads).filter(({ kind }) => kind === 'down' || isReplicated),
+    ),
+    servers: isReplicated ? 'replicas' : 'services',
     ...(heads && { heads }),
     states,
     virtualUs,
@@ -108,9 +139,19 @@ function spansOf(result: RunResult, records: readonly TraceRecord[], ofStates: r
         toUs: endedUs,
       }),
     ),
+    ...unfinishedStep(result, records),
     ...ofStates,
   ];
   return spans.sort((one, other) => one.fromUs - other.fromUs || one.toUs - other.toUs);
+}
+
+/** The step that was running when the run ended has no record of its own. */
+function unfinishedStep({ plan, commands, virtualUs }: RunResult, records: readonly TraceRecord[]): TraceSpan[] {
+  const last = markMoments(records).findLast(({ mark }) => mark.startsWith('operator:'));
+  const step = plan.operator?.steps.find(({ id }) => `operator:${id}` === last?.mark);
+  if (last === undefined || step === undefined || commands.some((command) => command.step === step.id)) return [];
+  const detail = `${step.on}: ${step.script.trim()}`;
+  return [{ kind: 'command', name: step.id, detail, host: -1, fromUs: last.atUs, toUs: virtualUs }];
 }
 
 function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecord[]): TraceSpan[] {
@@ -119,8 +160,8 @@ function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecor
     if (phase === 'ends') return [];
     const fault = plan.faults.find((each) => each.label === label);
     const end = moments.slice(place).find((each) => each.label === label && each.phase === 'ends');
-    // A fault without a duration is an instant unless something ends it.
-    const toUs = end?.atUs ?? ((fault?.durationUs ?? 0) > 0 ? virtualUs : atUs);
+    const isLasting = faultKind(fault?.kind ?? '', systemOf(plan.system).faults)?.lasts === 'lasting';
+    const toUs = end?.atUs ?? (isLasting || (fault?.durationUs ?? 0) > 0 ? virtualUs : atUs);
     const host = /^host (\d+)$/.exec(where)?.[1];
     const detail = `${fault?.kind ?? ''}: ${where}`;
     return [
@@ -143,13 +184,14 @@ function alertSpans({ alerts, virtualUs }: RunResult): TraceSpan[] {
 function stateSpans(states: readonly TraceState[], virtualUs: number, heads?: Heads): TraceSpan[] {
   const spans: TraceSpan[] = [];
   const openOf = new Map<number, TraceSpan>();
-  for (const { host, atUs, status, view } of states) {
+  for (const { host, atUs, status, view, isPrimary, role = 'primary' } of states) {
     const kind = status === 'down' ? 'down' : 'view';
-    const name = status === 'down' ? 'down' : `${heads?.view ?? 'view'} ${view}`;
+    const detail = isPrimary && status === 'normal' ? role : '';
+    const name = status === 'down' ? 'down' : `${heads?.view ?? 'view'} ${view}${detail === '' ? '' : `, ${detail}`}`;
     const before = openOf.get(host);
     if (before !== undefined && before.name === name) continue;
     if (before !== undefined) spans.push({ ...before, toUs: atUs });
-    openOf.set(host, { kind, name, detail: '', host, fromUs: atUs, toUs: virtualUs });
+    openOf.set(host, { kind, name, detail, host, fromUs: atUs, toUs: virtualUs });
   }
   return [...spans, ...openOf.values()];
 }

@@ -1,10 +1,14 @@
+import { explainRun, mainFinding } from '../../explain/explain.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import type { Finding, RunResult } from '../../plan/result.ts';
+import type { Finding } from '../../plan/result.ts';
 import { findingText } from '../../report/findings.ts';
 import { DETAIL_EVENTS_MAX, type ReportDetail, type ReportRun } from '../../report/model.ts';
-import { causalChain, windowAround } from '../../report/trace-window.ts';
+import { causalChain, windowWithSteps } from '../../report/trace-window.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { traceHostName } from '../recording/host-names.ts';
 import { serverHosts, type TracedRun, traceRun } from '../recording/trace-of-run.ts';
+import { savedOdds } from '../why/saved-odds.ts';
+import { excerptsOf, statementsOf } from './around-steps.ts';
 import type { ReportContext } from './context.ts';
 
 /** Makes a run again and shows what happened around its failure, or at its end. */
@@ -12,12 +16,21 @@ export async function detailOfPlan(plan: RunPlan, run: ReportRun, { engine }: Re
   return detailOfTrace(await traceRun(plan, await engine.runPlan()), run);
 }
 
-export function detailOfTrace({ result, trace, applied }: TracedRun, run: ReportRun): ReportDetail {
-  const reported = reportedFinding(result);
+export function detailOfTrace({ result, recorded, trace, applied }: TracedRun, run: ReportRun): ReportDetail {
+  const system = systemOf(result.plan.system);
+  const reported = mainFinding(system, result);
   const atUs = reported?.atUs ?? result.virtualUs;
-  const window = windowAround(trace, atUs, DETAIL_EVENTS_MAX);
+  const explanation = explainRun(system, recorded, savedOdds(run.bundle, result.traceHash));
+  const steps = explanation?.steps ?? [];
+  // The timers of a Node program are numbers that mean nothing to its author.
+  const records =
+    system.narrator?.source === undefined ? trace.records : trace.records.filter(({ kind }) => kind !== 'timer');
+  const window = windowWithSteps({ ...trace, records }, atUs, steps, DETAIL_EVENTS_MAX);
   return {
     run,
+    ...(explanation === null ? {} : { explanation }),
+    excerpts: excerptsOf(system.narrator, steps),
+    statements: statementsOf(recorded.records, [atUs, ...steps.map((step) => step.atUs)]),
     findings: result.findings.map((finding) => ({
       property: finding.property,
       site: finding.site,
@@ -32,11 +45,6 @@ export function detailOfTrace({ result, trace, applied }: TracedRun, run: Report
     commands: result.commands,
     logs: applied.logs(serverHosts(result.plan), numberOf(reported, 'op'), atUs),
   };
-}
-
-/** The finding that gave the run its verdict; undefined where none did. */
-function reportedFinding({ findings, property }: RunResult): Finding | undefined {
-  return findings.find((each) => each.property === property) ?? findings[0];
 }
 
 /** Where it failed: the replica that the finding names, else where the last event was. */

@@ -1,15 +1,16 @@
 import { basename, extname, join } from 'node:path';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { subjectOf } from '../../report/subject.ts';
+import { windowAround } from '../../report/trace-window.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { refuseOwnInput, writeWhole } from '../write-file.ts';
-import { onlyBundles, runOfBundle, tracedBundle } from './bundle.ts';
+import { onlyBundles, tracedBundle } from './bundle.ts';
 import { type ReportContext, reportContext } from './context.ts';
-import { detailOfTrace } from './detail.ts';
 import { isDatabase, reportModel } from './model.ts';
 import { openFile } from './open-file.ts';
 import type { ReportFormat, ReportOptions } from './options.ts';
@@ -80,7 +81,8 @@ async function traceText({ what, format }: ReportOptions, context: ReportContext
   if (isDatabase(what) || readReportSource(what).kind !== 'bundle') onlyBundles(what, format);
   const { bundle, traced } = await tracedBundle(what, context);
   if (format === 'shiviz') {
-    const { trace } = detailOfTrace(traced, runOfBundle(what, traced));
+    const { findings, virtualUs } = traced.result;
+    const { trace } = windowAround(traced.trace, findings[0]?.atUs ?? virtualUs, DETAIL_EVENTS_MAX);
     return (await import('../../report/export/shiviz.ts')).shivizReport(trace);
   }
   const { system, scenario, variant, seed, profile } = bundle.plan;

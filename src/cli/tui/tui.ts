@@ -41,6 +41,7 @@ const HIDES_FRAMES = ['CI', 'CONTINUOUS_INTEGRATION'] as const;
 interface Wanted {
   readonly plan: RunPlan;
   readonly expectedHash: string | null;
+  readonly bundle?: string;
 }
 
 /** Records a run and shows it until somebody quits. Throws a `UserError` without a terminal. */
@@ -84,10 +85,10 @@ type Record = (wanted: Wanted, change: string) => Promise<Recording>;
 
 async function recorder(runPlan: RunPlanFunction, out: CommandOutput): Promise<Record> {
   const { recordRun, titleOf } = await import('../recording/record.ts');
-  return ({ plan, expectedHash }, change) => {
+  return ({ plan, expectedHash, bundle = null }, change) => {
     const title = `${titleOf(plan)}${change === '' ? '' : ` ${change}`}`;
     out.stderr(`firedrill tui: recording ${title} ...\n`);
-    return recordRun(plan, runPlan, { expectedHash, title });
+    return recordRun(plan, runPlan, { expectedHash, title, bundle });
   };
 }
 
@@ -148,7 +149,7 @@ function fileWanted(path: string): Wanted {
   const text = readText(path, 'bundle or plan');
   if (kindOfText(text) === 'bundle') {
     const { plan, expected } = readBundle(path);
-    return { plan, expectedHash: expected.hash };
+    return { plan, expectedHash: expected.hash, bundle: path };
   }
   const plan = readPlanFile(path);
   return { plan, expectedHash: null };

@@ -28,7 +28,7 @@ const VIOLATIONS: Narrator['violations'] = {
   'INV-JOB-ONCE submitted-twice': 'one submission became the two jobs {first} and {job}',
   'INV-JOB-ONCE run-twice': 'the job {job} was run twice',
   'INV-JOB-TERMINAL changed': 'the job {job} had ended as {from}, and was changed to {to}',
-  'INV-DB-ACKED lost-by-promotion': '{@replica} was promoted without {jobs} job(s) whose commit had been acknowledged, such as {job}',
+  'INV-DB-ACKED lost-by-promotion': '{@replica} was promoted without the job {job}, whose commit had been acknowledged',
   'INV-DB-ONE-PRIMARY promoted-beside-primary': '{@replica} was promoted while the primary {other} still takes writes',
   'INV-DB-ONE-PRIMARY old-primary-returned': 'the former primary {@replica} came back and takes writes, after another server was promoted',
   'INV-VERIFY passes-during-outage': 'the verification "{step}" passed although {outage}',

@@ -54,6 +54,7 @@ const WITHOUT: Readonly<Record<string, string>> = {
 export const NARRATOR: Narrator = {
   moments: (run) => [...worded(run.records, WORDINGS).map((moment) => withVotes(run, moment)), ...acknowledgement(run)],
   violations: VIOLATIONS,
+  isReplicated: true,
   weaknesses,
 };
 

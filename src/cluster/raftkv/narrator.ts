@@ -91,6 +91,7 @@ export const NARRATOR: Narrator = {
     ...answers(run),
   ],
   violations: VIOLATIONS,
+  isReplicated: true,
 };
 
 function withVotes({ records, nameOf }: FailedRun, moment: Moment): Moment {

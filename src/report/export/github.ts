@@ -1,3 +1,4 @@
+import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
 import { rankOf } from '../report-sums.ts';
 
@@ -33,10 +34,11 @@ function gateAnnotations({ gate }: ReportModel): Annotation[] {
 function signatureAnnotations({ signatures }: ReportModel): Annotation[] {
   return signatures
     .filter(({ unexpected, signature }) => unexpected && !isLostSignature(signature))
-    .map(({ signature, meaning, count, scenarios, seeds, replay, shrink }) => ({
+    .map(({ signature, meaning, count, scenarios, seeds, replay, shrink, detail }) => ({
       level: 'error',
       title: signature,
       message: [
+        ...(detail?.explanation === undefined ? [] : [...explanationLines(detail.explanation), '']),
         `${count} failures in ${scenarios.join(', ')}, first seed ${seeds[0] ?? '?'}: ${meaning}`,
         ...(replay === null ? [] : [`replay: ${replay}`]),
         ...(shrink === null ? [] : [`shrink: ${shrink}`]),

@@ -1,3 +1,4 @@
+import { type Explanation, explanationLines } from '../explanation.ts';
 import type { ReportGroup, ReportModel, ReportRun } from '../model.ts';
 import { element, type XmlElement, xmlText } from './xml.ts';
 
@@ -20,7 +21,7 @@ export function junitReport(model: ReportModel): string {
 function scenarioSuite(model: ReportModel, scenario: string): XmlElement {
   const cases = model.groups
     .filter((group) => group.scenario === scenario)
-    .flatMap((group) => groupCases(group, runsOf(model, group)));
+    .flatMap((group) => groupCases(model, group, runsOf(model, group)));
   const properties = element('properties', {}, [
     element('property', { name: 'report', value: model.title }),
     element('property', { name: 'subject', value: model.subject }),
@@ -38,7 +39,7 @@ function runsOf({ runs }: ReportModel, group: ReportGroup): ReportRun[] {
   return runs.filter((run) => run.scenario === scenario && run.variant === variant && run.profile === profile);
 }
 
-function groupCases(group: ReportGroup, runs: readonly ReportRun[]): XmlElement[] {
+function groupCases(model: ReportModel, group: ReportGroup, runs: readonly ReportRun[]): XmlElement[] {
   const { scenario, variant, profile, inconclusive, wallMs } = group;
   // CI systems follow a test by its name from night to night, so nothing that changes stands in it.
   const name = `${variant} ${profile}`;
@@ -48,7 +49,7 @@ function groupCases(group: ReportGroup, runs: readonly ReportRun[]): XmlElement[
   const cases: XmlElement[] = [];
   const time = (wallMs / 1_000).toFixed(3);
   if (inconclusive < group.runs || lost.length > 0) {
-    const marks = [...failureOf(group, unexpected), ...errorOf(lost)];
+    const marks = [...failureOf(model, group, unexpected), ...errorOf(lost)];
     const again = group.replay === '' ? [] : [`again: ${group.replay}`];
     const out = [countsText(group), ...again, ...linesOf([...unexpected, ...lost])].join('\n');
     cases.push(testCase(scenario, name, time, [...marks, element('system-out', {}, [out])]));
@@ -65,14 +66,30 @@ function testCase(classname: string, name: string, time: string, children: reado
   return element('testcase', { classname, name, time }, children);
 }
 
-function failureOf({ declared, runs }: ReportGroup, unexpected: readonly ReportRun[]): XmlElement[] {
+function failureOf(
+  model: ReportModel,
+  { declared, runs }: ReportGroup,
+  unexpected: readonly ReportRun[],
+): XmlElement[] {
   const [first] = unexpected;
   if (first === undefined) return [];
   const passedInstead = first.verdict === 'passed';
-  const what = passedInstead ? `passed, although it is declared to fail ${declared}` : first.explanation;
+  const [explained, seed] = explanationOf(model, unexpected) ?? [];
+  const words = seed === first.seed ? explained?.headline : undefined;
+  const what = passedInstead ? `passed, although it is declared to fail ${declared}` : (words ?? first.explanation);
   const message = `${unexpected.length} of ${runs} runs ended otherwise than declared; seed ${first.seed}: ${what}`;
   const type = passedInstead ? 'unexpected-pass' : first.property;
-  return [element('failure', { message, type }, [linesOf(unexpected).join('\n')])];
+  const steps = explained === undefined ? [] : [`seed ${seed}:`, ...explanationLines(explained), ''];
+  return [element('failure', { message, type }, [[...steps, ...linesOf(unexpected)].join('\n')])];
+}
+
+/** A report explains one run of each signature, which may be one of these. */
+function explanationOf(
+  { signatures }: ReportModel,
+  runs: readonly ReportRun[],
+): [Explanation, seed: number] | undefined {
+  const detail = signatures.find((each) => runs.some(({ id }) => id === each.detail?.run.id))?.detail;
+  return detail?.explanation === undefined ? undefined : [detail.explanation, detail.run.seed];
 }
 
 function errorOf(lost: readonly ReportRun[]): XmlElement[] {

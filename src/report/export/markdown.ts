@@ -1,8 +1,10 @@
 import { durationText } from '../duration.ts';
+import { secondsText } from '../explanation.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 
 /** A step summary may have 1 MiB; what is longer is refused as a whole. */
 export const MARKDOWN_BYTES_MAX = 1024 * 1024;
+const EXPLAINED_MAX = 5;
 const ROWS_MAX = 200;
 const CELL_CHARACTERS_MAX = 300;
 
@@ -12,6 +14,10 @@ export function markdownReport(model: ReportModel): string {
     headPart(model),
     gatePart(model),
     problemsPart(model),
+    ...model.signatures
+      .filter((each, place) => each.unexpected || place === 0)
+      .slice(0, EXPLAINED_MAX)
+      .map(stepsPart),
     signaturesPart(model),
     groupsPart(model),
     recoveryPart(model),
@@ -71,6 +77,18 @@ function gatePart({ gate }: ReportModel): string {
 
 function problemsPart({ problems }: ReportModel): string {
   return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${safe(each)}`)].join('\n');
+}
+
+function stepsPart({ signature, detail }: ReportSignature): string {
+  if (detail?.explanation === undefined) return '';
+  const { headline, steps, notes } = detail.explanation;
+  const items = steps.map(({ atUs, actor, text, source, details, jump }, index) => {
+    const first = `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${safe(text)}${source === undefined ? '' : ` ${code(source)}`}`;
+    return [first, ...details.map(code), ...(jump === undefined ? [] : [`**${safe(jump)}**`])].join('<br>');
+  });
+  const { scenario, seed } = detail.run;
+  const title = `## ${safe(signature)} (${safe(scenario)}, seed ${seed})`;
+  return [title, safe(headline), items.join('\n'), ...notes.map(safe)].join('\n\n');
 }
 
 function signaturesPart({ signatures }: ReportModel): string {

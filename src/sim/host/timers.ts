@@ -24,7 +24,7 @@ export class HostTimers {
   private readonly timers: (Timer | undefined)[] = [];
   private incarnation = 0;
   /** What host and incarnation add to the key of a delay. */
-  private stem = 0;
+  stem = 0;
 
   constructor(world: WorldCore, clock: Clock, host: number) {
     this.world = world;

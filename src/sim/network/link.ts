@@ -111,7 +111,7 @@ export class Link {
   duplicated: number;
   reordered: number;
   /** 0: not known yet. */
-  private latencyStem = 0;
+  latencyStem = 0;
 
   constructor(from: number, to: number, options: LinkOptions) {
     this.from = from;

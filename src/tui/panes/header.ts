@@ -10,7 +10,7 @@ export function headerLines(run: Recording, row: number, view: View | null, widt
 }
 
 /** What is open on the left, what becomes of it on the right. */
-function titleLine(run: Recording, row: number, width: number): Line {
+export function titleLine(run: Recording, row: number, width: number): Line {
   return spread(titleParts(run, run.facts.title), [verdictOf(run, row)], width);
 }
 

@@ -20,6 +20,7 @@ export const KEYS: readonly (readonly [title: string, keys: readonly (readonly [
   [
     'jump',
     [
+      ['e Enter', 'to the steps of the failure; there, Enter goes to the chosen one'],
       ['!', 'to the failure that the run reports'],
       ['g G', 'to the start and to the end (also Home, End)'],
       ['t', 'to a time: 12.5s, 300ms, 2m'],

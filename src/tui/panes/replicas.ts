@@ -20,16 +20,21 @@ export function replicaLines(run: Recording, state: Float64Array, host: number, 
   const nameWidth = width < NARROW ? shortWidth(run) : nameCells(run, 11, width);
   const roleWidth = width < ROOMY ? 7 : 11;
   const { heads, columns } = run.layout.parts;
-  const numbers = NUMBERS.map(([name, cells]) => cell(heads[name], cells, 'right'));
+  const numbers = numbersOf(run.layout).map(([name, cells]) => cell(heads[name], cells, 'right'));
   const own = columns.map((column) => cell(column.head, column.width, 'right'));
   const head = wide
     ? ` ${cell('host', nameWidth)} process  ${cell('role', roleWidth)} status      ${[...numbers, ...own].join('')}`
-    : ` ${cell(width < NARROW ? '' : 'host', nameWidth)} process  status     ${numbers[0]} ${heads.held}/${heads.settled}`;
+    : ` ${cell(width < NARROW ? '' : 'host', nameWidth)} process  status     ${numbers.length === 0 ? '' : `${numbers[0]} ${heads.held}/${heads.settled}`}`;
   const lines: Line[] = [[{ text: head, tone: 'quiet' }]];
   for (const server of run.layout.shownServers) {
     lines.push(replicaLine(run, state, { server, here: server === host, wide, nameWidth, roleWidth }));
   }
   return lines;
+}
+
+/** A system without a log of its own, such as a user's service, names none of them. */
+function numbersOf({ parts }: Recording['layout']): (typeof NUMBERS)[number][] {
+  return NUMBERS.filter(([name]) => parts.heads[name] !== '');
 }
 
 /** As wide as the longest short name of a server, within reason. */
@@ -68,7 +73,12 @@ function replicaLine(
       first,
       { text: cell(process, 9), tone: processTone },
       { text: cell(where, 11), tone: role === 'primary' ? 'title' : statusTone },
-      { text: `${cell(String(value('term')), 4, 'right')} ${value('held')}/${value('settled')}`, tone: numbers },
+      ...numbersOf(layout)
+        .slice(0, 1)
+        .map(() => ({
+          text: `${cell(String(value('term')), 4, 'right')} ${value('held')}/${value('settled')}`,
+          tone: numbers,
+        })),
     ];
   }
   return [
@@ -79,7 +89,10 @@ function replicaLine(
       tone: role === 'primary' ? 'title' : 'plain',
     },
     { text: cell(status, 12), tone: statusTone },
-    ...NUMBERS.map(([number, cells]) => ({ text: cell(String(value(number)), cells, 'right'), tone: numbers })),
+    ...numbersOf(layout).map(([number, cells]) => ({
+      text: cell(String(value(number)), cells, 'right'),
+      tone: numbers,
+    })),
     ...layout.parts.columns.map(({ width, unit, warnAbove = Infinity }, column) => {
       const number = state[layout.column(server, column)] as number;
       const tone: Tone = Math.abs(number) > warnAbove ? 'warn' : numbers;

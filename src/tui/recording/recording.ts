@@ -1,5 +1,6 @@
 import type { FaultPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
+import type { Explanation } from '../../report/explanation.ts';
 import type { Chunk, Row } from './chunk.ts';
 import { type Landmark, landmarksIn } from './landmarks.ts';
 import type { StateLayout } from './layout.ts';
@@ -26,6 +27,8 @@ export interface RecordingFacts {
   readonly result: RunResult;
   /** Why it ended so, in one line; empty for a run that passed. */
   readonly explanation: string;
+  /** The steps of a run that failed. */
+  readonly explained?: Explanation;
   /** Whether it was the run that its bundle tells of; `unknown` where there is no bundle. */
   readonly reproduced: 'yes' | 'no' | 'unknown';
   readonly faults: readonly FaultPlan[];

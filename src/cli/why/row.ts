@@ -1,0 +1,35 @@
+import { UserError } from '../../plan/user-error.ts';
+import { readInteger, readTimeUs } from '../argument-values.ts';
+import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import type { WhyOptions } from './why.ts';
+
+const RUNS_MAX = 2_000;
+
+export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = {
+  name: 'why',
+  usage: 'why [bundle]',
+  summary: 'find the moment at which a failure became inevitable',
+  positionals: [['bundle', 'the bundle of a failed run (default: the newest)']],
+  options: [
+    value('for', 'wall time to spend, such as 30s or 5m (default: 60s)'),
+    value('runs', `runs to spend (default: ${RUNS_MAX}); the same number gives the same result`),
+    JSON_FLAG,
+  ],
+  examples: [
+    ['$0 why reports/runs/b.json', 'the steps of the failure, with the moments at which its odds jump'],
+    ['$0 why reports/runs/b.json --for 5m', 'more time, for a long run'],
+  ],
+  notes: [
+    'The run is kept up to a moment and continued with other random choices and other later faults, to count how often the',
+    'same failure follows. The result is saved beside the bundle, with the ending .why, and replay, tui and report show it.',
+    'Exits 2 when the result is unclear.',
+  ].join(' '),
+  read(values) {
+    const given = text(values, 'for') ?? '60s';
+    const us = readTimeUs('--for', given) ?? 0;
+    if (us === 0) throw new UserError(`--for ${given} leaves no time to search`, 'give more, such as --for 60s');
+    const runsMax = readInteger('--runs', text(values, 'runs') ?? String(RUNS_MAX), 1, 10_000_000);
+    const options = { bundle: text(values, 'bundle') ?? '', runsMax, seconds: us / 1e6, json: isSet(values, 'json') };
+    return { name: 'why', options };
+  },
+};

@@ -1,0 +1,123 @@
+import { performance } from 'node:perf_hooks';
+import { setImmediate } from 'node:timers/promises';
+import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
+import { explain, mainFinding, type Recorded } from '../../explain/explain.ts';
+import { shareOf } from '../../explain/odds.ts';
+import { findOdds } from '../../explain/why.ts';
+import type { Finding } from '../../plan/result.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
+import { painter } from '../../report/paint.ts';
+import { plainText } from '../../report/plain-text.ts';
+import { systemOf } from '../../systems/registry.ts';
+import { changedSince, isOtherBuild } from '../bundles/built-by.ts';
+import { readBundle } from '../bundles/bundle.ts';
+import { differences, fingerprint } from '../bundles/divergence.ts';
+import { bundleOrNewest } from '../bundles/newest-bundle.ts';
+import type { Engine } from '../engine.ts';
+import { EXIT } from '../exit-codes.ts';
+import type { CommandOutput } from '../terminal/output.ts';
+import { progressOn } from '../terminal/progress.ts';
+import { targetWords } from '../terminal/shell-word.ts';
+import { oddsPath, saveOdds } from './saved-odds.ts';
+
+export interface WhyOptions {
+  readonly bundle: string;
+  readonly runsMax: number;
+  readonly seconds: number;
+  readonly json: boolean;
+}
+
+const BAR_WIDTH = 20;
+
+/** Returns 0 with a clear result, 2 with an unclear one, and 3 when a bundle of this build does not reproduce. */
+export async function why(given: WhyOptions, out: CommandOutput, engine: Engine): Promise<number> {
+  const path = bundleOrNewest(given.bundle, 'reports', out);
+  const bundle = readBundle(path);
+  const system = systemOf(bundle.plan.system);
+  const recorded = await (await engine.runPlan())(bundle.plan, { recording: true });
+  const { result } = recorded;
+  const parted = differences(bundle.expected, fingerprint(result));
+  if (parted.length > 0) {
+    out.stderr(`firedrill why: the bundle does not reproduce (bundle and replay): ${parted.join('; ')}\n`);
+    if (!isOtherBuild(bundle, engine.versions)) return EXIT.nondeterminism;
+    out.stderr(`  ${changedSince(bundle, engine.versions)}; this is about the run of today\n`);
+  }
+  const finding = mainFinding(system, result);
+  if (finding === undefined || result.verdict !== 'failed') {
+    const ended = result.verdict === 'passed' ? 'passes' : 'is inconclusive';
+    throw new UserError(
+      `${path}: its run ${ended}, so there is no failure to explain`,
+      'name the bundle of a failed run',
+    );
+  }
+  const { odds, runs } = await search(recorded, finding, given, out, engine);
+  const saved = save(path, result.traceHash, odds, out);
+  const explanation = explain(system, recorded, finding, odds);
+  const { scenario, variant, seed } = bundle.plan;
+  if (given.json) {
+    out.stdout(`${JSON.stringify({ bundle: path, scenario, variant, seed, runs, saved, explanation }, null, 2)}\n`);
+  } else {
+    const lines = [
+      `${scenario} ${variant} seed ${seed}: failed`,
+      ...explanationLines(explanation, painter(out.colour)),
+      '',
+      ...curveLines(odds, runs).map(plainText),
+      ...(saved === null
+        ? []
+        : [plainText(`To see it in the timeline: npx firedrill report ${targetWords(path)} --open`)]),
+    ];
+    out.stdout(`${lines.join('\n')}\n`, 'painted');
+  }
+  return odds.isClear ? EXIT.expected : EXIT.inconclusive;
+}
+
+async function search(
+  recorded: Recorded,
+  finding: Finding,
+  { runsMax, seconds, json }: WhyOptions,
+  out: CommandOutput,
+  engine: Engine,
+): Promise<{ odds: Odds; runs: number }> {
+  const progress = await progressOn(out, json);
+  const failure = failureAt(finding);
+  const endMs = performance.now() + seconds * 1_000;
+  let runs = 0;
+  try {
+    const odds = await findOdds(systemOf(recorded.result.plan.system), recorded, finding, {
+      run: await engine.runPlan(),
+      failsAlike: (result) => result.verdict === 'failed' && findingOf(result, failure) !== null,
+      async mayGoOn() {
+        progress.show({ label: 'continuing the run', total: runsMax, done: runs, latest: '' });
+        await setImmediate();
+        if (runs >= runsMax || performance.now() >= endMs) return false;
+        runs++;
+        return true;
+      },
+    });
+    return { odds, runs };
+  } finally {
+    progress.end();
+  }
+}
+
+/** A folder that cannot be written costs the other views their curve, and nothing else. */
+function save(bundle: string, traceHash: string, odds: Odds, out: CommandOutput): string | null {
+  try {
+    saveOdds(bundle, traceHash, odds);
+    return oddsPath(bundle);
+  } catch (error) {
+    out.stderr(`firedrill why: cannot save the result in ${oddsPath(bundle)}: ${systemReason(error)}\n`);
+    return null;
+  }
+}
+
+function curveLines({ points, jumps, untilUs }: Odds, runs: number): string[] {
+  const rows = points.map((point) => {
+    const time = point.atUs < 0 ? 'the start' : `${(point.atUs / 1e6).toFixed(6)} s`;
+    const bar = '#'.repeat(Math.round(shareOf(point) * BAR_WIDTH)).padEnd(BAR_WIDTH, '.');
+    const jump = jumps.find(({ to }) => to.atUs === point.atUs);
+    return `${time.padStart(15)}  ${bar}  ${oddsText(point)}${jump === undefined ? '' : `  <- ${jump.what}`}`;
+  });
+  return [`${'run kept up to'.padStart(15)}  same failure by ${secondsText(untilUs)} (${runs} runs)`, ...rows];
+}
