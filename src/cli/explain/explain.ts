@@ -4,6 +4,7 @@ import { scenarioPageText } from '../../report/scenario-page.ts';
 import { systemDrawnAs } from '../../systems/drawn.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
+import { isPropertyId, propertyPage, propertyPageText } from './property-page.ts';
 import type { ScenarioPages } from './scenario-pages.ts';
 
 export interface ExplainOptions {
@@ -14,6 +15,11 @@ export interface ExplainOptions {
 /** Prints a rehearsal as a page that somebody on call can read. */
 export function explain({ scenario, json }: ExplainOptions, out: CommandOutput, pages: ScenarioPages): number {
   const page = pages.page(scenario);
+  if (page === null && isPropertyId(scenario)) {
+    const property = propertyPage(scenario);
+    out.stdout(json ? `${JSON.stringify(property, null, 2)}\n` : propertyPageText(property));
+    return EXIT.expected;
+  }
   if (page === null && systemDrawnAs(scenario) !== undefined) {
     throw new UserError(
       `${scenario} stands for drawn plans, a new one for each seed: they have no page`,
