@@ -2,7 +2,7 @@
 // docs/recovery-times.md, how long the corrected procedures take beside the runbook's targets.
 //
 //   node scripts/runbook-findings.mjs [--undirected 200] [--directed 20] [--safe 500] [--as-built 5] [--jobs 2]
-//                                     [--first-seed 1] [--minutes N] [--store FILE] [--fresh] [--list] [scenario ...]
+//                                     [--first-seed 1] [--minutes N] [--store FILE] [--fresh] [scenario ...]
 //
 // Each literal variant runs in three ways. Directed: as its file says, under the smallest faults that make it fail.
 // Undirected: the incident's own faults as they are (those that wait for `prepared`), every other one at a time drawn from
@@ -12,7 +12,7 @@
 // A long measurement goes in pieces. Every result is kept in the store, one line a run, and the same plan is never measured
 // twice: an interrupted measurement (--minutes, Ctrl+C) goes on where it was, one with more seeds runs the new ones only.
 // Seeds come in rounds, so that every scenario has its first seeds soon. A line belongs to the plan and not to the build:
-// after a change of the model, start with --fresh. --list only says which `unsafe` ids lack a literal variant.
+// after a change of the model, start with --fresh.
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -41,7 +41,6 @@ const { values, positionals } = parseArgs({
     minutes: { type: 'string', default: '100000' },
     store: { type: 'string', default: 'reports/runbook-findings.jsonl' },
     fresh: { type: 'boolean', default: false },
-    list: { type: 'boolean', default: false },
   },
 });
 
@@ -147,14 +146,6 @@ async function measure(wanted, known) {
 
 const scenarios = loadScenarios(`${SCENARIO_ROOT}kimberlite`, knownNames());
 const sections = readSections('kimberlite');
-const rehearsed = new Map(scenarios.map((scenario) => [scenario.id, scenario]));
-const lacking = [...sections]
-  .filter(([id, { literal }]) => literal === 'unsafe' && rehearsed.get(id)?.variants.literal === undefined)
-  .map(([id]) => (rehearsed.has(id) ? `\`${id}\` (no literal variant)` : `\`${id}\` (no rehearsal)`));
-if (values.list) {
-  process.stdout.write(`${lacking.join('\n')}${lacking.length > 0 ? '\n' : ''}`);
-  process.exit(0);
-}
 if (values.fresh) rmSync(values.store, { force: true });
 mkdirSync(dirname(values.store), { recursive: true });
 const known = readStore();
@@ -269,7 +260,7 @@ Subject: firedrill's model of Kimberlite, ${profiles}, anchored at 221c1b3; not 
 \`node scripts/runbook-findings.mjs ${sizes.join(' ')}\`.`;
 }
 
-const findings = `${head('What the runbook gets wrong', 'profiles `intended` and `as_built`')}
+const findings = `${head("How often Kimberlite's literal variants fail", 'profiles `intended` and `as_built`')}
 
 ## To the letter
 
@@ -278,6 +269,7 @@ it fails under its directed faults (declared: on every seed, unless its file say
 the 95 % interval of that rate: every fault that does not begin the incident at a drawn time of ten minutes and on a drawn
 replica; how often the corrected procedure passes under the directed faults. The column \`as_built\` shows the directed
 runs on the product as its code was read; there, nothing is declared.
+[findings.md](findings.md) gives the class of each row.
 
 ${table(
   [
@@ -294,8 +286,6 @@ ${table(
   ],
   literalRows,
 )}
-
-Ids that the catalogue calls unsafe and that have no row: ${lacking.length === 0 ? 'none' : lacking.join(', ')}.
 
 ## The corrected procedures on the product as it was read
 

@@ -13,7 +13,7 @@ why: >-
   so the rehearsal takes five. Membership changes are not rehearsed here: the cluster ends with one member, and the alerts on
   counts, made for three replicas, are not loaded (AMB-THRESH-N5).
 cluster: {replicas: 5, clients: 6, naming: node, restart: 'no', checkpoint_ops: 192}
-load: {think_min: 400ms, think_max: 900ms}
+load: {think_min: 1s, think_max: 2s}
 prepare:
   - {id: warm-up, run: sleep 20}
 inject:
@@ -97,14 +97,11 @@ variants:
   literal:
     title: Node 1 is forced as printed
     instruction: Troubleshooting, Recovering from Quorum Loss, step 2
-    guards_off: [force-needs-best-survivor]
+    # The guard force-needs-best-survivor stays on. It cannot compare with node2, which is fenced by then.
     must_reach: ['fault:net.partition', 'fault:host.down', 'operator:force']
     resolve:
       - id: gate
-        run: |
-          escalate --to CTO quorum lost for good, three of five nodes burnt
-          sleep 1800
-        timeout: 1h
+        run: escalate --to CTO quorum lost for good, three of five nodes burnt
       - id: approval
         run: approve --what data-loss --by CTO
       - id: fence

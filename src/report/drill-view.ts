@@ -49,7 +49,7 @@ export function drillView(drill: Drill, replay: (bundle: string) => string): Dri
     })),
     dangers: dangers.map(({ step, danger }) => ({
       step,
-      text: dangerText(danger),
+      text: dangerText(danger, drill.system),
       counterexample: counterexampleText(step, danger),
       typed: danger.counterexample.steps.map(({ on, script }) => `${on}$ ${script}`).join('\n'),
       replay: danger.counterexample.bundle === null ? '' : replay(danger.counterexample.bundle),
@@ -74,11 +74,11 @@ function roleText({ role, property, against, runsWithout }: DrilledStep): string
   }
 }
 
-function dangerText({ mistake, how, property, harm, noticedBy }: Danger): string {
+function dangerText({ mistake, how, property, harm, noticedBy }: Danger, system: string): string {
   const done = `When the step is ${mistake}${mistake === 'skipped' ? '' : ` (${how})`}`;
   const when = mistake.startsWith('a fault') ? `When the step runs after ${how}` : done;
   const effect = harm
-    ? `${property} fails: ${propertyMeaning(property)}`
+    ? `${property} fails: ${propertyMeaning(property, system)}`
     : `the incident stays unresolved (${property})`;
   const noticed = noticedBy === '' ? '' : ` Step ${noticedBy} notices it, so the operator must also ignore that step.`;
   return `${when}, ${effect}.${noticed}`;

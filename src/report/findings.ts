@@ -1,12 +1,15 @@
 import { MEANINGS } from '../engine/meanings.ts';
 import type { Finding, InconclusiveReason, RunResult } from '../plan/result.ts';
-import { askSystems, systemOf } from '../systems/known.ts';
+import { askSystems, findSystem, systemOf } from '../systems/known.ts';
 import { durationText, instantText } from './duration.ts';
 
-function meaningOf(property: string): string | undefined {
+/** Two systems can use one id for different properties, so the system of the run is asked first. */
+function meaningOf(property: string, system = ''): string | undefined {
   const within = (table: Readonly<Record<string, string>>) =>
     Object.hasOwn(table, property) ? table[property] : undefined;
-  return within(MEANINGS) ?? askSystems(({ meanings }) => within(meanings));
+  return (
+    within(MEANINGS) ?? within(findSystem(system)?.meanings ?? {}) ?? askSystems(({ meanings }) => within(meanings))
+  );
 }
 
 const REASON: Readonly<Record<InconclusiveReason, string>> = {
@@ -19,8 +22,8 @@ const REASON: Readonly<Record<InconclusiveReason, string>> = {
 };
 
 /** What a property says when it fails, in a few words; the id itself where nothing is written about it. */
-export function propertyMeaning(property: string): string {
-  return meaningOf(property) ?? property;
+export function propertyMeaning(property: string, system?: string): string {
+  return meaningOf(property, system) ?? property;
 }
 
 export function reasonMeaning(reason: InconclusiveReason): string {
@@ -41,7 +44,7 @@ export function explanation(result: RunResult): string {
     case 'passed':
       return '';
     case 'failed':
-      return propertyMeaning(result.property);
+      return propertyMeaning(result.property, result.plan.system);
     case 'inconclusive': {
       const reason = result.reason === '' ? 'without a reason' : reasonMeaning(result.reason);
       const words = result.pending === '' ? reason : `${reason} (${result.pending})`;

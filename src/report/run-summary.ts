@@ -1,7 +1,6 @@
 /** What `firedrill run` prints in place of its table when many scenarios have run: one screen. */
 import { CLASSES } from '../plan/classified.ts';
 import { type FoundRun, foundInstructions, sumsBySystem } from './class-sums.ts';
-import { classText } from './class-words.ts';
 import { conclusionText } from './conclusion.ts';
 import { explanation, propertyMeaning } from './findings.ts';
 import { wrappedCell } from './fitted-table.ts';
@@ -34,10 +33,14 @@ export function runSummary(runs: readonly JudgedRun[], paint: Painter, columns: 
       .split('\n')
       .map((line) => indent + line);
   const conclusion = conclusionText(runs);
-  const serious = mostSerious(runs).flatMap(({ finding, again }, index) => [
-    ...wrapped(`${index + 1}. ${finding.class}: ${classText(finding)} It means: ${propertyMeaning(finding.property)}.`),
-    `   ${again}`,
-  ]);
+  const serious = mostSerious(runs).flatMap(({ finding, again, result: { plan } }, index) => {
+    const meaning = propertyMeaning(finding.property, plan.system);
+    const text = `${plan.system}, ${finding.class}: ${finding.title} (${finding.property}: ${meaning}).`;
+    return [
+      ...wrapped(text, '   ').map((line, at) => (at === 0 ? `${index + 1}.${line.slice(2)}` : line)),
+      `   ${again}`,
+    ];
+  });
   const lines = [
     ...(conclusion === '' ? [] : [...tableLines(runs), '', ...wrapped(conclusion)]),
     totalsText(runs, paint),

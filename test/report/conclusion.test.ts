@@ -39,7 +39,7 @@ describe('the last sentences of a run', () => {
     const written: JudgedRun = { ...run('a', 'passed', false), procedure: { follows: 'text', repair: 'commands' } };
     const mended: JudgedRun = { ...run('b', 'passed', false), procedure: { follows: 'correction', repair: 'mend' } };
     expect(conclusionText([written, written, mended])).toBe(
-      '2 procedures passed: 1 as the document has them and 1 corrected, 1 of them only with mend, which removes a fault without showing how.',
+      '2 procedures passed: 1 as the document has them and 1 corrected. 1 uses mend, which removes a fault without showing how.',
     );
     expect(conclusionText([written])).toBe(
       "The procedure passed. It follows the document's text and repairs with real commands.",

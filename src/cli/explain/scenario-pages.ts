@@ -197,7 +197,7 @@ function literalOf(scenario: Scenario, found?: Classified): PageLiteral | null {
   return {
     title: literal.title ?? title,
     property,
-    meaning: propertyMeaning(property),
+    meaning: propertyMeaning(property, scenario.system),
     seeds: seeds === 'every' ? 'on every seed' : `on some seeds (${reason ?? ''})`,
     adversary,
     guardsOff: literal.guards_off ?? [],
@@ -233,7 +233,7 @@ function provenOf(scenario: Scenario, safe: ScenarioVariant): string[] {
   const marks = safe.must_reach ?? scenario.must_reach;
   return [
     `after every event of every run, the properties that judge all runs${promise === undefined ? '' : `: ${promise}`}`,
-    ...properties.map((property) => `${property}, that is, never: ${propertyMeaning(property)}`),
+    ...properties.map((property) => `${property}, that is, never: ${propertyMeaning(property, scenario.system)}`),
     `full redundancy within ${durationText(scenario.recovered.within)} of the first alert`,
     `a run counts only when it has reached: ${marks.join(', ')}`,
     scenario.heals_alone === undefined

@@ -20,7 +20,11 @@ export function runOfDocument(run: RunReport): ReportRun {
   const lost = reason === 'crashed' || reason === 'hung';
   const signature = verdict === 'failed' ? failureSignature(property, site) : lost ? `${reason}: ${run.pending}` : '';
   const meaning =
-    verdict === 'failed' ? propertyMeaning(property) : reason === '' ? '' : reasonMeaning(reason as InconclusiveReason);
+    verdict === 'failed'
+      ? propertyMeaning(property, run.system)
+      : reason === ''
+        ? ''
+        : reasonMeaning(reason as InconclusiveReason);
   return {
     id: runId(run),
     ...(typeof run.system === 'string' ? { system: run.system } : {}),
