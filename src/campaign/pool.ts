@@ -80,7 +80,8 @@ export class Pool {
       coverage,
       stopAt: this.options.stopAt?.(plan),
     }));
-    requests.sort((left, right) => guessedLengthUs(plans[right.index]!) - guessedLengthUs(plans[left.index]!));
+    const order = orderOf(plans);
+    requests.sort((left, right) => order(plans[left.index]!, plans[right.index]!));
     const runs = new Array<PoolRun>(plans.length);
     const again: RunRequest[] = [];
     const finish = (index: number, run: PoolRun): void => {
@@ -124,6 +125,19 @@ export class Pool {
         return { result: lostResult(plan, tried.reason, tried.text), wallMs: 0 };
     }
   }
+}
+
+/**
+ * The plans of one system run together, the system with the most plans first. V8 then compiles the simulator's hot paths for
+ * that system alone while it does most of the work, and inlines calls that four systems would make polymorphic.
+ */
+function orderOf(plans: readonly RunPlan[]): (one: RunPlan, other: RunPlan) => number {
+  const groups = [...Map.groupBy(plans, ({ system }) => system)].sort(
+    ([, one], [, other]) => other.length - one.length,
+  );
+  const systems = groups.map(([system]) => system);
+  return (one, other) =>
+    systems.indexOf(one.system) - systems.indexOf(other.system) || guessedLengthUs(other) - guessedLengthUs(one);
 }
 
 /**

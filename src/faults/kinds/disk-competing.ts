@@ -19,7 +19,7 @@ class InFlight {
 
   count(nowUs: Us): number {
     const first = this.ends.findIndex((endUs) => endUs > nowUs);
-    this.ends = first < 0 ? [] : this.ends.slice(first);
+    if (first !== 0) this.ends = first < 0 ? [] : this.ends.slice(first);
     return this.ends.length;
   }
 

@@ -32,6 +32,8 @@ export class CpuModel {
   readonly memory: HostMemory;
   /** CPU time of the event loop by what it did. */
   readonly bySymbol: Map<string, number>;
+  /** By the kind of message. A string that is built anew for each event would have to be hashed anew, too. */
+  private readonly messageSymbols = new Map<Message['kind'], string>();
   /** Extra CPU time of each event in a hot function; 0 without one. */
   hotUs: Us;
   /** What sampling adds to each event's CPU time, in permille; 0 while nobody profiles the server. */
@@ -71,7 +73,7 @@ export class CpuModel {
     const sampled = 1_000 + this.samplingPermille;
     const ownUs = Math.floor((eventUs * sampled) / 1_000);
     const hotUs = Math.floor((this.hotUs * sampled) / 1_000);
-    this.book(symbolOf(kind, ref), ownUs);
+    this.book(this.symbolOf(kind, ref), ownUs);
     if (hotUs > 0) this.book(HOT_SYMBOL, hotUs);
     if (stallUs > 0) this.book(RECLAIM_SYMBOL, stallUs);
     const workUs = ownUs + hotUs;
@@ -105,6 +107,13 @@ export class CpuModel {
     return this.shareUs > 0;
   }
 
+  private symbolOf(kind: number, ref: unknown): string {
+    if (kind !== EVENT.message) return kind === EVENT.disk ? 'event_loop::on_disk' : 'event_loop::on_timer';
+    const name = (ref as Message).kind;
+    if (!this.messageSymbols.has(name)) this.messageSymbols.set(name, `event_loop::on_message::${name}`);
+    return this.messageSymbols.get(name) as string;
+  }
+
   private book(symbol: string, us: Us): void {
     this.bySymbol.set(symbol, (this.bySymbol.get(symbol) ?? 0) + us);
   }
@@ -113,8 +122,3 @@ export class CpuModel {
 /** Where a hot function and the reclaiming of memory show in a profile. */
 const HOT_SYMBOL = 'storage::checksum_bytewise';
 const RECLAIM_SYMBOL = 'alloc_pages_direct_reclaim';
-
-function symbolOf(kind: number, ref: unknown): string {
-  if (kind === EVENT.message) return `event_loop::on_message::${(ref as Message).kind}`;
-  return kind === EVENT.disk ? 'event_loop::on_disk' : 'event_loop::on_timer';
-}

@@ -142,9 +142,9 @@ export class HostThreads {
     for (const thread of this.threads) {
       thread.leftUs -= gotUs;
       thread.usedUs += gotUs;
-      if (thread.owner === 'server') this.bySymbol.set(thread.symbol, (this.bySymbol.get(thread.symbol) ?? 0) + gotUs);
-      this.byCommand.set(thread.command, (this.byCommand.get(thread.command) ?? 0) + gotUs);
     }
+    book(this.bySymbol, this.threads, (thread) => (thread.owner === 'server' ? thread.symbol : null), gotUs);
+    book(this.byCommand, this.threads, (thread) => thread.command, gotUs);
   }
 
   /** Asks for a turn when the thread with the least work left will be done. */
@@ -157,4 +157,26 @@ export class HostThreads {
     const waitUs = Math.ceil(Math.max(0, leastUs) / Math.min(1, this.cores / this.threads.length));
     this.world.schedule(this.world.nowUs + waitUs, EVENT.resume, this.host, 1, this.generation, null);
   }
+}
+
+/** Adds `us` to the sum of each thread's key. Hundreds of neighbours mostly share one, so the map is asked once for them. */
+function book(
+  sums: Map<string, number>,
+  threads: readonly Thread[],
+  keyOf: (thread: Thread) => string | null,
+  us: number,
+): void {
+  let key: string | null = null;
+  let sum = 0;
+  for (const thread of threads) {
+    const next = keyOf(thread);
+    if (next === null) continue;
+    if (next !== key) {
+      if (key !== null) sums.set(key, sum);
+      key = next;
+      sum = sums.get(next) ?? 0;
+    }
+    sum += us;
+  }
+  if (key !== null) sums.set(key, sum);
 }
