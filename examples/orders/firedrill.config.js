@@ -1,0 +1,3 @@
+import { orders } from './test/system.js';
+
+export default orders(process.env.BUGS ?? 'stock,charge,jobs');
