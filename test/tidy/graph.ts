@@ -73,6 +73,7 @@ const BEGINS = [
   'src/node/guest/runtime/for-streams.ts',
   'src/library/bench/server.ts',
   'src/library/bench/client.ts',
+  'src/library/bench/teller.ts',
   'src/servers/outside/serve.ts',
 ];
 

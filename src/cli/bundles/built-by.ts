@@ -20,6 +20,22 @@ export function isOtherBuild(bundle: Written, versions: Versions): boolean {
   return bundle.firedrill !== builtBy(versions, bundle.plan?.system);
 }
 
+/** A sentence for each real server whose version or schema differs from the bundle's. They stand at the end of a build. */
+export function serverChanges({ firedrill, plan }: Written, own: Versions): string[] {
+  const serversOf = (build: string) => [...build.matchAll(/\.([a-z]+)-([\d.]+)-([0-9a-f]{8})/g)];
+  const now = serversOf(builtBy(own, plan?.system));
+  return serversOf(firedrill).flatMap(([, product, version, digest], at) => {
+    const [, productNow = 'no server', versionNow = '', digestNow] = now[at] ?? [];
+    if (product === productNow && version === versionNow)
+      return digest === digestNow
+        ? []
+        : [`the schema or the options of ${product} have changed since the bundle was written`];
+    return [
+      `the bundle was written on ${product} ${version}, and this replay runs on ${productNow} ${versionNow}`.trim(),
+    ];
+  });
+}
+
 /** What to say of a bundle that does not reproduce. */
 export function changedSince({ firedrill, node, plan }: Written & Versions, own: Versions): string {
   return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;

@@ -3,6 +3,7 @@ import type { Workload } from '../../engine/workload.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
 import { preparePrograms } from '../programs/prepare.ts';
 import { isServerPart } from '../servers/definition.ts';
+import { postgres } from '../servers/postgres.ts';
 import { redis } from '../servers/redis.ts';
 
 const beside = (name: string): URL => new URL(name + extname(import.meta.url), import.meta.url);
@@ -12,10 +13,18 @@ function asking(...args: string[]): SystemDefinition {
   return { services: { server: beside('server') }, clients: { client: { entry: beside('client'), args } }, faults: [] };
 }
 
+const ACCOUNTS = 'CREATE TABLE accounts AS SELECT 0 AS cents; CREATE TABLE ledger (at timestamptz)';
+const TELLER = beside('teller');
+
 const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
   ['node-tcp', 1, asking('tcp', '10000')],
   ['node-http', 1, asking('http', '1000')],
   ['node-redis', 1, { ...asking('redis', '10000'), services: { server: redis({ persist: 'everysec' }) } }],
+  [
+    'node-postgres',
+    100,
+    { services: { db: postgres({ setup: ACCOUNTS }) }, clients: { ann: TELLER, bob: TELLER, cy: TELLER }, faults: [] },
+  ],
   ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
 ];
 

@@ -3,6 +3,8 @@ import type { UnsupportedUse } from '../results.ts';
 
 /** The start of the mark that a run sets for each use of something that is not simulated. The site and the use follow. */
 const MARK = 'unsupported:';
+/** The start of the mark that carries a sentence about what a run has not tested. */
+export const CAVEAT = 'caveat:';
 const DO_WITHOUT =
   'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated';
 
@@ -10,6 +12,7 @@ const lineOf = ({ what, site }: UnsupportedUse): string => `${site}: ${what} is 
 
 /** The uses of child processes, workers, addons and their like, in one run or in many. */
 export class UnsupportedUses {
+  readonly caveats = new Set<string>();
   private readonly uses = new Map<string, UnsupportedUse>();
 
   get list(): UnsupportedUse[] {
@@ -26,6 +29,7 @@ export class UnsupportedUses {
   /** Takes the uses from the marks of a result. */
   addMarked(reached: Iterable<readonly [string, ...unknown[]]>): this {
     for (const [mark] of reached) {
+      if (mark.startsWith(CAVEAT)) this.caveats.add(mark.slice(CAVEAT.length));
       const [, site, what] = (mark.startsWith(MARK) && /^(.*?) uses (.*)$/s.exec(mark.slice(MARK.length))) || [];
       if (what !== undefined) this.add(what, site!);
     }
@@ -34,8 +38,12 @@ export class UnsupportedUses {
 
   /** For the reader of a verdict, who should know that the program ran without something. No lines if it did not. */
   warning(): string[] {
-    if (this.uses.size === 0) return [];
-    return ['The programs got an error for these calls and went on:', ...this.list.map((use) => `  ${lineOf(use)}`)];
+    if (this.uses.size === 0) return [...this.caveats];
+    return [
+      ...this.caveats,
+      'The programs got an error for these calls and went on:',
+      ...this.list.map((use) => `  ${lineOf(use)}`),
+    ];
   }
 
   /** The error that ends a run without a verdict. It names all other uses too, so that one pass finds them all. */

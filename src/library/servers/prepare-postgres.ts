@@ -2,7 +2,10 @@ import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { Cluster } from '../../servers/postgres/cluster.ts';
+import type { Engine } from '../../servers/postgres/engine.ts';
 import { install } from '../../servers/postgres/install.ts';
+import { PGliteEngine } from '../../servers/postgres/pglite/engine.ts';
+import { Instance } from '../../servers/postgres/pglite/instance.ts';
 import { scriptsOf } from '../../servers/postgres/scripts.ts';
 import { Postgres } from '../../servers/postgres/server.ts';
 import type { Server } from '../../servers/server.ts';
@@ -37,12 +40,18 @@ export async function preparePostgres(host: string, options: PostgresOptions): P
   if (isProgram && options.migrate !== undefined) throw new UserError('postgres: migrate is given twice', 'keep one');
   const migrate = isProgram ? setup.migrate : options.migrate;
   const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
-  const installed = install(options.bin, settings);
-  try {
-    const configuration = { version: installed.version, port, startUnixMs: START_WALL_MS, options: settings };
-    const server = new Postgres(new Cluster(installed), configuration, scripts);
+  const setUp = async (engine: Engine, version: string): Promise<Server> => {
+    const server = new Postgres(engine, { version, port, startUnixMs: START_WALL_MS, options: settings }, scripts);
     if (migrate !== undefined) await server.migrate(() => runMigration(host, server, migrate));
     return server;
+  };
+  if (options.engine === 'pglite') {
+    const engine = new PGliteEngine(await Instance.create(settings));
+    return setUp(engine, engine.version);
+  }
+  const installed = install(options.bin, settings);
+  try {
+    return await setUp(new Cluster(installed), installed.version);
   } catch (error) {
     installed.daemon.stop();
     throw error;

@@ -46,9 +46,11 @@ export function withServers(
   const kinds = new Map(hosts.flatMap(({ server }) => server.faults.map((fault) => [fault.kind, fault] as const)));
   const addFaults = serverFaultGenerator({ definition, hosts, ...first });
   const versions = servers.map(({ server }) => `${server.product}-${server.version}-${server.digest.slice(0, 8)}`);
+  const caveats = new Set(servers.flatMap(({ server: { caveat } }) => (caveat === undefined ? [] : [`(${caveat})`])));
   return {
     ...system,
     digest: [system.digest, ...versions].join('.'),
+    subject: (profiles) => [system.subject(profiles), ...caveats].join(' '),
     faults: [...(system.faults ?? []), ...[...kinds.values()].map(faultKindOf)],
     draw: (seed) => addFaults(system.draw(seed)),
   };

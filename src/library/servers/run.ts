@@ -8,6 +8,7 @@ import type { Server, ServerRun, SessionState } from '../../servers/server.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { World } from '../../sim/world.ts';
+import { CAVEAT } from '../programs/unsupported-uses.ts';
 import type { Queries } from './definition.ts';
 
 /** A real server with the host that it stands behind. */
@@ -33,7 +34,10 @@ export class RunningServers {
     this.placed = placed;
     this.faults = new ServerFaults(world, () => engine.nemesis);
     this.queries = {
-      sql: (host, ...args) => this.query('sql', 'postgres', host, args) as never,
+      sql: (place, text, params) => {
+        const [host = '', database] = String(place).split('/');
+        return this.query('sql', 'postgres', host, [text, params, database]) as never;
+      },
       command: (host, ...args) => this.query('command', 'redis', host, args) as never,
     };
     for (const { host, server } of placed) {
@@ -57,7 +61,10 @@ export class RunningServers {
     const { id } = machine;
     const server = this.placed.find(({ host }) => host === id)?.server;
     if (server === undefined) return undefined;
-    if (!this.runs.has(id)) this.runs.set(id, server.beginRun());
+    if (!this.runs.has(id)) {
+      this.runs.set(id, server.beginRun());
+      if (server.caveat !== undefined) this.world.mark(CAVEAT + server.caveat, -1);
+    }
     this.kernels.set(id, new ServerKernel(this.world, machine, installation, around, this.runs.get(id)!, this.faults));
     return this.kernels.get(id);
   }

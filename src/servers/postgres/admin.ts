@@ -64,7 +64,7 @@ export class Admin {
     const values = [int16(params.length), ...params.flatMap(encodeParam)];
     const messages =
       params.length === 0
-        ? [message('Q', text), ...copy]
+        ? [message('Q', text), ...(/\bSTDIN\b/i.test(text) ? copy : [])]
         : [
             message('P', '', text, int16(0)),
             message('B', '', '', int16(0), ...values, int16(0)),

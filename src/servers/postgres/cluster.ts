@@ -12,6 +12,7 @@ const KILL = Buffer.from('k');
 /** The real processes of one PostgreSQL: a snapshot, and the postmaster that runs now. */
 export class Cluster implements Engine {
   hasUnloggedTables = false;
+  readonly isEmbedded = false;
   private readonly installed: Installed;
   private readonly links = new Set<Link>();
   /** The parent of postmasters that start from the files, and the frozen postmaster whose forks start from the snapshot. */

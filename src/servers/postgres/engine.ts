@@ -4,6 +4,8 @@ import type { Backend, Identity } from './backend.ts';
 export interface Engine {
   /** A crash empties these, so it cannot be replaced by ending all sessions. */
   readonly hasUnloggedTables: boolean;
+  /** PGlite: it has one backend, one user and one database. */
+  readonly isEmbedded: boolean;
   /** Starts from the snapshot, with the same transaction ids, OIDs and row order each time. */
   reset(): void;
   /** Starts from the snapshot. What happens up to the next `freeze` becomes a part of it. */

@@ -1,3 +1,4 @@
+import { UserError } from '../../plan/user-error.ts';
 import { type Admin, asAdmin, quoted } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
@@ -40,6 +41,13 @@ export class Names {
 
   provide({ user, database }: Login, clock: Clock): void {
     this.used.add(database);
+    if (this.engine.isEmbedded) {
+      if (this.used.size === 1) return;
+      throw new UserError(
+        `programs use the databases ${[...this.used].join(' and ')}, and PGlite has one`,
+        'give each a postgres() of its own',
+      );
+    }
     if (this.users.has(user) && this.databases.has(database)) return;
     asAdmin(this.engine, ADMIN_DATABASE, clock, (admin) => {
       const [exists] = admin.query(FIND, [user, database]);

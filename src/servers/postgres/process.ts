@@ -44,6 +44,7 @@ export interface RunState {
 /** PostgreSQL on a simulated host, from one start to the next crash. */
 export class PostgresProcess implements ServerProcess, Postmaster {
   readonly host: ServerHost;
+  readonly isEmbedded: boolean;
   private readonly run: RunState;
   private readonly open = new Map<number, Session>();
   private readonly startedWallUs: number;
@@ -54,6 +55,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
   constructor(host: ServerHost, run: RunState) {
     this.host = host;
     this.run = run;
+    this.isEmbedded = run.engine.isEmbedded;
     this.startedWallUs = host.unixUs();
     this.readyUs = run.counts.starts++ === 0 ? 0 : host.nowUs + (host.random() % RECOVERY_US_MAX);
     host.listen(run.port, (end) => this.accept(end));

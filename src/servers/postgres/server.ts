@@ -1,13 +1,15 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
-import type { Server, ServerRun } from '../server.ts';
+import type { Server, ServerFault, ServerRun } from '../server.ts';
 import { type Admin, asAdmin } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
-import { FAULTS } from './faults.ts';
+import { FAULT, FAULTS } from './faults.ts';
 import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate } from './names.ts';
 import { PostgresProcess } from './process.ts';
 import { runScript, type Script } from './scripts.ts';
+
+const NEED_PROCESSES: readonly string[] = [FAULT.crash, FAULT.slow];
 
 export interface Configuration {
   readonly version: string;
@@ -20,9 +22,10 @@ export interface Configuration {
 
 /** One PostgreSQL over all runs. It keeps the snapshot that each of them starts from. */
 export class Postgres implements Server {
-  readonly product = 'postgresql';
+  readonly product: string;
+  readonly caveat?: string;
   readonly version: string;
-  readonly faults = FAULTS;
+  readonly faults: readonly ServerFault[];
   readonly usesDisk = false;
   digest: string;
   private readonly engine: Engine;
@@ -38,13 +41,16 @@ export class Postgres implements Server {
   /** `engine` runs an empty database. */
   constructor(engine: Engine, { version, port, startUnixMs, options }: Configuration, scripts: readonly Script[]) {
     this.engine = engine;
+    this.product = engine.isEmbedded ? 'pglite' : 'postgresql';
     this.version = version;
+    this.faults = FAULTS.filter(({ kind }) => !engine.isEmbedded || !NEED_PROCESSES.includes(kind));
+    if (engine.isEmbedded)
+      this.caveat = 'PGlite runs one transaction at a time, so races between transactions were not tested.';
     this.port = port;
     this.clock = { wallUs: startUnixMs * 1_000, monotonicUs: 0 };
     this.digest = hash('sha256', JSON.stringify([options, scripts.map(({ text }) => text)]));
     for (const script of scripts) this.admin(this.database, (admin) => runScript(admin, script));
-    this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
-    this.freeze();
+    this.saveSchema();
   }
 
   /** Takes what happens during `migration` into the snapshot. It makes one run on this server, and returns its digest. */
@@ -59,8 +65,7 @@ export class Postgres implements Server {
         'give it the URL under `env`, as the services get it',
       );
     this.database = used.find((name) => name !== 'postgres') ?? 'postgres';
-    this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
-    this.freeze();
+    this.saveSchema();
   }
 
   beginRun(): ServerRun {
@@ -82,6 +87,11 @@ export class Postgres implements Server {
     this.admin(ADMIN_DATABASE, (admin) => {
       for (const login of created) create(admin, login);
     });
+    this.freeze();
+  }
+
+  private saveSchema(): void {
+    if (!this.engine.isEmbedded) this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
     this.freeze();
   }
 

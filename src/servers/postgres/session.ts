@@ -16,6 +16,8 @@ const EXECUTED = /^(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH)\b/;
 /** What a session needs of its server. */
 export interface Postmaster {
   readonly host: ServerHost;
+  /** PGlite does not stop before a commit, so there a commit is recognised by the end of a transaction that wrote. */
+  readonly isEmbedded: boolean;
   clock(): Clock;
   /** Takes over what a turn did to others: signals, and a commit that is not on disk yet. */
   reported(report: Report): void;
@@ -149,6 +151,7 @@ export class Session {
       this.reset();
     }
     const slowUs = fault?.kind === FAULT.slow ? Number(fault.params['ms']) * MS : 0;
+    if (/^ROLLBACK/.test(what)) this.lastWrite = '';
     if (/^(INSERT|UPDATE|DELETE|MERGE|WITH)/.test(what)) this.lastWrite = what;
     this.mayHoldAdvisoryLocks ||= statement !== null && /advisory_lock/i.test(statement.sql);
     if (slowUs > 0 && !EXECUTED.test(what)) this.after(slowUs, () => this.run());
@@ -213,8 +216,13 @@ export class Session {
     const answers = this.statements.received(messages);
     this.narrator.follow(report, messages, answers);
     if (this.isReset) return false;
-    const hasCommitted = wasCommitting && !messages.some((each) => typeOf(each) === 'E');
-    if (hasCommitted && host.pass(POINT.committed, this.lastWrite, end) !== undefined) return true;
+    const isCommit =
+      wasCommitting ||
+      (this.postmaster.isEmbedded && this.lastWrite !== '' && this.statements.state === 'idle' && answers.length > 0);
+    const hasCommitted = isCommit && !messages.some((each) => typeOf(each) === 'E');
+    const { lastWrite } = this;
+    if (this.statements.state === 'idle' && answers.length > 0 && report.reason === 'reads') this.lastWrite = '';
+    if (hasCommitted && host.pass(POINT.committed, lastWrite, end) !== undefined) return true;
     return answers.some(({ statement }) => host.pass(POINT.after, classOf(statement.sql), end) !== undefined);
   }
 
