@@ -1,15 +1,20 @@
 /** The entry of a worker process: see `pool.ts`. */
 import { flushCompileCache } from 'node:module';
 import './quick-load.ts';
+import { systemOf } from '../systems/known.ts';
 import { serveRuns } from './worker-protocol.ts';
 
 serveRuns(async () => {
   const { needSystem } = await import('./config.ts');
   const { runPlan } = await import('../scenarios/run.ts');
+  const folder = process.env['FIREDRILL_COVERAGE'];
+  const collector = folder === undefined ? undefined : new (await import('./coverage/collector.ts')).Collector(folder);
+  await collector?.start();
   let isFirst = true;
   return async (plan, options) => {
     await needSystem(plan.system);
     const outcome = await runPlan(plan, options);
+    await collector?.take(systemOf(plan.system));
     // Node writes its cache at exit, and a worker is mostly killed.
     if (isFirst) flushCompileCache();
     isFirst = false;

@@ -31,6 +31,8 @@ export interface System {
   readonly id: string;
   /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
   readonly digest?: string;
+  /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
+  scripts?(): readonly CompiledScript[];
   /** What a report is about, in its first sentence; `profiles` in words: "profile intended". */
   subject(profiles: string): string;
   /** What the properties that judge all of its runs come to, for `explain`. */
@@ -81,6 +83,16 @@ export interface System {
   readonly workloads?: readonly Workload[];
   /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
   build(engine: Engine, options: BuildOptions): Subject;
+}
+
+/** A file as V8 has compiled it, for `fuzz --coverage`. */
+export interface CompiledScript {
+  /** What V8 calls it, and the real file. */
+  readonly name: string;
+  readonly file: string;
+  text(): string;
+  /** The line of the file for a place in the text; undefined for code that a compiler added. */
+  lineOf(line: number, column: number): number | undefined;
 }
 
 /** What only a system knows of how its plans get smaller (R26). */

@@ -55,6 +55,7 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
     name: /^(acorn|bcryptjs|cjs-module-lexer|@noble\/hashes|oxc-(resolver|transform))$/,
     from: [/^src\/node\/loading\//],
   },
+  { name: /^acorn$/, from: [/^src\/campaign\/coverage\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },
   { name: /^zod$/, from: [/^src\/(plan|input|scenarios|alerts|campaign|servers|library)\//] },

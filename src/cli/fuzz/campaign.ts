@@ -7,6 +7,7 @@ import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import type { CampaignStore } from '../../store/campaign-store.ts';
 import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
 import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
+import { isBuiltIn } from '../../systems/known.ts';
 import { usualSystemId } from '../../systems/registry.ts';
 import { builtBy } from '../bundles/built-by.ts';
 import type { Engine } from '../engine.ts';
@@ -32,6 +33,7 @@ export async function campaignOf(
 ): Promise<(store: CampaignStore) => OpenCampaign> {
   if (!options.resume) {
     const spec = await specOf(options, engine);
+    checkCoverage(options, spec);
     return (store) => opened(store.campaign(store.create(spec))!);
   }
   const asked = await askedOf(options, engine);
@@ -42,6 +44,7 @@ export async function campaignOf(
     };
     const record = resumable(store, asked, own, options.forMs !== null);
     checkTime(options, record.spec);
+    checkCoverage(options, record.spec);
     store.setState(record.id, 'running');
     return opened(record);
   };
@@ -141,6 +144,14 @@ async function askedOf(options: FuzzOptions, engine: Engine): Promise<Asked> {
     unrestricted: unrestricted ? true : undefined,
     ...(seeds.kind === 'range' ? { seedFrom: seeds.from, seedTo: seeds.to } : {}),
   };
+}
+
+function checkCoverage({ coverage }: FuzzOptions, { system }: CampaignSpec): void {
+  if (coverage !== true || !isBuiltIn(system)) return;
+  throw new UserError(
+    `--coverage is for your own code, and ${system} is a built-in model`,
+    'leave it out, or name your system with --config',
+  );
 }
 
 function checkTime({ forMs }: FuzzOptions, { seedTo }: CampaignSpec): void {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { branchingOf } from '../../campaign/branching.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
@@ -9,6 +9,7 @@ import type { CampaignEngine } from '../../campaign/engine.ts';
 import { campaignName } from '../../campaign/resume.ts';
 import { summarise } from '../../campaign/summary.ts';
 import { Triage } from '../../campaign/triage.ts';
+import { UnsupportedUses } from '../../library/programs/unsupported-uses.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
 import { CampaignStore } from '../../store/campaign-store.ts';
@@ -19,6 +20,7 @@ import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { makeFolder } from '../write-file.ts';
 import { FuzzBundles } from './bundles.ts';
 import { campaignOf, type OpenCampaign } from './campaign.ts';
+import { CoverageFolder, coverageText } from './code-coverage.ts';
 import { engineOf } from './engine.ts';
 import { oddRuns, reportedSignatures } from './failures.ts';
 import { type Interrupt, interruptOfProcess } from './interrupt.ts';
@@ -40,16 +42,18 @@ export async function fuzz(
   const kept = readCorpus(options.corpus ?? 'corpus', options.corpus === null);
   // A command that is mistaken, or that has no Redis, leaves no campaign behind: a later --resume would take it.
   const begin = await campaignOf(options, engine);
+  const counting = options.coverage === true ? new CoverageFolder() : undefined;
   const workers = await engineOf(options, jobsOf(options), engine, out);
   let store: CampaignStore | null = null;
   try {
     store = openStore(options);
-    return await fuzzInto(store, begin(store), workers, { options, out, engine, interrupt, kept });
+    return await fuzzInto(store, begin(store), workers, { options, out, engine, interrupt, kept, counting });
   } finally {
     interrupt.release();
     // Before the store: no result may come after it is closed.
     await workers.close();
     store?.close();
+    counting?.close();
   }
 }
 
@@ -59,21 +63,25 @@ interface Surroundings {
   readonly engine: Engine;
   readonly interrupt: Interrupt;
   readonly kept: readonly KeptEntry[];
+  readonly counting: CoverageFolder | undefined;
 }
 
 async function fuzzInto(
   store: CampaignStore,
   campaign: OpenCampaign,
   workers: CampaignEngine,
-  { options, out, engine, interrupt, kept }: Surroundings,
+  { options, out, engine, interrupt, kept, counting }: Surroundings,
 ): Promise<number> {
   announce(campaign, options, out);
   // Systems share the engine's signatures, and none explains another's failure.
   const own = kept.filter(({ entry }) => entry.plan.system === campaign.record.spec.system);
   const triage = new Triage(store, campaign.record.id, own);
   const report = await runAndReport(campaign, workers, options, out, engine, { store, triage, interrupt });
-  if (options.json) out.stdout(`${JSON.stringify(report, null, 2)}\n`);
+  const codeCoverage = counting?.write(join(options.reports, 'lcov.info'));
+  if (options.json) out.stdout(`${JSON.stringify({ ...report, codeCoverage }, null, 2)}\n`);
   else out.stdout(fuzzText(report, painter(out.colour), columnsOf(out), options.rare), 'painted');
+  if (codeCoverage !== undefined && !options.json) out.stdout(coverageText(codeCoverage));
+  for (const line of new UnsupportedUses().addMarked(report.summary.marks).warning()) out.stderr(`${line}\n`);
   if (options.keep !== null) {
     const paths = keepReport(report, options.reports, options.keep, commandText(), ownCommit());
     out.stderr(`kept: ${paths.join(', ')}\n`);

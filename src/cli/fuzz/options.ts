@@ -23,6 +23,8 @@ export interface FuzzOptions {
   readonly json: boolean;
   /** Lists the marks that were rarely reached. */
   readonly rare?: boolean;
+  /** Counts what the runs reach in the user's files. */
+  readonly coverage?: boolean;
   readonly reports: string;
   /** Folder of the corpus that triage reads; null: `corpus`, where there is one. */
   readonly corpus: string | null;

@@ -47,6 +47,7 @@ export const FUZZ: Row<{ readonly name: 'fuzz'; readonly options: FuzzOptions }>
     value('reports', 'folder of the reports (default: reports)'),
     value('corpus', 'folder of kept plans, by which triage knows a failure (default: corpus, where there is one)'),
     value('keep', 'write the final report to kept/NAME.json and kept/NAME.md in the folder of the reports'),
+    flag('coverage', 'write lcov.info for your files to the reports, and list the error handlers that no run reached'),
     flag('rare', 'list the coverage points (marks) that few runs or none reached'),
     JSON_FLAG,
   ],
@@ -79,6 +80,9 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
   if (redis !== null && engine === 'local') {
     throw new UserError('--redis is for --engine bullmq', 'add --engine bullmq, or leave out --redis');
   }
+  if (engine === 'bullmq' && isSet(values, 'coverage')) {
+    throw new UserError('--coverage counts only on this machine', 'leave out --coverage or --engine bullmq');
+  }
   if (redis === null && engine === 'bullmq') {
     throw new UserError('--engine bullmq needs --redis', 'add --redis redis://host:6379');
   }
@@ -98,6 +102,7 @@ function readFuzz(values: Record<string, unknown>): FuzzOptions {
     redis,
     json: isSet(values, 'json'),
     rare: isSet(values, 'rare'),
+    coverage: isSet(values, 'coverage'),
     reports,
     corpus: text(values, 'corpus') ?? null,
     keep: readKeep(text(values, 'keep')),

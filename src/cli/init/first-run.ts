@@ -1,5 +1,6 @@
 /** The run without faults with which `init` ends. */
 import { readConfig } from '../../campaign/config.ts';
+import { UnsupportedUses } from '../../library/programs/unsupported-uses.ts';
 import { headline, systemOf } from '../../library/run/seeds.ts';
 import { runOn } from '../../library/run/system.ts';
 import { isUserError } from '../../plan/user-error.ts';
@@ -8,6 +9,8 @@ import { explanation } from '../../report/findings.ts';
 export interface FirstRun {
   /** What kept it from passing; empty when it passed. */
   readonly problems: readonly string[];
+  /** Calls that are not simulated, and without which the programs went on. */
+  readonly warnings: readonly string[];
   /** The statuses that the client printed, by method and path. */
   readonly statuses: ReadonlyMap<string, readonly number[]>;
 }
@@ -31,7 +34,9 @@ export async function firstRun(config: string): Promise<FirstRun> {
       const [, status, request] = /^(\d+) ([A-Z]+ \S+)/.exec(line) ?? [];
       if (request !== undefined) statuses.set(request, [...(statuses.get(request) ?? []), Number(status)]);
     }
-    if (result.verdict === 'passed') return { problems: [], statuses };
+    const lines = new UnsupportedUses().addMarked(result.reached).warning();
+    const warnings = lines.length === 0 ? [] : [lines.join('\n')];
+    if (result.verdict === 'passed') return { problems: [], warnings, statuses };
     const [finding] = result.findings;
     const isUnreached = statuses.size === 1 && statuses.get('HEAD /')?.every((status) => status === 0);
     const what =
@@ -43,10 +48,11 @@ export async function firstRun(config: string): Promise<FirstRun> {
       .map((line) => `  ${line.slice(0, 200)}`);
     return {
       problems: [[what, ...(printed.length > 0 ? ['The service last printed:', ...printed] : [])].join('\n')],
+      warnings,
       statuses,
     };
   } catch (error) {
     if (!isUserError(error)) throw error;
-    return { problems: [error.message], statuses };
+    return { problems: [error.message], warnings: [], statuses };
   }
 }

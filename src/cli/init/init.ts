@@ -130,6 +130,7 @@ function otherGaps(answers: Answers, written: readonly string[], run: FirstRun |
   const compilesConfig =
     existsSync('tsconfig.json') && !/"(include|files)"\s*:/.test(readFileSync('tsconfig.json', 'utf8'));
   return [
+    ...(run?.warnings ?? []),
     ...own.problems,
     ...unsupportedStores(own),
     ...(postgres && migrations === undefined && hasErrors

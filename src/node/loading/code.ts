@@ -58,15 +58,16 @@ export class Code {
     return origin ? `${this.shown(path)}:${origin[0]}:${origin[1]}` : null;
   }
 
-  /** The paths of the modules that have been compiled, which are also the names of their scripts. */
-  loadedFiles(): string[] {
-    return [...this.loaded.keys()];
-  }
-
-  /** The line of the user's file for an offset that V8's coverage reports. Null for code that a compiler added. */
-  lineAt(path: string, offset: number): number | null {
-    const made = this.loaded.get(path);
-    return made?.origin(...made.position(offset))?.[0] ?? null;
+  /** The user's own files among those that have been compiled, for coverage. */
+  scripts() {
+    return [...this.loaded].flatMap(([name, { text, codeAt, origin }]) => {
+      const file = name.includes('/node_modules/') ? undefined : this.project.at(name)?.path;
+      const lineOf = (line: number, column: number): number | undefined => {
+        const own = line === 1 ? column - codeAt : column;
+        return own < 1 ? undefined : origin(line, own)?.[0];
+      };
+      return file === undefined ? [] : [{ name, file, text: () => text, lineOf }];
+    });
   }
 
   /** Covers the files that were loaded, and the program's own files that these name. No real path enters it. */

@@ -19,8 +19,9 @@ export interface Setting {
 interface Wrapped {
   /** Throws the module's function. A script that returns would run its realm's promises in the middle of a turn. */
   readonly script: Script;
-  /** The line and column of an offset in the script's text, as a stack would give them. */
-  position(offset: number): readonly [number, number];
+  /** The script's text, and where in it the file's own code begins. */
+  readonly text: string;
+  readonly codeAt: number;
 }
 
 /** One file, compiled once for all realms. */
@@ -127,11 +128,7 @@ function scriptOf({ path, debugUrl }: Setting, { head, code }: Omit<Rewritten, '
   const before = `throw (${head}`;
   try {
     const text = `${before}${code}\n})${debugUrl === null ? '' : debugComment(debugUrl, mappings)}`;
-    const position = (offset: number) => {
-      const lines = code.slice(0, Math.max(0, offset - before.length)).split('\n');
-      return [lines.length, lines.at(-1)!.length + 1] as const;
-    };
-    return { script: new Script(text, { filename: path, columnOffset: -before.length }), position };
+    return { script: new Script(text, { filename: path, columnOffset: -before.length }), text, codeAt: before.length };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     throw new BadSyntax(error.message, Number(/:(\d+)\n/.exec(error.stack ?? '')?.[1] ?? 1));
