@@ -83,7 +83,14 @@ export function migrationsOf(own: Package, compose: Compose): Migrations | undef
     const usual = Object.entries(DEFAULT_ARGS).find(([tool]) => launch.entry.includes(`node_modules/${tool}`))?.[1];
     return launch.args.length === 0 && usual !== undefined ? { ...launch, args: usual } : launch;
   }
-  const program = own.find('**/{migrate,run-migrations}.{js,mjs,cjs,ts}')[0];
+  const texts = [...own.sources().values()];
+  const isImported = (file: string): boolean => {
+    const request = new RegExp(`['"]\\.[./\\w-]*/${posix.parse(file).name}(\\.\\w+)?['"]`);
+    return texts.some((text) => request.test(text));
+  };
+  const program = own
+    .find('**/{migrate,run-migration,run-migrations}.{js,mjs,cjs,ts}')
+    .find((file) => !isImported(file));
   if (program !== undefined) return migrationsAt(program);
   if (folder !== undefined) return { sql: `${folder}/` };
   for (const [tool, args] of Object.entries(DEFAULT_ARGS)) {
