@@ -8,7 +8,8 @@ serveRuns(async () => {
   const { needSystem } = await import('./config.ts');
   const { runPlan } = await import('../scenarios/run.ts');
   const folder = process.env['FIREDRILL_COVERAGE'];
-  const collector = folder === undefined ? undefined : new (await import('./coverage/collector.ts')).Collector(folder);
+  const collector =
+    folder === undefined ? undefined : new (await import('./code-coverage/collector.ts')).Collector(folder);
   await collector?.start();
   let isFirst = true;
   return async (plan, options) => {

@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import type { Counts } from '../../campaign/coverage/collector.ts';
+import type { Counts } from '../../campaign/code-coverage/collector.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { makeFolder, writeWhole } from '../write-file.ts';
 
