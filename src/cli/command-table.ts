@@ -228,6 +228,7 @@ const MUTANTS: CommandRow = {
       'swarm',
       'storm',
       'pct',
+      'mix',
       'ordeal',
       'siege',
       'disaster',

@@ -3,6 +3,9 @@ import { SECOND, type Us } from '../sim/time.ts';
 /** The name under which triggers count every coverage point that a server reaches rarely, whatever that point is called. */
 export const RARE_MARK = 'rare:point';
 
+/** Begins the coverage points that a user's system has without naming them: steps of its connections, and kinds of messages. */
+export const IO_MARK = 'io:';
+
 /** A point that a host reaches again within this time belongs to its routine work. */
 const ROUTINE_US: Us = 2 * SECOND;
 

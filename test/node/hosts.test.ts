@@ -31,10 +31,11 @@ describe('TCP', () => {
   });
 
   it('stays half open after a power loss, until keep-alive asks', async () => {
-    expect(await seen('c', ['host.power-loss'], ECHO, idle(''))).toEqual([]);
-    expect(await seen('c', ['host.power-loss'], ECHO, idle('socket.setKeepAlive(true, 5_000)'))).toEqual([
-      'ECONNRESET',
-    ]);
+    // Where the power goes during the handshake, there is no connection that could stay open.
+    const errors = async (more: string) =>
+      (await seen('c', ['host.power-loss'], ECHO, idle(more))).filter((code) => code !== 'EHOSTUNREACH');
+    expect(await errors('')).toEqual([]);
+    expect(await errors('socket.setKeepAlive(true, 5_000)')).toEqual(['ECONNRESET']);
   });
 
   it('finds a host unreachable that is down for long', async () => {

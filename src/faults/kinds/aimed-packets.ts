@@ -103,7 +103,7 @@ export const NET_HOLD = defineKind({
 function untilTimerUs(strike: Strike, from: number, to: number, withinUs: Us): Us {
   const { nowUs, network } = strike.world;
   const machine = strike.machine(to);
-  const deadlinesUs = machine.process?.timersDueInUs?.().map((us) => nowUs + us) ?? machine['timers'].deadlinesUs();
+  const deadlinesUs = machine.process?.timersDueInUs?.().map((us) => nowUs + us) ?? machine.timers.deadlinesUs();
   const rank = (deadlineUs: Us): number => strike.draw(1, Math.floor(deadlineUs / MS) | 0);
   const [chosenUs] = deadlinesUs.filter((us) => us - nowUs <= withinUs).sort((one, other) => rank(one) - rank(other));
   return chosenUs === undefined ? withinUs : Math.max(0, chosenUs - nowUs - network.link(from, to).latencyUsMean);

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
+import { IO_MARK } from '../../faults/rare-points.ts';
 import { ASKED, HELD } from '../../node/kernel/unit.ts';
 import { type Process, SimulatorBug } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -80,6 +81,7 @@ class ProtocolCourse extends Course {
       },
       onMessage: (from, message) => {
         machine.log('debug', () => `gets from ${this.machine(from).name} ${world.describe(message)}`);
+        machine.reached(`${IO_MARK}${machine.name} gets ${message.kind}`);
         running[id]?.onMessage?.(from, message);
       },
       onTimer: (timer) => running[id]?.onTimer?.(timer),
@@ -132,5 +134,6 @@ export function prepareProtocol(name: string, protocol: Protocol): Promise<Syste
     protocol,
     () => last.code(),
     (engine, options) => (last = new ProtocolCourse(engine, options, protocol)),
+    'messages',
   );
 }

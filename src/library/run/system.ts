@@ -9,8 +9,9 @@ import { HOUR } from '../../sim/time.ts';
 import { isBuiltIn, lend } from '../../systems/known.ts';
 import { runToEnd } from '../../systems/run-to-end.ts';
 import type { Definition } from '../definition.ts';
+import { Aimed, type Traffic } from './aimed.ts';
 import { type Course, partsOf } from './course.ts';
-import { type Calm, drawPlan, withStrikes } from './draw.ts';
+import { type Calm, withStrikes } from './draw.ts';
 import { NARRATOR } from './narrator.ts';
 import { storyLines } from './story.ts';
 
@@ -36,17 +37,20 @@ export async function systemFrom(
   definition: Definition<unknown>,
   code: () => readonly string[],
   build: (engine: Engine, options: BuildOptions, calm: Calm | null) => Course,
+  traffic: Traffic = 'tcp',
 ): Promise<System> {
   const names = partsOf(definition).map(([name]) => name);
   const replicaCount = Object.keys(definition.services).length;
   const clientCount = names.length - replicaCount;
   const blank = (seed: number): RunPlan => ({ ...blankPlan(id, seed, { replicaCount, clientCount }), limits: LIMITS });
   let calm: Calm | null = null;
+  let aimed: Aimed;
   const system: System = {
     id,
     subject: () => `the code of ${id} on simulated hosts`,
     hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
-    draw: (seed) => withStrikes(drawPlan(blank(seed), definition, calm as Calm), definition),
+    draw: (seed) => withStrikes(aimed.draw(blank(seed)), definition),
+    branch: (plan, point, draw) => aimed.branch(plan, point, draw),
     guards: [],
     mutants: [],
     meanings: {},
@@ -66,6 +70,7 @@ export async function systemFrom(
   };
   const { course, result } = await runOn(system, blank(0), { recording: false });
   calm = course.calm;
+  aimed = new Aimed(definition, calm, traffic);
   const texts = [result.traceHash, definition.atEnd, ...code()];
   return { ...system, digest: createHash('sha256').update(texts.join()).digest('hex').slice(0, 8) };
 }

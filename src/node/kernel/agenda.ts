@@ -45,6 +45,12 @@ export class Agenda {
     return entry;
   }
 
+  /** How soon each open entry is due. */
+  dueInUs(): Us[] {
+    const nowUs = this.clock.monotonicUs();
+    return this.entries.flatMap(({ action, dueUs }) => (action === null ? [] : [dueUs - nowUs]));
+  }
+
   /** The host's timer has fired: runs the entries that are due, but none that they add. */
   fire(): void {
     const { clock, count } = this;

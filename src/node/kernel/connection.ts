@@ -34,6 +34,8 @@ export interface Wire {
   readonly readable: Set<Connection>;
   send(to: number, packet: Packet): void;
   isPowered(host: number): boolean;
+  /** A coverage point, at which the search can aim faults. */
+  reached(what: string): void;
   forget(connection: Connection): void;
 }
 
@@ -113,6 +115,8 @@ export class Connection implements StreamEnd {
     const count = this.owner.writesWhole ? bytes.length : Math.min(bytes.length, room);
     this.isFull = bytes.length > room;
     if (count === 0) return 0;
+    // Not by `site`, which is known only while a trace is recorded: a plan must run alike without one.
+    this.wire.reached(`writes ${this.writtenBytes === 0 ? 'first' : 'more'} to host ${this.peer}`);
     this.written.push(Buffer.from(count < bytes.length ? bytes.subarray(0, count) : bytes));
     if (site !== (this.sites.at(-1)?.[1] ?? '')) this.sites.push([this.writtenBytes, site]);
     if (this.wire.due.at(-1) !== this) this.wire.due.push(this);
@@ -124,6 +128,7 @@ export class Connection implements StreamEnd {
   end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
+    this.wire.reached('ends a connection');
     this.cutSegments();
     this.unconfirmed.push(NO_BYTES);
     this.wire.due.push(this);
@@ -182,6 +187,7 @@ export class Connection implements StreamEnd {
     if (this.state === 'connecting') {
       this.state = 'open';
       this.calm();
+      this.wire.reached('is connected');
       this.owner.enter(() => this.events?.onOpen());
     }
     if (this.idleUs > 0) this.keepAlive(this.idleUs);
@@ -329,6 +335,7 @@ export class Connection implements StreamEnd {
     // Whoever waits for a connection is told like one who waits to write.
     if (this.state === 'connecting') this.isFull = true;
     this.error = code;
+    this.wire.reached(`gets ${code}`);
     this.stop();
     this.wire.readable.add(this);
   }

@@ -85,6 +85,10 @@ export class Kernel implements Process, Facilities {
     this.finishEvent();
   }
 
+  timersDueInUs(): Us[] {
+    return this.agenda.dueInUs();
+  }
+
   onDisk(op: DiskOp): void {
     if (this.mustWait()) this.ready.push(() => this.files.complete(op));
     else this.files.complete(op);

@@ -12,7 +12,7 @@ export const APPEND = 16;
 export const READ = 17;
 export const CLIENT = 1024 + 9;
 export const OTHER_CLIENT = 2048 + 10;
-const SLOTS = 64;
+export const SLOTS = 64;
 const SLOT_BYTES = 4096;
 
 export interface Found {

@@ -1,0 +1,81 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { branchingOf } from '../../src/campaign/branching.ts';
+import type { RunPlan } from '../../src/plan/plan.ts';
+import { readPlan } from '../../src/plan/plan-file.ts';
+import { runPlan } from '../../src/scenarios/run.ts';
+import { systemOf } from '../../src/systems/registry.ts';
+import { scratch } from '../support/scratch.ts';
+import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
+
+const addedTo = (plan: RunPlan, stem: RunPlan) => plan.faults.slice(stem.faults.length);
+
+describe.each(['raftkv', 'kimberlite'])('branches of %s', (id) => {
+  const system = systemOf(id);
+
+  it('go to the point that few runs have met, and never start from a failure', () => {
+    const counts = { rare: 0, failed: 0 };
+    const lesson = (index: number) => ({
+      verdict: index === 6 ? 'failed' : 'passed',
+      reached: [
+        ['common', 9],
+        ['fault:x', 1],
+        ...(index === 5 ? [['rare', 1]] : index === 6 ? [['failed', 1]] : []),
+      ] as [string, number][],
+    });
+    const branching = branchingOf('portfolio', { system }, 1)!;
+    const stem = branching.plan(5);
+    for (let index = 0; index < 160; index++) {
+      const plan = branching.plan(index);
+      branching.report(index, lesson(index));
+      expect(readPlan(plan, system.limits).kind).toBe('plan');
+      if (!branching.isBranch(index)) continue;
+      const [first] = plan.seed === stem.seed ? addedTo(plan, stem) : [];
+      if (first?.trigger.kind === 'on' && first.trigger.mark === 'rare') counts.rare++;
+      if (plan.seed === 7) counts.failed++;
+    }
+    expect(counts.rare).toBeGreaterThan(16);
+    expect(counts.failed).toBe(0);
+  });
+});
+
+it('a branch runs as its stem did until its point', async () => {
+  const system = systemOf('raftkv');
+  const branching = branchingOf('portfolio', { system }, 1)!;
+  const stem = branching.plan(0);
+  const { result, records } = await runPlan(stem, { recording: true });
+  for (let index = 0; index < 44; index++) branching.report(index, index === 0 ? result : { ...result, reached: [] });
+  const plan = branching.plan(44);
+  const again = (await runPlan(plan, { recording: true })).records;
+  const parts = again.findIndex(({ text }) => text.startsWith(`${addedTo(plan, stem)[0]!.label} `));
+  expect(parts).toBeGreaterThan(0);
+  expect(again.slice(0, parts - 2)).toEqual(records.slice(0, parts - 2));
+});
+
+it('a named generator does not branch', () => {
+  expect(branchingOf('mix', { system: systemOf('raftkv') }, 1)).toBeNull();
+});
+
+it('a campaign that branches stores the same with any workers, and when it is resumed', async () => {
+  const system = systemOf('kimberlite');
+  const result = (plan: RunPlan) => ({ reached: [[`point-${(plan.seed + plan.faults.length) % 23}`, 2]] as const });
+  const rowsOf = async (rangesMax: number, stopsAfter: readonly number[]) => {
+    const campaign = campaignIn(join(scratch(), 'c.db'), { ...SPEC, strategy: 'portfolio', seedTo: 120 });
+    for (const stop of [...stopsAfter, Infinity]) {
+      let runs = 0;
+      await campaign.run(new PretendedEngine({ rangesMax, result, delayMs: ({ firstIndex }) => firstIndex % 3 }), {
+        plans: { strategy: 'portfolio', unrestricted: false },
+        branching: branchingOf('portfolio', { system }, 1),
+        onRun: () => runs++,
+        isOver: () => runs >= stop,
+      });
+    }
+    const rows = comparable(campaign.rows());
+    campaign.store.close();
+    return rows;
+  };
+  const rows = await rowsOf(1, []);
+  expect(rows.filter(({ origin }) => origin === 'branch')).toHaveLength(20);
+  expect(await rowsOf(30, [])).toEqual(rows);
+  expect(await rowsOf(3, [50, 20])).toEqual(rows);
+});

@@ -1,0 +1,52 @@
+import { stripTypeScriptTypes } from 'node:module';
+import { expect, it } from 'vitest';
+// @ts-expect-error: the script has no types
+import { mutationsOf, Switches, withEdits } from '../../scripts/blind-mutants/mutations.mjs';
+
+const SOURCE = `function step(s: State, a: number, b: number) {
+  if (a > 9) s.host.reached('only-tells');
+  if (a < b + 1 && s.isOpen) s.count = 0;
+  while (s.spins) s.spins = false;
+  return s.count;
+}`;
+
+const mutations: { id: string; edits(n: number): object[] }[] = mutationsOf('x.ts', SOURCE);
+const switches = new Switches(mutations.length);
+const edits = mutations.flatMap((each, n) => each.edits(n));
+const step = new Function('MUTANTS', `return ${stripTypeScriptTypes(withEdits('x.ts', SOURCE, edits))}`)(switches);
+
+/** The count that is left, and whether the mutant's decision differed. */
+function under(change: string, a: number, isOpen = true, spins = false) {
+  const n = mutations.findIndex(({ id }) => id.endsWith(change));
+  switches.begin(n < 0 ? [] : [n]);
+  return [step({ count: 5, isOpen, spins }, a, 1), switches.differed[n] === 1];
+}
+
+it('lists what decides, and nothing that only tells', () => {
+  expect(mutations.map(({ id }) => id.replace('x.ts step: ', ''))).toEqual([
+    'a < b + 1 [dropped from &&]',
+    's.isOpen [dropped from &&]',
+    'a < b + 1 [< becomes <=]',
+    'b + 1 [+ 1 dropped]',
+    's.count = 0 [dropped]',
+    's.spins = false [dropped]',
+  ]);
+});
+
+it.each([
+  ['no mutant', 1, true, [0, false]],
+  ['no mutant', 2, true, [5, false]],
+  ['[< becomes <=]', 2, true, [0, true]],
+  ['[< becomes <=]', 3, true, [5, false]],
+  ['[+ 1 dropped]', 1, true, [5, true]],
+  ['isOpen [dropped from &&]', 1, false, [0, true]],
+  ['+ 1 [dropped from &&]', 3, false, [5, false]],
+  ['count = 0 [dropped]', 1, true, [5, true]],
+])('%s with a = %i', (change, a, isOpen, expected) => {
+  expect(under(change, a, isOpen)).toEqual(expected);
+});
+
+it('ends a loop that a mutant makes endless', () => {
+  switches.turns = 0;
+  expect(() => under('spins = false [dropped]', 1, true, true)).toThrow('a loop does not end');
+});
