@@ -1,7 +1,7 @@
 // Writes docs/findings.md from the stored controls, and with --drill also docs/drill-findings.md.
 //
 //   node scripts/findings.mjs
-//   node scripts/findings.mjs --drill [--work 1800000] [--jobs 2] [--store FILE] [--fresh] [scenario ...]
+//   node scripts/findings.mjs --drill [--work 1800000] [--system NAME] [--jobs 2] [--store FILE] [--fresh] [scenario ...]
 //
 // --drill drills every shipped procedure on seed 1. Its budget is --work simulated events for each procedure, where a run
 // costs RUN_EVENTS beside its own, so the result does not depend on the speed of the machine. Each drill is appended to the
@@ -25,6 +25,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     drill: { type: 'boolean', default: false },
+    system: { type: 'string' },
     work: { type: 'string', default: '1800000' },
     jobs: { type: 'string', default: String(availableParallelism()) },
     store: { type: 'string', default: 'reports/drill-findings.jsonl' },
@@ -45,6 +46,14 @@ const withSums = (rows) => [
   ...rows,
   ['all', ...rows[0].slice(1).map((_, at) => rows.reduce((sum, row) => sum + row[at + 1], 0))],
 ];
+
+function procedureRows() {
+  return systems.map((system) => {
+    const own = entries.filter((entry) => entry.system === system && entry.procedure).map(({ procedure }) => procedure);
+    const count = (key, value) => own.filter((each) => each[key] === value).length;
+    return [system, own.length, count('follows', 'text'), count('follows', 'correction'), count('repair', 'mend')];
+  });
+}
 
 function findingsPage() {
   const stored = storedClasses();
@@ -74,11 +83,6 @@ function findingsPage() {
       ...CLASSES.map((name) => own.filter(([worst]) => worst.found.class === name).length),
     ];
   });
-  const procedures = systems.map((system) => {
-    const own = entries.filter((entry) => entry.system === system && entry.procedure).map(({ procedure }) => procedure);
-    const count = (key, value) => own.filter((each) => each[key] === value).length;
-    return [system, own.length, count('follows', 'text'), count('follows', 'correction'), count('repair', 'mend')];
-  });
   const rowOf = ({ id, instruction, title, found }) => [
     instruction,
     `\`${id}\`: ${title}`,
@@ -103,7 +107,7 @@ ${table(['system', 'literal variants', 'instructions', ...CLASSES], withSums(cou
 
 The procedures that pass:
 
-${table(['system', 'safe variants', "follow the document's text", 'are corrected', 'use mend'], withSums(procedures))}
+${table(['system', 'safe variants', "follow the document's text", 'are corrected', 'use mend'], withSums(procedureRows()))}
 
 ${sections.join('\n\n')}
 `;
@@ -119,7 +123,8 @@ async function drillAll() {
   const wanted = entries.filter(
     ({ id, procedure }) => procedure && incidentSteps(source.plan(id, 'safe', 1)).length > 0,
   );
-  const isDue = ({ id }) => (positionals.length > 0 ? positionals.includes(id) : !known.has(id));
+  const isDue = ({ id, system }) =>
+    positionals.length > 0 ? positionals.includes(id) : !known.has(id) && system === (values.system ?? system);
   const jobs = Number(values.jobs);
   const pool = new Pool({ jobs, worker: workerEntry(), watchdogMs: 600_000, onRun: () => {} });
   for (const { id, title } of systems
@@ -141,8 +146,8 @@ async function drillAll() {
       runPlans,
       keep: () => null,
     });
-    known.set(id, drill);
-    appendFileSync(values.store, `${JSON.stringify(drill)}\n`);
+    known.set(id, { ...drill, work: Number(values.work) });
+    appendFileSync(values.store, `${JSON.stringify(known.get(id))}\n`);
     console.error(
       `${id}: ${drill.runs} runs ${drill.problem}${drill.lost.map((text) => `\n  lost: ${text}`).join('')}`,
     );
@@ -179,6 +184,8 @@ function drillPage(drills) {
       distinct(system).length,
     ];
   });
+  const workOf = (system) => [...new Set(drills.flatMap((drill) => (drill.system === system ? [drill.work] : [])))];
+  const budgets = systems.map((system) => `${system} ${workOf(system).join(' or ')}`);
   const sections = systems.map((system) => {
     const groups = distinct(system).sort(
       ([one, [first]], [other, [second]]) => second.harm - first.harm || (one < other ? -1 : 1),
@@ -199,9 +206,10 @@ function drillPage(drills) {
 
 This page lists what one [drill](drill.md) of every shipped procedure found, on firedrill's models of the four systems.
 A row stands for all steps in which the same mistake breaks the same property. \`npx firedrill drill ID --seed 1\` shows the
-example with its counterexample. \`node scripts/findings.mjs --drill --work ${values.work}\` writes this page.
+example with its counterexample. \`node scripts/findings.mjs --drill\` writes this page.
 
-The drill ran on seed 1 only, with a small budget. It skips each step first and then tries the other mistakes. Where it was
+The drill ran on seed 1 only, with a small budget for each procedure (\`--work\`: ${budgets.join('; ')}).
+It skips each step first and then tries the other mistakes. Where it was
 not complete, a longer drill can find more. The middle columns count steps.
 
 ${table(['system', 'procedures', 'complete drills', 'runs', 'necessary', 'protective', 'no effect seen', 'not tried', 'distinct dangers'], withSums(sizes))}
