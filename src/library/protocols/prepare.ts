@@ -81,7 +81,7 @@ class ProtocolCourse extends Course {
       },
       onMessage: (from, message) => {
         machine.log('debug', () => `gets from ${this.machine(from).name} ${world.describe(message)}`);
-        machine.reached(`${IO_MARK}${machine.name} gets ${message.kind}`);
+        world.mark(`${IO_MARK}${machine.name} gets ${message.kind}`, id);
         running[id]?.onMessage?.(from, message);
       },
       onTimer: (timer) => running[id]?.onTimer?.(timer),

@@ -35,7 +35,7 @@ export interface Wire {
   send(to: number, packet: Packet): void;
   isPowered(host: number): boolean;
   /** A coverage point, at which the search can aim faults. */
-  reached(what: string): void;
+  passes(what: string): void;
   forget(connection: Connection): void;
 }
 
@@ -116,7 +116,7 @@ export class Connection implements StreamEnd {
     this.isFull = bytes.length > room;
     if (count === 0) return 0;
     // Not by `site`, which is known only while a trace is recorded: a plan must run alike without one.
-    this.wire.reached(`writes ${this.writtenBytes === 0 ? 'first' : 'more'} to host ${this.peer}`);
+    this.wire.passes(`writes ${this.writtenBytes === 0 ? 'first' : 'more'} to host ${this.peer}`);
     this.written.push(Buffer.from(count < bytes.length ? bytes.subarray(0, count) : bytes));
     if (site !== (this.sites.at(-1)?.[1] ?? '')) this.sites.push([this.writtenBytes, site]);
     if (this.wire.due.at(-1) !== this) this.wire.due.push(this);
@@ -128,7 +128,7 @@ export class Connection implements StreamEnd {
   end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;
-    this.wire.reached('ends a connection');
+    this.wire.passes('ends a connection');
     this.cutSegments();
     this.unconfirmed.push(NO_BYTES);
     this.wire.due.push(this);
@@ -187,7 +187,7 @@ export class Connection implements StreamEnd {
     if (this.state === 'connecting') {
       this.state = 'open';
       this.calm();
-      this.wire.reached('is connected');
+      this.wire.passes('is connected');
       this.owner.enter(() => this.events?.onOpen());
     }
     if (this.idleUs > 0) this.keepAlive(this.idleUs);
@@ -335,7 +335,7 @@ export class Connection implements StreamEnd {
     // Whoever waits for a connection is told like one who waits to write.
     if (this.state === 'connecting') this.isFull = true;
     this.error = code;
-    this.wire.reached(`gets ${code}`);
+    this.wire.passes(`gets ${code}`);
     this.stop();
     this.wire.readable.add(this);
   }

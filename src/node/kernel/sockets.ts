@@ -67,7 +67,7 @@ export class Sockets implements Wire {
     else if (error !== '') connection.refuse(error);
     else {
       this.connections.set(keyOf(peer, flow.connection, fromPort), connection);
-      this.reached(`connects to host ${peer}`);
+      this.passes(`connects to host ${peer}`);
       connection.connect();
     }
     return connection;
@@ -85,7 +85,7 @@ export class Sockets implements Wire {
       const remote = at.path === undefined ? { address: sourceOf(from, address), port: fromPort } : unixAddress('');
       const connection = new Connection(this, owner, from, reversed(packet), local, remote);
       this.accepted.add(key);
-      this.reached(`accepts host ${from}`);
+      this.passes(`accepts host ${from}`);
       this.connections.set(key, connection);
       connection.receive(packet);
       owner.enter(() => {
@@ -161,7 +161,7 @@ export class Sockets implements Wire {
   }
 
   /** The name begins with `IO_MARK` of the search. */
-  reached(what: string): void {
+  passes(what: string): void {
     this.host.reached(`io:${this.host.name} ${what}`);
   }
 
