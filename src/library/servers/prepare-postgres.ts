@@ -13,7 +13,7 @@ import type { Entry, Program } from '../programs/definition.ts';
 import { preparePrograms } from '../programs/prepare.ts';
 import { checkForm } from '../run/form.ts';
 import { runOn } from '../run/system.ts';
-import type { PostgresOptions, SqlSource } from './postgres.ts';
+import type { PostgresOptions, SqlSource } from './postgres-options.ts';
 
 const SOURCE = z.union([z.string(), z.instanceof(URL)]);
 const MIGRATE = z.union([SOURCE, z.looseObject({ entry: SOURCE })], 'expected a file, or { entry, args, env }');
