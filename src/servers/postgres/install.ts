@@ -65,6 +65,7 @@ const FIXED: Readonly<Record<string, string>> = {
 const DEFAULTS: Readonly<Record<string, string>> = {
   max_connections: '100',
   shared_buffers: '4MB',
+  min_dynamic_shared_memory: '2MB',
   wal_level: 'minimal',
   wal_init_zero: 'off',
   full_page_writes: 'off',
@@ -108,7 +109,8 @@ export function install(
     .flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   const folder = serverFolder();
   const sources = SOURCES.map((name) => new URL(`./preload/${name}`, import.meta.url));
-  const env = { LD_PRELOAD: compileLibrary(sources, folder) };
+  // Otherwise each backend would look up the same symbols again.
+  const env = { LD_PRELOAD: compileLibrary(sources, folder), LD_BIND_NOW: '1' };
   // PostgreSQL does not run as root.
   const user = process.getuid?.() === 0 ? NOBODY : undefined;
   if (user !== undefined) chownSync(folder, user.uid, user.gid);

@@ -9,6 +9,7 @@ import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate
 import { PostgresProcess } from './process.ts';
 import { runScript, type Script } from './scripts.ts';
 
+const WARM_UP = 'EXPLAIN SELECT count(*) + 1 FROM pg_class JOIN pg_index ON indrelid = oid WHERE relname = now()::text';
 const NEED_PROCESSES: readonly string[] = [FAULT.crash, FAULT.slow];
 
 export interface Configuration {
@@ -97,8 +98,9 @@ export class Postgres implements Server {
 
   private freeze(): void {
     this.logins = this.admin(ADMIN_DATABASE, existingLogins);
-    // The first login to a database reads its catalog and writes a cache file, which no run should have to pay for.
-    for (const name of new Set(this.logins.map(({ database }) => database))) this.admin(name, () => {});
+    // The first login to a database writes a cache file, and the first statements read its catalog. No run should pay for that.
+    for (const name of new Set(this.logins.map(({ database }) => database)))
+      this.admin(name, (admin) => admin.query(WARM_UP));
     this.admin(ADMIN_DATABASE, (admin) => admin.query('CHECKPOINT'));
     this.engine.freeze();
   }

@@ -2,11 +2,13 @@
 // So only one backend runs at a time, and the simulator decides which.
 #include "preload.h"
 #include <fcntl.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -121,7 +123,22 @@ void report_unsupported(const char *what) {
   for (;;) pause();
 }
 
-static void report_exit(void) { send_report(EXITS, NEVER); }
+// PostgreSQL has cleaned up by now. The destructors of its forty libraries would cost as much as a login.
+static void report_exit(int status, void *argument) {
+  (void)argument;
+  send_report(EXITS, NEVER);
+  _exit(status);
+}
+
+// A backend's caches take about this much new memory. Getting it in one call is cheaper than a fault for each page.
+static void prefault_heap(void) {
+  enum { HEAP_BYTES = 768 * 1024, POPULATE_WRITE = 23 };
+  mallopt(M_TRIM_THRESHOLD, 16 * HEAP_BYTES);
+  mallopt(M_MMAP_THRESHOLD, 16 * HEAP_BYTES);
+  char *volatile heap = malloc(HEAP_BYTES);
+  madvise((void *)((uintptr_t)heap & -(uintptr_t)getpagesize()), HEAP_BYTES, POPULATE_WRITE);
+  free(heap);
+}
 
 // Other backends may run between a transaction's last write and its commit, as they do while a real one waits for the disk.
 static void on_transaction_event(int event, void *argument) {
@@ -150,7 +167,8 @@ void become_backend(int socket) {
   *POSTGRES(int64_t *, "PgStartTime") = *POSTGRES(int64_t *, "PgReloadTime") = order.started_wall_us - POSTGRES_EPOCH_US;
   // Every pid that a backend knows is a virtual one.
   *POSTGRES(pid_t *, "PostmasterPid") = 1;
-  atexit(report_exit);
+  on_exit(report_exit, NULL);
+  prefault_heap();
   POSTGRES(void (*)(void (*)(int, void *), void *), "RegisterXactCallback")(on_transaction_event, NULL);
   __typeof__(next_executor) *hook = POSTGRES(void *, "ExecutorRun_hook");
   next_executor = *hook != NULL ? *hook : POSTGRES(__typeof__(next_executor), "standard_ExecutorRun");

@@ -69,7 +69,7 @@ static void copy_file(int from_folder, int to_folder, const char *name) {
   int to = checked(openat(to_folder, name, O_WRONLY | O_CREAT, 0600), name);
   off_t length = 0;
   while (checked(sendfile(to, from, &length, 1 << 30), name) > 0) continue;
-  checked(ftruncate(to, length), name);
+  if (lseek(to, 0, SEEK_END) != length) checked(ftruncate(to, length), name);
   close(from);
   close(to);
 }
