@@ -55,6 +55,7 @@ describe('a real PostgreSQL', () => {
       cancel: '57014 in 2 s',
       notify: 'heard in 0 s',
       databases: '[] in 0 s',
+      crowd: '[["22"]] in 0 s',
       big: '700000 in 0 s',
       names: '[["o\\"dd","shop","2"]] in 0 s',
     });

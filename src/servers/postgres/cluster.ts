@@ -67,19 +67,26 @@ export class Cluster implements Engine {
 
   connect(identity: Identity): Backend {
     let link: Link;
-    this.step(() => {
-      if (this.parent === null) this.start(this.recovery);
-      link = this.installed.daemon.connect('clients');
-      this.links.add(link);
-    });
+    let turns = 0;
     return {
-      turn: (order, doing) =>
-        this.step(() => {
+      turn: (order, doing) => {
+        const isFirst = turns++ === 0;
+        return this.step(() => {
+          // The postmaster waits for a connection's first order, so the connection is made only when there is one.
+          if (isFirst) link = this.newLink();
           const report = exchange(link, identity, order, doing);
           if (report.reason === 'exits' && this.links.delete(link)) link.close();
           return report;
-        }),
+        });
+      },
     };
+  }
+
+  private newLink(): Link {
+    if (this.parent === null) this.start(this.recovery);
+    const link = this.installed.daemon.connect('clients');
+    this.links.add(link);
+    return link;
   }
 
   private step<Result>(action: () => Result): Result {
