@@ -1,10 +1,10 @@
-import { spawnSync } from 'node:child_process';
+import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import {
-  chmodSync,
   chownSync,
   cpSync,
   existsSync,
+  mkdirSync,
   readdirSync,
   realpathSync,
   renameSync,
@@ -108,48 +108,46 @@ export function install(
     .filter(([name]) => name !== 'io_method' || major >= 18)
     .flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   const folder = serverFolder();
-  const sources = SOURCES.map((name) => new URL(`./preload/${name}`, import.meta.url));
-  // Otherwise each backend would look up the same symbols again.
-  const env = { LD_PRELOAD: compileLibrary(sources, folder), LD_BIND_NOW: '1' };
+  const library = (...names: string[]): string =>
+    compileLibrary(
+      names.map((name) => new URL(`./preload/${name}`, import.meta.url)),
+      folder,
+    );
   // PostgreSQL does not run as root.
-  const user = process.getuid?.() === 0 ? NOBODY : undefined;
-  if (user !== undefined) chownSync(folder, user.uid, user.gid);
+  const isRoot = process.getuid?.() === 0;
+  if (isRoot) chownSync(folder, NOBODY.uid, NOBODY.gid);
+  const user = isRoot && worksForNobody(binary, folder) ? NOBODY : undefined;
+  const disguise = isRoot && user === undefined ? [library('not-root.c')] : [];
+  // Without LD_BIND_NOW each backend would look up the same symbols again.
+  const env = { LD_PRELOAD: [library(...SOURCES), ...disguise].join(':'), LD_BIND_NOW: '1' };
   const command = [binary, '-D', join(folder, 'data'), ...options];
   const daemon = new Daemon({ title: 'PostgreSQL', folder, command, env, user, readyFiles: ['control'] });
-  return { version, daemon, wipe: () => wipe(binary, version, daemon) };
+  const how = { ...user, cwd: folder, env: { LD_PRELOAD: disguise.join() } };
+  return { version, daemon, wipe: () => wipe(binary, version, how, isRoot) };
+}
+
+function worksForNobody(binary: string, folder: string): boolean {
+  return spawnSync('/bin/sh', ['-c', 'cd "$1" && exec "$0" --version', binary, folder], NOBODY).status === 0;
 }
 
 /** `initdb` takes a second, so its result is cached. */
-function wipe(binary: string, version: string, { options: { folder, user } }: Daemon): void {
-  const data = join(folder, 'data');
-  for (const name of ['data', 'saved', 'clients']) rmSync(join(folder, name), { recursive: true, force: true });
+function wipe(binary: string, version: string, how: SpawnSyncOptions & { cwd: string }, isRoot: boolean): void {
+  const data = join(how.cwd, 'data');
+  for (const name of ['data', 'saved', 'clients']) rmSync(join(how.cwd, name), { recursive: true, force: true });
   const key = hash('sha256', JSON.stringify([binary, statSync(binary).mtimeMs, INITDB])).slice(0, 16);
-  const cached = join(cacheFolder() ?? folder, `postgresql-${version}-${key}`);
-  if (existsSync(cached)) {
-    cpSync(cached, data, { recursive: true });
-    chmodSync(data, 0o700);
-    if (user === undefined) return;
-    for (const name of ['', ...readdirSync(data, { recursive: true, encoding: 'utf8' })])
-      chownSync(join(data, name), user.uid, user.gid);
-    return;
-  }
+  const cached = join(cacheFolder() ?? how.cwd, `postgresql-${version}-${key}`);
+  const isCached = existsSync(cached);
+  mkdirSync(data, 0o700);
+  if (isCached) cpSync(cached, data, { recursive: true });
+  for (const name of isRoot ? ['', ...readdirSync(data, { recursive: true, encoding: 'utf8' })] : [])
+    chownSync(join(data, name), NOBODY.uid, NOBODY.gid);
+  if (isCached) return;
   const initdb = join(dirname(binary), 'initdb');
-  const run = (locale: string) =>
-    spawnSync(initdb, ['-D', data, `--locale=${locale}`, ...INITDB], {
-      ...user,
-      cwd: folder,
-      env: {},
-      encoding: 'utf8',
-    });
+  const run = (locale: string) => spawnSync(initdb, ['-D', data, `--locale=${locale}`, ...INITDB], how);
   const first = run('C.UTF-8');
   const { status, error, stderr } = first.status === 0 ? first : run('C');
   if (status !== 0)
-    throw new UserError(
-      `${initdb} fails: ${error?.message ?? stderr.trim()}`,
-      user === undefined
-        ? 'check the installation'
-        : 'as root, firedrill runs it as the user nobody, who must be able to read it',
-    );
+    throw new UserError(`${initdb} fails: ${error?.message ?? `${stderr}`.trim()}`, 'install the whole server package');
   const draft = `${cached}.${process.pid}`;
   try {
     cpSync(data, draft, { recursive: true });
