@@ -1,6 +1,6 @@
 import type { Operation, SequentialModel } from '../histories/sequential-model.ts';
 
-/** The faults that are drawn unless a definition says otherwise. */
+/** The faults that are drawn unless a definition says otherwise. The last four only hit systems of Node programs. */
 export const USUAL_FAULTS = [
   'net.partition',
   'net.flap',
@@ -14,6 +14,21 @@ export const USUAL_FAULTS = [
   'disk.slow',
   'disk.stall',
   'disk.full',
+  'clock.step',
+  'clock.drift',
+  'net.reset',
+  'dns.failure',
+  'process.terminate',
+  'process.stall',
+] as const;
+
+/** The faults that the host of a client can suffer: `clientFaults: CLIENT_FAULTS`. */
+export const CLIENT_FAULTS = [
+  'process.crash',
+  'process.terminate',
+  'process.pause',
+  'process.stall',
+  'process.slow-cpu',
   'clock.step',
   'clock.drift',
 ] as const;
@@ -30,10 +45,10 @@ type ServerFault = `${'postgres' | 'redis' | 'outside'}.${string}`;
 /** A fault at a time of your choice. What else it has (which packets, how slow) is drawn from the seed. */
 export interface Strike {
   readonly fault: Fault;
-  /** A service. */
+  /** A service, or for one of `CLIENT_FAULTS` a client program. */
   readonly host: string;
   readonly atMs: number;
-  /** 1,000 unless given. A crash or a power loss takes no time. */
+  /** 1,000 unless given. A crash, a reset or a power loss takes no time. For `process.terminate` it is the grace period. */
   readonly forMs?: number;
 }
 

@@ -7,6 +7,7 @@ export type { OutsideRequest } from '../servers/outside/protocol.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from './check.ts';
 export type { Checks, ClientRequest } from './checks/definition.ts';
 export {
+  CLIENT_FAULTS,
   type DefinedSystem,
   type Definition,
   DISK_ERRORS,

@@ -32,6 +32,8 @@ export interface Explored {
   readonly passed: number;
   /** Runs in which no fault struck. They were judged like the others, and prove less. */
   readonly vacuous: number;
+  /** Passes of the clients' work in which a fault took effect. A run has one, or as many as `episodes` says. */
+  readonly episodes: number;
   readonly events: number;
   /** In how many runs each `sometimes` held. */
   readonly sometimes: Readonly<Record<string, number>>;

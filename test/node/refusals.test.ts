@@ -71,9 +71,6 @@ it('`files` copies a real file or folder, or says that it is absent', async () =
   expect((await runAlone(entry, { clients: { c: { entry, files } } })).logs('c')).toEqual(['realreal false []']);
 });
 
-it.each([
-  ['new FormData()', 'FormData'],
-  ['for (const end = Date.now() + 1; Date.now() < end; );', 'waiting for the clock in a loop'],
-])('refuses %s', (source, what) =>
+it.each([['new FormData()', 'FormData']])('refuses %s', (source, what) =>
   expect(runAlone(program(source, 'main.cjs'))).rejects.toThrow(`main.cjs:1: ${what}`),
 );

@@ -13,10 +13,9 @@ import type { World } from '../../sim/world.ts';
 import type { Judging } from '../../systems/run-to-end.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
 import { type Calm, endOf } from './draw.ts';
+import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from './episodes.ts';
 import { Evidence } from './evidence.ts';
 
-/** What services get to begin listening before their clients start. */
-const HEAD_START_US = 100 * MS;
 /** What they get to read their disks after the last restart. */
 const RECOVERY_US = SECOND;
 const SLICE_US = 10 * MS;
@@ -47,6 +46,7 @@ export abstract class Course implements Subject, Judging {
   /** The last event of a client, or the end of the duration. */
   private workedUs: Us = HEAD_START_US;
   private isWorking = true;
+  private episode = 1;
 
   constructor(engine: Engine, options: BuildOptions, definition: Definition<unknown>) {
     const hosts = partsOf(definition).map(([name], id) => ({ name, factory: () => this.boot(this.machine(id)) }));
@@ -100,6 +100,7 @@ export abstract class Course implements Subject, Judging {
   }
 
   onMark(mark: string, host: number): void {
+    if (this.episode > 1) this.engine.nemesis.onMark(inEpisode(mark, this.episode), host);
     if (host < 0 || !this.isWorking || this.engine.plan.faults.length > 0) return;
     const key = `${host} ${mark}`;
     this.marks.set(key, { mark, host, count: (this.marks.get(key)?.count ?? 0) + 1 });
@@ -144,25 +145,47 @@ export abstract class Course implements Subject, Judging {
     return true;
   }
 
+  /** Starts a client that has ended. Only systems of programs have several episodes. */
+  protected startAgain(_host: number): void {}
+
   protected machine(host: number): Machine {
     return this.world.machines[host] as Machine;
   }
 
   private work(): boolean {
+    const { engine, world } = this;
+    const episodes = episodesOf(engine.plan);
+    for (let beganUs = 0; this.runEpisode(beganUs, this.episode >= episodes); beganUs = world.nowUs - HEAD_START_US) {
+      if (this.episode >= episodes) return engine.advance(world.nowUs + (this.definition.settleMs ?? 0) * MS);
+      if (!engine.advance(world.nowUs + RECOVERY_US)) break;
+      const text = `the clients start again, for episode ${++this.episode} (\`episodes: 1\` runs them once)`;
+      if (world.trace.recording) world.trace.record(world.nowUs, RECORD.operator, -1, 0, 0, 0, text);
+      world.mark(CLIENTS_START, -1);
+      for (const host of this.clients) this.startAgain(host);
+    }
+    return false;
+  }
+
+  /** Faults while the clients work, then recovery. Returns whether the clients have ended and the services are up. */
+  private runEpisode(beganUs: Us, isLast: boolean): boolean {
     const { engine, world, clients } = this;
-    const { durationMs = clients.length === 0 ? 10_000 : 0, settleMs = 0, strikes = [] } = this.definition;
-    engine.advance(Math.max(durationMs * MS, ...strikes.map(endOf)));
+    const { nemesis } = engine;
+    const { durationMs = clients.length === 0 ? 10_000 : 0, strikes = [] } = this.definition;
+    const firedBefore = nemesis.fired.length;
+    engine.advance(Math.max(beganUs + durationMs * MS, ...strikes.map(endOf)));
     // Faults run their time: cut short by shrinking, one would seem to end in the story while it still holds requests.
     const { faults, faultPhaseUs } = engine.plan;
     const ends = faults.map(
-      ({ trigger, durationUs }) => (trigger.kind === 'at' ? trigger.atUs : faultPhaseUs) + durationUs,
+      ({ trigger, durationUs }) => (trigger.kind === 'at' ? trigger.atUs : beganUs + faultPhaseUs) + durationUs,
     );
-    this.waitFor(() => this.pending(clients) === '', Math.max(faultPhaseUs, ...ends));
-    if (engine.running) heal(engine);
+    this.waitFor(() => this.pending(clients) === '', Math.max(beganUs + faultPhaseUs, ...ends));
+    if (engine.running && isLast) heal(engine);
+    else if (engine.running) for (const { fault } of [...nemesis.inForce]) engine.mend(fault.label);
     const haveEnded = this.demand(clients, 'client-does-not-end');
+    if (nemesis.fired.length > firedBefore) world.mark(FAULT_EPISODE, -1);
     this.workedUs = Math.max(this.workedUs, world.nowUs);
     this.isWorking = false;
-    return haveEnded && this.demand(this.servers, 'service-stays-down') && engine.advance(world.nowUs + settleMs * MS);
+    return haveEnded && this.demand(this.servers, 'service-stays-down');
   }
 
   private restart(): boolean {

@@ -10,27 +10,50 @@ export interface Calm {
   readonly untilUs: Us;
   /** How often each host reached each mark. */
   readonly marks: readonly { readonly mark: string; readonly host: number; readonly count: number }[];
+  /** For the faults of Node programs, the hosts on which each found something to hit. Absent for other systems. */
+  readonly exposed?: Readonly<Record<string, readonly number[]>>;
 }
+
+/** A definition with what only systems of programs have. */
+type Faulty = Definition<unknown> & { readonly clientFaults?: readonly string[] };
+
+type AnyRecipe = Omit<KindRecipe, 'kind'> & { readonly kind: string };
+
+/** Of the kinds in `../programs/faults.ts`. */
+const PROGRAM_RECIPES: readonly AnyRecipe[] = [
+  { kind: 'net.reset', durationUs: 0 },
+  { kind: 'dns.failure' },
+  { kind: 'process.terminate' },
+  { kind: 'process.stall' },
+].map((recipe) => ({ weight: 1, durationUsMax: 0, ...recipe }));
+const ALL_RECIPES: readonly AnyRecipe[] = [...RECIPES, ...PROGRAM_RECIPES];
+
+/** These wait for something that a program may never do. */
+const MAY_MISS = /^(dns\.failure|net\.reset|process\.stall|disk\.(\w+-error|short-write))$/;
 
 const STRIKE_MS = 1_000;
 
 export const endOf = ({ atMs, forMs = STRIKE_MS }: Strike): Us => (atMs + forMs) * MS;
 
+/** A scheduled pause is that of a stopped process: the clocks go on. Drawn ones may also freeze the whole machine. */
+const SIGSTOP = { jump: 1 };
+
 /** The plan with the faults that the definition lays down. */
-export function withStrikes(plan: RunPlan, { strikes = [], services }: Definition<unknown>): RunPlan {
+export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: Definition<unknown>): RunPlan {
   if (strikes.length === 0) return plan;
   const draw = stream(plan.seed, 'strikes');
   const faults = strikes.map(({ fault, host, atMs, forMs = STRIKE_MS }, index): FaultPlan => {
-    const recipe = draw.pick(RECIPES.filter(({ kind }) => kind === fault));
-    return {
+    const recipe = draw.pick(ALL_RECIPES.filter(({ kind }) => kind === fault));
+    const planned: FaultPlan = {
       label: `s${index + 1}`,
       kind: fault,
       trigger: { kind: 'at', atUs: atMs * MS },
-      target: { kind: 'hosts', hosts: [Object.keys(services).indexOf(host)] },
+      target: { kind: 'hosts', hosts: [Object.keys({ ...services, ...clients }).indexOf(host)] },
       durationUs: recipe.durationUs === 0 ? 0 : forMs * MS,
       // As if it were the only service: a partition then cuts this host off, whatever shape was drawn.
-      params: paramsOf(draw, recipe, 1),
+      params: { ...paramsOf(draw, recipe, 1), ...(fault === 'process.pause' && SIGSTOP) },
     };
+    return Object.hasOwn(services, host) ? planned : onClient(planned);
   });
   return {
     ...plan,
@@ -40,33 +63,41 @@ export function withStrikes(plan: RunPlan, { strikes = [], services }: Definitio
 }
 
 /** The blank plan with faults of a few kinds, by the engine's recipes. */
-export function drawPlan(
-  blank: RunPlan,
-  { faults: kinds = USUAL_FAULTS, faultMsMax = 8_000 }: Definition<unknown>,
-  calm: Calm,
-): RunPlan {
-  if (kinds.length === 0) return blank;
+export function drawPlan(blank: RunPlan, definition: Faulty, calm: Calm): RunPlan {
+  const { faults: kinds = USUAL_FAULTS, faultMsMax = 8_000 } = definition;
+  const services = blank.cluster.replicaCount;
+  const victims = victimsOf(definition, services, calm);
+  if (victims.size === 0) return blank;
   const draw = stream(blank.seed, 'library');
-  const chosen: readonly string[] = draw.shuffle(kinds).slice(0, draw.int(1, 5));
-  const recipes = RECIPES.filter(({ kind }) => chosen.includes(kind));
-  const faults = Array.from({ length: draw.int(1, 6) }, (_, index): FaultPlan => {
-    const recipe = draw.pick(recipes);
-    const trigger = triggerOf(draw, calm, index === 0);
-    const services = blank.cluster.replicaCount;
+  const shuffled = draw.shuffle([...victims.keys()]);
+  const chosen = shuffled.slice(0, draw.int(1, 5));
+  const recipesOf = (names: readonly string[]) => ALL_RECIPES.filter(({ kind }) => names.includes(kind));
+  const count = draw.int(1, 6);
+  const drawFault = (index: number, recipe: AnyRecipe, isEarly: boolean): FaultPlan => {
+    const trigger = triggerOf(draw, calm, isEarly);
+    const hosts = victims.get(recipe.kind)!;
     // Every order of magnitude is as likely as the next: nobody has told us the system's timeouts.
     const ceilingUs = Math.ceil((faultMsMax * MS) / (1 << draw.int(0, 9)));
-    return {
+    const host = trigger.kind === 'on' && hosts.includes(trigger.host) ? trigger.host : draw.pick(hosts);
+    const durationUs = recipe.durationUs === 0 ? 0 : draw.int(Math.ceil(ceilingUs / 2), ceilingUs);
+    const fault: FaultPlan = {
       label: `f${index + 1}`,
       kind: recipe.kind,
       trigger,
-      target: {
-        kind: 'hosts',
-        hosts: [trigger.kind === 'on' && trigger.host < services ? trigger.host : draw.int(0, services - 1)],
-      },
-      durationUs: recipe.durationUs === 0 ? 0 : draw.int(Math.ceil(ceilingUs / 2), ceilingUs),
+      target: { kind: 'hosts', hosts: [host] },
+      // A short grace period would only be another crash, and blame a program that stops in order.
+      durationUs: recipe.kind === 'process.terminate' ? faultMsMax * MS : durationUs,
       params: paramsOf(draw, recipe, services),
     };
-  });
+    return host < services ? fault : onClient(fault);
+  };
+  const faults = Array.from({ length: count }, (_, index) =>
+    drawFault(index, draw.pick(recipesOf(chosen)), index === 0),
+  );
+  const sure = shuffled.find((kind) => !MAY_MISS.test(kind));
+  // Else the run may meet no fault at all, and prove nothing.
+  if (sure !== undefined && MAY_MISS.test(faults[0]!.kind))
+    faults.push(drawFault(count, draw.pick(recipesOf([sure])), true));
   // In one of four runs all links are bad throughout, so that a protocol meets late and doubled packets.
   const isRough = kinds.includes('net.degrade') && draw.chance(1, 4);
   const rough = {
@@ -87,6 +118,32 @@ export function drawPlan(
     });
   }
   return { ...blank, faults, rarities: true, faultPhaseUs: calm.untilUs + 2 * faultMsMax * MS };
+}
+
+/** For each kind that is to be drawn, the hosts that it may hit. */
+function victimsOf(definition: Faulty, serviceCount: number, { exposed }: Calm): Map<string, readonly number[]> {
+  const { faults = USUAL_FAULTS, clientFaults = [], clients = {} }: Faulty = definition;
+  const services = Array.from({ length: serviceCount }, (_, host) => host);
+  const clientHosts = Object.keys(clients).map((_, index) => serviceCount + index);
+  const wanted = [...new Set<string>([...faults, ...clientFaults])].map((kind) => {
+    const hosts = [
+      ...(faults.some((each) => each === kind) ? services : []),
+      ...(clientFaults.includes(kind) ? clientHosts : []),
+    ];
+    return [kind, hosts] as const;
+  });
+  const useful = wanted.map(([kind, hosts]) => {
+    const isOfPrograms = PROGRAM_RECIPES.some((recipe) => recipe.kind === kind);
+    return [kind, isOfPrograms ? hosts.filter((host) => exposed?.[kind]?.includes(host)) : hosts] as const;
+  });
+  // When nothing that was asked for can hit, it is drawn all the same, so that the runs end as vacuous and not as passed.
+  const kept = useful.some(([, hosts]) => hosts.length > 0) ? useful : wanted;
+  return new Map(kept.filter(([, hosts]) => hosts.length > 0));
+}
+
+/** The engine's crash takes only services. */
+function onClient(fault: FaultPlan): FaultPlan {
+  return fault.kind === 'process.crash' ? { ...fault, kind: 'client.kill', durationUs: 0, params: {} } : fault;
 }
 
 /** The plan with its drawn, timed faults moved into the first half of the work that a run of it has shown. */
@@ -110,8 +167,10 @@ function triggerOf(draw: Stream, { fromUs, untilUs, marks }: Calm, isFirst: bool
 }
 
 /** Recipes are written for replicated logs: here there may be one service, no zones, and no copy of a lost sector. */
-function paramsOf(draw: Stream, recipe: KindRecipe, services: number): FaultPlan['params'] {
-  const { mode: _mode, zone: _zone, ...params } = drawParams(draw, recipe);
+function paramsOf(draw: Stream, recipe: AnyRecipe, services: number): FaultPlan['params'] {
+  if (recipe.kind === 'dns.failure') return { hangs: draw.int(0, 1) };
+  if (recipe.kind === 'process.stall') return { reading: draw.int(1, 1 << draw.int(0, 4)) };
+  const { mode: _mode, zone: _zone, ...params } = drawParams(draw, recipe as KindRecipe);
   if (recipe.kind === 'process.crash') return { cause: 'oom-kill' };
   if (recipe.kind === 'net.partition' && (services < 3 || /clients|ring/.test(`${params['shape']}`)))
     return { shape: 'region' };

@@ -14,6 +14,7 @@ import type { DefinedSystem } from '../definition.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import { type Explored, type ExploreOptions, NothingProved } from '../results.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
+import { FAULT_EPISODE } from './episodes.ts';
 import { runSeed, systemOf } from './seeds.ts';
 import { runOn } from './system.ts';
 
@@ -103,6 +104,7 @@ class Tally {
   private shownMs = 0;
   private runs = 0;
   private passed = 0;
+  private episodes = 0;
   private events = 0;
 
   constructor(name: string, budget: Budget, mustReach: readonly string[]) {
@@ -127,7 +129,8 @@ class Tally {
     this.events += result.events;
     this.hash.update(result.traceHash);
     this.uses.addMarked(result.reached);
-    for (const [mark] of result.reached) {
+    for (const [mark, count] of result.reached) {
+      if (mark === FAULT_EPISODE) this.episodes += count;
       const name = mark.slice(mark.indexOf(':') + 1);
       if (mark === HELD + name || mark === ASKED + name)
         this.sometimes.set(name, (this.sometimes.get(name) ?? 0) + Number(mark === HELD + name));
@@ -147,6 +150,7 @@ class Tally {
     return {
       passed,
       vacuous: runs - passed,
+      episodes: this.episodes,
       unsupported: this.uses.list,
       events,
       sometimes: Object.fromEntries(sometimes),

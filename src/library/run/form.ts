@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UserError } from '../../plan/user-error.ts';
-import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
+import { CLIENT_FAULTS, DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 
 /** As many as `src/node/kernel/sockets.ts` tells apart. */
 const HOSTS_MAX = 64;
@@ -30,8 +30,11 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   return z
     .strictObject({ ...optional.partial().shape, services: hosts })
     .superRefine(({ services, clients, auditors, strikes = [] }, context) => {
-      for (const { host } of strikes)
-        if (!Object.hasOwn(services, host)) context.addIssue(`strikes: ${host} is no service`);
+      for (const { fault, host } of strikes) {
+        const isClient = 'clientFaults' in more && Object.hasOwn(clients ?? {}, host);
+        if (Object.hasOwn(services, host) || (isClient && CLIENT_FAULTS.some((each) => each === fault))) continue;
+        context.addIssue(`strikes: ${host} is no service${isClient ? `, and a client cannot suffer ${fault}` : ''}`);
+      }
       const names = [services, clients, auditors].flatMap((each) => Object.keys(each ?? {}));
       if (Object.keys(services).length === 0) context.addIssue('there is no service');
       if (names.length > HOSTS_MAX) context.addIssue(`there are more than ${HOSTS_MAX} hosts`);

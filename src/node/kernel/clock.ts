@@ -7,6 +7,9 @@ const FREE_READINGS = 1_000;
 /** The operating system takes the processor away for up to one time slice. A round figure of our own. */
 const SLICE_US = 4 * MS;
 
+/** For a watchdog in another thread: a count of turns, and the host whose turn it is or -1. Runs never read it. */
+export type Pulse = Int32Array;
+
 /** A stop in the middle of a turn, which waits for a reading of the clock. */
 export interface Stall {
   readings: number;
@@ -24,10 +27,12 @@ export class TurnClock {
   wasCompared = false;
   private readonly host: Host;
   private readonly seed: number;
+  private readonly pulse: Pulse;
   private busyUntilUs: Us = -1;
   private readings = 0;
 
-  constructor(host: Host, seed: number) {
+  constructor(host: Host, seed: number, pulse: Pulse) {
+    this.pulse = pulse;
     this.host = host;
     this.seed = seed;
   }
@@ -45,7 +50,13 @@ export class TurnClock {
   }
 
   beginTurn(): void {
+    this.pulse[0]!++;
+    this.pulse[1] = this.host.id;
     this.readings = 0;
+  }
+
+  endEvent(): void {
+    this.pulse[1] = -1;
   }
 
   /** To be called before a program reads a clock. */

@@ -3,7 +3,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { Agenda } from './agenda.ts';
-import { TurnClock } from './clock.ts';
+import { type Pulse, TurnClock } from './clock.ts';
 import { FileChanges } from './file-changes.ts';
 import { FileRequests } from './file-requests.ts';
 import { Files } from './files.ts';
@@ -14,7 +14,11 @@ import { Sockets } from './sockets.ts';
 import type { Surroundings, Unit } from './unit.ts';
 
 /** From SIGTERM to SIGKILL, as `docker stop` has it. */
-export const GRACE_US = 10 * SECOND;
+const GRACE_US = 10 * SECOND;
+/** After so many failures in a row, each soon after its start, the pause before a restart doubles, as Docker's does. */
+const QUICK_FAILURES = 5;
+const QUICK_US = SECOND;
+const RESTART_US_MAX = 60 * SECOND;
 
 /** What of a host outlasts its kernel. */
 export interface Installation {
@@ -22,6 +26,9 @@ export interface Installation {
   readonly inodes: Inodes;
   readonly accepted: Set<number>;
   readonly conditions: Conditions;
+  readonly pulse: Pulse;
+  /** Whether one of its earlier kernels made a connection. */
+  connects?: boolean;
   /** Its latest kernel. */
   kernel?: Kernel;
 }
@@ -46,6 +53,7 @@ export class Kernel implements Process, Facilities {
   readonly boot: Machine['boot'];
   private readonly running = new Map<Unit, Program>();
   private readonly replaced = new Set<Unit>();
+  private readonly starts = new Map<Unit, { atUs: Us; quickFailures: number }>();
   private isHalted = false;
   private resumedUs: Us = -1;
   private wakeUs: Us = -1;
@@ -55,13 +63,14 @@ export class Kernel implements Process, Facilities {
     // When only the programs were killed, closing connections and dirty pages are still there.
     const kept = before?.boot === machine.boot ? before : undefined;
     installation.kernel = this;
+    installation.connects ||= before?.sockets.hasConnected === true;
     this.world = world;
     this.machine = machine;
     this.around = around;
     this.conditions = installation.conditions;
     this.units = units;
     this.boot = machine.boot;
-    this.clock = before?.clock ?? new TurnClock(machine, world.seed);
+    this.clock = before?.clock ?? new TurnClock(machine, world.seed, installation.pulse);
     this.agenda = kept?.agenda ?? new Agenda(machine, this.clock);
     this.sockets = kept?.sockets ?? new Sockets(world, machine, this.agenda, this.clock, accepted);
     this.changes = kept?.changes ?? new FileChanges(world, machine, this.agenda, this.conditions.writesBack);
@@ -113,12 +122,21 @@ export class Kernel implements Process, Facilities {
   }
 
   ended(unit: Unit, code: number): void {
-    unit.exitCode = code;
+    const start = this.starts.get(unit)!;
+    start.quickFailures = code !== 0 && this.world.nowUs - start.atUs < QUICK_US ? start.quickFailures + 1 : 0;
+    // A program that was told to stop has not done its work.
+    unit.exitCode = this.replaced.has(unit) ? null : code;
     this.running.delete(unit);
     if (code !== 0 && !this.replaced.has(unit)) this.around.failed(this.machine.id, unit, code);
     const restarts =
       this.replaced.delete(unit) || unit.restart === 'always' || (unit.restart === 'on-failure' && code !== 0);
-    if (restarts) this.agenda.after(unit.restartUs, () => this.launch(unit));
+    if (restarts) this.agenda.after(this.restartUs(unit), () => this.launch(unit));
+  }
+
+  /** The pause before a program that has just ended starts again. */
+  restartUs(unit: Unit): Us {
+    const doublings = Math.min(20, Math.max(0, (this.starts.get(unit)?.quickFailures ?? 0) - QUICK_FAILURES));
+    return Math.max(unit.restartUs, Math.min(RESTART_US_MAX, unit.restartUs * (1 << doublings)));
   }
 
   /** Whether any program runs that has not been told to stop. */
@@ -142,11 +160,6 @@ export class Kernel implements Process, Facilities {
       this.agenda.after(0, () => program.signal('SIGTERM'));
       this.agenda.after(graceUs, () => program.signal('SIGKILL'));
     }
-  }
-
-  /** Whether a program has been told to stop and has not started again. */
-  get isRestarting(): boolean {
-    return this.replaced.size > 0;
   }
 
   /** All programs have been killed. A host that still has power closes their connections; else those stay half open. */
@@ -174,6 +187,7 @@ export class Kernel implements Process, Facilities {
     }
     sockets.flush();
     this.agenda.arm();
+    clock.endEvent();
   }
 
   private closeAll(programs: readonly Program[]): void {
@@ -194,6 +208,7 @@ export class Kernel implements Process, Facilities {
 
   private launch(unit: Unit): void {
     if (this.running.has(unit) || this.isHalted) return;
+    this.starts.set(unit, { atUs: this.world.nowUs, quickFailures: this.starts.get(unit)?.quickFailures ?? 0 });
     unit.lives++;
     unit.exitCode = null;
     const program = new Program(this, unit, this.units.indexOf(unit));

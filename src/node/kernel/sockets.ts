@@ -29,6 +29,7 @@ export class Sockets implements Wire {
   readonly due: Connection[] = [];
   readonly readable = new Set<Connection>();
   readonly connections = new Map<number, Connection>();
+  hasConnected = false;
   private readonly world: World;
   private readonly clock: TurnClock;
   private readonly listening = new Ports();
@@ -68,6 +69,7 @@ export class Sockets implements Wire {
     else {
       this.connections.set(keyOf(peer, flow.connection, fromPort), connection);
       this.passes(`connects to host ${peer}`);
+      this.hasConnected = true;
       connection.connect();
     }
     return connection;

@@ -52,6 +52,10 @@ export class Code {
   }
 
   /** A position in a stack as the user knows it. Null for a script that is not the program's. */
+  get loadedCount(): number {
+    return this.loaded.size;
+  }
+
   locate(script: string, line: number, column: number): string | null {
     const path = this.byDebugUrl.get(script) ?? script;
     const origin = this.loaded.get(path)?.origin(line, column);

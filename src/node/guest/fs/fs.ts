@@ -31,10 +31,10 @@ function* narrated(name: Name, [file, data]: unknown[], steps: Steps<unknown>): 
   const hasData = /^(write|append|rename)/.test(name) && (typeof data === 'string' || ArrayBuffer.isView(data));
   const whole = hasData ? `${what} ${glimpse(bytesOf(data))}` : what;
   if (TOLD.test(name)) note(() => whole, site);
-  const beganUs = life.host.monotonicUs();
+  const beganUs = life.host.loopUs();
   try {
     const result = yield* steps;
-    const tookMs = Math.round((life.host.monotonicUs() - beganUs) / 1_000);
+    const tookMs = Math.round((life.host.loopUs() - beganUs) / 1_000);
     if (name === 'open') pathsByFd().set(result, file);
     if (tookMs >= 10) note(() => `after ${tookMs} ms, done with ${whole}`, site);
     return result;

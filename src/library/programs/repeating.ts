@@ -1,0 +1,35 @@
+import type { System } from '../../engine/system.ts';
+import { isUserError } from '../../plan/user-error.ts';
+import { runOn } from '../run/system.ts';
+import type { Compiled } from './course.ts';
+import type { SystemDefinition } from './definition.ts';
+
+/** With so many, the boots of a run cost about a quarter of it, where they cost more than half with one. */
+const EPISODES = 6;
+/** Services that load fewer files than this boot so fast that fresh runs are the better use of the time. */
+const FILES_MIN = 100;
+
+/**
+ * How many episodes a run has. Clients are only started again by default where nothing counts on their running once: the
+ * definition checks nothing at the end and schedules nothing, and a run of all episodes without faults passes.
+ */
+export async function episodesFor(
+  system: System,
+  definition: SystemDefinition,
+  hosts: readonly (readonly Compiled[])[],
+): Promise<number> {
+  const { episodes, services, clients = {}, auditors = {}, strikes = [], faults, atEnd, checks } = definition;
+  if (episodes !== undefined) return episodes;
+  const programs = hosts.slice(0, Object.keys(services).length).flat();
+  const isJudgedAtEnd = atEnd !== undefined || Boolean(checks) || Object.keys(auditors).length > 0;
+  const isScheduled = strikes.length > 0 || faults?.length === 0 || programs.some(({ upgrade }) => upgrade !== null);
+  const files = programs.reduce((sum, { image }) => sum + image.code.loadedCount, 0);
+  if (isJudgedAtEnd || isScheduled || files < FILES_MIN || Object.keys(clients).length === 0) return 1;
+  const plan = { ...system.draw(0), faults: [], rarities: false, settings: { episodes: EPISODES } };
+  try {
+    return (await runOn(system, plan, { recording: false })).result.verdict === 'passed' ? EPISODES : 1;
+  } catch (error) {
+    if (isUserError(error)) return 1;
+    throw error;
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Several episodes in one run. An episode is one whole pass of the clients' work, with the faults that a run of one
+ * episode would have. The services keep running from one to the next, so that their boot is paid once.
+ */
+import type { System } from '../../engine/system.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import { DOMAIN, mix1 } from '../../sim/mix.ts';
+import { MS, type Us } from '../../sim/time.ts';
+
+/** What services get to begin listening before their clients start. */
+export const HEAD_START_US: Us = 100 * MS;
+/** Reached once for each episode in which a fault took effect. */
+export const FAULT_EPISODE = 'fault-episode';
+/** Reached when the clients start again. */
+export const CLIENTS_START = 'clients-start';
+
+/** Triggers of later episodes wait for marks that only count there. */
+export const inEpisode = (mark: string, episode: number): string => `${mark} in episode ${episode}`;
+const SUFFIX = / in episode (\d+)$/;
+
+export const episodesOf = (plan: RunPlan): number => Number(plan.settings?.['episodes'] ?? 1);
+
+/** The system whose plans with drawn faults have `episodes` episodes. */
+export function withEpisodes(system: System, episodes: number): System {
+  return {
+    ...system,
+    settings: { ...system.settings, episodes: 1 },
+    shrinking: { ...system.shrinking, tighter: withFewerEpisodes },
+    draw(seed) {
+      const plan = system.draw(seed);
+      if (episodes === 1) return plan;
+      const faults = [...plan.faults];
+      for (let episode = 2; episode <= episodes; episode++) {
+        const drawn = system.draw(mix1(seed, DOMAIN.program, episode) >>> 0).faults.filter(isDrawn);
+        faults.push(...drawn.map((fault) => ({ ...moved(fault, episode), label: `${fault.label}e${episode}` })));
+      }
+      return { ...plan, faults, settings: { ...plan.settings, episodes } };
+    },
+  };
+}
+
+/** `strikes` happen once, at their times. */
+const isDrawn = ({ label }: FaultPlan): boolean => !/^s\d/.test(label);
+
+function episodeOf({ trigger }: FaultPlan): number {
+  return trigger.kind === 'at' ? 1 : Number(SUFFIX.exec(trigger.mark)?.[1] ?? 1);
+}
+
+/** The fault at the same point of another episode. */
+function moved(fault: FaultPlan, episode: number): FaultPlan {
+  const { trigger } = fault;
+  if (trigger.kind === 'at') {
+    const delayUs = Math.max(0, trigger.atUs - HEAD_START_US);
+    return { ...fault, trigger: { kind: 'on', mark: inEpisode(CLIENTS_START, episode), host: -1, nth: 1, delayUs } };
+  }
+  const mark = trigger.mark.replace(SUFFIX, '');
+  if (episode > 1) return { ...fault, trigger: { ...trigger, mark: inEpisode(mark, episode) } };
+  if (mark !== CLIENTS_START) return { ...fault, trigger: { ...trigger, mark } };
+  return { ...fault, trigger: { kind: 'at', atUs: HEAD_START_US + trigger.delayUs } };
+}
+
+/** Plans with fewer episodes, the shortest first: those without faults at either end are left out. */
+function withFewerEpisodes(plan: RunPlan): RunPlan[] {
+  const episodes = episodesOf(plan);
+  const used = plan.faults.map(episodeOf);
+  const [first, last] = used.length === 0 ? [1, 1] : [Math.min(...used), Math.max(...used)];
+  const plans: RunPlan[] = [];
+  for (let count = last - first + 1; count < episodes; count++) {
+    // The failure may need an episode after its faults, or one before them.
+    for (const skipped of new Set([first - 1, Math.max(0, last - count)])) {
+      const faults = skipped === 0 ? plan.faults : plan.faults.map((each) => moved(each, episodeOf(each) - skipped));
+      plans.push({ ...plan, faults, settings: { ...plan.settings, episodes: count } });
+    }
+  }
+  return plans;
+}
