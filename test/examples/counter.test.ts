@@ -58,6 +58,13 @@ describe('the example system', { timeout: 180_000 }, () => {
     expect(runs[0].reached).toEqual(expect.arrayContaining(['alert:ALERT-COUNTER-STANDS', 'operator:restart']));
   });
 
+  it('drill', () => {
+    const { drills } = JSON.parse(firedrill('drill counter-mirror-down --seed 1 --runs 40 --jobs 1 --json'));
+    expect(drills).toMatchObject([
+      { isComplete: true, lost: [], steps: [{ role: 'no effect seen' }, { role: 'necessary' }] },
+    ]);
+  });
+
   it('gate, with rehearsals, drawn plans and the planted bug', () => {
     const text = firedrill('gate --policy gate.yaml --commit 0123abc --jobs 1');
     expect(text).toContain(SUBJECT);

@@ -51,7 +51,7 @@ export interface RunCommandOptions extends Selection {
 /** With more scenarios than this the table no longer fits a screen, and a summary takes its place. */
 const TABLE_SCENARIOS_MAX = 20;
 /** Lines of progress in a log above a summary; together they fit a screen. */
-const SUMMARY_PROGRESS_LINES = 4;
+const SUMMARY_PROGRESS_LINES = 3;
 
 /** Runs plans, judges them against what they declare, reports, and returns the exit code. */
 export async function run(options: RunCommandOptions, out: CommandOutput, engine: Engine): Promise<number> {
