@@ -55,7 +55,8 @@ export class Aimed {
     const host = known !== undefined && known < services ? known : draw.int(0, services - 1);
     const add = (fault: FaultPlan | undefined, trigger: Trigger): FaultPlan | undefined => {
       if (fault === undefined) return undefined;
-      const target = draw.chance(3, 4) ? { kind: 'hosts' as const, hosts: [host] } : fault.target;
+      const isOfClient = fault.target.kind === 'hosts' && fault.target.hosts[0]! >= services;
+      const target = !isOfClient && draw.chance(3, 4) ? { kind: 'hosts' as const, hosts: [host] } : fault.target;
       faults.push({ ...fault, label: `a${faults.length + 1}`, trigger, target });
       return faults.at(-1);
     };

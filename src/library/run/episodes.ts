@@ -3,6 +3,7 @@
  * episode would have. The services keep running from one to the next, so that their boot is paid once.
  */
 import type { System } from '../../engine/system.ts';
+import { awaitedLabel } from '../../faults/triggers.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { DOMAIN, mix1 } from '../../sim/mix.ts';
 import { MS, type Us } from '../../sim/time.ts';
@@ -32,7 +33,7 @@ export function withEpisodes(system: System, episodes: number): System {
       const faults = [...plan.faults];
       for (let episode = 2; episode <= episodes; episode++) {
         const drawn = system.draw(mix1(seed, DOMAIN.program, episode) >>> 0).faults.filter(isDrawn);
-        faults.push(...drawn.map((fault) => ({ ...moved(fault, episode), label: `${fault.label}e${episode}` })));
+        faults.push(...drawn.map((fault) => labelled(moved(fault, episode), `e${episode}`)));
       }
       return { ...plan, faults, settings: { ...plan.settings, episodes } };
     },
@@ -42,6 +43,17 @@ export function withEpisodes(system: System, episodes: number): System {
 /** `strikes` happen once, at their times. */
 const isDrawn = ({ label }: FaultPlan): boolean => !/^s\d/.test(label);
 
+/** Labels are unique in a plan, so they get a suffix, also where one fault waits for another. */
+function labelled(fault: FaultPlan, suffix: string): FaultPlan {
+  let { trigger } = fault;
+  if (trigger.kind === 'on' && trigger.after !== undefined) trigger = { ...trigger, after: trigger.after + suffix };
+  else if (trigger.kind === 'on' && follows(fault)) trigger = { ...trigger, mark: trigger.mark + suffix };
+  return { ...fault, trigger, label: fault.label + suffix };
+}
+
+/** A fault that waits for another one goes wherever that one goes. */
+const follows = ({ trigger }: FaultPlan): boolean => awaitedLabel(trigger) !== '';
+
 function episodeOf({ trigger }: FaultPlan): number {
   return trigger.kind === 'at' ? 1 : Number(SUFFIX.exec(trigger.mark)?.[1] ?? 1);
 }
@@ -49,6 +61,7 @@ function episodeOf({ trigger }: FaultPlan): number {
 /** The fault at the same point of another episode. */
 function moved(fault: FaultPlan, episode: number): FaultPlan {
   const { trigger } = fault;
+  if (follows(fault)) return fault;
   if (trigger.kind === 'at') {
     const delayUs = Math.max(0, trigger.atUs - HEAD_START_US);
     return { ...fault, trigger: { kind: 'on', mark: inEpisode(CLIENTS_START, episode), host: -1, nth: 1, delayUs } };
@@ -62,7 +75,7 @@ function moved(fault: FaultPlan, episode: number): FaultPlan {
 /** Plans with fewer episodes, the shortest first: those without faults at either end are left out. */
 function withFewerEpisodes(plan: RunPlan): RunPlan[] {
   const episodes = episodesOf(plan);
-  const used = plan.faults.map(episodeOf);
+  const used = plan.faults.filter((fault) => !follows(fault)).map(episodeOf);
   const [first, last] = used.length === 0 ? [1, 1] : [Math.min(...used), Math.max(...used)];
   const plans: RunPlan[] = [];
   for (let count = last - first + 1; count < episodes; count++) {
