@@ -32,6 +32,8 @@ export interface FailedRun {
 export interface Moment {
   /** The position of its record in {@link FailedRun.records}. */
   readonly place: number;
+  /** Its time, where it has no record of its own and only follows that one. */
+  readonly atUs?: number;
   readonly host: number;
   /** A `defect` is a known flaw that acted, and a `wait` is something that never finished. */
   readonly kind: 'fault' | 'command' | 'alert' | 'check' | 'event' | 'defect' | 'wait';

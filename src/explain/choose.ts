@@ -1,5 +1,6 @@
 import type { FailedRun, Moment } from '../engine/narrator.ts';
 import { STEPS_MAX } from '../report/explanation.ts';
+import { SECOND } from '../sim/time.ts';
 import type { FaultMoment } from './fault-moments.ts';
 
 /** The last of several moments that say the same, with the earlier ones. */
@@ -17,7 +18,7 @@ const SCORE_MIN = 1.6;
 /** How much less a topic counts each time that it is already shown. */
 const AGAIN = 0.55;
 
-const DIVIDING: readonly Moment['kind'][] = ['fault', 'command', 'check', 'defect'];
+const DIVIDING: readonly Moment['kind'][] = ['fault', 'command', 'check', 'defect', 'wait'];
 
 /**
  * Picks the moments that most likely explain the failure, in the order of time. This is a heuristic over one run: it
@@ -80,7 +81,17 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
   const timeOf = ({ place }: Moment): number => records[place]?.atUs ?? 0;
   const pivot = groups.findLastIndex(({ moment }) => moment.kind === 'defect' || moment.kind === 'wait');
   const pivotMoment = groups[pivot]?.moment;
-  const pivotUs = pivotMoment === undefined ? finding.atUs : timeOf(pivotMoment);
+  // Without a defect or a wait, the cause is where the system's weightiest events are. They may lie long before the check.
+  const weighty = groups.flatMap(({ moment }) =>
+    moment.kind === 'event' && moment.weight >= 8 ? [timeOf(moment)] : [],
+  );
+  const isLate = finding.property === 'INV-AT-END' && pivotMoment === undefined && weighty.length > 0;
+  const pivotUs =
+    pivotMoment === undefined ? (isLate ? (weighty.at(-1) as number) : finding.atUs) : timeOf(pivotMoment);
+  // A wait is made endless by what happens after it has begun.
+  const [fromUs, toUs] =
+    pivotMoment?.kind === 'wait' ? [pivotUs, pivotUs + SECOND] : [isLate ? (weighty[0] as number) : pivotUs, pivotUs];
+  const centre = isLate ? groups.findLastIndex(({ moment }) => timeOf(moment) <= pivotUs) : pivot;
   const involved = [finding.args['replica'], finding.args['host'], pivotMoment?.host];
   const faultsUs = groups.flatMap(({ moment }) => (moment.kind === 'fault' ? [timeOf(moment)] : []));
   let divider = -Infinity;
@@ -89,15 +100,16 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
     const nearness = involved.includes(moment.host) ? 1.25 : 1;
     if (moment.kind === 'fault') {
       const atUs = timeOf(moment);
-      const isActive = atUs <= pivotUs && (moment as FaultMoment).endUs >= pivotUs;
+      const isActive = atUs <= toUs && (moment as FaultMoment).endUs >= fromUs;
       const later = faultsUs.filter((us) => us > atUs && (atUs > pivotUs || us <= pivotUs)).length;
-      return moment.weight * nearness * (isActive ? 1 : 0.82 ** later * (atUs > pivotUs ? 0.6 : 1));
+      return moment.weight * nearness * (isActive ? 1 : 0.82 ** later * (isLate ? 0.3 : atUs > toUs ? 0.6 : 1));
     }
     if (moment.weight >= 10) return moment.weight * (1 + at / groups.length / 10);
-    const distance = Math.min(groups.length - 1 - at, pivot < 0 ? Infinity : Math.abs(pivot - at));
+    const isFar = isLate || pivotMoment?.kind === 'wait';
+    const distance = Math.min(isFar ? Infinity : groups.length - 1 - at, centre < 0 ? Infinity : Math.abs(centre - at));
     if (moment.kind !== 'event') return moment.weight * (0.7 + 0.3 * 0.9 ** distance);
     // What follows a fault or a command directly is probably its effect, and what precedes them all is the start-up.
-    const floor = divider < 0 ? 0.2 : at - divider <= 3 ? 0.55 : 0.35;
+    const floor = divider < 0 || isFar ? 0.2 : at - divider <= 3 ? 0.55 : 0.35;
     return moment.weight * nearness * Math.max(floor, 0.9 ** distance, moment.weight >= 7 ? 0.8 : 0);
   });
 }

@@ -106,7 +106,8 @@ const ACTORS: Partial<Record<Moment['kind'], string>> = { command: 'operator', a
 
 function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }: FailedRun): Step {
   const { place, host, kind, text, details = [], source } = moment;
-  const { atUs, index } = records[place] as TraceRecord;
+  const { atUs: recordUs, index } = records[place] as TraceRecord;
+  const atUs = moment.atUs ?? recordUs;
   const alike = [...repeats, moment].filter((each) => each.text === text);
   const hosts = [...new Set('hosts' in moment ? (moment as FaultMoment).hosts : alike.map((each) => each.host))];
   const names = hosts.filter((each) => each >= 0).map(nameOf);
@@ -127,11 +128,14 @@ function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }:
   };
 }
 
+/** A fault that is shown only because there is room is not named in the headline. */
+const NAMED_SCORE_MIN = 3;
+
 /** "After" claims only the order of events, which is all that one run shows. */
 function headlineOf(sentence: string, moments: readonly Moment[], chosen: readonly Chosen[]): string {
   const best = (kind: Moment['kind']): Moment[] =>
     chosen
-      .filter(({ moment }) => moment.kind === kind && moment.cause !== undefined)
+      .filter(({ moment, score }) => moment.kind === kind && moment.cause !== undefined && score >= NAMED_SCORE_MIN)
       .toSorted((one, other) => other.score - one.score)
       .map(({ moment }) => moment);
   const [defect] = best('defect');

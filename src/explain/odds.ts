@@ -67,6 +67,9 @@ export async function searchOdds(times: readonly number[], sample: Sample): Prom
   };
   const next = (): number | undefined => {
     const all = points();
+    // One batch settles a point only where all its runs agree. A wrong turn of the bisection would cost far more.
+    const mixed = all.find((point) => point.failures > 0 && point.failures < point.runs && triedAt(point) < 3 * BATCH);
+    if (mixed !== undefined) return mixed.atUs;
     const pairs = all.slice(1).map((to, index) => [all[index] as OddsPoint, to] as const);
     for (const [from, to] of pairs.sort((one, other) => riseOf(...other) - riseOf(...one))) {
       if (riseOf(from, to) < RISE_NOTICED) break;

@@ -34,6 +34,11 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
   const used = namesIn(template ?? '');
   const rest = Object.fromEntries(Object.entries(args).filter(([name]) => ![...used, ...SILENT].includes(name)));
   const facts = factsOf(rest, nameOf).map((fact) => cut(fact.trim(), 300));
+  const [, program, code] = /^(.+) exits with (\d+)$/.exec(site) ?? [];
+  if (program !== undefined) {
+    const why = code === '13' ? ', because its top-level await can never settle' : '';
+    return [`${program} on ${args['on']} exited with code ${code}${why}`, []];
+  }
   if (template === undefined) {
     const meaning = system.meanings[property] ?? MEANINGS[property] ?? `${property} does not hold`;
     return [meaning, [site.replaceAll('-', ' '), ...facts]];

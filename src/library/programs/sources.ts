@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import type { System } from '../../engine/system.ts';
 import type { Image } from '../../node/realm/image.ts';
-import { NARRATOR } from '../run/narrator.ts';
+import { narratorWith } from '../run/narrator.ts';
 
 /** Lets reports show the user's code. A trace names a file relative to the entry of its program. */
 export function withSources(system: System, hosts: readonly (readonly { readonly image: Image }[])[]): System {
@@ -11,5 +11,5 @@ export function withSources(system: System, hosts: readonly (readonly { readonly
     const texts = images.map(({ project, path }) => project.text(posix.resolve(posix.dirname(path), file)));
     return texts.find((text) => text !== undefined);
   };
-  return { ...system, narrator: { ...NARRATOR, source } };
+  return { ...system, narrator: narratorWith(source) };
 }

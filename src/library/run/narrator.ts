@@ -1,17 +1,21 @@
 import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
+import { addressOf } from '../../node/kernel/packet.ts';
 import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { type ProgramLine, programLines } from './story.ts';
+import { suspectStatements } from './suspect-statements.ts';
+import { isAboutWaiting, waitMoments } from './waits.ts';
 
 /** The words for a user's system. Its programs speak for themselves, so this only weighs what they did. */
-export const NARRATOR: Narrator = {
-  moments,
-  violations: {
-    'INV-AT-END': 'the check at the end failed with "{site}"',
-    'INV-CHECK': 'a built-in check failed with "{site}"',
-    'INV-ALWAYS': 'the assertion "{site}" failed',
-    'INV-NO-EXCEPTION': '{on} crashed with {error}',
-  },
+export function narratorWith(source?: Narrator['source']): Narrator {
+  return { moments: (run) => moments(run, source), violations: VIOLATIONS, ...(source && { source }) };
+}
+
+const VIOLATIONS: Readonly<Record<string, string>> = {
+  'INV-AT-END': 'the check at the end failed with "{site}"',
+  'INV-CHECK': 'a built-in check failed with "{site}"',
+  'INV-ALWAYS': 'the assertion "{site}" failed',
+  'INV-NO-EXCEPTION': '{on} crashed with {error}',
 };
 
 /** A word of the finding that more lines than this contain leads nowhere. */
@@ -19,29 +23,48 @@ const CLUE_LINES_MAX = 40;
 
 // biome-ignore format: a table
 const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
-  // The violation says the same.
-  [/^(finds ".*" false|starts again$)/, 0],
+  // The violation, or the fault, says the same.
+  [/^(finds ".*" false|starts again$)|^session .*: (BEGIN|connects)/, 0],
   [/^crashes: /, 7],
-  [/ fails: |\bE[A-Z]{4,}\b|^(exits with|gets SIG|is denied|after \d+ ms)/, 5],
-  [/^prints /, 2.5],
+  [/ fails: |\bE[A-Z]{4,}\b|ERROR|FATAL|rolled back|is lost|^(exits with|gets SIG|is denied|loses its|answers 5)/, 5],
+  [/^after \d+ ms|waits for session/, 4],
+  [/^(prints|closes its|sees that|ends the body)|^session .*: COMMIT$/, 2.5],
   [/./, 3],
 ];
 
-function moments(run: FailedRun): Moment[] {
-  const lines = programLines(run.records);
+function moments(run: FailedRun, source: Narrator['source']): Moment[] {
+  const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
+  const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
+  const lines = all.filter((line) => !isAboutWaiting(line));
   const clues = cluesOf(run.finding, lines);
+  const isClue = (text: string): boolean => wordsOf(text).some((word) => clues.has(word));
+  const waits = waitMoments(run, all, source);
+  const suspects = waits.length > 0 ? new Set() : suspectStatements(run.records, isClue);
   const phases = run.records.flatMap(({ kind, text }, place): Moment[] =>
     kind === RECORD.operator ? [{ place, host: -1, kind: 'check', text, weight: 3 }] : [],
   );
+  const seen = new Map<string, number>();
   const said = lines.flatMap(({ place, host, site, text }): Moment[] => {
     const [, weight = 0] = WEIGHTS.find(([pattern]) => pattern.test(text)) ?? [];
     if (weight === 0) return [];
-    const moment = { place, host, kind: 'event', text, source: site } as const;
-    // What concerns the very thing that the finding names is shown each time: that it repeats may be the bug.
-    if (wordsOf(text).some((word) => clues.has(word))) return [{ ...moment, weight: weight + 5, topic: `${place}` }];
-    return [{ ...moment, weight, topic: `${host} ${site} ${text.replace(/\d+/g, '#').slice(0, 24)}` }];
+    const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
+    const topic = `${host} ${site} ${text.replace(/\d+/g, '#').slice(0, 32)}`;
+    if (suspects.has(place)) return [{ ...moment, weight: 9.5, topic: `${place}` }];
+    if (!isClue(text) || text.startsWith('after ')) return [{ ...moment, weight, topic }];
+    // What concerns the very thing that the finding names is shown twice: that it repeats may be the bug.
+    const count = (seen.get(topic) ?? 0) + 1;
+    seen.set(topic, count);
+    return [
+      count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
+    ];
   });
-  return [...phases, ...said];
+  return [...phases, ...said, ...waits];
+}
+
+function hostAt({ plan: { cluster }, nameOf }: FailedRun, address: string): string {
+  for (let host = 0; host < cluster.replicaCount + cluster.clientCount; host++)
+    if (addressOf(host) === address) return nameOf(host);
+  return address;
 }
 
 function wordsOf(text: string): string[] {
@@ -50,11 +73,14 @@ function wordsOf(text: string): string[] {
 
 /** Words of the finding that few lines have, such as the id of an order. */
 function cluesOf({ site, args }: Finding, lines: readonly ProgramLine[]): Set<string> {
-  const { on: _on, at: _at, pending: _pending, ...own } = args;
+  const { on: _on, at: _at, pending: _pending, assumes: _assumes, waitedUs: _waitedUs, ...own } = args;
   const values = Object.values(own)
     .join(' ')
     .replace(/"\w+":/g, ' ');
-  const words = [...wordsOf(site).filter((word) => /\d/.test(word)), ...wordsOf(values)];
+  const all = [...wordsOf(site).filter((word) => /\d/.test(word)), ...wordsOf(values)];
+  // An id has a digit in it. Where there is one, the prose around it would only lead astray.
+  const ids = all.filter((word) => /\d/.test(word) && lines.some(({ text }) => text.includes(word)));
+  const words = ids.length > 0 ? ids : all;
   const counts = new Map(words.map((word) => [word, 0]));
   for (const { text } of lines) {
     for (const word of new Set(wordsOf(text))) if (counts.has(word)) counts.set(word, (counts.get(word) ?? 0) + 1);

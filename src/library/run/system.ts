@@ -12,7 +12,7 @@ import type { Definition } from '../definition.ts';
 import { Aimed, type Traffic } from './aimed.ts';
 import { type Course, partsOf } from './course.ts';
 import { type Calm, withStrikes } from './draw.ts';
-import { NARRATOR } from './narrator.ts';
+import { narratorWith } from './narrator.ts';
 import { storyLines } from './story.ts';
 
 /** Events bound a run; time need not, and a definition may ask for days. */
@@ -55,7 +55,7 @@ export async function systemFrom(
     mutants: [],
     meanings: {},
     story: (plan, records) => storyLines(system, plan, records),
-    narrator: NARRATOR,
+    narrator: narratorWith(),
     build(engine, options) {
       const { cluster } = engine.plan;
       // This also keeps shrinking from taking a client away, whose absence `atEnd` might take for the failure.

@@ -1,0 +1,59 @@
+import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
+import { durationText } from '../../report/duration.ts';
+import { SECOND } from '../../sim/time.ts';
+import type { ProgramLine } from './story.ts';
+
+/** The lines that a program's runtime writes when it is asked what the program waits for. */
+const WAITS = /^(?:\[\d+\] )?has waited (\d+) us for (.*)$/;
+const UNANSWERED = /^(?:\[\d+\] )?has had no answer for (\d+) us to (.*)$/;
+const KEPT = /^(?:\[\d+\] )?is kept running by (.*)$/;
+
+export function isAboutWaiting({ text }: ProgramLine): boolean {
+  return WAITS.test(text) || UNANSWERED.test(text) || KEPT.test(text);
+}
+
+/** For each host that hangs, a moment at the time when its wait began. */
+export function waitMoments(run: FailedRun, lines: readonly ProgramLine[], source: Narrator['source']): Moment[] {
+  const { records, finding, nameOf } = run;
+  return [...Map.groupBy(lines.filter(isAboutWaiting), ({ host }) => host)].flatMap(([host, own]): Moment[] => {
+    const name = nameOf(host);
+    const isBlamed = finding.args['on'] === name || String(finding.args['pending']).startsWith(`${name} `);
+    const read = (pattern: RegExp) =>
+      own.flatMap(({ text, site }) => {
+        const [, us, what = ''] = pattern.exec(text) ?? [];
+        // Another host is part of the hang only if it has been waiting, too.
+        return us === undefined || (!isBlamed && Number(us) < 10 * SECOND) ? [] : [{ us: Number(us), what, site }];
+      });
+    const [wait, ...others] = read(WAITS);
+    if (wait === undefined && !isBlamed) return [];
+    const unanswered = read(UNANSWERED);
+    const beganUs = finding.atUs - (wait ?? unanswered[0] ?? { us: 0 }).us;
+    const [, file = '', line] = /^(.+?):(\d+)/.exec(wait?.site ?? '') ?? [];
+    const code = source?.(host, file)?.split('\n')[Number(line) - 1]?.trim().slice(0, 160);
+    const kept = own.flatMap(({ text }) => KEPT.exec(text)?.[1] ?? []);
+    const details = [
+      ...(code === undefined ? [] : [`${line} | ${code}`]),
+      ...others.slice(0, 2).map(({ what, site }) => `also waits for ${what}  [${site}]`),
+      ...unanswered
+        .slice(0, 2)
+        .map(({ us, what }) => `last request without an answer, ${durationText(us)} before the end: ${what}`),
+      ...(isBlamed ? kept.map((what) => `kept running by ${what}`) : []),
+    ];
+    const place = Math.max(
+      0,
+      records.findLastIndex(({ atUs }) => atUs <= beganUs),
+    );
+    const moment = { place, host, kind: 'wait', weight: isBlamed ? 20 : 15, topic: `wait ${host}`, details } as const;
+    if (wait === undefined) return [{ ...moment, text: 'awaits nothing in its own code, but does not end' }];
+    const cause = `${name} waits at ${wait.site.split(' via ')[0]} for ${wait.what}`;
+    return [
+      {
+        ...moment,
+        atUs: Math.max(0, beganUs),
+        text: `begins to wait for ${wait.what}, which never settles`,
+        source: wait.site,
+        cause,
+      },
+    ];
+  });
+}
