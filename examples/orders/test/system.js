@@ -3,8 +3,8 @@ import { defineSystem, postgres, redis } from 'firedrill/node';
 const file = (path) => new URL(path, import.meta.url);
 const customer = (name) => ({ entry: file('./customer.js'), args: [name], env: { API_URL: 'http://api:3000' } });
 
-/** `bugs` is a list out of stock, charge and jobs, with commas. */
-export function orders(bugs) {
+/** `bugs` is a list out of stock, charge and jobs, with commas. `more` overrides keys of the definition. */
+export function orders(bugs, more = {}) {
   const env = {
     BUGS: bugs,
     DATABASE_URL: 'postgres://shop:secret@db/shop',
@@ -35,5 +35,6 @@ export function orders(bugs) {
         if (charges.size === 0) fail('an order is never charged', { order });
       }
     },
+    ...more,
   });
 }

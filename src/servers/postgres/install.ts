@@ -147,7 +147,10 @@ function wipe(binary: string, version: string, how: SpawnSyncOptions & { cwd: st
   const first = run('C.UTF-8');
   const { status, error, stderr } = first.status === 0 ? first : run('C');
   if (status !== 0)
-    throw new UserError(`${initdb} fails: ${error?.message ?? `${stderr}`.trim()}`, 'install the whole server package');
+    throw new UserError(
+      `${initdb} fails: ${error?.message ?? `${stderr}`.trim()}`,
+      'check that the whole server package is installed, and that this user is listed in /etc/passwd',
+    );
   const draft = `${cached}.${process.pid}`;
   try {
     cpSync(data, draft, { recursive: true });
