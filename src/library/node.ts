@@ -23,7 +23,8 @@ export { explore, replay } from './explore.ts';
 export { always, operation, sometimes } from './probes.ts';
 export type { Entry, OutsideApi, Program, SystemDefinition, SystemOutcome } from './programs/definition.ts';
 export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
-export { type PostgresOptions, postgres } from './servers/postgres.ts';
+export { postgres } from './servers/postgres.ts';
+export type { PostgresOptions, SqlSource } from './servers/postgres-options.ts';
 export { type RedisOptions, redis } from './servers/redis.ts';
 
 /** A system of ordinary Node programs. Its files are read, and its mistakes told, when it first runs. */

@@ -38,6 +38,8 @@ export interface Explored {
   /** In how many runs each `sometimes` held. */
   readonly sometimes: Readonly<Record<string, number>>;
   readonly unsupported: readonly UnsupportedUse[];
+  /** What these runs could not test, in sentences. */
+  readonly caveats: readonly string[];
   /** Of the traces of all runs. */
   readonly hash: string;
 }
@@ -49,6 +51,8 @@ export interface Replayed {
   readonly reason: string;
   readonly hash: string;
   readonly unsupported: readonly UnsupportedUse[];
+  /** What this run could not test, in sentences. */
+  readonly caveats: readonly string[];
   /** All that programs did and that befell them, a line each. */
   readonly story: string;
   logs(host: string): string[];

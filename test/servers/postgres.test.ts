@@ -118,6 +118,14 @@ describe("PostgreSQL's faults", () => {
     expect(await logsOf(steps, strike(fault, 300))).toEqual(['[]', ...logs]);
   });
 
+  it('postgres.terminate may come in the middle of a login', async () => {
+    const strikes = Array.from(
+      { length: 40 },
+      (_, at) => ({ fault: 'postgres.terminate', host: 'db', atMs: 101 + at }) as const,
+    );
+    expect(await logsOf(asking(...Array(40).fill('connect')), { strikes })).not.toContain('ECONNRESET');
+  });
+
   it('postgres.slow runs into statement_timeout', async () => {
     const more = { ...strike('postgres.slow', 300), faultMsMax: 100_000 };
     expect(await logsOf(asking('SET statement_timeout = 100', '500', GET, GET), more)).toEqual([

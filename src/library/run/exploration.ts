@@ -152,6 +152,7 @@ class Tally {
       vacuous: runs - passed,
       episodes: this.episodes,
       unsupported: this.uses.list,
+      caveats: [...this.uses.caveats],
       events,
       sometimes: Object.fromEntries(sometimes),
       hash,

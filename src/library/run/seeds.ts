@@ -30,11 +30,13 @@ export async function replaySeed(defined: DefinedSystem, seed: number): Promise<
   const system = await systemOf(defined);
   const { result, records, course } = await runSeed(system, seed, true);
   const [finding] = result.findings;
+  const uses = new UnsupportedUses().addMarked(result.reached);
   return {
     verdict: result.verdict,
     reason: finding === undefined ? explanation(result) : headline(finding),
     hash: result.traceHash,
-    unsupported: new UnsupportedUses().addMarked(result.reached).list,
+    unsupported: uses.list,
+    caveats: [...uses.caveats],
     story: system.story?.(result.plan, records).join('\n') ?? '',
     logs: (host) => course.evidence.logs(course.evidence.machine(host).id),
   };

@@ -8,5 +8,3 @@ export function postgres(options: PostgresOptions = {}): ServerPart {
     prepare: async (host) => (await import('./prepare-postgres.ts')).preparePostgres(host, options),
   };
 }
-
-export type { PostgresOptions };

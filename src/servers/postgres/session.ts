@@ -54,6 +54,7 @@ export class Session {
   private signals = 0;
   private flushLsn = 0;
   private isBusy = false;
+  private hasLoggedIn = false;
   private hasClientEnded = false;
   private isReset = false;
   private isAbandoned = false;
@@ -176,7 +177,9 @@ export class Session {
   }
 
   private run(): void {
-    const { host, statements, input, signals, stallUs, flushLsn } = this;
+    const { host, statements, input, stallUs, flushLsn } = this;
+    // During its login a backend would die of a signal without a report.
+    const signals = this.hasLoggedIn ? this.signals : 0;
     const { wallUs, monotonicUs } = this.postmaster.clock();
     const isClientGone = this.hasClientEnded && this.inbox.length === 0;
     const order = {
@@ -193,7 +196,9 @@ export class Session {
     const report = this.backend.turn(order, doing);
     const wasCommitting = this.reason === 'commits';
     this.input = NO_BYTES;
-    this.signals = this.flushLsn = 0;
+    this.signals &= ~signals;
+    this.flushLsn = 0;
+    this.hasLoggedIn = true;
     this.reason = report.reason;
     if (report.reason === 'unsupported') {
       host.unsupported(`${report.output} (in ${doing()})`, statements.last?.site ?? '', 'do without it under test');
