@@ -119,12 +119,6 @@ static void watch(pid_t server, int pipe_fd) {
   send_all(&ended, sizeof ended);
 }
 
-/* Some builds initialise OpenSSL at each start although they do not use it. Doing so once saves that time. */
-static void prepare_openssl(void) {
-  int (*initialise)(uint64_t, const void *) = (int (*)(uint64_t, const void *))dlsym(RTLD_DEFAULT, "OPENSSL_init_ssl");
-  if (initialise != NULL) initialise(0, NULL);
-}
-
 /* Returns only in the child, which goes on into main(). The parent allocates nothing, so that all children are alike. */
 __attribute__((constructor)) static void fork_servers(int argc, char **argv) {
   const char *path = getenv("FIREDRILL_LINK");
@@ -133,7 +127,6 @@ __attribute__((constructor)) static void fork_servers(int argc, char **argv) {
   /* The server shows its own path and copies its environment. Both differ between machines. */
   snprintf(argv[0], strlen(argv[0]) + 1, "server");
   environ[0] = NULL;
-  prepare_openssl();
   for (;;) {
     struct record head;
     char clocks[2 * sizeof(double)];
