@@ -171,6 +171,7 @@ describe('errors around Redis', () => {
     [['MEMORY', 'DOCTOR'], 'MEMORY DOCTOR'],
     [['CONFIG', 'SET', 'io-threads', '4'], 'CONFIG SET io-threads'],
     [['EVAL', "return redis.call('info')", '0'], 'INFO memory inside a script'],
+    [['EVAL', 'return tostring({})', '0'], 'tostring of a table inside a script'],
   ])('names %j as not simulated', async (words, name) => {
     await expect(replay(system(['send', ...words]), 1)).rejects.toThrow(`${name} is not simulated`);
   });

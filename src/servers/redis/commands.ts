@@ -93,6 +93,8 @@ export function unsupportedIn(command: Command): string {
 }
 
 function unsupportedInScript(source: string): string {
+  // It gives an address in memory, which is random in builds whose Lua uses the C library's allocator.
+  if (/tostring\s*\(?\s*\{/.test(source)) return 'tostring of a table inside a script';
   const found = ALLOCATOR_IN_SCRIPT.exec(source);
   if (found === null) return '';
   return `${found[1] ? 'INFO memory' : `MEMORY ${upper(found[3])}`} inside a script`;

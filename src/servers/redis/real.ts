@@ -37,8 +37,15 @@ export class RealRedis {
       folder,
       // The library changes into the folder that has this file. So without the library the server does not start.
       command: [binary, 'redis.conf'],
-      // Symbols are then looked up once, and not again by each server that is forked.
-      env: { LD_PRELOAD: compileLibrary(PRELOAD_SOURCES, folder), FIREDRILL_LINK: 'link', LD_BIND_NOW: '1' },
+      env: {
+        // jemalloc would make four arenas for each processor. The library keeps these two variables if they come first.
+        MALLOC_CONF: 'narenas:1',
+        JE_MALLOC_CONF: 'narenas:1',
+        LD_PRELOAD: compileLibrary(PRELOAD_SOURCES, folder),
+        FIREDRILL_LINK: 'link',
+        // Symbols are then looked up once, and not again by each server that is forked.
+        LD_BIND_NOW: '1',
+      },
       readyFiles: ['link'],
     });
   }

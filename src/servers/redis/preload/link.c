@@ -124,9 +124,11 @@ __attribute__((constructor)) static void fork_servers(int argc, char **argv) {
   const char *path = getenv("FIREDRILL_LINK");
   if (path == NULL || argc < 1) return;
   accept_link(path);
-  /* The server shows its own path and copies its environment. Both differ between machines. */
+  /* The server shows its own path and copies its environment. Of these, only the allocator's options stay. */
   snprintf(argv[0], strlen(argv[0]) + 1, "server");
-  environ[0] = NULL;
+  size_t kept = 0;
+  while (environ[kept] != NULL && strstr(environ[kept], "MALLOC_CONF=") != NULL) kept++;
+  environ[kept] = NULL;
   for (;;) {
     struct record head;
     char clocks[2 * sizeof(double)];

@@ -3,8 +3,10 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdarg.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/utsname.h>
 #include <time.h>
@@ -14,6 +16,9 @@ extern long __sysconf(int name);
 
 /* This is above Linux's largest process id, so it can never be taken for a real process. */
 #define SERVER_PID 5000000
+/* Linux puts nothing near this address, and even an address space of 39 bits has it. */
+#define HEAP_BASE 0x2000000000
+#define HUGE_PAGE 0x200000
 
 int64_t monotonic_us;
 /* The monotonic clock is ahead of the simulator's by what the server has slept. */
@@ -99,6 +104,23 @@ int uname(struct utsname *name) {
 }
 
 long sysconf(int name) { return name == _SC_PHYS_PAGES ? (16L << 30) / __sysconf(_SC_PAGESIZE) : __sysconf(name); }
+
+/*
+ * The kernel places memory at random, and the allocator's figures and the order of tables with pointers as keys follow
+ * from that. So the allocator gets its memory at the same addresses in every process. This runs before dlsym can be used.
+ */
+void *mmap64(void *address, size_t length, int protection, int flags, int fd, off64_t offset) {
+  static uintptr_t next = HEAP_BASE;
+  if (address == NULL && (flags & MAP_ANONYMOUS)) {
+    address = (void *)next;
+    next += (length + HUGE_PAGE - 1) / HUGE_PAGE * HUGE_PAGE;
+  }
+  return (void *)syscall(SYS_mmap, address, length, protection, flags, fd, offset);
+}
+
+void *mmap(void *address, size_t length, int protection, int flags, int fd, off_t offset) {
+  return mmap64(address, length, protection, flags, fd, offset);
+}
 
 /* The real folder has a random name. */
 char *getcwd(char *into, size_t size) { return into != NULL && size > 1 ? strcpy(into, ".") : strdup("."); }
