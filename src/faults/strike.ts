@@ -45,8 +45,8 @@ export type Outcome =
       /** Called while the fault lasts, whenever a server reaches a coverage point that is rare for it. */
       readonly onRarePoint?: (host: number) => void;
     }
-  /** It waits for a disk request and has fired when the disk says so. */
-  | { readonly kind: 'armed'; readonly end: () => void }
+  /** It waits for a disk request and has fired when the disk says so. With `endsItself`, its duration is its own affair. */
+  | { readonly kind: 'armed'; readonly end: () => void; readonly endsItself?: true }
   /** There is nothing to strike at this moment; it is tried again for a while. */
   | { readonly kind: 'later'; readonly reason: string }
   /** The budget refuses it, or it can have no effect here. */

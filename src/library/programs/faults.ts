@@ -89,9 +89,14 @@ export class ProgramFaults implements Conditions {
     const { label, durationUs } = strike.fault;
     const clock = this.installations[strike.hosts[0]!]?.kernel?.clock;
     if (clock === undefined || clock.stall !== null) return later('another stall is waiting there');
-    const onHit = (): void => this.engine.nemesis.onFired(label);
-    clock.stall = { readings: strike.number('reading'), forUs: durationUs, onHit };
-    return { kind: 'armed', end() {} };
+    const { engine } = this;
+    const onHit = (): void => {
+      engine.nemesis.onFired(label);
+      engine.appoint(engine.world.nowUs + durationUs, () => engine.mend(label));
+    };
+    const stall = { readings: strike.number('reading'), forUs: durationUs, onHit };
+    clock.stall = stall;
+    return { kind: 'armed', endsItself: true, end: () => void (clock.stall === stall && (clock.stall = null)) };
   }
 
   /** Acts on the first host for which `prepare` has an action. A paused kernel can do nothing. */

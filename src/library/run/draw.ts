@@ -66,7 +66,7 @@ export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: 
 export function drawPlan(blank: RunPlan, definition: Faulty, calm: Calm): RunPlan {
   const { faults: kinds = USUAL_FAULTS, faultMsMax = 8_000 } = definition;
   const services = blank.cluster.replicaCount;
-  const victims = victimsOf(definition, services, calm);
+  const victims = victimsOf(definition, blank.cluster, calm);
   if (victims.size === 0) return blank;
   const draw = stream(blank.seed, 'library');
   const shuffled = draw.shuffle([...victims.keys()]);
@@ -121,7 +121,11 @@ export function drawPlan(blank: RunPlan, definition: Faulty, calm: Calm): RunPla
 }
 
 /** For each kind that is to be drawn, the hosts that it may hit. */
-function victimsOf(definition: Faulty, serviceCount: number, { exposed }: Calm): Map<string, readonly number[]> {
+function victimsOf(
+  definition: Faulty,
+  { replicaCount: serviceCount, clientCount }: RunPlan['cluster'],
+  { exposed }: Calm,
+): Map<string, readonly number[]> {
   const { faults = USUAL_FAULTS, clientFaults = [], clients = {} }: Faulty = definition;
   const services = Array.from({ length: serviceCount }, (_, host) => host);
   const clientHosts = Object.keys(clients).map((_, index) => serviceCount + index);
@@ -133,12 +137,14 @@ function victimsOf(definition: Faulty, serviceCount: number, { exposed }: Calm):
     return [kind, hosts] as const;
   });
   const useful = wanted.map(([kind, hosts]) => {
+    // A single host has no links.
+    if (serviceCount + clientCount === 1 && kind.startsWith('net.')) return [kind, []] as const;
     const isOfPrograms = PROGRAM_RECIPES.some((recipe) => recipe.kind === kind);
     return [kind, isOfPrograms ? hosts.filter((host) => exposed?.[kind]?.includes(host)) : hosts] as const;
   });
   // When nothing that was asked for can hit, it is drawn all the same, so that the runs end as vacuous and not as passed.
   const kept = useful.some(([, hosts]) => hosts.length > 0) ? useful : wanted;
-  return new Map(kept.filter(([, hosts]) => hosts.length > 0));
+  return new Map<string, readonly number[]>(kept.filter(([, hosts]) => hosts.length > 0));
 }
 
 /** The engine's crash takes only services. */
