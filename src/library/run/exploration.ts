@@ -12,10 +12,11 @@ import { explanation } from '../../report/findings.ts';
 import { configOf } from '../../systems/defined.ts';
 import type { DefinedSystem } from '../definition.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
-import { type Explored, type ExploreOptions, NothingProved } from '../results.ts';
+import { type Explored, type ExploreOptions, NothingProved, RunFailure } from '../results.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { FAULT_EPISODE } from './episodes.ts';
-import { runSeed, systemOf } from './seeds.ts';
+import { isDebugged } from './evidence.ts';
+import { headline, runSeed, systemOf } from './seeds.ts';
 import { runOn } from './system.ts';
 
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
@@ -32,15 +33,20 @@ export async function exploreSeeds(
   variables: Variables = process.env,
 ): Promise<Explored> {
   const budget = budgetOf(options, variables);
+  const isStepped = budget.isReplay && isDebugged();
+  if (isStepped) process.stderr.write('firedrill: first comes a run without faults, which also stops at breakpoints\n');
   const system = await systemOf(defined);
+  if (isStepped) process.stderr.write(`firedrill: seed ${budget.firstSeed} begins\n`);
   const config = configOf(defined);
   const { reports = variables['FIREDRILL_REPORTS'] || 'reports', corpus, shrinkRuns = 150 } = options;
   const failure = async (result: RunResult, kept?: string): Promise<Error> => {
+    // In a debugger, each run of the shrinker would stop at the breakpoints again.
+    const [finding] = result.findings;
+    if (isStepped)
+      return new RunFailure(`seed ${result.plan.seed} fails: ${headline(finding!)}`, result.plan.seed, finding!.site);
     const { againLines } = await import('./again.ts');
     const origin = { config, test, reports: reports && pathOf(reports) };
-    // In a debugger, each smaller plan would stop at the breakpoints again.
-    const runsMax = budget.isReplay && isDebugged() ? 0 : shrinkRuns;
-    return (await import('./failure.ts')).failureOf(system, result, runsMax, (minimal) => [
+    return (await import('./failure.ts')).failureOf(system, result, shrinkRuns, (minimal) => [
       ...(kept === undefined ? [] : [`This failure is kept in ${kept}.`]),
       ...new UnsupportedUses().addMarked(result.reached).warning(),
       ...againLines(system, minimal, kept === undefined ? result.plan.seed : undefined, origin),
@@ -58,10 +64,6 @@ export async function exploreSeeds(
     if (tally.elapsedMs > UNBROKEN_MS) await setImmediate();
   }
   return tally.end();
-}
-
-function isDebugged(): boolean {
-  return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
 }
 
 /** Only files that name this system are read: a folder called corpus may hold anything. */
