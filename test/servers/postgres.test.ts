@@ -171,6 +171,19 @@ describe('the schema', () => {
     await expect(logsOf(asking(), {}, options)).rejects.toThrow(message);
   });
 
+  it('keeps to max_connections, and has seeded randomness in its extensions', async () => {
+    const setup = 'CREATE EXTENSION "uuid-ossp"; CREATE EXTENSION pgcrypto';
+    const app = asking(
+      'SELECT uuid_generate_v4() a, uuid_generate_v1() b, gen_salt($$bf$$)',
+      ...Array(5).fill('connect'),
+    );
+    const limited = system(app, {}, { setup, settings: { max_connections: 5 } });
+    const logs = [];
+    for (const seed of [1, 2, 1]) logs.push((await replay(limited, seed)).logs('app'));
+    expect(logs[0]).toEqual([expect.stringContaining('$2a$'), '53300']);
+    expect([logs[1]![0] === logs[0]![0], logs[2]]).toEqual([false, logs[0]]);
+  });
+
   it('takes a wrong statement in atEnd for bad input, and not for a failure', async () => {
     await expect(logsOf(asking(), { atEnd: ({ sql }) => void sql('db', 'TABLE nope') })).rejects.toMatchObject({
       code: 'bad-input',

@@ -63,7 +63,6 @@ const FIXED: Readonly<Record<string, string>> = {
 
 /** These only make it fast, small and the same on every machine. */
 const DEFAULTS: Readonly<Record<string, string>> = {
-  max_connections: '100',
   shared_buffers: '4MB',
   min_dynamic_shared_memory: '2MB',
   wal_level: 'minimal',
@@ -85,6 +84,10 @@ export interface Installed {
   wipe(): void;
 }
 
+export function connectionsMax(settings: Readonly<Record<string, unknown>>): number {
+  return Number(settings['max_connections'] ?? 100);
+}
+
 export function install(
   bin: string | undefined,
   settings: Readonly<Record<string, string | number | boolean>>,
@@ -104,7 +107,12 @@ export function install(
     );
   const fixed = Object.keys(settings).find((name) => Object.hasOwn(FIXED, name.toLowerCase()));
   if (fixed !== undefined) throw new UserError(`postgres: settings: ${fixed} cannot be changed`, 'take it out');
-  const options = Object.entries({ ...DEFAULTS, ...settings, ...FIXED })
+  // One more connection is kept for firedrill's own statements. The simulated host enforces the user's limit.
+  const slots = {
+    max_connections: connectionsMax(settings) + 1,
+    superuser_reserved_connections: Number(settings['superuser_reserved_connections'] ?? 3) + 1,
+  };
+  const options = Object.entries({ ...DEFAULTS, ...settings, ...slots, ...FIXED })
     .filter(([name]) => name !== 'io_method' || major >= 18)
     .flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   const folder = serverFolder();

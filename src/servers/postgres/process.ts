@@ -21,10 +21,11 @@ const KEEP_ALIVE_US = 2 * HOUR;
 /** Recovery after a crash of the host takes up to so long; a round figure of our own. */
 const RECOVERY_US_MAX = 50 * MS;
 const STARTING_UP = ['57P03', 'the database system is starting up'] as const;
+const TOO_MANY = ['53300', 'sorry, too many clients already'] as const;
 const REJECTIONS = [
   [FAULT.crash, ['57P03', 'the database system is in recovery mode']],
   [FAULT.startingUp, STARTING_UP],
-  [FAULT.tooManyConnections, ['53300', 'sorry, too many clients already']],
+  [FAULT.tooManyConnections, TOO_MANY],
 ] as const;
 const ADVISORY_LOCKS = `SELECT pid, CASE objsubid WHEN 1 THEN (classid::bigint << 32 | objid::bigint)::text
   ELSE classid || ', ' || objid END AS key FROM pg_locks WHERE locktype = 'advisory' AND granted ORDER BY 1, 2`;
@@ -34,11 +35,14 @@ export interface RunState {
   readonly engine: Engine;
   readonly names: Names;
   readonly port: number;
+  readonly connectionsMax: number;
   /** The database that `sql()` asks when no program has connected. */
   readonly usualDatabase: string;
   readonly counts: { starts: number; sessions: number; transactions: number };
   /** The run is a migration, so its end must leave the server running. */
   readonly isMigration: boolean;
+  /** False once a later run has reset the server, which can happen while an async `atEnd` waits. */
+  isLatest(): boolean;
 }
 
 /** PostgreSQL on a simulated host, from one start to the next crash. */
@@ -97,7 +101,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
 
   stop(cause: string): void {
     if (cause === 'end-of-run') {
-      if (!this.run.isMigration) this.run.engine.crash();
+      if (!this.run.isMigration && this.run.isLatest()) this.run.engine.crash();
       return;
     }
     // With every commit on disk, recovery gives the same data as ending all sessions, and costs more than a whole run.
@@ -112,6 +116,11 @@ export class PostgresProcess implements ServerProcess, Postmaster {
       throw new UserError(
         'sql() takes a host, a string and an array of parameters',
         "call it as sql('db', 'SELECT $1', [1])",
+      );
+    if (!this.run.isLatest())
+      throw new UserError(
+        'sql(): another run has begun on this database',
+        'run one test of a system at a time, or call sql() before the first await',
       );
     const { engine, names, usualDatabase } = this.run;
     const name = String(database ?? [...names.used].find((each) => each !== 'postgres') ?? usualDatabase);
@@ -208,6 +217,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     const user = options.get('user') ?? '';
     const database = options.get('database') || user;
     if (rejection !== undefined) return this.reject(end, rejection[0], rejection[1]);
+    if (this.open.size >= run.connectionsMax) return this.reject(end, ...TOO_MANY);
     if (!/^(false|off|no|0|)$/.test(options.get('replication') ?? '')) {
       host.unsupported('a replication connection to PostgreSQL', '', 'do without it under test');
       return null;

@@ -15,6 +15,7 @@ const NEED_PROCESSES: readonly string[] = [FAULT.crash, FAULT.slow];
 export interface Configuration {
   readonly version: string;
   readonly port: number;
+  readonly connectionsMax: number;
   /** The time at which every run starts. */
   readonly startUnixMs: number;
   /** What else changes its behaviour, for the digest. */
@@ -30,7 +31,7 @@ export class Postgres implements Server {
   readonly usesDisk = false;
   digest: string;
   private readonly engine: Engine;
-  private readonly port: number;
+  private readonly listening: Pick<Configuration, 'port' | 'connectionsMax'>;
   private readonly clock: Clock;
   private logins: readonly Login[] = [];
   /** The database that has the schema: `postgres`, unless a migration program has named another. */
@@ -40,14 +41,18 @@ export class Postgres implements Server {
   private adminSessions = 0;
 
   /** `engine` runs an empty database. */
-  constructor(engine: Engine, { version, port, startUnixMs, options }: Configuration, scripts: readonly Script[]) {
+  constructor(
+    engine: Engine,
+    { version, startUnixMs, options, ...listening }: Configuration,
+    scripts: readonly Script[],
+  ) {
     this.engine = engine;
     this.product = engine.isEmbedded ? 'pglite' : 'postgresql';
     this.version = version;
     this.faults = FAULTS.filter(({ kind }) => !engine.isEmbedded || !NEED_PROCESSES.includes(kind));
     if (engine.isEmbedded)
       this.caveat = 'PGlite runs one transaction at a time, so races between transactions were not tested.';
-    this.port = port;
+    this.listening = listening;
     this.clock = { wallUs: startUnixMs * 1_000, monotonicUs: 0 };
     this.digest = hash('sha256', JSON.stringify([options, scripts.map(({ text }) => text)]));
     for (const script of scripts) this.admin(this.database, (admin) => runScript(admin, script));
@@ -70,12 +75,13 @@ export class Postgres implements Server {
   }
 
   beginRun(): ServerRun {
-    const { engine, port, isMigrating: isMigration } = this;
+    const { engine, listening, isMigrating: isMigration } = this;
     if (isMigration) engine.reopen();
     else engine.reset();
     const names = new Names(engine, this.logins);
+    const isLatest = (): boolean => this.names === names;
     const counts = { starts: 0, sessions: 0, transactions: 0 };
-    const run = { engine, names, port, usualDatabase: this.database, counts, isMigration };
+    const run = { engine, names, ...listening, usualDatabase: this.database, counts, isMigration, isLatest };
     this.names = names;
     return { start: (host) => new PostgresProcess(host, run) };
   }
