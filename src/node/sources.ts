@@ -84,11 +84,16 @@ export interface Hashers {
 export interface Sources {
   readonly builtinModules: readonly string[];
   readonly hashers: Hashers;
+  /** Whether the definition lists any package under `keep`. */
+  readonly keepsPackages: boolean;
+  isKept(path: string): boolean;
   isBuiltin(request: string): boolean;
   /** The file that a request means in the file `parent`. */
   resolve(request: string, parent: string, how: How): string | Failure;
   text(path: string): string | undefined;
   compile(path: string, text: string): Compiled | Failure;
+  /** A function that makes the value of a valid JSON text several times faster than parsing it. Null if none can. */
+  compileJson(text: string): (() => unknown) | null;
   commonNames(path: string, text: string): CommonNames;
   /** Code for `eval` or `Function` in which each `import(` has become a call of `callee`. */
   withImports(code: string, callee: string): string;

@@ -18,6 +18,12 @@ function isDebugged(): boolean {
   return process.features.inspector && process.getBuiltinModule('node:inspector').url() !== undefined;
 }
 
+/** Whether a file belongs to an installed package. A name that ends in `*` stands for all that start with it. */
+export function isInPackage(path: string, name: string): boolean {
+  const within = path.slice(path.lastIndexOf('/node_modules/'));
+  return within.startsWith(`/node_modules/${name.endsWith('*') ? name.slice(0, -1) : `${name}/`}`);
+}
+
 /** The modules that one program has loaded. */
 export class Code {
   readonly resolver: Resolver;

@@ -1,15 +1,19 @@
 import { builtinModules, isBuiltin } from 'node:module';
-import type { Context } from 'node:vm';
+import { type Context, compileFunction } from 'node:vm';
+import { isInPackage } from '../loading/code.ts';
 import { HASHERS } from '../loading/hashers.ts';
+import { memo } from '../loading/memo.ts';
 import { withImports } from '../loading/rewrite.ts';
 import type { Compiled, Sources } from '../sources.ts';
 import type { Image } from './image.ts';
 
 /** The files of a program for the loader of one realm. */
-export function sourcesIn(context: Context, { project, code }: Image): Sources {
+export function sourcesIn(context: Context, { project, code, keep }: Image): Sources {
   return {
     builtinModules,
     hashers: HASHERS,
+    keepsPackages: keep.length > 0,
+    isKept: memo((path) => keep.some((name) => isInPackage(path, name))),
     isBuiltin,
     withImports,
     resolve: (request, parent, how) => code.resolver.resolve(request, parent, how),
@@ -24,6 +28,11 @@ export function sourcesIn(context: Context, { project, code }: Image): Sources {
         if (typeof body !== 'function') throw body;
         return { linkage, isRewritten, isTyped, body: body as Compiled['body'] };
       }
+    },
+    compileJson(text) {
+      // In a literal, this key sets the prototype.
+      if (JSON.stringify(JSON.parse(text)).includes('"__proto__"')) return null;
+      return compileFunction(`return (${text})`, [], { parsingContext: context }) as () => unknown;
     },
     commonNames(path, text) {
       const made = code.translated(path, text);

@@ -17,6 +17,7 @@ import {
   sources,
   textOf,
 } from './files.ts';
+import { evaluating, kept } from './kept.ts';
 
 /** What CommonJS needs of the rest of the loader, which in turn builds on it. */
 export interface Beyond {
@@ -46,11 +47,12 @@ export function installCommonJs(given: Beyond): void {
   beyond = given;
 }
 
-/** All that was loaded belongs to one life. */
-export function forgetModules(): void {
+/** All that was loaded belongs to one life. Returns the new cache. */
+export function forgetModules(): Record<string, Loose> {
   Module._cache = Object.create(null);
   Module._pathCache = Object.create(null);
   mainModule = undefined;
+  return Module._cache;
 }
 
 /** The file from which a module's requests are resolved. Packages pass made-up parents, or none. */
@@ -86,17 +88,27 @@ function createRequire(name: unknown): Loose {
   return requireOf(module);
 }
 
+function keptModule(id: string): Loose {
+  const module = kept?.modules.get(id);
+  if (module !== undefined) Module._cache[id] = module;
+  return module;
+}
+
 function load(request: string, parent: Loose, isMain = false): unknown {
   const id = Module._resolveFilename(request, parent, isMain);
-  const cached = Module._cache[id];
-  if (cached !== undefined && !id.startsWith('node:')) return cached.exports;
+  const cached = Module._cache[id] ?? keptModule(id);
+  if (cached !== undefined && !id.startsWith('node:')) {
+    if (parent?.children?.includes(cached) === false) parent.children.push(cached);
+    return cached.exports;
+  }
   if (id[0] !== '/') return id.startsWith(STAND_IN) ? beyond.standIn(id.slice(STAND_IN.length)) : builtin(id);
   const module = new Module(id, parent);
   if (isMain) Object(globalThis.process).mainModule = mainModule = Object.assign(module, { id: '.' });
   Module._cache[id] = module;
   let hasThrown = true;
   try {
-    module.load(id);
+    if (sources.keepsPackages) evaluating(fileAt(id), () => module.load(id));
+    else module.load(id);
     hasThrown = false;
   } finally {
     if (hasThrown) {
@@ -149,12 +161,20 @@ function compile(this: Loose, text: string, path: string): unknown {
 }
 
 function loadJson(module: Loose, path: string): void {
-  const text = textOf(fileAt(path));
+  const file = fileAt(path);
+  const text = textOf(file);
+  const json = text.charCodeAt(0) === 0xfeff ? text.slice(1) : text;
+  if (file.json?.text === text && file.isInstalled) {
+    if (file.json.make === undefined) file.json.make = sources.compileJson(json);
+    module.exports = file.json.make === null ? JSON.parse(json) : file.json.make();
+    return;
+  }
   try {
-    module.exports = JSON.parse(text.charCodeAt(0) === 0xfeff ? text.slice(1) : text);
+    module.exports = JSON.parse(json);
   } catch (error) {
     throw Object.assign(error as Error, { message: `${path}: ${(error as Error).message}` });
   }
+  file.json = { text };
 }
 
 Object.assign(Module.prototype, {

@@ -19,10 +19,11 @@ import {
   urlOf,
 } from './files.ts';
 import { instrument } from './import-hooks.ts';
+import { kept } from './kept.ts';
 import { AMBIGUOUS, type Cell, type ModuleRecord, SourceRecord, ValueRecord } from './records.ts';
 
 /** The modules that a life has imported, by their ids with any query. */
-const registry = perLife(() => new Map<string, ModuleRecord>());
+export const registry = perLife(() => new Map<string, ModuleRecord>());
 const NOTHING: Cell = () => undefined;
 
 /** The `$fd` of a rewritten file. */
@@ -105,8 +106,12 @@ function recordFor(
   return record;
 }
 
+function knownRecord(id: string): ModuleRecord | undefined {
+  return registry().get(id) ?? (kept?.records.get(id) as ModuleRecord | undefined);
+}
+
 export function recordOf(id: string, query = ''): ModuleRecord {
-  let record = registry().get(id + query);
+  let record = knownRecord(id + query);
   if (record === undefined) registry().set(id + query, (record = makeRecord(id, query)));
   return record;
 }
@@ -206,8 +211,8 @@ function hasAwait(root: ModuleRecord): boolean {
 }
 
 function requireModule(file: SourceFile, compiled: Compiled): unknown {
-  if (!registry().has(file.path)) registry().set(file.path, new SourceRecord(file.path, file, compiled));
-  const record = registry().get(file.path) as SourceRecord;
+  if (knownRecord(file.path) === undefined) registry().set(file.path, new SourceRecord(file.path, file, compiled));
+  const record = knownRecord(file.path) as SourceRecord;
   if (record.state === 'running')
     throw coded('ERR_REQUIRE_CYCLE_MODULE', `Cannot require() ES Module ${file.path} in a cycle.`);
   link(record);

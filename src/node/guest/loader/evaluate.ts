@@ -1,3 +1,4 @@
+import { evaluating } from './kept.ts';
 import { type ModuleRecord, SourceRecord, type ValueRecord } from './records.ts';
 
 /** The order in which linked modules run: ECMAScript's "Cyclic Module Records", with cycles and top-level `await`. */
@@ -58,7 +59,7 @@ function dependOn(record: SourceRecord, requested: SourceRecord): void {
 }
 
 function run(record: SourceRecord): void {
-  const step = record.body.next();
+  const step = evaluating(record.file, () => record.body.next());
   if (record.linkage.awaits)
     (step as Promise<unknown>).then(
       () => succeed(record),

@@ -4,9 +4,10 @@ import { life, perLife } from '../runtime/life.ts';
 import { unsupported } from '../runtime/unsupported.ts';
 import { Module as CommonModule, forgetModules, installCommonJs } from './commonjs.ts';
 import { catchImportsInFunctions } from './dynamic-code.ts';
-import { importFrom, importRecord, recordOf, runRewritten } from './es-modules.ts';
+import { importFrom, importRecord, recordOf, registry, runRewritten } from './es-modules.ts';
 import { compiledOf, fileAt, pathOf, setSources, textOf } from './files.ts';
 import { register } from './import-hooks.ts';
+import { chooseKept, kept } from './kept.ts';
 import { argon2Addon, bcryptAddon, finderOf } from './password-addons.ts';
 import { threadStream } from './thread-stream.ts';
 
@@ -61,9 +62,19 @@ function preloads(flags: string): string[] {
   return [...options.matchAll(pattern)].map(([, quoted, plain]) => (quoted ?? plain)!);
 }
 
+/** Hands what the latest life has loaded to its store of kept packages. */
+let harvest: (() => void) | null = null;
+
+function beginLife(): void {
+  harvest?.();
+  chooseKept();
+  const [store, cache, records] = [kept, forgetModules(), registry()];
+  harvest = store && (() => store.harvest(cache, records));
+}
+
 /** Runs the entry file: CommonJS at once, so that its errors are thrown, and an ES module from a promise, as Node does. */
 export function runMain(entry: string): Promise<unknown> {
-  forgetModules();
+  beginLife();
   for (const request of preloads('-r|--require')) CommonModule._load(request, null, false);
   for (const hooks of preloads('--loader|--experimental-loader')) register(hooks);
   const imports = preloads('--import');

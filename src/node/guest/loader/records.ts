@@ -147,7 +147,7 @@ export class ValueRecord extends ModuleRecord {
   readonly kind: 'commonjs' | 'typescript' | 'json' | 'builtin';
   private exports: Loose;
   private isLoaded = false;
-  private failure: { readonly error: unknown } | null = null;
+  failure: { readonly error: unknown } | null = null;
   private readonly values = new Map<string, { value: unknown; readonly cell: Cell }>();
   private readonly fetch: () => unknown;
 
