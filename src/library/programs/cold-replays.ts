@@ -7,7 +7,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Course } from '../run/course.ts';
 
 /** The first runs of a process are all replayed, and then one in so many. */
-const FIRST_RUNS = 3;
+const FIRST_RUNS = 8;
 const INTERVAL = 32;
 
 /** All that a run did, and all that its programs printed. The trace's hash does not cover the printed text. */

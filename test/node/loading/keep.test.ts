@@ -12,7 +12,7 @@ function explored(packages: Tree, keep: string[], printed: string[] = []) {
     'node_modules/esm/index.js': "import 'common'; export const next = () => 1",
     'node_modules/common/index.js': "exports.part = require('part'); exports.data = require('./data.json')",
     'node_modules/common/data.json': '{"list": [1]}',
-    'node_modules/part/index.js': 'for (let count = 0; count < 2000; count++) Date.now()',
+    'node_modules/part/index.js': '',
     ...packages,
   });
   const system = defineSystem({
@@ -41,6 +41,11 @@ it.each([
 ])('a cold replay finds a kept package with %s', async (_, packages) => {
   await expect(explored(packages, ['es*'])).rejects.toThrow(/^keep: seed \d goes differently.* es\*/);
   expect((await explored(packages, [])).passed).toBeGreaterThan(0);
+});
+
+it('a kept package may read the clock as it loads', async () => {
+  const packages = { 'node_modules/part/index.js': 'for (let count = 0; count < 2000; count++) Date.now()' };
+  expect((await explored(packages, ['esm'])).passed).toBeGreaterThan(0);
 });
 
 it('reports a name that no program loads', () =>

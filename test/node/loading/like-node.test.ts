@@ -140,6 +140,22 @@ const TREES: Record<string, Tree> = {
     'a.js': "module.exports = [require('made-up'), require('./t.txt'), typeof require('node:os')]",
     't.txt': 'four',
   },
+  'module.registerHooks': {
+    'main.mjs': `import { createRequire, registerHooks } from 'node:module'; ${TELL}
+      const hooks = registerHooks({
+        resolve: (name, context, next) => (name === 'made:up' ? { url: name, shortCircuit: true } : next(name.replace('~', '.'), context)),
+        load(url, context, next) {
+          if (url === 'made:up') return { format: 'module', source: 'export default import.meta.url', shortCircuit: true }
+          const loaded = next(url, context)
+          return url.startsWith('file:') ? { ...loaded, source: String(loaded.source).replace('old', loaded.format) } : loaded
+        },
+      })
+      console.log((await import('made:up')).default, (await import('~/a.mjs')).default, createRequire(import.meta.url)('~/b.cjs'))
+      await import('absent').catch(tell); hooks.deregister(); await import('~/c.mjs').catch(tell)`,
+    'a.mjs': "import 'node:os'; export default 'old'",
+    'b.cjs': "module.exports = 'old'",
+    'c.mjs': '',
+  },
   "a workspace with pnpm's links": {
     'apps/api/main.js': `const fs = require('fs')
       console.log(require('lib'), require('dep'), require('hoisted'), require('../../shared/s.js'), require('lib/package.json').name)

@@ -16,11 +16,11 @@ import {
   type SourceFile,
   sources,
   textOf,
-  urlOf,
 } from './files.ts';
 import { instrument } from './import-hooks.ts';
 import { kept } from './kept.ts';
 import { AMBIGUOUS, type Cell, type ModuleRecord, SourceRecord, ValueRecord } from './records.ts';
+import { urlOf } from './sync-hooks.ts';
 
 /** The modules that a life has imported, by their ids with any query. */
 export const registry = perLife(() => new Map<string, ModuleRecord>());

@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { type Compiled, type Failure, type How, type Sources, STAND_IN } from '../../sources.ts';
 import { coded } from '../runtime/errors.ts';
 import { life } from '../runtime/life.ts';
+import { hasHooks, hookedLoad, hookedResolve } from './sync-hooks.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: packages patch and fake the loader's objects freely
 export type Loose = any;
@@ -44,12 +45,20 @@ export function fileAt(path: string): SourceFile {
 
 export const isPath = (request: string): boolean => /^(\/|\.\.?(\/|$))/.test(request);
 export const pathOf = (name: unknown): string => (/^file:/.test(`${name}`) ? fileURLToPath(`${name}`) : `${name}`);
-export const urlOf = (id: string): string => (id[0] === '/' ? pathToFileURL(id).href : id);
 
 const isFile = (path: string): boolean => Object(life.host.fileNow(['stat', path])).kind === 'file';
 
-/** The host's disk lies above the project, so a file that `files` gave or a program wrote comes first. */
 export function textOf(file: SourceFile): string {
+  if (!hasHooks() || file.path.startsWith('data:')) return plainTextOf(file);
+  return hookedLoad(file.path, (path) => {
+    const source = plainTextOf(fileAt(path));
+    if (path.endsWith('.json')) return { source, format: 'json' };
+    return { source, format: Object(sources.compile(path, source)).linkage ? 'module' : 'commonjs' };
+  });
+}
+
+/** The host's disk lies above the project, so a file that `files` gave or a program wrote comes first. */
+function plainTextOf(file: SourceFile): string {
   if (file.path.startsWith('data:')) return dataIn(file.path);
   const isReplaced = !file.isInstalled && life.host.isOnDisk(file.path) && isFile(file.path);
   const text = isReplaced ? undefined : sources.text(file.path);
@@ -72,6 +81,11 @@ export function compiledOf(file: SourceFile, text: string): Compiled {
 
 /** A module's id: the path of its file, or the name of a built-in module or a stand-in. */
 export function resolve(request: string, parent: SourceFile, how: How): string | Failure {
+  if (!hasHooks()) return plainResolve(request, parent, how);
+  return hookedResolve(request, parent.path, how, (asked, from) => plainResolve(asked, fileAt(from), how));
+}
+
+function plainResolve(request: string, parent: SourceFile, how: How): string | Failure {
   const resolved = parent.resolved[how];
   let found = resolved.get(request);
   if (found === undefined) resolved.set(request, (found = inProject(request, parent, how)));

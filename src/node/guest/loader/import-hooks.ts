@@ -1,8 +1,9 @@
 import { life, perLife } from '../runtime/life.ts';
 import { unsupported } from '../runtime/unsupported.ts';
 import { Module } from './commonjs.ts';
-import { type Loose, pathOf, urlOf } from './files.ts';
+import { type Loose, pathOf } from './files.ts';
 import type { ModuleRecord } from './records.ts';
+import { urlOf } from './sync-hooks.ts';
 
 /**
  * Node runs the hooks of `module.register` in a thread of their own, which is not simulated. The two kinds that services

@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
 import { type Sources, STAND_IN } from '../../sources.ts';
 import { life, perLife } from '../runtime/life.ts';
-import { unsupported } from '../runtime/unsupported.ts';
 import { Module as CommonModule, forgetModules, installCommonJs } from './commonjs.ts';
 import { catchImportsInFunctions } from './dynamic-code.ts';
 import { importFrom, importRecord, recordOf, registry, runRewritten } from './es-modules.ts';
@@ -9,6 +8,7 @@ import { compiledOf, fileAt, pathOf, setSources, textOf } from './files.ts';
 import { register } from './import-hooks.ts';
 import { chooseKept, kept } from './kept.ts';
 import { argon2Addon, bcryptAddon, finderOf } from './password-addons.ts';
+import { registerHooks } from './sync-hooks.ts';
 import { threadStream } from './thread-stream.ts';
 
 /** `node:module` of a realm. */
@@ -42,7 +42,7 @@ export function installLoader(sources: Sources, builtin: (name: string) => objec
     builtinModules: [...sources.builtinModules],
     isBuiltin: (name: string) => sources.isBuiltin(name),
     register,
-    registerHooks: () => unsupported('module.registerHooks'),
+    registerHooks,
     findPackageJSON,
     findSourceMap: () => undefined,
     getSourceMapsSupport: () => ({ enabled: false, nodeModules: false, generatedCode: false }),
