@@ -19,6 +19,8 @@ export interface Request {
   /** The import attribute `type`. */
   readonly type: string | undefined;
   readonly line: number;
+  /** In TypeScript, only types may be meant, in which case there need be no such module at run time. */
+  readonly mayBeTypes?: boolean;
 }
 
 /** A name that is taken from one of a module's requests. A null name is the whole namespace. */
@@ -86,6 +88,7 @@ export interface Sources {
   readonly hashers: Hashers;
   /** Whether the definition lists any package under `keep`. */
   readonly keepsPackages: boolean;
+  isSubstitute(path: string): boolean;
   isKept(path: string): boolean;
   isBuiltin(request: string): boolean;
   /** The file that a request means in the file `parent`. */

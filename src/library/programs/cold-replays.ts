@@ -1,7 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
-import { isInPackage } from '../../node/loading/code.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Course } from '../run/course.ts';
@@ -23,8 +22,7 @@ const withoutStack = (line: string): string => line.replace(/^\s+at .*|\\n\s+at 
  * a sample of the others, is replayed with every package loaded anew, and must go the same way.
  */
 export function withColdReplays(system: System, keep: readonly string[], images: readonly Image[]): System {
-  const files = keep.length === 0 ? [] : images.flatMap(({ code }) => code.loadedFiles());
-  const unused = keep.find((name) => !files.some((file) => isInPackage(file, name)));
+  const unused = keep.find((name) => !images.some(({ code }) => code.hasLoaded(name)));
   if (unused !== undefined) {
     throw new UserError(
       `keep: no program loads a package ${unused} in a run without faults`,

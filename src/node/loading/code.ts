@@ -80,6 +80,10 @@ export class Code {
     });
   }
 
+  hasLoaded(packageName: string): boolean {
+    return [...this.loaded.keys()].some((path) => isInPackage(path, packageName));
+  }
+
   /** Covers the files that were loaded, and the program's own files that these name. No real path enters it. */
   digest(): string {
     const files = new Set([this.entry, ...this.loaded.keys()]);
@@ -121,7 +125,11 @@ function attempt(setting: Setting, text: string): Translated | Failure {
   try {
     return translate(setting, text);
   } catch (error) {
-    if (!(error instanceof BadSyntax)) throw error;
-    return { code: 'ERR_SYNTAX', message: `:${error.line}: ${error.message}` };
+    // A failure of our own must not reach the program as if its code had thrown it.
+    const message =
+      error instanceof BadSyntax
+        ? `:${error.line}: ${error.message}`
+        : `: firedrill cannot compile this file: ${error}`;
+    return { code: 'ERR_SYNTAX', message };
   }
 }

@@ -5,7 +5,8 @@ export interface Reference {
   readonly node: Identifier;
   /** Whether it stands for both key and value, as in `{ name }`. */
   readonly isShorthand: boolean;
-  readonly role: 'read' | 'assigned' | 'constructed';
+  /** `described` is a use in decorator metadata, where a type's name stands in for its class. */
+  readonly role: 'read' | 'assigned' | 'constructed' | 'described';
 }
 
 /** What one walk over a module finds. */
@@ -96,7 +97,13 @@ function scopeOf(node: AnyNode, parent: AnyNode): string[] | null {
 }
 
 function roleOf(parent: AnyNode, key: string, inherited: Role): Role {
+  if (inherited === 'described') return inherited;
   switch (parent.type) {
+    case 'CallExpression':
+      return Object(parent.callee).property?.name === 'decorateMetadata' &&
+        Object(parent.callee).object.name === 'babelHelpers'
+        ? 'described'
+        : 'read';
     case 'NewExpression':
       return key === 'callee' ? 'constructed' : 'read';
     case 'MemberExpression':

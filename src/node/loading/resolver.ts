@@ -1,3 +1,4 @@
+import { isBuiltin } from 'node:module';
 import { basename, dirname, posix } from 'node:path';
 import type { ResolverFactory, TsconfigCompilerOptions } from 'oxc-resolver';
 import { type Failure, type How, STAND_IN } from '../sources.ts';
@@ -16,6 +17,7 @@ const STAND_INS: readonly (readonly [request: RegExp, parent: RegExp, name: stri
   [/\/bcrypt_lib\.node$/, /\/node_modules\/bcrypt\/[^/]+$/, 'bcrypt'],
   [/\/argon2\.node$/, /\/node_modules\/argon2\/[^/]+$/, 'argon2'],
   [/^thread-stream$/, /\/node_modules\/pino\//, 'thread-stream'],
+  [/^(node:)?worker_threads$/, /\/node_modules\/pino-abstract-transport\/[^/]+$/, 'transport-thread'],
   // The loader compiles TypeScript and follows `paths` itself.
   [
     /^(ts-node\/(register(\/.*)?|esm)|tsx(\/[ce][js][sm])?|(tsconfig-paths|@swc-node)\/register|esbuild-register)$/,
@@ -64,6 +66,10 @@ export class Resolver {
     return this.resolved(`${how}\0${parent}`)(request);
   }
 
+  isSubstitute(path: string): boolean {
+    return [...this.substitutes.values()].includes(this.project.mounts.real(path) ?? '');
+  }
+
   /** The options of the tsconfig.json that governs a file, with those that it extends. Null when there is none. */
   readonly optionsFor = memo((file): TsconfigCompilerOptions | null => {
     const real = this.project.mounts.real(file);
@@ -78,9 +84,10 @@ export class Resolver {
   private find(request: string, parent: string, how: How): string | Failure {
     const { mounts } = this.project;
     const substitute = this.substitutes.get(request);
-    if (substitute !== undefined) return mounts.virtual(substitute) ?? mounts.link(substitute);
+    if (substitute !== undefined && !isBuiltin(request)) return mounts.virtual(substitute) ?? mounts.link(substitute);
     const standIn = STAND_INS.find(([asked, by]) => asked.test(request) && by.test(parent));
     if (standIn !== undefined) return STAND_IN + standIn[2];
+    if (isBuiltin(request)) return request;
     const isPath = request.startsWith('/') || RELATIVE.test(request);
     const { path, error = '' } = isPath
       ? this.findPath(request, parent, how)

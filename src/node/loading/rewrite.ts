@@ -76,12 +76,15 @@ export class ParsedModule {
   readonly syntax: ModuleSyntax;
   private readonly edits: Edits;
   private readonly uses: Uses;
+  /** The variables that are used outside decorator metadata. */
+  private readonly values: ReadonlySet<string>;
 
   constructor(text: string) {
     const program = parse(text, 'module');
     this.edits = new Edits(text);
     this.syntax = new ModuleSyntax(program, this.edits);
     this.uses = usesIn(program, new Set([...this.syntax.imports.keys(), ...COMMON_PARAMETERS.split(', ')]));
+    this.values = new Set(this.uses.references.flatMap(({ node, role }) => (role === 'described' ? [] : node.name)));
     rewriteUses(this.edits, this.uses, this.syntax.imports);
   }
 
@@ -96,22 +99,21 @@ export class ParsedModule {
   }
 
   /** A generator that declares the module's variables, yields, and then runs its statements. */
-  asModule(hasMetadata = false): Rewritten {
+  asModule(): Rewritten {
     const { requests, imports, exports, stars } = this.syntax;
     const { awaits } = this.uses;
     this.syntax.remove(() => '');
     const own = [...new Set(exports.values())].filter((each) => typeof each === 'string');
     const indexOf = new Map(own.map((name, index) => [name, index]));
     const names = [...imports.keys()];
-    const used = new Set(this.uses.references.map(({ node }) => node.name));
     const declare = `$fd.declare([${own.map((name) => `()=>${name}`)}],($fd)=>{${names.map((name, at) => `${name}=$fd[${at}]`)}})`;
     const variables = names.length === 0 ? '' : `var ${names};`;
     return {
       head: `${awaits ? 'async ' : ''}function* ($fd, babelHelpers) {'use strict';${variables}${this.naming()}${declare};yield;`,
       code: String(this.edits),
       linkage: {
-        requests,
-        imports: [...imports].map(([name, binding]) => ({ ...binding, mayBeType: hasMetadata || !used.has(name) })),
+        requests: requests.map((request, at) => ({ ...request, mayBeTypes: this.mayBeTypes(at) })),
+        imports: [...imports].map(([name, binding]) => ({ ...binding, mayBeType: !this.values.has(name) })),
         exports: new Map(
           [...exports].map(([name, each]) => [name, typeof each === 'string' ? indexOf.get(each)! : each]),
         ),
@@ -129,7 +131,8 @@ export class ParsedModule {
       return name === 'default' ? `$fd.default($fd${request})` : `$fd${request}[${quoted(name)}]`;
     };
     this.syntax.remove((request) => {
-      const required = `require(${quoted(requests[request]!.specifier)})`;
+      const specifier = quoted(requests[request]!.specifier);
+      const required = this.mayBeTypes(request) ? `$fd.ifPresent(require,${specifier})` : `require(${specifier})`;
       return stars.includes(request) ? `$fd.exportAll(exports,${required})` : `var $fd${request}=${required}`;
     });
     const readers = [...imports].map(([name, binding]) => `var ${name}=()=>${read(binding)};`);
@@ -141,6 +144,13 @@ export class ParsedModule {
       code: String(this.edits),
       linkage: null,
     };
+  }
+
+  /** Whether a request remains only for decorator metadata. Its module may then consist of declarations alone. */
+  private mayBeTypes(request: number): boolean {
+    const names = [...this.syntax.imports].flatMap(([name, binding]) => (binding.request === request ? name : []));
+    if (names.length === 0 || names.some((name) => this.values.has(name))) return false;
+    return this.uses.references.some(({ node }) => names.includes(node.name));
   }
 
   private naming(): string {

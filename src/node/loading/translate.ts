@@ -100,10 +100,12 @@ function fromTypeScript(setting: Setting, text: string): Translated {
 function fromStripped(setting: Setting, { code, mappings }: Stripped): Translated {
   const { type, tsconfig } = setting;
   const parsed = parsing(() => new ParsedModule(code));
+  // Only Node itself and bundlers take imports that end in `.ts`.
+  const isCompiled = tsconfig !== null && !parsed.syntax.requests.some(({ specifier }) => specifier.endsWith('.ts'));
   const isMeantForRequire =
-    parsed.usesCommonJs || (tsconfig !== null && COMPILES_TO_COMMONJS.test(tsconfig.module ?? 'commonjs'));
+    parsed.usesCommonJs || (isCompiled && COMPILES_TO_COMMONJS.test(tsconfig.module ?? 'commonjs'));
   const isModule = type === 'module' || parsed.needsModule || (type !== 'commonjs' && !isMeantForRequire);
-  const { linkage, ...rewritten } = isModule ? parsed.asModule(tsconfig?.emitDecoratorMetadata) : parsed.asCommonJs();
+  const { linkage, ...rewritten } = isModule ? parsed.asModule() : parsed.asCommonJs();
   const { requests, exports, stars } = parsed.syntax;
   return {
     ...scriptOf(setting, rewritten, mappings),

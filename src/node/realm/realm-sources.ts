@@ -14,6 +14,7 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     hashers: HASHERS,
     keepsPackages: keep.length > 0,
     isKept: memo((path) => keep.some((name) => isInPackage(path, name))),
+    isSubstitute: memo((path) => code.resolver.isSubstitute(path)),
     isBuiltin,
     withImports,
     resolve: (request, parent, how) => code.resolver.resolve(request, parent, how),

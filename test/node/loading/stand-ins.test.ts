@@ -1,5 +1,6 @@
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { printedBy } from './trees.ts';
+import { plant, printedBy } from './trees.ts';
 
 /** The packages ask for their addons in this way. Neither the addons nor node-gyp-build exist here. */
 const ASKS = "module.exports = require('node-gyp-build')(__dirname)";
@@ -49,4 +50,10 @@ it('import-in-the-middle can replace what later imports get, and other hooks are
     }`,
   });
   expect(printed).toEqual(['traced rows traced linux', 'ERR_NOT_SIMULATED']);
+});
+
+it('a substitute answers a computed request, and an import of any name', async () => {
+  const stub = join(plant({ 'stub.cjs': 'module.exports = { resize: () => 1 }' }), 'stub.cjs');
+  const main = "import { resize } from 'sharp'; console.log(resize(), (await import('sh' + 'arp')).default.resize())";
+  expect(await printedBy({ 'main.mjs': main }, { substitutes: { sharp: stub } })).toEqual(['1 1']);
 });

@@ -5,16 +5,17 @@ const config = (compilerOptions: object) => JSON.stringify({ compilerOptions });
 
 it.each(['commonjs', 'module'])('emits decorator metadata in a package of type %s', async (type) => {
   const printed = await printedBy({
-    'src/main.ts': `import './reflect.js'; import { Repo, Status, Level, Options } from './parts.js';
+    'src/main.ts': `import './reflect.js'; import { Repo, Status, Level, Options } from './parts.js'; import { Declared } from './declared';
       const Any = (...args: unknown[]) => {};
       @Any class Service {
         @Any status!: Status; @Any level!: Level; @Any names!: string[];
-        constructor(@Any readonly repo: Repo, options: Options, count: number) {}
+        constructor(@Any readonly repo: Repo, options: Options, count: number, declared: Declared) {}
       }`,
     'src/reflect.ts': `(Reflect as any).metadata = (key: string, value: any) => () =>
       console.log(key, [value].flat().map((each) => each.name).join());`,
     'src/parts.ts':
       "export class Repo {} export enum Status { On = 'on' } export enum Level { Low } export interface Options {}",
+    'src/declared.d.ts': 'export interface Declared {}',
     'package.json': JSON.stringify({ type }),
     'tsconfig.json': '{ /* a comment */ "extends": "./base.json" }',
     'base.json': config({ experimentalDecorators: true, emitDecoratorMetadata: true, module: 'nodenext' }),
@@ -23,7 +24,7 @@ it.each(['commonjs', 'module'])('emits decorator metadata in a package of type %
     'design:type String',
     'design:type Number',
     'design:type Array',
-    'design:paramtypes Repo,Object,Number',
+    'design:paramtypes Repo,Object,Number,Object',
   ]);
 });
 

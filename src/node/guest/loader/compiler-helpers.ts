@@ -67,6 +67,15 @@ export class CommonJsHelpers {
       if (name !== 'default' && !Object.hasOwn(exports, name)) expose(exports, name, () => other[name]);
   }
 
+  ifPresent(require: NodeJS.Require, request: string): unknown {
+    try {
+      require.resolve(request);
+    } catch {
+      return {};
+    }
+    return require(request);
+  }
+
   default(exports: Loose): unknown {
     return exports?.__esModule ? exports.default : exports;
   }

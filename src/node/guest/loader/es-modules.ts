@@ -137,7 +137,8 @@ function link(root: ModuleRecord): void {
     // An earlier attempt may have failed halfway.
     record.requested.length = 0;
     for (const request of record.linkage.requests) {
-      const requested = recordFor(request, record.file);
+      const isAbsent = request.mayBeTypes && typeof resolve(request.specifier, record.file, 'import') !== 'string';
+      const requested = isAbsent ? recordOf(`${STAND_IN}nothing`) : recordFor(request, record.file);
       record.requested.push(requested);
       if (isNew(requested)) found.add(requested);
     }

@@ -103,8 +103,8 @@ function plainResolve(request: string, parent: SourceFile, how: How): string | F
 
 function inProject(request: string, parent: SourceFile, how: How): string | Failure {
   if (request === 'firedrill/node' || request === 'firedrill/probes') return 'firedrill/probes';
-  if (sources.isBuiltin(request) || request.startsWith(STAND_IN)) return request;
-  if (request.startsWith('node:'))
+  if (request.startsWith(STAND_IN)) return request;
+  if (request.startsWith('node:') && !sources.isBuiltin(request))
     return { code: 'ERR_UNKNOWN_BUILTIN_MODULE', message: `No such built-in module: ${request}` };
   return sources.resolve(request, parent.path, how);
 }

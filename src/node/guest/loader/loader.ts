@@ -9,7 +9,7 @@ import { register } from './import-hooks.ts';
 import { chooseKept, kept } from './kept.ts';
 import { argon2Addon, bcryptAddon, finderOf } from './password-addons.ts';
 import { registerHooks } from './sync-hooks.ts';
-import { threadStream } from './thread-stream.ts';
+import { threadStream, transportThread } from './thread-stream.ts';
 
 /** `node:module` of a realm. */
 export const Module: object = CommonModule;
@@ -21,6 +21,7 @@ const STAND_INS: Readonly<Record<string, () => unknown>> = {
   'find-bcrypt': () => finderOf(`${STAND_IN}bcrypt`, bcryptAddon),
   'find-argon2': () => finderOf(`${STAND_IN}argon2`, argon2Addon),
   'thread-stream': perLife(threadStream),
+  'transport-thread': transportThread,
   nothing: () => ({}),
 };
 

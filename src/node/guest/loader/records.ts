@@ -142,7 +142,7 @@ export class SourceRecord extends ModuleRecord {
   }
 }
 
-/** A CommonJS, JSON or built-in module. As in Node, its named exports are copied once, when it has been loaded. */
+/** A CommonJS, JSON or built-in module. As in Node, its named exports are copied once, when it has been loaded; those of TypeScript stay live. */
 export class ValueRecord extends ModuleRecord {
   readonly kind: 'commonjs' | 'typescript' | 'json' | 'builtin';
   private exports: Loose;
@@ -182,15 +182,17 @@ export class ValueRecord extends ModuleRecord {
   }
 
   cellOf(name: string): Cell | undefined {
-    // A built-in module may lack a function that Node has, and then fails where that is used.
-    return this.kind === 'builtin' || this.kind === 'typescript' || this.names().has(name)
-      ? this.anyCell(name)
-      : undefined;
+    // A built-in module or a substitute may lack a function of the real one, and then fails where that is used.
+    const isOpen = this.kind === 'builtin' || this.kind === 'typescript' || sources.isSubstitute(this.id);
+    return isOpen || this.names().has(name) ? this.anyCell(name) : undefined;
   }
 
   anyCell(name: string): Cell {
     if (!this.values.has(name)) {
-      const slot = { value: this.isLoaded ? this.read(name) : undefined, cell: (): unknown => slot.value };
+      const slot = {
+        value: this.isLoaded ? this.read(name) : undefined,
+        cell: (): unknown => (this.kind === 'typescript' ? this.read(name) : slot.value),
+      };
       this.values.set(name, slot);
     }
     return this.values.get(name)!.cell;
