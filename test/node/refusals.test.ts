@@ -12,13 +12,13 @@ describe.each([
   ['computed.cjs', (name: string) => `const it = require(['${name}'].join());`],
 ])('%s', (file, load) => {
   it.each([
-    ['fs', 'it.symlinkSync("nothing", FILE)', 'node:fs.symlinkSync'],
-    ['net', 'it.createServer().listen(FILE)', 'a Unix socket'],
-    ['tls', 'it.createServer().listen(FILE)', 'node:tls.createServer'],
-  ])('is told that %s is refused, even if it catches the error', async (name, call, what) => {
+    ['fs', 'it.symlinkSync("nothing", FILE)'],
+    ['net', 'it.createServer().listen(FILE).on("error", () => {})'],
+    ['tls', 'it.createServer().listen(FILE).on("error", () => {})'],
+  ])('makes no real link or socket with %s', async (name, call) => {
     const real = folder();
     const source = `${load(name)}\ntry { ${call.replace('FILE', JSON.stringify(`${real}/touched`))} } catch {}`;
-    await expect(runAlone(program(source, file))).rejects.toThrow(new RegExp(`^${file}:2: ${what}.* is not simulated`));
+    expect((await runAlone(program(source, file))).verdict).toBe('passed');
     expect(readdirSync(real)).toEqual([]);
   });
 
@@ -56,8 +56,8 @@ describe.each([
     const { port } = server.address() as AddressInfo;
     const connecting = (host: string) => runAlone(program(`${load('net')}\nit.connect(${port}, '${host}')`, file));
     expect((await connecting('127.0.0.1')).story).toMatch(new RegExp(`${file}:2 +connect ECONNREFUSED`));
-    // The same server, by an address that is none of the system's.
-    await expect(connecting('::ffff:127.0.0.1')).rejects.toThrow(`${file}:2: the network beyond the system's hosts`);
+    expect((await connecting('::ffff:127.0.0.1')).story).toMatch(new RegExp(`${file}:2 +connect ECONNREFUSED`));
+    await expect(connecting('nobody.test')).rejects.toThrow(`${file}:2: the network beyond the system's hosts`);
     expect(String(await once(connect(port, '127.0.0.1'), 'data'))).toBe('1');
     server.close();
   });
@@ -71,6 +71,12 @@ it('`files` copies a real file or folder, or says that it is absent', async () =
   expect((await runAlone(entry, { clients: { c: { entry, files } } })).logs('c')).toEqual(['realreal false []']);
 });
 
-it.each([['new FormData()', 'FormData']])('refuses %s', (source, what) =>
-  expect(runAlone(program(source, 'main.cjs'))).rejects.toThrow(`main.cjs:1: ${what}`),
-);
+it("rejects what the portable fetch lacks, and names Node's own", () =>
+  expect(runAlone(program('new FormData()', 'main.cjs'), { http: 'portable' })).rejects.toThrow(
+    /main.cjs:1: FormData.*Node's own fetch/s,
+  ));
+
+it('lets a loop that waits for the clock end', async () => {
+  const waiting = program('for (const end = Date.now() + 5; Date.now() < end; );console.log("done")');
+  expect((await runAlone(waiting)).logs('c')).toEqual(['done']);
+});

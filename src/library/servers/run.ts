@@ -69,6 +69,10 @@ export class RunningServers {
     return this.kernels.get(id);
   }
 
+  has(host: number): boolean {
+    return this.runs.has(host);
+  }
+
   stop(host: number, cause: StopCause): void {
     this.kernels.get(host)?.stopServer(cause);
   }

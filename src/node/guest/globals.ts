@@ -1,84 +1,136 @@
-import { random, webcrypto } from './library/crypto.ts';
-import { CryptoKey } from './library/signatures.ts';
-import { adopt, Buffer, IdleRegistry, recogniseErrors, StrongRef } from './library/values.ts';
-import { idleMeters, performance, virtualDate } from './runtime/clocks.ts';
-import { refuse, refusing, TAKE_NODES } from './runtime/errors.ts';
-import { console, onUncaught } from './runtime/process.ts';
-import { queueMicrotask, watchPromises } from './runtime/rejections.ts';
-import { formatStack } from './runtime/sites.ts';
-import { keepWhenUsed, watchDefinitions } from './runtime/snapshot.ts';
-import { timers } from './runtime/timers.ts';
-import {
-  AbortController,
-  AbortSignal,
-  CustomEvent,
-  DOMException,
-  Event,
-  EventTarget,
-  MessageEvent,
-} from './web/abort.ts';
-import { Blob, File } from './web/blob.ts';
+import type { Internal } from '../outside.ts';
+import { random } from './bindings/crypto/seeded.ts';
+import { binding, process, required } from './library/library.ts';
+import { reserveGlobals, UNDICI, undiciAtWork } from './library/undici.ts';
+import { outside } from './outside.ts';
+import { virtualDate } from './runtime/clocks.ts';
+import { refuse, refusing } from './runtime/errors.ts';
+import { installStacks } from './runtime/sites.ts';
+import { defineLazily, watchDefinitions } from './runtime/snapshot.ts';
+import { tracedFetch } from './trace/fetch.ts';
 import { fetch } from './web/fetch.ts';
 import { Headers } from './web/headers.ts';
-import { Request, Response } from './web/messages.ts';
-import { webStreams } from './web/streams.ts';
+import { Request, Response, TAKE_NODES } from './web/messages.ts';
 
-const REFUSED = 'MessageChannel MessagePort BroadcastChannel CompressionStream DecompressionStream';
+/** The globals that Node takes from each of its modules, when a program first uses them. */
+const FROM_MODULES: Readonly<Record<string, string>> = {
+  buffer: 'atob btoa Blob File',
+  'internal/abort_controller': 'AbortController AbortSignal',
+  'internal/crypto/webcrypto': 'crypto Crypto CryptoKey SubtleCrypto',
+  'internal/encoding': 'TextEncoder TextDecoder',
+  'internal/event_target': 'Event EventTarget CustomEvent',
+  'internal/url': 'URL URLSearchParams URLPattern',
+  'internal/worker/io': 'MessageChannel MessagePort BroadcastChannel',
+  'internal/worker/js_transferable': 'structuredClone',
+  perf_hooks: `performance Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
+    PerformanceObserverEntryList PerformanceResourceTiming`,
+  'stream/web': `ReadableStream ReadableStreamDefaultReader ReadableStreamBYOBReader ReadableStreamBYOBRequest
+    ReadableByteStreamController ReadableStreamDefaultController WritableStream WritableStreamDefaultController
+    WritableStreamDefaultWriter TransformStream TransformStreamDefaultController ByteLengthQueuingStrategy CountQueuingStrategy
+    TextEncoderStream TextDecoderStream CompressionStream DecompressionStream`,
+  [UNDICI]: 'Headers Request Response FormData MessageEvent CloseEvent',
+};
 
-/** Globals to which nothing but their name leads. */
-const RARE =
-  'Intl WebAssembly Temporal Atomics SharedArrayBuffer Float16Array DisposableStack AsyncDisposableStack EvalError CustomEvent WeakRef FinalizationRegistry crypto navigator performance';
+/** Globals of the language to which nothing but their name leads. */
+const RARE = `Intl WebAssembly Temporal Atomics SharedArrayBuffer Float16Array DisposableStack AsyncDisposableStack EvalError
+  WeakRef FinalizationRegistry`;
 
-export function guarded(action: () => void): void {
-  try {
-    action();
-  } catch (error) {
-    onUncaught(error);
+/** When the collector runs differs from run to run, so for programs it never does. */
+class StrongRef {
+  readonly #target: unknown;
+
+  constructor(target: unknown) {
+    this.#target = target;
+  }
+
+  deref(): unknown {
+    return this.#target;
   }
 }
 
-/** Makes a bare realm look like Node, and takes from it what would read the real clock or wait for a real thread. */
-export function installGlobals(outside: typeof globalThis): void {
-  Object.assign(globalThis, timers, webStreams, {
-    ...{ AbortController, AbortSignal, CustomEvent, DOMException, Event, EventTarget, MessageEvent },
-    ...{ fetch, Headers, Request, Response, Buffer, console, performance, Blob, File, CryptoKey },
-    WeakRef: StrongRef,
-    FinalizationRegistry: IdleRegistry,
-    FormData: refusing('FormData', TAKE_NODES),
-    WebSocket: refusing('the global WebSocket', TAKE_NODES),
-    navigator: { userAgent: 'Node.js/22', platform: 'linux', language: 'en-US', hardwareConcurrency: 1 },
-    PerformanceObserver: idleMeters.PerformanceObserver,
-    global: globalThis,
-    process: undefined,
-    crypto: webcrypto,
-    Date: virtualDate(),
-    queueMicrotask: (action: () => void) => queueMicrotask(() => guarded(action)),
-    structuredClone: (value: unknown, options?: object) => adopt(outside.structuredClone(value, options)),
-  });
-  for (const name of REFUSED.split(' ')) Reflect.set(globalThis, name, refusing(name));
-  Math.random = random;
-  Object.assign(Error, { prepareStackTrace: formatStack, stackTraceLimit: 30 });
-  Object.assign(Atomics, { wait: refusing('Atomics.wait'), waitAsync: refusing('Atomics.waitAsync') });
-  const temporal = Reflect.get(globalThis, 'Temporal');
-  if (temporal !== undefined) Object.defineProperty(temporal, 'Now', { get: () => refuse('Temporal.Now') });
-  compileAtOnce();
-  recogniseErrors(outside);
-  watchPromises();
-  watchDefinitions();
-  keepWhenUsed(Object.keys(webStreams));
-  keepWhenUsed(['Blob', 'File']);
-  for (const name of RARE.split(' ')) keepWhenUsed([name]);
-  // undici defines these for good, after which the realm could serve no other life.
-  for (const name of ['globalDispatcher.1', 'globalDispatcher.2', 'globalOrigin.1'])
-    Object.defineProperty(globalThis, Symbol.for(`undici.${name}`), { value: undefined, writable: true });
+class IdleRegistry {
+  register(): void {}
+
+  unregister(): boolean {
+    return true;
+  }
 }
 
 function compileAtOnce(): void {
-  const assembly = Reflect.get(globalThis, 'WebAssembly');
+  const assembly: Internal = Reflect.get(globalThis, 'WebAssembly');
   assembly.compile = async (bytes: unknown) => new assembly.Module(bytes);
   assembly.instantiate = async (source: unknown, imports: unknown) => {
     if (source instanceof assembly.Module) return new assembly.Instance(source, imports);
     const module = new assembly.Module(source);
     return { module, instance: new assembly.Instance(module, imports) };
   };
+  assembly.compileStreaming = async (source: Internal) => assembly.compile(await (await source).arrayBuffer());
+  assembly.instantiateStreaming = async (source: Internal, imports: unknown) =>
+    assembly.instantiate(await (await source).arrayBuffer(), imports);
+}
+
+/** Takes from the language what would read the real clock or wait for a real thread. Node's library is loaded afterwards. */
+export function tameLanguage(): void {
+  Object.assign(globalThis, { WeakRef: StrongRef, FinalizationRegistry: IdleRegistry, Date: virtualDate() });
+  Math.random = random;
+  Object.assign(Atomics, { wait: refusing('Atomics.wait'), waitAsync: refusing('Atomics.waitAsync') });
+  const temporal = Reflect.get(globalThis, 'Temporal');
+  if (temporal !== undefined) Object.defineProperty(temporal, 'Now', { get: () => refuse('Temporal.Now') });
+  compileAtOnce();
+  installStacks();
+  watchDefinitions();
+}
+
+function define(name: string, value: unknown, enumerable = false): void {
+  Object.defineProperty(globalThis, name, { value, enumerable, writable: true, configurable: true });
+}
+
+function globalConsole(): object {
+  const console = required('internal/console/global');
+  // Node's own accessors would hold on to the streams of the first life.
+  for (const name of ['stdout', 'stderr'])
+    Object.defineProperty(console, `_${name}`, { get: () => process[name], configurable: true });
+  return console;
+}
+
+function installFetch(): void {
+  const isPortable = outside.http === 'portable';
+  define('fetch', tracedFetch(isPortable ? fetch : (input, init) => undiciAtWork().fetch(input, init)), true);
+  if (isPortable) {
+    const refused = {
+      FormData: refusing('FormData', TAKE_NODES),
+      WebSocket: refusing('the global WebSocket', TAKE_NODES),
+    };
+    for (const [name, value] of Object.entries({ Headers, Request, Response, ...refused })) define(name, value);
+  } else {
+    const set = (value: unknown): void => define('WebSocket', value);
+    Object.defineProperty(globalThis, 'WebSocket', { get: () => undiciAtWork().WebSocket, set, configurable: true });
+  }
+  reserveGlobals();
+}
+
+/** Makes a bare realm look like Node. */
+export function installGlobals(): void {
+  for (const name of 'setTimeout setInterval setImmediate clearTimeout clearInterval clearImmediate'.split(' '))
+    define(name, required('timers')[name], true);
+  define('queueMicrotask', required('internal/process/task_queues').queueMicrotask, true);
+  define('global', globalThis, true);
+  define('process', process);
+  define('Buffer', required('buffer').Buffer);
+  define('console', globalConsole());
+  Object.defineProperty(globalThis, Symbol.toStringTag, { value: 'global', configurable: true });
+  for (const [id, names] of Object.entries(FROM_MODULES)) {
+    for (const name of names.split(/\s+/))
+      if (name in outside.global) defineLazily(globalThis, name, () => required(id)[name]);
+  }
+  defineLazily(globalThis, 'DOMException', () => binding('messaging').DOMException);
+  const userAgent = `Node.js/${process.versions.node.split('.')[0]}`;
+  const navigator = { userAgent, platform: 'linux', language: 'en-US', languages: ['en-US'], hardwareConcurrency: 1 };
+  defineLazily(globalThis, 'navigator', () => navigator);
+  required('internal/url').installObjectURLMethods();
+  installFetch();
+  for (const name of RARE.split(/\s+/)) {
+    const value = Reflect.get(globalThis, name);
+    if (value !== undefined) defineLazily(globalThis, name, () => value);
+  }
 }

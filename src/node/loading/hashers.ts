@@ -33,8 +33,17 @@ function argon2({ password, salt, secret, data, hashLength, m, t, p, type, versi
       associatedData: data,
     });
   }
-  const optional = { ...(secret?.length && { key: secret }), ...(data?.length && { personalization: data }) };
-  return library('@noble/hashes/argon2.js')[kind](password, salt, { m, t, p, version, dkLen: hashLength, ...optional });
+  // The library does not recognise the buffers of another realm.
+  const own = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
+  const optional = { ...(secret?.length && { key: own(secret) }), ...(data?.length && { personalization: own(data) }) };
+  return library('@noble/hashes/argon2.js')[kind](own(password), own(salt), {
+    m,
+    t,
+    p,
+    version,
+    dkLen: hashLength,
+    ...optional,
+  });
 }
 
 /** The true hashes, so that those in a user's fixtures match. */

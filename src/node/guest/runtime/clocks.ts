@@ -1,48 +1,10 @@
-import { refuse, refusing } from './errors.ts';
+import { isLoading } from '../library/library.ts';
 import { life } from './life.ts';
 
-/** Time stands still within a turn. Whoever looks at a clock this often in one is waiting for it. */
-const READINGS_MAX = 5_000_000;
-
-function reading(value: number): number {
-  if (++life.readings > READINGS_MAX) refuse('waiting for the clock in a loop');
-  return value;
-}
-
-export const unixMs = (): number => reading(life.host.unixMs());
-export const monotonicUs = (): number => reading(life.host.monotonicUs());
-export const uptimeMs = (): number => (monotonicUs() - life.startedUs) / 1_000;
-
-export const performance = {
-  now: uptimeMs,
-  get timeOrigin() {
-    return life.startedUnixMs;
-  },
-  mark: (name: string) => ({ name, entryType: 'mark', startTime: uptimeMs(), duration: 0 }),
-  clearMarks() {},
-  markResourceTiming() {},
-  measure: refusing('performance.measure'),
-  eventLoopUtilization: () => ({ idle: uptimeMs(), active: 0, utilization: 0 }),
-};
-
-/** For libraries of metrics: code takes no time here, so the loop is never late and no collection is seen. */
-export const idleMeters = {
-  monitorEventLoopDelay: () => ({
-    ...{ count: 0, min: 0, max: 0, mean: 0, stddev: 0 },
-    enable: () => true,
-    disable: () => true,
-    reset() {},
-    percentile: () => 0,
-  }),
-  PerformanceObserver: function observer() {
-    return {
-      observe({ type, entryTypes = [type] }: { type?: string; entryTypes?: unknown[] }) {
-        if (entryTypes.some((each) => each !== 'gc')) refuse(`a PerformanceObserver of ${entryTypes}`);
-      },
-      disconnect() {},
-    };
-  },
-};
+/** Node's library is loaded once for all lives, so what it reads meanwhile must not count for one of them. */
+export const unixMs = (): number => (isLoading() ? 0 : life.host.unixMs());
+export const monotonicUs = (): number => (isLoading() ? 0 : life.host.monotonicUs());
+export const uptimeMs = (): number => (isLoading() ? 0 : (monotonicUs() - life.startedUs) / 1_000);
 
 const NativeDate = Date;
 

@@ -1,19 +1,24 @@
-import { AsyncResource } from 'node:async_hooks';
 import type { Closable, Syscalls } from '../../syscalls.ts';
+
+/** Something that a program has open, such as a socket. */
+export interface Opened {
+  /** Whether it keeps the program running. */
+  readonly isHolding: boolean;
+}
 
 /** Code under `guest` is bundled and runs inside a realm. Whatever it remembers of a program hangs from its life. */
 export class Life {
   readonly host: Syscalls;
   readonly startedUs: number;
   readonly startedUnixMs: number;
-  ticks: (() => void)[] = [];
-  /** Timers, sockets and requests that keep the program running. */
+  /** Sockets and requests that keep the program running. Timers are counted by Node's library. */
   holds = 0;
+  readonly handles = new Set<Opened>();
   isOver = false;
   folder: string;
-  /** Readings of a clock in this turn. */
-  readings = 0;
-  hasStorages = false;
+  umask = 0o022;
+  /** While a run is recorded: the program's line that led to the callback that is running. */
+  origin = '';
   /** What it holds of the real process, to be let go at its end. */
   readonly borrowed: Closable[] = [];
   readonly values = new Map<unknown, unknown>();
@@ -21,7 +26,7 @@ export class Life {
   constructor(host: Syscalls) {
     this.host = host;
     this.folder = host.folder;
-    this.startedUs = host.monotonicUs();
+    this.startedUs = host.loopUs();
     this.startedUnixMs = host.unixMs();
   }
 }
@@ -40,29 +45,10 @@ export function perLife<Value>(make: () => Value): () => Value {
   };
 }
 
+/** A value that is made when it is first needed, and then serves all lives of the realm. */
+export function perRealm<Value>(make: () => Value): () => Value {
+  let value: Value | undefined;
+  return () => (value ??= make());
+}
+
 export type Callback = (...args: unknown[]) => unknown;
-
-/** Lets a callback see the stores of `AsyncLocalStorage` that its caller saw. */
-export function carry<Action extends (...args: never[]) => unknown>(action: Action): Action {
-  return life.hasStorages ? (AsyncResource.bind(action as () => unknown) as Action) : action;
-}
-
-export function nextTick<Args extends unknown[]>(action: (...args: Args) => void, ...args: Args): void {
-  life.ticks.push(carry(args.length === 0 ? (action as () => void) : () => action(...args)));
-}
-
-/** Keeps the program running while it is both active and referenced. */
-export class Hold {
-  isActive = false;
-  hasRef = true;
-
-  setActive(isActive: boolean): void {
-    if (this.hasRef) life.holds += Number(isActive) - Number(this.isActive);
-    this.isActive = isActive;
-  }
-
-  setRef(hasRef: boolean): void {
-    if (this.isActive) life.holds += Number(hasRef) - Number(this.hasRef);
-    this.hasRef = hasRef;
-  }
-}

@@ -1,42 +1,117 @@
+import { outside } from '../outside.ts';
 import { life } from './life.ts';
 
-/** Enough to get through a framework to the line of its user. */
-const FRAMES = 60;
+/** The name of the script that this folder is bundled into. */
+export const GUEST = 'node:firedrill';
+/** V8 counts the frames of firedrill and of its caller too. With so many, those of `await` still fit in behind them. */
+export const FRAMES = 100;
+/** As many as Node shows. */
+const FRAMES_SHOWN = 10;
 
-/** Stacks name the program's own files, and nothing of firedrill or its caller: a program may send them somewhere. */
-export function formatStack(error: Error, frames: NodeJS.CallSite[]): string {
-  let text = Error.prototype.toString.call(error);
-  for (const frame of frames) {
-    const place = life?.host.locate(
-      frame.getFileName() ?? '',
-      frame.getLineNumber() ?? 0,
-      frame.getColumnNumber() ?? 0,
-    );
-    if (typeof place === 'string') text += `\n    at ${place}`;
+type Frame = NodeJS.CallSite;
+type Prepare = (error: Error, frames: Frame[]) => unknown;
+
+/** A program may send a stack somewhere, so a stack must not depend on who runs the simulation, or from which folder. */
+function ownFrames(frames: readonly Frame[]): Frame[] {
+  const own: Frame[] = [];
+  const showsAwaits = Error.stackTraceLimit >= FRAMES;
+  let isOutside = false;
+  for (let at = 0; at < frames.length; at++) {
+    const frame = frames[at]!;
+    const file = frame.getFileName() ?? '';
+    isOutside ||= file === 'node:vm' || (file === GUEST && frame.getFunctionName() === 'takeTurn');
+    if (frame.isAsync() ? !showsAwaits : isOutside) continue;
+    if (file === GUEST || file.startsWith(outside.root)) continue;
+    if (outside.http === 'node' || !file.startsWith('node:')) own.push(frame);
   }
+  return own;
+}
+
+function placeOf(frame: Frame): string | null {
+  return life?.host.locate(frame.getFileName() ?? '', frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0) ?? null;
+}
+
+function lineOf(frame: Frame): string {
+  const text = String(frame);
+  const place = placeOf(frame);
+  if (place === null) return text;
+  return text.replace(`${frame.getFileName()}:${frame.getLineNumber()}:${frame.getColumnNumber()}`, () => place);
+}
+
+/** Stands for the mark that Node's library puts on its errors, which is known once that is loaded. */
+export const nodeErrors = { mark: Symbol() };
+
+function formatStack(error: Error, frames: Frame[]): string {
+  const { name, code, message } = error as NodeJS.ErrnoException;
+  let text = nodeErrors.mark in error ? `${name} [${code}]: ${message}` : Error.prototype.toString.call(error);
+  const isOwnCode = (frame: Frame) => !/node_modules\/|^node:/.test(frame.getFileName() ?? 'node:');
+  // The first line of the user's own code names a crash, however deep a framework has buried it.
+  const firstOwn = frames.findIndex(isOwnCode);
+  const limit = Error.stackTraceLimit === FRAMES ? FRAMES_SHOWN : Infinity;
+  for (const [at, frame] of frames.entries()) if (at < limit || at === firstOwn) text += `\n    at ${lineOf(frame)}`;
   return text;
 }
 
-/** The innermost file and line of a stack; where that is a package's, also the user's line that led there. */
-export function siteIn(stack: unknown): string {
-  const places = [...String(stack).matchAll(/^ {4}at (?:.*\()?(.+):(\d+):(\d+)\)?$/gm)].flatMap(
-    ([whole, file = '', line, column]) => {
-      // Errors of the functions that the realm borrows have their stack from outside.
-      const mapped = life.host.locate(file, Number(line), Number(column));
-      if (mapped !== null) return mapped.replace(/:\d+$/, '');
-      return /^(\/|\w+:)/.test(file) || whole.endsWith(')') ? [] : `${file}:${line}`;
+const usual: Prepare = (error, frames) => formatStack(error, ownFrames(frames));
+const wrappers = new WeakSet<object>([usual]);
+let prepare = usual;
+
+/** Whatever function a program installs as `Error.prepareStackTrace` sees only the program's own frames. */
+export function installStacks(): void {
+  Error.stackTraceLimit = FRAMES;
+  Object.defineProperty(Error, 'prepareStackTrace', {
+    configurable: true,
+    get: () => prepare,
+    set(given: Prepare) {
+      if (typeof given !== 'function') prepare = usual;
+      else if (wrappers.has(given)) prepare = given;
+      else wrappers.add((prepare = (error, frames) => given(error, ownFrames(frames))));
     },
-  );
-  const own = places.find((place) => !place.startsWith('node_modules/'));
+  });
+}
+
+export function resetStacks(): void {
+  prepare = usual;
+}
+
+/** The frames of the program and of Node's library that are on the stack now. */
+export function framesHere(): Frame[] {
+  const [before, limit] = [prepare, Error.stackTraceLimit];
+  prepare = (_, frames) => ownFrames(frames);
+  Error.stackTraceLimit = FRAMES;
+  const { stack } = new Error();
+  prepare = before;
+  Error.stackTraceLimit = limit;
+  return Array.isArray(stack) ? stack : [];
+}
+
+/** The innermost file and line; where that is a package's, also the user's line that led there. */
+function siteAmong(places: readonly string[]): string {
+  const own = places.find((place) => !place.includes('node_modules/'));
   return own === undefined || own === places[0] ? (places[0] ?? '') : `${own} via ${places[0]}`;
 }
 
+export function siteIn(stack: unknown): string {
+  const lines = [...String(stack).matchAll(/^ {4}at (?:async )?(?:.*?\()?([^()]+):(\d+):(\d+)\)?$/gm)];
+  return siteAmong(
+    lines.flatMap(([, file = '', line, column]) => {
+      // A program that formats stacks by itself has the places of the generated code.
+      const mapped = life.host.locate(file, Number(line), Number(column));
+      if (mapped !== null) return mapped.replace(/:\d+$/, '');
+      return /^(\/|\w+:|<)/.test(file) ? [] : `${file}:${line}`;
+    }),
+  );
+}
+
+export function siteOf(frames: readonly Frame[]): string {
+  return siteAmong(frames.flatMap((frame) => placeOf(frame)?.replace(/:\d+$/, '') ?? []));
+}
+
+/** The program's line that is running, or else the one that led to this callback. */
 export function here(): string {
-  const { stackTraceLimit, prepareStackTrace } = Error;
-  Object.assign(Error, { stackTraceLimit: FRAMES, prepareStackTrace: formatStack });
-  const { stack } = new Error();
-  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-  return siteIn(stack);
+  const site = siteOf(framesHere());
+  const isInPackage = site === '' || /^\S*node_modules\//.test(site);
+  return isInPackage && life.origin !== '' ? life.origin : site;
 }
 
 /** {@link here}, if anybody will read it. */

@@ -1,4 +1,4 @@
-import { validateHeaderName, validateHeaderValue } from 'node:http';
+import { required } from '../library/library.ts';
 
 export type HeadersInit = Iterable<readonly string[]> | Readonly<Record<string, unknown>>;
 
@@ -12,8 +12,8 @@ export class Headers {
 
   append(name: string, value: unknown): void {
     const text = String(value).trim();
-    validateHeaderName(name);
-    validateHeaderValue(name, text);
+    required('http').validateHeaderName(name);
+    required('http').validateHeaderValue(name, text);
     const key = name.toLowerCase();
     if (this.#values.get(key)?.push(text) === undefined) this.#values.set(key, [text]);
   }

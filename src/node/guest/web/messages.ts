@@ -1,10 +1,12 @@
-import { ReadableStream } from 'web-streams-polyfill';
-import { bytesOf } from '../fs/contents.ts';
-import { refuse, TAKE_NODES } from '../runtime/errors.ts';
-import { AbortSignal } from './abort.ts';
-import { Blob } from './blob.ts';
+import { required } from '../library/library.ts';
+import { refuse } from '../runtime/errors.ts';
 import { Headers, type HeadersInit } from './headers.ts';
-import { consumers, toWeb } from './streams.ts';
+
+/** The remedy for what the portable `fetch` lacks. */
+export const TAKE_NODES = "leave http: 'portable' out of the definition, for Node's own fetch";
+
+/** This does not load the classes that it asks about. */
+const isA = (name: string, value: unknown): boolean => Object(value)[Symbol.toStringTag] === name;
 
 /** Web streams are dear, so a body becomes one only when somebody asks for that. */
 export type Content = Buffer | AsyncIterable<unknown> | null;
@@ -18,15 +20,17 @@ export class Body {
     this.#headers = new Headers(headers);
     if (body === null || body === undefined) this.#content = null;
     else if (body instanceof ArrayBuffer) this.#content = Buffer.from(body.slice(0));
-    else if (ArrayBuffer.isView(body)) this.#content = Buffer.from(bytesOf(body));
-    else if (body instanceof Blob) {
-      if (body.type !== '' && !this.#headers.has('content-type')) this.#headers.set('content-type', body.type);
-      this.#content = Buffer.from(Blob.bytesOf(body));
+    else if (ArrayBuffer.isView(body))
+      this.#content = Buffer.from(new Uint8Array(body.buffer, body.byteOffset, body.byteLength));
+    else if (isA('Blob', body) || isA('File', body)) {
+      const blob = body as Blob;
+      if (blob.type !== '' && !this.#headers.has('content-type')) this.#headers.set('content-type', blob.type);
+      this.#content = Buffer.from(Reflect.get(blob, required('internal/blob').kHandle).bytes);
     } else if (Symbol.asyncIterator in Object(body)) this.#content = body as AsyncIterable<unknown>;
     else {
       const type = body instanceof URLSearchParams ? 'application/x-www-form-urlencoded' : 'text/plain';
       if (!this.#headers.has('content-type')) this.#headers.set('content-type', `${type};charset=UTF-8`);
-      this.#content = bytesOf(String(body));
+      this.#content = Buffer.from(String(body));
     }
   }
 
@@ -50,14 +54,14 @@ export class Body {
 
   get body(): ReadableStream | null {
     const content = this.#content;
-    if (content === null || content instanceof ReadableStream) return content;
-    return (this.#content = toWeb(
+    if (content === null || isA('ReadableStream', content)) return content as ReadableStream | null;
+    return (this.#content = ReadableStream.from(
       Buffer.isBuffer(content) ? [new Uint8Array(content)].filter(({ length }) => length > 0) : content,
     ));
   }
 
   get bodyUsed(): boolean {
-    return this.#isUsed || (this.#content instanceof ReadableStream && Reflect.get(this.#content, '_disturbed'));
+    return this.#isUsed || (isA('ReadableStream', this.#content) && required('stream').isDisturbed(this.#content));
   }
 
   async text(): Promise<string> {
@@ -85,8 +89,8 @@ export class Body {
   }
 
   #read(): Buffer | Promise<Buffer> {
-    const content = Body.take(this) ?? bytesOf('');
-    return Buffer.isBuffer(content) ? content : consumers.buffer(content);
+    const content = Body.take(this) ?? Buffer.alloc(0);
+    return Buffer.isBuffer(content) ? content : required('stream/consumers').buffer(content);
   }
 }
 
@@ -118,7 +122,7 @@ export class Request extends Body {
     super(body, init.headers ?? base?.headers);
     this.url = base?.url ?? hrefOf(String(input));
     this.method = (init.method ?? base?.method ?? 'GET').toUpperCase();
-    this.signal = init.signal ?? base?.signal ?? new AbortSignal();
+    this.signal = init.signal ?? base?.signal ?? new AbortController().signal;
     this.redirect = init.redirect ?? base?.redirect ?? 'follow';
     if (body && /^(GET|HEAD)$/.test(this.method)) throw new TypeError('Request with GET/HEAD method cannot have body.');
   }
@@ -152,7 +156,7 @@ export class Response extends Body {
   }
 
   static json(value: unknown, init?: ResponseInit): Response {
-    const response = new Response(bytesOf(JSON.stringify(value)), init);
+    const response = new Response(Buffer.from(JSON.stringify(value)), init);
     if (!response.headers.has('content-type')) response.headers.set('content-type', 'application/json');
     return response;
   }

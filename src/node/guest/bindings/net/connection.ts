@@ -1,0 +1,200 @@
+import type { Address, StreamEnd, StreamEvents } from '../../../syscalls.ts';
+import { life } from '../../runtime/life.ts';
+import { loop, step } from '../../runtime/loop.ts';
+import { here, note } from '../../runtime/sites.ts';
+import { noteWrite } from '../../trace/streams.ts';
+import { errno } from '../constants.ts';
+import { complete, Resource } from '../resources.ts';
+import { EOF, Stream, WAITS } from './stream.ts';
+
+interface Write {
+  /** Null stands for the end of the writing side. */
+  bytes: Uint8Array | null;
+  readonly site: string;
+  readonly done: (status: number) => void;
+}
+
+/** libuv's stream on a socket of the simulated host. */
+export class Connection extends Stream {
+  /** False once TLS reports the bytes that it is given. */
+  isTraced = true;
+  protected end: StreamEnd | null = null;
+  #connecting: Resource | null = null;
+  /** What the host's send buffer has not taken yet. It is lost when the socket is destroyed. */
+  #writes: Write[] = [];
+  /** What arrived while the program did not read. */
+  #unread: (Uint8Array | number)[] = [];
+  #isReading = false;
+  #hasEnded = false;
+  #hasPeerEnded = false;
+  #failure = 0;
+  #idleUs = 0;
+
+  get writeQueueSize(): number {
+    return this.#writes.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
+  }
+
+  get isConnected(): boolean {
+    return this.end !== null && this.#connecting === null && this.#failure === 0;
+  }
+
+  send(bytes: Uint8Array, done: (status: number) => void): number {
+    if (this.end === null || this.isClosed) return errno('EBADF');
+    if (this.#failure !== 0 || this.#hasEnded) return errno('EPIPE');
+    const site = life.host.isRecording ? here() : '';
+    if (life.host.isRecording && this.isTraced) this.trace(bytes, site);
+    const count = this.#writes.length > 0 || this.#connecting !== null ? 0 : this.end.write(bytes, site);
+    if (count === bytes.length && this.#writes.length === 0) return 0;
+    this.#writes.push({ bytes: bytes.subarray(count), site, done });
+    return WAITS;
+  }
+
+  trace(bytes: Uint8Array, site: string): void {
+    // A real server's host reports the statement or command that it is sent.
+    if (bytes.length > 0 && this.end !== null && !life.host.isServer(this.end.remote)) noteWrite(this, bytes, site);
+  }
+
+  finish(done: (status: number) => void): number {
+    if (this.end === null || this.isClosed || this.#hasEnded) return errno('ENOTCONN');
+    this.#hasEnded = true;
+    this.#writes.push({ bytes: null, site: '', done });
+    if (this.#writes.length === 1) this.#flush();
+    return 0;
+  }
+
+  readStart(): number {
+    if (this.end === null) return errno('ENOTCONN');
+    if (!this.#isReading && this.#unread.length > 0) loop.finished.push(() => this.#catchUp());
+    this.#isReading = true;
+    this.setActive(!this.#hasPeerEnded);
+    return 0;
+  }
+
+  readStop(): number {
+    this.#isReading = false;
+    this.setActive(false);
+    return 0;
+  }
+
+  hasPendingRead(): boolean {
+    return this.#unread.length > 0;
+  }
+
+  setBlocking(): number {
+    return 0;
+  }
+
+  protected keepAlive(idleUs: number): void {
+    this.#idleUs = idleUs;
+    if (this.isConnected) this.end?.keepAlive(idleUs);
+  }
+
+  protected get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
+  protected dial(request: Resource, to: Address, localPort?: number): number {
+    if (this.end !== null) return errno(this.#connecting === null ? 'EISCONN' : 'EALREADY');
+    life.holds++;
+    this.#connecting = request;
+    this.end = life.host.connect(to, this.#events(), localPort);
+    return 0;
+  }
+
+  /** Takes a connection that a listener has accepted. */
+  attach(end: StreamEnd): StreamEvents {
+    this.end = end;
+    return this.#events();
+  }
+
+  protected override release(): void {
+    // As on Linux, to close a socket with unread bytes resets the connection.
+    if (this.#unread.some((each) => typeof each !== 'number')) this.end?.reset();
+    else this.end?.close();
+    this.#isReading = false;
+    const request = this.#connecting;
+    this.#connecting = null;
+    if (request !== null) loop.closing.push(() => this.#connected(request, errno('ECANCELED')));
+    for (const { done } of this.#writes.splice(0)) loop.closing.push(() => done(errno('ECANCELED')));
+  }
+
+  #events(): StreamEvents {
+    return {
+      onOpen: () => this.#opened(0),
+      onData: (bytes) => this.#arrived(bytes),
+      onEnd: () => this.#arrived(EOF),
+      onDrain: () => this.#flush(),
+      onError: (code) => this.#failed(code),
+    };
+  }
+
+  #connected(request: Resource, status: number): void {
+    complete(request, status, this, request, status === 0, status === 0);
+  }
+
+  #opened(status: number): void {
+    const request = this.#connecting;
+    this.#connecting = null;
+    if (status === 0 && this.#idleUs > 0) this.end?.keepAlive(this.#idleUs);
+    this.#flush();
+    if (request !== null) this.#connected(request, status);
+  }
+
+  #failed(code: string): void {
+    const { address = '', port, path } = this.end?.remote ?? {};
+    const call = this.#connecting !== null ? 'connect' : this.#writes.length > 0 ? 'write' : 'read';
+    const isHeard = call !== 'read' || (this.#isReading && !this.#hasPeerEnded);
+    if (isHeard) note(() => `${call} ${code} ${path ?? `${address}:${port}`}`, Resource.siteOf(this));
+    this.#failure = errno(code);
+    if (this.#connecting !== null) this.#opened(this.#failure);
+    else {
+      const isTold = this.#writes.length > 0 && code === 'EPIPE';
+      this.#flush();
+      if (!this.#hasPeerEnded && !isTold) this.#arrived(this.#failure);
+    }
+  }
+
+  #arrived(read: Uint8Array | number): void {
+    const rest = this.#isReading && this.#unread.length === 0 ? this.#deliver(read) : read;
+    if (rest === null || this.isClosed) return;
+    this.#unread.push(rest);
+    this.end?.setReading(false);
+    if (this.#isReading) loop.finished.push(() => this.#catchUp());
+  }
+
+  #deliver(read: Uint8Array | number): Uint8Array | null {
+    if (typeof read === 'number') {
+      this.#hasPeerEnded = true;
+      this.setActive(false);
+    }
+    return this.emitRead(read);
+  }
+
+  #catchUp(): void {
+    while (this.#isReading && this.#unread.length > 0 && !life.isOver) {
+      const read = this.#unread.shift() as Uint8Array | number;
+      step(() => {
+        const rest = this.#deliver(read);
+        if (rest !== null) this.#unread.unshift(rest);
+      });
+    }
+    if (this.#unread.length === 0 && !this.isClosed) this.end?.setReading(true);
+  }
+
+  #flush(): void {
+    const { end } = this;
+    if (end === null || this.#connecting !== null) return;
+    for (let next = this.#writes[0]; next !== undefined; next = this.#writes[0]) {
+      const { bytes, site, done } = next;
+      let status = this.#failure;
+      if (bytes === null && status !== 0) status = errno('ENOTCONN');
+      else if (bytes === null) end.end();
+      else if (status === 0) {
+        next.bytes = bytes.subarray(end.write(bytes, site));
+        if (next.bytes.length > 0) return;
+      }
+      this.#writes.shift();
+      loop.finished.push(() => done(status));
+    }
+  }
+}

@@ -1,0 +1,83 @@
+import type { Internal } from '../../outside.ts';
+import { process, required } from '../library/library.ts';
+import { life, perLife } from './life.ts';
+import { recordedSite, siteIn } from './sites.ts';
+
+/** A program's output, and the ways in which it ends. */
+
+/** What `process.exit` throws, so that no more of the program runs. */
+const ENDED = Object.freeze({ name: 'Error', message: 'the process has ended' });
+/** Node's exit code when a listener of `uncaughtException` itself throws. */
+const HANDLER_FAILED = 7;
+
+export const ending = perLife(() => ({
+  unfinishedLine: '',
+  exitCode: undefined as number | undefined,
+  capture: null as ((error: unknown) => void) | null,
+}));
+
+/** Standard output and standard error are one. */
+export function print(text: string): void {
+  const state = ending();
+  const lines = (state.unfinishedLine + text).split('\n');
+  state.unfinishedLine = lines.pop() as string;
+  for (const line of lines) life.host.print(line, recordedSite());
+}
+
+export function endWith(code: number): void {
+  if (ending().unfinishedLine !== '') print('\n');
+  life.host.exit(code);
+  life.isOver = true;
+}
+
+/** A `catch` or `finally` of the program may still run, but nothing that it does has an effect. */
+export function exitAtOnce(code: number): never {
+  endWith(code);
+  throw ENDED;
+}
+
+function isHandled(error: unknown, origin: string): boolean {
+  process.emit('uncaughtExceptionMonitor', error, origin);
+  const { capture } = ending();
+  if (capture === null) return process.emit('uncaughtException', error, origin);
+  capture(error);
+  return true;
+}
+
+function crash(error: Internal, exitCode: number): void {
+  if (life.isOver) return;
+  const { stack, code, cause } = Object(error);
+  const text =
+    error instanceof Error
+      ? `${error}${cause instanceof Error ? ` (${cause.message})` : ''}`
+      : required('util').inspect(error);
+  // Node reports the failure of a connection to several addresses as one error with a list.
+  life.host.crash(text, String(cause?.code ?? code ?? error?.errors?.[0]?.code ?? ''), siteIn(stack));
+  endWith(exitCode);
+}
+
+export function onUncaught(error: unknown, isFromPromise = false): void {
+  if (life.isOver) return;
+  try {
+    if (isHandled(error, isFromPromise ? 'unhandledRejection' : 'uncaughtException')) return;
+  } catch (second) {
+    crash(second, HANDLER_FAILED);
+    return;
+  }
+  try {
+    if (!process._exiting) {
+      process._exiting = true;
+      process.emit('exit', (process.exitCode = 1));
+    }
+  } catch {
+    // Node ignores what a listener of `exit` throws while it dies of another error.
+  }
+  crash(error, 1);
+}
+
+/** The default action of a signal is to end the program, but for a few that Linux or Node ignores. */
+export function onSignal(name: string): void {
+  const number: number = required('os').constants.signals[name] ?? 0;
+  if (name !== 'SIGKILL' && process.listenerCount(name) > 0) process.emit(name, name, number);
+  else if (!/^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH)$/.test(name)) endWith(128 + number);
+}
