@@ -9,8 +9,8 @@ const PROGRAMS = join(import.meta.dirname, '../fixtures/node/like-node');
 const NAMES = readdirSync(PROGRAMS);
 
 it.each([
-  ...NAMES.map((name) => [name, 'portable'] as const),
-  ...[...NAMES.filter((name) => name.startsWith('http')), '../undici.mjs'].map((name) => [name, 'node'] as const),
+  ...[...NAMES, '../undici.mjs'].map((name) => [name, 'node'] as const),
+  ...NAMES.filter((name) => name.startsWith('http')).map((name) => [name, 'portable'] as const),
 ])('%s prints what it prints in Node, with http: %s', async (name, http) => {
   const entry = join(PROGRAMS, name);
   const real = execFileSync(process.execPath, [entry], {
