@@ -126,6 +126,11 @@ describe("PostgreSQL's faults", () => {
     expect(await logsOf(asking(...Array(40).fill('connect')), { strikes })).not.toContain('ECONNRESET');
   });
 
+  it('postgres.read-only', async () => {
+    const steps = asking('500', 'connect', GET, ADD, 'LISTEN news', '1000', GET, 'connect', ADD);
+    expect(await logsOf(steps, strike('postgres.read-only', 300))).toEqual(['[[0]]', '25006', '25006', '57P01', '[]']);
+  });
+
   it('postgres.slow runs into statement_timeout', async () => {
     const more = { ...strike('postgres.slow', 300), faultMsMax: 100_000 };
     expect(await logsOf(asking('SET statement_timeout = 100', '500', GET, GET), more)).toEqual([

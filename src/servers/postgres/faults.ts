@@ -18,6 +18,7 @@ export const FAULT = {
   terminate: 'postgres.terminate',
   crash: 'postgres.crash',
   startingUp: 'postgres.starting-up',
+  readOnly: 'postgres.read-only',
   tooManyConnections: 'postgres.too-many-connections',
 } as const;
 
@@ -43,5 +44,6 @@ export const FAULTS: readonly ServerFault[] = [
   { kind: FAULT.terminate, words: 'all sessions are terminated, as by pg_terminate_backend', when: 'instant' },
   { kind: FAULT.crash, words: 'PostgreSQL crashes, and rejects logins while it recovers', when: 'lasting' },
   { kind: FAULT.startingUp, words: 'PostgreSQL is restarted, and rejects logins while it starts up', when: 'lasting' },
+  { kind: FAULT.readOnly, words: 'PostgreSQL is restarted as a read-only standby, as in a failover', when: 'lasting' },
   { kind: FAULT.tooManyConnections, words: 'max_connections is reached, so logins are rejected', when: 'lasting' },
 ];

@@ -90,13 +90,18 @@ export class PostgresProcess implements ServerProcess, Postmaster {
 
   inject(kind: string): boolean {
     if (kind === FAULT.terminate && this.open.size === 0) return false;
-    if (kind === FAULT.terminate || kind === FAULT.startingUp)
+    if (kind === FAULT.terminate || kind === FAULT.startingUp || kind === FAULT.readOnly)
       for (const session of this.open.values()) session.signal(SIGNAL.terminate);
     if (kind === FAULT.crash) {
       for (const session of this.open.values()) session.abandon();
       this.crash();
     }
     return true;
+  }
+
+  heal(kind: string): void {
+    if (kind !== FAULT.readOnly) return;
+    for (const session of this.open.values()) if (session.isOnStandby) session.signal(SIGNAL.terminate);
   }
 
   stop(cause: string): void {

@@ -4,6 +4,7 @@ import type { ServerHost } from '../server.ts';
 import type { Backend, Clock, Report } from './backend.ts';
 import { FAULT, POINT } from './faults.ts';
 import { Narrator } from './narrator.ts';
+import { asOnStandby, readOnlyStartup } from './standby.ts';
 import { classOf, type Statement, Statements, textOf } from './statements.ts';
 import { Framer, NO_BYTES, typeOf } from './wire.ts';
 
@@ -42,6 +43,7 @@ export class Session {
   /** The pid and the secret that a cancel request must repeat. */
   cancelKey = NO_BYTES;
   mayHoldAdvisoryLocks = false;
+  readonly isOnStandby: boolean;
   private readonly postmaster: Postmaster;
   private readonly host: ServerHost;
   private readonly backend: Backend;
@@ -67,7 +69,8 @@ export class Session {
     this.host = postmaster.host;
     this.end = end;
     this.backend = backend;
-    this.input = startup;
+    this.isOnStandby = this.host.inForce(FAULT.readOnly) !== undefined;
+    this.input = this.isOnStandby ? readOnlyStartup(startup) : startup;
     this.statements = new Statements(this.host.isRecording);
     this.narrator = new Narrator(postmaster, number, end, this.statements);
     this.wake();
@@ -169,7 +172,7 @@ export class Session {
     for (const { message, site, atUs } of this.inbox) {
       if (statement !== null && (statement.bind === null || !'SH'.includes(typeOf(message)))) break;
       statement = this.statements.sent(message, site, atUs) ?? statement;
-      messages.push(message);
+      messages.push(this.isOnStandby ? asOnStandby(message) : message);
     }
     this.inbox.splice(0, messages.length);
     this.input = messages.length === 1 ? messages[0]! : Buffer.concat(messages);
