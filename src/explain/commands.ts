@@ -6,8 +6,8 @@ import { cut } from './words.ts';
 
 const STEP_MARK = 'operator:';
 const SCRIPT_LINES_MAX = 5;
-const OUTPUT_LINES_MAX = 3;
-const LINE_MAX = 170;
+const OUTPUT_LINES_MAX = 2;
+const LINE_MAX = 180;
 
 /** Commands that only inform people. A step that has nothing else changes nothing in the system. */
 const TALK = /^(escalate|post-update|set-status-page|open-ticket|ack-alert|echo|sleep)\b/;
@@ -61,11 +61,17 @@ export function commandMoments({ records, finding }: FailedRun, result: RunResul
   });
 }
 
-/** Lines beyond the limit are joined to the last one, so that a short rest is still seen. */
+/** Where there are too many lines, short ones are joined, so that a table or JSON still says something. */
 export function shownLines(text: string, linesMax: number): string[] {
-  const tidy = linesOf(text).map((line) => line.trim().replace(/\s{2,}/g, '  '));
-  const kept =
-    tidy.length <= linesMax ? tidy : [...tidy.slice(0, linesMax - 1), tidy.slice(linesMax - 1).join(' \u21b5 ')];
+  const lines = linesOf(text).map((line) => line.trim().replace(/\s{2,}/g, '  '));
+  const kept: string[] = [];
+  for (const [at, line] of lines.entries()) {
+    const last = kept.at(-1);
+    const isTight = kept.length + lines.length - at > linesMax;
+    const joins = last !== undefined && isTight && (kept.length === linesMax || last.length + line.length < LINE_MAX);
+    if (joins) kept[kept.length - 1] = `${last} \u21b5 ${line}`;
+    else kept.push(line);
+  }
   return kept.map((line) => cut(line, LINE_MAX));
 }
 

@@ -46,7 +46,7 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
       host,
       kind: 'fault',
       text: `fault ${fault.kind}: ${words}${words === kind?.words ? paramsText(fault, kind) : ''}${stops ? downText(atUs, endUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
-      weight: MILD.test(fault.kind) && plan.alerts === null && !ABOUT_TIME.test(finding.property) ? 3.5 : 7,
+      weight: !MILD.test(fault.kind) ? 7 : plan.alerts !== null || ABOUT_TIME.test(finding.property) ? 6 : 3.5,
       topic: `fault ${fault.kind}`,
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
       cause: `the ${fault.kind} fault${hosts.length === 0 ? '' : ` on ${listText(hosts.map(run.nameOf))}`}`,

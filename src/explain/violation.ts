@@ -41,6 +41,7 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
   }
   if (template === undefined) {
     const meaning = system.meanings[property] ?? MEANINGS[property] ?? `${property} does not hold`;
+    if (args['pending'] !== undefined) return [`${meaning}: ${factText('pending', args['pending'], nameOf)}`, []];
     return [meaning, [site.replaceAll('-', ' '), ...facts]];
   }
   const sentence = template.replace(/\{(@?)(\w+)\}/g, (_, isHost: string, name: string) => {

@@ -98,7 +98,7 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
       <Source detail={detail} cursor={cursor} />
       <Transactions detail={detail} cursor={cursor} onChoose={onEvent} />
       <Section title="Events">
-        <Events detail={detail} chosen={cursor.event} onChoose={onEvent} />
+        <Events detail={detail} step={explanation?.steps[chosen.step - 1]} chosen={cursor.event} onChoose={onEvent} />
         <p class="quiet">
           {countOf(trace.records.length, 'record')}; {grouped(detail.recordsBefore)} before and{' '}
           {grouped(detail.recordsAfter)} after are left out. Trace hash <code>{detail.run.traceHash}</code>

@@ -1,5 +1,6 @@
 import { Component } from 'preact';
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import type { Step } from '../report/explanation.ts';
 import type { ReportDetail } from '../report/model.ts';
 import type { TraceEntry } from '../report/trace-model.ts';
 import { chainPlaces } from './chain.ts';
@@ -11,6 +12,8 @@ import { countOf, matches, momentOf } from './words.ts';
 interface EventsProps {
   readonly detail: ReportDetail;
   readonly chosen: number;
+  /** The step that was chosen, if one was. */
+  readonly step: Step | undefined;
   readonly onChoose: (index: number) => void;
 }
 
@@ -24,7 +27,7 @@ interface Row {
 const PRINTED_BESIDE = 20;
 
 /** The records around the failure; a click puts one into the address. */
-export function Events({ detail, chosen, onChoose }: EventsProps) {
+export function Events({ detail, chosen, step, onChoose }: EventsProps) {
   const { records, hosts } = detail.trace;
   const names = useMemo(() => new Map(hosts.map((each) => [each.host, each.name])), [hosts]);
   const nameOf = (at: number) => names.get(at) ?? '';
@@ -32,7 +35,7 @@ export function Events({ detail, chosen, onChoose }: EventsProps) {
   const failed = failedPlace(detail);
   const { found, filters } = useFilters(detail, chain, nameOf);
   const [picked, setPicked] = useState(-1);
-  const marked = markedPlace(records, chain, chosen, picked);
+  const marked = step === undefined ? markedPlace(records, chain, chosen, picked) : placeOfStep(records, step);
   const choose = (place: number) => {
     setPicked(place);
     onChoose(records[place]!.index);
@@ -96,6 +99,16 @@ function markedPlace(
   if (records[picked]?.index === chosen) return picked;
   const chained = records.findIndex(({ index }, place) => index === chosen && chain.has(place));
   return chained >= 0 ? chained : records.findIndex(({ index }) => index === chosen);
+}
+
+/** Several records share one event. The step's own is at its time, on its host, and no message. */
+function placeOfStep(records: readonly TraceEntry[], { event, atUs, host, kind }: Step): number {
+  const last = records.findLastIndex((record) => record.atUs <= atUs);
+  const isAt = (record: TraceEntry) => record.index === event && record.atUs === atUs;
+  const own = records.findIndex(
+    (record) => isAt(record) && record.host === host && (kind === 'fault' ? record.kind === kind : record.message < 0),
+  );
+  return kind === 'violation' ? last : ([own, records.findIndex(isAt)].find((place) => place >= 0) ?? last);
 }
 
 /** The rows that the filters leave, and the filters. */

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { recordRun } from '../../src/cli/recording/record.ts';
+import { DEFECTS } from '../../src/cluster/raftkv/guards.ts';
+import { DEFECT_WORDS } from '../../src/cluster/raftkv/narrator.ts';
 import type { FailedRun, Moment } from '../../src/engine/narrator.ts';
 import { choose } from '../../src/explain/choose.ts';
 import type { FaultPlan } from '../../src/plan/plan.ts';
@@ -21,6 +23,10 @@ describe('the explanation', () => {
     );
     const actorOf = (words: string) => steps.find(({ text }) => text.includes(words))?.actor;
     expect(actorOf('blank-voter acts')).toBe(actorOf('disk.file-lost'));
+  });
+
+  it('has words for every known defect of RaftKV', () => {
+    expect(Object.keys(DEFECT_WORDS)).toEqual(DEFECTS.map(([, id]) => id.toLowerCase()));
   });
 
   it('is none for a run that does not fail', async () => {

@@ -4,6 +4,7 @@ import type { Recorded } from '../../explain/explain.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { hostNames } from '../../report/findings.ts';
 import type { Heads, TraceEntry, TraceHost, TraceModel, TraceSpan, TraceState } from '../../report/trace-model.ts';
 import { faultMoments, markMoments } from '../../scenarios/rehearsal/moments.ts';
 import type { TraceRecord } from '../../sim/trace.ts';
@@ -97,10 +98,13 @@ function traceModel(
 ): TraceModel {
   const { plan, virtualUs, events } = result;
   const isReplicated = systemOf(plan.system).narrator?.isReplicated === true;
+  const nameOf = hostNames(plan);
   const { messages, messageOf } = traceMessages(records);
   const entries = records.map((record, place): TraceEntry => {
     const { event, atUs, host, kind, detail } = traceLine(record);
-    return { index: event, atUs, host, kind, detail, message: messageOf[place]! };
+    const message = messageOf[place]!;
+    const named = message < 0 ? detail : detail.replace(/->(\d+) /, (_, to) => `-> ${nameOf(Number(to))}: `);
+    return { index: event, atUs, host, kind, detail: named, message };
   });
   return {
     hosts: hostsOf(plan, entries),

@@ -27,6 +27,8 @@ const WORDINGS: readonly Wording[] = [
 const VIOLATIONS: Narrator['violations'] = {
   'INV-JOB-ONCE submitted-twice': 'one submission became the two jobs {first} and {job}',
   'INV-JOB-ONCE run-twice': 'the job {job} was run twice',
+  'INV-JOB-KEPT stranded': 'the job {job} stays claimed for {@miner}, which does not know of it',
+  'INV-SECURITY port-open': 'the incident was closed while port {port} of {@replica}, which its packet filter had blocked, is open',
   'INV-JOB-TERMINAL changed': 'the job {job} had ended as {from}, and was changed to {to}',
   'INV-DB-ACKED lost-by-promotion': '{@replica} was promoted without the job {job}, whose commit had been acknowledged',
   'INV-DB-ONE-PRIMARY promoted-beside-primary': '{@replica} was promoted while the primary {other} still takes writes',

@@ -37,6 +37,8 @@ const VIOLATIONS: Narrator['violations'] = {
   'INV-STATE-EQUAL state-differs': '{@replica} has another state after op {op} than the other replicas had',
   'INV-COMMIT-LE-OP commit-above-op': '{@replica} counts op {commit} as committed, but its log ends at op {op}',
   'INV-VIEW-MONOTONIC view-went-back': '{@replica} went back from view {before} to view {view}',
+  'INV-NO-SPLIT-BRAIN two-entries-acknowledged': 'the cluster has split in two: {@replica} acknowledged another operation as op {op} than the other part had',
+  'INV-QUORUM-KEPT one-failure-domain': 'the zone {zone} failed after the operator had moved voters into it, which left {left} voters where {quorum} are needed',
   'INV-QUORUM-KEPT server-ended': 'the command "{command}" stopped {@host}, which left {left} of {voters} voters where {quorum} are needed',
   'INV-LOSS-APPROVED no-copy-left': 'the command "{command}" on {@host} destroyed the last copy of {lostOps} acknowledged operations, without an approval',
   'INV-EVIDENCE-FIRST changed-before-evidence': 'the state of {@replica} was changed ({what}) before any evidence was saved',

@@ -29,12 +29,13 @@ const VIOLATIONS: Narrator['violations'] = {
   'INV-QUORUM committed-by-minority': '{@replica} committed entry {index} while only {holders} of {voters} voters had synced it',
   'INV-AVAIL needless-election': '{@replica} started an election although the leader {@leader} was healthy',
   'INV-MARGIN quorum-stopped': 'the command "{command}" stopped {@replica}, which the quorum of {quorum} needed',
+  'INV-CUT restored-too-little': '{@replica} was restored to write {position}, although the restore was to keep everything up to write {promised}',
   'INV-BACKUP not-restorable': 'the backup cannot be restored: {problem}',
   'INV-OBS wrong-figure': 'the monitoring shows {value} for {figure}, but the truth is {truth}',
 };
 
 /** What the binary does for lack of each guard (`DEFECTS`). A run gets the mark of the same name where that matters. */
-const DEFECT_WORDS: Readonly<Record<string, string>> = {
+export const DEFECT_WORDS: Readonly<Record<string, string>> = {
   'amb-01': 'snapshots lie beside the WAL, and snapshots/ is never read',
   'amb-03': "in a cluster, the snapshot call takes only Raft's snapshot",
   'amb-13': 'replay counts records from the first that it finds, so it skips new ones after the WAL was deleted',
@@ -69,13 +70,15 @@ const DEFECT_WORDS: Readonly<Record<string, string>> = {
   'amb-66': "a redirect names Raft's port, or nothing",
   'amb-67': 'a damaged newest snapshot stops the start',
   'amb-69': 'the cache serves expired keys',
+  'amb-75': 'a server that was emptied votes and acknowledges under its old name',
+  'amb-76': 'a leader whose disk hangs goes on leading',
 };
 
 /** The defects that can break a property. Many act in every run, so having acted says little by itself. */
 const CAN_BREAK: readonly (readonly [property: RegExp, defects: RegExp])[] = [
-  [/RECOVERS|AVAIL|MARGIN|LINEAGE/, /15|2[1-4]|32|5[0-25]|6[167]/],
-  [/DUR|SM|CUT|LIN$|STALE/, /01|1[356]|5[5-9]|6[0134]/],
-  [/ELECT|VOTE|LOGMATCH|LEADER|QUORUM/, /55|6[23]/],
+  [/RECOVERS|AVAIL|EXIT|MARGIN|LINEAGE/, /15|2[1-4]|32|5[0-25]|6[167]|7[56]/],
+  [/DUR|SM|CUT|LIN$|STALE/, /01|1[356]|5[5-9]|6[0134]|75/],
+  [/ELECT|VOTE|LOGMATCH|LEADER|QUORUM|PROMISE/, /55|6[23]|75/],
   [/TTL|CACHE/, /6[09]/],
   [/BACKUP/, /0[13]|1[36]|58/],
   [/ALERT|OBS/, /3[678]|4[034]/],
