@@ -3,7 +3,7 @@
 //
 //   node scripts/blind-mutants.mjs --system raftkv|kimberlite --state FILE [options]
 //
-//   --state FILE     keeps the results; the same command goes on from it after an interruption
+//   --state FILE     keeps the results; the same command goes on from it after an interruption, or with more --plans
 //   --sample N       the seed that chooses the mutants and the plans (1)
 //   --count N        mutants (60)
 //   --plans N        plans that a mutant must survive (1000)
@@ -12,6 +12,7 @@
 //   --root DIR       the checkout to measure (this one)
 //   --shared DIR     samples only mutants that this other checkout has too, so that the two can be compared
 //   --strategy NAME  one generator in the place of the default
+//   --skip-harmless  spends no more plans on the mutants that blind-mutants/harmless.json lists
 //   --only TEXT      only the mutants of the sample whose description has this text; may be repeated
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
@@ -34,7 +35,12 @@ function readOptions() {
   const text = (byDefault) => ({ type: 'string', ...(byDefault && { default: byDefault }) });
   const numbers = { sample: text('1'), count: text('60'), plans: text('1000'), pool: text('8') };
   const files = { state: text(), without: text(), root: text(`${import.meta.dirname}/..`), shared: text() };
-  const others = { system: text(), strategy: text('portfolio'), only: { type: 'string', multiple: true } };
+  const others = {
+    system: text(),
+    strategy: text('portfolio'),
+    only: { type: 'string', multiple: true },
+    'skip-harmless': { type: 'boolean' },
+  };
   let values;
   try {
     ({ values } = parseArgs({ options: { ...numbers, ...files, ...others } }));
@@ -55,6 +61,7 @@ function readOptions() {
 
 const options = readOptions();
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));
+const harmless = readJson(`${import.meta.dirname}/blind-mutants/harmless.json`);
 const folderIn = (root) => `${root}/src/cluster/${FOLDERS[options.system]}`;
 const filesIn = (root) => readdirSync(folderIn(root)).filter((name) => name.endsWith('.ts') && !NO_PROTOCOL.test(name));
 const sourceOf = (root, file) => readFileSync(`${folderIn(root)}/${file}`, 'utf8');
@@ -89,8 +96,8 @@ function buildIn(mutants) {
 }
 
 function openState(mutants) {
-  const { state: file, system, sample, plans, pool, strategy, root } = options;
-  const asked = JSON.stringify({ system, sample, plans, pool, strategy, root, ids: mutants.map(({ id }) => id) });
+  const { state: file, system, sample, pool, strategy, root } = options;
+  const asked = JSON.stringify({ system, sample, pool, strategy, root, ids: mutants.map(({ id }) => id) });
   const key = createHash('sha256').update(asked).digest('hex');
   const rows = mutants.map(({ id, line }) => ({ id, line, plans: 0, differed: 0, killedBy: '', lessons: -1 }));
   const state = existsSync(file) ? readJson(file) : { key, rows, lessons: [], alarms: [], cpuSeconds: 0 };
@@ -102,6 +109,7 @@ function openState(mutants) {
 async function huntAll(hunt, state) {
   const { rows } = state;
   const spentBefore = state.cpuSeconds;
+  const isOpen = ({ id, killedBy }) => killedBy === '' && !(options['skip-harmless'] && id in harmless);
   const stages = [
     [10, 1],
     [100, Math.ceil(options.pool / 2)],
@@ -109,13 +117,13 @@ async function huntAll(hunt, state) {
   ];
   for (const [until, size] of stages) {
     const to = Math.min(until, options.plans);
-    const open = [...rows.keys()].filter((n) => rows[n].killedBy === '' && rows[n].plans < to);
-    open.sort((one, other) => rows[one].differed - rows[other].differed);
+    const open = [...rows.keys()].filter((n) => isOpen(rows[n]) && rows[n].plans < to);
+    open.sort((one, other) => rows[one].plans - rows[other].plans || rows[one].differed - rows[other].differed);
     for (let pools = Math.ceil(open.length / size); pools > 0; pools--) {
       const members = open.splice(0, Math.ceil(open.length / pools));
       const lessons = await hunt.pool(members, state.lessons[rows[members[0]].lessons] ?? [], to);
       const survivors = members.filter((n) => rows[n].killedBy === '');
-      if (to < options.plans && survivors.length > 0) state.lessons.push(lessons);
+      if (survivors.length > 0) state.lessons.push(lessons);
       for (const n of survivors) rows[n].lessons = state.lessons.length - 1;
       const { user, system } = process.cpuUsage();
       state.cpuSeconds = spentBefore + Math.round((user + system) / 1e6);
@@ -126,7 +134,6 @@ async function huntAll(hunt, state) {
 }
 
 function report({ rows, alarms, cpuSeconds }) {
-  const harmless = readJson(`${import.meta.dirname}/blind-mutants/harmless.json`);
   const classOf = ({ id, killedBy, differed }) => {
     if (killedBy !== '') return 'killed';
     if (id in harmless) return 'equivalent or harmless';

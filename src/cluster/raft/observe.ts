@@ -15,6 +15,7 @@ export interface Sent {
   readonly logTerm: number;
   readonly ok: boolean;
   readonly round: number;
+  readonly hint: number;
 }
 
 /** What a server lets the properties know. They never answer. */

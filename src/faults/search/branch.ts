@@ -1,8 +1,8 @@
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { EVERYBODY, type FaultScript, REACHER, SETTING_LABEL } from '../script.ts';
-import { anyDurationUs, anyTarget, tiedTo } from './mix.ts';
+import { EVERYBODY, type FaultScript, SETTING_LABEL } from '../script.ts';
+import { anyDurationUs, targetAtPoint, tiedTo } from './mix.ts';
 import type { Move } from './moves.ts';
 
 /** The `nth` time that a run reached a coverage point. */
@@ -28,7 +28,7 @@ export function branch<Script extends FaultScript<string>>(
   script.faults.push(...plan.faults);
   const servers = plan.cluster.replicaCount - (plan.cluster.spares ?? 0);
   const trigger: Trigger = { kind: 'on', mark, nth, host: -1, delayUs: draw.pick([0, script.soon()]) };
-  const target = draw.pick([REACHER, REACHER, REACHER, anyTarget(draw, servers), anyTarget(draw, servers), EVERYBODY]);
+  const target = draw.chance(1, 8) ? EVERYBODY : targetAtPoint(draw, servers);
   const first = draw.pick(moves)(script, { trigger, target, lastsUs: anyDurationUs(draw) });
   for (let more = draw.int(0, 2); more > 0; more--) draw.pick(moves)(script, tiedTo(script, first, servers, false));
   return { ...plan, faults: script.faults, faultPhaseUs: plan.faultPhaseUs + EXTRA_US };

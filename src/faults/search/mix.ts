@@ -27,6 +27,11 @@ export function anyTarget(draw: Stream, servers: number): Target {
   return which === 2 ? inLine(draw.int(0, servers - 1)) : { kind: 'hosts', hosts: [draw.int(0, servers - 1)] };
 }
 
+/** A change of state mostly concerns two: the server that has it, and the leader that it is dealing with. */
+export function targetAtPoint(draw: Stream, servers: number): Target {
+  return draw.pick([REACHER, REACHER, PRIMARY, PRIMARY, anyTarget(draw, servers)]);
+}
+
 /** Every order of magnitude is about as likely as the next, with more weight on the length of an election. */
 export function anyDurationUs(draw: Stream): Us {
   return draw.int(10 * MS, draw.pick([100 * MS, SECOND, LASTS_US_MAX, LASTS_US_MAX, LASTS_US_MAX]));
@@ -75,6 +80,6 @@ export function tiedTo(script: FaultScript<string>, label: string, servers: numb
     ? next(RARE_MARK, label, draw.pick([0, script.soon()]), nth)
     : following(label, script.soon());
   const isAll = !isOneHost && draw.chance(1, 8);
-  const target = isAll ? EVERYBODY : atChange && draw.chance(2, 3) ? REACHER : anyTarget(draw, servers);
+  const target = isAll ? EVERYBODY : atChange ? targetAtPoint(draw, servers) : anyTarget(draw, servers);
   return { trigger, target, lastsUs: anyDurationUs(draw) };
 }

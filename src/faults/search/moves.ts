@@ -1,7 +1,7 @@
 import type { FaultPlan, Target, Trigger } from '../../plan/plan.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { FaultScript } from '../script.ts';
+import { EVERYBODY, type FaultScript } from '../script.ts';
 import { drawParams, RECIPES } from '../swarm-recipes.ts';
 
 /** When and where a move takes place, and for how long if it is of a lasting kind. */
@@ -38,6 +38,10 @@ const restart: Move = (script, { trigger, target }) => {
 const isolate: Move = (script, { trigger, target, lastsUs }) =>
   script.cut(trigger, target, lastsUs, script.draw.pick(['both', 'both', 'in', 'out']));
 
+/** No request arrives for a while. Logs then rest at one place, while a busy log always hides its end behind something newer. */
+const lull: Move = (script, { trigger, lastsUs }) =>
+  script.add('net.partition', trigger, EVERYBODY, { shape: 'clients' }, lastsUs);
+
 const oldPackets: Move = (script, { trigger, target }) => script.oldPackets(trigger, target);
 
 const hold: Move = (script, { trigger, target, lastsUs }) =>
@@ -62,6 +66,7 @@ export const GENERAL_MOVES: readonly Move[] = weighted([
   [byRecipe(/^host\.down$/), 3],
   [hold, 4],
   [oldPackets, 1],
+  [lull, 1],
   [byRecipe(/^process\.pause$/), 2],
   [byRecipe(/^disk\.stall$/), 2],
   [byRecipe(/^disk\.(slow|full|fsync-error)$/), 2],

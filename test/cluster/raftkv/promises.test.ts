@@ -35,7 +35,9 @@ function stage() {
     judge.onCandidate(1, false, log);
   };
   const heartbeat = () => judge.onSend(1, 0, new RaftMessage(TAG.heartbeatReply, 2, 0, 0, true));
-  return { judge, sites, log, append, vote, canvass, heartbeat };
+  const chunk = (term: number, ok: boolean) =>
+    judge.onSend(1, 0, new RaftMessage(TAG.snapshotReply, term, 9, 0, ok).hinting(64));
+  return { chunk, judge, sites, log, append, vote, canvass, heartbeat };
 }
 
 const CASES: [what: string, site: string, play: (s: ReturnType<typeof stage>) => unknown][] = [
@@ -61,6 +63,8 @@ const CASES: [what: string, site: string, play: (s: ReturnType<typeof stage>) =>
     'snapshot-drops-entries',
     (s) => s.judge.onInstall(1, 2, { ...logOf(), base: { index: 2, term: 1 } }),
   ],
+  ['it repeats how much of a snapshot it has', '', (s) => [s.chunk(2, true), s.chunk(2, false)]],
+  ["it counts another leader's chunk", 'claimed-bytes-of-other-snapshot', (s) => [s.chunk(1, true), s.chunk(2, false)]],
   ['it votes for an equal log', '', (s) => s.vote(3)],
   ['it votes for a shorter log', 'voted-for-older-log', (s) => s.vote(2)],
   ['it runs after a PreVote', '', (s) => s.canvass(7, 7)],

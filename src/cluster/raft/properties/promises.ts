@@ -19,6 +19,8 @@ class Word {
   /** Its term when a leader last replaced entries. An acknowledgement of an earlier term is about entries that are gone. */
   replacedInTerm = 0;
   cuts: Cut[] = [];
+  /** How much of a snapshot it has accepted from the leader of a term. */
+  accepted = { term: 0, index: 0, bytes: 0 };
 }
 
 function termAt({ base, entries }: LogView, index: number): number | undefined {
@@ -47,7 +49,7 @@ export class Promises {
     this.words[host] = undefined;
   }
 
-  onSend(replica: number, to: number, { kind, term, index, logTerm, ok }: Sent): void {
+  onSend(replica: number, to: number, { kind, term, index, logTerm, ok, hint }: Sent): void {
     const word = this.wordOf(replica);
     // A PreVote names the term that its sender would take.
     if (term > word.term && kind !== 'pre-vote') {
@@ -55,6 +57,7 @@ export class Promises {
       if (term > word.syncedTerm) this.fail('term-told-before-sync', { replica, term });
     }
     if (kind === 'append-reply' && ok && term >= word.replacedInTerm) this.onAcknowledge(replica, word, index);
+    else if (kind === 'snapshot-reply') this.onChunk(replica, word, { term, index, bytes: hint }, ok);
     else if (kind === 'request-vote') this.candidacies.set(`${replica}/${term}`, { index, term: logTerm });
     else if (kind === 'vote-reply' && ok) {
       const [own, other] = [word.acknowledged, this.candidacies.get(`${to}/${term}`)];
@@ -126,6 +129,15 @@ export class Promises {
       this.fail('acknowledged-before-sync', { replica, index });
     }
     word.acknowledged = position;
+  }
+
+  /** It may claim only bytes that it has accepted from this leader: another one's snapshot of that index may differ. */
+  private onChunk(replica: number, word: Word, claimed: Word['accepted'], isAccepted: boolean): void {
+    const { term, index, bytes } = word.accepted;
+    if (isAccepted) word.accepted = claimed;
+    else if (claimed.bytes > (term === claimed.term && index === claimed.index ? bytes : 0)) {
+      this.fail('claimed-bytes-of-other-snapshot', { replica, ...claimed });
+    }
   }
 
   private wordOf(host: number): Word {

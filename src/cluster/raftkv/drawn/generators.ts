@@ -5,7 +5,7 @@ import { mix } from '../../../faults/search/mix.ts';
 import { death, GENERAL_MOVES, type Move, weighted } from '../../../faults/search/moves.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import { type Stream, stream } from '../../../sim/random.ts';
-import { SECOND } from '../../../sim/time.ts';
+import { MS, SECOND } from '../../../sim/time.ts';
 import { foundersOf } from '../settings.ts';
 import type { Episode } from './episodes.ts';
 import { drawPlan, planOf } from './plans.ts';
@@ -49,10 +49,20 @@ const mixed: Episode = (script, atUs) =>
     atUs: atUs + us,
   }));
 
+/** Every size near its minimum, so that each absence needs a snapshot and each transfer takes many messages. */
+const SMALLEST = {
+  appendEntriesMax: 1,
+  trailingLogs: 1,
+  raftSnapshotEntries: 4,
+  raftSnapshotIntervalUs: 150 * MS,
+  chunkBytes: 16,
+} as const;
+
 function mixPlan(seed: number): RunPlan {
   const draw = stream(seed, 'cluster');
   const script = new Script(stream(seed, 'faults'), draw.pick([2, 3, 3, 3, 3, 3, 4, 5]));
   script.isHasty = draw.chance(1, 4);
+  if (draw.chance(1, 2)) Object.assign(script.settings, SMALLEST);
   return planOf(seed, script, draw, [mixed]);
 }
 
