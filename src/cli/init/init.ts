@@ -8,12 +8,10 @@ import type { CommandOutput } from '../terminal/output.ts';
 import { makeFolder, writeWhole } from '../write-file.ts';
 import { type Answers, type Ask, answersOf, type InitOptions } from './answers.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
-import { Package } from './project.ts';
+import { worthKeeping } from './guesses.ts';
+import { isFile, Package } from './project.ts';
 import { unsupportedStores } from './stores.ts';
 import { CLIENT, CONFIG, ciFiles, clientText, commandOf, configText, example, POLICY, testFile } from './templates.ts';
-
-/** Requests that the written client keeps: a run should stay short. */
-const REQUESTS_MAX = 24;
 
 interface Report {
   readonly found: Readonly<Record<string, string>>;
@@ -44,8 +42,10 @@ export async function init(
   const blockers = notInstalled(answers);
   if (blockers.length === 0 && !options.json) out.stderr('running one seed without faults ...\n');
   const run = blockers.length === 0 ? await firstRun(config) : undefined;
-  const isOurs = written.includes(CLIENT) && written.includes(config);
-  const aboutClient = isOurs ? keepWorkingRequests(answers, run) : [];
+  // The client keeps all guesses until a run has tried them, which may be that of a later init. An edited one is left alone.
+  const wasTried = run !== undefined && run.statuses.size > 1 && isFile(CLIENT);
+  const isUntouched = wasTried && readFileSync(CLIENT, 'utf8') === clientText(answers.requests);
+  const aboutClient = isUntouched ? keepWorkingRequests(answers, run) : [];
   const report: Report = {
     found: foundOf(answers),
     written,
@@ -103,25 +103,16 @@ function notInstalled({ own, tooling }: Answers): string[] {
 const some = (names: readonly string[]): string =>
   `${names.slice(0, 8).join(', ')}${names.length > 8 ? ` and ${names.length - 8} more` : ''}`;
 
-/** Takes wrong guesses out of the client that was just written. Returns what is left for the user to do there. */
-function keepWorkingRequests({ requests, openapi }: Answers, run: FirstRun | undefined): string[] {
-  const statusesOf = ({ method, path }: Answers['requests'][number]) => run?.statuses.get(`${method} ${path}`) ?? [];
-  const best = (request: Answers['requests'][number]): number => Math.min(...statusesOf(request).filter(Boolean), 999);
-  const known = requests.filter((each) => openapi !== undefined || ![404, 405].includes(best(each)));
-  const ranked = new Set(
-    known.toSorted((left, right) => Number(best(left) >= 400) - Number(best(right) >= 400)).slice(0, REQUESTS_MAX),
-  );
-  const kept = known.filter((each) => ranked.has(each));
+/** Takes wrong guesses out of the client. Returns what is left for the user to do there. */
+function keepWorkingRequests({ requests, openapi }: Answers, run: FirstRun): string[] {
+  const kept = worthKeeping(requests, run.statuses, openapi === undefined);
   writeWhole(CLIENT, clientText(kept.length > 0 ? kept : [{ method: 'GET', path: '/' }]));
-  if (run === undefined || run.statuses.size <= 1) return [];
-  const failing = kept.filter((each) => best(each) >= 400 && best(each) < 999);
-  const lines = failing.map((each) => `${each.method} ${each.path} (${best(each)})`);
   if (kept.length === 0) return [`No route of the service was found. Write its requests into ${CLIENT}.`];
-  return failing.length === 0
-    ? []
-    : [
-        `${failing.length} of the ${kept.length} requests in ${CLIENT} never succeed, so they test little: ${some(lines)}. Give them a login or a body, or remove them.`,
-      ];
+  const failing = kept
+    .filter(({ status }) => status >= 400)
+    .map(({ method, path, status }) => `${method} ${path} (${status})`);
+  const what = `Of the ${kept.length} requests in ${CLIENT}, these never succeed and so test little`;
+  return failing.length === 0 ? [] : [`${what}: ${some(failing)}. Give them a login or a body, or remove them.`];
 }
 
 function otherGaps(answers: Answers, written: readonly string[], run: FirstRun | undefined): string[] {

@@ -10,6 +10,21 @@ export interface Request {
 const METHODS = ['post', 'get', 'put', 'patch', 'delete'];
 const DEPTH_MAX = 6;
 const GUESSES_MAX = 200;
+const BODIES_MAX = 6;
+/** The first run asks for it, to learn how the service answers a route that it does not have. */
+export const UNKNOWN_ROUTE = '/no-such-route';
+const ACCOUNT_FIELDS = [
+  ['email', 'password'],
+  ['name', 'email', 'password'],
+  ['username', 'email', 'password'],
+];
+const FIELD_VALUES: readonly (readonly [RegExp, unknown])[] = [
+  [/mail/i, 'user@example.com'],
+  [/password/i, 'Example-password-1'],
+  [/url|link/i, 'https://example.com/'],
+  [/(^id|Id|_id|price|amount|count|quantity|age)$/, 1],
+  [/./, 'example'],
+];
 const FORMATS: Readonly<Record<string, string>> = {
   email: 'user@example.com',
   uuid: '00000000-0000-4000-8000-000000000001',
@@ -121,8 +136,36 @@ export function guessedRequests(own: Package): Request[] {
       ),
     );
   });
-  return [...new Set([...guesses, 'GET /health', 'GET /'])].slice(-GUESSES_MAX).map((each) => {
-    const [method = '', path = ''] = each.split(' ');
-    return { method, path, ...(method === 'POST' && { body: {} }) };
+  const routes = [...new Set([...guesses, 'GET /health', 'GET /'])].slice(-GUESSES_MAX);
+  // A login can succeed only after a registration.
+  const isLogin = (route: string): number => Number(/log-?in|sign-?in/.test(route));
+  return [
+    ...routes.sort((left, right) => isLogin(left) - isLogin(right)),
+    `GET ${UNKNOWN_ROUTE}`,
+    `POST ${UNKNOWN_ROUTE}`,
+  ].flatMap((route): Request[] => {
+    const [method = '', path = ''] = route.split(' ');
+    if (method === 'GET') return [{ method, path }];
+    // The fragment tells the attempts apart in the client's output, and is not sent.
+    return bodiesFor(own, path).map((body, at) => ({ method, path: at === 0 ? path : `${path}#${at}`, body }));
   });
+}
+
+function bodiesFor(own: Package, path: string): object[] {
+  const name = /([a-z]{3,}?)s?$/.exec(path)?.[1] ?? '\0';
+  const read = [...own.sources()]
+    .filter(([file, text]) => file.toLowerCase().includes(name) || text.includes(`'${path}'`))
+    .flatMap(([, text]) => [...text.matchAll(/\{([\w\s,]+)\}\s*=\s*\w+\.body\b/g)])
+    .map(([, names]) => names!.match(/\w+/g) ?? []);
+  const usual = /register|sign-?(up|in)|log-?in|users?$/.test(path) ? ACCOUNT_FIELDS : [];
+  const lists = [...new Set([...read, ...usual, []].map(String))].slice(0, BODIES_MAX);
+  const textFor = (field: string): unknown => FIELD_VALUES.find(([pattern]) => pattern.test(field))![1];
+  return lists.map((list) =>
+    Object.fromEntries(
+      list
+        .split(',')
+        .filter(Boolean)
+        .map((field) => [field, textFor(field)]),
+    ),
+  );
 }
