@@ -6,6 +6,8 @@ import { pathToFileURL } from 'node:url';
 const EVENTS_MAX = 400_000;
 /** A pool is halved when so many of its runs have failed although none of its mutants fails that plan alone. */
 const UNEXPLAINED_MAX = 3;
+/** A mutant that stops the work fails no check, but a campaign with many such runs ends inconclusive. That counts as a kill. */
+const VACUOUS_MAX = 10;
 
 export async function campaignOf(root, id) {
   const load = (file) => import(pathToFileURL(`${root}/src/${file}.ts`).href);
@@ -42,7 +44,7 @@ export class Hunt {
         await this.campaign.runPlan(plan, { recording: false, untilEvent })
       ).result;
       const failure = verdict === 'failed' ? `${findings[0].property} @ ${findings[0].site}` : '';
-      return { verdict, reached, failure, isEndless: reason === 'out-of-budget' };
+      return { verdict, reached, failure, isEndless: reason === 'out-of-budget', isVacuous: reason === 'vacuous' };
     } catch (error) {
       // A campaign reports such a run as crashed, and ends with exit code 70.
       return { verdict: 'inconclusive', reached: [], failure: `crash: ${error.message.slice(0, 60)}` };
@@ -69,10 +71,10 @@ export class Hunt {
       for (const n of alive) this.rows[n].plans = index + 1;
       learned.push({ verdict: outcome.verdict, reached: outcome.reached });
       plans.report(index, outcome);
-      if (outcome.failure === '' && !outcome.isEndless) continue;
+      if (outcome.verdict === 'passed') continue;
       const origin = plans.isBranch(index) ? 'branch' : 'seed';
       const killed = await this.blame(plan, suspects, alive.length === 1 ? outcome : null, origin);
-      if (killed.length === 0) unexplained++;
+      if (killed.length === 0 && (outcome.failure !== '' || outcome.isEndless)) unexplained++;
       alive = alive.filter((n) => !killed.includes(n));
     }
     return learned;
@@ -84,9 +86,12 @@ export class Hunt {
     if (honest.failure !== '' || honest.isEndless) return [];
     const killed = [];
     for (const n of suspects) {
-      const { failure } = known ?? (await this.run(plan, [n]));
+      const alone = known ?? (await this.run(plan, [n]));
+      const row = this.rows[n];
+      if (alone.isVacuous && honest.verdict === 'passed') row.vacuous = (row.vacuous ?? 0) + 1;
+      const failure = alone.failure || (row.vacuous >= VACUOUS_MAX ? 'runs become vacuous' : '');
       if (failure === '') continue;
-      Object.assign(this.rows[n], { killedBy: failure, origin });
+      Object.assign(row, { killedBy: failure, origin });
       killed.push(n);
     }
     return killed;

@@ -4,6 +4,7 @@ import { branchingOf } from '../../src/campaign/branching.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { stream } from '../../src/sim/random.ts';
 import { systemOf } from '../../src/systems/registry.ts';
 import { scratch } from '../support/scratch.ts';
 import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
@@ -41,15 +42,13 @@ describe.each(['raftkv', 'kimberlite'])('branches of %s', (id) => {
 
 it('a branch runs as its stem did until its point', async () => {
   const system = systemOf('raftkv');
-  const branching = branchingOf('portfolio', { system }, 1)!;
-  const stem = branching.plan(0);
-  const { result, records } = await runPlan(stem, { recording: true });
-  for (let index = 0; index < 44; index++) branching.report(index, index === 0 ? result : { ...result, reached: [] });
-  const plan = branching.plan(44);
-  const again = (await runPlan(plan, { recording: true })).records;
-  const parts = again.findIndex(({ text }) => text.startsWith(`${addedTo(plan, stem)[0]!.label} `));
-  expect(parts).toBeGreaterThan(0);
-  expect(again.slice(0, parts - 2)).toEqual(records.slice(0, parts - 2));
+  const stem = system.draw(1, 3);
+  const plan = system.branch!(stem, { mark: 'ack', nth: 40 }, stream(1, 'test'))!;
+  const [before, after] = await Promise.all([stem, plan].map((each) => runPlan(each, { recording: true })));
+  const point = before!.records.findIndex(({ text, a }) => text === 'ack' && a === 40);
+  expect(point).toBeGreaterThan(0);
+  expect(after!.records.slice(0, point)).toEqual(before!.records.slice(0, point));
+  expect(after!.result.faultsFired).toContain(addedTo(plan, stem)[0]!.label);
 });
 
 it('a named generator does not branch', () => {
