@@ -36,7 +36,7 @@ export function worldMoments({ records, finding, nameOf }: FailedRun): Moment[] 
       moments.push({ place, host, kind: 'alert', text: `alert ${id} fires`, weight: isNamed ? 10 : alertWeight });
     } else if (isPhase(record)) {
       const said = text.slice(NOTE.phase.length).replace(/host (\d+)/g, (_, id) => nameOf(Number(id)));
-      const weight = !said.startsWith('ends all faults') || finding.property === 'INV-RECOVERS' ? 6 : 1;
+      const weight = !said.startsWith('ends all faults') || finding.site.startsWith('not-converged') ? 6 : 1;
       moments.push({ place, host, kind: 'check', text: said, weight });
     }
   }

@@ -34,9 +34,7 @@ export function waitMoments(run: FailedRun, lines: readonly ProgramLine[], sourc
     const details = [
       ...(code === undefined ? [] : [`${line} | ${code}`]),
       ...others.slice(0, 2).map(({ what, site }) => `also waits for ${what}  [${site}]`),
-      ...unanswered
-        .slice(0, 2)
-        .map(({ us, what }) => `last request without an answer, ${durationText(us)} before the end: ${what}`),
+      ...unanswered.slice(0, 2).map(({ us, what }) => `no answer for ${durationText(us)} to: ${what}`),
       ...(isBlamed ? kept.map((what) => `kept running by ${what}`) : []),
     ];
     const place = Math.max(
@@ -50,7 +48,7 @@ export function waitMoments(run: FailedRun, lines: readonly ProgramLine[], sourc
       {
         ...moment,
         atUs: Math.max(0, beganUs),
-        text: `begins to wait for ${wait.what}, which never settles`,
+        text: `begins to wait for ${wait.what}, and still waits at the end`,
         source: wait.site,
         cause,
       },

@@ -139,6 +139,11 @@ export class Kernel implements Process, Facilities {
     return Math.max(unit.restartUs, Math.min(RESTART_US_MAX, unit.restartUs * (1 << doublings)));
   }
 
+  /** Lets each program say what it is waiting for. */
+  noteWaits(): void {
+    for (const program of this.running.values()) program.noteWaits();
+  }
+
   /** Whether any program runs that has not been told to stop. */
   get isWorking(): boolean {
     return [...this.running.keys()].some((unit) => !this.replaced.has(unit));

@@ -97,6 +97,10 @@ export class Handle extends Resource implements Opened {
     return this.#isActive && this.#hasRef;
   }
 
+  get description(): Opened['description'] {
+    return { type: this.getProviderType(), site: Resource.siteOf(this), peer: this['peer'] ?? '' };
+  }
+
   get isClosed(): boolean {
     return this.#isClosed;
   }

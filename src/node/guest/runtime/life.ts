@@ -4,6 +4,8 @@ import type { Closable, Syscalls } from '../../syscalls.ts';
 export interface Opened {
   /** Whether it keeps the program running. */
   readonly isHolding: boolean;
+  /** For traces: Node's name for its kind, the line that made it, and the other end of a connection. */
+  readonly description: { readonly type: string; readonly site: string; readonly peer: string };
 }
 
 /** Code under `guest` is bundled and runs inside a realm. Whatever it remembers of a program hangs from its life. */

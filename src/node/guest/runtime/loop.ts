@@ -2,6 +2,7 @@ import type { Internal } from '../../outside.ts';
 import type { Closable } from '../../syscalls.ts';
 import { process, required } from '../library/library.ts';
 import { outside } from '../outside.ts';
+import { noteWaits } from '../trace/waits.ts';
 import { endWith, onUncaught } from './ending.ts';
 import { life, perLife, perRealm } from './life.ts';
 
@@ -131,7 +132,10 @@ export function endTurn(): void {
   if (!isAlive()) step(() => process.emit('beforeExit', process.exitCode ?? 0));
   if (life.isOver) return;
   if (!isAlive()) {
-    if (!loop.isLoaded) process.exitCode ??= UNSETTLED;
+    if (!loop.isLoaded) {
+      noteWaits(0);
+      process.exitCode ??= UNSETTLED;
+    }
     step(leave);
     if (!life.isOver) endWith(process.exitCode ?? 0);
   } else if (!loop.isCheckDue && (hasWork() || (immediateInfo[COUNT]! > 0 && !wasResting))) {

@@ -76,10 +76,19 @@ export function resetStacks(): void {
 
 /** The frames of the program and of Node's library that are on the stack now. */
 export function framesHere(): Frame[] {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = FRAMES;
+  const error = new Error();
+  Error.stackTraceLimit = limit;
+  return framesOf(error);
+}
+
+/** The same of a stack that was captured earlier and has not been read since. */
+export function framesOf(captured: { readonly stack?: unknown }): Frame[] {
   const [before, limit] = [prepare, Error.stackTraceLimit];
   prepare = (_, frames) => ownFrames(frames);
   Error.stackTraceLimit = FRAMES;
-  const { stack } = new Error();
+  const { stack } = captured;
   prepare = before;
   Error.stackTraceLimit = limit;
   return Array.isArray(stack) ? stack : [];

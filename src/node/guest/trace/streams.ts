@@ -1,6 +1,6 @@
 import { life, perLife } from '../runtime/life.ts';
 import { note } from '../runtime/sites.ts';
-import { glimpse, glimpseOfText, latin1 } from './glimpse.ts';
+import { glimpse, glimpseOfFrame, glimpseOfText, latin1 } from './glimpse.ts';
 
 /** The lines of a trace about sockets and HTTP. Nothing here runs unless the run is recorded. */
 
@@ -10,8 +10,19 @@ const HTTP_HEAD = /^(?:([A-Z-]+) (\S+) HTTP\/1\.[01]|HTTP\/1\.[01] (\d+).*)\r\n(
 
 /** What `fetch` has reported already, so that its bytes are not reported again. */
 const announced = perLife((): string[] => []);
-/** Connections whose bytes at the moment are the body of a message that has been reported. */
-const inBody = new WeakSet<object>();
+/** What the bytes of a connection are at the moment, once an HTTP head has said so. */
+const modes = new WeakMap<object, 'body' | 'chunks' | 'websocket'>();
+
+/** The first thing that a connection has sent since it last received anything. */
+export interface Unanswered {
+  readonly text: string;
+  readonly site: string;
+  readonly atUs: number;
+}
+
+/** Those of closed connections stay, because a request that was lost with its connection is never answered either. */
+export const unanswered = perLife(() => new Map<object, Unanswered>());
+const UNANSWERED_MAX = 100;
 
 export function noteFetch(request: string, body: string, site: string): void {
   announced().push(request);
@@ -25,20 +36,46 @@ export function forgetFetch(request: string): boolean {
   return at >= 0;
 }
 
-export function noteWrite(stream: object, bytes: Uint8Array, site: string): void {
+/** `isShown` is false for a real server, whose host reports what it is sent. */
+export function noteWrite(stream: object, bytes: Uint8Array, site: string, peer: string, isShown: boolean): void {
+  const [line, request] = isShown ? describeWrite(stream, bytes) : ['', glimpse(bytes)];
+  if (line !== '') life.host.note(line, site);
+  const all = unanswered();
+  if (request === '' || peer === '' || all.has(stream)) return;
+  all.set(stream, { text: `${request}, sent to ${peer}`, site, atUs: life.host.loopUs() });
+  if (all.size > UNANSWERED_MAX) all.delete(all.keys().next().value as object);
+}
+
+export function noteRead(stream: object): void {
+  unanswered().delete(stream);
+}
+
+/** The line for the trace, and the request that the bytes begin. Either may be ''. */
+function describeWrite(stream: object, bytes: Uint8Array): [line: string, request: string] {
   const text = latin1(bytes.subarray(0, LOOKED_AT));
   const [head, method, path, status, headers = ''] = HTTP_HEAD.exec(text) ?? [];
+  const mode = modes.get(stream);
   if (head === undefined) {
-    if (!inBody.has(stream)) life.host.note(`sends ${glimpse(bytes)}`, site);
-    return;
+    if (mode === 'body') return [`writes ${glimpse(bytes)}`, ''];
+    if (mode === 'chunks')
+      return [text.startsWith('0\r\n') ? 'ends the body' : `writes ${glimpse(firstChunk(bytes))}`, ''];
+    const frame = mode === 'websocket' ? glimpseOfFrame(bytes) : null;
+    const what = frame === null ? glimpse(bytes) : `WebSocket ${frame}`;
+    return [`sends ${what}`, what];
   }
-  const isStreamed = /^(upgrade:|content-type: text\/event-stream)/im.test(headers) || method === 'CONNECT';
-  if (isStreamed) inBody.delete(stream);
-  else inBody.add(stream);
+  const isChunked = /^transfer-encoding/im.test(headers);
+  if (/^upgrade: websocket/im.test(headers)) modes.set(stream, 'websocket');
+  else if (/^upgrade:/im.test(headers) || method === 'CONNECT') modes.delete(stream);
+  else modes.set(stream, isChunked ? 'chunks' : 'body');
+  const rest = bytes.subarray(head.length);
+  const body = glimpse(isChunked ? firstChunk(rest) : rest);
+  if (status !== undefined) return [`answers ${status} ${body}`.trimEnd(), ''];
   const request = `${method} ${/^host: (.*)\r$/im.exec(headers)?.[1] ?? ''}${path}`;
-  if (status === undefined && forgetFetch(request)) return;
-  let body = bytes.subarray(head.length);
-  const [line, size = ''] = (/^transfer-encoding/im.test(headers) && /^(\w+)\r\n/.exec(text.slice(head.length))) || [];
-  if (line !== undefined) body = body.subarray(line.length, line.length + Number.parseInt(size, 16));
-  life.host.note(`${status === undefined ? request : `answers ${status}`} ${glimpse(body)}`.trimEnd(), site);
+  const whole = `${request} ${body}`.trimEnd();
+  return [forgetFetch(request) ? '' : whole, whole];
+}
+
+function firstChunk(bytes: Uint8Array): Uint8Array {
+  const [line, size = ''] = /^(?:\r\n)?(\w+)\r\n/.exec(latin1(bytes.subarray(0, 16))) ?? [];
+  return line === undefined ? bytes : bytes.subarray(line.length, line.length + Number.parseInt(size, 16));
 }

@@ -2,7 +2,7 @@ import type { Address, StreamEnd, StreamEvents } from '../../../syscalls.ts';
 import { life } from '../../runtime/life.ts';
 import { loop, step } from '../../runtime/loop.ts';
 import { here, note } from '../../runtime/sites.ts';
-import { noteWrite } from '../../trace/streams.ts';
+import { noteRead, noteWrite } from '../../trace/streams.ts';
 import { errno } from '../constants.ts';
 import { complete, Resource } from '../resources.ts';
 import { EOF, Stream, WAITS } from './stream.ts';
@@ -24,6 +24,7 @@ export class Connection extends Stream {
   #writes: Write[] = [];
   /** What arrived while the program did not read. */
   #unread: (Uint8Array | number)[] = [];
+  #hasDialed = false;
   #isReading = false;
   #hasEnded = false;
   #hasPeerEnded = false;
@@ -50,8 +51,15 @@ export class Connection extends Stream {
   }
 
   trace(bytes: Uint8Array, site: string): void {
-    // A real server's host reports the statement or command that it is sent.
-    if (bytes.length > 0 && this.end !== null && !life.host.isServer(this.end.remote)) noteWrite(this, bytes, site);
+    if (bytes.length === 0 || this.end === null) return;
+    // Only the end that has opened a connection is taken to wait for answers.
+    noteWrite(this, bytes, site, this.#hasDialed ? this.peer : '', !life.host.isServer(this.end.remote));
+  }
+
+  /** For traces. The port of a client says nothing. */
+  get peer(): string {
+    const { address = '', port, path } = this.end?.remote ?? {};
+    return path ?? (this.#hasDialed ? `${address}:${port}` : address);
   }
 
   finish(done: (status: number) => void): number {
@@ -97,6 +105,7 @@ export class Connection extends Stream {
     if (this.end !== null) return errno(this.#connecting === null ? 'EISCONN' : 'EALREADY');
     life.holds++;
     this.#connecting = request;
+    this.#hasDialed = true;
     this.end = life.host.connect(to, this.#events(), localPort);
     return 0;
   }
@@ -108,6 +117,7 @@ export class Connection extends Stream {
   }
 
   protected override release(): void {
+    if (this.isConnected && !this.#hasPeerEnded) note(() => `closes its connection to ${this.peer}`);
     // As on Linux, to close a socket with unread bytes resets the connection.
     if (this.#unread.some((each) => typeof each !== 'number')) this.end?.reset();
     else this.end?.close();
@@ -141,10 +151,12 @@ export class Connection extends Stream {
   }
 
   #failed(code: string): void {
-    const { address = '', port, path } = this.end?.remote ?? {};
-    const call = this.#connecting !== null ? 'connect' : this.#writes.length > 0 ? 'write' : 'read';
-    const isHeard = call !== 'read' || (this.#isReading && !this.#hasPeerEnded);
-    if (isHeard) note(() => `${call} ${code} ${path ?? `${address}:${port}`}`, Resource.siteOf(this));
+    const isHeard = this.#writes.length > 0 || (this.#isReading && !this.#hasPeerEnded);
+    // Whether the error of a socket gets as far as the program's own code is up to its libraries, so only the fact is noted.
+    const lost = () =>
+      `loses its connection to ${this.peer}: ${code === 'ETIMEDOUT' ? 'no packet gets through' : 'the other end has reset it'}`;
+    if (this.#connecting !== null) note(() => `connect ${code} ${this.peer}`, Resource.siteOf(this));
+    else if (isHeard) note(lost, Resource.siteOf(this));
     this.#failure = errno(code);
     if (this.#connecting !== null) this.#opened(this.#failure);
     else {
@@ -163,6 +175,9 @@ export class Connection extends Stream {
   }
 
   #deliver(read: Uint8Array | number): Uint8Array | null {
+    if (life.host.isRecording && typeof read !== 'number') noteRead(this);
+    if (read === EOF && !this.#hasEnded)
+      note(() => `sees that ${this.peer} has closed the connection`, Resource.siteOf(this));
     if (typeof read === 'number') {
       this.#hasPeerEnded = true;
       this.setActive(false);

@@ -1,0 +1,127 @@
+import { outside } from '../outside.ts';
+import { life, perLife } from '../runtime/life.ts';
+import { framesOf, siteOf } from '../runtime/sites.ts';
+import { unanswered } from './streams.ts';
+
+/** What a program that hangs is waiting for. Nothing here runs unless the run is recorded. */
+
+interface Pending {
+  /** V8 captures the frames at once, and makes objects of them only when the stack is read. */
+  readonly stack?: unknown;
+  readonly beganUs: number;
+  /** It was made by `await` or `then`, so something waits here for another promise. */
+  readonly isDerived: boolean;
+}
+
+/** A program that leaks promises must not make its recording grow without end. The oldest are forgotten. */
+const PENDING_MAX = 20_000;
+const SHOWN = 3;
+
+const pending = perLife(() => new Map<object, Pending>());
+const capture = Error.captureStackTrace;
+
+const HOOKS = {
+  init(promise: object, parent: object | undefined): void {
+    if (life === undefined) return;
+    const all = pending();
+    const entry = { beganUs: life.host.loopUs(), isDerived: parent !== undefined };
+    capture(entry);
+    all.set(promise, entry);
+    if (all.size > PENDING_MAX) all.delete(all.keys().next().value as object);
+  },
+  settled(promise: object): void {
+    if (life !== undefined) pending().delete(promise);
+  },
+};
+
+let stopHooks: (() => void) | undefined;
+
+/** Hooks on promises are the real process's, so they are on only for a turn of the program. */
+export function watchWaits(isOn: boolean): void {
+  stopHooks?.();
+  stopHooks = isOn && life.host.isRecording ? outside.require('v8').promiseHooks.createHook(HOOKS) : undefined;
+}
+
+interface Wait {
+  /** The line of the program's own code, and the same with the line of the library that it called. */
+  readonly line: string;
+  readonly site: string;
+  readonly what: string;
+  readonly beganUs: number;
+  /** What says most comes first: a call into a library, then an `await`, then a promise that was merely made. */
+  readonly rank: 0 | 1 | 2;
+}
+
+const isOwn = (site: string): boolean => site !== '' && !site.includes('node_modules/');
+
+function waitOf(entry: Pending): Wait[] {
+  const frames = framesOf(entry).filter((frame) => !frame.isAsync());
+  const at = frames.findIndex((frame) => isOwn(siteOf([frame])));
+  if (at < 0) return [];
+  const { beganUs, isDerived } = entry;
+  const line = siteOf(frames.slice(at, at + 1));
+  const called = frames[at - 1];
+  const name = called?.getFunctionName() ?? called?.getMethodName() ?? 'Promise';
+  if (/^(Promise|then|catch|finally)$/.test(name))
+    return [{ line, site: line, what: 'a promise', beganUs, rank: isDerived ? 1 : 2 }];
+  const type = called?.getTypeName() ?? 'Object';
+  const owner = /^(Object|Function|Module)$/.test(type) || name.includes('.') ? '' : `${type}.`;
+  return [{ line, site: siteOf(frames.slice(at - 1)), what: `${owner}${name}()`, beganUs, rank: 0 }];
+}
+
+/** One wait for each line of the program, with the number of times that it is waited for there. The likeliest comes first. */
+function waitsByLine(): (Wait & { readonly count: number })[] {
+  const all = [...pending().values()].flatMap(waitOf).sort((one, other) => one.rank - other.rank);
+  const awaited = all.filter(({ rank }) => rank < 2);
+  const lines = [...Map.groupBy(awaited.length > 0 ? awaited : all, ({ line }) => line).values()].map((same) => {
+    const first = same[0] as Wait;
+    // One call makes several promises, all in the same turn.
+    return {
+      ...first,
+      count: new Set(same.filter(({ what }) => what === first.what).map(({ beganUs }) => beganUs)).size,
+    };
+  });
+  // Of calls, the oldest is the one that is stuck. Of `await`s, the newest is the innermost.
+  const age = (one: Wait, other: Wait): number => (one.beganUs - other.beganUs) * (one.rank === 0 ? 1 : -1);
+  return lines.sort((one, other) => one.rank - other.rank || age(one, other));
+}
+
+function describeHandles(): string[] {
+  const texts = [...life.handles].flatMap((handle) => {
+    if (!handle.isHolding) return [];
+    const { type, site: made, peer } = handle.description;
+    const what = peer ? `a connection to ${peer}` : (HANDLES.find(([pattern]) => pattern.test(type))?.[1] ?? type);
+    const site = made.split(' via ')[0]?.replace('node_modules/', '');
+    return [site === '' ? what : `${what} (${site})`];
+  });
+  return [...Map.groupBy(texts, (text) => text)].map(([text, { length }]) =>
+    length === 1 ? text : `${length} times ${text}`,
+  );
+}
+
+const HANDLES: readonly (readonly [type: RegExp, words: string])[] = [
+  [/TCP|PIPE/, 'a listening server'],
+  [/UDP/, 'a UDP socket'],
+  [/FSEVENT|STATWATCHER/, 'a file watcher'],
+  [/MESSAGEPORT/, 'a message port'],
+];
+
+/** Writes into the trace what the program waits for, what it has sent without an answer, and what keeps it running. */
+export function noteWaits(timerCount: number): void {
+  const { host } = life;
+  if (!host.isRecording) return;
+  const nowUs = host.loopUs();
+  const waits = waitsByLine();
+  for (const { site, what, beganUs, count } of waits.slice(0, SHOWN)) {
+    host.note(`has waited ${nowUs - beganUs} us for ${what}${count > 1 ? ` (${count} calls)` : ''}`, site);
+  }
+  const nearUs = waits[0]?.beganUs ?? nowUs;
+  const sent = [...unanswered().values()].sort(
+    (one, other) => Math.abs(one.atUs - nearUs) - Math.abs(other.atUs - nearUs),
+  );
+  for (const { text, site, atUs } of sent.slice(0, 1)) {
+    host.note(`has had no answer for ${nowUs - atUs} us to ${text}`, site);
+  }
+  const open = [...describeHandles(), ...(timerCount > 0 ? [`${timerCount} timer${timerCount === 1 ? '' : 's'}`] : [])];
+  host.note(`is kept running by ${open.length === 0 ? 'nothing: no socket or timer is left' : open.join(', ')}`, '');
+}
