@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, type OutsideRequest, replay, type SystemDefinition } from '../../src/library/node.ts';
 
 const fixture = (name: string) => new URL(`../fixtures/outside/${name}.ts`, import.meta.url);
-const CHARGES = 'http://api.bank.com/v1/charges';
+const CHARGES = 'https://api.bank.com/v1/charges';
 const system = (args: string[], more: Partial<SystemDefinition> = {}) =>
   defineSystem({
     services: { idle: fixture('handlers') },
@@ -51,6 +51,7 @@ describe('an outside API', () => {
       client: 'shop',
       response: { status: 201, body: '{"id":1}' },
     });
+    expect(story).not.toMatch(/firedrill|undefined/);
     expect(story).toContain('shop: POST /v1/charges order-1 -> 201, but the connection is reset');
   });
 
@@ -73,6 +74,12 @@ describe('an outside API', () => {
     expect((await replay(system(['http://api.bank.com/broken']), 1)).reason).toMatch(
       /bank.ts:6.*the stand-in has a bug/,
     );
+  });
+
+  it('says which line to add for a name that it does not know', async () => {
+    await expect(replay(system(['https://api.mail.com/send']), 1)).rejects.toMatchObject({
+      remedy: expect.stringContaining("outside: { 'api.mail.com': new URL('./mail.ts', import.meta.url) },"),
+    });
   });
 
   it.each([

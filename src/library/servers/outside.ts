@@ -14,7 +14,7 @@ import type { Suffering } from './draw.ts';
 
 /** The program that serves a handler, and where an outside host has it. It is TypeScript until firedrill is built. */
 const SERVE = new URL(`../../servers/outside/serve${extname(import.meta.url)}`, import.meta.url);
-const SERVE_PATH = `/firedrill/serve.m${extname(import.meta.url).slice(1)}`;
+const SERVE_PATH = `/node_modules/firedrill-outside.m${extname(import.meta.url).slice(1)}`;
 
 const isEntry = (value: unknown): boolean => typeof value === 'string' || value instanceof URL;
 const apiOf = (part: unknown) => (isEntry(part) ? { entry: part } : part) as OutsideApi;
@@ -34,6 +34,15 @@ const API = z.strictObject(
   },
 );
 const FORM = z.object({ outside: z.record(z.string(), z.preprocess(apiOf, API)) });
+
+/** The image of the user's file, but it starts in firedrill's server. Traces show neither the server's lines nor its loading. */
+function servingImage(image: Image, source: Buffer): Image {
+  const serverText = source.toString();
+  const text: Image['project']['text'] = (path) => (path === SERVE_PATH ? serverText : image.project.text(path));
+  const locate: Image['locate'] = (script, ...place) => (script === SERVE_PATH ? null : image.locate(script, ...place));
+  const project = Object.create(image.project, { text: { value: text } });
+  return Object.create(image, { path: { value: SERVE_PATH }, project: { value: project }, locate: { value: locate } });
+}
 
 /** The outside APIs of a system. Their hosts are numbered after all others, where no general fault is aimed. */
 export class OutsideHosts {
@@ -56,22 +65,21 @@ export class OutsideHosts {
 
   /** The programs of all hosts. An outside host runs firedrill's server, which imports the user's file. */
   served<Compiled extends { readonly image: Image }>(programs: readonly Compiled[][]): Compiled[][] {
+    const source = readFileSync(SERVE);
     return programs.map((own, host) => {
       const api = this.apis.get(this.hosts.find((each) => each.host === host)?.name ?? '');
       if (api === undefined) return own;
       const program = own[0]!;
       const { image } = program;
       const ports = [...new Set(api.ports)].filter((port) => port !== 80 && port !== 443);
-      const locate: typeof image.locate = (script, ...place) =>
-        script === SERVE_PATH ? null : image.locate(script, ...place);
       return [
         {
           ...program,
-          image: Object.assign(Object.create(image, { path: { value: SERVE_PATH } }), { locate }),
+          image: servingImage(image, source),
           args: [image.path, ...ports.map(String)],
           given: [
-            ['/firedrill', 'folder'],
-            [SERVE_PATH, readFileSync(SERVE)],
+            ['/node_modules', 'folder'],
+            [SERVE_PATH, source],
           ],
         },
       ];

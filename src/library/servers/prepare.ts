@@ -3,6 +3,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { faultKindOf, type Passage } from '../../servers/faults.ts';
 import type { Definition } from '../definition.ts';
 import type { Calm } from '../run/draw.ts';
+import { storyLines } from '../run/story.ts';
 import { isServerPart } from './definition.ts';
 import { type Suffering, serverFaultGenerator } from './draw.ts';
 import type { PlacedServer } from './run.ts';
@@ -47,13 +48,16 @@ export function withServers(
   const addFaults = serverFaultGenerator({ definition, hosts, ...first });
   const versions = servers.map(({ server }) => `${server.product}-${server.version}-${server.digest.slice(0, 8)}`);
   const caveats = new Set(servers.flatMap(({ server: { caveat } }) => (caveat === undefined ? [] : [`(${caveat})`])));
-  return {
+  const whole: System = {
     ...system,
     digest: [system.digest, ...versions].join('.'),
     subject: (profiles) => [system.subject(profiles), ...caveats].join(' '),
     faults: [...(system.faults ?? []), ...[...kinds.values()].map(faultKindOf)],
     draw: (seed) => addFaults(system.draw(seed)),
+    // The trace needs the words of these faults.
+    story: (plan, records) => storyLines(whole, plan, records),
   };
+  return whole;
 }
 
 function checkFaults({ faults = [], strikes = [] }: Definition<unknown>, hosts: readonly Suffering[]): void {

@@ -112,7 +112,5 @@ else {
   const options = { keepAliveTimeout: KEEP_ALIVE_MS };
   for (const port of [80, ...ports.map(Number)])
     http.createServer(options, (incoming, outgoing) => serve(handler, 'http', incoming, outgoing)).listen(port);
-  // A runtime without TLS has a function without parameters that refuses.
-  if (https.createServer.length > 0)
-    https.createServer(options, (incoming, outgoing) => serve(handler, 'https', incoming, outgoing)).listen(443);
+  https.createServer(options, (incoming, outgoing) => serve(handler, 'https', incoming, outgoing)).listen(443);
 }

@@ -100,7 +100,24 @@ function tracing(queue: Internal): Callback {
   };
 }
 
+/** So does an immediate. node-redis, for one, writes its commands in an immediate. */
+function traceImmediates({ immediateQueue }: Internal): void {
+  const { append } = immediateQueue;
+  immediateQueue.append = (immediate: Internal): void => {
+    append.call(immediateQueue, immediate);
+    if (!life.host.isRecording) return;
+    const [callback, origin] = [immediate._onImmediate, here()];
+    immediate._onImmediate = (...args: unknown[]): void => {
+      const before = life.origin;
+      life.origin = origin;
+      callback.apply(immediate, args);
+      life.origin = before;
+    };
+  };
+}
+
 function methods(): object {
+  traceImmediates(required('internal/timers'));
   const perThread = required('internal/process/per_thread');
   const { nextTick, runNextTicks } = required('internal/process/task_queues').setupTaskQueue();
   const { emitWarning } = required('internal/process/warning');

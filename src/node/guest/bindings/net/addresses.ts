@@ -25,8 +25,8 @@ export function destinationOf(given: string, port: number): Address {
   return isKnown ? { address, port } : beyond(`${address}:${port}`);
 }
 
-export function beyond(what: string): never {
-  return refuse(`the network beyond the system's hosts (${what})`);
+export function beyond(what: string, remedy?: string): never {
+  return refuse(`the network beyond the system's hosts (${what})`, remedy);
 }
 
 /** Fills the object that `getsockname` and `getpeername` are given. A socket of IPv6 shows IPv4 as mapped addresses. */

@@ -32,7 +32,14 @@ const isUnknown = (name: string): boolean => life.host.resolve(name.replace(/\.$
 
 function getaddrinfo(request: Resource, name: string, family: number, hints: number): number {
   // Only `net.connect` gives this hint by itself. A program that went on without its peer would prove nothing.
-  if (isUnknown(name) && hints & HINTS.AI_ADDRCONFIG) beyond(name);
+  if (isUnknown(name) && hints & HINTS.AI_ADDRCONFIG) {
+    try {
+      beyond(name, remedyFor(name.toLowerCase()));
+    } catch {
+      // The run is over. No answer comes, because a program that retries at once on an error would never let it end.
+      return 0;
+    }
+  }
   if (isUnknown(name)) unsupportedError(`a lookup of ${name}, which is no host of the system,`);
   lookUp(request, name, (answer) => {
     if (answer === 'EAI_AGAIN') complete(request, errno(answer), null);
@@ -128,4 +135,11 @@ export function dnsBinding(): object {
     GetNameInfoReqWrap: requestClass('GETNAMEINFOREQWRAP'),
     QueryReqWrap: requestClass('QUERYWRAP'),
   };
+}
+
+/** A name with a dot is most likely somebody else's API, and any other is a service that the definition lacks. */
+function remedyFor(name: string): string {
+  if (!name.includes('.')) return `add a service called ${name} to the definition, or correct the program's \`env\``;
+  const file = `./${name.split('.').at(-2)}.ts`;
+  return `if it is an HTTP API, add this line to the definition (docs/outside-apis.md): outside: { '${name}': new URL('${file}', import.meta.url) },`;
 }
