@@ -53,11 +53,6 @@ export class ProgramFaults implements Conditions {
     return -1;
   }
 
-  /** A stall that has found no reading of a clock by the end of the faults never happens. */
-  disarm(): void {
-    for (const { kernel } of this.installations) if (kernel !== undefined) kernel.clock.stall = null;
-  }
-
   reset(strike: Strike): Outcome {
     return this.onFirst(strike, 'no connection is open there', (kernel) => {
       const open = [...kernel.sockets.connections.values()].filter(
