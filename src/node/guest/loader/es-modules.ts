@@ -214,6 +214,7 @@ function hasAwait(root: ModuleRecord): boolean {
 function requireModule(file: SourceFile, compiled: Compiled): unknown {
   if (knownRecord(file.path) === undefined) registry().set(file.path, new SourceRecord(file.path, file, compiled));
   const record = knownRecord(file.path) as SourceRecord;
+  if (record.required !== undefined) return record.required;
   if (record.state === 'running')
     throw coded('ERR_REQUIRE_CYCLE_MODULE', `Cannot require() ES Module ${file.path} in a cycle.`);
   link(record);
@@ -226,8 +227,8 @@ function requireModule(file: SourceFile, compiled: Compiled): unknown {
   evaluate(record);
   const names = record.names();
   if (names.has('module.exports')) return record.cellOf('module.exports')!();
-  if (!names.has('default') || names.has('__esModule')) return record.namespace();
-  return (record.required ??= record.makeNamespace({ __esModule: () => true }));
+  const needsMarker = names.has('default') && !names.has('__esModule');
+  return (record.required = needsMarker ? record.makeNamespace({ __esModule: () => true }) : record.namespace());
 }
 
 /** Runs a rewritten file for `require`. */

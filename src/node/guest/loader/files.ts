@@ -17,6 +17,8 @@ export class SourceFile {
   readonly resolved = { require: new Map<string, string | Failure>(), import: new Map<string, string | Failure>() };
   /** The function is kept, and with it what V8 has learnt about its code. */
   latest: { readonly text: string; readonly compiled: Compiled | Failure } | null = null;
+  /** For an ES module: which of its `export *` offer a name. */
+  readonly starsByName = new Map<string, readonly number[]>();
   /** For JSON: the text that was last parsed, and from its second use on a function that makes its value. */
   json: { readonly text: string; make?: (() => unknown) | null } | null = null;
 

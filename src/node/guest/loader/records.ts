@@ -1,6 +1,7 @@
 import type { Binding, Compiled, Linkage } from '../../sources.ts';
 import { Module } from './commonjs.ts';
 import { compiledOf, fileAt, type Loose, resolve, type SourceFile, sources, textOf } from './files.ts';
+import { hasHooks } from './sync-hooks.ts';
 
 /** Reads the present value of an exported variable. */
 export type Cell = () => unknown;
@@ -117,18 +118,36 @@ export class SourceRecord extends ModuleRecord {
   cellOf(name: string, visited?: Set<unknown>): Cell | undefined {
     const own = this.linkage.exports.get(name);
     if (typeof own === 'number') return this.cells[own];
+    const stars = own === undefined && name !== 'default' ? this.starsOffering(name) : [];
+    // Most re-exports lead straight to a variable, and need no guard against circles.
+    const next =
+      own === undefined ? (stars.length === 1 ? this.requested[stars[0]!] : undefined) : this.requested[own.request];
+    const nextName = own === undefined ? name : own.name;
+    if (next instanceof SourceRecord && nextName !== null && typeof next.linkage.exports.get(nextName) === 'number') {
+      return next.exported(nextName);
+    }
     const key = `${this.id}\0${name}`;
     if (visited?.has(key)) return undefined;
     const passed = (visited ?? new Set()).add(key);
     if (own !== undefined) return this.cellFor(own, passed);
     let found: Cell | undefined;
-    for (const star of name === 'default' ? [] : this.linkage.stars) {
-      const other = this.requested[star]!;
-      const cell = other.names().has(name) ? other.cellOf(name, passed) : undefined;
+    for (const star of stars) {
+      const cell = this.requested[star]!.exported(name, passed);
       if (cell !== undefined && found !== undefined && cell !== found) return AMBIGUOUS;
       found ??= cell;
     }
     return found;
+  }
+
+  /** Packages have files that pass on hundreds of names, and their answers are the same in every life. */
+  private starsOffering(name: string): readonly number[] {
+    const remembered = this.file.isInstalled && !hasHooks() ? this.file.starsByName : undefined;
+    let stars = remembered?.get(name);
+    if (stars === undefined) {
+      stars = this.linkage.stars.filter((star) => this.requested[star]!.names().has(name));
+      remembered?.set(name, stars);
+    }
+    return stars;
   }
 
   cellFor({ request, name }: Binding, visited?: Set<unknown>): Cell | undefined {
