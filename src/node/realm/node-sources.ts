@@ -49,7 +49,7 @@ function scriptOf(id: string): Script | undefined {
   if (scripts.has(id)) return scripts.get(id);
   const text: string | undefined = (texts ??= internals().internalBinding('builtins').natives)[id];
   if (text === undefined) return undefined;
-  const own = id === UNDICI ? `${PARAMETERS}, WebAssembly` : PARAMETERS;
+  const own = id === UNDICI ? `${PARAMETERS}, WebAssembly, Error` : PARAMETERS;
   const parameters = id.startsWith('internal/per_context/') ? PER_CONTEXT : own;
   // A script that returns would run the context's promise jobs in the middle of a turn, so this one throws its result.
   const code = `'use strict';throw ({${parameters}}, $report) => function () {${bodyOf(id, text)}}.call(exports)`;

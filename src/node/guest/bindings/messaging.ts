@@ -1,10 +1,11 @@
 import type { Internal } from '../../outside.ts';
-import { binding, evaluate } from '../library/library.ts';
+import { binding, evaluate, primordials } from '../library/library.ts';
 import { outside } from '../outside.ts';
 import { adopt, adoptError } from '../runtime/adopt.ts';
 import { coded } from '../runtime/errors.ts';
 import { life, perLife, perRealm } from '../runtime/life.ts';
 import { loop, step } from '../runtime/loop.ts';
+import { ShallowError } from '../runtime/sites.ts';
 import { unsupported } from '../runtime/unsupported.ts';
 import { Handle, Resource } from './resources.ts';
 
@@ -13,7 +14,8 @@ import { Handle, Resource } from './resources.ts';
 const perContext = perRealm((): Internal => {
   const module = { exports: {} };
   const symbols = { privateSymbols: binding('util').privateSymbols, perIsolateSymbols: binding('symbols') };
-  for (const name of ['domexception', 'messageport']) evaluate(`internal/per_context/${name}`, module, symbols);
+  const given = { ...symbols, primordials: Object.create(primordials, { Error: { value: ShallowError } }) };
+  for (const name of ['domexception', 'messageport']) evaluate(`internal/per_context/${name}`, module, given);
   return module.exports;
 });
 

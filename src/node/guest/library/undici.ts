@@ -1,5 +1,6 @@
 import type { Internal } from '../../outside.ts';
 import { perLife } from '../runtime/life.ts';
+import { ShallowError } from '../runtime/sites.ts';
 import { evaluate, required } from './library.ts';
 
 /** undici is Node's `fetch`. It is loaded when a program first uses it, and then serves all lives of the realm. */
@@ -41,7 +42,7 @@ export function loadUndici(): object {
   const module: Internal = { exports: {} };
   const present = DISPATCHERS.map((name) => Reflect.get(globalThis, name));
   for (const name of DISPATCHERS) Reflect.set(globalThis, name, undefined);
-  evaluate(UNDICI, module, { WebAssembly: parserAssembly() });
+  evaluate(UNDICI, module, { WebAssembly: parserAssembly(), Error: ShallowError });
   Agent = module.exports.getGlobalDispatcher().constructor;
   for (const [at, name] of DISPATCHERS.entries()) Reflect.set(globalThis, name, present[at]);
   return module.exports;

@@ -19,7 +19,7 @@ function ownFrames(frames: readonly Frame[]): Frame[] {
   for (let at = 0; at < frames.length; at++) {
     const frame = frames[at]!;
     const file = frame.getFileName() ?? '';
-    isOutside ||= file === 'node:vm' || (file === GUEST && frame.getFunctionName() === 'takeTurn');
+    isOutside ||= file === GUEST && frame.getFunctionName() === 'takeTurn';
     if (frame.isAsync() ? !showsAwaits : isOutside) continue;
     if (file === GUEST || file.startsWith(outside.root)) continue;
     if (outside.http === 'node' || !file.startsWith('node:')) own.push(frame);
@@ -69,6 +69,20 @@ export function installStacks(): void {
     },
   });
 }
+
+/**
+ * `Error` for the parts of Node's library that make one for every timeout and every closed connection. Their stacks hold
+ * no line of the program, and to walk through all frames would cost a tenth of a run.
+ */
+export function ShallowError(...args: unknown[]): Error {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = Math.min(limit, FRAMES_SHOWN);
+  const error = Reflect.construct(Error, args, new.target ?? ShallowError);
+  Error.stackTraceLimit = limit;
+  return error;
+}
+ShallowError.prototype = Error.prototype;
+Object.setPrototypeOf(ShallowError, Error);
 
 export function resetStacks(): void {
   prepare = usual;
