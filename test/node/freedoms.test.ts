@@ -133,7 +133,38 @@ describe('files', () => {
   });
 });
 
+it('the thread pool has four threads, and its jobs overtake each other', async () => {
+  const c = code(`import dns from 'node:dns/promises'; const order = [];
+    await Promise.all([1, 2].map((n) => dns.lookup('s').then(() => order.push(n)))); console.log(order.join())`);
+  expect(await seen('c', { services: { s: code('') }, clients: { c } })).toEqual(['1,2', '2,1']);
+  const blocked = (jobs: number) =>
+    code(`await sleep(200); const from = Date.now(); for (let n = 0; n < ${jobs}; n++) fs.mkdir('d' + n, () => {});
+      await fs.promises.stat('.'); console.log(Date.now() - from > 500)`);
+  const strikes = [{ fault: 'disk.stall', host: 's', atMs: 100 }] as const;
+  expect(await seen('s', { services: { s: blocked(3) }, strikes }, 1)).toEqual(['false']);
+  expect(await seen('s', { services: { s: blocked(4) }, strikes }, 1)).toContain('true');
+});
+
 describe('faults of programs', () => {
+  it('dns.failure fails the lookups of a name for a while, and no connection to an address', async () => {
+    const c = code(`for (const [ms, host] of [[0, 's'], [500, 's'], [0, '10.0.0.1'], [2_000, 's']]) {
+      await sleep(ms);
+      console.log(await new Promise((done) => net.connect(7, host, () => done('open')).end().on('error', ({ code }) => done(code))));
+    }`);
+    const strikes = [{ fault: 'dns.failure', host: 's', atMs: 500 }] as const;
+    const { logs } = await runAlone(c, { services: { s: listening('') }, strikes });
+    expect(logs('c')).toEqual(['open', 'EAI_AGAIN', 'open', 'open']);
+  });
+
+  it('a kill leaves the file of a Unix socket behind', async () => {
+    const s = code(
+      `net.createServer().on('error', ({ code }) => console.log(code)).listen('/tmp/a.sock', () => console.log('listens'))`,
+    );
+    const strikes = [{ fault: 'process.crash', host: 's', atMs: 50 }] as const;
+    const { logs } = await runAlone(code('await sleep(500)'), { services: { s }, strikes });
+    expect(logs('s').slice(0, 2)).toEqual(['listens', 'EADDRINUSE']);
+  });
+
   it('net.reset ends one connection at both ends', async () => {
     const s = listening(`socket.resume().on('error', ({ code }) => console.log(code))`);
     const c =
