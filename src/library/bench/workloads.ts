@@ -14,6 +14,7 @@ function asking(...args: string[]): SystemDefinition {
 }
 
 const ACCOUNTS = 'CREATE TABLE accounts AS SELECT 0 AS cents; CREATE TABLE ledger (at timestamptz)';
+const ORDERS = 'CREATE TABLE orders (id serial, item text)';
 const TELLER = beside('teller');
 
 const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
@@ -25,10 +26,15 @@ const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemD
     100,
     { services: { db: postgres({ setup: ACCOUNTS }) }, clients: { ann: TELLER, bob: TELLER, cy: TELLER }, faults: [] },
   ],
+  [
+    'node-service',
+    10,
+    { services: { db: postgres({ setup: ORDERS }), service: beside('service') }, clients: { buyer: beside('buyer') } },
+  ],
   ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
 ];
 
-/** Ordinary Node programs: long runs, and short ones under faults. Each is bundled when it is measured. */
+/** Ordinary Node programs: long runs, and short ones under faults. Each is loaded when it is measured. */
 export const NODE_WORKLOADS = ROWS.map(([name, seeds, definition]) => ({
   name,
   needsServer: Object.values(definition.services).some(isServerPart),
