@@ -88,6 +88,8 @@ export interface Sources {
   readonly hashers: Hashers;
   /** Whether the definition lists any package under `keep`. */
   readonly keepsPackages: boolean;
+  /** Whether a module of the real Node has an export. */
+  builtinHas(id: string, name: string): boolean;
   isSubstitute(path: string): boolean;
   isKept(path: string): boolean;
   isBuiltin(request: string): boolean;

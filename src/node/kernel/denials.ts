@@ -12,37 +12,52 @@ export interface Denial {
 
 /** A program that prints an error and exits may first flush its log. */
 const LAST_WORDS_US = 100 * MS;
+/** It may also say that it is shutting down. */
+const LAST_MESSAGES = 3;
 /** A program may probe in a loop. */
 const KEPT_MAX = 200;
 /** The lines of a printed error after its first. */
 const CONTINUATION = /^(\s|[}\]]|- |Require stack:|$)/;
+
+/** The file in which a site ends, if that is a package's. */
+const packageFileOf = (site: string | null): string | undefined => /(node_modules\/\S+):\d+$/.exec(site ?? '')?.[1];
 
 /**
  * Tells whether a program died of a denial, in which case its death says nothing about the program. Libraries wrap and
  * log errors, so the denial is recognised by its message.
  */
 export class Denials {
-  private readonly given: Denial[] = [];
-  private lastWords = '';
-  private lastWordsUs: Us = 0;
+  private readonly given: (Denial & { readonly atUs: Us })[] = [];
+  private readonly lastWords: { text: string; readonly atUs: Us }[] = [];
 
-  add(denial: Denial): void {
-    if (this.given.push(denial) > KEPT_MAX) this.given.shift();
+  add(denial: Denial, atUs: Us): void {
+    if (this.given.push({ ...denial, atUs }) > KEPT_MAX) this.given.shift();
   }
 
-  printed(line: string, nowUs: Us): void {
+  printed(line: string, atUs: Us): void {
     if (this.given.length === 0) return;
-    this.lastWords = CONTINUATION.test(line) ? this.lastWords + line : line;
-    this.lastWordsUs = nowUs;
+    const latest = this.lastWords.at(-1);
+    if (latest?.atUs === atUs && CONTINUATION.test(line)) latest.text += line;
+    else if (this.lastWords.push({ text: line, atUs }) > LAST_MESSAGES) this.lastWords.shift();
   }
 
   /** The denial that an uncaught error is, or reports. */
-  behindCrash(error: string): Denial | undefined {
-    return this.given.findLast(({ message }) => error.includes(message));
+  behindCrash(error: string, site: string, nowUs: Us): Denial | undefined {
+    // A package that tries one addon after the other ends with an error of its own, which may name none of them.
+    const file = packageFileOf(site);
+    const tried = this.given.find(
+      (each) =>
+        each.atUs === nowUs && each.remedy === undefined && file !== undefined && packageFileOf(each.site) === file,
+    );
+    return tried ?? this.namedIn(error);
   }
 
   /** The denial that the program printed just before it exited with a failure. */
   behindExit(nowUs: Us): Denial | undefined {
-    return nowUs - this.lastWordsUs <= LAST_WORDS_US ? this.behindCrash(this.lastWords) : undefined;
+    return this.namedIn(this.lastWords.flatMap(({ text, atUs }) => (nowUs - atUs <= LAST_WORDS_US ? text : [])).join());
+  }
+
+  private namedIn(text: string): Denial | undefined {
+    return this.given.findLast(({ message }) => text.includes(message));
   }
 }

@@ -16,6 +16,7 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     isKept: memo((path) => keep.some((name) => isInPackage(path, name))),
     isSubstitute: memo((path) => code.resolver.isSubstitute(path)),
     isBuiltin,
+    builtinHas: (id, name) => name in Object(process.getBuiltinModule(id)),
     withImports,
     resolve: (request, parent, how) => code.resolver.resolve(request, parent, how),
     text: project.text,

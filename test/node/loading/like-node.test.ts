@@ -57,10 +57,11 @@ const TREES: Record<string, Tree> = {
   },
   'errors of import()': {
     'main.mjs': `${TELL}
-      for (const name of ['./named.mjs', './common.mjs', './throws.mjs', './throws.mjs', './rejects.mjs', './rejects.mjs', './bad.mjs',
+      for (const name of ['./named.mjs', './builtin.mjs', './common.mjs', './throws.mjs', './throws.mjs', './rejects.mjs', './rejects.mjs', './bad.mjs',
         './a', './folder', 'absent', 'p/hidden.js', './data.json', 'node:absent'])
         await import(name).then(() => console.log(name), tell)`,
     'named.mjs': "import { b } from './a.js'; console.log('must not run')",
+    'builtin.mjs': "import { nope } from 'node:fs'",
     'common.mjs': "import { b } from './computed.cjs'",
     'computed.cjs': "exports['b'.trim()] = 1",
     'a.js': 'export const a = 1',

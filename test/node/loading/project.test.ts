@@ -132,13 +132,23 @@ describe('what is not simulated', () => {
       /^main.cjs:1: child_process.*\nmain.cjs:2 via .*native addon/,
     ));
 
-  it.each(['throw new Error(`cannot start: $' + '{error.message}`)', 'console.error(error); process.exit(1)'])(
-    'leaves no verdict when the program gives up: %s',
-    (handler) =>
-      expect(
-        runTree({ ...probing, 'main.cjs': `\ntry { require('addon') } catch (error) { ${handler} }` }),
-      ).rejects.toThrow(`${addon.site}: ${addon.what} is not simulated`),
+  it.each([
+    'throw new Error(`cannot start: $' + '{error.message}`)',
+    'console.error(error); console.log("shutting down"); process.exit(1)',
+  ])('leaves no verdict when the program gives up: %s', (handler) =>
+    expect(
+      runTree({ ...probing, 'main.cjs': `\ntry { require('addon') } catch (error) { ${handler} }` }),
+    ).rejects.toThrow(`${addon.site}: ${addon.what} is not simulated`),
   );
+
+  it('is named when a package replaces the error with its own', () =>
+    expect(
+      runTree({
+        ...probing,
+        'main.cjs': "require('addon')",
+        'node_modules/addon/index.js': "try { require('./build/addon.node') } catch {}\nthrow new Error('no binding')",
+      }),
+    ).rejects.toThrow(/^main.cjs:1 via node_modules\/addon\/index.js:1: the native addon/));
 
   it('does not hide a later crash', async () => {
     const { reason } = await runTree({ ...probing, 'main.cjs': `${probing['main.cjs']}\nnull.x` });

@@ -201,6 +201,8 @@ export class ValueRecord extends ModuleRecord {
   }
 
   cellOf(name: string): Cell | undefined {
+    const isUnknown = this.id.startsWith('node:') && name !== 'default' && !(name in this.exports);
+    if (isUnknown && !sources.builtinHas(this.id, name)) return undefined;
     // A built-in module or a substitute may lack a function of the real one, and then fails where that is used.
     const isOpen = this.kind === 'builtin' || this.kind === 'typescript' || sources.isSubstitute(this.id);
     return isOpen || this.names().has(name) ? this.anyCell(name) : undefined;
