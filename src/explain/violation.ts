@@ -20,6 +20,8 @@ const COMMON: Readonly<Record<string, string>> = {
   'INV-NO-EXCEPTION uncaught': '{@replica} ended with an uncaught exception: {error}',
 };
 
+const ABOUT_MAX = 140;
+
 /** Arguments that tell a reader nothing new. */
 const SILENT: readonly string[] = ['incarnation', 'epoch', 'atS'];
 
@@ -48,7 +50,19 @@ export function violationOf(system: System, finding: Finding, nameOf: FailedRun[
     const value = args[name] ?? site;
     return isHost !== '' && typeof value === 'number' ? nameOf(value) : cut(factText(name, value, nameOf), 300);
   });
-  return [sentence, facts];
+  if (!used.includes('site')) return [sentence, facts];
+  // The details that a user gave to an assertion say which order or message it is about, so they belong in the headline.
+  const { on: _on, at: _at, assumes, ...given } = rest;
+  const about = Object.entries(given)
+    .map(([name, value]) => `${name.replace(/Us$/, '')}: ${factText(name, value)}`)
+    .join(', ');
+  const where = args['on'] === undefined ? '' : ` on ${args['on']}`;
+  const isShort = about.length <= ABOUT_MAX;
+  const below = [
+    ...(isShort ? [] : [cut(about, 600)]),
+    ...(assumes === undefined ? [] : [`this assumes that ${assumes}`]),
+  ];
+  return [`${sentence}${where}${isShort && about !== '' ? ` (${about})` : ''}`, below];
 }
 
 function namesIn(template: string): string[] {
