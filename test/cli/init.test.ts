@@ -13,7 +13,7 @@ import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 
 const SERVER = `require('node:http').createServer((request, response) => {
-  response.statusCode = request.url === '/notes' ? 200 : 404;
+  response.statusCode = request.method === 'GET' && request.url === '/notes' ? 200 : 404;
   response.end();
 }).listen(process.env.PORT || 8080);`;
 const manifest = (fields: object) => JSON.stringify(fields);
