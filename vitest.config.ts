@@ -21,10 +21,10 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
 /** These mostly start programs. That costs much more from a process that has grown by all the other tests. */
 const STARTERS = [
   'test/campaign/{bisect,bullmq,coordinator,fuzz,isolation,pool}.test.ts',
-  'test/cli/{commit,examples-ci,main}.test.ts',
+  'test/cli/{code-coverage,commit,config,examples-ci,init,main}.test.ts',
   'test/examples/*.test.ts',
   'test/node/{examples,like-node}.test.ts',
-  'test/readme.test.ts',
+  'test/{readme,tutorial}.test.ts',
   'test/store/{crash,race}.test.ts',
   'test/tui/tmux.test.ts',
 ];

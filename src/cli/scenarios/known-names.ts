@@ -1,6 +1,7 @@
 import type { RuleSet } from '../../alerts/rule.ts';
 import { loadRuleSet } from '../../alerts/rule-file.ts';
 import { MEANINGS } from '../../engine/meanings.ts';
+import type { System } from '../../engine/system.ts';
 import { faultKindNames } from '../../faults/kinds.ts';
 import { expandedMistakes } from '../../scenarios/format/expanded-mistakes.ts';
 import { readAlertRules } from '../../scenarios/format/files.ts';
@@ -9,7 +10,7 @@ import { profilesOf } from '../../systems/profiles.ts';
 import { allSystems, findSystem, systemIds } from '../../systems/registry.ts';
 
 /** Every name that a scenario may use and that stands elsewhere. `own`: the rule files that lie beside it. */
-export function knownNames(own: readonly RuleSet[] = []): Known {
+export function knownNames(own: readonly RuleSet[] = [], systems: () => System[] = allSystems): Known {
   const shipped = new Map<string, RuleSet>();
   const rulesOf = (system: string): RuleSet[] => {
     if (!shipped.has(system)) shipped.set(system, loadRuleSet(readAlertRules(system)));
@@ -17,12 +18,12 @@ export function knownNames(own: readonly RuleSet[] = []): Known {
   };
   return {
     systems: systemIds(),
-    // These two load every system, and a scenario that the build has checked needs neither.
+    // These two load systems, and a scenario that the build has checked needs neither.
     get faults() {
-      return faultKindNames(allSystems().flatMap(({ faults = [] }) => faults));
+      return faultKindNames(systems().flatMap(({ faults = [] }) => faults));
     },
     get properties() {
-      return [MEANINGS, ...allSystems().map(({ meanings }) => meanings)].flatMap((table) => Object.keys(table));
+      return [MEANINGS, ...systems().map(({ meanings }) => meanings)].flatMap((table) => Object.keys(table));
     },
     profiles: profilesOf,
     alerts: (system) => rulesOf(system).flatMap(alertIds),

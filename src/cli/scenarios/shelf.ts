@@ -13,7 +13,7 @@ import { readScenario } from '../../scenarios/format/read.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
 import type { Scenario } from '../../scenarios/format/schema.ts';
 import { systemDrawnAs } from '../../systems/drawn.ts';
-import { systemIds } from '../../systems/registry.ts';
+import { findSystem, systemIds } from '../../systems/registry.ts';
 import { alertIds, knownNames } from './known-names.ts';
 import { holdsPlan } from './plan-files.ts';
 import { shippedLoader } from './prebuilt.ts';
@@ -109,7 +109,19 @@ export class OwnReader {
   read(file: string): Shelved {
     const text = readText(file, 'scenario');
     const { files, known } = this.beside(dirname(file));
-    const reading = readScenario(text, file, known);
+    // A valid file needs only its own system. The others are loaded for the suggestions of an error.
+    const system = findSystem(/^system:\s*["']?([\w-]+)/m.exec(text)?.[1] ?? '');
+    const quick =
+      system &&
+      readScenario(
+        text,
+        file,
+        knownNames(
+          files.map(({ rules }) => rules),
+          () => [system],
+        ),
+      );
+    const reading = quick?.ok ? quick : readScenario(text, file, known);
     if (!reading.ok) throw new InputError(reading.diagnostics);
     const { scenario } = reading;
     const ids = [scenario, scenario.variants.safe, scenario.variants.literal].flatMap(
