@@ -29,7 +29,7 @@ export function describeProcess(): void {
     versions,
     arch: 'x64',
     platform: 'linux',
-    release: { name: 'node' },
+    release: { name: 'node', ...(outside.http === 'node' && real.release.lts && { lts: real.release.lts }) },
     features: { inspector: false, debug: false, uv: true, ipv6: true, tls_alpn: true, tls_sni: true, tls: true },
     config: Object.freeze({ target_defaults: {}, variables: Object.freeze({ host_arch: 'x64', asan: 0 }) }),
     env: {},

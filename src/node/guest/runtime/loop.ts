@@ -29,7 +29,8 @@ class Loop {
   finished: (() => void)[] = [];
   closing: (() => void)[] = [];
   isCheckDue = false;
-  isLoaded = false;
+  /** A top-level `await` of the entry file has not ended. */
+  isEvaluating = false;
 }
 
 export let loop: Loop;
@@ -132,7 +133,7 @@ export function endTurn(): void {
   if (!isAlive()) step(() => process.emit('beforeExit', process.exitCode ?? 0));
   if (life.isOver) return;
   if (!isAlive()) {
-    if (!loop.isLoaded) {
+    if (loop.isEvaluating) {
       noteWaits(0);
       process.exitCode ??= UNSETTLED;
     }

@@ -31,11 +31,18 @@ function placeOf(frame: Frame): string | null {
   return life?.host.locate(frame.getFileName() ?? '', frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0) ?? null;
 }
 
+/** The short name in traces of each file that a stack has named. */
+const shortNames = new Map<string, string>();
+
+/** A frame as Node shows it, but with the line and column of the source. */
 function lineOf(frame: Frame): string {
   const text = String(frame);
   const place = placeOf(frame);
   if (place === null) return text;
-  return text.replace(`${frame.getFileName()}:${frame.getLineNumber()}:${frame.getColumnNumber()}`, () => place);
+  const [, name = '', position] = /^(.*)(:\d+:\d+)$/.exec(place) ?? [];
+  const file = frame.getFileName() ?? '';
+  shortNames.set(file, name);
+  return text.replace(`${file}:${frame.getLineNumber()}:${frame.getColumnNumber()}`, () => file + position);
 }
 
 /** Stands for the mark that Node's library puts on its errors, which is known once that is loaded. */
@@ -118,10 +125,9 @@ export function siteIn(stack: unknown): string {
   const lines = [...String(stack).matchAll(/^ {4}at (?:async )?(?:.*?\()?([^()]+):(\d+):(\d+)\)?$/gm)];
   return siteAmong(
     lines.flatMap(([, file = '', line, column]) => {
+      if (prepare === usual) return shortNames.has(file) ? `${shortNames.get(file)}:${line}` : [];
       // A program that formats stacks by itself has the places of the generated code.
-      const mapped = life.host.locate(file, Number(line), Number(column));
-      if (mapped !== null) return mapped.replace(/:\d+$/, '');
-      return /^(\/|\w+:|<)/.test(file) ? [] : `${file}:${line}`;
+      return life.host.locate(file, Number(line), Number(column))?.replace(/:\d+$/, '') ?? [];
     }),
   );
 }

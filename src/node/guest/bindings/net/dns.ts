@@ -95,6 +95,7 @@ class ChannelWrap {
   }
 
   setServers(servers: [family: number, address: string, port: number][]): number {
+    unsupportedError("a name server of the program's own choice");
     this.#servers = servers.map(([, address, port]) => [address, port]);
     return 0;
   }
