@@ -93,7 +93,11 @@ export function hookedResolve(
 /** `read` gives the text of a file and its format. */
 export function hookedLoad(id: string, read: (path: string) => Omit<Result, 'url'>): string {
   const context = { conditions: ['node'], importAttributes: {}, format: undefined };
-  const { source } = callChain('load', urlOf(id), context, (url) => ({ url, ...read(fileURLToPath(url)) }));
+  const { source } = callChain('load', urlOf(id), context, (url) => {
+    if (url.startsWith('node:')) return { url, format: 'builtin', source: null };
+    if (url.startsWith('file:')) return { url, ...read(fileURLToPath(url)) };
+    throw coded('ERR_UNSUPPORTED_ESM_URL_SCHEME', `The default loader cannot load ${url}`);
+  });
   if (source == null) return String(read(id).source);
   return typeof source === 'string' ? source : new TextDecoder().decode(source);
 }
