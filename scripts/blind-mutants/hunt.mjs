@@ -66,7 +66,7 @@ export class Hunt {
       const index = learned.length;
       const plan = plans.plan(index);
       const outcome = await this.run(plan, alive);
-      const suspects = alive.filter((n) => this.switches.differed[n] === 1);
+      const suspects = alive.filter((n) => this.switches.hasDiffered(n));
       for (const n of suspects) this.rows[n].differed++;
       for (const n of alive) this.rows[n].plans = index + 1;
       learned.push({ verdict: outcome.verdict, reached: outcome.reached });

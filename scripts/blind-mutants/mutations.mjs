@@ -128,6 +128,11 @@ export class Switches {
     this.turns = 0;
   }
 
+  /** A flipped operand whose chain never ended has let the next one throw. */
+  hasDiffered(n) {
+    return this.differed[n] === 1 || this.flipped[n] === 1;
+  }
+
   turn() {
     if (++this.turns > TURNS_MAX) throw new Error('a loop does not end');
   }

@@ -19,7 +19,7 @@ const step = new Function('MUTANTS', `return ${stripTypeScriptTypes(withEdits('x
 function under(change: string, a: number, isOpen = true, spins = false) {
   const n = mutations.findIndex(({ id }) => id.endsWith(change));
   switches.begin(n < 0 ? [] : [n]);
-  return [step({ count: 5, isOpen, spins }, a, 1), switches.differed[n] === 1];
+  return [step({ count: 5, isOpen, spins }, a, 1), switches.hasDiffered(n)];
 }
 
 it('lists what decides, and nothing that only tells', () => {
