@@ -3,7 +3,7 @@ import type { Engine } from '../../../engine/engine.ts';
 import type { Property } from '../../../engine/property.ts';
 import type { Observer } from '../../../engine/system.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import type { Entry } from '../../raft/entry.ts';
+import { type Entry, NO_MEMBERS, suffrageOf } from '../../raft/entry.ts';
 import { RAFT_MEANINGS, RaftJudge } from '../../raft/properties/raft-judge.ts';
 import type { Cluster } from '../cluster.ts';
 import { nodeName } from '../config.ts';
@@ -102,7 +102,7 @@ export class Judges {
     if (!this.isDrawn) return;
     if (mark.startsWith('fault:')) this.served.restart();
     else if (mark === 'lease-expired' || mark === 'stalled-leader-resigned') this.available.onResign(host);
-    else if (mark === 'leader-removed' && this.raft.membership?.nonVoters.includes(host) === true) {
+    else if (mark === 'leader-removed' && suffrageOf(this.raft.membership ?? NO_MEMBERS, host) !== 'none') {
       this.engine.report('INV-NO-NEEDLESS-EXIT', 'member-shut-down', { replica: host });
     }
   }
