@@ -8,7 +8,7 @@ const RUNS_MAX = 5_000;
 export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkCommandOptions }> = {
   name: 'shrink',
   usage: 'shrink [bundle]',
-  summary: 'make a failing plan small by running smaller ones, and tell its story',
+  summary: 'shrink a failing plan, and explain the smallest run that fails alike',
   positionals: [['bundle', 'the bundle of a failed run (default: the newest)']],
   options: [
     value('runs', `runs to spend (default: ${RUNS_MAX}); the same number gives the same plan`),
@@ -19,11 +19,11 @@ export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkComm
     JSON_FLAG,
   ],
   examples: [
-    ['$0 shrink reports/runs/b.json', 'counts, the story, and what little would make it pass'],
+    ['$0 shrink reports/runs/b.json', 'the steps of the smallest run, and what little would make it pass'],
     ['$0 shrink reports/runs/b.json --for 5m --save-scenario lost.yaml', 'firedrill run lost.yaml fails alike'],
   ],
   notes: [
-    'Every candidate is run; it counts when the same property fails at the same place. One core. Ctrl-C keeps the best',
+    'Every candidate is run; it counts when the same property fails at the same place for the same reason. One core. Ctrl-C keeps the best',
     'plan so far. A bundle of this build that does not reproduce exits 3.',
   ].join(' '),
   read: (values) => ({

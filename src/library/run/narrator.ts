@@ -41,7 +41,7 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const waits = waitMoments(run, all, source);
   const suspects = waits.length > 0 ? new Set() : suspectStatements(run.records, isClue);
   const phases = run.records.flatMap(({ kind, text }, place): Moment[] =>
-    kind === RECORD.operator ? [{ place, host: -1, kind: 'check', text, weight: 3 }] : [],
+    kind === RECORD.operator ? [{ place, host: -1, kind: 'check', text, weight: 5 }] : [],
   );
   const seen = new Map<string, number>();
   const said = lines.flatMap(({ place, host, site, text }): Moment[] => {
