@@ -1,4 +1,4 @@
-import type { FailedRun, Moment } from '../engine/narrator.ts';
+import { type FailedRun, type Moment, NOTE } from '../engine/narrator.ts';
 import type { FaultKind } from '../faults/kind.ts';
 import { faultKind } from '../faults/kinds.ts';
 import { labelKey } from '../faults/strike.ts';
@@ -31,21 +31,27 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
   const { plan, records, finding } = run;
   const faults = new Map(plan.faults.map((fault) => [labelKey(fault) | 0, fault]));
   const turns = [...records.entries()].filter(([, { kind }]) => kind === RECORD.fault);
+  const healed = records.findLastIndex(
+    ({ kind, text }) => kind === RECORD.note && text.startsWith(`${NOTE.phase}ends all`),
+  );
   return turns.flatMap(([place, { a, c, host, atUs, text }]): FaultMoment[] => {
     const fault = faults.get(c | 0);
     if (fault === undefined || a % 2 === 1) return [];
     const kind = faultKind(fault.kind, ownKinds);
     const hosts = (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);
     const endedUs = turns.find(([, end]) => end.c === c && end.a % 2 === 1)?.[1].atUs;
-    const lasts = kind?.lasts === 'lasting' || (fault.durationUs > 0 && kind?.lasts !== 'armed');
+    // A fault that has no end although firedrill has since ended all faults had nothing left to end.
+    const isOver = endedUs === undefined && healed > place;
+    const lasts = !isOver && (kind?.lasts === 'lasting' || (fault.durationUs > 0 && kind?.lasts !== 'armed'));
     const stops = STOPPING.test(fault.kind);
-    const endUs = stops ? restartUs(run, place, host) : lasts ? (endedUs ?? Infinity) : atUs;
+    const backUs = hosts.map((each) => restartUs(run, place, each));
+    const endUs = stops ? Math.max(atUs, ...backUs) : lasts ? (endedUs ?? Infinity) : atUs;
     const words = wordsOf(fault, kind, listText(hosts.map(run.nameOf)));
     const moment: FaultMoment = {
       place,
       host,
       kind: 'fault',
-      text: `fault ${fault.kind}: ${words}${words === kind?.words ? paramsText(fault, kind) : ''}${stops ? downText(atUs, endUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
+      text: `fault ${fault.kind}: ${words}${words === kind?.words ? paramsText(fault, kind) : ''}${stops ? downText(atUs, backUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
       weight: !MILD.test(fault.kind) ? 7 : plan.alerts !== null || ABOUT_TIME.test(finding.property) ? 6 : 3.5,
       topic: `fault ${fault.kind}`,
       details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
@@ -87,9 +93,12 @@ function restartUs({ records }: FailedRun, place: number, host: number): number 
   return records.find((each, at) => at > place && each.kind === RECORD.start && each.host === host)?.atUs ?? Infinity;
 }
 
-function downText(atUs: number, endUs: number): string {
-  if (endUs === Infinity) return '; still down at the failure';
-  return endUs - atUs > BRIEF_US ? `; running again at ${secondsText(endUs)}` : '; it restarts at once';
+function downText(atUs: number, backUs: readonly number[]): string {
+  const back = backUs.filter((us) => us < Infinity);
+  const lastUs = Math.max(...back);
+  if (back.length === 0) return '; still down at the failure';
+  if (back.length < backUs.length) return `; only ${back.length} running again, at ${secondsText(lastUs)}`;
+  return lastUs - atUs > BRIEF_US ? `; running again at ${secondsText(lastUs)}` : '; it restarts at once';
 }
 
 function lastingText(run: FailedRun, atUs: number, endUs: number): string {

@@ -73,6 +73,22 @@ describe('the explanation', () => {
     expect(lines).not.toContain('1 us');
   });
 
+  it('does not call all hosts of a fault down when some have come back', async () => {
+    const at = (atUs: number) => ({ ...REMOVE_NODE.faults[0]!, trigger: { kind: 'at', atUs } as const, params: {} });
+    const faults: FaultPlan[] = [
+      {
+        ...at(3_000_000),
+        label: 'both',
+        kind: 'host.down',
+        target: { kind: 'hosts', hosts: [0, 1] },
+        durationUs: 1_000_000,
+      },
+      { ...at(3_500_000), label: 'one', kind: 'host.down', target: { kind: 'hosts', hosts: [0] }, durationUs: 0 },
+    ];
+    const { steps } = (await explained({ ...REMOVE_NODE, faults }))!;
+    expect(steps.find(({ actor }) => actor === 'node1, node2')?.text).toContain('only 1 running again');
+  });
+
   it('keeps what a command printed from giving orders to the terminal', () => {
     const step = {
       atUs: 0,
