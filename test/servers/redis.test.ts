@@ -90,6 +90,12 @@ describe('the faults of Redis', () => {
     expect(replies.join()).toMatch(/^1,.*MISCONF.*,\d+$/);
   });
 
+  it('starts again when it has exited because of a full disk', async () => {
+    const { acknowledged, kept, story } = await counted({}, at('redis.disk-full', 550, 500));
+    expect(story).toContain('exits with 1');
+    expect([acknowledged < 30, kept]).toEqual([true, acknowledged]);
+  });
+
   it('loses what `persist` implies', async () => {
     const lostBy = async (persist: RedisOptions['persist'] & string, fault: Strike['fault'], seed = 1) => {
       const { replies, acknowledged } = await counted({ persist }, at(fault, 1_850), seed);

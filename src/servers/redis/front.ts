@@ -100,6 +100,8 @@ export class Front {
   /** Lets the server do what is queued, at the present time. */
   run(doing = (): string => 'its timers', isBusy = false): void {
     if (this.real.isUp) this.deliver(this.real.run(this.host, doing), isBusy);
+    // It may have ended during `ask`, for example because it could not write an eviction to a full disk.
+    else if (this.undelivered.at(-1)?.kind === KIND.EXIT) this.deliver(this.undelivered.splice(0), false);
   }
 
   /**
