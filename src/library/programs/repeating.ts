@@ -4,7 +4,7 @@ import { runOn } from '../run/system.ts';
 import type { Compiled } from './course.ts';
 import type { SystemDefinition } from './definition.ts';
 
-/** With so many, the boots of a run cost about a quarter of it, where they cost more than half with one. */
+/** More would gain little: most boots that remain are restarts after faults, which every episode has. */
 const EPISODES = 6;
 /** Services that load fewer files than this boot so fast that fresh runs are the better use of the time. */
 const FILES_MIN = 100;
