@@ -102,7 +102,15 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
       const atUs = timeOf(moment);
       const isActive = atUs <= toUs && (moment as FaultMoment).endUs >= fromUs;
       const later = faultsUs.filter((us) => us > atUs && (atUs > pivotUs || us <= pivotUs)).length;
-      return moment.weight * nearness * (isActive ? 1 : 0.82 ** later * (isLate ? 0.3 : atUs > toUs ? 0.6 : 1));
+      return (
+        moment.weight *
+        nearness *
+        (isActive
+          ? atUs >= fromUs && fromUs < toUs
+            ? 1.2
+            : 1
+          : 0.82 ** later * (isLate ? 0.3 : atUs > toUs ? 0.6 : 1))
+      );
     }
     if (moment.weight >= 10) return moment.weight * (1 + at / groups.length / 10);
     const isFar = isLate || pivotMoment?.kind === 'wait';

@@ -53,7 +53,7 @@ export function explain(system: System, recorded: Recorded, finding: Finding, od
   };
   return {
     headline: headlineOf(sentence, moments, chosen),
-    steps: withJumps([...chosen.map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
+    steps: withJumps([...inOrder(chosen).map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
     ...(odds === undefined ? {} : { odds }),
     notes: [
       ...(odds === undefined ? [] : [odds.summary]),
@@ -102,20 +102,31 @@ export function momentsOf(system: System, { result, decisions = [] }: Recorded, 
   ];
 }
 
+/** Equal repeats are shown where they begin, because that is what later steps react to. Others show their last one. */
+function shownOf({ moment, repeats }: Omit<Chosen, 'score'>): Moment {
+  return repeats.every(({ text }) => text === moment.text) ? (repeats[0] ?? moment) : moment;
+}
+
+function inOrder(chosen: readonly Chosen[]): Chosen[] {
+  return chosen.toSorted((one, other) => shownOf(one).place - shownOf(other).place);
+}
+
 const ACTORS: Partial<Record<Moment['kind'], string>> = { command: 'operator', alert: 'monitor', check: 'firedrill' };
 
 function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }: FailedRun): Step {
-  const { place, host, kind, text, details = [], source } = moment;
+  const shown = shownOf({ moment, repeats });
+  const { place, host, kind, text, details = [], source } = shown;
   const { atUs: recordUs, index } = records[place] as TraceRecord;
   const atUs = moment.atUs ?? recordUs;
   const alike = [...repeats, moment].filter((each) => each.text === text);
   const hosts = [...new Set('hosts' in moment ? (moment as FaultMoment).hosts : alike.map((each) => each.host))];
   const names = hosts.filter((each) => each >= 0).map(nameOf);
   const actor = names.length > 3 ? `${names.length} hosts` : names.sort().join(', ');
-  const firstUs = records[repeats[0]?.place ?? place]?.atUs ?? atUs;
+  const otherUs = records[shown === moment ? (repeats[0]?.place ?? place) : moment.place]?.atUs ?? atUs;
   const isOnceEach = alike.length === repeats.length + 1 && alike.length === hosts.length;
   const often = alike.length === repeats.length + 1 ? `${alike.length} times` : `and ${repeats.length} like it`;
-  const since = secondsText(firstUs) === secondsText(atUs) ? '' : ` since ${secondsText(firstUs)}`;
+  const since =
+    secondsText(otherUs) === secondsText(atUs) ? '' : ` ${otherUs < atUs ? 'since' : 'until'} ${secondsText(otherUs)}`;
   return {
     atUs,
     event: index,
@@ -141,14 +152,26 @@ function headlineOf(sentence: string, moments: readonly Moment[], chosen: readon
   const [defect] = best('defect');
   const [wait] = best('wait');
   const repair = repairText(moments);
-  const faults = best('fault').slice(0, defect === undefined ? 1 : 0);
-  const causes = [...faults, defect].map((moment) => moment?.cause ?? '');
+  const causes = defect === undefined ? faultPhrases(chosen) : [defect.cause ?? ''];
   const phrases = [...new Set([...causes, repair])].filter((phrase) => phrase !== '');
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
   if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;
   return moments.some(({ kind }) => kind === 'fault')
     ? `In this run, ${what}.`
     : `Without any injected fault, ${what}.`;
+}
+
+/** So much more than the next one a fault has to score, to be named alone. */
+const LEAD_MIN = 1.15;
+
+/** One run does not show which fault matters, so one is named only where it is clearly the nearest to the failure. */
+function faultPhrases(chosen: readonly Chosen[]): string[] {
+  const faults = chosen.filter(({ moment, score }) => moment.kind === 'fault' && score >= NAMED_SCORE_MIN);
+  const top = Math.max(...faults.map(({ score }) => score));
+  const leading = faults.filter(({ score }) => score * LEAD_MIN > top);
+  const kinds = new Set(leading.map(({ moment }) => (moment as FaultMoment).fault.kind));
+  if (leading.length > 1 && kinds.size === 1) return [`${leading.length} ${[...kinds][0]} faults`];
+  return leading.length <= 2 ? leading.map(({ moment }) => moment.cause ?? '') : ['several faults'];
 }
 
 /** One run does not show which of several steps did the harm, so all are named. */

@@ -179,7 +179,7 @@ describe('an unexpected failure', () => {
     expect(bundles()).toEqual(['fake-broken-safe-3-00000003.json']);
     expect(out).toContain(`again: npx firedrill replay ${path}`);
     expect(out).toContain('INV-DURABLE-ACK: an operation that a client was told is done does not survive');
-    expect(out).toContain('op 12, replica 0');
+    expect(out).toContain('op 12, on replica-0');
     expect(readBundle(path)).toMatchObject({
       firedrill: expect.stringMatching(/^9\.9\.9\+[0-9a-f]{16}$/),
       plan: { scenario: 'fake-broken', seed: 3 },

@@ -64,6 +64,14 @@ it('a trace has the parts of a streamed body and the closing of a connection', a
   );
 });
 
+it('a trace says when a timer closes a connection, and which request was on it', async () => {
+  const server = `import { createServer } from 'node:http'; createServer(() => {}).listen(80);`;
+  const client = `import { get } from 'node:http';
+    const request = get('http://s/slow', { timeout: 50 }).on('error', () => {}).on('timeout', () => request.destroy());`;
+  const { story } = await runAlone(program(client), { services: { s: program(server) } });
+  expect(story).toMatch(/closes its connection to \S+ when a timer expires, with the request GET \/slow on it/);
+});
+
 it('binary data is shown as its length and its text, and a WebSocket frame without its mask', () => {
   expect(glimpse(Buffer.from('2\x15\x00\x08readings\x16\x01reading-21', 'latin1'))).toBe('24 B: readings reading-21');
   expect(glimpse(Uint8Array.of(0x40, 2, 0, 1))).toBe('4 B (40020001)');

@@ -26,7 +26,7 @@ const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
   // The violation, or the fault, says the same.
   [/^(finds ".*" false|starts again$)|^session .*: (BEGIN|connects)/, 0],
   [/^crashes: /, 7],
-  [/ fails: |\bE[A-Z]{4,}\b|ERROR|FATAL|rolled back|is lost|^(exits with|gets SIG|is denied|loses its|answers 5)/, 5],
+  [/ fails: |\bE[A-Z]{4,}\b|ERROR|FATAL|rolled back|is lost|with the request|^(exits with|gets SIG|is denied|loses its|answers 5)/, 5],
   [/^after \d+ ms|waits for session/, 4],
   [/^(prints|closes its|sees that|ends the body)|^session .*: COMMIT$/, 2.5],
   [/./, 3],

@@ -1,5 +1,6 @@
+import type { Internal } from '../../outside.ts';
 import { life, perLife } from '../runtime/life.ts';
-import { note } from '../runtime/sites.ts';
+import { framesHere, note } from '../runtime/sites.ts';
 import { glimpse, glimpseOfFrame, glimpseOfText, latin1 } from './glimpse.ts';
 
 /** The lines of a trace about sockets and HTTP. Nothing here runs unless the run is recorded. */
@@ -44,6 +45,15 @@ export function noteWrite(stream: object, bytes: Uint8Array, site: string, peer:
   if (request === '' || peer === '' || all.has(stream)) return;
   all.set(stream, { text: `${request}, sent to ${peer}`, site, atUs: life.host.loopUs() });
   if (all.size > UNANSWERED_MAX) all.delete(all.keys().next().value as object);
+}
+
+/** Says why a program closes a connection where that can be seen, and which HTTP request it gives up with it. */
+export function noteClose(peer: string, socket: Internal): void {
+  const isTimer = framesHere().some((frame) => frame.getFunctionName() === 'listOnTimeout');
+  const message = socket?._httpMessage;
+  const isOpen = typeof message?.path === 'string' && message.res?.complete !== true;
+  const request = isOpen ? `, with the request ${message.method} ${message.path} on it` : '';
+  note(() => `closes its connection to ${peer}${isTimer ? ' when a timer expires' : ''}${request}`);
 }
 
 export function noteRead(stream: object): void {

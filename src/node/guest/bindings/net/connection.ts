@@ -2,9 +2,9 @@ import type { Address, StreamEnd, StreamEvents } from '../../../syscalls.ts';
 import { life } from '../../runtime/life.ts';
 import { loop, step } from '../../runtime/loop.ts';
 import { here, note } from '../../runtime/sites.ts';
-import { noteRead, noteWrite } from '../../trace/streams.ts';
+import { noteClose, noteRead, noteWrite } from '../../trace/streams.ts';
 import { errno } from '../constants.ts';
-import { complete, Resource } from '../resources.ts';
+import { complete, ownerOf, Resource } from '../resources.ts';
 import { EOF, Stream, WAITS } from './stream.ts';
 
 interface Write {
@@ -117,7 +117,7 @@ export class Connection extends Stream {
   }
 
   protected override release(): void {
-    if (this.isConnected && !this.#hasPeerEnded) note(() => `closes its connection to ${this.peer}`);
+    if (life.host.isRecording && this.isConnected && !this.#hasPeerEnded) noteClose(this.peer, ownerOf(this));
     // As on Linux, to close a socket with unread bytes resets the connection.
     if (this.#unread.some((each) => typeof each !== 'number')) this.end?.reset();
     else this.end?.close();
