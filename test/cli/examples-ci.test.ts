@@ -91,9 +91,12 @@ describe('examples/ci in a project that only depends on firedrill', () => {
   }, 900_000);
 
   it('both workflows end red for the bank that charges twice', () => {
-    const env = { BANK: './bank.ts', FIREDRILL_FOR: '5s', POLICY: 'small.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
-    for (const name of ['github-nightly.yml', 'github-gate.yml'])
-      expect(run(scripts(yaml(name) as Workflow)[0]!, env, 1)).toContain('charged twice');
+    const env = { BANK: './bank.ts', POLICY: 'firedrill.gate.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
+    for (const name of ['github-nightly.yml', 'github-gate.yml']) {
+      // How many seeds fit into a time depends on the machine.
+      const script = scripts(yaml(name) as Workflow)[0]!.replace('--for "$FIREDRILL_FOR"', '--seeds 1..100');
+      expect(run(script, env, 1)).toContain('charged twice');
+    }
   }, 900_000);
 
   it('both jobs of GitLab', () => {
