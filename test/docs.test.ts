@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { REFERENCES, withGenerated } from '../scripts/references.mjs';
 import { type CommandLine, readCommandLine } from '../src/cli/command-line.ts';
-import { COMMANDS } from '../src/cli/command-table.ts';
 import { knownNames } from '../src/cli/scenarios/known-names.ts';
 import { checkPlanNames } from '../src/cli/scenarios/plan-files.ts';
 import { OWN_FAULTS } from '../src/cluster/kimberlite/subject/fault-kinds.ts';
@@ -98,12 +98,14 @@ describe('the pages', () => {
     expect(await lineMistake(line)).toBe('');
   });
 
-  it('the README shows the two commands, and every command of the table', () => {
+  it('the README shows the two commands, and is short', () => {
     const readme = pageText('README.md');
-    expect(typed).toEqual(expect.arrayContaining(['npm ci', 'npm start', 'npm cit']));
-    const missing = COMMANDS.filter(({ name }) => !typed.some((line) => line.startsWith(`npx firedrill ${name}`)));
-    expect(missing.map(({ name }) => name)).toEqual([]);
-    expect(COMMANDS.filter(({ name }) => !readme.includes(`| \`${name}\` |`)).map(({ name }) => name)).toEqual([]);
+    expect(blocks(readme, 'sh')[0]).toBe('npm ci && npm start\nnpm cit\n');
+    expect(readme.split('\n').length).toBeLessThanOrEqual(150);
+  });
+
+  it.each(Object.entries(REFERENCES))('%s is current: node scripts/references.mjs writes it', (path, generate) => {
+    expect(pageText(path)).toBe(withGenerated(pageText(path), generate()));
   });
 });
 

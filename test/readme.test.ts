@@ -1,23 +1,24 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { exampleProject } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
-import { scratch } from './support/scratch.ts';
 
 const README = join(import.meta.dirname, '../README.md');
 
-// After a change of the model: npx vitest run test/readme.test.ts --update, and read whether the words still fit.
-it('the README shows what its lines print', { timeout: 300_000 }, async () => {
-  const folder = scratch();
-  const codes: (number | null)[] = [];
-  const fresh = readFileSync(README, 'utf8').replace(
-    /^(\$ npx firedrill (.*)\n)[\s\S]*?(?=^\$ |^```)/gm,
-    (_, line: string, words: string) => {
-      const { code, out } = firedrillIn(folder, ...words.split(' '));
-      codes.push(code);
-      return line + out;
-    },
-  );
-  expect(new Set(codes)).toEqual(new Set([0]));
-  await expect(fresh).toMatchFileSnapshot(README);
-});
+// When the run changes: npx vitest run test/readme.test.ts --update, and read whether the words still fit.
+it.skipIf(!process.version.startsWith('v24.'))(
+  'the README shows the failure that its command prints (skipped on another Node than 24, where a seed is another run)',
+  { timeout: 300_000 },
+  async () => {
+    const { code, out, err } = firedrillIn(exampleProject('shop'), 'explore', '--config', 'firedrill.config.ts');
+    // The lines that follow name a file of this run.
+    const [shown] = /^shop: seed [\s\S]*?^Shrunk .*\n/m.exec(out + err) ?? [];
+    const fresh = readFileSync(README, 'utf8').replace(
+      /^(\$ npx firedrill explore .*\n)[\s\S]*?(?=^```)/m,
+      (_, line) => line + shown,
+    );
+    expect([code, shown]).toEqual([1, expect.stringContaining('charged twice')]);
+    await expect(fresh).toMatchFileSnapshot(README);
+  },
+);

@@ -1,36 +1,18 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
-import { folder, program } from './programs.ts';
+import { exampleProject, program } from './programs.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
-
-/** An example as a project of its own, in which the exports of `firedrill` lead to the sources. */
-function project(example: string): string {
-  const path = folder();
-  const installed = join(path, 'node_modules/firedrill');
-  cpSync(join(ROOT, 'examples', example), path, { recursive: true });
-  writeFileSync(join(path, 'package.json'), '{ "type": "module" }');
-  mkdirSync(join(installed, 'dist/library'), { recursive: true });
-  cpSync(join(ROOT, 'package.json'), join(installed, 'package.json'));
-  for (const name of ['firedrill', 'node']) {
-    writeFileSync(
-      join(installed, `dist/library/${name}.js`),
-      `export * from '${pathToFileURL(join(ROOT, `src/library/${name}.ts`))}';`,
-    );
-  }
-  return path;
-}
 
 it.each(['shop', 'register', 'storage'])(
   'the tests of examples/%s pass under node:test',
   { timeout: 300_000 },
   (name) => {
     const { status, stdout } = spawnSync(process.execPath, ['--test-reporter=tap', `${name}.test.ts`], {
-      cwd: project(name),
+      cwd: exampleProject(name),
       encoding: 'utf8',
     });
     expect([status, stdout]).toEqual([0, expect.stringMatching(/# pass [23]\n/)]);
@@ -38,7 +20,7 @@ it.each(['shop', 'register', 'storage'])(
 );
 
 it('a campaign finds the race through --config, and the command that it prints tells it', { timeout: 300_000 }, () => {
-  const cwd = project('shop');
+  const cwd = exampleProject('shop');
   const fuzz = firedrillIn(cwd, ...'fuzz --config firedrill.config.ts --seeds 1..40 --jobs 1'.split(' '));
   expect(fuzz).toMatchObject({ code: 1, out: expect.stringContaining('charged twice') });
   const words = /npx firedrill (shrink .*)/.exec(fuzz.out)?.[1]?.split(' ') ?? [];

@@ -70,10 +70,11 @@ const BEGINS = [
   'src/cli/main.ts',
   'src/page/main.tsx',
   'src/node/guest/guest.ts',
-  'src/node/guest/runtime/for-streams.ts',
   'src/library/bench/server.ts',
   'src/library/bench/client.ts',
   'src/library/bench/teller.ts',
+  'src/library/bench/service.ts',
+  'src/library/bench/buyer.ts',
   'src/servers/outside/serve.ts',
 ];
 

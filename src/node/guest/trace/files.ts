@@ -49,7 +49,8 @@ export function* traced(syscall: string, [file, second, ...rest]: unknown[], ste
     const result = yield* steps;
     const tookMs = Math.round((life.host.loopUs() - beganUs) / 1_000);
     if (syscall === 'open') opened().set(Object(result).fd ?? result, { path, site, verb });
-    if (tookMs >= SLOW_MS) note(() => `after ${tookMs} ms, done with ${whole}`, site);
+    if (tookMs >= SLOW_MS)
+      note(() => `after ${tookMs} ms, done with ${syscall === 'open' ? `opening ${path}` : whole}`, site);
     return result;
   } catch (error) {
     if (error instanceof Failure) note(() => `${what} fails: ${error.code}`, site);
