@@ -62,7 +62,7 @@ function earlierOf(packets: readonly TapedPacket[], draw: number): TapedPacket {
 
 /**
  * A partition stops heartbeats along with everything else, so the protocol notices it. This fault holds back only some
- * kinds of message: the one that `kind` names, or else a share of them, chosen by key. With `until: timer` each arrives just
+ * kinds of message: the one that `kind` names, or for `any` a share of them, chosen by key. With `until: timer` each arrives just
  * before or after a pending timer of its receiver, so that an answer and its timeout meet.
  */
 export const NET_HOLD = defineKind({
@@ -72,7 +72,7 @@ export const NET_HOLD = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [
-    { kind: 'text', name: 'kind', default: '' },
+    { kind: 'text', name: 'kind', default: 'any' },
     number('kindsPercent', 1, 100, 30),
     choice('until', ['lost', 'delay', 'timer'], 'delay'),
     number('delayUs', 1, HOUR_US, 1_000_000),
@@ -85,7 +85,7 @@ export const NET_HOLD = defineKind({
     const [percent, delayUs] = [strike.number('kindsPercent'), strike.number('delayUs')];
     const rule: FateRule = (from, to, { kind, tag }) => {
       const isHit = (direction !== 'in' && hosts.includes(from)) || (direction !== 'out' && hosts.includes(to));
-      if (!isHit || (named === '' ? scale(strike.draw(0, tag), 1, 100) > percent : kind !== named)) return 'pass';
+      if (!isHit || (named === 'any' ? scale(strike.draw(0, tag), 1, 100) > percent : kind !== named)) return 'pass';
       if (until === 'lost') return 'drop';
       return until === 'delay' ? delayUs : untilTimerUs(strike, from, to, delayUs);
     };
