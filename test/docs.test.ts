@@ -64,6 +64,7 @@ function missingPaths(text: string): string[] {
 async function lineMistake(line: string): Promise<string> {
   const [program, ...words] = line.trim().split(/\s+/);
   if (program === 'npm') return npmMistake(words);
+  if (program === 'node') return existsSync(join(ROOT, words[0] ?? '-')) ? '' : `${line}: there is no such script`;
   const argv = words.slice(1);
   if (program !== 'npx' || words[0] !== 'firedrill') return `${line}: neither npm nor npx firedrill`;
   const read: CommandLine = await readCommandLine(argv, '0');
@@ -162,7 +163,7 @@ function keysOf(schema: unknown): string[] {
 
 describe('the checks above refuse', () => {
   it('a link, an anchor and a path that are not there', () => {
-    expect(brokenLinks('docs/a.md', '[a](b.md) [c](../README.md) [d](#e) [f](../README.md#start)\n# E')).toEqual([
+    expect(brokenLinks('docs/a.md', '[a](b.md) [c](../README.md) [d](#e) [f](../README.md#limits)\n# E')).toEqual([
       'b.md',
     ]);
     expect(brokenLinks('docs/a.md', '[d](#e) [f](../README.md#nowhere)')).toEqual(['#e', '../README.md#nowhere']);
@@ -177,6 +178,7 @@ describe('the checks above refuse', () => {
     'npx firedrill run --sede 1',
     'npx firedrill check-history',
     'yarn test',
+    'node scripts/nothing.mjs',
   ])('to type %s', async (line) => {
     expect(await lineMistake(line)).not.toBe('');
   });

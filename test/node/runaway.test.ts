@@ -21,6 +21,8 @@ it('a runaway program ends its run with seed, host and line, and the process goe
       process.env.FIREDRILL_TURN_SECONDS = /heap|none/.test(HOW) ? '' : 1;
       const system = defineSystem({ services: { s: { entry: ${JSON.stringify(entry)}, env: { HOW } } } });
       console.log(await explore(system, { seeds: 1 }).then(({ passed }) => passed, ({ problem }) => problem));
+      // The test's own rejections must still be heard after a turn was cut short.
+      await new Promise((heard) => process.once('unhandledRejection', heard) && Promise.reject(new Error('own')));
     }`);
   const { stdout } = spawnSync(process.execPath, ['--max-old-space-size=500', test], {
     encoding: 'utf8',

@@ -1,10 +1,14 @@
 import { Session } from 'node:inspector';
+import { runInThisContext } from 'node:vm';
 import type { Internal } from '../outside.ts';
 
 interface Internals {
   internalBinding(name: string): Internal;
   requireBuiltin(id: string): Internal;
 }
+
+/** Jest loads modules in a context of its own, whose globals are not those of Node's library. */
+export const mainGlobal: typeof globalThis = runInThisContext('globalThis');
 
 const HANDOVER = 'firedrill.internals';
 
@@ -36,8 +40,8 @@ export function internals(): Internals {
   } finally {
     session.disconnect();
   }
-  found = Reflect.get(process, Symbol.for(HANDOVER));
-  Reflect.deleteProperty(process, Symbol.for(HANDOVER));
+  found = Reflect.get(mainGlobal.process, Symbol.for(HANDOVER));
+  Reflect.deleteProperty(mainGlobal.process, Symbol.for(HANDOVER));
   if (found === undefined) throw new Error(`firedrill cannot reach the library of Node ${process.version}`);
   return found;
 }

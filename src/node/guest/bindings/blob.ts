@@ -49,7 +49,7 @@ export const blobBinding = (): object => ({
   concat: (parts: Part[]) => joined(parts).buffer,
   createBlobFromFilePath(path: string): object {
     const bytes = new Uint8Array(required('fs').readFileSync(path));
-    return { blob: new Bytes(bytes), size: bytes.length };
+    return [new Bytes(bytes), bytes.length];
   },
   storeDataObject: (id: string, ...stored: unknown[]) => void byUrl().set(id, stored),
   getDataObject: (id: string) => byUrl().get(id),

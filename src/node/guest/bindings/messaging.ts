@@ -1,7 +1,7 @@
 import type { Internal } from '../../outside.ts';
-import { binding, evaluate, primordials } from '../library/library.ts';
+import { binding, evaluate, primordials, process } from '../library/library.ts';
 import { outside } from '../outside.ts';
-import { adopt, adoptError } from '../runtime/adopt.ts';
+import { adopt } from '../runtime/adopt.ts';
 import { coded } from '../runtime/errors.ts';
 import { life, perLife, perRealm } from '../runtime/life.ts';
 import { loop, step } from '../runtime/loop.ts';
@@ -19,13 +19,23 @@ const perContext = perRealm((): Internal => {
   return module.exports;
 });
 
-function structuredClone(value: unknown, options?: object): unknown {
-  try {
-    return adopt(outside.global.structuredClone(value, options));
-  } catch (error) {
-    if (!(error instanceof outside.global.DOMException)) throw adoptError(error);
-    throw new (perContext().DOMException)(error.message, error.name);
-  }
+function cloneError(message: string): Error {
+  return new (perContext().DOMException)(message, 'DataCloneError');
+}
+
+/** The real `structuredClone` aborts the process when it fails within a realm, so this one is built on its serializer. */
+function structuredClone(value: Internal, { transfer = [] }: { transfer?: unknown[] } = {}): unknown {
+  if (transfer.some((each) => !(each instanceof ArrayBuffer))) unsupported('transferring anything but an ArrayBuffer');
+  // Blobs and keys cannot change, so each can stand for its own copy.
+  if (value?.[binding('symbols').messaging_clone_symbol] !== undefined && transfer.length === 0) return value;
+  const { Serializer, Deserializer } = outside.require('v8');
+  const serializer = Object.assign(new Serializer(), { _getDataCloneError: cloneError });
+  serializer.writeHeader();
+  serializer.writeValue(value === process.env ? { ...value } : value);
+  for (const each of transfer) (each as ArrayBuffer).transfer(0);
+  const deserializer = new Deserializer(serializer.releaseBuffer());
+  deserializer.readHeader();
+  return adopt(deserializer.readValue());
 }
 
 type Message = readonly [data: unknown, ports: object[]] | 'close';

@@ -22,7 +22,7 @@ const OTHER_NODE = 'take a version of Node that docs/node-runtime.md names';
 
 export const primordials: Internal = {};
 /** One object serves all lives, because every file of the library holds on to it. */
-export const process: Internal = Object.create(function process() {}.prototype);
+export const process: Internal = Object.create({ process: class {} }.process.prototype);
 
 const modules = new Map<string, { exports: Internal }>();
 const bindings = new Map<string, object>();
