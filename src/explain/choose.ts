@@ -39,7 +39,9 @@ export function choose(run: FailedRun, moments: readonly Moment[], jumpsUs: read
     if (group === undefined || score < SCORE_MIN) break;
     scores[best] = 0;
     const cost = 1 + (group.moment.details?.length ?? 0);
-    if (lines + cost > LINES_MAX) continue;
+    // The last place is kept for a fault, if none has been picked.
+    const isLast = picked.size === STEPS_MAX - 2 && group.moment.kind !== 'fault';
+    if (lines + cost > LINES_MAX || (isLast && lacksFault(groups, scores, picked))) continue;
     lines += cost;
     picked.set(best, score);
     if (group.moment.kind === 'fault') continue;
@@ -47,6 +49,11 @@ export function choose(run: FailedRun, moments: readonly Moment[], jumpsUs: read
     for (const [at, other] of groups.entries()) if (other.topic === topic) scores[at] = (scores[at] as number) * AGAIN;
   }
   return groups.flatMap((group, at) => (picked.has(at) ? [{ ...group, score: picked.get(at) as number }] : []));
+}
+
+function lacksFault(groups: readonly Group[], scores: readonly number[], picked: ReadonlyMap<number, number>): boolean {
+  const faults = groups.flatMap(({ moment }, at) => (moment.kind === 'fault' ? [at] : []));
+  return !faults.some((at) => picked.has(at)) && faults.some((at) => (scores[at] as number) >= SCORE_MIN);
 }
 
 interface Group extends Omit<Chosen, 'score'> {
@@ -112,6 +119,8 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
           : 0.82 ** later * (isLate ? 0.3 : atUs > toUs ? 0.6 : 1))
       );
     }
+    // The lines about the very data that the check found wrong come before any fault, of which a run may have dozens.
+    if (isLate && moment.kind === 'event' && moment.weight >= 8) return moment.weight + 4;
     if (moment.weight >= 10) return moment.weight * (1 + at / groups.length / 10);
     const isFar = isLate || pivotMoment?.kind === 'wait';
     const distance = Math.min(isFar ? Infinity : groups.length - 1 - at, centre < 0 ? Infinity : Math.abs(centre - at));

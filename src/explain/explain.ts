@@ -170,7 +170,7 @@ function faultPhrases(chosen: readonly Chosen[]): string[] {
   const top = Math.max(...faults.map(({ score }) => score));
   const leading = faults.filter(({ score }) => score * LEAD_MIN > top);
   const kinds = new Set(leading.map(({ moment }) => (moment as FaultMoment).fault.kind));
-  if (leading.length > 1 && kinds.size === 1) return [`${leading.length} ${[...kinds][0]} faults`];
+  if (leading.length > 1 && kinds.size === 1) return [`several ${[...kinds][0]} faults`];
   return leading.length <= 2 ? leading.map(({ moment }) => moment.cause ?? '') : ['several faults'];
 }
 
