@@ -4,7 +4,7 @@
 //   npm run determinism -- PATH-TO-NODE    takes this one instead
 // Exit code: 0 all equal, 3 a difference, 1 it could not be found out.
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,15 +13,9 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const work = mkdtempSync(join(tmpdir(), 'firedrill-determinism-'));
 const quiet = { cwd: work, stdio: ['ignore', 'pipe', 'pipe'], encoding: 'utf8' };
 
-/** Compiles src/ into the temporary folder, so that dist/ may be stale or in use. */
+/** Builds dist/ as every installation does, because that build rewrites what the compiler gives. */
 function build() {
-  const tsc = join(root, 'node_modules/typescript/bin/tsc');
-  const options = ['-p', join(root, 'tsconfig.json'), '--outDir', join(work, 'dist'), '--sourceMap', 'false'];
-  execFileSync(process.execPath, [tsc, ...options], { ...quiet, cwd: root });
-  for (const file of ['scripts/golden.mjs', 'test/golden/plans.jsonl', 'package.json']) {
-    cpSync(join(root, file), join(work, file));
-  }
-  symlinkSync(join(root, 'node_modules'), join(work, 'node_modules'), 'dir');
+  execFileSync(process.execPath, [join(root, 'scripts/build.mjs')], { ...quiet, cwd: root });
 }
 
 /** The executable of Node 22 from npm. Its package fetches the binary in an install script, which must be approved. */
@@ -42,7 +36,7 @@ function installNode22() {
 
 /** Hashes by seed, from one process of this Node. */
 function hashes(node, wish) {
-  return JSON.parse(execFileSync(node, [join(work, 'scripts/golden.mjs'), wish], quiet));
+  return JSON.parse(execFileSync(node, [join(root, 'scripts/golden.mjs'), wish], quiet));
 }
 
 /** Prints the comparison; returns whether the hashes are equal. */
