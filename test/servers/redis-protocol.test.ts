@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { glimpse } from '../../src/node/guest/trace/glimpse.ts';
 import { Conversation } from '../../src/servers/redis/conversation.ts';
 import { encode, withStrings } from '../../src/servers/redis/resp.ts';
 import { commandText, replyText } from '../../src/servers/redis/words.ts';
@@ -50,6 +51,7 @@ describe('a conversation with Redis', () => {
   });
 
   it('is put into words without raw bytes', () => {
+    expect(glimpse(Buffer.from(encode(['AUTH', 'secret']) + encode(['SET', 'a', '1'])))).toBe('AUTH; SET a 1');
     expect(commandText({ name: 'SET', words: ['set', 'a b', '\x93\x01\x02'], site: '' })).toBe('SET "a b" (3 bytes)');
     expect(replyText('*3\r\n$2\r\n\xc3\xa9\r\n_\r\n-ERR no\r\n')).toBe('["é", nil, error ERR no]');
   });

@@ -7,11 +7,19 @@ export const latin1 = (bytes: Uint8Array): string => Reflect.apply(String.fromCh
 /** The beginning of some bytes, for one line of a trace. Binary data is shown as its length and the text in it. */
 export function glimpse(bytes: Uint8Array): string {
   const text = latin1(bytes.subarray(0, SHOWN));
+  if (/^\*\d+\r\n\$\d/.test(text)) return glimpseOfCommands(latin1(bytes.subarray(0, SEARCHED)));
   if (!/[^\t\r\n -~]/.test(text)) return glimpseOfText(text, bytes.length);
   const words = latin1(bytes.subarray(0, SEARCHED)).match(/[ -~]{4,}/g) ?? [];
   if (words.length > 0) return `${bytes.length} B: ${glimpseOfText(words.join(' '))}`;
   const hex = [...bytes.subarray(0, 8)].map((byte) => byte.toString(16).padStart(2, '0')).join('');
   return `${bytes.length} B (${hex}${bytes.length > 8 ? '...' : ''})`;
+}
+
+/** Commands for Redis as their words, without the framing of RESP and without a password. */
+function glimpseOfCommands(resp: string): string {
+  const commands = resp.split(/(?:^|\r\n)\*\d+(?=\r\n\$)/).slice(1);
+  const lines = commands.map((command) => command.replace(/\r\n\$\d+\r\n|[^ -~]+/g, ' ').trim());
+  return glimpseOfText(lines.map((line) => line.replace(/^(auth|hello) .*/i, '$1')).join('; '));
 }
 
 export function glimpseOfText(text: string, length = text.length): string {
