@@ -184,6 +184,7 @@ function drillPage(drills) {
       distinct(system).length,
     ];
   });
+  const lost = drills.flatMap((drill) => drill.lost).length;
   const workOf = (system) => [...new Set(drills.flatMap((drill) => (drill.system === system ? [drill.work] : [])))];
   const budgets = systems.map((system) => `${system} ${workOf(system).join(' or ')}`);
   const sections = systems.map((system) => {
@@ -192,7 +193,9 @@ function drillPage(drills) {
     );
     const rows = groups.map(([, group]) => {
       const [{ mistake, property, harm, scenario, step, how }] = group;
-      const effect = harm ? `${property}: ${propertyMeaning(property, system)}` : `no recovery (${property})`;
+      const effect = harm
+        ? `${property}: ${propertyMeaning(property, system)}`
+        : `${property} fails, as without any repair`;
       return [
         mistake,
         effect,
@@ -210,7 +213,7 @@ example with its counterexample. \`node scripts/findings.mjs --drill\` writes th
 
 The drill ran on seed 1 only, with a small budget for each procedure (\`--work\`: ${budgets.join('; ')}).
 It skips each step first and then tries the other mistakes. Where it was
-not complete, a longer drill can find more. The middle columns count steps.
+not complete, a longer drill can find more. The middle columns count steps. In ${lost} runs firedrill itself failed.
 
 ${table(['system', 'procedures', 'complete drills', 'runs', 'necessary', 'protective', 'no effect seen', 'not tried', 'distinct dangers'], withSums(sizes))}
 

@@ -48,7 +48,9 @@ variants:
     instruction: On-Call Runbook, ServiceDown
     resolve:
       - id: restart
-        run: for node in node2 node3; do ssh $node "sudo systemctl restart raftkv"; done
+        run: |
+          paged=$(curl -s prometheus:9090/api/v1/query -d 'query=up == 0' | jq -r '.data.result[].metric.instance' | sort)
+          for node in $paged; do ssh $node "sudo systemctl restart raftkv"; done
     fails: {property: INV-MARGIN, adversary: [crash, rule], seeds: every}
     in:
       as_built: {fails: [INV-MARGIN], because: as in intended}

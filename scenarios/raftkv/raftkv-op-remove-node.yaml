@@ -4,7 +4,9 @@ system: raftkv
 title: node3 is removed at the node that leads, disabled, and only then emptied
 severity: P4
 covers: [raftkv-op-remove-node]
-why: A follower answers with a redirect, and curl calls that a success. The two that remain bear no failure.
+why: >-
+  The runbook says "from leader", but its command always goes to node1, and it does not look up the leader. A follower
+  answers with a redirect, and curl calls that a success. The two that remain bear no failure.
 cluster: {replicas: 3, clients: 2, heartbeat: 200ms}
 settings: {voters: 2}
 load: {think_min: 500ms, think_max: 1s, body_min: 16B, body_max: 32B}
@@ -43,7 +45,12 @@ variants:
           ssh node3 "sudo systemctl stop raftkv"
           curl http://node1:8080/cluster/nodes
           ssh node3 "sudo rm -rf /var/lib/raftkv"
-    fails: {property: INV-RECOVERS, adversary: [failover], seeds: every}
+      # This check is ours. It passes after a removal that worked, and also if nothing was done.
+      - id: voters-run
+        run: |
+          set -e
+          for node in $(curl -s $(kv-leader):8080/cluster/nodes | jq -r '.nodes[].id'); do curl -fsS $node:8080/health; done
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [failover], seeds: every}
     in:
-      as_built: {fails: [INV-RECOVERS], because: as in intended}
-      as_built_seekfix: {fails: [INV-RECOVERS], because: as in intended}
+      as_built: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}
+      as_built_seekfix: {fails: [INV-STEP-AS-EXPECTED], because: as in intended}

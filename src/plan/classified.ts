@@ -37,7 +37,7 @@ export interface Classified {
   readonly at: string;
   /** The steps without which the property holds. */
   readonly steps: readonly string[];
-  /** The faults beyond the first one without which the property holds. */
+  /** The faults beyond the incident without which the property holds. */
   readonly faults: readonly string[];
   /** The guards with which the property holds. */
   readonly guards: readonly string[];

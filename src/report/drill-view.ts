@@ -45,7 +45,7 @@ export function drillView(drill: Drill, replay: (bundle: string) => string): Dri
       script: step.script,
       role: roleText(step),
       runs: step.runs,
-      dangerousWhen: step.dangers.map(({ mistake, harm }) => (harm ? mistake : `${mistake} (no recovery)`)).join(', '),
+      dangerousWhen: step.dangers.map(({ mistake, harm }) => (harm ? mistake : `${mistake} (no repair)`)).join(', '),
     })),
     dangers: dangers.map(({ step, danger }) => ({
       step,
@@ -79,7 +79,7 @@ function dangerText({ mistake, how, property, harm, noticedBy }: Danger, system:
   const when = mistake.startsWith('a fault') ? `When the step runs after ${how}` : done;
   const effect = harm
     ? `${property} fails: ${propertyMeaning(property, system)}`
-    : `the incident stays unresolved (${property})`;
+    : `${property} fails, as it does when the operator does nothing`;
   const noticed = noticedBy === '' ? '' : ` Step ${noticedBy} notices it, so the operator must also ignore that step.`;
   return `${when}, ${effect}.${noticed}`;
 }

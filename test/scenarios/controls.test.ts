@@ -77,6 +77,17 @@ describe.each(Object.entries(CASES))('a literal variant that is %s', (name, { li
   });
 });
 
+it('the incident is the fault that pages, even if another one came first', async () => {
+  const earlier = { label: 'earlier', fault: 'net.partition', at: '1s', target: [0], params: { shape: 'isolate-one' } };
+  const found = await classified({
+    inject: [earlier, { ...crash, on: undefined, at: '10s' }],
+    operator: { after_alert: ['ServiceDown'], reaction: '20s' },
+    resolve: [restart('node3'), { id: 'wait', run: 'sleep 15' }, restart('node2')],
+    fails: fails('INV-MARGIN'),
+  });
+  expect(found).toMatchObject({ class: 'harmful with a second fault', faults: ['earlier'] });
+});
+
 it('a control that is lost gives no class', async () => {
   const lost: typeof runPlans = async (plans) =>
     (await runPlans(plans)).map((result) => ({ ...result, findings: [], reason: 'crashed' as const }));

@@ -22,7 +22,7 @@ export async function classify(failed: RunResult, run: RunPlans, corrected?: Run
     experiment.steps('resolve'),
     experiment.steps('diagnose'),
   ]);
-  const faults = await decisive(experiment, 'without faults', experiment.additionalFaults());
+  const faults = await decisive(experiment, 'without faults', await experiment.additionalFaults());
   const guards = await decisive(experiment, 'with guards', experiment.guards());
   const rules = corrected?.alerts?.mustFire.map(({ id }) => id) ?? [];
   if (property === STILL_FIRING && JSON.stringify(corrected?.alerts ?? plan.alerts) !== JSON.stringify(plan.alerts))

@@ -8,6 +8,7 @@ import {
   incidentSteps,
   type RunPlans,
   startingAsIn,
+  startOf,
   withoutFaultsNamed,
   withSteps,
 } from './edits.ts';
@@ -49,9 +50,19 @@ export class Experiment {
       .map(({ id }) => id);
   }
 
-  /** The first fault that took effect is the incident. These are the others. */
-  additionalFaults(): string[] {
-    return this.failed.faultsFired.slice(1);
+  /**
+   * The faults beyond the incident. The incident consists of the faults without which no alert calls the operator; a short run
+   * without each fault finds them. Where no alert calls anybody, or no single fault decides that, it is the first fault.
+   */
+  async additionalFaults(): Promise<string[]> {
+    const { plan, faultsFired } = this.failed;
+    const alerts = plan.operator?.onAlerts ?? [];
+    const startUs = startOf(this.failed);
+    if (faultsFired.length < 2 || alerts.length === 0 || startUs <= 0) return faultsFired.slice(1);
+    const untilPaged = { ...this.base, limits: { ...plan.limits, virtualUsMax: startUs } };
+    const probes = await this.run(faultsFired.map((label) => withoutFaultsNamed(untilPaged, [label])));
+    const additional = faultsFired.filter((_, index) => probes[index]!.alerts.some(({ id }) => alerts.includes(id)));
+    return additional.length === faultsFired.length ? faultsFired.slice(1) : additional;
   }
 
   guards(): string[] {

@@ -29,7 +29,7 @@ maint-quarterly:
 maint-rollback: {edit: {'cp kvstore-v1.1.0': 'cp /usr/local/bin/kvstore{,.v1.0.0}; cp kvstore-v1.1.0'}}
 maint-rolling-upgrade: {edit: {'for: 8s': 'for: 1s'}}
 maint-weekly: {edit: {'script: backup-raftkv.sh': 'script: TOKEN=$(kv-token localhost) backup-raftkv.sh'}}
-oncall-critical-alert-dispatch: {edit: {'--dport 8080': '--dport 8081', 'in node2 node3; do ssh': 'in node3; do ssh'}}
+oncall-critical-alert-dispatch: {edit: {'--dport 8080': '--dport 8081', 'in $paged; do ssh': 'in node3; do ssh'}}
 op-add-node: {edit: {'target: [1, 2]': 'target: [1]', 'voters: 5': 'voters: 4'}}
 op-remove-node: {edit: {'target: [0], for: 8s': 'target: [1], for: 1s'}}
 p1-data-corruption:
