@@ -213,7 +213,7 @@ example with its counterexample. \`node scripts/findings.mjs --drill\` writes th
 
 The drill ran on seed 1 only, with a small budget for each procedure (\`--work\`: ${budgets.join('; ')}).
 It skips each step first and then tries the other mistakes. Where it was
-not complete, a longer drill can find more. The middle columns count steps. In ${lost} runs firedrill itself failed.
+not complete, a longer drill can find more. The middle columns count steps. Runs in which firedrill itself failed: ${lost}.
 
 ${table(['system', 'procedures', 'complete drills', 'runs', 'necessary', 'protective', 'no effect seen', 'not tried', 'distinct dangers'], withSums(sizes))}
 

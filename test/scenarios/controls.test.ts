@@ -78,7 +78,7 @@ describe.each(Object.entries(CASES))('a literal variant that is %s', (name, { li
 });
 
 it('the incident is the fault that pages, even if another one came first', async () => {
-  const earlier = { label: 'earlier', fault: 'net.partition', at: '1s', target: [0], params: { shape: 'isolate-one' } };
+  const earlier = { label: 'earlier', fault: 'net.partition', at: '8s', target: [0], params: { shape: 'isolate-one' } };
   const found = await classified({
     inject: [earlier, { ...crash, on: undefined, at: '10s' }],
     operator: { after_alert: ['ServiceDown'], reaction: '20s' },
