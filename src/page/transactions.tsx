@@ -24,7 +24,10 @@ export function Transactions({ detail: { statements = [], trace }, cursor, onCho
     if (list.current !== null && row != null) list.current.scrollTop = row.offsetTop - list.current.clientHeight / 2;
   }, [here]);
   if (here === undefined) return null;
-  const concurrent = concurrentWith(statements, here);
+  const concurrent = concurrentWith(
+    statements.filter(({ host }) => host === here.host),
+    here,
+  );
   const sessions = [...new Set([sessionOf(here), ...concurrent.map(sessionOf)])];
   const rows = concurrent.filter((each) => sessions.indexOf(sessionOf(each)) < COLUMNS_MAX);
   const columns = [...new Map(rows.map((each) => [sessionOf(each), each])).values()];
@@ -69,7 +72,7 @@ function Statement({ text, outcome, site }: ReportStatement) {
     <>
       <span class="sql">{text}</span>
       <span class={/^(ERROR|waits)|lost|rolled back/.test(outcome) ? 'outcome bad' : 'outcome'}>
-        → {outcome} <span class="quiet">{site}</span>
+        → {outcome} <span class="source">{site.split(' via ')[0]}</span>
       </span>
     </>
   );

@@ -1,4 +1,5 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { NOTE } from '../../engine/narrator.ts';
 import { withCommands } from '../../explain/commands.ts';
 import type { Recorded } from '../../explain/explain.ts';
 import { faultKind } from '../../faults/kinds.ts';
@@ -160,11 +161,14 @@ function unfinishedStep({ plan, commands, virtualUs }: RunResult, records: reado
 
 function faultSpans({ plan, virtualUs }: RunResult, records: readonly TraceRecord[]): TraceSpan[] {
   const moments = faultMoments(plan, records);
+  const healedUs = records.findLast(({ text }) => text.startsWith(`${NOTE.phase}ends all`))?.atUs ?? -1;
   return moments.flatMap(({ label, atUs, phase, where }, place) => {
     if (phase === 'ends') return [];
     const fault = plan.faults.find((each) => each.label === label);
     const end = moments.slice(place).find((each) => each.label === label && each.phase === 'ends');
-    const isLasting = faultKind(fault?.kind ?? '', systemOf(plan.system).faults)?.lasts === 'lasting';
+    // A crash is over when its process runs again, and no fault without an end outlasts the end of all faults.
+    const isOver = fault?.kind === 'process.crash' || atUs <= healedUs;
+    const isLasting = !isOver && faultKind(fault?.kind ?? '', systemOf(plan.system).faults)?.lasts === 'lasting';
     const toUs = end?.atUs ?? (isLasting || (fault?.durationUs ?? 0) > 0 ? virtualUs : atUs);
     const host = /^host (\d+)$/.exec(where)?.[1];
     const detail = `${fault?.kind ?? ''}: ${where}`;
