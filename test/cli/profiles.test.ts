@@ -27,10 +27,10 @@ test('--profile all runs each profile of the system', async () => {
   );
 });
 
-test('a procedure that fails in a profile, as declared, is not called sound', async () => {
+test('a procedure that fails in a profile, as declared, is not said to pass', async () => {
   const { code, out } = await command('run raftkv-alert-service-down --variant safe --seed 1 --profile all');
   expect(code).toBe(0);
-  expect(out).toContain('The procedure was not shown to be sound.');
+  expect(out).toContain('In as_built: The procedure did not pass.');
 });
 
 test('a campaign runs in the profile that it names', async () => {
