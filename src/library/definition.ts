@@ -36,7 +36,7 @@ export const CLIENT_FAULTS = [
 /** Errors of the device, for those who write storage: `faults: [...USUAL_FAULTS, ...DISK_ERRORS]`. */
 export const DISK_ERRORS = ['disk.fsync-error', 'disk.write-error', 'disk.short-write', 'disk.read-error'] as const;
 
-/** A kind of fault, as docs/fault-model.md describes it. */
+/** A kind of fault, as docs/faults.md lists it. */
 export type Fault = (typeof USUAL_FAULTS)[number] | (typeof DISK_ERRORS)[number] | ServerFault;
 
 /** A fault that only a real server or an outside API can suffer. The guide to each lists them. */
