@@ -134,9 +134,9 @@ function placesOf({ scenarios, options }: CommandRow, values: Record<string, unk
   };
 }
 
-const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files'];
+const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files', 'set', 'stub'];
 
-/** An option that is given twice arrives as a list. Only positionals may be lists. */
+/** An option that is given twice arrives as a list. Only positionals and the options named here may be lists. */
 function single(values: Record<string, unknown>): Record<string, unknown> {
   for (const [name, value] of Object.entries(values)) {
     if (Array.isArray(value) && !LISTS.includes(name)) {

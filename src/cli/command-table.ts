@@ -25,11 +25,15 @@ import type { LintOptions } from './lint/lint.ts';
 import { LINT } from './lint/row.ts';
 import type { ListOptions } from './list/list.ts';
 import type { MutantsOptions } from './mutants/mutants.ts';
+import type { ReferenceOptions } from './reference/reference.ts';
+import { REFERENCE } from './reference/row.ts';
 import type { ReplayOptions } from './replay/replay.ts';
 import type { ReportOptions } from './report/options.ts';
 import { REPORT } from './report/row.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from './row.ts';
 import type { RunCommandOptions } from './run/run.ts';
+import { RUNBOOK } from './runbook/row.ts';
+import type { RunbookOptions } from './runbook/runbook.ts';
 import { DEFAULT_SEED } from './scenarios/select.ts';
 import { SHELL } from './shell/row.ts';
 import type { ShellOptions } from './shell/shell.ts';
@@ -63,6 +67,8 @@ export type Command =
   | { readonly name: 'gate'; readonly options: GateOptions }
   | { readonly name: 'report'; readonly options: ReportOptions }
   | { readonly name: 'shell'; readonly options: ShellOptions }
+  | { readonly name: 'runbook'; readonly options: RunbookOptions }
+  | { readonly name: 'reference'; readonly options: ReferenceOptions }
   | { readonly name: 'tui'; readonly options: TuiOptions }
   | { readonly name: 'mutants'; readonly options: MutantsOptions }
   | { readonly name: 'bench'; readonly options: BenchOptions }
@@ -304,6 +310,8 @@ export const COMMANDS: readonly CommandRow[] = [
   REPLAY,
   TUI,
   SHELL,
+  RUNBOOK,
+  REFERENCE,
   WHY,
   SHRINK,
   REPORT,

@@ -74,6 +74,10 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
       });
     case 'shell':
       return (await import('./shell/shell.ts')).shell(command.options, out, engine, process);
+    case 'runbook':
+      return (await import('./runbook/runbook.ts')).runbook(command.options, out, engine);
+    case 'reference':
+      return (await import('./reference/reference.ts')).reference(command.options, out);
     case 'why':
       return (await import('./why/why.ts')).why(command.options, out, engine);
     case 'shrink':

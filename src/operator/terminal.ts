@@ -11,7 +11,7 @@ import type { Print, Shells } from './shells.ts';
 
 /** Whether a prompt has to ask for another line. */
 export function isIncomplete(text: string): boolean {
-  const { problem, warning } = parseScript(text);
+  const { problem, warning } = parseScript(`${text}\n`);
   return /(?<!\\)(?:\\\\)*\\$/.test(text) || problem?.incomplete === true || warning !== null;
 }
 
@@ -45,29 +45,35 @@ export class Terminal<Fleet> {
     return this.foreground?.status ?? 0;
   }
 
-  /** Starts what was typed; it runs as the shells' time passes. */
-  enter(text: string): void {
+  /** Starts what was typed; it runs as the shells' time passes. False where no command was started. */
+  enter(text: string): boolean {
     const { shell } = this;
     const { reach, kernel } = this.shells;
-    if (shell === undefined) return;
+    if (shell === undefined) return false;
     const depth = this.logins.findIndex((login) => login.shell === shell);
     const from = this.logins[depth - 1]?.shell.host.name;
     if (from !== undefined && isCut(reach, from, shell.host.name)) {
       // A real prompt would hang, and here no time passes that could heal the network.
       shell.notice(`firedrill: the network to ${shell.host.name} is cut; back on ${from}`);
       this.logins.length = depth;
-      return;
+      return false;
     }
     const name = /^\s*ssh\s+(?:\w+@)?(\w[\w.-]*)\s*$/.exec(text)?.[1];
     const target = name === undefined ? null : reach.resolveHost(name);
     if (target !== null && reach.canReach(shell.host.name, target)) {
       this.logIn(target);
-      return;
+      return false;
     }
     kernel.workLeft = WORK_MAX;
     this.interrupted = false;
     const body = (process: Process): Steps<number> => this.run(shell, process, text);
     this.foreground = kernel.spawn({ parent: null, host: shell.host.name, name: '-bash', body });
+    return true;
+  }
+
+  /** Goes back to the first login. */
+  leaveRemoteHosts(): void {
+    this.logins.splice(1);
   }
 
   /** Ctrl-C. A second one ends what has ignored the first; at the prompt it only shows in `$?`. */

@@ -59,6 +59,7 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },
   { name: /^zod$/, from: [/^src\/(plan|input|scenarios|alerts|campaign|servers|library)\//] },
+  { name: /^markdown-it$/, from: [/^src\/input\//] },
   { name: /^jsonc-parser$/, from: [/^src\/(input|node)\//] },
   { name: /^yaml$/, from: [/^src\/(input|scenarios|alerts|campaign)\//, /^src\/cluster\/raftkv\//] },
   { name: /^re2js$/, from: [/^src\/(plan|scenarios|alerts)\//] },

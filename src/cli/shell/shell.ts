@@ -2,25 +2,22 @@ import { existsSync } from 'node:fs';
 import { text as readStream } from 'node:stream/consumers';
 import { readText } from '../../input/text.ts';
 import { lineOf } from '../../operator/judge-step.ts';
-import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { healthyPlan, type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
-import { FIRST_SYSTEM_ID, systemOf } from '../../systems/registry.ts';
+import { type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
 import type { Engine } from '../engine.ts';
-import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../scenarios/select.ts';
+import { isScenarioPath } from '../scenarios/select.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { News } from './news.ts';
+import { hostOf, loginHosts, type Place, planOf } from './place.ts';
 import { Prompt, type Streams } from './prompt.ts';
 
-export interface ShellOptions {
+export interface ShellOptions extends Place {
   /** Where it stands alone it may be the file. */
   readonly scenario: string | null;
   readonly file: string | null;
   readonly command: string | null;
   readonly on: string | null;
   readonly before: string | null;
-  readonly variant: Variant;
-  readonly seed: Seeds;
   readonly timeoutUs: number;
   readonly json: boolean;
 }
@@ -35,14 +32,10 @@ export async function shell(
   const options = namesScriptOnly(given) ? { ...given, scenario: null, file: given.scenario } : given;
   const plan = await planOf(options, engine);
   const script = await scriptOf(options, streams);
-  const hosts = systemOf(plan.system).hosts(plan);
-  const names = hosts.filter(({ role }) => role !== 'client').map(({ name }) => name);
   const visited = visit(plan, options.before);
-  const wanted = options.on ?? hosts.find(({ role }) => role === 'operator')?.name ?? '';
-  const host = visited.shells.reach.resolveHost(wanted);
-  if (host === null) throw new UserError(`there is no host ${wanted}`, `use one of ${names.join(', ')}`);
+  const host = hostOf(visited, options.on);
   return script === null
-    ? new Prompt(visited, host, names, out, streams).run()
+    ? new Prompt(visited, host, loginHosts(visited), out, streams).run()
     : runScript(visited, script, host, options, out);
 }
 
@@ -58,20 +51,6 @@ async function scriptOf({ command, file, json }: ShellOptions, { stdin }: Stream
   if (stdin.isTTY !== true) return readStream(stdin);
   if (json) throw new UserError('--json needs a script', 'name a file, or use -c TEXT');
   return null;
-}
-
-async function planOf({ scenario, variant, seed }: ShellOptions, engine: Engine): Promise<RunPlan> {
-  const number = seed.kind === 'range' ? seed.from : DEFAULT_SEED;
-  if (scenario === null) return healthyPlan(FIRST_SYSTEM_ID, number);
-  const source = await engine.source();
-  const [entry] = selectEntries({ scenarios: [scenario], system: null }, source.list());
-  if (entry?.variants.includes(variant) !== true) {
-    throw new UserError(
-      `${scenario} has no variant ${variant}`,
-      '`firedrill list` shows the scenarios and their variants',
-    );
-  }
-  return source.plan(entry.id, variant, number);
 }
 
 function runScript(

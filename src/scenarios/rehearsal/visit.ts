@@ -1,4 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
+import type { Operations } from '../../engine/operations.ts';
 import { begin } from '../../engine/run.ts';
 import type { Operator } from '../../operator/operator.ts';
 import type { Shells } from '../../operator/shells.ts';
@@ -14,6 +15,7 @@ import { stage } from './stage.ts';
 export interface Visit {
   readonly engine: Engine;
   readonly shells: Shells<unknown>;
+  readonly operations: Operations;
   /** Ids of the alerts that fire as the visit begins. */
   readonly firing: readonly string[];
 }
@@ -33,7 +35,11 @@ export function healthyPlan(system: string, seed: number): RunPlan {
     recovered: { within: 0 },
     must_reach: [],
   };
-  return toPlan({ ...about, cluster: { replicas: 3 }, load, ...incident, variants: { safe: {} } }, 'safe', seed);
+  const planWith = (replicas: number): RunPlan =>
+    toPlan({ ...about, cluster: { replicas }, load, ...incident, variants: { safe: {} } }, 'safe', seed);
+  const [usual, { limits, draw }] = [planWith(3), systemOf(system)];
+  // A system that cannot have three servers gets as many as its drawn plans have.
+  return (limits?.(usual) ?? []).length === 0 ? usual : planWith(draw(seed).cluster.replicaCount);
 }
 
 /** Runs a plan until its operator would begin with the incident, or with the step `before`. Findings end nothing. */
@@ -61,5 +67,10 @@ export function visit(plan: RunPlan, before: string | null): Visit {
   prepare(staged);
   awaitPage(engine, staged.monitor, duty);
   operator.work(steps.slice(0, count));
-  return { engine, shells: operator.shells, firing: [...new Set(staged.monitor.firing())] };
+  return {
+    engine,
+    shells: operator.shells,
+    operations: staged.operations,
+    firing: [...new Set(staged.monitor.firing())],
+  };
 }

@@ -1,0 +1,120 @@
+/** Says what went wrong with a command, and whose problem it is. The runbook is blamed only where the run shows it. */
+import type { Complaint } from '../../shell/language/shell.ts';
+import { programOf } from './commands.ts';
+import { KNOWN_TOOLS, misspelled } from './known-tools.ts';
+
+/** `wrong`: the runbook's mistake. `not-modelled`: firedrill's gap. `not-checked`: the run cannot tell. */
+export type Verdict = 'wrong' | 'not-modelled' | 'not-checked';
+
+export interface Judgement {
+  readonly verdict: Verdict;
+  readonly kind: Complaint['kind'] | 'unknown-resource' | 'placeholder' | 'fails' | 'never-ends' | 'not-run';
+  readonly message: string;
+}
+
+export interface Outcome {
+  readonly text: string;
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly complaints: readonly Complaint[];
+  /** The seconds after which it was interrupted; null when it ended by itself. */
+  readonly interruptedAfter: number | null;
+}
+
+export interface Circumstances {
+  readonly commands: readonly string[];
+  readonly isOnOperator: boolean;
+  /** The service of the system's servers. */
+  readonly unit: string | undefined;
+  /** What may have made a correct command fail, such as "line 7 did not work"; null when nothing is known. */
+  readonly excuse: string | null;
+  /** The same for a server that does not answer. */
+  readonly disturbance: string | null;
+}
+
+/** Commands that go on until their reader presses Ctrl-C. */
+export const FOLLOWS =
+  /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bget\b.* -w\b|(?:^|sudo |["'] ?)(?:watch|top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|stat(?: -\S+)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
+/** Their exit code is an answer: nothing matched, the files differ, the service is stopped. */
+const ANSWERS =
+  /(?:^|[\s|;("'])(?:[ez]?grep|rg|pgrep|pidof|pkill|lsof|diff|cmp|test|\[\[?|which|command -v|systemctl (?:\S+ )*(?:status|is-\w+))\s/;
+const NO_RESOURCE =
+  /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|No such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
+const NO_HOST =
+  /Could not resolve host(?:name)?:? ([\w.-]+)|could not translate host name "([^"]+)"|([\w.-]+): Name or service not known/;
+const NO_FILE = /No such file or directory|the path "[^"]*" does not exist|can't (?:open|read)|cannot open/i;
+const NO_ANSWER =
+  /refused|timed out|Failed to connect|Could not connect|returned error: 5|unable to upgrade|waiting to start|unreachable/i;
+const ON_HOST = 'if the command is meant for a server, pass --on HOST';
+
+const judged = (verdict: Verdict, kind: Judgement['kind'], message: string): Judgement => ({ verdict, kind, message });
+const firstLine = (text: string): string => (text.trim().split('\n')[0] ?? '').replace(/^-?bash: (?:line \d+: )?/, '');
+
+/** Null for a command that worked. */
+export function judge(outcome: Outcome, around: Circumstances): Judgement | null {
+  const { text, complaints, interruptedAfter } = outcome;
+  const all = complaints.map((complaint) => ofComplaint(complaint, text, around));
+  if (all[0] !== undefined) return all[0];
+  if (interruptedAfter === null) return ofFailure(outcome, around);
+  const cut = `it was interrupted after ${interruptedAfter} s`;
+  if (FOLLOWS.test(text)) return judged('not-checked', 'never-ends', `the command runs until Ctrl-C; ${cut}`);
+  const sleeps = /\bsleep\b/.test(text) && !/\b(?:while|until)\b/.test(text);
+  const excuse = sleeps ? '--timeout gives it longer' : around.excuse;
+  return excuse === null
+    ? judged('wrong', 'never-ends', `the command does not end; ${cut}`)
+    : judged('not-checked', 'never-ends', `the command did not end; ${cut} (${excuse})`);
+}
+
+function ofComplaint({ kind, command, printed }: Complaint, text: string, { commands }: Circumstances): Judgement {
+  if (kind === 'not-modelled') return judged(kind, kind, firstLine(printed).replace(/ is not modelled$/, ''));
+  if (kind === 'syntax' && !commands.includes(programOf(text)) && !/^\s*(?:if|for|while|until|case|\w+=)\b/.test(text))
+    return judged('not-checked', kind, 'this line does not look like a shell command');
+  if (kind !== 'unknown-command') return judged('wrong', kind, firstLine(printed));
+  const name = command.split(' ')[0] ?? '';
+  if (KNOWN_TOOLS.has(name)) return judged('not-modelled', 'not-modelled', `this system has no ${name}`);
+  const meant = misspelled(name, [...commands, ...KNOWN_TOOLS]);
+  return meant === undefined
+    ? judged('not-checked', kind, `unknown command ${name}; if it is your own, pass --stub ${name}`)
+    : judged('wrong', kind, `unknown command ${name}; did you mean ${meant}?`);
+}
+
+function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstances): Judgement | null {
+  // The author has thought of a failure here.
+  if (code === 0 && /\|\||^\s*(?:if|while|until)\b/.test(text)) return null;
+  // In a pipeline only the message shows that an earlier command has failed.
+  const errors = stderr.split('\n').filter((line) => !/^(?:firedrill: |No resources found|Warning|$)/.test(line));
+  const saying = (pattern: RegExp): string | undefined => errors.find((line) => pattern.test(line));
+  const [resource, host, file] = [saying(NO_RESOURCE), saying(NO_HOST), saying(NO_FILE)];
+  if (resource !== undefined) return ofResource(resource, text, around);
+  if (host !== undefined) {
+    const name = NO_HOST.exec(host)?.slice(1).find(Boolean) ?? '';
+    return name.includes('.')
+      ? judged('not-modelled', 'not-modelled', `the host ${name}, which is outside the simulated system`)
+      : judged('wrong', 'unknown-resource', `the system has no host ${name}`);
+  }
+  if (file !== undefined)
+    return judged('not-checked', 'fails', `${firstLine(file)} (a simulated host has only some of a real one's files)`);
+  const error = saying(/^(?:error|fatal|curl: \(|\w+: error)/i);
+  if (error === undefined && (code === 0 || (errors.length === 0 && ANSWERS.test(text)))) return null;
+  const said = firstLine(error ?? errors[0] ?? stdout.trim().split('\n').at(-1) ?? '');
+  const message = `the command fails${code === 0 ? '' : ` with exit code ${code}`}${said === '' ? '' : `: ${said}`}`;
+  const isSilent = said === '' || NO_ANSWER.test(said) || /no response/.test(said);
+  const isLocal =
+    around.isOnOperator && /localhost|127\.0\.0\.1|on socket/.test(text + said) && !/\b(?:ssh|exec)\b/.test(text);
+  const excuse = (isSilent ? (isLocal ? ON_HOST : around.disturbance) : null) ?? around.excuse;
+  return excuse === null ? judged('wrong', 'fails', message) : judged('not-checked', 'fails', `${message} (${excuse})`);
+}
+
+function ofResource(said: string, text: string, { unit, isOnOperator, excuse }: Circumstances): Judgement {
+  const name = /Unit (?:file )?([\w@-]+)/.exec(said)?.[1];
+  if (name !== undefined && name === unit && isOnOperator)
+    return judged('not-checked', 'unknown-resource', `${said} (${ON_HOST})`);
+  if (name !== undefined && KNOWN_TOOLS.has(name))
+    return judged('not-modelled', 'not-modelled', `the service ${name} on this host`);
+  if (/\bkube-system\b/.test(text)) return judged('not-modelled', 'not-modelled', 'the namespace kube-system');
+  if (/"pg_\w+" does not exist/.test(said)) return judged('not-modelled', 'not-modelled', said);
+  return excuse !== null && /\bcreate\b|\bapply\b/i.test(excuse)
+    ? judged('not-checked', 'unknown-resource', `${said} (${excuse})`)
+    : judged('wrong', 'unknown-resource', said);
+}

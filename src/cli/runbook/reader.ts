@@ -1,0 +1,168 @@
+/** Types the commands of a runbook into a simulated terminal, one after another, as its reader would. */
+import type { HostFleet } from '../../cluster/host/host-fleet.ts';
+import { Terminal } from '../../operator/terminal.ts';
+import type { Visit } from '../../scenarios/rehearsal/visit.ts';
+import type { Complaint, Shell } from '../../shell/language/shell.ts';
+import { parseScript } from '../../shell/syntax/parse.ts';
+import { toBytes } from '../../shell/text/bytes.ts';
+import { SECOND, type Us } from '../../sim/time.ts';
+import { programOf, type RunbookCommand } from './commands.ts';
+import { FOLLOWS, type Judgement, judge, type Outcome } from './judge.ts';
+import { KNOWN_TOOLS } from './known-tools.ts';
+import { givenValue, type Values, variablesNeeded } from './placeholders.ts';
+
+export interface Problem extends Judgement {
+  readonly line: number;
+  readonly command: string;
+}
+
+export interface ReaderOptions {
+  readonly host: string;
+  readonly isOnOperator: boolean;
+  readonly values: Values;
+  readonly stubs: readonly string[];
+  readonly timeoutUs: Us;
+  readonly inIncident: boolean;
+}
+
+/** How long a reader watches a command that follows a log. */
+const FOLLOW_US: Us = 10 * SECOND;
+/** After such a command a server may rightly not answer. */
+const DISTURBS =
+  /\b(?:stop|restart|p?kill|delete|scale|drain|reboot|shutdown|iptables|undo|set (?:image|env)|rm|mv)\b/i;
+
+export class Reader {
+  private readonly visit: Visit;
+  private readonly options: ReaderOptions;
+  private terminal: Terminal<unknown>;
+  private printed = { 1: '', 2: '' };
+  private disturbance: string | null;
+  /** Variables whose command did not work, with its line. */
+  private readonly spoiled = new Map<string, number>();
+  private isOver = false;
+  /** What both the shell and the system offer. */
+  private readonly commands: readonly string[];
+
+  constructor(visit: Visit, options: ReaderOptions) {
+    this.visit = visit;
+    this.options = options;
+    this.disturbance = options.inIncident ? 'the incident may be the reason' : null;
+    this.terminal = this.logIn();
+    const { builtins, programs } = visit.shells.login(options.host, () => {}).host;
+    this.commands = [...programs.keys(), ...builtins.keys(), ...options.stubs];
+  }
+
+  isCommand(name: string): boolean {
+    return this.commands.includes(name) || KNOWN_TOOLS.has(name) || /^\.\/\w/.test(name);
+  }
+
+  /** Under a new heading the reader has left the hosts that `ssh` opened. */
+  beginSection(): void {
+    this.terminal.leaveRemoteHosts();
+  }
+
+  readBlock(commands: readonly RunbookCommand[]): Problem[] {
+    const problems: Problem[] = [];
+    let excuse: string | null = null;
+    let lostLogin: number | null = null;
+    for (const command of commands) {
+      const { line, written } = command;
+      const judgement: Judgement | null =
+        lostLogin === null
+          ? this.read(command, excuse)
+          : { verdict: 'not-checked', kind: 'not-run', message: `it is meant for the login of line ${lostLogin}` };
+      if (/^\s*(?:exit|logout)\b/.test(written)) lostLogin = null;
+      if (judgement === null && DISTURBS.test(written)) this.disturbance = `line ${line} may be the reason`;
+      for (const [, name = ''] of written.matchAll(/^\s*(?:export )?(\w+)=/gm))
+        if (judgement === null) this.spoiled.delete(name);
+        else this.spoiled.set(name, line);
+      if (judgement === null) continue;
+      problems.push({ line, command: written, ...judgement });
+      if (/^\s*ssh +(?:<[^>]*>|\S)+ *(?:#.*)?$/.test(written)) lostLogin = line;
+      if (!FOLLOWS.test(written)) excuse = `line ${line} did not work: ${written.trim().split(/\s+/, 2).join(' ')}`;
+    }
+    // The `set -e` of one block is not meant for the next.
+    if (commands.some(({ text }) => /\bset -/.test(text))) this.type('set +eux +o pipefail');
+    return problems;
+  }
+
+  private read({ text, unfilled }: RunbookCommand, excuse: string | null): Judgement | null {
+    if (this.terminal.shell === undefined) this.terminal = this.logIn();
+    const { shell } = this.terminal;
+    if (shell === undefined || this.isOver) {
+      const message = this.isOver ? 'the run has reached its limit; check one --section' : 'the host is off';
+      return { verdict: 'not-checked', kind: 'not-run', message };
+    }
+    const missing = [...new Set([...unfilled, ...this.prepare(shell, text)])];
+    if (missing.length > 0) return { verdict: 'not-checked', kind: 'placeholder', message: this.askFor(missing) };
+    if (
+      this.options.stubs.includes(programOf(text)) &&
+      parseScript(text).problem === null &&
+      /^\S*\//.test(programOf(text))
+    )
+      return null;
+    const outcome = this.type(text);
+    if (this.isOver) return this.read({ text, unfilled, line: 0, written: text }, excuse);
+    return judge(outcome, {
+      commands: this.commands,
+      isOnOperator: this.options.isOnOperator && shell.host.name === this.options.host,
+      unit: (this.visit.shells.reach.fleet as Partial<HostFleet>).unit,
+      excuse,
+      disturbance: this.disturbance,
+    });
+  }
+
+  /** Gives the shell the stubs and the variables that a command needs, and answers those that have no value. */
+  private prepare(shell: Shell, text: string): string[] {
+    for (const name of this.options.stubs.filter((each) => !each.includes('/'))) {
+      const path = `/usr/local/bin/${name}`;
+      shell.tree.write(path, '#!/bin/bash\n');
+      shell.tree.get(path).mode = 0o755;
+    }
+    return variablesNeeded(text).flatMap((name) => {
+      if (shell.variables.find(name) !== undefined && !this.spoiled.has(name)) return [];
+      const value = givenValue(this.options.values, name);
+      if (value === undefined) return [`$${name}`];
+      shell.variables.replace(name, { text: toBytes(value), exported: true });
+      return [];
+    });
+  }
+
+  private askFor(missing: readonly string[]): string {
+    const names = missing.map((each) => each.replace(/^[<{[$ ]+(?:labels\.)?|[>}\] ]+$/g, '').replaceAll(' ', '-'));
+    const line = names.map((name) => this.spoiled.get(name)).find(Boolean);
+    const remedy =
+      line === undefined ? `pass ${names.map((name) => `--set ${name}=VALUE`).join(' ')}` : `line ${line} did not work`;
+    return `no value for the placeholder ${missing.join(', ')}; ${remedy}`;
+  }
+
+  private type(text: string): Outcome {
+    const { terminal } = this;
+    const { shells, engine } = this.visit;
+    const complaints: Complaint[] = [];
+    const { shell } = terminal;
+    if (shell !== undefined) shell.complain = (complaint) => complaints.push(complaint);
+    this.printed = { 1: '', 2: '' };
+    const limitUs = FOLLOWS.test(text) ? Math.min(FOLLOW_US, this.options.timeoutUs) : this.options.timeoutUs;
+    const started = terminal.enter(text.replace(/^(\s*ssh +\S+) +#.*$/, '$1'));
+    this.isOver ||= !shells.pass(() => !terminal.isBusy, engine.world.nowUs + limitUs);
+    const interruptedAfter = terminal.isBusy ? limitUs / SECOND : null;
+    for (let presses = 0; presses < 2 && terminal.isBusy; presses++) {
+      terminal.interrupt();
+      shells.settle();
+    }
+    const { 1: stdout, 2: stderr } = this.printed;
+    return { text, code: started ? terminal.code : 0, stdout, stderr, complaints, interruptedAfter };
+  }
+
+  private logIn(): Terminal<unknown> {
+    const terminal = new Terminal(this.visit.shells, this.options.host, (text, descriptor) => {
+      this.printed[descriptor] += text;
+    });
+    // Programs read variables such as PGHOST without any command naming them.
+    for (const [name, value] of this.options.values)
+      if (/^[A-Z_][A-Z\d_]*$/.test(name))
+        terminal.shell?.variables.replace(name, { text: toBytes(value), exported: true });
+    return terminal;
+  }
+}

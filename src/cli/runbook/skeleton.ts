@@ -1,0 +1,57 @@
+import { anchorOf } from '../../input/markdown.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { knownNames } from '../scenarios/known-names.ts';
+
+export interface SkeletonStep {
+  readonly heading: string;
+  readonly line: number;
+  readonly script: string;
+}
+
+/** A scenario file with a step for each block. The fault and the alert are left to its author. */
+export function skeleton(
+  id: string,
+  file: string,
+  plan: RunPlan,
+  on: string | null,
+  steps: readonly SkeletonStep[],
+): string {
+  const quoted = (text: string): string => JSON.stringify(text);
+  const slug = (text: string): string =>
+    anchorOf(text)
+      .replace(/[^a-z\d]+/g, '-')
+      .replace(/^[^a-z]+|-$/g, '') || 'step';
+  const idOf = (step?: SkeletonStep): string => `${slug(step?.heading ?? '')}-line-${step?.line}`;
+  const [alert = 'YourAlert'] = knownNames().alerts(plan.system);
+  const stepLines = steps.flatMap(({ heading, line, script }) => [
+    `  - id: ${idOf({ heading, line, script })}`,
+    ...(on === null ? [] : [`    on: ${quoted(on)}`]),
+    '    run: |2',
+    ...script.split('\n').map((text) => `      ${text}`.trimEnd()),
+  ]);
+  return [
+    `id: ${slug(id)}`,
+    `system: ${plan.system}`,
+    `title: ${quoted(`The commands of ${file}`)}`,
+    'severity: P2',
+    `covers: [${slug(id)}]`,
+    'why: Say here what this rehearsal shows.',
+    `cluster: {replicas: ${plan.cluster.replicaCount}}`,
+    'load: {think_min: 3s, think_max: 7s}',
+    `# Add the fault that starts the incident: firedrill reference faults --system ${plan.system}`,
+    'inject: []',
+    '# Name the alert that pages for this incident, under rules and must_fire.',
+    `signals: {rules: [${alert}], must_fire: [], may_fire: [${alert}]}`,
+    'operator: {start: 30s}',
+    '# Move the steps that only look to diagnose.',
+    'diagnose: []',
+    'resolve:',
+    ...stepLines,
+    'recovered: {within: 5m}',
+    `# Replace this with a mark that only the incident sets: firedrill reference marks --system ${plan.system}`,
+    `must_reach: ['operator:${idOf(steps[0])}']`,
+    'variants:',
+    '  safe: {}',
+    '',
+  ].join('\n');
+}

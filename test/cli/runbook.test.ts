@@ -1,0 +1,144 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { commandsOf } from '../../src/cli/runbook/commands.ts';
+import { fill, variablesNeeded } from '../../src/cli/runbook/placeholders.ts';
+import { codeBlocks } from '../../src/input/markdown.ts';
+import { firedrill } from '../support/firedrill.ts';
+import { scratch } from '../support/scratch.ts';
+
+const fenced = (...lines) => ['```sh', ...lines, '```', ''].join('\n');
+const fileOf = (text) => join(scratch({ 'RUNBOOK.md': text }), 'RUNBOOK.md');
+const typed = (text) =>
+  codeBlocks(text)
+    .flatMap((block) => commandsOf(block, new Map(), (name) => name === 'df') ?? [])
+    .map(({ line, text }) => [line, text]);
+
+async function check(text, ...flags) {
+  const { code, out } = await firedrill('runbook', fileOf(text), '--system', 'aitbc', '--json', ...flags);
+  const report = JSON.parse(out);
+  return { code, report, found: report.problems.map(({ line, verdict, kind }) => `${line} ${verdict} ${kind}`) };
+}
+
+describe('reading Markdown', () => {
+  it.each([
+    ['tildes in a list', '1. Look:\n\n   ~~~bash\n   df\n   ~~~', [[4, 'df']]],
+    ['a quotation', '> ```sh\n> df\n> ```', [[2, 'df']]],
+    ['front matter', '---\nrun: |\n\n    df\n---\n```sh\nls\n```', [[7, 'ls']]],
+    [
+      'a session with output',
+      '```console\n$ df \\\n> -h\nFilesystem\nme@db:~$ ls\n```',
+      [
+        [2, 'df \\\n-h'],
+        [5, 'ls'],
+      ],
+    ],
+    ["root's prompt", '```console\n# df\nFilesystem\n```', [[2, 'df']]],
+    ['comments and a loop', fenced('# df', 'for i in 1; do', ':', 'done'), [[3, 'for i in 1; do\n:\ndone']]],
+    ['blocks without a language', '```\ndf\n```\n```\nERROR full\n```\n```yaml\ndf: 1\n```', [[2, 'df']]],
+    ['a note of MkDocs', '!!! note\n\n    ```sh\n    df\n    ```', [[4, 'df']]],
+  ])('%s', (_name, text, commands) => expect(typed(text)).toEqual(commands));
+
+  it('tells placeholders from redirections, patterns and templates', () => {
+    expect(fill('a <Pod name> {{ ns }} [node] <x>', new Map([['pod-name', 'p']])).unfilled).toEqual([
+      '{{ ns }}',
+      '[node]',
+      '<x>',
+    ]);
+    expect(
+      fill(`sort <a >b; grep '<none>' [p]g; awk '{ {print} }'; d -f '{{.Id}}' # <pod>`, new Map()).unfilled,
+    ).toEqual([]);
+    expect(variablesNeeded(`for i in 1; do a=1; echo $i $a $NS '$no' \${B:-1} $RANDOM; done`)).toEqual(['NS']);
+  });
+});
+
+describe('firedrill runbook', { timeout: 120_000 }, () => {
+  it('keeps the mistakes of the runbook apart from its own gaps', async () => {
+    const text = fenced(
+      'kubectl get pods | grep nothing',
+      'kubeclt get pods',
+      'kubectl get pods --labell x',
+      'kubectl logs deployment/nobody | tail',
+      'helm list',
+      'kubectl logs <pod> -n $NAMESPACE',
+      'our-tool sync',
+      'kubectl logs -f deployment/coordinator',
+    );
+    const more = fenced('until false; do sleep 5; done') + fenced('false');
+    const { code, found } = await check((text + more).replaceAll('\n', '\r\n'), '--timeout', '20s');
+    expect(found).toEqual([
+      '3 wrong unknown-command',
+      '4 wrong unknown-option',
+      '5 wrong unknown-resource',
+      '6 not-modelled not-modelled',
+      '7 not-checked placeholder',
+      '8 not-checked unknown-command',
+      '9 not-checked never-ends',
+      '12 wrong never-ends',
+      '15 wrong fails',
+    ]);
+    expect(code).toBe(1);
+  });
+
+  it('passes with values and stubs, keeps variables, and touches no real file', async () => {
+    const real = join(scratch({}), 'made');
+    const text = `${fenced('APP=<app>', `mkdir -p ${real}`, 'our-tool sync', './fix.sh')}<!-- firedrill: skip -->\n${fenced('false')}${fenced('kubectl get deploy $APP -n $NAMESPACE')}`;
+    const flags = '--set app=coordinator --set namespace=default --stub our-tool --stub ./fix.sh'.split(' ');
+    const { code, report } = await check(text, ...flags);
+    expect([code, report.counts.worked, report.skippedBlocks, existsSync(real)]).toEqual([0, 5, [9], false]);
+  });
+
+  it('exits 2 for a gap alone, annotates it, and writes a skeleton that lint accepts', async () => {
+    const file = fileOf(`# A\n${fenced('false')}# Look here\n${fenced('helm list')}`);
+    const yaml = join(file, '../first.yaml');
+    const line = ['runbook', file, '--system', 'aitbc', '--section', 'look-here', '--github', '--write', yaml];
+    const { code, out } = await firedrill(...line);
+    expect(code).toBe(2);
+    expect(out).toContain(
+      `${file}:7: firedrill does not model this: this system has no helm\n::notice file=${file},line=7,`,
+    );
+    expect(readFileSync(yaml, 'utf8')).toContain('      helm list\n');
+    expect(await firedrill('lint', yaml)).toMatchObject({ code: 0 });
+    expect((await firedrill(...line)).code).toBe(64);
+  });
+
+  it('runs within an incident', async () => {
+    const text = fenced(
+      'kubectl exec deploy/postgresql -- psql -U aitbc -tc "SELECT state FROM pg_stat_activity" >states',
+      '(( $(wc -l <states) > 90 ))',
+    );
+    expect((await check(text, '--scenario', 'database-connections-exhausted')).code).toBe(0);
+    expect((await check(text)).code).toBe(1);
+  });
+
+  it.each([
+    ['Only prose.', [], 'no shell commands'],
+    [fenced(':'), ['--section', 'x'], 'no code under a heading'],
+    [fenced(':'), ['--set', 'x'], 'NAME=VALUE'],
+    [fenced(':'), ['--system', 'x'], 'there is no system x'],
+  ])('refuses %j %j', async (text, flags, message) => {
+    expect(await firedrill('runbook', fileOf(text), ...flags)).toMatchObject({
+      code: 64,
+      err: expect.stringContaining(message),
+    });
+  });
+});
+
+describe('any built-in system', { timeout: 120_000 }, () => {
+  it.each(['raftkv', 'offload', 'aitbc'])('%s opens healthy in the shell', async (system) => {
+    expect(await firedrill('shell', '--system', system, '-c', 'sleep 5; echo up')).toMatchObject({
+      code: 0,
+      out: 'up\n',
+      err: '',
+    });
+  });
+
+  it.each([
+    ['commands', /^kubectl /m],
+    ['metrics', /^pg_\w+ +labels: instance, job/m],
+    ['marks', /^postgres-slots-exhausted$/m],
+    ['faults', /^database\.sessions-leak .*idle-in-transaction/m],
+  ])('has a reference of its %s', async (topic, entry) => {
+    expect((await firedrill('reference', topic, '--system', 'aitbc')).out).toMatch(entry);
+  });
+});
