@@ -13,7 +13,7 @@ export interface CodeBlock {
   readonly isSkipped: boolean;
 }
 
-const FRONT_MATTER = /^(---|\+\+\+)[ \t]*\n(?=\S)[\s\S]*?\n\1[ \t]*$/my;
+const FRONT_MATTER = /^(---|\+\+\+)[ \t]*\n(?=\S)[\s\S]*?\n\1[ \t]*(?=\n|$)/;
 const SKIP = /<!--\s*firedrill:\s*skip\b/;
 
 /** `text` has `\n` for every line end. */

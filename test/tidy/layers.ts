@@ -49,6 +49,7 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
   { name: /^libpg-query$/, from: [/^src\/cluster\/services\//] },
   { name: /^node:(fs|module)$/, from: [/^src\/cluster\/services\/sql\/grammar/] },
+  { name: /^yaml$/, from: [/^src\/cluster\/host\/yaml-documents/] },
   { name: /^jmespath$/, from: [/^src\/cluster\/host\//] },
   { name: /^(esbuild)$/, from: [/^src\/node\//] },
   {

@@ -93,6 +93,8 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
       ? judged('not-modelled', 'not-modelled', `the host ${name}, which is outside the simulated system`)
       : judged('wrong', 'unknown-resource', `the system has no host ${name}`);
   }
+  const kernelFile = /\/(?:proc|sys)\/[\w./-]+/.exec(file ?? '')?.[0];
+  if (kernelFile !== undefined) return judged('not-modelled', 'not-modelled', kernelFile);
   if (file !== undefined)
     return judged('not-checked', 'fails', `${firstLine(file)} (a simulated host has only some of a real one's files)`);
   const error = saying(/^(?:error|fatal|curl: \(|\w+: error)/i);

@@ -22,7 +22,7 @@ export function skeleton(
       .replace(/[^a-z\d]+/g, '-')
       .replace(/^[^a-z]+|-$/g, '') || 'step';
   const idOf = (step?: SkeletonStep): string => `${slug(step?.heading ?? '')}-line-${step?.line}`;
-  const [alert = 'YourAlert'] = knownNames().alerts(plan.system);
+  const [alert = 'YourAlert'] = knownNames().alerts?.(plan.system) ?? [];
   const stepLines = steps.flatMap(({ heading, line, script }) => [
     `  - id: ${idOf({ heading, line, script })}`,
     ...(on === null ? [] : [`    on: ${quoted(on)}`]),

@@ -15,7 +15,7 @@ export const SHELL: Row<{ readonly name: 'shell'; readonly options: ShellOptions
   scenarios: { namedBy: 'scenario', only: true },
   options: [
     { ...value('command', 'run this text'), short: 'c' },
-    value('system', "the system whose healthy cluster to open (default: the config's, or kimberlite)"),
+    value('system', "the system whose healthy cluster to open (default: the config's, or else the first built-in one)"),
     value('on', "the host to log in to (default: the operator's)"),
     value('before', "run the scenario's steps up to this one first"),
     value('variant', 'of the scenario (default: safe)', ['safe', 'literal']),

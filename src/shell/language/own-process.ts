@@ -39,6 +39,8 @@ export const OWN_PROCESS: ReadonlyMap<string, (shell: Shell) => string> = new Ma
 export function showOwnProcess(shell: Shell, path: string): void {
   if (/^\/proc\/\d+(?:\/|$)/.test(path) && shell.tree.find(path) === null)
     shell.notice(`firedrill: ${path} is missing here even while that process runs; ask kill -0 or ps`);
+  else if (/^\/(?:proc\/(?!self\b)|sys\/)/.test(path) && shell.tree.find(path) === null)
+    shell.notice(`firedrill: line ${shell.line}: ${path} is not modelled; a real host may have it`);
   if (!/^\/proc\/self(?:\/|$)/.test(path)) return;
   const own = shell.tree.find('/proc/self');
   if (own?.kind !== 'folder') return;

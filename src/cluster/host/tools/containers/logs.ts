@@ -10,6 +10,7 @@ export function* containerLogs(
   { args, fleet, print }: Call,
   machine: Machine,
   isShown: (incarnation: number) => boolean,
+  usualTail = 'all',
 ): Steps {
   const since = args.text('--since');
   const sinceUs =
@@ -19,7 +20,8 @@ export function* containerLogs(
   const text = (line: JournalLine): string =>
     `${args.has('--timestamps') ? isoText(lineMs(fleet, line)).replace('Z', '000000Z ') : ''}${messageOf(line)}\n`;
   const all = machine.journal.filter(wanted);
-  const count = /^(all|-1)$/.test(args.text('--tail') ?? 'all') ? all.length : (args.number('--tail') as number);
+  const isWhole = /^(all|-1)$/.test(args.text('--tail') ?? usualTail);
+  const count = isWhole ? all.length : (args.number('--tail') ?? Number(usualTail));
   print(
     all
       .slice(Math.max(0, all.length - count))

@@ -17,7 +17,7 @@ import {
 import type { Kubernetes } from '../kubernetes.ts';
 import type { CronJob, Node, Workload } from '../objects.ts';
 import { flag, mebibytes, metadataOf, NAMESPACE, quantity, set, soleAt } from './fields.ts';
-import { policyOf, readPolicy, serviceOf } from './network.ts';
+import { endpointsOf, policyOf, readPolicy, serviceOf } from './network.ts';
 import { podOf } from './pods.ts';
 import { autoscalerOf, workloadOf } from './workloads.ts';
 
@@ -30,6 +30,11 @@ const SERVICES = {
   names: ['service', 'services', 'svc'],
   titles: ['NAME', 'TYPE', 'CLUSTER-IP', 'EXTERNAL-IP', 'PORT(S)', 'AGE'],
   wideTitles: ['SELECTOR'],
+} as const;
+const ENDPOINTS = {
+  names: ['endpoints', 'endpoints', 'ep'],
+  titles: ['NAME', 'ENDPOINTS', 'AGE'],
+  wideTitles: [],
 } as const;
 const POLICIES = {
   names: [
@@ -78,6 +83,7 @@ export function apiOf(call: Call, cluster: Kubernetes): Api {
       { ...SETS, list: listing(ofKind('StatefulSet'), workloadOf) },
       { ...AUTOSCALERS, list: listing(cluster.autoscalers, autoscalerOf) },
       { ...SERVICES, list: listing(cluster.services, serviceOf) },
+      { ...ENDPOINTS, list: listing(cluster.services, endpointsOf) },
       {
         ...POLICIES,
         list: listing(policies.all, policyOf),

@@ -19,7 +19,12 @@ export function serviceOf(call: Call, cluster: Kubernetes, service: Service): Re
     name,
     document: {
       ...head(call, 'Service', metadataOf(name)),
-      spec: { clusterIP: address, ports: [{ port }], selector: { [APP_LABEL]: app } },
+      spec: {
+        clusterIP: address,
+        ports: [{ port, protocol: 'TCP' }],
+        selector: { [APP_LABEL]: app },
+        type: 'ClusterIP',
+      },
     },
     cells: [name, 'ClusterIP', address, '<none>', `${port}/TCP`, age(call, 0), selectorText(app)],
     describe: () => [
@@ -28,6 +33,17 @@ export function serviceOf(call: Call, cluster: Kubernetes, service: Service): Re
       `Endpoints:     ${endpoints.join(',')}`,
     ],
     patch: (patch) => set(service, 'app', String(soleAt(call, patch, 'spec', 'selector', APP_LABEL) ?? app)),
+  };
+}
+
+export function endpointsOf(call: Call, cluster: Kubernetes, { name, port }: Service): Resource {
+  const ips = cluster.endpoints(name).map((machine) => addressOf(machine));
+  const subsets =
+    ips.length === 0 ? undefined : [{ addresses: ips.map((ip) => ({ ip })), ports: [{ port, protocol: 'TCP' }] }];
+  return {
+    name,
+    document: { ...head(call, 'Endpoints', metadataOf(name)), subsets },
+    cells: [name, ips.map((ip) => `${ip}:${port}`).join(',') || '<none>', age(call, 0)],
   };
 }
 

@@ -30,6 +30,7 @@ export function podOf(call: Call, cluster: Kubernetes, pod: Pod): Resource {
     isRunning: pod.machine?.isUp === true,
     container: containerDocument(workload.container, pod.template),
     nodeName: pod.node?.machine.name,
+    claim: pod.machine === null ? undefined : workload.claims[workload.hosts.indexOf(pod.machine)],
   };
   return {
     ...podResource(call, { ...metadataOf(name, workload.app), createdUs }, facts),

@@ -1,11 +1,11 @@
 import { valueAt } from '../../../host/documents.ts';
 import { type Call, fail, gap } from '../../../host/tool.ts';
 import type { Resource } from '../../../host/tools/containers/kubectl/api.ts';
-import { age, head, only } from '../../../host/tools/containers/kubectl/resources.ts';
+import { age, head, only, workloadLines } from '../../../host/tools/containers/kubectl/resources.ts';
 import type { Kubernetes } from '../kubernetes.ts';
 import type { Amounts, Autoscaler, Template, Workload } from '../objects.ts';
 import { isActive, isRolledOut } from '../rollout.ts';
-import { invalid, metadataOf, quantity, replicaCount, set, soleAt } from './fields.ts';
+import { invalid, mebibytes, metadataOf, quantity, replicaCount, set, soleAt } from './fields.ts';
 import { containerDocument, containerOf } from './pods.ts';
 
 export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload): Resource {
@@ -25,10 +25,18 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
     document: {
       ...head(call, kind, metadataOf(name, workload.app)),
       spec: { replicas, template: { spec: { containers: [containerDocument(container, template)] } } },
-      status: { readyReplicas: ready.length, replicas: pods.length, updatedReplicas },
+      status: { availableReplicas: ready.length, readyReplicas: ready.length, replicas: pods.length, updatedReplicas },
     },
     cells: [name, `${ready.length}/${replicas}`, ...counts, age(call, 0), container, template.image],
     container: () => containerOf(ready[0] ?? pods[0] ?? fail(1, 'error: timed out waiting for the condition')),
+    describe: () => [
+      ...workloadLines(replicas, updatedReplicas, pods.length, ready.length, container, template.image),
+      '    Limits:',
+      `      cpu:     ${template.limits.milliCpu}m`,
+      `      memory:  ${mebibytes(template.limits.bytes)}`,
+      '    Environment:',
+      ...[...template.env].map(([variable, value]) => `      ${variable}:  ${value}`),
+    ],
     scale: (count) => set(workload, 'replicas', replicaCount(call, count)),
     patch: (patch) => revise({ limits: patchedLimits(call, workload, patch) }),
     setEnv: (variables) => revise({ env: new Map([...template.env, ...variables]) }),
@@ -77,13 +85,22 @@ function progress(workload: Workload): string {
   return waiting(`${fresh.filter(({ ready }) => ready).length} of ${replicas} updated replicas are available`);
 }
 
+const cpuMetric = (side: string, milliCpu: number): unknown => ({
+  resource: { name: 'cpu', [side]: { averageValue: `${milliCpu}m` } },
+  type: 'Resource',
+});
+
 export function autoscalerOf(call: Call, cluster: Kubernetes, autoscaler: Autoscaler): Resource {
   const { workload, minReplicas, maxReplicas, milliCpu } = autoscaler;
   const { name, kind, replicas, pods } = workload;
   const mean = Math.floor(pods.reduce((sum, pod) => sum + cluster.usageOf(pod).milliCpu, 0) / Math.max(1, replicas));
   return {
     name,
-    document: { ...head(call, 'HorizontalPodAutoscaler', metadataOf(name)), spec: { maxReplicas, minReplicas } },
+    document: {
+      ...head(call, 'HorizontalPodAutoscaler', metadataOf(name)),
+      spec: { maxReplicas, metrics: [cpuMetric('target', milliCpu)], minReplicas, scaleTargetRef: { kind, name } },
+      status: { currentMetrics: [cpuMetric('current', mean)], currentReplicas: replicas },
+    },
     cells: [
       name,
       `${kind}/${name}`,

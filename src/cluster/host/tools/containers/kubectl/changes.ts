@@ -2,6 +2,7 @@ import { tabbed } from '../../../columns.ts';
 import { type CommandResult, failed, ok } from '../../../command.ts';
 import { parseDocument, valueAt } from '../../../documents.ts';
 import { FOREVER_US, fail, gap, lines, type Steps, until } from '../../../tool.ts';
+import { parseYaml } from '../../../yaml-documents.ts';
 import type { ApiCall, Resource } from './api.ts';
 import { ability, kindOf, lookUp } from './look-up.ts';
 import { group, timeoutUsOf, type Verb, verb } from './verb.ts';
@@ -56,7 +57,8 @@ function apply(call: ApiCall): CommandResult {
   const { args } = call;
   const file = args.text('-f') as string;
   const text = file === '-' ? call.stdin : (call.readFile(file) ?? fail(1, `error: the path "${file}" does not exist`));
-  const manifest = parseDocument(text) ?? gap(args, 'a manifest that is no JSON');
+  const manifest =
+    parseDocument(text) ?? parseYaml(text) ?? gap(args, 'a manifest that is not one document of JSON or YAML');
   const [type, name] = [valueAt(manifest, 'kind'), valueAt(manifest, 'metadata', 'name')];
   if (typeof type !== 'string' || typeof name !== 'string')
     return fail(1, `error: error validating "${file}": kind or name not set`);
@@ -108,7 +110,10 @@ export const CHANGES: readonly Verb[] = [
     patch,
   ),
   verb({ name: 'scale', about: 'Sets the number of pods, up or down.', options: '--replicas=!', operands }, scale),
-  verb({ name: 'apply', about: 'Creates or replaces a network policy, from JSON.', options: '-f,--filename=!' }, apply),
+  verb(
+    { name: 'apply', about: 'Creates or replaces a network policy, from JSON or YAML.', options: '-f,--filename=!' },
+    apply,
+  ),
   cordon('cordon', true),
   cordon('uncordon', false),
   group('create', [

@@ -1,8 +1,9 @@
 import { SECOND } from '../../../../../sim/time.ts';
 import { ascending, tabbed } from '../../../columns.ts';
 import { type CommandResult, failed, ok, readingInput } from '../../../command.ts';
-import { documentText } from '../../../documents.ts';
+import { type Document, documentText, namesOf, valueAt } from '../../../documents.ts';
 import { type Call, FOREVER_US, fail, gap, lines, type Steps, sleep, suite, type Tool, until } from '../../../tool.ts';
+import { yamlText } from '../../../yaml-documents.ts';
 import { execIn } from '../exec.ts';
 import { containerLogs } from '../logs.ts';
 import type { ApiCall, Container, Resource } from './api.ts';
@@ -20,7 +21,33 @@ const table = ({ args }: Call, titles: Row, rows: readonly Row[]): CommandResult
 const valuesAt = ({ document }: Resource, path: string): unknown[] =>
   select(document, path.replace(/^\{?\.?(.*?)\}?$/, '.$1'));
 
-function get(call: ApiCall): CommandResult {
+/** `key=value` for each label. */
+function labelsOf({ document }: Resource): string {
+  const labels = (valueAt(document, 'metadata', 'labels') ?? {}) as Document;
+  const pairs = namesOf(labels).map((name) => `${name}=${labels[name]}`);
+  return pairs.join(',') || '<none>';
+}
+
+/** With `--watch`, the rows that have changed follow. An age alone is no change. */
+function* get(call: ApiCall): Steps {
+  const { args } = call;
+  if (!args.has('-w')) return listing(call);
+  if (!/^(wide)?$/.test(args.text('-o') ?? '') || args.has('-A', '--show-labels'))
+    gap(args, '--watch with another form of output');
+  call.print(listing(call).stdout);
+  const state = ({ document }: Resource): string => JSON.stringify(document);
+  for (let { found: before } = lookUp(call, args.operands); ; ) {
+    yield sleep(SECOND);
+    const { kind, found } = lookUp({ ...call, api: call.connect() }, args.operands);
+    const known = new Set(before.map(state));
+    const width = kind.titles.length + (args.has('-o') ? kind.wideTitles.length : 0);
+    const rows = found.filter((each) => !known.has(state(each))).map(({ cells }) => cells.slice(0, width));
+    if (rows.length > 0) call.print(tabbed(rows, 6));
+    before = found;
+  }
+}
+
+function listing(call: ApiCall): CommandResult {
   const { args, api } = call;
   const { kind, found, named } = lookUp(call, args.operands);
   for (const path of args.all('--sort-by')) {
@@ -30,8 +57,15 @@ function get(call: ApiCall): CommandResult {
   const items = found.map(({ document }) => document);
   const whole = named === 1 ? items[0] : { apiVersion: 'v1', items, kind: 'List', metadata: { resourceVersion: '' } };
   const [format, template = ''] = (args.text('-o') ?? '').split(/=(.*)/s);
-  if (format === 'json') return ok(documentText(whole));
-  if (format === 'jsonpath') return ok(fill(template, whole));
+  if (format === 'json' || format === 'yaml') {
+    call.mayDiffer?.(`kubectl get -o ${format}, which has only the fields that are modelled,`);
+    return ok(format === 'json' ? documentText(whole) : yamlText(whole));
+  }
+  if (format === 'jsonpath') {
+    const text = fill(template, whole);
+    if (text === '' && found.length > 0) call.mayDiffer?.(`${template}, which finds no field that is modelled,`);
+    return ok(text);
+  }
   if (format === 'name') return ok(lines(found.map(({ name }) => `${kind.names[0]}/${name}`)));
   if (format === 'custom-columns') {
     const columns = template.split(',').map((column) => column.split(':'));
@@ -46,8 +80,10 @@ function get(call: ApiCall): CommandResult {
   }
   if (format !== '' && (format !== 'wide' || kind.wideTitles.length === 0)) gap(args, `-o ${format}`);
   if (found.length === 0) return nothingFound(call);
-  const titles = format === 'wide' ? [...kind.titles, ...kind.wideTitles] : kind.titles;
-  const rows = found.map(({ cells }) => cells.slice(0, titles.length));
+  const shown = format === 'wide' ? [...kind.titles, ...kind.wideTitles] : kind.titles;
+  const hasLabels = args.has('--show-labels');
+  const titles = hasLabels ? [...shown, 'LABELS'] : shown;
+  const rows = found.map((each) => [...each.cells.slice(0, shown.length), ...(hasLabels ? [labelsOf(each)] : [])]);
   if (!args.has('-A')) return table(call, titles, rows);
   return table(
     call,
@@ -73,9 +109,8 @@ function chosen(call: ApiCall): ReturnType<typeof lookUp> {
 }
 
 /** That of `exec` and `logs`. */
-function containerOf(call: ApiCall): Container {
+function containerOf(call: ApiCall, word = call.args.operands[0] ?? ''): Container {
   const { args } = call;
-  const [word = ''] = args.operands;
   const [first] = lookUp(call, word.includes('/') ? [word] : ['pod', word]).found;
   const container = ability(call, first as Resource, 'container')();
   const wanted = args.text('-c') ?? container.name;
@@ -121,12 +156,24 @@ function exec(call: ApiCall): CommandResult {
   return failed(1, `error: unable to upgrade connection: container not found ("${name}")\n`);
 }
 
-function logs(call: ApiCall): Steps {
-  const { machine, restarts } = containerOf(call);
+/** kubectl shows this many lines of each pod that a selector finds. */
+const SELECTED_TAIL = '10';
+
+function* logs(call: ApiCall): Steps {
+  const { args } = call;
+  if (args.has('-l') === args.operands.length > 0) fail(1, 'error: expected either a POD or a selector (-l)');
+  if (!args.has('-l')) return yield* logsOf(call, containerOf(call));
+  const { found } = lookUp(call, ['pod']);
+  if (found.length > 1 && args.has('-f')) gap(args, '--follow for several pods');
+  for (const { name } of found) yield* logsOf(call, containerOf(call, name), SELECTED_TAIL);
+  return found.length === 0 ? nothingFound(call) : ok('');
+}
+
+function logsOf(call: ApiCall, { machine, restarts }: Container, tail?: string): Steps {
   const previous = call.args.has('-p');
   if (previous && restarts === 0) fail(1, 'Error from server (BadRequest): previous terminated container not found');
   const life = machine.incarnation - (previous && machine.isUp ? 1 : 0);
-  return containerLogs(call, machine, (incarnation) => incarnation === life);
+  return containerLogs(call, machine, (incarnation) => incarnation === life, tail);
 }
 
 /** `top pod` or `top node`, and its plural. */
@@ -134,7 +181,7 @@ function top(type: string, titles: Row): Verb[] {
   const spec = {
     name: `top ${type}`,
     about: 'CPU and memory, over a second.',
-    options: '-l,--selector= --no-headers',
+    options: '-l,--selector= --no-headers --sort-by=',
     operands: '[NAME]',
   };
   function* body(call: ApiCall): Steps {
@@ -142,6 +189,12 @@ function top(type: string, titles: Row): Verb[] {
     const begun = found.map((each) => ({ name: each.name, end: ability(call, each, 'measure')() }));
     yield sleep(SECOND);
     const rows = begun.map(({ name, end }) => [name, ...(end() ?? [])]).filter((row) => row.length > 1);
+    for (const by of call.args.all('--sort-by')) {
+      if (by !== 'cpu' && by !== 'memory') fail(1, 'error: --sort-by accepts only cpu or memory');
+      const column = 1 + titles.findIndex((title) => title.startsWith(by.toUpperCase()));
+      const amount = (row: Row): number => Number.parseInt(row[column] ?? '', 10) || 0;
+      rows.sort((left, right) => amount(right) - amount(left));
+    }
     return rows.length === 0 ? nothingFound(call) : table(call, ['NAME', ...titles], rows);
   }
   return [verb(spec, body), verb(spec, body, `${type}s`)];
@@ -160,8 +213,9 @@ const VERBS: readonly Verb[] = [
   verb(
     {
       name: 'get',
-      about: 'Lists objects; -o wide, name, json, jsonpath= or custom-columns=.',
-      options: '-o,--output= -l,--selector= --field-selector= -A,--all-namespaces --no-headers --sort-by=',
+      about: 'Lists objects; -o wide, name, json, yaml, jsonpath= or custom-columns=.',
+      options:
+        '-o,--output= -l,--selector= --field-selector= -A,--all-namespaces --no-headers --sort-by= --show-labels -w,--watch',
       operands: 'TYPE [NAME...]',
     },
     get,
@@ -197,8 +251,9 @@ const VERBS: readonly Verb[] = [
     {
       name: 'logs',
       about: 'What the container of a pod wrote, or the one before it.',
-      options: '--tail= --since= --timestamps -f,--follow -p,--previous -c,--container=',
-      operands: 'POD',
+      options:
+        '--tail= --since= --timestamps -f,--follow -p,--previous -c,--container= -l,--selector= --all-containers=?',
+      operands: '[POD]',
     },
     logs,
   ),

@@ -86,6 +86,8 @@ export interface PodFacts {
   readonly container: Document;
   readonly machine: Machine | null;
   readonly nodeName: string | undefined;
+  /** The claim that its data lies on. */
+  readonly claim: string | undefined;
 }
 
 export function podResource(call: Call, metadata: Metadata, pod: PodFacts): Resource {
@@ -104,9 +106,11 @@ export function podResource(call: Call, metadata: Metadata, pod: PodFacts): Reso
   };
   const restarts = pod.restarts === 0 ? '0' : `${pod.restarts} (${age(call, pod.diedUs)} ago)`;
   const place = [podIP ?? '<none>', nodeName ?? '<none>', '<none>', '<none>'];
+  const volumes =
+    pod.claim === undefined ? undefined : [{ name: 'data', persistentVolumeClaim: { claimName: pod.claim } }];
   return {
     name,
-    document: { ...head(call, 'Pod', metadata), spec: { containers: [container], nodeName }, status },
+    document: { ...head(call, 'Pod', metadata), spec: { containers: [container], nodeName, volumes }, status },
     cells: [name, ready ? '1/1' : '0/1', phase, restarts, age(call, createdUs), ...place],
   };
 }
@@ -118,16 +122,49 @@ export function claimResource(call: Call, metadata: Metadata, { id, disk }: Mach
     name: metadata.name,
     document: {
       ...head(call, 'PersistentVolumeClaim', metadata),
-      spec: { volumeName },
-      status: { capacity: { storage }, phase: 'Bound' },
+      spec: {
+        accessModes: ['ReadWriteOnce'],
+        resources: { requests: { storage } },
+        storageClassName: 'gp3',
+        volumeMode: 'Filesystem',
+        volumeName,
+      },
+      status: { accessModes: ['ReadWriteOnce'], capacity: { storage }, phase: 'Bound' },
     },
     cells: [metadata.name, 'Bound', volumeName, storage, 'RWO', 'gp3', '<unset>', age(call, 0), 'Filesystem'],
     describe: () => ['StorageClass:  gp3', 'Status:        Bound', `Capacity:      ${storage}`, 'Access Modes:  RWO'],
   };
 }
 
+/** What `kubectl describe` says of a deployment or a stateful set. */
+export function workloadLines(
+  desired: number,
+  updated: number,
+  total: number,
+  ready: number,
+  container: string,
+  image: string,
+): string[] {
+  return [
+    `Replicas:      ${desired} desired | ${updated} updated | ${total} total | ${ready} available | ${Math.max(0, desired - ready)} unavailable`,
+    'Pod Template:',
+    '  Containers:',
+    `   ${container}:`,
+    `    Image:  ${image}`,
+  ];
+}
+
 export function nodeResource(call: Call, name: string, status: string): Resource {
-  return { name, document: head(call, 'Node', { name }), cells: [name, status, '<none>', age(call, 0), 'v1.34.0'] };
+  const kubeletVersion = 'v1.34.0';
+  const document = {
+    ...head(call, 'Node', { name }),
+    spec: status.endsWith('SchedulingDisabled') ? { unschedulable: true } : {},
+    status: {
+      conditions: [{ status: status.startsWith('Ready') ? 'True' : 'Unknown', type: 'Ready' }],
+      nodeInfo: { kubeletVersion },
+    },
+  };
+  return { name, document, cells: [name, status, '<none>', age(call, 0), kubeletVersion] };
 }
 
 export function eventResources(call: Call, namespace: string, events: readonly PodEvent[]): Resource[] {

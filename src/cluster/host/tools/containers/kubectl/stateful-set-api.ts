@@ -19,6 +19,7 @@ import {
   PODS,
   podResource,
   SETS,
+  workloadLines,
 } from './resources.ts';
 
 /** A cluster that runs the fleet's servers as one stateful set, each on a node of its own, or nothing at all. */
@@ -62,6 +63,7 @@ function podOf(call: Call, set: StatefulSet, pod: Pod): Resource {
     container: imageOf(set, pod.tag),
     machine,
     nodeName: machine.name,
+    claim: set.volume === 'claim' ? `data-${name}` : undefined,
   };
   return {
     ...podResource(call, { ...metadataOf(set, name), createdUs: pod.createdUs }, facts),
@@ -114,6 +116,8 @@ function setResource(call: Call, set: StatefulSet): Resource {
     document: { ...head(call, 'StatefulSet', metadataOf(set, name)), spec, status },
     cells: [name, `${readyReplicas}/${replicas}`, age(call, 0), name, `${set.image}:${set.tag}`],
     container: () => containerOf(call, set, pods.find(({ ready }) => ready) ?? (pods[0] as Pod)),
+    describe: () =>
+      workloadLines(replicas, status.updatedReplicas, replicas, readyReplicas, name, `${set.image}:${set.tag}`),
     patch: (given) => patch(call, set, given),
     progress: () => progress(set),
     restart: () => set.restart(),

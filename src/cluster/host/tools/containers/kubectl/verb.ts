@@ -22,7 +22,7 @@ export function verb(
     word,
     tool(whole, function* (call) {
       yield sleep(200 * MS);
-      const result = body({ ...call, api: connect(call) });
+      const result = body({ ...call, api: connect(call), connect: () => connect(call) });
       return 'code' in result ? result : yield* result;
     }),
   ];
