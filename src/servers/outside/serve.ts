@@ -92,7 +92,15 @@ async function serve(
   if (typeof response?.status !== 'number') return void ask({ step: 'unhandled', id });
   const after = ask({ step: 'answers', id, status: response.status });
   const isReset = after.connection === 'reset' || response.type === 'error';
-  if (after.delayMs !== undefined) await sleep(after.delayMs);
+  if (after.delayMs !== undefined) {
+    // The run may end before the late answer is sent, and `atEnd` still needs its body.
+    const record = (body: string) => ask({ step: 'ends', id, body });
+    response
+      .clone()
+      .text()
+      .then(record, () => {});
+    await sleep(after.delayMs);
+  }
   if (isReset) reset(incoming);
   else if (after.status !== undefined) fail(outgoing, after);
   const isSent = !isReset && after.status === undefined && after.connection === undefined;
