@@ -75,7 +75,7 @@ variants:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}
   literal:
     title: Restart the nodes
-    instruction: Network Partition, recovery action 2 (Restart Network Components)
+    instruction: Network Partition, recovery action 3 (Force Re-peering)
     resolve:
       - id: restart
         run: for nth in 0 1 2 3 4; do ssh blockchain-node-$nth systemctl restart aitbc-blockchain-node; done
