@@ -206,11 +206,11 @@ const follows = z
 const instruction = text.describe('where the document gives the instruction; variants with equal words count once');
 
 export const scenarioSchema = z.strictObject({
-  id: id.describe('id of the catalogue; the name of the file'),
+  id: id.describe('the name of the scenario and of its file'),
   system: name.toLowerCase(),
   title: text,
   severity: z.string().regex(/^P[0-4]$/, 'is not P0 to P4'),
-  covers: z.array(id).min(1, 'is empty').describe('ids of the catalogue that this file rehearses'),
+  covers: z.array(id).min(1, 'is empty').describe('ids of the incidents that this file tests'),
   why: text.describe('what the rehearsal teaches'),
   profile: name.optional().describe('one of its system, such as as_built (default: intended)'),
   cluster,
