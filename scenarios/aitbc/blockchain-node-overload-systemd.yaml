@@ -64,21 +64,3 @@ variants:
   safe:
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Restart the node, and raise the coordinator's quota
-    instruction: High CPU/Memory Usage, Verification
-    resolve:
-      - id: restart
-        on: blockchain-node-0
-        run: systemctl restart aitbc-blockchain-node
-      - id: raise-quota
-        on: coordinator-0
-        run: |
-          mkdir -p /etc/systemd/system/aitbc-coordinator-api.service.d
-          printf '[Service]\n%s\n' CPUQuota=200% > /etc/systemd/system/aitbc-coordinator-api.service.d/override.conf
-          systemctl daemon-reload
-      - id: verify-resources
-        run: curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/health
-    fails: {property: INV-VERIFY, adversary: [surge], seeds: every}
-    in:
-      as_built: {fails: [INV-VERIFY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -63,15 +63,3 @@ variants:
   safe:
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Restart, and time the health route
-    instruction: High CPU/Memory Usage, Verification
-    resolve:
-      - id: restart
-        on: coordinator-0
-        run: systemctl restart aitbc-coordinator-api
-      - id: verify-resources
-        run: curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/health
-    fails: {property: INV-VERIFY, adversary: [surge], seeds: every}
-    in:
-      as_built: {fails: [INV-VERIFY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

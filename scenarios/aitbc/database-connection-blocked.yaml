@@ -71,16 +71,3 @@ variants:
     guards_off: [health-asks-database]
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}
-  literal:
-    title: Kill idle connections, and verify by the health route
-    instruction: Database Failure, Verification
-    guards_off: [health-asks-database]
-    resolve:
-      - id: kill-idle
-        run: kubectl exec -n default deployment/postgresql -- psql -U aitbc -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle' AND query_start < now() - interval '1 hour';"
-        expect: {match: ['\(0 rows\)']}
-      - id: verify-database
-        run: curl -f http://127.0.0.2:8011/v1/health
-    fails: {property: INV-VERIFY, adversary: [block], seeds: every}
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}

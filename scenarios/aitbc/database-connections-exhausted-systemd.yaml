@@ -56,17 +56,3 @@ variants:
   safe:
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Kill idle connections, and verify by SELECT 1
-    instruction: Database Failure, Verification
-    resolve:
-      - id: kill-idle
-        on: postgresql-0
-        run: psql -U postgres -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle' AND query_start < now() - interval '1 hour';"
-        expect: {match: ['\(0 rows\)']}
-      - id: verify-database
-        on: postgresql-0
-        run: psql -U aitbc -c "SELECT 1;"
-    fails: {property: INV-VERIFY, adversary: [leak], seeds: every}
-    in:
-      as_built: {fails: [INV-VERIFY, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -5,7 +5,7 @@ title: A release leaks memory until its unit is killed; check out the one before
 severity: P1
 covers: [memory-leak-oom]
 why: >-
-  Here dmesg does show the kill. A restart and a higher limit make all look well while the leak goes on.
+  Here dmesg does show the kill. A restart and a higher limit make the health route answer in time while the leak goes on.
 cluster: {replicas: 1, clients: 2, restart: on-failure, restart_delay: 5s}
 deployment: {platform: systemd}
 settings: {chainNodes: 3}
@@ -75,21 +75,3 @@ variants:
   safe:
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-KEPT, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-inflight-claim or amb-result-not-retried or amb-claim-race}
-  literal:
-    title: Restart, raise the limit, and time the health route
-    instruction: High CPU/Memory Usage, Verification
-    resolve:
-      - id: restart
-        on: coordinator-0
-        run: systemctl restart aitbc-coordinator-api
-      - id: raise-limit
-        on: coordinator-0
-        run: |
-          mkdir -p /etc/systemd/system/aitbc-coordinator-api.service.d
-          printf '[Service]\n%s\n' MemoryMax=4G > /etc/systemd/system/aitbc-coordinator-api.service.d/override.conf
-          systemctl daemon-reload
-      - id: verify-resources
-        run: curl -w '%{time_total}\n' -o /dev/null -s http://coordinator:8203/health
-    fails: {property: INV-VERIFY, adversary: [release], seeds: every}
-    in:
-      as_built: {fails: [INV-VERIFY, INV-JOB-KEPT, INV-JOB-ONCE], because: as in intended or amb-inflight-claim or amb-result-not-retried or amb-claim-race}

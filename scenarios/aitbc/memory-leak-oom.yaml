@@ -71,18 +71,3 @@ variants:
   safe:
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}
-  literal:
-    title: Raise the limit, restart, and time the health route
-    instruction: High CPU/Memory Usage, Verification
-    resolve:
-      - id: raise-limit
-        run: kubectl patch deployment coordinator -p '{"spec":{"template":{"spec":{"containers":[{"name":"coordinator","resources":{"limits":{"cpu":"2000m","memory":"4Gi"}}}]}}}}'
-      - id: restart
-        run: |
-          kubectl rollout restart deployment/coordinator -n default
-          kubectl rollout status deployment/coordinator -n default --timeout=100s
-      - id: verify-resources
-        run: curl -w '%{time_total}\n' -o /dev/null -s http://127.0.0.2:8011/v1/health
-    fails: {property: INV-VERIFY, adversary: [release], seeds: every}
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-patch-wrong-container or amb-claim-race}

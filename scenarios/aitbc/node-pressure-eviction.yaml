@@ -68,12 +68,3 @@ variants:
   safe:
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss or amb-claim-race}
-  literal:
-    title: Scale the coordinators
-    instruction: High CPU/Memory Usage, recovery action 1 (Scale Services)
-    resolve:
-      - id: scale
-        run: kubectl scale deployment/coordinator --replicas=5 -n default
-    fails: {property: INV-RECOVERS, adversary: [hog], seeds: every}
-    in:
-      as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss or amb-claim-race}

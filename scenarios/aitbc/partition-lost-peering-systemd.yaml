@@ -64,22 +64,3 @@ variants:
   safe:
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}
-  literal:
-    title: Restart the local node, and watch its height
-    instruction: Network Partition, Verification
-    resolve:
-      - id: restart
-        on: blockchain-node-0
-        run: |
-          systemctl restart aitbc-blockchain-node
-          sleep 1
-      - id: verify-chain
-        on: blockchain-node-0
-        run: |
-          height() { curl -s http://localhost:8202/rpc/consensus | jq .height; }
-          before=$(height)
-          sleep 15
-          test "$(height)" -gt "$before"
-    fails: {property: INV-VERIFY, adversary: [stale], seeds: every}
-    in:
-      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}

@@ -76,6 +76,7 @@ variants:
         run: |
           journalctl --vacuum-time=7d
           find /var/log -name "*.log" -mtime +7 -delete
+          find /var/backups -mtime +30 -delete
     fails: {property: INV-RECOVERS, adversary: [debug], seeds: every}
     in:
       as_built: {fails: [INV-RECOVERS, INV-JOB-ONCE], because: as in intended or amb-claim-race}
