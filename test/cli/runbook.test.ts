@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { commandsOf } from '../../src/cli/runbook/commands.ts';
 import { fill, variablesNeeded } from '../../src/cli/runbook/placeholders.ts';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import { codeBlocks } from '../../src/input/markdown.ts';
+import { readScenario } from '../../src/scenarios/format/read.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 
@@ -100,6 +102,42 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
     expect(readFileSync(yaml, 'utf8')).toContain('      helm list\n');
     expect(await firedrill('lint', yaml)).toMatchObject({ code: 0 });
     expect((await firedrill(...line)).code).toBe(64);
+  });
+
+  it('does not blame the runbook for what the run cannot tell', async () => {
+    const lines = [
+      'ps -p $(pgrep nobody)',
+      'kubectl rollout undo deploy/coordinator',
+      'kubectl get ...',
+      'cat /proc/meminfo',
+      'systemctl status',
+    ];
+    const { found } = await check(lines.map((line) => fenced(line)).join(''));
+    expect(found.map((each) => each.split(' ')[1])).toEqual([
+      'not-checked',
+      'not-checked',
+      'not-checked',
+      'not-modelled',
+      'not-modelled',
+    ]);
+  });
+
+  it('lets a step point at a heading', () => {
+    const folder = scratch({ 'RUNBOOK.md': `# Fix it\n${fenced('$ df <disk>', 'output')}# Other\n${fenced('ls')}` });
+    const shipped = readFileSync(
+      join(import.meta.dirname, '../../scenarios/aitbc/database-connections-exhausted.yaml'),
+      'utf8',
+    );
+    const read = (run) =>
+      readScenario(
+        shipped.replace('\nresolve:\n', `\nresolve:\n  - {id: published, run: "${run}"}\n`),
+        join(folder, 'database-connections-exhausted.yaml'),
+        knownNames(),
+      );
+    expect(read('disk=/\\nRUNBOOK.md#fix-it').scenario.resolve[0].run).toBe('disk=/\ndf /');
+    expect(read('RUNBOOK.md#fix-it').diagnostics[0].problem).toContain('RUNBOOK.md:3 has the placeholder <disk>');
+    expect(read('RUNBOOK.md#gone').diagnostics[0].problem).toContain('no shell commands under a heading "gone"');
+    expect(read('GONE.md#x').diagnostics[0].problem).toContain('cannot read the runbook');
   });
 
   it('runs within an incident', async () => {

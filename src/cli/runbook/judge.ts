@@ -25,6 +25,7 @@ export interface Outcome {
 export interface Circumstances {
   readonly commands: readonly string[];
   readonly isOnOperator: boolean;
+  lacksKubernetes(): boolean;
   /** The service of the system's servers. */
   readonly unit: string | undefined;
   /** What may have made a correct command fail, such as "line 7 did not work"; null when nothing is known. */
@@ -35,7 +36,7 @@ export interface Circumstances {
 
 /** Commands that go on until their reader presses Ctrl-C. */
 export const FOLLOWS =
-  /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bget\b.* -w\b|(?:^|sudo |["'] ?)(?:watch|top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|stat(?: -\S+)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
+  /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bget\b.* -w\b|(?:^|sudo |["'] ?)(?:watch|top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|(?:io|mp|vm|pid)stat(?: \D\S*)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
 /** Their exit code is an answer: nothing matched, the files differ, the service is stopped. */
 const ANSWERS =
   /(?:^|[\s|;("'])(?:[ez]?grep|rg|pgrep|pidof|pkill|lsof|diff|cmp|test|\[\[?|which|command -v|systemctl (?:\S+ )*(?:status|is-\w+))\s/;
@@ -43,7 +44,8 @@ const NO_RESOURCE =
   /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|No such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
 const NO_HOST =
   /Could not resolve host(?:name)?:? ([\w.-]+)|could not translate host name "([^"]+)"|([\w.-]+): Name or service not known/;
-const NO_FILE = /No such file or directory|the path "[^"]*" does not exist|can't (?:open|read)|cannot open/i;
+const NO_FILE =
+  /No such file or directory|the path "[^"]*" does not exist|(?:can't|cannot|could not) (?:open|read)|No such device/i;
 const NO_ANSWER =
   /refused|timed out|Failed to connect|Could not connect|returned error: 5|unable to upgrade|waiting to start|unreachable/i;
 const ON_HOST = 'if the command is meant for a server, pass --on HOST';
@@ -66,13 +68,23 @@ export function judge(outcome: Outcome, around: Circumstances): Judgement | null
     : judged('not-checked', 'never-ends', `the command did not end; ${cut} (${excuse})`);
 }
 
-function ofComplaint({ kind, command, printed }: Complaint, text: string, { commands }: Circumstances): Judgement {
+function ofComplaint(
+  { kind, command, printed }: Complaint,
+  text: string,
+  { commands, disturbance, excuse }: Circumstances,
+): Judgement {
   if (kind === 'not-modelled') return judged(kind, kind, firstLine(printed).replace(/ is not modelled$/, ''));
   if (kind === 'syntax' && !commands.includes(programOf(text)) && !/^\s*(?:if|for|while|until|case|\w+=)\b/.test(text))
     return judged('not-checked', kind, 'this line does not look like a shell command');
+  const earlier = disturbance?.startsWith('line') === true ? disturbance : excuse;
+  if (kind === 'refused' && earlier !== null) return judged('not-checked', kind, `${firstLine(printed)} (${earlier})`);
+  if (kind === 'unknown-option' && /\$\(|`/.test(text) && /requires an argument|missing/.test(printed))
+    return judged('not-checked', kind, `${firstLine(printed)} (the command that computes it may have found nothing)`);
   if (kind !== 'unknown-command') return judged('wrong', kind, firstLine(printed));
   const name = command.split(' ')[0] ?? '';
   if (KNOWN_TOOLS.has(name)) return judged('not-modelled', 'not-modelled', `this system has no ${name}`);
+  if (!/^[A-Za-z./~][\w./~+-]*$/.test(name))
+    return judged('not-checked', kind, 'this line does not look like a shell command');
   const meant = misspelled(name, [...commands, ...KNOWN_TOOLS]);
   return meant === undefined
     ? judged('not-checked', kind, `unknown command ${name}; if it is your own, pass --stub ${name}`)
@@ -104,11 +116,21 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   const isSilent = said === '' || NO_ANSWER.test(said) || /no response/.test(said);
   const isLocal =
     around.isOnOperator && /localhost|127\.0\.0\.1|on socket/.test(text + said) && !/\b(?:ssh|exec)\b/.test(text);
-  const excuse = (isSilent ? (isLocal ? ON_HOST : around.disturbance) : null) ?? around.excuse;
+  const isElsewhere = (isSilent && isLocal) || (around.isOnOperator && / on operator /.test(said));
+  const needsIncident = /no rollout history|no last revision/.test(said)
+    ? 'nothing has been released in this run'
+    : null;
+  const excuse = (isElsewhere ? ON_HOST : isSilent ? around.disturbance : needsIncident) ?? around.excuse;
   return excuse === null ? judged('wrong', 'fails', message) : judged('not-checked', 'fails', `${message} (${excuse})`);
 }
 
-function ofResource(said: string, text: string, { unit, isOnOperator, excuse }: Circumstances): Judgement {
+function ofResource(
+  said: string,
+  text: string,
+  { unit, isOnOperator, excuse, lacksKubernetes }: Circumstances,
+): Judgement {
+  if (said.includes('(NotFound)') && lacksKubernetes())
+    return judged('not-checked', 'unknown-resource', `${said} (the system does not run on Kubernetes here)`);
   const name = /Unit (?:file )?([\w@-]+)/.exec(said)?.[1];
   if (name !== undefined && name === unit && isOnOperator)
     return judged('not-checked', 'unknown-resource', `${said} (${ON_HOST})`);

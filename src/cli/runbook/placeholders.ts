@@ -33,6 +33,8 @@ export function fill(text: string, values: Values): { text: string; unfilled: st
     unfilled.push(whole);
     return 'PLACEHOLDER';
   });
+  // An ellipsis stands for arguments that the author has left out.
+  if (/\s\.\.\.(?:\s|$)/.test(filled.replace(/'[^']*'|"[^"]*"|\s#.*/g, ''))) unfilled.push('...');
   return { text: filled, unfilled };
 }
 

@@ -104,6 +104,8 @@ export class Reader {
     const outcome = this.type(text);
     if (this.isOver) return this.read({ text, unfilled, line: 0, written: text }, excuse);
     return judge(outcome, {
+      lacksKubernetes: () =>
+        this.visit.shells.run('kubectl get nodes -o name', shell.host.name, FOLLOW_US)?.stdout === '',
       commands: this.commands,
       isOnOperator: this.options.isOnOperator && shell.host.name === this.options.host,
       unit: (this.visit.shells.reach.fleet as Partial<HostFleet>).unit,
@@ -129,6 +131,7 @@ export class Reader {
   }
 
   private askFor(missing: readonly string[]): string {
+    if (missing.includes('...')) return 'the placeholder ... leaves out a part of the command';
     const names = missing.map((each) => each.replace(/^[<{[$ ]+(?:labels\.)?|[>}\] ]+$/g, '').replaceAll(' ', '-'));
     const line = names.map((name) => this.spoiled.get(name)).find(Boolean);
     const remedy =

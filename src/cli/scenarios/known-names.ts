@@ -1,3 +1,5 @@
+import { createRequire } from 'node:module';
+import { extname } from 'node:path';
 import type { RuleSet } from '../../alerts/rule.ts';
 import { loadRuleSet } from '../../alerts/rule-file.ts';
 import { MEANINGS } from '../../engine/meanings.ts';
@@ -8,6 +10,14 @@ import { readAlertRules } from '../../scenarios/format/files.ts';
 import type { Known } from '../../scenarios/format/relations.ts';
 import { profilesOf } from '../../systems/profiles.ts';
 import { allSystems, findSystem, systemIds } from '../../systems/registry.ts';
+import type { withPublishedCommands } from '../runbook/published-steps.ts';
+
+/** Loaded only for a step that points at a runbook, because it brings the shell and the Markdown parser. */
+const published: typeof withPublishedCommands = (script, file) =>
+  createRequire(import.meta.url)(`../runbook/published-steps${extname(import.meta.url)}`).withPublishedCommands(
+    script,
+    file,
+  );
 
 /** Every name that a scenario may use and that stands elsewhere. `own`: the rule files that lie beside it. */
 export function knownNames(own: readonly RuleSet[] = [], systems: () => System[] = allSystems): Known {
@@ -26,6 +36,7 @@ export function knownNames(own: readonly RuleSet[] = [], systems: () => System[]
       return [MEANINGS, ...systems().map(({ meanings }) => meanings)].flatMap((table) => Object.keys(table));
     },
     profiles: profilesOf,
+    published,
     alerts: (system) => rulesOf(system).flatMap(alertIds),
     refused: (system) => rulesOf(system).flatMap(({ refused }) => refused),
     expanded: (scenario) => expandedMistakes(scenario, knownMarks(scenario.system)),

@@ -17,10 +17,32 @@ const STAND_INS = {
   recovered: { within: '1s' },
 };
 
+/** Puts the commands of runbooks into the steps that point at them, and answers the pointers that lead nowhere. */
+function readPublished(scenario: Scenario, file: string, { published }: Known): Mistake[] {
+  const { safe, literal } = scenario.variants;
+  const parts = [
+    [[], scenario],
+    [['variants', 'safe'], safe],
+    [['variants', 'literal'], literal],
+  ] as const;
+  const mistakes: Mistake[] = [];
+  for (const [path, part] of parts) {
+    for (const phase of ['prepare', 'diagnose', 'resolve'] as const) {
+      for (const [at, step] of (part?.[phase] ?? []).entries()) {
+        const text = published !== undefined && step.run.includes('.md#') ? published(step.run, file) : step.run;
+        if (typeof text === 'string') step.run = text;
+        else mistakes.push({ path: [...path, phase, at, 'run'], ...text });
+      }
+    }
+  }
+  return mistakes;
+}
+
 /** Reads the text of a scenario file: YAML 1.2, the form, what must hold between its fields and against what is `known`. */
 export function readScenario(content: string, file: string, known: Known): ScenarioReading {
   const diagnostics: Diagnostic[] = [];
   const relations = (scenario: Scenario): Mistake[] => [
+    ...readPublished(scenario, file, known),
     ...relationMistakes(scenario, known),
     ...(known.expanded?.(scenario) ?? []),
   ];

@@ -4,6 +4,9 @@ import { suggestion } from '../../input/issues.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 
+/** The script of a step, or why it has none. */
+export type StepText = string | Pick<Mistake, 'problem' | 'remedy'>;
+
 /** Names that stand elsewhere. What is left out is not checked. */
 export interface Known {
   readonly systems: readonly string[];
@@ -12,6 +15,8 @@ export interface Known {
   readonly refused?: (system: string) => readonly RefusedRule[];
   /** What shows only in its plans. */
   readonly expanded?: (scenario: Scenario) => readonly Mistake[];
+  /** A script with the commands of the Markdown files that it points at. */
+  readonly published?: (script: string, scenarioFile: string) => StepText;
   readonly properties?: readonly string[];
   readonly profiles?: (system: string) => readonly string[];
   readonly guards?: readonly string[];

@@ -11,6 +11,7 @@ describe('what runbooks ask of kubectl', { timeout: 120_000 }, () => {
     ['kubectl get nodes -o json | jq -c .items[0].status', /"status":"True","type":"Ready"/],
     ['kubectl get deploy coordinator -o yaml', /^apiVersion: apps\/v1\nkind: Deployment\n.*containers:\n {6}- env:/s],
     ['kubectl get netpol redis-netpol -o yaml | kubectl apply -f -', /redis-netpol configured/],
+    ['kubectl exec deploy/postgresql -- psql postgresql://aitbc@localhost:5432/aitbc -tAc "SELECT 7"', /^7\n$/],
     ['kubectl describe deployment coordinator', /3 desired \| 3 updated \| 3 total \| 3 available/],
     ['kubectl get endpoints coordinator --no-headers', /^coordinator +([\d.]+:\d+,?){3} /],
     ['kubectl get pods --show-labels', /LABELS\n.*app.kubernetes.io\/name=/],

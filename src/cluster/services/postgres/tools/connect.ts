@@ -22,9 +22,20 @@ export interface Endpoint {
   readonly host: number;
 }
 
+const URI =
+  /^postgres(?:ql)?:\/\/(?:(?<user>[\w.-]+)(?::(?<password>[^@%]*))?@)?(?<host>[\w.-]+)?(?::(?<port>\d+))?(?:\/(?<database>[\w.-]+)?)?$/;
+
+/** The parts of a URI that stands for the database; they override the options. Undefined for anything else. */
+function uriOf({
+  args,
+}: Pick<Call, 'args'>): Partial<Record<'user' | 'password' | 'host' | 'port' | 'database', string>> | undefined {
+  return URI.exec(args.text('-d') ?? args.operands[0] ?? '')?.groups;
+}
+
 export function endpointOf({ args, env, fleet, onHost, machine: own }: Call): Endpoint {
-  const name = args.text('-h') ?? env.get('PGHOST') ?? SOCKET_FOLDER;
-  const port = args.number('-p') ?? Number(env.get('PGPORT') ?? POSTGRES_PORT);
+  const uri = uriOf({ args });
+  const name = uri?.host ?? args.text('-h') ?? env.get('PGHOST') ?? SOCKET_FOLDER;
+  const port = Number(uri?.port ?? args.number('-p') ?? env.get('PGPORT') ?? POSTGRES_PORT);
   const machine = name.startsWith('/') ? own : fleet.machineOf(name, onHost);
   return { name, port, machine, host: machine !== null && port === POSTGRES_PORT ? machine.id : -1 };
 }
@@ -37,13 +48,15 @@ export function* inSession<Outcome>(
 ): Steps<Outcome> {
   const { args, env } = call;
   const { name, port, machine, host } = endpointOf(call);
-  const user = args.text('-U') ?? args.operands[1] ?? env.get('PGUSER') ?? 'postgres';
-  const database = args.text('-d') ?? args.operands[0] ?? env.get('PGDATABASE') ?? user;
-  if (/=|:\/\//.test(database)) gap(args, 'a connection string');
+  const uri = uriOf(call);
+  const user = uri?.user ?? args.text('-U') ?? args.operands[1] ?? env.get('PGUSER') ?? 'postgres';
+  const database =
+    (uri === undefined ? (args.text('-d') ?? args.operands[0]) : uri.database) ?? env.get('PGDATABASE') ?? user;
+  if (/=|:\/\//.test(database)) gap(args, 'a connection string other than a plain URI');
   const head = `${args.name}: error:`;
   if (machine === null)
     fail(code, `${head} could not translate host name "${name}" to address: Name or service not known`);
-  const login = { user, database, password: env.get('PGPASSWORD') ?? '', application: args.name };
+  const login = { user, database, password: uri?.password ?? env.get('PGPASSWORD') ?? '', application: args.name };
   let isConnected = false;
   const outcome = yield* runTask(call.machine, function* (service) {
     yield* service.call(host, IS_READY, null, Number(env.get('PGCONNECT_TIMEOUT')) * SECOND || CONNECT_TIMEOUT_US);
