@@ -122,6 +122,11 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
     ]);
   });
 
+  it('takes a missing device for a gap of the simulated host', async () => {
+    const file = fileOf(fenced('smartctl -a /dev/sda'));
+    expect((await firedrill('runbook', file, '--system', 'raftkv')).out).toContain(':2: not checked: Smartctl open');
+  });
+
   it('lets a step point at a heading', () => {
     const folder = scratch({ 'RUNBOOK.md': `# Fix it\n${fenced('$ df <disk>', 'output')}# Other\n${fenced('ls')}` });
     const shipped = readFileSync(

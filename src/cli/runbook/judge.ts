@@ -43,7 +43,7 @@ const ANSWERS =
 const NO_RESOURCE =
   /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|No such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
 const NO_HOST =
-  /Could not resolve host(?:name)?:? ([\w.-]+)|could not translate host name "([^"]+)"|([\w.-]+): Name or service not known/;
+  /Could not resolve host(?:name)?:? ([\w.-]+(?::\d+)?)|could not translate host name "([^"]+)"|([\w.-]+): Name or service not known/;
 const NO_FILE =
   /No such file or directory|the path "[^"]*" does not exist|(?:can't|cannot|could not) (?:open|read)|No such device/i;
 const NO_ANSWER =
@@ -97,7 +97,10 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   // In a pipeline only the message shows that an earlier command has failed.
   const errors = stderr.split('\n').filter((line) => !/^(?:firedrill: |No resources found|Warning|$)/.test(line));
   const saying = (pattern: RegExp): string | undefined => errors.find((line) => pattern.test(line));
-  const [resource, host, file] = [saying(NO_RESOURCE), saying(NO_HOST), saying(NO_FILE)];
+  const [resource, host] = [saying(NO_RESOURCE), saying(NO_HOST)];
+  // Some tools, such as smartctl, print their error on standard output.
+  const last = code === 0 || errors.length > 0 ? '' : (stdout.trim().split('\n').at(-1) ?? '');
+  const file = saying(NO_FILE) ?? (NO_FILE.test(last) && !ANSWERS.test(text) ? last : undefined);
   if (resource !== undefined) return ofResource(resource, text, around);
   if (host !== undefined) {
     const name = NO_HOST.exec(host)?.slice(1).find(Boolean) ?? '';
