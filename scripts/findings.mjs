@@ -156,6 +156,25 @@ async function drillAll() {
   return wanted.flatMap(({ id }) => known.get(id) ?? []);
 }
 
+function dangerSection(system, distinct) {
+  const groups = distinct.toSorted(
+    ([one, [first]], [other, [second]]) => second.harm - first.harm || (one < other ? -1 : 1),
+  );
+  const rows = groups.map(([, group]) => {
+    const [{ mistake, property, harm, scenario, step, how }] = group;
+    const effect = harm
+      ? `${property}: ${propertyMeaning(property, system)}`
+      : `${property} fails, as without any repair`;
+    return [
+      mistake,
+      effect,
+      `\`${scenario}\`, step \`${step}\`${mistake === 'skipped' ? '' : `: \`${how}\``}`,
+      group.length,
+    ];
+  });
+  return `## ${system}\n\n${table(['dangerous when', 'effect', 'example', 'steps'], rows)}`;
+}
+
 /** Dangers with the same mistake and property are one finding of their system. A failure to recover after a swap is no news. */
 function drillPage(drills) {
   const dangers = drills.flatMap(({ system, scenario, steps }) =>
@@ -187,24 +206,7 @@ function drillPage(drills) {
   const lost = drills.flatMap((drill) => drill.lost).length;
   const workOf = (system) => [...new Set(drills.flatMap((drill) => (drill.system === system ? [drill.work] : [])))];
   const budgets = systems.map((system) => `${system} ${workOf(system).join(' or ')}`);
-  const sections = systems.map((system) => {
-    const groups = distinct(system).sort(
-      ([one, [first]], [other, [second]]) => second.harm - first.harm || (one < other ? -1 : 1),
-    );
-    const rows = groups.map(([, group]) => {
-      const [{ mistake, property, harm, scenario, step, how }] = group;
-      const effect = harm
-        ? `${property}: ${propertyMeaning(property, system)}`
-        : `${property} fails, as without any repair`;
-      return [
-        mistake,
-        effect,
-        `\`${scenario}\`, step \`${step}\`${mistake === 'skipped' ? '' : `: \`${how}\``}`,
-        group.length,
-      ];
-    });
-    return `## ${system}\n\n${table(['dangerous when', 'effect', 'example', 'steps'], rows)}`;
-  });
+  const sections = systems.map((system) => dangerSection(system, distinct(system)));
   return `# Dangerous mistakes in the shipped procedures
 
 This page lists what one [drill](drill.md) of every shipped procedure found, on firedrill's models of the four systems.

@@ -15,7 +15,7 @@ const PAGE = readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8');
 const namesIn = (text = ''): string[] => [...text.matchAll(/`([^`]+)`/g)].map(([, name]) => name ?? '');
 
 /** Folders that share the row `cluster/<protocol>`. Those that share a row never import each other. */
-const PROTOCOLS = namesIn(/`<protocol>` is ([^;]*);/.exec(PAGE)?.[1]).map((name) => `cluster/${name}`);
+const PROTOCOLS = namesIn(/`<protocol>` is ([^.]*)\./.exec(PAGE)?.[1]).map((name) => `cluster/${name}`);
 
 /** The layer table of ARCHITECTURE.md. */
 export const LAYERS: readonly Row[] = [...PAGE.matchAll(/^\| `([^`|]+)` \|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$/gm)].map(
