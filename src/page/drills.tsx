@@ -1,4 +1,4 @@
-import type { DrillView } from '../report/drill-view.ts';
+import type { DrillView } from '../report/model.ts';
 import { Section, ShellLine, Table } from './parts.tsx';
 
 /** For each procedure: what its steps are good for, and the mistakes that are dangerous. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { Drill } from '../../plan/drilled.ts';
 import { isUserError, systemReason } from '../../plan/user-error.ts';
-import { type DrillView, drillView } from '../../report/drill-view.ts';
-import type { ReportModel } from '../../report/model.ts';
+import { drillView } from '../../report/drill-view.ts';
+import type { DrillView, ReportModel } from '../../report/model.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Engine } from '../engine.ts';
 import { targetWords } from '../terminal/shell-word.ts';
