@@ -62,5 +62,6 @@ recovered: {within: 5m}
 must_reach: ['alert:PlaybookCpuWarning', cpu-throttled]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}

@@ -68,6 +68,7 @@ recovered: {within: 3m}
 must_reach: ['alert:PlaybookErrorRateCritical', request-failed]
 variants:
   safe:
+    follows: correction
     guards_off: [health-asks-database]
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}

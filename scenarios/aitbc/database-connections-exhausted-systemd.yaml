@@ -54,5 +54,6 @@ recovered: {within: 3m}
 must_reach: ['alert:PlaybookErrorRateCritical', postgres-slots-exhausted, postgres-backend-signalled]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}

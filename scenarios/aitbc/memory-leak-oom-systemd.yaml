@@ -73,5 +73,6 @@ recovered: {within: 5m}
 must_reach: ['alert:PlaybookMemoryCritical', unit-oom-killed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-KEPT, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-inflight-claim or amb-result-not-retried or amb-claim-race}

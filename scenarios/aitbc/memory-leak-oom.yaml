@@ -69,5 +69,6 @@ recovered: {within: 5m}
 must_reach: ['alert:PlaybookMemoryCritical', pod-oom-killed]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss at the closing restart or amb-claim-race}

@@ -66,5 +66,6 @@ recovered: {within: 5m}
 must_reach: ['alert:PlaybookMemoryCritical', pod-evicted]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-REDIS-CLASS, INV-JOB-ONCE], because: amb-redis-restart-loss or amb-claim-race}

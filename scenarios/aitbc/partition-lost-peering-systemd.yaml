@@ -62,5 +62,6 @@ recovered: {within: 5m}
 must_reach: ['alert:DerivedPeersLow', chain-caught-up]
 variants:
   safe:
+    follows: correction
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}
