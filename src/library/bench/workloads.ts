@@ -1,5 +1,6 @@
 import { extname } from 'node:path';
 import type { Workload } from '../../engine/workload.ts';
+import { lend } from '../../systems/known.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
 import { preparePrograms } from '../programs/prepare.ts';
 import { isServerPart } from '../servers/definition.ts';
@@ -39,7 +40,10 @@ export const NODE_WORKLOADS = ROWS.map(([name, seeds, definition]) => ({
   name,
   needsServer: Object.values(definition.services).some(isServerPart),
   async prepare(): Promise<Workload> {
-    const { draw } = await preparePrograms(name, definition);
+    const system = await preparePrograms(name, definition);
+    // The benchmark looks the system up by its name, and must find the one that has all kinds of faults.
+    lend(system);
+    const { draw } = system;
     return { name, measures: 'runs', plans: () => Array.from({ length: seeds }, (_, index) => draw(index + 1)) };
   },
 }));
