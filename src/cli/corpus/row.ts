@@ -23,7 +23,7 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
   examples: [
     [
       '$0 corpus add reports/runs/b.json --note "votes of former lives counted"',
-      'keep a bug of ours, once it is mended',
+      'keep the plan of a bug after it is fixed',
     ],
     ['$0 corpus run', 'exit code 1 when an entry no longer ends as it says'],
   ],

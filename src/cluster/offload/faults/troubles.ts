@@ -114,7 +114,7 @@ const TROUBLES: ReadonlyMap<string, Trouble> = new Map<string, Trouble>([
 /** One kind for all, so that a scenario can draw the cause of its incident by seed. */
 export const SERVICE_TROUBLE = ownKind<Installation>({
   kind: 'pipeline.trouble',
-  words: 'something is wrong with a service until an operator mends it',
+  words: 'something is wrong with a service until an operator repairs it',
   lasts: 'instant',
   params: [choice('how', [...TROUBLES.keys()], 'stopped')],
   strike(strike, site) {
