@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { REFERENCES, withGenerated } from '../scripts/references.mjs';
+import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
 import { type CommandLine, readCommandLine } from '../src/cli/command-line.ts';
 import { knownNames } from '../src/cli/scenarios/known-names.ts';
 import { checkPlanNames } from '../src/cli/scenarios/plan-files.ts';
@@ -105,9 +105,12 @@ describe('the pages', () => {
     expect(readme.split('\n').length).toBeLessThanOrEqual(150);
   });
 
-  it.each(Object.entries(REFERENCES))('%s is current: node scripts/references.mjs writes it', (path, generate) => {
-    expect(pageText(path)).toBe(withGenerated(pageText(path), generate()));
-  });
+  it.each(Object.entries(REFERENCES))(
+    '%s is current: node scripts/generate/references.mjs writes it',
+    (path, generate) => {
+      expect(pageText(path)).toBe(withGenerated(pageText(path), generate()));
+    },
+  );
 });
 
 describe('docs/scenarios.md', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { withYoungClosures } from '../scripts/young-closures.ts';
+import { withYoungClosures } from '../scripts/build/young-closures.ts';
 
 test.each([
   ['a.b = () => 1;', 'a.b = (0, () => 1);'],

@@ -25,7 +25,7 @@ describe('shrinking a planted bug', () => {
 
   beforeAll(async () => {
     const found = await shrink(PLAN, runPlan, { ...budget(90), onPass: () => {} });
-    if (found === null) throw new Error('the plan of blank-voter does not fail: run node scripts/kills.mjs');
+    if (found === null) throw new Error('the plan of blank-voter does not fail: run node scripts/generate/kills.mjs');
     shrunk = found;
   });
 

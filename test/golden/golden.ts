@@ -8,7 +8,7 @@ import { RECORD, type TraceRecord } from '../../src/sim/trace.ts';
 import { goldenPlans } from '../support/pinned-plans.ts';
 
 /** How both golden files are written anew after a change that is meant to change what runs do. */
-export const GOLDEN_UPDATE = 'node scripts/golden-update.mjs';
+export const GOLDEN_UPDATE = 'node scripts/generate/golden-update.mjs';
 
 /** The trace hash of each golden plan, by seed. */
 export async function goldenHashes(): Promise<Record<string, string>> {

@@ -4,7 +4,7 @@ import { GOLDEN_UPDATE, goldenHashes, goldenTrace } from './golden.ts';
 
 /*
  * Pinned results: a difference here means that runs of old plans and bundles no longer replay. When a change is meant
- * to do that, write both files anew with `node scripts/golden-update.mjs`, read the diff of the trace, and put a line
+ * to do that, write both files anew with `node scripts/generate/golden-update.mjs`, read the diff of the trace, and put a line
  * with the reason into CHANGELOG.md. Nobody edits the files by hand.
  */
 const REMEDY = `if the change is meant, run \`${GOLDEN_UPDATE}\` and put the reason into CHANGELOG.md`;

@@ -40,6 +40,6 @@ it.each([
 });
 
 it('docs/api.md is what the types say', () => {
-  const { stdout } = spawnSync(process.execPath, [join(ROOT, 'scripts/api.mjs')], { encoding: 'utf8' });
+  const { stdout } = spawnSync(process.execPath, [join(ROOT, 'scripts/generate/api.mjs')], { encoding: 'utf8' });
   expect(readFileSync(join(ROOT, 'docs/api.md'), 'utf8')).toBe(stdout);
 });

@@ -116,7 +116,7 @@ it('every shipped literal variant has stored controls that fit it, and a changed
   const stored = storedClasses();
   const ids = source.list().flatMap(({ id, variants }) => (variants.includes('literal') ? [id] : []));
   const missing = ids.filter((id) => stored((seed) => source.plan(id, 'literal', seed)) === undefined);
-  expect(missing, 'npm run build && node scripts/controls.mjs').toEqual([]);
+  expect(missing, 'npm run build && node scripts/generate/controls.mjs').toEqual([]);
   expect(stored((seed) => ({ ...source.plan(ids[0]!, 'literal', seed), guardsOff: ['another'] }))).toBeUndefined();
 });
 

@@ -270,7 +270,7 @@ describe('loading', () => {
   it('has its JSON Schema committed as the form gives it', () => {
     const committed = readFileSync(new URL('../../scenarios/scenario.schema.json', import.meta.url), 'utf8');
     const json = JSON.parse(committed);
-    expect(json, 'run node scripts/schema.mjs').toEqual(JSON.parse(JSON.stringify(scenarioJsonSchema())));
+    expect(json, 'run node scripts/generate/schema.mjs').toEqual(JSON.parse(JSON.stringify(scenarioJsonSchema())));
     expect(json).toMatchObject({
       additionalProperties: false,
       properties: { inject: { type: 'array' } },

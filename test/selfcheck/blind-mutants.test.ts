@@ -1,7 +1,7 @@
 import { stripTypeScriptTypes } from 'node:module';
 import { expect, it } from 'vitest';
 // @ts-expect-error: the script has no types
-import { mutationsOf, Switches, withEdits } from '../../scripts/blind-mutants/mutations.mjs';
+import { mutationsOf, Switches, withEdits } from '../../scripts/measure/blind-mutants/mutations.mjs';
 
 const SOURCE = `function step(s: State, a: number, b: number) {
   if (a > 9) s.host.reached('only-tells');

@@ -21,7 +21,8 @@ function rehearsalPlan(id: string, seed: number): RunPlan {
 describe.each([...MUTANTS])('$id', (mutant) => {
   it(`is found by ${mutant.property}, and the same plan passes without it`, async () => {
     const { id, scenario } = mutant;
-    const remedy = scenario === undefined ? `run \`node scripts/kills.mjs ${id}\`` : `see the rehearsal ${scenario}`;
+    const remedy =
+      scenario === undefined ? `run \`node scripts/generate/kills.mjs ${id}\`` : `see the rehearsal ${scenario}`;
     const plan = scenario === undefined ? KILLS.find((each) => each.mutant === id) : rehearsalPlan(scenario, 1);
     if (plan === undefined) throw new Error(`no plan kills ${id}: ${remedy}`);
     const planted = await runPlan({ ...plan, mutant: id }, { recording: false, stopAt: { property: mutant.property } });

@@ -12,7 +12,7 @@ interface Recorded {
 const folder = new URL('./recorded/', import.meta.url);
 const read = (path: URL): Recorded[] => JSON.parse(readFileSync(path, 'utf8')) as Recorded[];
 
-// What real bash and the tools of Debian 12 printed; scripts/record-shell.mjs records it again.
+// What real bash and the tools of Debian 12 printed; scripts/compare/record-shell.mjs records it again.
 it.each(readdirSync(folder).filter((name) => name.endsWith('.json')))('recorded: %s', (file) => {
   // A script of the same name makes the files that the cases work on.
   const setUp = new URL(file.replace(/json$/, 'sh'), folder);

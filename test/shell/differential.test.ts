@@ -6,7 +6,7 @@ import { DRAWN, digestOf, digestsOfBash, type Ending, isDebian12 } from './real-
 
 const SLOW_MS = 600_000;
 
-// Elsewhere bash and its tools are other releases, and the recording (scripts/record-shell.mjs) stands in for them.
+// Elsewhere bash and its tools are other releases, and the recording (scripts/compare/record-shell.mjs) stands in for them.
 const isLive = isDebian12();
 
 it(`${DRAWN.count} drawn scripts print and exit as in ${isLive ? "this machine's" : 'the recording of'} bash`, {

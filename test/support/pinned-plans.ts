@@ -7,7 +7,7 @@ import { readPlan } from '../../src/plan/plan-file.ts';
  * generator. The files hold one plan a line.
  */
 
-/** Written by `node scripts/kills.mjs`. */
+/** Written by `node scripts/generate/kills.mjs`. */
 export const KILLS_FILE = new URL('../selfcheck/kills.jsonl', import.meta.url);
 const GOLDEN_FILE = new URL('../golden/plans.jsonl', import.meta.url);
 
@@ -38,6 +38,6 @@ export function killingPlans(): RunPlan[] {
 
 export function killingPlan(mutant: string): RunPlan {
   const plan = killingPlans().find((each) => each.mutant === mutant);
-  if (plan === undefined) throw new Error(`no plan kills ${mutant}: run \`node scripts/kills.mjs ${mutant}\``);
+  if (plan === undefined) throw new Error(`no plan kills ${mutant}: run \`node scripts/generate/kills.mjs ${mutant}\``);
   return plan;
 }

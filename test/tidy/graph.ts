@@ -65,7 +65,7 @@ export function reachable(
 }
 
 /** Files under src that neither the command nor a test, benchmark or script reaches. */
-/** Where our code begins: the command, and the page that scripts/build.mjs bundles. */
+/** Where our code begins: the command, and the page that scripts/build/build.mjs bundles. */
 const BEGINS = [
   'src/cli/main.ts',
   'src/page/main.tsx',

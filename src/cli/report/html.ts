@@ -8,7 +8,7 @@ import type { ReportModel } from '../../report/model.ts';
 /** Longer pages are slow to open and refused by what mails and stores them. */
 const PAGE_BYTES_MAX = 3_000_000;
 
-/** What scripts/build.mjs made of src/page. */
+/** What scripts/build/build.mjs made of src/page. */
 interface PageParts {
   readonly script: string;
   readonly style: string;

@@ -1,4 +1,4 @@
-/** Options and subcommands of the real tools, from their help. Written by `scripts/real-tools/record.sh options`. */
+/** Options and subcommands of the real tools, from their help. Written by `scripts/compare/real-tools/record.sh options`. */
 // biome-ignore format: one row a command
 export const REAL_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['aws cloudwatch get-metric-statistics', '--cli-input-json --cli-input-yaml --dimensions --end-time --extended-statistics --generate-cli-skeleton --metric-name --namespace --period --start-time --statistics --unit'],

@@ -1,4 +1,4 @@
-/** The options of Debian 12's tools: a word of letters, then long names. Written by scripts/record-options.mjs. */
+/** The options of Debian 12's tools: a word of letters, then long names. Written by scripts/compare/record-options.mjs. */
 // biome-ignore format: one row for each tool
 export const REAL_OPTIONS: ReadonlyMap<string, string> = new Map([
   ['base64', 'diw decode ignore-garbage wrap'],

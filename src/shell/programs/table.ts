@@ -75,7 +75,7 @@ function asProgram(name: string): Command {
  * The programs of every simulated host that need nothing but its files, its clock and its processes.
  *
  * To add one: write it in the file of its kin as `tool(spec, body)` (tool.ts). `spec` names the options that it has;
- * the others of the real tool (scripts/record-options.mjs) are told as not modelled, any else as the script's mistake.
+ * the others of the real tool (scripts/compare/record-options.mjs) are told as not modelled, any else as the script's mistake.
  * `body` is a generator that reads with `eachInput` or `readPath`, prints with `shell.print`, and
  * answers the exit code; it throws a `Failure` with the words of the real tool. Then name it here, and record what the real
  * one prints as a case in test/shell/recorded. What needs the simulated system (its service, disks, network) is no program

@@ -1,4 +1,4 @@
-# Rules with what people write beside plain comparisons. `node scripts/promtool.mjs --rules test/alerts/samples/rules.yml` compares
+# Rules with what people write beside plain comparisons. `node scripts/compare/promtool.mjs --rules test/alerts/samples/rules.yml` compares
 # them with promtool; a test loads them.
 groups:
   - name: templates

@@ -32,7 +32,7 @@ const SCENES: Record<string, RigOptions> = {
   kubernetes: { deployment: { platform: 'kubernetes', releases, volume: 'claim', joining: -1 } },
 };
 
-/** The counterpart of scripts/real-tools/scenes.sh. */
+/** The counterpart of scripts/compare/real-tools/scenes.sh. */
 function stage(options: RigOptions): ReturnType<typeof terminal> {
   const rig = new Rig({ naming: 'node', ...options });
   const machine = rig.machine(0);

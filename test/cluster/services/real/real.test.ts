@@ -6,7 +6,7 @@ import { randomStatements } from './random-sql.ts';
 
 const fixture = (name: string): string => readFileSync(`test/fixtures/services/${name}`, 'utf8');
 
-describe('as scripts/real-services.mjs has recorded it from the real servers', () => {
+describe('as scripts/compare/real-services.mjs has recorded it from the real servers', () => {
   it('2,000 random statements are answered', () => {
     const answers = fixture('random-sql.jsonl')
       .trimEnd()

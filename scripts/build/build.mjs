@@ -1,0 +1,54 @@
+// Builds dist/ from src/ with tsc: a clean folder first, so that a deleted source file leaves nothing behind. The page of
+// the HTML report is bundled into two strings, which the writer of the report puts into its file.
+import { execFileSync } from 'node:child_process';
+import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { withYoungClosures } from './young-closures.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+rmSync(`${root}dist`, { recursive: true, force: true });
+// Every installation builds; types are the business of `npm run typecheck`.
+execFileSync(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', `${root}tsconfig.json`, '--noCheck'], {
+  stdio: 'inherit',
+  cwd: root,
+});
+for (const file of globSync('dist/**/*.js', { cwd: root })) {
+  writeFileSync(root + file, withYoungClosures(file, readFileSync(root + file, 'utf8')));
+}
+// These are compiled or loaded on the user's machine, for the servers that are installed there.
+for (const file of globSync('servers/**/*.{c,h,lua}', { cwd: `${root}src` })) {
+  cpSync(`${root}src/${file}`, `${root}dist/${file}`);
+}
+const main = `${root}dist/cli/main.js`;
+if (existsSync(main)) chmodSync(main, 0o755);
+(await import(`${new URL('../../dist/', import.meta.url)}cli/scenarios/prebuilt.js`)).prebuild();
+
+const page = await build({
+  absWorkingDir: root,
+  entryPoints: { page: 'src/page/main.tsx', style: 'src/page/page.css' },
+  outdir: `${root}dist/page`,
+  bundle: true,
+  minify: true,
+  write: false,
+  format: 'iife',
+  target: ['chrome109', 'firefox115', 'safari16.4'],
+  jsx: 'automatic',
+  jsxImportSource: 'preact',
+  define: { 'process.env.NODE_ENV': '"production"' },
+  charset: 'ascii',
+  legalComments: 'none',
+});
+const built = (name) => page.outputFiles.find(({ path }) => path.endsWith(name)).text.trim();
+// The chart library puts this style sheet into each chart; a strict policy must know it (src/cli/report/html.ts).
+const library = readFileSync(`${root}node_modules/@observablehq/plot/src/plot.js`, 'utf8');
+const chart = /`(:where\(\.\$\{className\}\)[^`]*)`/.exec(library)?.[1];
+if (chart === undefined)
+  throw new Error('@observablehq/plot has no style sheet where it had one: see scripts/build/build.mjs');
+const parts = {
+  script: built('page.js'),
+  style: built('style.css'),
+  chartStyle: chart.replaceAll(/\$\{className\}/g, 'plot-d6a7b5'),
+};
+mkdirSync(`${root}dist/page`, { recursive: true });
+writeFileSync(`${root}dist/page/parts.json`, JSON.stringify(parts));
