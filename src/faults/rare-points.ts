@@ -6,6 +6,9 @@ export const RARE_MARK = 'rare:point';
 /** Begins the coverage points that a user's system has without naming them: steps of its connections, and kinds of messages. */
 export const IO_MARK = 'io:';
 
+/** Begins the coverage points in a Node program's own code: its branches, and the calls that it waits for. */
+export const CODE_MARK = 'code:';
+
 /** A point that a host reaches again within this time belongs to its routine work. */
 const ROUTINE_US: Us = 2 * SECOND;
 
@@ -23,7 +26,8 @@ export class RarePoints {
   reach(mark: string, host: number, nowUs: Us): boolean {
     let byHost = this.reachedUs.get(mark);
     if (byHost === undefined) {
-      byHost = isCoveragePoint(mark) ? [] : null;
+      // Only some runs report points of code, and a branch must count as its stem did.
+      byHost = isCoveragePoint(mark) && !mark.startsWith(CODE_MARK) ? [] : null;
       this.reachedUs.set(mark, byHost);
     }
     if (byHost === null || host < 0) return false;

@@ -1,4 +1,4 @@
-import { IO_MARK, RARE_MARK } from '../../faults/rare-points.ts';
+import { CODE_MARK, IO_MARK, RARE_MARK } from '../../faults/rare-points.ts';
 import { following, next, SETTING_LABEL } from '../../faults/script.ts';
 import type { Point } from '../../faults/search/branch.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
@@ -22,7 +22,9 @@ export type Traffic = 'tcp' | 'messages';
 export class Aimed {
   private readonly definition: Definition<unknown>;
   private readonly calm: Calm;
-  /** Without the points of I/O, which are so many that they would crowd out those that the user has named. */
+  private readonly code: Calm['marks'];
+  private readonly others: Calm['marks'];
+  /** Without the points of I/O and of code, which are so many that they would crowd out those that the user has named. */
   private readonly named: Calm;
   private readonly traffic: Traffic;
   /** Packets are held back or repeated only where the definition lets links lose and repeat them. */
@@ -31,7 +33,9 @@ export class Aimed {
   constructor(definition: Definition<unknown>, calm: Calm, traffic: Traffic) {
     this.definition = definition;
     this.calm = calm;
-    this.named = { ...calm, marks: calm.marks.filter(({ mark }) => !mark.startsWith(IO_MARK)) };
+    this.code = calm.marks.filter(({ mark }) => mark.startsWith(CODE_MARK));
+    this.others = calm.marks.filter(({ mark }) => !mark.startsWith(CODE_MARK));
+    this.named = { ...calm, marks: this.others.filter(({ mark }) => !mark.startsWith(IO_MARK)) };
     this.traffic = traffic;
     this.hasBadLinks = (definition.faults ?? USUAL_FAULTS).includes('net.degrade');
   }
@@ -40,7 +44,8 @@ export class Aimed {
   draw(blank: RunPlan): RunPlan {
     const plan = drawPlan(blank, this.definition, this.named);
     const draw = stream(blank.seed, 'aimed');
-    const { marks } = this.calm;
+    const isOfCode = this.others.length === 0 || stream(blank.seed, 'aimed/code').chance(1, 4);
+    const marks = isOfCode && this.code.length > 0 ? this.code : this.others;
     if (blank.seed < FIRST_AIMED_SEED || plan.faults.length === 0 || marks.length === 0) return plan;
     if (draw.chance(1, 2)) return this.withEchoes(plan, draw);
     const { mark, count } = draw.pick(marks);
@@ -50,7 +55,7 @@ export class Aimed {
   /** The plan with one to three more faults, the first of them at the point. */
   branch(plan: RunPlan, { mark, nth }: Point, draw: Stream): RunPlan | null {
     const faults = [...plan.faults];
-    const known = this.calm.marks.find((each) => each.mark === mark)?.host;
+    const known = this.calm.marks.find((each) => each.mark === mark)?.host ?? this.hostNamedBy(mark);
     const services = plan.cluster.replicaCount;
     const host = known !== undefined && known < services ? known : draw.int(0, services - 1);
     const add = (fault: FaultPlan | undefined, trigger: Trigger): FaultPlan | undefined => {
@@ -71,6 +76,13 @@ export class Aimed {
       add(fault, draw.chance(holds ? 3 : 1, 4) ? during : atChange);
     }
     return { ...plan, faults };
+  }
+
+  /** A point of I/O or of code begins with the name of its host. */
+  private hostNamedBy(mark: string): number | undefined {
+    const name = mark.slice(mark.indexOf(':') + 1, mark.indexOf(' '));
+    const host = Object.keys(this.definition.services).indexOf(name);
+    return host < 0 ? undefined : host;
   }
 
   /** One of those that any seed may have, so of a kind that the definition allows. */

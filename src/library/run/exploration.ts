@@ -13,6 +13,7 @@ import { configOf } from '../../systems/defined.ts';
 import type { DefinedSystem } from '../definition.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import { type Explored, type ExploreOptions, NothingProved, RunFailure } from '../results.ts';
+import { stemSeedOf } from './branches.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { FAULT_EPISODE } from './episodes.ts';
 import { isDebugged } from './evidence.ts';
@@ -37,30 +38,33 @@ export async function exploreSeeds(
   if (isStepped) process.stderr.write('firedrill: first comes a run without faults, which also stops at breakpoints\n');
   const system = await systemOf(defined);
   if (isStepped) process.stderr.write(`firedrill: seed ${budget.firstSeed} begins\n`);
+  if (isStepped && stemSeedOf(budget.firstSeed) !== undefined)
+    process.stderr.write(
+      'firedrill: this seed branches from an earlier run, so only the last of three runs is its own\n',
+    );
   const config = configOf(defined);
   const { reports = variables['FIREDRILL_REPORTS'] || 'reports', corpus, shrinkRuns = 150 } = options;
-  const failure = async (result: RunResult, kept?: string): Promise<Error> => {
+  const failure = async (result: RunResult, seed: number, kept?: string): Promise<Error> => {
     // In a debugger, each run of the shrinker would stop at the breakpoints again.
     const [finding] = result.findings;
-    if (isStepped)
-      return new RunFailure(`seed ${result.plan.seed} fails: ${headline(finding!)}`, result.plan.seed, finding!.site);
+    if (isStepped) return new RunFailure(`seed ${seed} fails: ${headline(finding!)}`, seed, finding!.site);
     const { againLines } = await import('./again.ts');
     const origin = { config, test, reports: reports && pathOf(reports) };
-    return (await import('./failure.ts')).failureOf(system, result, shrinkRuns, (minimal) => [
+    return (await import('./failure.ts')).failureOf(system, result, seed, shrinkRuns, (minimal) => [
       ...(kept === undefined ? [] : [`This failure is kept in ${kept}.`]),
       ...new UnsupportedUses().addMarked(result.reached).warning(),
-      ...againLines(system, minimal, kept === undefined ? result.plan.seed : undefined, origin),
+      ...againLines(system, minimal, kept === undefined ? seed : undefined, origin),
     ]);
   };
   for (const path of budget.isReplay ? [] : keptFiles(system, corpus, config)) {
     const result = await runKept(system, path);
-    if (result?.verdict === 'failed') throw await failure(result, path);
+    if (result?.verdict === 'failed') throw await failure(result, result.plan.seed, path);
   }
   const tally = new Tally(system.id, budget, options.mustReach ?? []);
   for (let seed = budget.firstSeed; tally.goesOn(); seed++) {
     const { result } = await runSeed(system, seed >>> 0, false);
-    if (result.verdict === 'failed') throw await failure(result);
-    tally.add(result);
+    if (result.verdict === 'failed') throw await failure(result, seed >>> 0);
+    tally.add(result, seed >>> 0);
     if (tally.elapsedMs > UNBROKEN_MS) await setImmediate();
   }
   return tally.end();
@@ -123,11 +127,11 @@ class Tally {
     return this.runs === 0 || (this.runs < this.budget.seeds && this.elapsedMs < this.budget.timeMs);
   }
 
-  add(result: RunResult): void {
+  add(result: RunResult, seed: number): void {
     this.runs++;
     if (result.verdict === 'passed') this.passed++;
     else if (result.reason !== 'vacuous')
-      throw new NothingProved(`seed ${result.plan.seed} proves nothing: ${explanation(result)}`);
+      throw new NothingProved(`seed ${seed} proves nothing: ${explanation(result)}`);
     this.events += result.events;
     this.hash.update(result.traceHash);
     this.uses.addMarked(result.reached);

@@ -10,10 +10,11 @@ import { NotRepeatable, RunFailure } from '../results.ts';
 import { headline } from './seeds.ts';
 import { runOn } from './system.ts';
 
-/** `ending` gives the last lines of the message, for the run of the shrunk plan. */
+/** A branch has another `seed` than its plan. `ending` gives the last lines of the message, for the run of the shrunk plan. */
 export async function failureOf(
   system: System,
   { plan, traceHash }: RunResult,
+  seed: number,
   runsMax: number,
   ending: (minimal: RunResult) => string[],
 ): Promise<Error> {
@@ -32,17 +33,17 @@ export async function failureOf(
       : null;
   if (shrunk === null)
     return new NotRepeatable(
-      `seed ${plan.seed} failed, and went otherwise when it ran again: does a check or a process keep something between runs?`,
+      `seed ${seed} failed, and went otherwise when it ran again: does a check or a process keep something between runs?`,
     );
   const { plan: minimal, finding, counts } = shrunk.minimal;
   const recorded = await runOn(system, minimal, { recording: true });
   const lines = [
-    `seed ${plan.seed} fails: ${headline(finding)}`,
+    `seed ${seed} fails: ${headline(finding)}`,
     ...explanationLines(explain(system, recorded, finding)),
     '',
     `Shrunk from ${countText(plan.faults.length, 'fault')} to ${counts.faults}.`,
-    `The whole run: (await replay(system, ${plan.seed})).story`,
+    `The whole run: (await replay(system, ${seed})).story`,
     ...ending(recorded.result),
   ];
-  return new RunFailure(lines.join('\n'), plan.seed, finding.site);
+  return new RunFailure(lines.join('\n'), seed, finding.site);
 }

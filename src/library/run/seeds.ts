@@ -1,11 +1,13 @@
 import type { System } from '../../engine/system.ts';
-import type { Finding } from '../../plan/result.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { Finding, RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { explanation } from '../../report/findings.ts';
 import { prepared } from '../../systems/defined.ts';
 import type { DefinedSystem } from '../definition.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import type { Replayed } from '../results.ts';
+import { branchOf, isStemSeed, stemSeedOf } from './branches.ts';
 import { SEED } from './budget.ts';
 import { hastened } from './draw.ts';
 import { checkForm } from './form.ts';
@@ -18,11 +20,29 @@ export function systemOf(defined: DefinedSystem): Promise<System> {
   return system;
 }
 
+/** By system: the marks of a run without faults, and the newest stem, which `explore` has run just before its branch. */
+const usualMarks = new WeakMap<System, ReadonlySet<string>>();
+const stems = new WeakMap<System, RunResult>();
+
+async function planOf(system: System, seed: number): Promise<RunPlan> {
+  const stemSeed = stemSeedOf(seed);
+  if (stemSeed === undefined) return system.draw(seed);
+  if (!usualMarks.has(system)) {
+    const { result } = await runOn(system, { ...system.draw(0), faults: [] }, { recording: false });
+    usualMarks.set(system, new Set(result.reached.map(([mark]) => mark)));
+  }
+  const known = stems.get(system);
+  const stem = known?.plan.seed === stemSeed ? known : (await runSeed(system, stemSeed, false)).result;
+  return branchOf(system, stem, usualMarks.get(system)!, seed) ?? system.draw(seed);
+}
+
 /** Clients that draw their own pauses may be done before the first fault. Then the seed runs again, with earlier ones. */
 export async function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
-  const run = await runOn(system, system.draw(seed), { recording });
+  let run = await runOn(system, await planOf(system, seed), { recording });
   const { reason, plan } = run.result;
-  return reason === 'vacuous' ? runOn(system, hastened(plan, run.course.calm), { recording }) : run;
+  if (reason === 'vacuous') run = await runOn(system, hastened(plan, run.course.calm), { recording });
+  if (isStemSeed(seed)) stems.set(system, run.result);
+  return run;
 }
 
 export async function replaySeed(defined: DefinedSystem, seed: number): Promise<Replayed> {

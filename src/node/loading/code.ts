@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Failure } from '../sources.ts';
 import { memo } from './memo.ts';
+import { withPoints } from './points.ts';
 import type { Project } from './project.ts';
 import { type Resolver, TYPED } from './resolver.ts';
 import { type Setting, type Translated, translate } from './translate.ts';
@@ -123,7 +124,7 @@ export class Code {
 
 function attempt(setting: Setting, text: string): Translated | Failure {
   try {
-    return translate(setting, text);
+    return withPoints(setting.path, translate(setting, text));
   } catch (error) {
     // A failure of our own must not reach the program as if its code had thrown it.
     const message =
