@@ -6,9 +6,9 @@ import type { Host, Process } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { HOUR, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
+import { Kubernetes } from '../host/kubernetes/kubernetes.ts';
+import type { Containers, WorkloadSpec } from '../host/kubernetes/objects.ts';
 import { PeopleLog } from '../host/people-log.ts';
-import { Kubernetes } from '../services/kubernetes/kubernetes.ts';
-import type { Containers, WorkloadSpec } from '../services/kubernetes/objects.ts';
 import { markForRewind } from '../services/postgres/rejoin.ts';
 import { Postgres } from '../services/postgres/server.ts';
 import { Redis } from '../services/redis/server.ts';
@@ -256,8 +256,8 @@ export class Platform implements Surroundings {
         this.firewalls.reset(machine);
         if (machine.incarnation > 0 && !this.holds('pods-hardened')) this.firewalls.of(machine).replace([]);
       },
-      onWithdrawn: ({ name, workload }) => {
-        if (workload.app !== 'coordinator' || this.isUnderAttack) return;
+      onDeleted: ({ name, workload }, wasReady) => {
+        if (!wasReady || workload.app !== 'coordinator' || this.isUnderAttack) return;
         this.tell({
           kind: 'coordinator-withdrawn',
           pod: name,

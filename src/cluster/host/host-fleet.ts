@@ -1,3 +1,4 @@
+import type { JournalLine } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
@@ -6,7 +7,8 @@ import type { Wait } from './command.ts';
 import type { Compose } from './compose.ts';
 import { type Firewall, isDropped } from './firewall.ts';
 import type { Journald } from './journald.ts';
-import type { StatefulSet } from './stateful-set.ts';
+import type { Kubernetes } from './kubernetes/kubernetes.ts';
+import type { Runtime } from './runtime.ts';
 import type { Unit } from './unit.ts';
 import type { Volumes } from './volumes.ts';
 
@@ -113,10 +115,11 @@ export interface HostFleet {
   /** Where the service listens while it runs. */
   readonly ports: readonly number[];
   readonly cloud: Cloud | null;
+  readonly runtime: Runtime;
   readonly docker: Docker | null;
   readonly compose?: Compose;
   /** Where Kubernetes runs the servers. */
-  readonly statefulSet: StatefulSet | null;
+  readonly kubernetes: Kubernetes | null;
   /** The machine that a name means on `onHost`; null when it does not resolve. */
   machineOf(name: string, onHost: string): Machine | null;
   /** Whether a connection between the two hosts works now: power, both directions of the link, and not frozen. */
@@ -161,6 +164,11 @@ export interface HostFleet {
 
 /** Time for a connection to a host that does not answer: as long as Linux retries a SYN (tcp(7)). */
 export const CONNECT_TIMEOUT_US: Us = 127_000_000;
+
+/** Whether the system's own program wrote a line of a journal. */
+export function isOutput({ runtime, unit }: HostFleet, line: JournalLine): boolean {
+  return runtime.wrote?.(line) ?? line.unit === unit;
+}
 
 /** Wall clock of a machine in ms since 1970. */
 export function wallMsOf(fleet: HostFleet, machine: Machine): number {

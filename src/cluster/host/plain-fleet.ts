@@ -11,7 +11,8 @@ import {
   type HttpRequest,
   SSH_PORT,
 } from './host-fleet.ts';
-import type { StatefulSet } from './stateful-set.ts';
+import type { Kubernetes } from './kubernetes/kubernetes.ts';
+import type { Runtime } from './runtime.ts';
 
 export interface Service extends Pick<HostFleet, 'startWallMs' | 'unit' | 'program' | 'dataDirectory'> {
   /** Hosts that run it. */
@@ -31,7 +32,8 @@ export class PlainFleet implements HostFleet {
   readonly ports: readonly number[];
   cloud: Cloud | null = null;
   docker: Docker | null = null;
-  statefulSet: StatefulSet | null = null;
+  kubernetes: Kubernetes | null = null;
+  runtime: Runtime = {};
   private readonly servers: readonly number[];
   private readonly environments = new Map<number, { readonly bootedUs: Us; readonly variables: Map<string, string> }>();
 

@@ -38,7 +38,7 @@ describe('kubectl', () => {
     const rig = new Rig({ deployment: deployed('kubernetes') });
     expect(rig.run('kubectl rollout status statefulset/kimberlite').stderr).toContain('not found');
     expect(rig.run('kubectl patch statefulset kimberlite -n production -p {}').stdout).toContain('no change');
-    rig.fleet.statefulSet!.strategy = 'OnDelete';
+    rig.fleet.kubernetes!.workloads[0]!.update = { type: 'OnDelete', partition: null };
     const image = 'kubectl set image statefulset/kimberlite kimberlite=kimberlite/server:v0.4.0 -n production';
     expect(rig.run(image).stdout).toContain('image updated');
     expect(rig.run(image).stdout).toBe('');

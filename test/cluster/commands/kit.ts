@@ -1,4 +1,5 @@
 import type { CommandResult, Wait } from '../../../src/cluster/host/command.ts';
+import { launch } from '../../../src/cluster/host/kubernetes/controllers.ts';
 import { KimberliteCluster } from '../../../src/cluster/kimberlite/cluster.ts';
 import { kimberliteCommands } from '../../../src/cluster/kimberlite/commands/table.ts';
 import { KimberliteFleet } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
@@ -96,6 +97,7 @@ function planOf(options: RigOptions): RunPlan {
 /** A small running cluster with its operator: three replicas, two clients. Every command runs in virtual time. */
 export class Rig {
   readonly cluster: KimberliteCluster;
+  private readonly turn: (() => unknown) | null;
   readonly fleet: KimberliteFleet;
   /** Files that commands wrote, by host and path. */
   readonly written = new Map<string, string>();
@@ -109,16 +111,16 @@ export class Rig {
     this.cluster = new KimberliteCluster(plan, HONEST_RULES, observer, clients, { recording: false, logging: true });
     this.fleet = new KimberliteFleet(this.cluster, new Set(plan.guardsOff));
     this.cluster.start();
+    this.turn = this.fleet.kubernetes && launch(this.fleet.kubernetes);
     this.pass(8 * SECOND);
   }
 
   pass(us: number): void {
     const { world } = this.cluster;
     const endUs = world.nowUs + us;
-    const { statefulSet } = this.fleet;
-    while (statefulSet !== null && world.nowUs + SECOND <= endUs) {
+    while (this.turn !== null && world.nowUs + SECOND <= endUs) {
       world.runUntil(world.nowUs + SECOND);
-      statefulSet.tick();
+      this.turn();
     }
     world.runUntil(endUs);
   }
@@ -171,7 +173,7 @@ export class Rig {
     while (!wait.poll()) {
       if (world.nowUs >= untilUs) return false;
       world.runUntil(Math.min(untilUs, world.nowUs + wait.everyUs));
-      this.fleet.statefulSet?.tick();
+      this.turn?.();
     }
     return true;
   }

@@ -1,6 +1,6 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import type { Policy, Template, WorkloadSpec } from '../../services/kubernetes/objects.ts';
+import type { Policy, Template, WorkloadSpec } from '../../host/kubernetes/objects.ts';
 import { POSTGRES_PORT } from '../../services/postgres/protocol.ts';
 import { REDIS_PORT } from '../../services/redis/protocol.ts';
 import type { App } from '../layout.ts';

@@ -1,7 +1,8 @@
 import type { Engine } from '../../../engine/engine.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import type { Amounts, Template, WorkloadSpec } from '../../services/kubernetes/objects.ts';
+import type { Template, WorkloadSpec } from '../../host/kubernetes/objects.ts';
+import type { Amounts } from '../../host/runtime.ts';
 import type { App } from '../layout.ts';
 import type { Deployment } from './deployment.ts';
 

@@ -3,10 +3,8 @@ import { type CommandResult, failed, type OperatorCommand, ok } from '../../host
 import { ownMachine } from '../../host/host-fleet.ts';
 import { PEOPLE } from '../../host/people.ts';
 import { gap, lines, tool } from '../../host/tool.ts';
-import { kubectlOf } from '../../host/tools/containers/kubectl/kubectl.ts';
 import { HOST_TOOLS } from '../../host/tools/table.ts';
 import { parseDurationUs } from '../../host/wall-time.ts';
-import { apiOf } from '../../services/kubernetes/api/kinds.ts';
 import { Connection } from '../../services/postgres/client.ts';
 import { POSTGRES_TOOLS } from '../../services/postgres/tools/table.ts';
 import { REDIS_TOOLS } from '../../services/redis/redis-cli.ts';
@@ -20,7 +18,7 @@ import { git, pgBasebackup } from './host-commands.ts';
 type Command = OperatorCommand<PlatformFleet>;
 
 /** They act on a data disk of a shape that no host here has; the shell's own do the work. */
-const LEFT_OUT: readonly string[] = ['cp', 'du', 'ls', 'rm', 'tar', 'kubectl'];
+const LEFT_OUT: readonly string[] = ['cp', 'du', 'ls', 'rm', 'tar'];
 
 const PSYCOPG =
   /^import psycopg2; conn = psycopg2\.connect\('postgresql:\/\/(\w+):\w*@([\w-]+):5432\/(\w+)'\); print\('(\w+)'\)$/;
@@ -86,12 +84,8 @@ export function commandsOf(platform: Platform): Map<string, Command> {
     ['python', python],
     ['docker', prune],
   ]);
+  commands.delete(kubernetes === null ? 'kubectl' : 'systemctl');
   if (kubernetes === null) return commands.set('git', git).set('pg_basebackup', pgBasebackup);
-  commands.delete('systemctl');
-  commands.set(
-    'kubectl',
-    kubectlOf((call) => apiOf(call, kubernetes)),
-  );
   for (const [name, purpose, result] of platform.holds('pod-tools') ? [] : LACKING) {
     const whole = commands.get(name) as Command;
     const lacking: Command = function* (argv, stdin, ctx) {

@@ -3,7 +3,8 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { MS } from '../../../sim/time.ts';
 import { ascending } from '../../host/columns.ts';
 import { documentText } from '../../host/documents.ts';
-import { policyManifest } from '../../services/kubernetes/api/network.ts';
+import { USUAL_NAMING } from '../../host/kubernetes/kubernetes.ts';
+import { policyManifest } from '../../host/tools/containers/kubectl/kinds/network.ts';
 import { NETWORK_POLICIES } from '../deployment/charts.ts';
 import type { LargeFile } from '../deployment/root-disk.ts';
 import type { Platform } from '../platform.ts';
@@ -32,7 +33,7 @@ export function filesOf(platform: Platform): HostFiles {
       );
     }
     for (const policy of NETWORK_POLICIES.slice(manifests.size)) {
-      const text = documentText(policyManifest(policy));
+      const text = documentText(policyManifest(USUAL_NAMING, policy));
       manifests.set(`${MANIFESTS}/${policy.name}.json`, { bytes: text.length, text, modifiedUs: 0 });
     }
     return manifests;

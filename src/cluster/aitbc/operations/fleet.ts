@@ -7,8 +7,8 @@ import { metricsText } from '../../host/metrics-text.ts';
 import type { Staffed } from '../../host/people.ts';
 import type { PeopleLog } from '../../host/people-log.ts';
 import { PlainFleet } from '../../host/plain-fleet.ts';
+import { clusterIp } from '../../host/tools/containers/kubectl/kinds/network.ts';
 import type { Unit } from '../../host/unit.ts';
-import { clusterIp } from '../../services/kubernetes/api/network.ts';
 import { ChainNode } from '../chain/chain-node.ts';
 import { ROOT_BYTES } from '../deployment/root-disk.ts';
 import type { App, Purpose } from '../layout.ts';
@@ -48,6 +48,8 @@ export class PlatformFleet extends PlainFleet implements Staffed {
       ports: [...new Set(world.machines.flatMap((machine) => platform.workloadOn(machine)?.port || []))],
     });
     this.platform = platform;
+    this.kubernetes = platform.kubernetes;
+    this.runtime = { usage: (machine) => platform.strain.usage(machine) };
     this.people = platform.people;
     this.metrics = metrics;
   }

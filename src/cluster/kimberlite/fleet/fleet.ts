@@ -8,9 +8,9 @@ import {
   type HttpRequest,
   wallMsOf,
 } from '../../host/host-fleet.ts';
+import type { Kubernetes } from '../../host/kubernetes/kubernetes.ts';
 import { PeopleLog } from '../../host/people-log.ts';
 import { PlainFleet } from '../../host/plain-fleet.ts';
-import { StatefulSet } from '../../host/stateful-set.ts';
 import { Volumes } from '../../host/volumes.ts';
 import { releaseText } from '../../vsr/releases.ts';
 import type { Replica } from '../../vsr/replica.ts';
@@ -30,6 +30,7 @@ import { LocalBackups } from '../storage/local-backups.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
 import type { FleetEvent } from './events.ts';
 import type { IncidentFacts, IncidentReport } from './incident.ts';
+import { statefulSet } from './stateful-set.ts';
 
 /** Ports of a replica's host (catalogue, ports_and_paths). */
 export const CLUSTER_PORT = 7001;
@@ -108,7 +109,7 @@ export class KimberliteFleet extends PlainFleet {
     this.localBackups = new LocalBackups(this);
     this.promoted = new Set();
     this.environmentFiles = new Map();
-    this.statefulSet = this.deploy();
+    this.kubernetes = this.deploy();
     cluster.logsDebug = (host) => logsDebug(this.serverEnvironment(host));
     this.reports = [];
     this.tokens = [];
@@ -146,7 +147,7 @@ export class KimberliteFleet extends PlainFleet {
   }
 
   /** Sets up what the plan says of how servers are installed: the fleet decides which release starts on a host. */
-  private deploy(): StatefulSet | null {
+  private deploy(): Kubernetes | null {
     const { cluster } = this;
     const { deployment } = cluster.plan;
     if (deployment === undefined || deployment.platform === 'systemd') return null;
@@ -162,18 +163,19 @@ export class KimberliteFleet extends PlainFleet {
       cluster.releases.toStart = nextTag;
       return null;
     }
-    const hosts = {
-      name: this.unit,
-      namespace: 'production',
-      image: IMAGE,
-      machineOfReplica: (host: number) => this.machineOfReplica(host),
-      isReady: (host: number) => httpPage(this, host, '/ready').code === 200,
-      stopping: (machine: Machine, command: string) => this.stopping(machine, command),
-      nowUs: () => this.world.nowUs,
-    };
-    const set = new StatefulSet(hosts, releases, deployment.volume);
-    cluster.releases.toStart = (host) => set.pods[host]?.tag ?? (releases[host] as string);
-    return set;
+    const tags = [...releases];
+    cluster.releases.toStart = (host) => tags[host] as string;
+    return statefulSet(this, deployment, IMAGE, {
+      exists: (image) => /^kimberlite\/server:v\d+\.\d+\.\d+$/.test(image),
+      install: ({ id }, { image }) => tags.splice(id, 1, image.slice(IMAGE.length + 1)),
+      isReady: ({ id }) => httpPage(this, id, '/ready').code === 200,
+      onDeleted: ({ machine }, _wasReady, command) => {
+        if (machine?.isUp !== true) return;
+        this.stopping(machine, command);
+        // The server has no handler for SIGTERM.
+        if (!machine.paused) machine.stop('stop');
+      },
+    });
   }
 
   guard(name: CommandGuard): boolean {

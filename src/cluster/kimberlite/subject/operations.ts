@@ -1,8 +1,8 @@
 import type { Engine } from '../../../engine/engine.ts';
 import { type IncidentLog, type Operations, reachOf, type Target } from '../../../engine/operations.ts';
 import type { Lack } from '../../../engine/property.ts';
-import { SECOND, type Us } from '../../../sim/time.ts';
-import { KUBERNETES_TICK_US } from '../../host/stateful-set.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { launch } from '../../host/kubernetes/controllers.ts';
 import { parseRelease, releaseText } from '../../vsr/releases.ts';
 import { kimberliteCommands } from '../commands/table.ts';
 import type { FleetEvent } from '../fleet/events.ts';
@@ -71,19 +71,14 @@ function targetsOf(fleet: KimberliteFleet): Target[] {
 }
 
 /** The servers' own compaction with the reads that old segments cost, and the Kubernetes controllers, where there are any. */
-function startDaemons(engine: Engine, { cluster, compaction, statefulSet }: KimberliteFleet): void {
+function startDaemons(engine: Engine, { cluster, compaction, kubernetes }: KimberliteFleet): void {
   if (compaction !== null) {
     engine.repeat(compaction.plan.pollUs, () => compaction.tick() - engine.world.nowUs);
     if (compaction.plan.upkeepPerMille > 0) {
       for (const host of cluster.serverHosts) engine.repeat(SECOND + host, () => compaction.upkeep(host));
     }
   }
-  if (statefulSet === null) return;
-  const control = (): Us => {
-    statefulSet.tick();
-    return KUBERNETES_TICK_US;
-  };
-  engine.repeat(control(), control);
+  if (kubernetes !== null) engine.repeat(SECOND, launch(kubernetes));
 }
 
 /** Full redundancy is every member normal and caught up, one primary, and a request of a client that it answers. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isActive, isRolledOut } from '../../../../src/cluster/services/kubernetes/rollout.ts';
+import { isActive, isRolledOut } from '../../../../src/cluster/host/kubernetes/rollout.ts';
 import { SECOND } from '../../../../src/sim/time.ts';
 import { sweep } from '../../../support/sweep.ts';
 import { Rig, redis } from '../rig.ts';

@@ -1,6 +1,6 @@
-import { launch } from '../../../../src/cluster/services/kubernetes/controllers.ts';
-import { Kubernetes } from '../../../../src/cluster/services/kubernetes/kubernetes.ts';
-import type { Pod, Workload, WorkloadSpec } from '../../../../src/cluster/services/kubernetes/objects.ts';
+import { launch } from '../../../../src/cluster/host/kubernetes/controllers.ts';
+import { Kubernetes } from '../../../../src/cluster/host/kubernetes/kubernetes.ts';
+import type { Pod, Workload, WorkloadSpec } from '../../../../src/cluster/host/kubernetes/objects.ts';
 import { SECOND } from '../../../../src/sim/time.ts';
 import type { Rig } from '../rig.ts';
 import type { Fault } from './faults.ts';
@@ -43,8 +43,6 @@ export function deploy(rig: Rig, changes: Partial<WorkloadSpec>): Deployed {
     exists: (image: string) => image === 'store',
     isReady: () => true,
     usage: () => usage,
-    onPlaced() {},
-    onWithdrawn() {},
   };
   for (const machine of hosts) machine.stop('stop');
   const cluster = new Kubernetes(world, containers, [{ machine: rig.clientHost, capacity: limits }], [spec]);

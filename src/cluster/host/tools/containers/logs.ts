@@ -1,6 +1,7 @@
 import type { JournalLine } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { ok } from '../../command.ts';
+import { isOutput } from '../../host-fleet.ts';
 import { type Call, gap, type Steps } from '../../tool.ts';
 import { isoText, parseDurationUs } from '../../wall-time.ts';
 import { follow, lineMs, messageOf } from '../services/journal.ts';
@@ -16,7 +17,7 @@ export function* containerLogs(
   const sinceUs =
     since === undefined ? 0 : fleet.world.nowUs - (parseDurationUs(since) ?? gap(args, `--since ${since}`));
   const wanted = (line: JournalLine): boolean =>
-    line.unit === fleet.unit && line.atUs >= sinceUs && isShown(line.incarnation);
+    isOutput(fleet, line) && line.atUs >= sinceUs && isShown(line.incarnation);
   const text = (line: JournalLine): string =>
     `${args.has('--timestamps') ? isoText(lineMs(fleet, line)).replace('Z', '000000Z ') : ''}${messageOf(line)}\n`;
   const all = machine.journal.filter(wanted);

@@ -2,6 +2,7 @@ import type { Machine } from '../../../../sim/host/machine.ts';
 import { mixString } from '../../../../sim/mix.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { HostFleet } from '../../host-fleet.ts';
+import type { Amounts } from '../../runtime.ts';
 import type { Call } from '../../tool.ts';
 
 export const MIB = 1_048_576;
@@ -133,4 +134,15 @@ export function processTable({ fleet, machine, processes, signal }: Call): HostP
     })),
   ];
   return all.filter((each) => each !== null).sort((left, right) => left.pid - right.pid);
+}
+
+/** Begins to measure what the program on a host uses. The result is read a second later. */
+export function usageFromNow(fleet: HostFleet, machine: Machine): () => Amounts {
+  const before = serverProcess(fleet, machine);
+  return () => {
+    const now = serverProcess(fleet, machine);
+    if (now === null) return { milliCpu: 0, bytes: 0 };
+    const cpuUs = now.cpuUs - (now.pid === before?.pid ? before.cpuUs : 0);
+    return fleet.runtime.usage?.(machine) ?? { milliCpu: Math.ceil(cpuUs / 1_000), bytes: now.bytes };
+  };
 }

@@ -3,7 +3,7 @@ import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND } from '../../../../sim/time.ts';
 import { fixed } from '../../columns.ts';
 import { type CommandResult, failed, ok, readingInput } from '../../command.ts';
-import type { HostFleet } from '../../host-fleet.ts';
+import { type HostFleet, isOutput } from '../../host-fleet.ts';
 import { sizeBytes, spanUs } from '../../journald.ts';
 import { type Call, FOREVER_US, fail, gap, patternOf, type Steps, sleep, tool, until } from '../../tool.ts';
 import { ctimeText, isoText, journalStamp, parseSinceMs } from '../../wall-time.ts';
@@ -17,7 +17,11 @@ const OTHER_FORMATS =
 
 export const lineMs = (fleet: HostFleet, line: JournalLine): number =>
   fleet.startWallMs + Math.floor(line.atWallUs / MS);
-const identifierOf = (fleet: HostFleet, { unit }: JournalLine): string => (unit === fleet.unit ? fleet.program : unit);
+const identifierOf = (fleet: HostFleet, line: JournalLine): string =>
+  isOutput(fleet, line) ? fleet.program : line.unit;
+
+export const unitOf = (fleet: HostFleet, machine: Machine, line: JournalLine): string =>
+  isOutput(fleet, line) ? (fleet.unitOn?.(machine) ?? fleet.unit) : line.unit;
 
 /** What the process itself wrote. */
 export function messageOf({ level, unit, text }: JournalLine): string {
@@ -31,7 +35,7 @@ export function journalText(
   line: JournalLine,
   stamp = journalStamp(lineMs(fleet, line)),
 ): string {
-  return `${stamp} ${machine.name} ${identifierOf(fleet, line)}${line.unit === fleet.unit ? `[${serverPid(line)}]` : ''}: ${messageOf(line)}\n`;
+  return `${stamp} ${machine.name} ${identifierOf(fleet, line)}${isOutput(fleet, line) ? `[${serverPid(line)}]` : ''}: ${messageOf(line)}\n`;
 }
 
 /** Shows each line that is logged from now on, for as long as `lasts` holds. */
@@ -64,7 +68,9 @@ function formatOf({ args, fleet, machine }: Call): (line: JournalLine) => string
           _HOSTNAME: machine.name,
           PRIORITY: String(PRIORITY[line.level]),
           SYSLOG_IDENTIFIER: identifierOf(fleet, line),
-          ...(line.unit === fleet.unit ? { _SYSTEMD_UNIT: `${line.unit}.service`, _PID: String(serverPid(line)) } : {}),
+          ...(isOutput(fleet, line)
+            ? { _SYSTEMD_UNIT: `${unitOf(fleet, machine, line)}.service`, _PID: String(serverPid(line)) }
+            : {}),
           MESSAGE: messageOf(line),
         })}\n`;
     default:
@@ -93,11 +99,10 @@ function filterOf({ args, fleet, machine, nowMs }: Call): (line: JournalLine) =>
   const source = args.text('-g') ?? '';
   const pattern = patternOf(args, source, source === source.toLowerCase());
   const units = args.has('-k') ? ['kernel'] : args.all('-u').map(unitName);
-  if (units.includes(fleet.unitOn?.(machine) ?? '')) units.push(fleet.unit);
   if (units.some((unit) => /[*?[]/.test(unit))) gap(args, 'a pattern of units');
   if (Number(args.text('-b') ?? 0) !== 0) gap(args, 'another boot');
   return (line) =>
-    (units.length === 0 || units.includes(line.unit)) &&
+    (units.length === 0 || units.includes(unitOf(fleet, machine, line))) &&
     (!args.has('-t') || args.all('-t').includes(identifierOf(fleet, line))) &&
     (!args.has('-b', '-k') || line.atUs >= machine.boot.atUs) &&
     PRIORITY[line.level] >= Math.min(one, other) &&

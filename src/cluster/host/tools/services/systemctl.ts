@@ -6,7 +6,7 @@ import type { Unit } from '../../unit.ts';
 import { ctimeText, plainText } from '../../wall-time.ts';
 import { type HostProcess, processTable, shortName } from '../processes/process-table.ts';
 import { sendSignal } from '../processes/signals.ts';
-import { journalText } from './journal.ts';
+import { journalText, unitOf } from './journal.ts';
 import { reboot } from './reboot.ts';
 import { SUB_STATES, unitName, unitsOf } from './units.ts';
 
@@ -72,7 +72,7 @@ function statusText(call: Call, unit: Unit): string {
   const { name, state, result } = unit;
   const main = mainProcess(call, unit);
   const how = `${state}${state === 'failed' ? '' : ` (${SUB_STATES[state]})`}${result === 'success' ? '' : ` (Result: ${result})`}`;
-  const logged = machine.journal.filter((line) => line.unit === name);
+  const logged = machine.journal.filter((line) => unitOf(fleet, machine, line) === name);
   const tail = logged.slice(Math.max(0, logged.length - (args.number('-n') ?? 10)));
   const head = lines([
     `${state === 'failed' ? '×' : state === 'inactive' ? '○' : '●'} ${name}.service - ${unit.description}`,

@@ -2,7 +2,7 @@ import { restarts } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../../../sim/time.ts';
 import type { HostFleet } from '../../host-fleet.ts';
-import { sleep } from '../../tool.ts';
+import { sleep, until } from '../../tool.ts';
 import type { Unit } from '../../unit.ts';
 import { CHRONYD_PID, serverPid } from '../processes/process-table.ts';
 
@@ -62,7 +62,9 @@ export function serviceUnit(fleet: HostFleet, machine: Machine, stopTimeoutUs = 
       machine.stoppedByHand ||= machine.enabled;
       machine.enabled = false;
       if (!machine.isUp) return;
-      yield sleep(machine.paused ? stopTimeoutUs : STOP_US);
+      if (!machine.paused && fleet.runtime.terminate?.(machine) === true)
+        yield until(() => !machine.isUp, stopTimeoutUs, STOP_US);
+      else yield sleep(machine.paused ? stopTimeoutUs : STOP_US);
       if (machine.paused) machine.resume(true);
       machine.stop('stop');
     },

@@ -10,8 +10,6 @@ export interface Api {
 
 export interface ApiCall extends Call {
   readonly api: Api;
-  /** The API as it is now, for a command that watches. */
-  connect(): Api;
 }
 
 export interface Kind {

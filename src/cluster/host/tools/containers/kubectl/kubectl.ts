@@ -9,9 +9,9 @@ import { containerLogs } from '../logs.ts';
 import type { ApiCall, Container, Resource } from './api.ts';
 import { CHANGES } from './changes.ts';
 import { fill, select, valueText } from './jsonpath.ts';
+import { apiOf } from './kinds/kinds.ts';
 import { ability, lookUp, namespaceOf } from './look-up.ts';
-import { statefulSetApi } from './stateful-set-api.ts';
-import { type Connect, group, nothingFound, SHARED, timeoutUsOf, type Verb, verb } from './verb.ts';
+import { group, nothingFound, SHARED, timeoutUsOf, type Verb, verb } from './verb.ts';
 
 type Row = readonly string[];
 
@@ -38,7 +38,7 @@ function* get(call: ApiCall): Steps {
   const state = ({ document }: Resource): string => JSON.stringify(document);
   for (let { found: before } = lookUp(call, args.operands); ; ) {
     yield sleep(SECOND);
-    const { kind, found } = lookUp({ ...call, api: call.connect() }, args.operands);
+    const { kind, found } = lookUp({ ...call, api: apiOf(call) }, args.operands);
     const known = new Set(before.map(state));
     const width = kind.titles.length + (args.has('-o') ? kind.wideTitles.length : 0);
     const rows = found.filter((each) => !known.has(state(each))).map(({ cells }) => cells.slice(0, width));
@@ -264,16 +264,7 @@ const VERBS: readonly Verb[] = [
   ...CHANGES,
 ];
 
-export function kubectlOf(connect: Connect): Tool {
-  const command = suite(
-    'kubectl',
-    SHARED,
-    VERBS.map((each) => each(connect)),
-  );
-  return readingInput(
-    command,
-    (argv) => argv.includes('apply') && argv.some((word) => /^(-f|--filename=)?-$/.test(word)),
-  );
-}
-
-export const kubectl = kubectlOf(statefulSetApi);
+export const kubectl: Tool = readingInput(
+  suite('kubectl', SHARED, VERBS),
+  (argv) => argv.includes('apply') && argv.some((word) => /^(-f|--filename=)?-$/.test(word)),
+);

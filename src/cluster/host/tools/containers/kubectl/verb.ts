@@ -2,14 +2,14 @@ import { MS, type Us } from '../../../../../sim/time.ts';
 import { type CommandResult, failed } from '../../../command.ts';
 import { type Call, fail, type Steps, sleep, suite, type Tool, type ToolSpec, tool } from '../../../tool.ts';
 import { parseDurationUs } from '../../../wall-time.ts';
-import type { Api, ApiCall } from './api.ts';
+import type { ApiCall } from './api.ts';
+import { apiOf } from './kinds/kinds.ts';
 import { namespaceOf } from './look-up.ts';
 
 export const SHARED = '-n,--namespace=';
 
-export type Connect = (call: Call) => Api;
-/** A subcommand of kubectl; with an API it gives a row of its suite. */
-export type Verb = (connect: Connect) => readonly [string, Tool];
+/** A subcommand of kubectl, as a row of its suite. */
+export type Verb = readonly [string, Tool];
 
 /** Each takes the time of a call to the API. */
 export function verb(
@@ -18,25 +18,18 @@ export function verb(
   word = spec.name.replace(/.* /, ''),
 ): Verb {
   const whole = { ...spec, name: `kubectl ${spec.name}`, options: `${spec.options ?? ''} ${SHARED}` };
-  return (connect) => [
+  return [
     word,
     tool(whole, function* (call) {
       yield sleep(200 * MS);
-      const result = body({ ...call, api: connect(call), connect: () => connect(call) });
+      const result = body({ ...call, api: apiOf(call) });
       return 'code' in result ? result : yield* result;
     }),
   ];
 }
 
 export function group(word: string, verbs: readonly Verb[]): Verb {
-  return (connect) => [
-    word,
-    suite(
-      `kubectl ${word}`,
-      SHARED,
-      verbs.map((each) => each(connect)),
-    ),
-  ];
+  return [word, suite(`kubectl ${word}`, SHARED, verbs)];
 }
 
 export function nothingFound(call: Call): CommandResult {

@@ -1,16 +1,23 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
+import type { Amounts, Release, Runtime } from '../runtime.ts';
 
-export interface Amounts {
-  readonly milliCpu: number;
-  readonly bytes: number;
-}
+export const NO_LIMITS: Amounts = { milliCpu: Infinity, bytes: Infinity };
 
 /** What pods are made of. A pod is up to date when it was made of this very object. */
-export interface Template {
-  readonly image: string;
+export interface Template extends Release {
   readonly limits: Amounts;
-  readonly env: ReadonlyMap<string, string>;
+  /** `rollout restart` writes the time here, so that the template equals no earlier one. */
+  readonly restartedUs?: Us;
+}
+
+export interface Probes {
+  /** From the start of a container to its first readiness probe, and between two probes. */
+  readonly firstUs: Us;
+  readonly periodUs: Us;
+  /** How long readiness must fail for the pod to be unready, and liveness for the container to be killed. */
+  readonly unreadyUs: Us;
+  readonly deadUs: Us;
 }
 
 export interface WorkloadSpec {
@@ -21,17 +28,22 @@ export interface WorkloadSpec {
   readonly container: string;
   /** 0: nobody connects to it. */
   readonly port: number;
-  /** A world has a fixed number of hosts, so each pod borrows the first of these that is free. */
+  /** A world has a fixed number of hosts, so each pod borrows one of these: in a stateful set that of its ordinal. */
   readonly hosts: readonly Machine[];
   /** Names of the claims that the disks of the first hosts are. Any other disk is emptied for each new pod. */
   readonly claims: readonly string[];
-  /** `surge` is a deployment's default: a quarter more, rounded up, and a quarter fewer, rounded down. */
+  /** Of a deployment. `surge` is the default: a quarter more, rounded up, and a quarter fewer, rounded down. */
   readonly strategy: 'surge' | 'one-by-one' | 'recreate';
   readonly requestBytes: number;
   /** Pods of a lower one are evicted first. */
   readonly priority: number;
   /** From a pod's place on a node to the start of its process. */
   readonly startUs: Us;
+  /** What that takes longer on a host that does not have the image yet. */
+  readonly pullUs?: Us;
+  readonly probes?: Probes;
+  /** The templates of the first pods, where a run begins in the middle of a rollout. */
+  readonly found?: readonly Template[];
   replicas: number;
   template: Template;
 }
@@ -40,6 +52,10 @@ export interface Workload extends WorkloadSpec {
   /** The oldest first; the last one is `template`. */
   revisions: readonly { readonly number: number; readonly template: Template }[];
   pods: readonly Pod[];
+  /** Of a stateful set. The partition is null where the strategy has no `rollingUpdate`. */
+  update: { readonly type: 'RollingUpdate' | 'OnDelete'; readonly partition: number | null };
+  /** The last template that all pods had. Those below a partition keep it. */
+  settled: Template;
 }
 
 export type Phase =
@@ -54,10 +70,12 @@ export type Phase =
 export interface Pod {
   readonly name: string;
   readonly workload: Workload;
+  /** Its number in a stateful set. */
+  readonly ordinal: number;
   readonly template: Template;
   readonly createdUs: Us;
   phase: Phase;
-  /** When the phase is over: the container starts, or the grace period ends. */
+  /** When the container starts, the next probe is due, or the grace period ends. */
   dueUs: Us;
   node: Node | null;
   machine: Machine | null;
@@ -121,15 +139,19 @@ export interface CronJob {
   run(): void;
 }
 
-/** What Kubernetes finds out about the programs in its pods, and what it tells of them. */
-export interface Containers {
-  /** Whether the registry has it. */
-  exists(image: string): boolean;
-  /** The readiness probe of a process that runs; the liveness probe asks only whether it stands still. */
-  isReady(machine: Machine): boolean;
-  usage(machine: Machine): Amounts;
+/** What `kubectl get events` shows. */
+export interface PodEvent {
+  readonly atUs: Us;
+  readonly pod: string;
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly message: string;
+}
+
+/** The programs in the pods, and what their system wants to be told. A liveness probe fails only while one is paused. */
+export interface Containers extends Runtime {
   /** A new pod has got this host. */
-  onPlaced(machine: Machine): void;
-  /** A ready pod was deleted, by hand or by its controller. */
-  onWithdrawn(pod: Pod): void;
+  onPlaced?(machine: Machine): void;
+  /** A pod is being deleted, by its controller or by the named command. Its process has not been told yet. */
+  onDeleted?(pod: Pod, wasReady: boolean, command: string): void;
 }

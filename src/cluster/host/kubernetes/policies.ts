@@ -9,15 +9,17 @@ export class Policies {
   /** By host; none for a host outside the cluster. */
   private readonly peers = new Map<number, Peer>();
   private readonly verdicts = new Map<number, boolean>();
-  private readonly hostCount: number;
+  private readonly world: World;
+  private isEnforced = false;
 
   constructor(world: World, workloads: readonly WorkloadSpec[]) {
-    this.hostCount = world.machines.length;
+    this.world = world;
     for (const workload of workloads) for (const { id } of workload.hosts) this.peers.set(id, workload);
-    world.network.rules.push((from, to) => (this.passes(from, to) ? 'pass' : 'drop'));
   }
 
   apply(policy: Policy): void {
+    if (!this.isEnforced) this.world.network.rules.push((from, to) => (this.passes(from, to) ? 'pass' : 'drop'));
+    this.isEnforced = true;
     this.remove(policy.name);
     this.all = [...this.all, policy];
   }
@@ -39,7 +41,7 @@ export class Policies {
 
   /** A message does not say who opened its connection, so it passes if either side could have. */
   private passes(from: number, to: number): boolean {
-    const pair = Math.min(from, to) * this.hostCount + Math.max(from, to);
+    const pair = Math.min(from, to) * this.world.machines.length + Math.max(from, to);
     let verdict = this.verdicts.get(pair);
     if (verdict === undefined) {
       verdict = this.allows(from, to) || this.allows(to, from);

@@ -2,14 +2,14 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
-import type { PodEvent } from '../../host/stateful-set.ts';
+import type { Amounts } from '../runtime.ts';
 import type {
-  Amounts,
   Autoscaler,
   Containers,
   CronJob,
   Node,
   Pod,
+  PodEvent,
   Service,
   Template,
   Workload,
@@ -18,14 +18,35 @@ import type {
 import { Policies } from './policies.ts';
 
 const GRACE_US: Us = 30 * SECOND;
-/** What a process that heeds SIGTERM takes to finish its requests. Our own figure. */
+/** What a model that gets no signals takes to finish its requests. Our own figure. */
 const DRAIN_US: Us = SECOND;
 const REVISIONS_KEPT = 10;
+
+export interface Naming {
+  readonly namespace: string;
+  /** The key of the one label that pods have. */
+  readonly appLabel: string;
+}
+
+export const USUAL_NAMING: Naming = { namespace: 'default', appLabel: 'app.kubernetes.io/name' };
+
+function workloadOf(spec: WorkloadSpec): Workload {
+  const { template, found = [] } = spec;
+  return {
+    revisions: [...new Set([...found, template])].map((each, at) => ({ number: at + 1, template: each })),
+    pods: [],
+    // A set that is found half way through a change is one whose rollout somebody holds with a partition.
+    update: { type: 'RollingUpdate', partition: Math.max(0, found.indexOf(template)) },
+    settled: found[0] ?? template,
+    ...spec,
+  };
+}
 
 /** The objects of one namespace, and what the API server lets anybody do to them. `controllers.ts` does the rest. */
 export class Kubernetes {
   readonly world: World;
   readonly containers: Containers;
+  readonly naming: Naming;
   readonly nodes: readonly Node[];
   readonly workloads: readonly Workload[];
   readonly services: readonly Service[];
@@ -33,6 +54,8 @@ export class Kubernetes {
   readonly autoscalers: Autoscaler[] = [];
   readonly cronJobs: CronJob[] = [];
   readonly events: PodEvent[] = [];
+  /** `HOST IMAGE` for each image that lies on a host. */
+  readonly pulled = new Set<string>();
   private podsMade = 0;
 
   constructor(
@@ -40,7 +63,9 @@ export class Kubernetes {
     containers: Containers,
     nodes: readonly Pick<Node, 'machine' | 'capacity'>[],
     specs: readonly WorkloadSpec[],
+    naming = USUAL_NAMING,
   ) {
+    this.naming = naming;
     this.world = world;
     this.containers = containers;
     this.nodes = nodes.map(({ machine, capacity }) => ({
@@ -49,7 +74,7 @@ export class Kubernetes {
       isCordoned: false,
       hasMemoryPressure: false,
     }));
-    this.workloads = specs.map((spec) => ({ revisions: [{ number: 1, template: spec.template }], pods: [], ...spec }));
+    this.workloads = specs.map(workloadOf);
     this.services = specs.filter(({ port }) => port > 0).map(({ app, port }) => ({ name: app, app, port }));
     this.policies = new Policies(world, specs);
     // Only a kubelet starts these, never a supervisor or a boot.
@@ -76,7 +101,7 @@ export class Kubernetes {
   }
 
   usageOf({ machine }: Pod): Amounts {
-    return machine?.isUp === true ? this.containers.usage(machine) : { milliCpu: 0, bytes: 0 };
+    return (machine?.isUp === true ? this.containers.usage?.(machine) : undefined) ?? { milliCpu: 0, bytes: 0 };
   }
 
   usageOn(node: Node): Amounts {
@@ -96,13 +121,14 @@ export class Kubernetes {
   revise(workload: Workload, template: Template): void {
     const number = (workload.revisions.at(-1)?.number ?? 0) + 1;
     const others = workload.revisions.filter((each) => each.template !== template);
+    if (workload.pods.every((pod) => pod.template === workload.template)) workload.settled = workload.template;
     workload.revisions = [...others.slice(-REVISIONS_KEPT), { number, template }];
     workload.template = template;
   }
 
   /** A revision of the same image, which is then what an undo leaves. */
   restart(workload: Workload): void {
-    this.revise(workload, { ...workload.template });
+    this.revise(workload, { ...workload.template, restartedUs: this.world.nowUs });
   }
 
   /** 0: the revision before the present one. False when there is no such revision. */
@@ -113,12 +139,13 @@ export class Kubernetes {
     return found !== undefined;
   }
 
-  createPod(workload: Workload): Pod {
+  createPod(workload: Workload, template = workload.template, ordinal = 0): Pod {
     const { nowUs } = this.world;
     const pod: Pod = {
-      name: this.nextName(workload),
+      name: workload.kind === 'StatefulSet' ? `${workload.name}-${ordinal}` : this.nextName(workload),
       workload,
-      template: workload.template,
+      ordinal,
+      template,
       createdUs: nowUs,
       phase: 'Pending',
       dueUs: nowUs,
@@ -137,15 +164,16 @@ export class Kubernetes {
     return pod;
   }
 
-  deletePod(pod: Pod, isForced = false): void {
+  deletePod(pod: Pod, isForced = false, command = 'rolling update'): void {
     const { ready, machine } = pod;
     if (pod.phase === 'Terminating' && !isForced) return;
     if (machine?.isUp === true) this.note(pod, 'Normal', 'Killing', `Stopping container ${pod.workload.container}`);
     pod.phase = 'Terminating';
     pod.ready = false;
     pod.isForgotten = isForced;
-    pod.dueUs = this.world.nowUs + (isForced ? 0 : machine?.paused === true ? GRACE_US : DRAIN_US);
-    if (ready) this.containers.onWithdrawn(pod);
+    this.containers.onDeleted?.(pod, ready, command);
+    const waits = machine?.isUp === true && (machine.paused || this.containers.terminate?.(machine) === true);
+    pod.dueUs = this.world.nowUs + (isForced ? 0 : waits ? GRACE_US : DRAIN_US);
   }
 
   /** An event that only repeats the pod's last one is left out. */
@@ -154,12 +182,7 @@ export class Kubernetes {
     this.events.push({ atUs: this.world.nowUs, pod: name, type, reason, message });
   }
 
-  private nextName({ kind, name, pods, revisions }: Workload): string {
-    if (kind === 'StatefulSet') {
-      let ordinal = 0;
-      while (pods.some((pod) => pod.name === `${name}-${ordinal}`)) ordinal++;
-      return `${name}-${ordinal}`;
-    }
+  private nextName({ name, revisions }: Workload): string {
     const letters = (count: number): string => (mixString(count, name) >>> 2).toString(32).padStart(6, 'x');
     return `${name}-${letters(revisions.at(-1)?.number ?? 0)}-${letters(-++this.podsMade).slice(1)}`;
   }

@@ -17,10 +17,11 @@ const DAY_US: Us = 24 * HOUR;
  */
 export function launch(cluster: Kubernetes): () => Us {
   for (const workload of cluster.workloads) {
-    for (let count = 0; count < workload.replicas; count++) schedule(cluster, cluster.createPod(workload));
+    for (let at = 0; at < workload.replicas; at++)
+      schedule(cluster, cluster.createPod(workload, workload.found?.[at], at));
   }
   const { pods } = cluster;
-  for (const pod of pods) pod.ready = pod.machine !== null;
+  for (const pod of pods) Object.assign(pod, { ready: pod.machine !== null, dueUs: 0 });
   for (const pod of pods) if (pod.machine !== null) start(cluster, pod, pod.machine);
   cluster.events.length = 0;
   let turns = 0;

@@ -1,62 +1,72 @@
-import { valueAt } from '../../../host/documents.ts';
-import { type Call, fail, gap } from '../../../host/tool.ts';
-import type { Resource } from '../../../host/tools/containers/kubectl/api.ts';
-import { age, head, only, workloadLines } from '../../../host/tools/containers/kubectl/resources.ts';
-import type { Kubernetes } from '../kubernetes.ts';
-import type { Amounts, Autoscaler, Template, Workload } from '../objects.ts';
-import { isActive, isRolledOut } from '../rollout.ts';
-import { invalid, mebibytes, metadataOf, quantity, replicaCount, set, soleAt } from './fields.ts';
-import { containerDocument, containerOf } from './pods.ts';
+import { valueAt } from '../../../../documents.ts';
+import type { Kubernetes } from '../../../../kubernetes/kubernetes.ts';
+import type { Autoscaler, Template, Workload } from '../../../../kubernetes/objects.ts';
+import { isActive, isRolledOut } from '../../../../kubernetes/rollout.ts';
+import type { Amounts } from '../../../../runtime.ts';
+import { type Call, fail, gap } from '../../../../tool.ts';
+import type { Resource } from '../api.ts';
+import { age, head, invalid, metadataOf, only, quantity, replicaCount, set, soleAt } from './fields.ts';
+import { containerDocument, containerOf, templateLines } from './pods.ts';
+import { patchUpdate, setProgress, updateDocument } from './stateful-sets.ts';
 
 export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload): Resource {
   const { kind, name, container, replicas, template } = workload;
   const pods = workload.pods.filter(isActive);
   const ready = pods.filter((pod) => pod.ready);
   const updatedReplicas = pods.filter((pod) => pod.template === template).length;
-  const counts = kind === 'Deployment' ? [`${updatedReplicas}`, `${ready.length}`] : [];
+  const isSet = kind === 'StatefulSet';
+  const counts = isSet ? [] : [`${updatedReplicas}`, `${ready.length}`];
   const revise = (changes: Partial<Template>): boolean => {
     const next = { ...template, ...changes };
-    const [before, after] = [template, next].map((each) => JSON.stringify(containerDocument(container, each)));
-    if (before !== after) cluster.revise(workload, next);
-    return before !== after;
+    const text = (each: Template): string => JSON.stringify([containerDocument(container, each), each.restartedUs]);
+    // Pods that were made of an equal template are up to date again.
+    const known = workload.revisions.findLast((each) => text(each.template) === text(next))?.template;
+    if (known !== template) cluster.revise(workload, known ?? next);
+    return known !== template;
   };
   return {
     name,
     document: {
-      ...head(call, kind, metadataOf(name, workload.app)),
-      spec: { replicas, template: { spec: { containers: [containerDocument(container, template)] } } },
+      ...head(call, kind, metadataOf(cluster.naming, name, workload.app)),
+      spec: {
+        replicas,
+        template: { spec: { containers: [containerDocument(container, template)] } },
+        updateStrategy: isSet ? updateDocument(workload) : undefined,
+      },
       status: { availableReplicas: ready.length, readyReplicas: ready.length, replicas: pods.length, updatedReplicas },
     },
     cells: [name, `${ready.length}/${replicas}`, ...counts, age(call, 0), container, template.image],
     container: () => containerOf(ready[0] ?? pods[0] ?? fail(1, 'error: timed out waiting for the condition')),
     describe: () => [
-      ...workloadLines(replicas, updatedReplicas, pods.length, ready.length, container, template.image),
-      '    Limits:',
-      `      cpu:     ${template.limits.milliCpu}m`,
-      `      memory:  ${mebibytes(template.limits.bytes)}`,
-      '    Environment:',
-      ...[...template.env].map(([variable, value]) => `      ${variable}:  ${value}`),
+      `Replicas:      ${replicas} desired | ${updatedReplicas} updated | ${pods.length} total | ${ready.length} available | ${Math.max(0, replicas - ready.length)} unavailable`,
+      'Pod Template:',
+      '  Containers:',
+      `   ${container}:`,
+      `    Image:  ${template.image}`,
+      ...templateLines(template),
     ],
     scale: (count) => set(workload, 'replicas', replicaCount(call, count)),
-    patch: (patch) => revise({ limits: patchedLimits(call, workload, patch) }),
+    patch: (patch) =>
+      isSet && valueAt(patch, 'spec', 'template') === undefined
+        ? patchUpdate(call, workload, patch)
+        : revise({ limits: patchedLimits(call, workload, patch) }),
     setEnv: (variables) => revise({ env: new Map([...template.env, ...variables]) }),
     setImage: (wanted, image) =>
       wanted === container || wanted === '*'
         ? revise({ image })
         : fail(1, `error: unable to find container named "${wanted}"`),
     restart: () => cluster.restart(workload),
-    undo(revision) {
-      if (cluster.undo(workload, revision)) return;
-      fail(
-        1,
-        revision === 0
-          ? `error: no rollout history found for deployment "${name}"`
-          : `error: unable to find specified revision ${revision} in history`,
-      );
-    },
+    undo: (revision) => void (cluster.undo(workload, revision) || fail(1, `error: ${noRevision(workload, revision)}`)),
     history: () => workload.revisions.map((each) => [each.number, each.template.image]),
-    progress: () => progress(workload),
+    progress: () => (isSet ? setProgress(workload) : progress(workload)),
   };
+}
+
+function noRevision({ kind, name }: Workload, revision: number): string {
+  if (revision !== 0) return `unable to find specified revision ${revision} in history`;
+  return kind === 'StatefulSet'
+    ? 'no last revision to roll back to'
+    : `no rollout history found for deployment "${name}"`;
 }
 
 /** Containers are merged by their names: one of another name would be added, and lacks an image. */
@@ -74,8 +84,8 @@ function patchedLimits(call: Call, { kind, name, container, template }: Workload
 }
 
 function progress(workload: Workload): string {
-  const { kind, name, replicas, pods, template } = workload;
-  const subject = `${kind.toLowerCase()} "${name}"`;
+  const { name, replicas, pods, template } = workload;
+  const subject = `deployment "${name}"`;
   if (isRolledOut(workload)) return `${subject} successfully rolled out\n`;
   const fresh = pods.filter((pod) => isActive(pod) && pod.template === template);
   const old = pods.filter((pod) => pod.phase !== 'Evicted').length - fresh.length;
@@ -97,7 +107,7 @@ export function autoscalerOf(call: Call, cluster: Kubernetes, autoscaler: Autosc
   return {
     name,
     document: {
-      ...head(call, 'HorizontalPodAutoscaler', metadataOf(name)),
+      ...head(call, 'HorizontalPodAutoscaler', metadataOf(cluster.naming, name)),
       spec: { maxReplicas, metrics: [cpuMetric('target', milliCpu)], minReplicas, scaleTargetRef: { kind, name } },
       status: { currentMetrics: [cpuMetric('current', mean)], currentReplicas: replicas },
     },

@@ -1,16 +1,16 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { Kubernetes } from './kubernetes.ts';
-import type { Pod } from './objects.ts';
+import type { Pod, Probes } from './objects.ts';
 
 /** A container that keeps dying waits twice as long each time; ten minutes of life make that forgotten. */
 const BACKOFF_US: Us = 10 * SECOND;
 const BACKOFF_US_MAX: Us = 300 * SECOND;
 const BACKOFF_FORGET_US: Us = 600 * SECOND;
 /** Readiness: first after 5 s, lost after three failures 5 s apart. Liveness: three failures 10 s apart. */
-const READY_FIRST_US: Us = 5 * SECOND;
-const UNREADY_US: Us = 15 * SECOND;
-const DEAD_US: Us = 30 * SECOND;
+const USUAL_PROBES: Probes = { firstUs: 5 * SECOND, periodUs: 0, unreadyUs: 15 * SECOND, deadUs: 30 * SECOND };
+
+const probesOf = ({ workload }: Pod): Probes => workload.probes ?? USUAL_PROBES;
 
 /** One look of a kubelet at a pod. */
 export function tend(cluster: Kubernetes, pod: Pod): void {
@@ -18,7 +18,7 @@ export function tend(cluster: Kubernetes, pod: Pod): void {
   const { nowUs } = cluster.world;
   if (machine !== null && !machine.powered) {
     // A host that is gone confirms nothing, not even a deletion.
-    pod.ready &&= nowUs - pod.readyUs < UNREADY_US;
+    pod.ready &&= nowUs - pod.readyUs < probesOf(pod).unreadyUs;
   } else if (phase === 'Terminating') {
     if (machine?.isUp === true && nowUs < pod.dueUs) return;
     machine?.stop('stop');
@@ -32,7 +32,7 @@ export function tend(cluster: Kubernetes, pod: Pod): void {
 
 export function start(cluster: Kubernetes, pod: Pod, machine: Machine): void {
   const { image } = pod.template;
-  if (!cluster.containers.exists(image)) {
+  if (cluster.containers.exists?.(image) === false) {
     pod.phase = 'ImagePullBackOff';
     cluster.note(pod, 'Warning', 'Failed', `Failed to pull image "${image}": not found`);
     return;
@@ -40,21 +40,26 @@ export function start(cluster: Kubernetes, pod: Pod, machine: Machine): void {
   pod.phase = 'Running';
   pod.liveUs = cluster.world.nowUs;
   cluster.note(pod, 'Normal', 'Started', `Started container ${pod.workload.container}`);
+  cluster.pulled.add(`${machine.id} ${image}`);
+  cluster.containers.install?.(machine, pod.template);
   machine.start();
 }
 
 function probe(cluster: Kubernetes, pod: Pod, machine: Machine): void {
   const { nowUs } = cluster.world;
+  const { firstUs, periodUs, unreadyUs, deadUs } = probesOf(pod);
+  if (nowUs < pod.dueUs) return;
+  pod.dueUs = nowUs + periodUs;
   if (!machine.paused) pod.liveUs = nowUs;
-  if (!machine.paused && cluster.containers.isReady(machine)) {
+  if (!machine.paused && cluster.containers.isReady?.(machine) !== false) {
     pod.readyUs = nowUs;
-    if (pod.ready || nowUs - machine.startedUs < READY_FIRST_US) return;
+    if (pod.ready || nowUs - machine.startedUs < firstUs) return;
     pod.ready = true;
     machine.reached('pod-ready');
-  } else if (nowUs - pod.liveUs >= DEAD_US) {
+  } else if (nowUs - pod.liveUs >= deadUs) {
     cluster.note(pod, 'Warning', 'Unhealthy', 'Liveness probe failed');
     machine.stop('crash');
-  } else if (pod.ready && nowUs - pod.readyUs >= UNREADY_US) {
+  } else if (pod.ready && nowUs - pod.readyUs >= unreadyUs) {
     cluster.note(pod, 'Warning', 'Unhealthy', 'Readiness probe failed');
     pod.ready = false;
   }

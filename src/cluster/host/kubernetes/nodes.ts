@@ -16,14 +16,16 @@ function objection(cluster: Kubernetes, node: Node, pod: Pod): string {
   return unrequestedBytes(cluster, node) < pod.workload.requestBytes ? 'Insufficient memory' : '';
 }
 
-/** Gives a pending pod the emptiest node and a host, or notes why not. */
+/** Gives a pending pod a host and the emptiest node, or notes why not. A host that is a node runs its own pod. */
 export function schedule(cluster: Kubernetes, pod: Pod): void {
   const { nodes } = cluster;
-  const { hosts, claims, pods, startUs } = pod.workload;
-  const place = hosts.findIndex((host) => pods.every(({ machine }) => machine !== host));
+  const { kind, hosts, claims, pods, startUs, pullUs = 0 } = pod.workload;
+  const place =
+    kind === 'StatefulSet' ? pod.ordinal : hosts.findIndex((host) => pods.every(({ machine }) => machine !== host));
   const machine = hosts[place];
-  const fit = nodes.filter((node) => objection(cluster, node, pod) === '');
-  if (machine === undefined && claims.length === hosts.length) {
+  const own = nodes.find((node) => node.machine === machine);
+  const fit = (own === undefined ? nodes : [own]).filter((node) => objection(cluster, node, pod) === '');
+  if (machine === undefined && kind === 'Deployment' && claims.length === hosts.length) {
     cluster.note(pod, 'Warning', 'FailedAttachVolume', `Multi-Attach error for volume "${claims[0]}"`);
   } else if (machine === undefined || fit.length === 0) {
     const reasons = new Set(nodes.map((node) => objection(cluster, node, pod) || 'Too many pods'));
@@ -39,13 +41,19 @@ export function schedule(cluster: Kubernetes, pod: Pod): void {
     );
     pod.machine = machine;
     pod.phase = 'ContainerCreating';
-    pod.dueUs = cluster.world.nowUs + startUs;
-    if (place >= claims.length && machine.incarnation > 0) {
+    pod.dueUs =
+      cluster.world.nowUs + startUs + (cluster.pulled.has(`${machine.id} ${pod.template.image}`) ? 0 : pullUs);
+    if (place >= claims.length && machine.incarnation > 0 && !machine.isUp) {
       for (const file of machine.disk.files()) machine.disk.removeFile(file);
       machine.disk.syncNames();
     }
-    cluster.note(pod, 'Normal', 'Scheduled', `Successfully assigned default/${pod.name} to ${pod.node.machine.name}`);
-    cluster.containers.onPlaced(machine);
+    cluster.note(
+      pod,
+      'Normal',
+      'Scheduled',
+      `Successfully assigned ${cluster.naming.namespace}/${pod.name} to ${pod.node.machine.name}`,
+    );
+    cluster.containers.onPlaced?.(machine);
   }
 }
 

@@ -28,9 +28,29 @@ function byDispensability(left: Pod, right: Pod): number {
   );
 }
 
+/** Makes the pods that are missing, and updates from the highest ordinal down to the partition, each when the last is ready. */
+function rollInOrder(cluster: Kubernetes, workload: Workload): void {
+  const { replicas, template, settled, update } = workload;
+  const partition = update.partition ?? 0;
+  for (let at = 0; at < replicas; at++) {
+    if (workload.pods.every(({ ordinal }) => ordinal !== at))
+      cluster.createPod(workload, at < partition ? settled : template, at);
+  }
+  for (const pod of workload.pods.toSorted((left, right) => right.ordinal - left.ordinal)) {
+    const isOutdated = update.type === 'RollingUpdate' && pod.ordinal >= partition && pod.template !== template;
+    if (isOutdated || pod.ordinal >= replicas) cluster.deletePod(pod);
+    if (!pod.ready) return;
+  }
+}
+
 /** One turn of a workload's controller. */
 export function roll(cluster: Kubernetes, workload: Workload): void {
   if (isRolledOut(workload)) return;
+  if (workload.kind === 'StatefulSet') rollInOrder(cluster, workload);
+  else rollAtOnce(cluster, workload);
+}
+
+function rollAtOnce(cluster: Kubernetes, workload: Workload): void {
   const { replicas, template } = workload;
   const [surge, unavailable] = leeway(workload);
   const active = workload.pods.filter(isActive).sort(byDispensability);

@@ -1,0 +1,113 @@
+import type { Machine } from '../../../../../../sim/host/machine.ts';
+import type { Kubernetes } from '../../../../kubernetes/kubernetes.ts';
+import type { CronJob, Node, Workload } from '../../../../kubernetes/objects.ts';
+import { type Call, fail } from '../../../../tool.ts';
+import { coresOf, cpuUse, readCpu } from '../../../processes/cpu-reading.ts';
+import { memoryOf } from '../../../processes/process-table.ts';
+import type { Resource } from '../api.ts';
+import { age, flag, head, mebibytes, metadataOf, quantity, set, soleAt, stamp } from './fields.ts';
+
+/** A claim is bound to the disk of a host, whose file system grows with it at once. */
+export function claimsOf(call: Call, { naming }: Kubernetes, { app, claims, hosts }: Workload): Resource[] {
+  return claims.map((name, place) => {
+    const machine = hosts[place] as Machine;
+    const patch = (given: unknown): boolean => {
+      const before = machine.disk.capacityBytes;
+      const bytes = quantity(soleAt(call, given, 'spec', 'resources', 'requests', 'storage'));
+      if (bytes < before)
+        fail(
+          1,
+          `The PersistentVolumeClaim "${name}" is invalid: spec.resources.requests.storage: Forbidden: field can not be less than status.capacity`,
+        );
+      machine.disk.grow(bytes);
+      return bytes > before;
+    };
+    const [storage, volumeName] = [`${Math.ceil(machine.disk.capacityBytes / 1_073_741_824)}Gi`, `pvc-${machine.id}`];
+    return {
+      name,
+      patch,
+      document: {
+        ...head(call, 'PersistentVolumeClaim', metadataOf(naming, name, app)),
+        spec: {
+          accessModes: ['ReadWriteOnce'],
+          resources: { requests: { storage } },
+          storageClassName: 'gp3',
+          volumeMode: 'Filesystem',
+          volumeName,
+        },
+        status: { accessModes: ['ReadWriteOnce'], capacity: { storage }, phase: 'Bound' },
+      },
+      cells: [name, 'Bound', volumeName, storage, 'RWO', 'gp3', '<unset>', age(call, 0), 'Filesystem'],
+      describe: () => ['StorageClass:  gp3', 'Status:        Bound', `Capacity:      ${storage}`, 'Access Modes:  RWO'],
+    };
+  });
+}
+
+export function nodeOf(call: Call, cluster: Kubernetes, node: Node): Resource {
+  const { machine, isCordoned, hasMemoryPressure } = node;
+  const { name, powered } = machine;
+  const kubeletVersion = 'v1.34.0';
+  const status = `${powered ? 'Ready' : 'NotReady'}${isCordoned ? ',SchedulingDisabled' : ''}`;
+  return {
+    name,
+    document: {
+      ...head(call, 'Node', { name }),
+      spec: isCordoned ? { unschedulable: true } : {},
+      status: { conditions: [{ status: powered ? 'True' : 'Unknown', type: 'Ready' }], nodeInfo: { kubeletVersion } },
+    },
+    cells: [name, status, '<none>', age(call, 0), kubeletVersion],
+    describe: () => [
+      `Taints:        ${hasMemoryPressure ? 'node.kubernetes.io/memory-pressure:NoSchedule' : '<none>'}`,
+      `Unschedulable: ${isCordoned}`,
+    ],
+    patch: (patch) => set(node, 'isCordoned', flag(soleAt(call, patch, 'spec', 'unschedulable'))),
+    measure: () => measureNode(call, cluster, node),
+  };
+}
+
+/** Where the programs do not say what they use, the figures are those of the node's own CPU and memory. */
+function measureNode({ fleet }: Call, cluster: Kubernetes, node: Node): () => string[] {
+  const { machine, capacity } = node;
+  const before = readCpu(fleet, machine);
+  const percent = (part: number, whole: number): string => `${Math.floor((part * 100) / whole)}%`;
+  return () => {
+    const own = Math.ceil(cpuUse(machine, before, readCpu(fleet, machine)).all.user * 10 * coresOf(machine));
+    const { milliCpu, bytes } =
+      cluster.containers.usage === undefined ? { milliCpu: own, bytes: memoryOf(machine).used } : cluster.usageOn(node);
+    const cells = [
+      `${milliCpu}m`,
+      percent(milliCpu, capacity.milliCpu),
+      mebibytes(bytes),
+      percent(bytes, capacity.bytes),
+    ];
+    return cells.map((cell) => (machine.powered ? cell : '<unknown>'));
+  };
+}
+
+export function cronJobOf(call: Call, { naming }: Kubernetes, job: CronJob): Resource {
+  const { name, isSuspended: suspend } = job;
+  const [schedule, suspended] = [`0 ${job.hour} * * *`, suspend ? 'True' : 'False'];
+  return {
+    name,
+    document: { ...head(call, 'CronJob', metadataOf(naming, name)), spec: { schedule, suspend } },
+    cells: [name, schedule, '<none>', suspended, '0', age(call, job.lastUs), age(call, Math.min(0, job.lastUs))],
+    describe: () => [`Schedule:      ${schedule}`, `Suspend:       ${suspended}`],
+    patch: (patch) => set(job, 'isSuspended', flag(soleAt(call, patch, 'spec', 'suspend'))),
+    runNow: () => job.run(),
+  };
+}
+
+export function eventsOf(call: Call, { naming: { namespace }, events }: Kubernetes): Resource[] {
+  return events.map(({ atUs, pod, type, reason, message }, at) => ({
+    name: `${pod}.${at}`,
+    document: {
+      ...head(call, 'Event', { name: `${pod}.${at}`, namespace, createdUs: atUs }),
+      involvedObject: { kind: 'Pod', name: pod },
+      lastTimestamp: stamp(call, atUs),
+      message,
+      reason,
+      type,
+    },
+    cells: [age(call, atUs), type, reason, `pod/${pod}`, message],
+  }));
+}
