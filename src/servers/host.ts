@@ -137,7 +137,7 @@ class Host implements ServerHost, Owner {
 
   note(text: string, site: string, data?: StatementData): void {
     if (!this.isRecording) return;
-    this.machine.logLine(site || this.name, 'info', text);
+    this.machine.traceLine(site || this.name, text);
     if (data !== undefined) Object.assign(this.kernel.world.trace.records.at(-1)!, { data });
   }
 

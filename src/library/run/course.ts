@@ -40,8 +40,8 @@ export abstract class Course implements Subject, Judging {
   protected readonly engine: Engine;
   /** The last restart is under way, and it is to lose nothing that was written. */
   protected keepsUnsynced = false;
-  private readonly definition: Definition<unknown>;
-  private readonly clients: readonly number[];
+  protected readonly definition: Definition<unknown>;
+  protected readonly clients: readonly number[];
   private readonly marks = new Map<string, { mark: string; host: number; count: number }>();
   /** The last event of a client, or the end of the duration. */
   private workedUs: Us = HEAD_START_US;
@@ -188,7 +188,7 @@ export abstract class Course implements Subject, Judging {
     return haveEnded && this.demand(this.servers, 'service-stays-down');
   }
 
-  private restart(): boolean {
+  protected restart(): boolean {
     const { engine, world } = this;
     const losesPower = (this.definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
     const text = `at the end all services ${losesPower ? 'lose power' : 'are killed'} and start again`;
@@ -205,7 +205,7 @@ export abstract class Course implements Subject, Judging {
     return this.demand(auditors, 'client-does-not-end');
   }
 
-  private demand(hosts: readonly number[], site: string): boolean {
+  protected demand(hosts: readonly number[], site: string): boolean {
     const { engine } = this;
     this.waitFor(() => this.pending(hosts) === '', this.world.nowUs + this.restUsMax);
     const pending = this.pending(hosts);

@@ -19,6 +19,10 @@ export class Ports {
     this.taken.clear();
   }
 
+  get numbers(): number[] {
+    return [...this.taken.keys()];
+  }
+
   has(port: number): boolean {
     return this.taken.has(port);
   }

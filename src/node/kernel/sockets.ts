@@ -49,6 +49,11 @@ export class Sockets implements Wire {
     this.accepted = accepted;
   }
 
+  /** The TCP ports on which something listens. */
+  get ports(): number[] {
+    return this.listening.numbers.filter((port) => port !== UNIX_PORT);
+  }
+
   /** With `refusal`, the attempt fails with that errno. */
   connect(owner: Owner, to: Address, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
     const { path } = to;

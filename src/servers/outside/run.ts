@@ -79,7 +79,7 @@ export class OutsideRun {
     const { pathname, search } = new URL(url);
     const key = headers['idempotency-key'];
     const parts = [method, pathname + search, bodyText(body), key === undefined ? '' : `(idempotency key ${key})`];
-    this.machine.logLine(this.machine.name, 'info', `${client}: ${parts.filter(Boolean).join(' ')} -> ${outcome}`);
+    this.machine.traceLine(this.machine.name, `${client}: ${parts.filter(Boolean).join(' ')} -> ${outcome}`);
   }
 
   private reject(problem: string, remedy: string): Instruction {
