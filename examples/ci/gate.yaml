@@ -25,7 +25,7 @@ bounds:
 #   - scenario: scn1-a-systemd
 #     signature: INV-DURABLE-ACK @ view-starts-without
 #     owner: storage team
-#     reason: mended by the next release, see the ticket
+#     reason: fixed in the next release, see the ticket
 #     expires: 2027-01-31
 waivers: []
 accepted:

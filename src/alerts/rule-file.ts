@@ -164,7 +164,7 @@ function readExpr(reading: Reading, map: LocatedMap, name: string, id: string): 
     if (!(error instanceof PromqlError)) throw error;
     const before = text.slice(0, error.offset).split('\n');
     const place = `line ${before.length} column ${before.at(-1)!.length + 1} of ${JSON.stringify(text.trim())}`;
-    return map.fail('expr', `${error.message} (${place})`, 'mend the expression there');
+    return map.fail('expr', `${error.message} (${place})`, 'fix the expression there');
   }
 }
 
@@ -181,7 +181,7 @@ function readTemplates(map: LocatedMap, key: string): [string, Template][] {
     try {
       return [name, compileTemplate(text)];
     } catch (error) {
-      return inner!.fail(name, (error as Error).message, 'mend the template, or write the text out');
+      return inner!.fail(name, (error as Error).message, 'fix the template, or write the text out');
     }
   });
 }

@@ -29,7 +29,7 @@ export function replayCommit(tree: string, { planFile, property, repository, rep
     return STEP.skip;
   }
   const code = judge(replay(tree, planFile, reports), property);
-  const word = code === STEP.skip ? 'tells nothing: skipped' : code === STEP.fails ? `fails ${property}` : 'passes';
+  const word = code === STEP.skip ? 'gives no result: skipped' : code === STEP.fails ? `fails ${property}` : 'passes';
   console.error(`bisect: this commit ${word}`);
   return code;
 }

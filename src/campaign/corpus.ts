@@ -96,11 +96,14 @@ export function readEntry(path: string): CorpusEntry {
   if (head.expect === 'fails' && needs.length === 0) {
     throw new UserError(
       `${path}: expect: a plan without mutant, guard or literal variant cannot be expected to fail`,
-      'set expect to passes (the bug is ours and gets mended), or name the mutant in the plan',
+      'set expect to passes (for a bug that will be fixed), or name the mutant in the plan',
     );
   }
   if (head.needs.join(' ') !== wanted.join(' ')) {
-    throw new UserError(`${path}: needs: does not name what the plan plants`, `write ${JSON.stringify(wanted)} there`);
+    throw new UserError(
+      `${path}: needs: does not name the mutant or defect of the plan`,
+      `write ${JSON.stringify(wanted)} there`,
+    );
   }
   return { ...head, plan: reading.plan };
 }

@@ -51,7 +51,7 @@ export interface CampaignSummary {
   readonly passed: number;
   readonly failed: number;
   readonly inconclusive: number;
-  /** Runs that ended otherwise than declared, inconclusive ones excepted. */
+  /** Runs that ended not as expected, inconclusive ones excepted. */
   readonly unexpected: number;
   readonly byReason: Readonly<Record<string, number>>;
   readonly bars: readonly InconclusiveBar[];

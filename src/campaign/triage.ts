@@ -66,7 +66,7 @@ export function seenText(triage: Seen): string {
     case 'new':
       return 'new';
     case 'corpus':
-      return `new, or a mended bug is back: ${triage.entry}`;
+      return `new, or a fixed bug is back: ${triage.entry}`;
     case 'noted':
       return `known: ${triage.note}`;
     case 'earlier':

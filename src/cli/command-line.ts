@@ -15,8 +15,8 @@ export type CommandLine =
 
 const WIDTH = 100;
 const EPILOGUE = [
-  'Exit codes: 0 every run ended as declared, 1 one did not, 2 inconclusive runs only, 3 nondeterminism, 64 usage or',
-  'bad input, 70 firedrill itself failed; the worst one wins, in the order 70, 64, 3, 1, 2.',
+  'Exit codes: 0 everything ended as expected, 1 something did not, 2 only inconclusive runs, 3 nondeterminism,',
+  '64 bad input, 70 firedrill itself failed. If several apply, the first of 70, 64, 3, 1, 2 is used.',
 ].join(' ');
 
 /** Reads an argument list (without node and script). Prints nothing and runs nothing. */

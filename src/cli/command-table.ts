@@ -88,7 +88,7 @@ const LIST: CommandRow = {
   summary: 'show the scenarios',
   positionals: [],
   options: [SCENARIOS_OPTION, JSON_FLAG],
-  examples: [['$0 list --json', 'id, variants, target and marks of every scenario']],
+  examples: [['$0 list --json', 'list the id, variants, recovery target and coverage points of every scenario']],
   notes: '',
   read: (values) => ({ name: 'list', options: { json: isSet(values, 'json') } }),
 };
@@ -96,41 +96,45 @@ const LIST: CommandRow = {
 const RUN: CommandRow = {
   name: 'run',
   usage: 'run [scenario..]',
-  summary: 'run scenarios and judge them',
+  summary: 'run scenarios and check their results',
   positionals: [['scenario', 'ids as firedrill list shows them, or paths of files; all of them when none is named']],
   scenarios: { namedBy: 'scenario', only: true },
   options: [
     SCENARIOS_OPTION,
     value('system', 'only scenarios of this system'),
-    value('variant', 'the corrected procedure, or the one that the runbook literally says', ['safe', 'literal']),
+    value('variant', 'the corrected procedure (safe), or the runbook as written (literal)', ['safe', 'literal']),
     value(
       'profile',
-      'intended (as documented), as_built (as its code is), both, another of the system, or all (default: what a scenario says)',
+      'the version of the modelled product: intended (as documented), as_built (as coded), both, another name, or all',
     ),
     value('plan', 'run this plan file instead of scenarios'),
     value('seed', 'one seed'),
     value('seeds', 'a range of seeds, both included, such as 1..200'),
-    value('jobs', 'worker processes (default: one a core); the results do not depend on it'),
-    value('without', 'take out all faults (must prove nothing) or the repair (must fail)', ['faults', 'resolve']),
+    value('jobs', 'worker processes (default: one for each core); the results do not depend on it'),
+    value(
+      'without',
+      'a control run: without faults it must be inconclusive, and without the repair steps it must fail',
+      ['faults', 'resolve'],
+    ),
     flag('check-determinism', 'run everything twice and compare the hashes; a difference exits 3'),
     flag('table', 'print a row for each scenario and variant, also when more than 20 scenarios run'),
     flag('controls', 'run the controls of literal variants again, instead of using their stored results'),
     flag('bundle', 'write a bundle for every failure, not only for unexpected ones'),
-    value('reports', 'folder of the reports; bundles go to its folder runs (default: reports)'),
-    value('history', 'of a single run: write what its clients called and were answered, for check-history'),
+    value('reports', 'folder of the reports; bundles go into its subfolder runs (default: reports)'),
+    value('history', 'write the client operations of a single run to this file, for check-history'),
     JSON_FLAG,
   ],
   examples: [
     ['$0 run', 'every scenario and variant'],
     ['$0 run scn1-a-systemd --variant safe --seed 7', 'one run'],
-    ['$0 run --seeds 1..200 --jobs 2 --json', 'many runs, for a program to read'],
+    ['$0 run --seeds 1..200 --jobs 2 --json', 'run many seeds, and print JSON'],
   ],
   notes: [
-    `Without --seed or --seeds all scenarios run with seed ${DEFAULT_SEED}, so that CI sees the same runs each time; a`,
-    'single named scenario gets a random seed, which is printed first. A literal variant that is declared to fail only',
-    'on some seeds runs on its pinned seed then. A literal variant that fails as declared counts as declared (exit',
-    'code 0). Drawn plans run when they are named: firedrill run swarm --seeds 1..200. In a profile that a scenario does',
-    'not declare nothing is expected: the table shows what happens (docs/fidelity.md).',
+    `Without --seed or --seeds, all scenarios run with seed ${DEFAULT_SEED}, so that CI sees the same runs each time.`,
+    'A single named scenario gets a random seed, which is printed first. A literal variant that fails only on some',
+    'seeds uses its pinned seed. An expected failure exits with 0. To run randomly generated plans, name swarm as the',
+    'scenario. A profile that the scenario does not list has no expected results, so the table only shows what',
+    'happens.',
   ].join(' '),
   read: (values) => ({ name: 'run', options: readRun(values) }),
 };
@@ -175,14 +179,14 @@ const REPLAY: CommandRow = {
   name: 'replay',
   usage: 'replay [bundle]',
   summary: 'run a bundle again, check that it reproduces, and explain why it failed',
-  positionals: [['bundle', 'a file that firedrill run wrote to reports/runs (default: the newest)']],
+  positionals: [['bundle', 'a file from reports/runs (default: the newest)']],
   options: [
     flag('raw', 'show the last records of the trace before the failure, in place of the explanation'),
     value('from', 'show the trace from this virtual time on, such as 12.5s or 300ms'),
     value('until', 'show it up to this virtual time'),
     value('node', 'only this host, by number'),
     value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
-    value('history', 'write what the clients called and were answered to this file, for check-history'),
+    value('history', 'write the client operations to this file, for check-history'),
     JSON_FLAG,
   ],
   examples: [
@@ -190,8 +194,10 @@ const REPLAY: CommandRow = {
     ['$0 replay reports/runs/b.json --kind operator', 'the commands that the operator typed, with their output'],
     ['$0 replay reports/runs/b.json --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
   ],
-  notes:
-    'A replay of a bundle of this build that differs exits 3. The columns of the trace are explained in docs/reading-a-trace.md.',
+  notes: [
+    'If this build of firedrill wrote the bundle and the replay differs, the exit code is 3. docs/reading-a-trace.md',
+    'explains the columns of the trace.',
+  ].join(' '),
   read: (values) => ({
     name: 'replay',
     options: {
@@ -222,14 +228,14 @@ function readPart(from: string | undefined, until: string | undefined): Pick<Rep
 const MUTANTS: CommandRow = {
   name: 'mutants',
   usage: 'mutants [id..]',
-  summary: 'plant known bugs, some in firedrill itself, and see what finds them',
+  summary: 'inject known bugs (mutants), and check that each one is found',
   positionals: [['id', 'ids of mutants; all of them when none is named']],
   options: [
     value('system', 'only the bugs of this system'),
     value('seeds-max', `seeds to try before a mutant counts as not found (default: ${MUTANT_SEEDS_MAX})`),
     value('starts', `starting seeds; the table shows median, p95 and maximum over them (default: ${MUTANT_STARTS})`),
-    value('jobs', 'worker processes (default: one a core)'),
-    value('strategy', 'where the plans come from (default: portfolio)', [
+    value('jobs', 'worker processes (default: one for each core)'),
+    value('strategy', 'how random plans are generated (default: portfolio)', [
       'uniform',
       'swarm',
       'storm',
@@ -241,15 +247,18 @@ const MUTANTS: CommandRow = {
       'guided',
       'portfolio',
     ]),
-    flag('compare-strategies', 'let every strategy hunt every mutant with the same budget of events'),
+    flag('compare-strategies', 'let every strategy look for every mutant, with the same budget of events'),
     value('events-max', `events of one trial of the comparison (default: ${COMPARE_EVENTS_MAX})`),
     JSON_FLAG,
   ],
   examples: [
-    ['$0 mutants ack-before-sync --seeds-max 200', 'one planted bug'],
-    ['$0 mutants --compare-strategies --starts 5', 'runs and events to kill, by strategy'],
+    ['$0 mutants ack-before-sync --seeds-max 200', 'look for one mutant'],
+    ['$0 mutants --compare-strategies --starts 5', 'compare the runs and events that each strategy needs'],
   ],
-  notes: 'Exits 1 when a mutant is not killed by its named property; a comparison judges nothing.',
+  notes: [
+    'The exit code is 1 if a mutant is not caught by the property that it names. A comparison of strategies has no',
+    'verdict.',
+  ].join(' '),
   read: (values) => ({
     name: 'mutants',
     options: {
@@ -281,10 +290,13 @@ const BENCH: CommandRow = {
   positionals: [['workload', 'names as the table shows them; all of them when none is named']],
   options: [JSON_FLAG],
   examples: [
-    ['$0 bench --json', 'every workload, for a program to compare'],
-    ['$0 bench vsr-swarm', 'one of them'],
+    ['$0 bench --json', 'measure every workload, and print JSON'],
+    ['$0 bench vsr-swarm', 'measure one workload'],
   ],
-  notes: 'Each workload has a process of its own, which is warm before it is measured; what that costs is a column.',
+  notes: [
+    'Each workload runs in its own process, which is warmed up before it is measured. One column shows the cost of',
+    'the warm-up.',
+  ].join(' '),
   read: (values) => ({ name: 'bench', options: { workloads: list(values, 'workload'), json: isSet(values, 'json') } }),
 };
 

@@ -4,10 +4,10 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-ALERT-FIRES': 'an alert that has to notice this incident did not fire in time',
   'INV-ALERT-CLEARS': 'an alert still fires at the end, or was cleared by something other than its condition',
   'INV-NO-FALSE-ALERT': 'an alert fired that has nothing to do with this incident',
-  'INV-STEP-AS-EXPECTED': 'a step of the runbook exited or printed otherwise than the scenario expects',
+  'INV-STEP-AS-EXPECTED': 'a step of the runbook had another exit code or output than the scenario expects',
   'INV-GATES-MET': 'an acknowledgement, update or escalation came later than its deadline, or not at all',
-  'INV-NO-EXCEPTION': 'a process ended by an exception that it did not catch',
-  'INV-ALWAYS': 'a fact that must always hold does not',
+  'INV-NO-EXCEPTION': 'a process died of an uncaught exception',
+  'INV-ALWAYS': 'a condition that must always hold is false',
   'INV-CHECK': 'a built-in check found that a service does not recover after the faults have ended',
   'INV-AT-END': 'the check at the end of the run found something wrong',
 };

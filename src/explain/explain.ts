@@ -185,7 +185,7 @@ function expectedNotes(result: RunResult): string[] {
   const { expectedFailure, variant, profile } = result.plan;
   if (expectedFailure === null || !isExpected(result)) return [];
   const what = variant === 'literal' ? 'the runbook as written (variant literal)' : `the profile ${profile}`;
-  return [`This failure is expected: the scenario declares that ${what} fails by ${result.property}.`];
+  return [`This failure is expected: the scenario says that ${what} fails by ${result.property}.`];
 }
 
 function weaknessNotes(system: System, { plan, finding }: FailedRun): string[] {

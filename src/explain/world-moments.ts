@@ -69,7 +69,7 @@ export function decisionMoments({ records, finding, nameOf }: FailedRun, taken: 
   const before = taken.filter(({ atUs }) => atUs <= finding.atUs);
   return before.slice(-20).map(({ decision, atUs }) => {
     const host = decision.kind === 'packet' ? decision.from : decision.host;
-    const text = `by chance, ${decisionText(decision, nameOf).replace(`${nameOf(host)}: `, '')}`;
+    const text = `at random, ${decisionText(decision, nameOf).replace(`${nameOf(host)}: `, '')}`;
     const place = Math.max(
       0,
       records.findLastIndex((record) => record.atUs <= atUs),

@@ -108,7 +108,7 @@ function validateTarget(place: string, fault: FaultPlan, kind: FaultKind): strin
   const target = fault.target;
   if (target.kind === 'role') {
     if (kind.targets === 'clients') {
-      return `${place}: target is the role ${target.role}, but ${fault.kind} strikes clients; list their hosts`;
+      return `${place}: target is the role ${target.role}, but ${fault.kind} hits clients; list their hosts`;
     }
     return isCount(target.index) ? null : `${place}: target.index is ${target.index}; give an integer from 0`;
   }

@@ -10,8 +10,8 @@ export type Step<State> = { readonly ok: boolean; readonly state: State };
 export type ModelKey = string | number;
 
 /**
- * A sequential specification. It must be deterministic: state and input alone fix the next state, the output is only
- * judged. What is optional only spares the search work.
+ * A sequential specification. It must be deterministic: the state and the input alone decide the next state, and the
+ * output is only checked. The optional members only make the search faster.
  */
 export interface SequentialModel<State, Input, Output> {
   readonly init: () => State;
@@ -22,14 +22,14 @@ export interface SequentialModel<State, Input, Output> {
   readonly partition?: (input: Input) => ModelKey | undefined;
   /** Equal for operations that fit the same states and do the same there. */
   readonly twinKey?: (input: Input, output: Output | undefined) => ModelKey | undefined;
-  /** Whether an operation changes no state in which it fits: a read, a comparison that was refused. */
+  /** Whether an operation changes no state in which it fits: a read, a comparison that failed. */
   readonly observes?: (input: Input, output: Output | undefined) => boolean;
   /** Whether an operation fits every state. */
   readonly blind?: (input: Input) => boolean;
   /**
-   * Asked when `state` refuses a completed operation: true if every state reachable from it does too. The branch is cut
-   * there. In a model with `overwrites` it is asked of operations further on, whether or not `state` refuses them, and
-   * `reachable` means: by operations that do not overwrite.
+   * Called when a completed operation does not fit `state`. Return true if it fits no state that is reachable from there,
+   * and the search drops that branch. In a model with `overwrites`, it is also called for later operations, and only
+   * operations that do not overwrite count for what is reachable.
    */
   readonly hopeless?: (state: State, input: Input, output: Output) => boolean;
   /** The state that an operation leaves if it takes effect, whatever was before; undefined where there is no such state. */
@@ -37,8 +37,8 @@ export interface SequentialModel<State, Input, Output> {
   /** Modelled size of a remembered state, for the memory budget; 64 bytes where it is not given. */
   readonly stateBytes?: (state: State) => number;
   /**
-   * A specification for one partition that knows all its operations, and may refuse a state earlier: one that no legal
-   * order of exactly these operations passes through.
+   * A specification for one partition that knows all its operations, and may reject a state early if no legal
+   * order of exactly these operations passes through it.
    */
   readonly narrow?: (operations: readonly Operation<Input, Output>[]) => SequentialModel<State, Input, Output>;
 }

@@ -38,7 +38,7 @@ export function parseJson(text: string, file: string): Parsed {
         refuse(
           offset,
           `is not JSON: ${words}`,
-          'mend it there: JSON has double quotes, no comments and no comma before a closing bracket',
+          'fix it there: JSON has double quotes, no comments and no comma before a closing bracket',
         );
       },
     },

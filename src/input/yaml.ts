@@ -34,7 +34,7 @@ export function parseYamlNodes(text: string, file: string): Parsed<Document> {
   const document = first!;
   const broken = [...document.errors, ...document.warnings]
     .slice(0, MISTAKES_MAX)
-    .map(({ message, pos }) => located.atOffset(pos[0], `the YAML is broken: ${message}`, 'mend it there'));
+    .map(({ message, pos }) => located.atOffset(pos[0], `the YAML is broken: ${message}`, 'fix it there'));
   const second = others.find(({ contents }) => !isScalar(contents) || contents.value !== null);
   if (second !== undefined)
     broken.push(located.atOffset(second.range[0], 'a second document begins', 'give each a file of its own'));

@@ -6,7 +6,7 @@ import type { History } from './definition.ts';
 /** A few seconds of search; a count, so that the verdict is the same everywhere (R21). */
 const STEPS_MAX = 5_000_000;
 
-/** `get` answers the value, null where there is none; `cas` whether it has set `to`; the answer of `put` is not judged. */
+/** `get` returns the value, or null if there is none. `cas` returns whether it set `to`. The result of `put` is not checked. */
 export type KeyValueInput = { readonly key?: string } & (
   | { readonly op: 'get' }
   | { readonly op: 'put'; readonly value: unknown }

@@ -23,7 +23,7 @@ export { explore, replay } from './explore.ts';
 export { type Context, message, type Property, type ProtocolDefinition, type Start } from './protocols/definition.ts';
 export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
 
-/** A system of state machines: no promises, no realms, and packets that may be lost, doubled or late. */
+/** A system of state machines that run without Node around them. Their packets may be lost, duplicated or late. */
 export function defineProtocol<Service extends Partial<Process>>(
   definition: ProtocolDefinition<Service>,
 ): DefinedSystem {

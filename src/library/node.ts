@@ -27,7 +27,7 @@ export { postgres } from './servers/postgres.ts';
 export type { PostgresOptions, SqlSource } from './servers/postgres-options.ts';
 export { type RedisOptions, redis } from './servers/redis.ts';
 
-/** A system of ordinary Node programs. Its files are read, and its mistakes told, when it first runs. */
+/** A system of ordinary Node programs. The files are read and validated on the first run. */
 export function defineSystem(definition: SystemDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
   return defined(name, async () => (await import('./programs/prepare.ts')).preparePrograms(name, definition));

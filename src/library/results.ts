@@ -3,19 +3,19 @@
  * `FIREDRILL_SEEDS=5000` (or `1000..1999`) and `FIREDRILL_FOR=30m` replace `seeds` and `timeMs`.
  */
 export interface ExploreOptions {
-  /** How many; 100 unless this or `timeMs` is given. */
+  /** The number of seeds. The default is 100, or no limit if `timeMs` is given. */
   readonly seeds?: number;
   /** No new seed begins after so much real time. Shrinking a failure comes on top. */
   readonly timeMs?: number;
-  /** 1 unless given. */
+  /** The default is 1. */
   readonly firstSeed?: number;
-  /** How many smaller plans are tried after a failure; 150 unless given. */
+  /** How many smaller plans are tried after a failure. The default is 150. */
   readonly shrinkRuns?: number;
   /** Names of `sometimes` that some run must reach. */
   readonly mustReach?: readonly string[];
-  /** The folder of kept failures (`firedrill corpus add`), which run first; `corpus` unless given. */
+  /** The folder of kept failures (`firedrill corpus add`), which run first. The default is `corpus`. */
   readonly corpus?: string | URL | false;
-  /** A failure's bundle goes to `runs` in this folder; `FIREDRILL_REPORTS` or `reports` unless given. */
+  /** A failure's bundle goes to `runs` in this folder. The default is `FIREDRILL_REPORTS`, or else `reports`. */
   readonly reports?: string | URL | false;
 }
 
@@ -27,10 +27,10 @@ export interface UnsupportedUse {
   readonly site: string;
 }
 
-/** What `explore` has done when nothing failed. */
+/** The result of `explore` when nothing failed. */
 export interface Explored {
   readonly passed: number;
-  /** Runs in which no fault struck. They were judged like the others, and prove less. */
+  /** Runs in which no fault took effect. They were checked like the others, but prove less. */
   readonly vacuous: number;
   /** Passes of the clients' work in which a fault took effect. A run has one, or as many as `episodes` says. */
   readonly episodes: number;
@@ -40,7 +40,7 @@ export interface Explored {
   readonly unsupported: readonly UnsupportedUse[];
   /** What these runs could not test, in sentences. */
   readonly caveats: readonly string[];
-  /** Of the traces of all runs. */
+  /** A hash of the traces of all runs. */
   readonly hash: string;
 }
 
@@ -53,12 +53,12 @@ export interface Replayed {
   readonly unsupported: readonly UnsupportedUse[];
   /** What this run could not test, in sentences. */
   readonly caveats: readonly string[];
-  /** All that programs did and that befell them, a line each. */
+  /** The whole trace, with a line for each action of a program and each fault. */
   readonly story: string;
   logs(host: string): string[];
 }
 
-/** What `explore` rejects with when a run fails. Its message tells the story. */
+/** The error with which `explore` rejects when a run fails. Its message has the steps of the shrunk failure. */
 export class RunFailure extends Error {
   override readonly name = 'RunFailure';
   readonly seed: number;

@@ -99,7 +99,7 @@ function tabsOf(model: ReportModel): (readonly [name: string, to: Route])[] {
   if (model.shown !== null) tabs.push(['The run', { view: 'failure', number: 0, event: -1 }]);
   if (model.signatures.length > 0) tabs.push(['Failures', { view: 'failures' }]);
   if (model.runs.length > 0) tabs.push(['Runs', { view: 'runs' }]);
-  if (model.scenarios.length > 0) tabs.push(['Rehearsals', { view: 'rehearsals' }]);
+  if (model.scenarios.length > 0) tabs.push(['Scenarios', { view: 'rehearsals' }]);
   if (model.runbookFindings.length > 0) tabs.push(['Runbook findings', { view: 'runbook' }]);
   if (model.coverage !== null || model.marks.length > 0) tabs.push(['Coverage', { view: 'coverage' }]);
   if (model.mutants.length > 0) tabs.push(['Mutants', { view: 'mutants' }]);

@@ -56,16 +56,16 @@ export function Mutants({ model }: { model: ReportModel }) {
   );
   const killed = model.mutants.filter((each) => each.killed).length;
   return (
-    <Section title="Planted bugs">
+    <Section title="Mutants">
       <p>
-        {killed} of {countOf(model.mutants.length, 'planted bug')} found.
+        {killed} of {countOf(model.mutants.length, 'mutant')} found.
       </p>
       <div class="filters">
-        <Search label="Search the planted bugs" value={search} onValue={setSearch} />
+        <Search label="Search the mutants" value={search} onValue={setSearch} />
       </div>
       <Table
         heads={[
-          'planted bug',
+          'mutant',
           'part',
           'found by',
           'status',

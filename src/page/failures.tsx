@@ -17,7 +17,7 @@ export function Failures({ model }: { model: ReportModel }) {
   const all = numbered(model.signatures);
   const rows = all.filter(
     ({ signature: { signature, meaning, scenarios, note, unexpected } }) =>
-      (kind === '' || (kind === 'declared') !== unexpected) &&
+      (kind === '' || (kind === 'expected') !== unexpected) &&
       matches(search, `${signature} ${meaning} ${scenarios.join(' ')} ${note}`),
   );
   const without = model.signatures.filter(({ detail }) => detail === null).length;
@@ -25,7 +25,7 @@ export function Failures({ model }: { model: ReportModel }) {
     <Section title="Failures, worst first">
       <div class="filters">
         <Search label="Search the failures" value={search} onValue={setSearch} />
-        <Choice label="show" value={kind} options={['not declared', 'declared']} onValue={setKind} />
+        <Choice label="show" value={kind} options={['unexpected', 'expected']} onValue={setKind} />
         <span class="quiet" role="status">
           {rows.length} of {countOf(all.length, 'signature')}, {grouped(without)} without detail
         </span>
@@ -47,7 +47,7 @@ function Rows({ part, rows }: { part: string; rows: readonly Numbered[] }) {
   const { first, more } = useFirst(part, rows);
   return (
     <>
-      <Table heads={['signature', 'runs', 'declared', 'where', 'make it again']}>
+      <Table heads={['signature', 'runs', 'expected', 'where', 'reproduce with']}>
         {first.map(({ signature: each, number }) => (
           <tr key={each.signature}>
             <td>

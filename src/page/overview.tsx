@@ -22,7 +22,7 @@ export function Overview({ model }: { model: ReportModel }) {
             ['passed', grouped(totals.passed)],
             ['failed', grouped(totals.failed)],
             ['inconclusive', grouped(totals.inconclusive)],
-            ['not as declared', grouped(totals.unexpected), totals.unexpected > 0 ? 'bad' : 'good'],
+            ['not as expected', grouped(totals.unexpected), totals.unexpected > 0 ? 'bad' : 'good'],
             ['events', grouped(totals.events)],
             ['virtual time', durationOf(totals.virtualUs)],
           ]}
@@ -122,7 +122,8 @@ function Groups({ model }: { model: ReportModel }) {
       <div class="filters">
         <Search label="Search the scenarios" value={search} onValue={setSearch} />
         <label>
-          <input type="checkbox" checked={worse} onChange={() => setWorse(!worse)} /> only what did not end as declared
+          <input type="checkbox" checked={worse} onChange={() => setWorse(!worse)} /> only runs that did not end as
+          expected
         </label>
         <span class="quiet" role="status">
           {rows.length} of {countOf(model.groups.length, 'row')}
@@ -136,7 +137,7 @@ function Groups({ model }: { model: ReportModel }) {
           'passed',
           'failed',
           'inconclusive',
-          'as declared',
+          'as expected',
           'run the worst again',
         ]}
       >

@@ -11,9 +11,9 @@ export function Rehearsals({ model }: { model: ReportModel }) {
   const [search, setSearch] = useKept('rehearsals search', '');
   const rows = model.scenarios.filter(({ page }) => matches(search, `${page.id} ${page.title} ${page.severity}`));
   return (
-    <Section title="Rehearsals">
+    <Section title="Scenarios">
       <div class="filters">
-        <Search label="Search the rehearsals" value={search} onValue={setSearch} />
+        <Search label="Search the scenarios" value={search} onValue={setSearch} />
         <span class="quiet" role="status">
           {rows.length} of {countOf(model.scenarios.length, 'rehearsal')}
         </span>
@@ -42,7 +42,7 @@ export function Rehearsals({ model }: { model: ReportModel }) {
 /** The page of one rehearsal: what breaks, what one sees, what one types, how it ended. */
 export function Rehearsal({ model, id }: { model: ReportModel; id: string }) {
   const found = model.scenarios.find(({ page }) => page.id === id);
-  if (found === undefined) return <p>This report has no rehearsal {id}.</p>;
+  if (found === undefined) return <p>This report has no scenario {id}.</p>;
   const { page } = found;
   return (
     <>
@@ -101,7 +101,7 @@ function Outcome({ model, found: { page, recovery } }: { model: ReportModel; fou
           <li key={`${group.variant} ${group.profile}`}>
             {group.variant}, {group.profile}: {grouped(group.passed)} passed, {grouped(group.failed)} failed,{' '}
             {grouped(group.inconclusive)} inconclusive of {countOf(group.runs, 'run')};{' '}
-            {group.unexpected === 0 ? 'all as declared' : `${grouped(group.unexpected)} not as declared`}
+            {group.unexpected === 0 ? 'all as expected' : `${grouped(group.unexpected)} not as expected`}
           </li>
         ))}
       </ul>

@@ -67,7 +67,8 @@ function schedulingMistake({ variant, cluster, workload }: RunPlan, unfair: Sche
   const hosts = cluster.replicaCount + cluster.clientCount;
   const timeoutUs = Math.min(cluster.heartbeatUs, cluster.electionTimeoutUs, cluster.prepareRetryUs, workload.retryUs);
   const wrong = (path: string, problem: string, remedy: string): PlanMistake => ({ path, problem, remedy });
-  if (variant !== 'swarm') return wrong('scheduling', `stands in a ${variant} plan`, 'leave it out of scenarios');
+  if (variant !== 'swarm')
+    return wrong('scheduling', `is not allowed in a ${variant} plan`, 'leave it out of scenarios');
   if (unfair.ranks.length > hosts) {
     return wrong('scheduling.ranks', `names ${unfair.ranks.length} hosts of ${hosts}`, 'give one rank for each host');
   }

@@ -70,7 +70,7 @@ export interface ReportTotals {
   readonly passed: number;
   readonly failed: number;
   readonly inconclusive: number;
-  /** Runs that ended otherwise than declared. */
+  /** Runs that ended not as expected. */
   readonly unexpected: number;
   /** Runs by reason, for those that have one, by name. */
   readonly byReason: readonly (readonly [reason: string, runs: number])[];
@@ -93,7 +93,7 @@ export interface ReportGroup {
   readonly unexpected: number;
   /** Sum over its runs. */
   readonly wallMs: number;
-  /** The property by which the variant is declared to fail; '' for one that must pass. */
+  /** The property by which the variant is expected to fail; '' for one that must pass. */
   readonly declared: string;
   /** Shell line that makes the worst run of the group again. */
   readonly replay: string;

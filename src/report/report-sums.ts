@@ -39,7 +39,7 @@ export class ReportSums {
     this.kept = Array.from({ length: RANKS }, () => []);
   }
 
-  /** `declared`: the property by which the run's variant is declared to fail, or ''. */
+  /** `declared`: the property by which the run's variant is expected to fail, or ''. */
   add(run: ReportRun, declared: string): void {
     const { sums } = this;
     sums.runs++;

@@ -8,7 +8,7 @@ import type { Painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
 import { type JudgedRun, totalsOf } from './run-report.ts';
 
-const HEAD = ['scenario', 'variant', 'seeds', 'verdict', 'as declared', 'recovery', 'target', 'property or reason'];
+const HEAD = ['scenario', 'variant', 'seeds', 'verdict', 'as expected', 'recovery', 'target', 'property or reason'];
 /** Runs that are explained one by one below the table; more would hide it. */
 const EXPLAINED_MAX = 10;
 const FINDINGS_MAX = 5;
@@ -17,7 +17,7 @@ const WORDS_COLUMN = 46;
 /**
  * The table at the end of `run`: a row for each scenario and variant, in the order of the runs. `recovery` is the time
  * from the first alert to recovery (median and longest over several seeds), `target` the runbook's. Ends with the
- * totals, the runs that were not as declared, each explained, and what it all comes to in a sentence.
+ * totals, the runs that were not as expected, each explained, and what it all comes to in a sentence.
  */
 export function runTable(runs: readonly JudgedRun[], paint: Painter, columns = Number.POSITIVE_INFINITY): string {
   const rows = groups(runs).map((group) => row(group, paint));
@@ -107,7 +107,7 @@ function wordsOf(group: readonly JudgedRun[]): string {
 export function totalsText(runs: readonly JudgedRun[], paint: Painter): string {
   const { passed, failed, inconclusive, unexpected } = totalsOf(runs);
   const text = `${runs.length} ${runs.length === 1 ? 'run' : 'runs'}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive; `;
-  return text + (unexpected === 0 ? paint.good('all as declared') : paint.bad(`${unexpected} not as declared`));
+  return text + (unexpected === 0 ? paint.good('all as expected') : paint.bad(`${unexpected} not as expected`));
 }
 
 function explained(runs: readonly JudgedRun[], paint: Painter): string[] {
@@ -119,7 +119,7 @@ function explained(runs: readonly JudgedRun[], paint: Painter): string[] {
 
 function explainedRun({ result, again }: JudgedRun, paint: Painter): string[] {
   const { plan, findings } = result;
-  const declared = plan.expectedFailure === null ? '' : `, declared to fail ${plan.expectedFailure.property}`;
+  const declared = plan.expectedFailure === null ? '' : `, expected to fail ${plan.expectedFailure.property}`;
   // These lines hold what commands printed, and may be coloured beside.
   const words = plainText(explanation(result));
   const verdict = result.verdict === 'inconclusive' ? paint.doubtful(result.verdict) : paint.bad(result.verdict);

@@ -60,7 +60,7 @@ export interface Story {
 const ROWS: readonly (readonly [name: keyof StoryCounts, text: string])[] = [
   ['faults', 'faults'],
   ['steps', 'operator steps'],
-  ['decisions', 'chance decisions'],
+  ['decisions', 'random decisions'],
   ['operations', 'client operations'],
   ['clients', 'clients'],
   ['replicas', 'servers'],
@@ -82,7 +82,7 @@ export function storyText(story: Story, hostName: (host: number) => string): str
 }
 
 function headLine({ scenario, variant, seed, mutant }: RunPlan): string {
-  return `${scenario} ${variant} seed ${seed}${mutant === null ? '' : `, planted bug ${mutant}`}, shrunk:`;
+  return `${scenario} ${variant} seed ${seed}${mutant === null ? '' : `, mutant ${mutant}`}, shrunk:`;
 }
 
 function countsTable({ original, minimal }: Story): string {
@@ -119,7 +119,7 @@ export function decisionText(decision: PlanDecision, hostName: (host: number) =>
       return `${message} from ${hostName(from)} to ${hostName(to)} ${fate}${again}`;
     }
     case 'rarity':
-      return `${hostName(decision.host)}: the legal rarity ${decision.name} happens`;
+      return `${hostName(decision.host)}: the rare but legal event ${decision.name} happens`;
     case 'sector': {
       const { host, file, sector, fate, cause } = decision;
       const why = cause === 'power-loss' ? 'the power loss' : 'the failed fsync';
@@ -170,7 +170,7 @@ function changeText(
     case 'without-step':
       return `without the step ${change.step}`;
     case 'without-bug':
-      return `without the planted bug ${change.mutant}`;
+      return `without the mutant ${change.mutant}`;
   }
 }
 

@@ -12,9 +12,9 @@ import type { Us } from './time.ts';
  */
 export interface Message {
   readonly kind: string;
-  /** Small integer that stands for `kind` in keys and hashes; never renumbered. */
+  /** A small integer that represents `kind` in hashes and random choices. Never change it. */
   readonly tag: number;
-  /** Identity of what the message is about (view and op, or client and request): two 32-bit key words (R20). */
+  /** Two 32-bit numbers that identify the message's subject, such as a client and its request. They key its random fate. */
   readonly id0: number;
   readonly id1: number;
   /** Digest of the content, folded into the trace hash: a 32-bit integer. */
@@ -23,21 +23,21 @@ export interface Message {
   readonly sizeBytes: number;
 }
 
-/** What a disk request asked for and how it ended. The kernel hands this very object to `Process.onDisk`. */
+/** A disk request and its result. The kernel passes this object to `Process.onDisk`. */
 export interface DiskOp {
   readonly kind: 'read' | 'write' | 'fsync';
   readonly file: string;
   readonly offsetBytes: number;
   readonly lengthBytes: number;
-  /** Chosen by the process; tells its completions apart. */
+  /** A number that the process chooses to identify the request. */
   readonly token: number;
-  /** Second free word of the process. */
+  /** A second number for the process's own use. */
   readonly tag: number;
-  /** Bytes to be written (write; null for padded ones), bytes that were read (read, after success; a fresh array). */
+  /** For a write, the bytes to write, or null if they are padded. For a successful read, a new array with the bytes. */
   bytes: Uint8Array | null;
   /** Empty after success. `ENOENT`: the file is gone; `EIO`: reported device error; `ENOSPC`: no room. */
   error: '' | 'EIO' | 'ENOSPC' | 'ENOENT';
-  /** Says that nobody looks at the bytes of this read any more, so that a later one may have their memory. */
+  /** Releases the bytes of this read, so that a later read can reuse their memory. */
   release?(): void;
 }
 
@@ -45,8 +45,8 @@ export interface DiskOp {
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /**
- * The capability through which a process acts. Nothing else of the world may be reached from protocol code: no other
- * node, no true time, no generator.
+ * The interface through which a process acts. Protocol code must not reach other hosts, the real time or randomness
+ * in any other way.
  */
 export interface Host {
   /** Number of this host in the world. */
@@ -57,21 +57,21 @@ export interface Host {
   send(to: number, message: Message): void;
   /**
    * Arms timer `timer` (0..63) to fire once after a delay in [delayUsMin, delayUsMax] of this host's monotonic clock;
-   * the kernel draws by (host, incarnation, timer, key, attempt). Arming again replaces the earlier deadline.
+   * the delay is a random choice keyed by (host, incarnation, timer, key, attempt). Arming again replaces the earlier deadline.
    */
   setTimer(timer: number, delayUsMin: Us, delayUsMax: Us, key: number): void;
   cancelTimer(timer: number): void;
   isArmed(timer: number): boolean;
-  /** This host's monotonic clock: drifts, never steps, never goes back (R6). */
+  /** This host's monotonic clock. It may drift, but never jumps or goes back. */
   monotonicUs(): Us;
-  /** This host's wall clock, in µs since virtual time 0: may drift, step both ways, freeze (R6). */
+  /** This host's wall clock, in µs since virtual time 0. It may drift, jump in both directions, or freeze. */
   wallUs(): Us;
   /** Asynchronous disk requests; each ends in one `onDisk` call unless the process dies first. */
   read(file: string, offsetBytes: number, lengthBytes: number, token: number, tag: number): void;
-  /** `PaddedBytes` is how firedrill's own systems write what is mostly zeros. */
+  /** Pass a `Uint8Array`. firedrill's own systems use `PaddedBytes` for data that is mostly zeros. */
   write(file: string, offsetBytes: number, bytes: Uint8Array | PaddedBytes, token: number, tag: number): void;
   fsync(file: string, token: number, tag: number): void;
-  /** Directory operations take effect in the cache at once and are durable after the next `fsync` of the file (R2). */
+  /** Directory operations take effect in the cache at once and are durable after the next `fsync` of the file. */
   createFile(file: string, sizeBytes: number): '' | 'ENOSPC';
   removeFile(file: string): void;
   fileExists(file: string): boolean;
@@ -82,28 +82,28 @@ export interface Host {
     truncateFile(file: string, sizeBytes: number): void;
     files(): string[];
   };
-  /** As `read`, past the page cache: dirty pages of the range are written first, then the device is read (R2). */
+  /** Like `read`, but bypasses the page cache. Dirty pages of the range are written first. */
   readDirect(file: string, offsetBytes: number, lengthBytes: number, token: number, tag: number): void;
-  /** Ends this process in an orderly way (a refused disk, R4): nothing of the present handler leaves the host. */
+  /** Ends this process, for example after a disk error. No message or write of the current handler leaves the host. */
   exit(reason: string): never;
-  /** A line in the host's journal: (level, text). The text is a closure so that a muted log costs nothing. */
+  /** Writes a line to the host's log. The text is a function, so that it costs nothing when the log is not recorded. */
   log(level: LogLevel, text: () => string): void;
-  /** Marks that a place was reached (R17). The name is a literal of the call site. */
+  /** Records that a coverage point was reached. The name must be a string literal. */
   reached(mark: string): void;
   /**
-   * A legal rarity (R9): for `name`, the run either has the site inactive, or active and then true in some calls by
-   * (name, host, key). Always false in runs without rarities.
+   * Whether to take a rare but legal path, often called buggify. Each `name` is switched on in some runs, and is then
+   * true for some combinations of host and `key`.
    */
   may(name: string, key: number): boolean;
 }
 
-/** A program that runs on a host. Each start builds a new one: memory does not survive, the disk does. */
+/** A program that runs on a host. Each start creates a new instance, so only the disk survives a crash. */
 export interface Process {
   onStart(): void;
   onMessage(from: number, message: Message): void;
   onTimer(timer: number): void;
   onDisk(op: DiskOp): void;
-  /** For faults that aim at timers, from a process that keeps many of its own on one timer of the host. */
+  /** A process that runs many timers on one timer of the host lists them here, so that faults can aim at them. */
   timersDueInUs?(): readonly Us[];
 }
 

@@ -1,4 +1,4 @@
-/** Virtual time: integer microseconds since the start of the run (R24a: time 0 is a wall-clock instant named by the plan). */
+/** Virtual time: integer microseconds since the start of the run. The plan gives the date of time 0. */
 export type Us = number;
 
 export const MS: Us = 1_000;

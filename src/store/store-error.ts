@@ -41,7 +41,7 @@ export function storeError(path: string, error: unknown): unknown {
   if (code.startsWith('SQLITE_IOERR') || code.startsWith('SQLITE_PROTOCOL')) {
     return new UserError(
       `reading or writing the database ${path} failed (${code}); ${UNDONE}`,
-      'see whether the device is full, damaged or gone (df, dmesg), mend that, and go on with --resume',
+      'see whether the device is full, damaged or gone (df, dmesg), fix that, and continue with --resume',
     );
   }
   return error;

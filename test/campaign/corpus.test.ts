@@ -93,7 +93,11 @@ describe('an entry', () => {
     ['a note of two lines', { note: 'one\ntwo' }, 'note: must be one line'],
     ['an unknown field', { extra: 1 }, 'extra'],
     ['an honest plan that should fail', { expect: 'fails' }, 'expect: a plan without mutant, guard or literal variant'],
-    ['a mutant that it does not name', { ...planted, needs: [] }, 'needs: does not name what the plan plants'],
+    [
+      'a mutant that it does not name',
+      { ...planted, needs: [] },
+      'needs: does not name the mutant or defect of the plan',
+    ],
     ['a passing plan that needs something', { needs: ['x'] }, 'needs: '],
     ['half a plan', { plan: { version: 1 } }, 'plan.'],
   ])('with %s is refused, with its file and field', (_words, change, words) => {
@@ -199,7 +203,7 @@ describe('firedrill corpus', () => {
     const bundle = await bundleFile(join(folder, 'b'), samplePlan({ scenario: 'fake-broken' }));
     await expect(start(folder, { action: 'add', bundle })).rejects.toThrow('say what went wrong with --note TEXT');
     const added = await start(folder, { action: 'add', bundle, note: ' lost a vote ' });
-    expect(added.out).toMatch(/^kept: .*\.json \(passes: INV-DURABLE-ACK @ .*\)\nit fails as yet: /);
+    expect(added.out).toMatch(/^kept: .*\.json \(passes: INV-DURABLE-ACK @ .*\)\nit still fails: /);
     expect((await start(folder, { action: 'add', bundle, note: 'again' })).out).toContain('already kept, unchanged: ');
     expect((await start(folder, { action: 'list' })).out).toMatch(/\n {2}lost a vote\n1 entry in /);
     const listed = JSON.parse((await start(folder, { action: 'list', json: true })).out);

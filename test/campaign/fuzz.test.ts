@@ -321,8 +321,8 @@ describe('firedrill fuzz', () => {
   it.each([
     [['--scenario', 'fake-raft', '--system', 'kimberlite', '--seeds', '1..2'], 'no run is left'],
     [['--scenario', 'swarm', '--scenario', 'fake-loses'], 'do not share a campaign'],
-    [['--scenario', 'fake-loses', '--strategy', 'swarm'], '--strategy is for drawn plans'],
-    [['--scenario', 'fake-loses', '--unrestricted'], '--unrestricted is for drawn plans'],
+    [['--scenario', 'fake-loses', '--strategy', 'swarm'], '--strategy is for generated plans'],
+    [['--scenario', 'fake-loses', '--unrestricted'], '--unrestricted is for generated plans'],
     [['--scenario', 'fake-lose'], 'did you mean fake-loses'],
     [['--variant', 'safe'], 'no run is left'],
     [['--resume'], 'so there is no campaign to resume'],

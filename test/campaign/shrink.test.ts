@@ -63,7 +63,7 @@ describe('shrinking a planted bug', () => {
     const text = storyText(storyOf(shrunk, outcome), (host) => traceHostName(plan, host));
     // Times move with every change of the protocol; the story does not.
     expect(text.replace(/\d+(\.\d+)?/g, '#').replace(/[│┌└├┤┐┘┬┴┼─]+ ?/g, '|')).toMatch(
-      /planted bug blank-voter.*replica-# +fault disk\.file-lost.*INV-DURABLE-ACK.*\nWithout the planted bug blank-voter nothing fails, but.*faults.*client operations/s,
+      /mutant blank-voter.*replica-# +fault disk\.file-lost.*INV-DURABLE-ACK.*\nWithout the mutant blank-voter nothing fails, but.*faults.*client operations/s,
     );
   });
 

@@ -90,7 +90,7 @@ describe('check-history', () => {
   });
 
   it.each([
-    ['', 0, 'no operation to judge'],
+    ['', 0, 'no operation to check'],
     ['hello', 1, 'no history that we know'],
     [line(0, 'ok', 'read', '3'), 1, 'no open operation'],
     [`${good[0]}\n\n${good[0]}`, 3, 'has not finished the :write of line 1'],

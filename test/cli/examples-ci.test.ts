@@ -65,7 +65,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
 
   it('has the policy that the workflows name', () => {
     const { env } = yaml('github-gate.yml') as { env: Record<string, string> };
-    expect(run('npx firedrill lint "$POLICY"', env)).toContain('no mistake (policy)');
+    expect(run('npx firedrill lint "$POLICY"', env)).toContain('no errors (policy)');
   }, 900_000);
 
   it('the nightly workflow of GitHub', () => {

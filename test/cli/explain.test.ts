@@ -52,7 +52,7 @@ describe('firedrill explain', () => {
 
   it('says of drawn plans what they are', () => {
     expect(() => explain({ scenario: 'swarm', json: false }, listen(), pages)).toThrow(
-      /drawn plans[\s\S]*run swarm --seed/,
+      /generated plans[\s\S]*run swarm --seed/,
     );
   });
 

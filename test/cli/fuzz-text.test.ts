@@ -108,7 +108,7 @@ describe('the report of a campaign', () => {
     const text = fuzzText(fuzzReport(parts), painter(false), Infinity, true);
     expect(fuzzText(fuzzReport(parts), painter(false))).toMatch(/of the runs: \d+ \(--rare lists them\)\n$/);
     expect(text.split('\n').slice(0, 8)).toEqual([
-      "Subject: firedrill's model of Kimberlite, profile intended, anchored at 221c1b3; not the shipped binary (docs/fidelity.md)",
+      "Subject: firedrill's model of Kimberlite, profile intended, at commit 221c1b3; not the shipped binary (docs/fidelity.md)",
       'campaign 7 of reports/campaigns.db: finished; seeds 1..40 of swarm (swarm)',
       '1000 runs: 996 passed, 0 failed, 4 inconclusive',
       'inconclusive: 1 vacuous = 0.1 % of at most 0.5 %; 2 excused = 0.2 % of at most 2.5 %; 1 out-of-model',
@@ -118,7 +118,7 @@ describe('the report of a campaign', () => {
       'this session: 1000 runs in 25 s with 2 workers, 40.0 runs/s, 1.00M events/s, 26 min 40 s of virtual time a second',
     ]);
     expect(text).toContain('checkpoint-no-space');
-    expect(text).toMatch(/^\d+ marks are for rehearsals: drawn plans cannot reach them/m);
+    expect(text).toMatch(/^\d+ coverage points belong to scenarios: generated plans cannot reach them/m);
     expect(fuzzText(fuzzReport({ ...parts, state: 'interrupted' }), painter(false))).toContain('PARTIAL, interrupted');
   });
 
@@ -158,8 +158,8 @@ describe('the report of a campaign', () => {
 
   it.each<[TriagedSignature['triage'], boolean, string]>([
     [{ seen: 'new' }, true, 'new'],
-    [{ seen: 'new' }, false, 'declared'],
-    [{ seen: 'corpus', entry: 'a.json', note: 'lost a vote' }, true, 'new, or a mended bug is back: a.json'],
+    [{ seen: 'new' }, false, 'expected'],
+    [{ seen: 'corpus', entry: 'a.json', note: 'lost a vote' }, true, 'new, or a fixed bug is back: a.json'],
     [{ seen: 'noted', note: 'lost a vote' }, true, 'known: lost a vote'],
     [{ seen: 'earlier', campaign: 3 }, false, 'known from campaign 3'],
   ])('says of a signature that is %j (undeclared: %s): %s', (triage, unexpected, words) => {

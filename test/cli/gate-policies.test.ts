@@ -154,7 +154,7 @@ describe('policies that keep it shut, each rule once', () => {
 
   it('what the accepted run had and drawn plans no longer show', async () => {
     const { said } = await tryGate(`${safe('good')}\naccepted: {}`, { accepted });
-    expect(said).toContain('coverage-lost: no drawn plans, the accepted run had 10 features');
+    expect(said).toContain('coverage-lost: no generated plans, the accepted run had 10 features');
   });
 
   it('a waiver of what is declared says so', async () => {
@@ -162,7 +162,7 @@ describe('policies that keep it shut, each rule once', () => {
     const { rules, said } = await tryGate(policy);
     expect(rules).toEqual(['waiver-unused']);
     expect(said).toContain(
-      'runs fail so only where the scenario declares it, which needs no waiver; remove the waiver',
+      'this failure occurs only where the scenario expects it, which needs no waiver; remove the waiver',
     );
   });
 

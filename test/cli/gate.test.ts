@@ -158,7 +158,7 @@ describe('firedrill gate', () => {
 
   it('a canary that nothing finds keeps it shut', async () => {
     const { code, out } = await tryGate(`${HEAD}[fake-raft]\ncanaries: {mutants: [ack-before-sync], seeds_max: 1}\n`);
-    expect(out).toContain('canary-survived: the planted bug ack-before-sync was not found');
+    expect(out).toContain('canary-survived: the mutant ack-before-sync was not found');
     expect(code).toBe(1);
   });
 

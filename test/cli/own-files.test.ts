@@ -33,7 +33,7 @@ describe('lint', () => {
       ...stored,
     ];
     const { code, out } = await firedrill('lint', ...files.map(project), join(scratch({ c: 'cluster-size: 3' }), 'c'));
-    expect(out.match(/(?<=no mistake \()\w+/g)?.join(' ')).toBe(
+    expect(out.match(/(?<=no errors \()\w+/g)?.join(' ')).toBe(
       'scenario rules policy plan bundle scenario history configuration',
     );
     expect(code).toBe(0);

@@ -58,7 +58,7 @@ describe('run', () => {
     expect(code).toBe(0);
     expect(out.split('\n')[0]).toBe('seed 1');
     expect(out).toMatch(/fake-loses +│ literal +│ 1 +│ failed +│ yes +│ 4\.2 s +│ 3 min 00 s +│ INV-DURABLE-ACK/);
-    expect(out).toContain('5 runs: 3 passed, 2 failed, 0 inconclusive; all as declared');
+    expect(out).toContain('5 runs: 3 passed, 2 failed, 0 inconclusive; all as expected');
     expect(err).toContain('running 5/5');
     expect(bundles()).toEqual([]);
   });
@@ -178,7 +178,7 @@ describe('an unexpected failure', () => {
     const path = join(folder, 'reports/runs/fake-broken-safe-3-00000003.json');
     expect(bundles()).toEqual(['fake-broken-safe-3-00000003.json']);
     expect(out).toContain(`again: npx firedrill replay ${path}`);
-    expect(out).toContain('INV-DURABLE-ACK: an operation that a client was told is done does not survive');
+    expect(out).toContain('INV-DURABLE-ACK: an acknowledged operation does not survive');
     expect(out).toContain('op 12, on replica-0');
     expect(readBundle(path)).toMatchObject({
       firedrill: expect.stringMatching(/^9\.9\.9\+[0-9a-f]{16}$/),
@@ -198,7 +198,7 @@ describe('an unexpected failure', () => {
     writeFileSync(join(folder, 'reports'), 'a file in the way');
     const { code, out, err } = await start({ seeds: seeds(3, 3) }, fakeEngine({ source: oneScenario('fake-broken') }));
     expect(code).toBe(64);
-    expect(out).toContain('1 not as declared');
+    expect(out).toContain('1 not as expected');
     expect(err).toMatch(/cannot write the bundle .*fake-broken-safe-3-00000003\.json: a part of the path is a file/);
     expect(err).toMatch(/remedy: .*--reports/);
     expect(readdirSync(folder)).toEqual(['reports']);

@@ -37,7 +37,7 @@ describe('firedrill shrink', () => {
     const heard = listen();
     const saveScenario = join(folder, 'small.yaml');
     expect(await shrinkBundle(options(bundle, { saveScenario }), heard, engine)).toBe(EXIT.expected);
-    expect(heard.out).toContain('planted bug ack-before-sync');
+    expect(heard.out).toContain('mutant ack-before-sync');
     expect(heard.out).toContain('INV-DURABLE-ACK');
     expect(heard.out).toContain(`npx firedrill replay ${join(folder, 'small.json')}`);
     const small = readBundle(join(folder, 'small.json'));

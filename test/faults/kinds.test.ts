@@ -73,7 +73,7 @@ describe('validation', () => {
     [
       'a role for clients',
       fault('client.crash', { target: { kind: 'role', role: 'primary', index: 0 } }),
-      'client.crash strikes clients; list their hosts',
+      'client.crash hits clients; list their hosts',
     ],
     [
       'count',

@@ -141,7 +141,7 @@ describe('our own form', () => {
     [HEADER.replace('kv', 'queue'), 1, 'the "model" is'],
     [HEADER.replace('1', '2'), 1, 'version "2"'],
     ['{"a":1}', 1, 'the "format" is not'],
-    [HEADER, 0, 'no operation to judge'],
+    [HEADER, 0, 'no operation to check'],
     [HEADER.replace('}', ',"operations":[{"client":0}]}'), 0, 'operations[0]: "call" is no whole number'],
     ['\n{\n"format":\n"x",\n,\n}', 5, 'no JSON from here on'],
     ['{\n"format":', 2, 'no JSON from here on'],

@@ -106,7 +106,7 @@ it('a case that no run reaches is no success', async () => {
 it('nor are runs in which no fault strikes', async () => {
   await expect(
     explore(defineSystem({ services: { s: program('') }, faults: ['disk.read-error'] }), { seeds: 2 }),
-  ).rejects.toThrow('no fault struck');
+  ).rejects.toThrow('no fault took effect');
 });
 
 it.each<[object, RegExp]>([

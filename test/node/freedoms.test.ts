@@ -207,7 +207,7 @@ describe('faults of programs', () => {
 
   it('prove nothing where they find nothing to hit', async () => {
     const system = defineSystem({ services: { s: code('') }, faults: ['dns.failure', 'net.reset'] });
-    await expect(explore(system, { seeds: 3 })).rejects.toThrow('no fault struck');
+    await expect(explore(system, { seeds: 3 })).rejects.toThrow('no fault took effect');
   });
 
   it('a crash loop is restarted ever more slowly', async () => {

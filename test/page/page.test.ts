@@ -43,7 +43,7 @@ describe('the page as text', () => {
 // skipped: there is no Chromium on this machine (said in browser.ts).
 describe.skipIf(CHROMIUM === undefined)('the page in Chromium', () => {
   const opened = inChromium();
-  const PARTS = ['Overview', 'Failures', 'Runs', 'Rehearsals', 'Runbook findings', 'Coverage', 'Mutants'];
+  const PARTS = ['Overview', 'Failures', 'Runs', 'Scenarios', 'Runbook findings', 'Coverage', 'Mutants'];
 
   it('every part opens by click and by key, hostile texts stay text, nothing leaves the page', async () => {
     const { page, heard } = await opened(model);
@@ -55,7 +55,7 @@ describe.skipIf(CHROMIUM === undefined)('the page in Chromium', () => {
       await page.keyboard.press(String(((place + 1) % PARTS.length) + 1));
       await page.locator(`nav a[aria-current]:text-is("${PARTS[(place + 1) % PARTS.length]}")`).waitFor();
     }
-    await page.locator('nav a', { hasText: 'Rehearsals' }).click();
+    await page.locator('nav a', { hasText: 'Scenarios' }).click();
     await page.locator('main a', { hasText: 'fake-loses' }).click();
     await soon(() => page.locator('.chart svg rect').count()).toBeGreaterThan(1);
     await soon(() => page.locator('main').textContent()).toContain(HOSTILE.slice(0, 40));

@@ -41,7 +41,7 @@ describe('junit', () => {
     expect(first!.failure![0]).toMatchObject({ type: 'INV-DURABLE-ACK' });
     expect(String(first!['system-out'])).toContain('npx firedrill replay reports/runs/fake-loses-3.json');
     expect(vague).toMatchObject({ name: 'safe intended (inconclusive)' });
-    expect(suites[3]!.testcase![0]!.failure![0]!.message).toContain('declared to fail');
+    expect(suites[3]!.testcase![0]!.failure![0]!.message).toContain('expected to fail');
   });
 
   it('keeps hostile text as text', async () => {
@@ -92,8 +92,8 @@ describe('markdown', () => {
     const unexpected = failedRun(1, 'INV-A', false);
     const written = markdownReport(modelOf([documentRun(), unexpected], { title: 'gate passed: a test', gate }));
     expect(written).toMatch(/^# gate passed: a test\n/);
-    expect(written).toContain(', 1 otherwise than declared; ');
-    expect(markdownReport(modelOf([unexpected]))).toMatch(/^# 1 runs ended otherwise than declared: /);
+    expect(written).toContain(', 1 not as expected; ');
+    expect(markdownReport(modelOf([unexpected]))).toMatch(/^# 1 runs did not end as expected: /);
   });
 
   it('tables have as many cells as their head', () => {

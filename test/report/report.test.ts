@@ -67,7 +67,7 @@ describe('words', () => {
       args: { opNumber: 118, acknowledgedUs: 2_500_000, replica: 'replica-2' },
     };
     expect(findingText(finding)).toBe(
-      'INV-DURABLE-ACK: an operation that a client was told is done does not survive ' +
+      'INV-DURABLE-ACK: an acknowledged operation does not survive ' +
         '(61.000300 s, cold-restart, op number 118, acknowledged 2.5 s, replica replica-2)',
     );
     expect(findingText({ ...finding, property: 'INV-NEW', args: {} })).toBe('INV-NEW (61.000300 s, cold-restart)');
@@ -86,14 +86,14 @@ describe('words', () => {
       expect(explanation(sampleResult({ ...inconclusive, reason, pending: '' }))).toMatch(/\w{5}/);
     }
     expect(explanation(sampleResult())).toBe('');
-    expect(explanation(failedResult(['INV-PREFIX']))).toContain('no prefix');
+    expect(explanation(failedResult(['INV-PREFIX']))).toContain('not a prefix');
   });
 });
 
 describe('the table of runs', () => {
   const plain = painter(false);
 
-  it('says what was not as declared, why, and how to see it again', () => {
+  it('says what was not as expected, why, and how to see it again', () => {
     const step: CommandRecord = {
       step: 'restart',
       on: 'replica-2',
@@ -108,7 +108,7 @@ describe('the table of runs', () => {
     const odd = failedResult(['INV-STEP-AS-EXPECTED', 'INV-RECOVERS'], { commands: [step], alertToRecoveryUs: -1 });
     const text = runTable([judged({ result: odd, expected: false })], plain);
     expect(text).toMatch(/sample +│ safe +│ 1 +│ failed +│ NO +│ - +│ 3 min 00 s +│ INV-STEP-AS-EXPECTED/);
-    expect(text).toContain('1 run: 0 passed, 1 failed, 0 inconclusive; 1 not as declared');
+    expect(text).toContain('1 run: 0 passed, 1 failed, 0 inconclusive; 1 not as expected');
     expect(text).toContain('step restart on replica-2 exited 5, not as expected');
     expect(text).toContain('again: npx firedrill run sample --seed 1');
   });
@@ -119,7 +119,7 @@ describe('the table of runs', () => {
       expectedFailure: { property: 'INV-DURABLE-ACK', seeds: 'every', pinned: 0, reason: '' },
     });
     const text = runTable([judged({ result: sampleResult({ plan }), expected: false })], plain);
-    expect(text).toContain('sample literal seed 1: passed, declared to fail INV-DURABLE-ACK');
+    expect(text).toContain('sample literal seed 1: passed, expected to fail INV-DURABLE-ACK');
   });
 
   it('counts verdicts and properties of many seeds, and seeds with gaps', () => {
@@ -143,7 +143,7 @@ describe('the table of runs', () => {
   it('has colours only when asked for', () => {
     const control = '\u001b[';
     expect(runTable([judged()], plain)).not.toContain(control);
-    expect(runTable([judged()], painter(true))).toContain(`${control}32mall as declared`);
+    expect(runTable([judged()], painter(true))).toContain(`${control}32mall as expected`);
   });
 });
 

@@ -136,7 +136,7 @@ describe('a scenario file', () => {
       'duplicate key',
       'severity: P2',
       'severity: P2\nseverity: P3',
-      [expect.stringMatching(/^a\.yaml:5:1: the YAML is broken: .*unique.*; mend it there$/)],
+      [expect.stringMatching(/^a\.yaml:5:1: the YAML is broken: .*unique.*; fix it there$/)],
     ],
     [
       'must_reach empty',
@@ -148,7 +148,9 @@ describe('a scenario file', () => {
       'neither at nor on',
       '    at: 2s\n',
       '',
-      ['a.yaml:16:5: inject[1]: needs exactly one of at and on; write at: 5s, or on: {mark: ...} to strike by state'],
+      [
+        'a.yaml:16:5: inject[1]: needs exactly one of at and on; write at: 5s, or on: {mark: ...} to inject it when that state is reached',
+      ],
     ],
     [
       'broken expression',
@@ -209,7 +211,7 @@ describe('a scenario file', () => {
       'broken YAML',
       'covers: [scn1-a-example]',
       'covers: [scn1-a-example',
-      [expect.stringMatching(/^a\.yaml:\d+:\d+: the YAML is broken: .*; mend it there$/), expect.anything()],
+      [expect.stringMatching(/^a\.yaml:\d+:\d+: the YAML is broken: .*; fix it there$/), expect.anything()],
     ],
   ])('reports: %s', (_name, from, to, expected) => {
     const found = mistakes(from, to);

@@ -6,7 +6,7 @@ it.each([
   ['touch a; tar cjf b a', 'bzip2 packs'],
   ['seq 5000 | gzip', 'gzip may'],
   ['timeout 1 watch date', 'watch prints'],
-  ['echo text >a; file a', 'file tells'],
+  ['echo text >a; file a', 'file does not detect'],
   ['shopt -s extglob; echo @(a|b)', 'line 1: real bash needs'],
   ['sort --help', 'sort --help'],
   ['rg --type-list', 'rg --type-list'],

@@ -88,7 +88,7 @@ export function smallRun(
   const facts: RecordingFacts = {
     title: 'small run',
     result: failedResult([PROPERTY]),
-    explanation: 'an operation that a client was told is done does not survive',
+    explanation: 'an acknowledged operation does not survive',
     reproduced: 'unknown',
     faults: failedResult([PROPERTY]).plan.faults.slice(0, 1),
     alerts: ['ALERT-X'],

@@ -36,7 +36,7 @@ const rehearsals = z
       .array(z.enum(['safe', 'literal']))
       .min(1)
       .default(['safe', 'literal']),
-    profiles: z.array(words).min(1).optional().describe('default: what each scenario declares'),
+    profiles: z.array(words).min(1).optional().describe('default: the profiles that each scenario lists'),
     seeds: z.int().min(1).max(10_000).default(1).describe('seeds of each variant'),
   })
   .refine(({ systems, scenarios }) => systems !== undefined || scenarios !== undefined, {
@@ -56,7 +56,9 @@ const drawn = z
     system: words
       .toLowerCase()
       .optional()
-      .describe('whose plans are drawn; by default the first of rehearsals.systems, else those of the config'),
+      .describe(
+        'the system to generate plans for; by default the first of rehearsals.systems, else those of the config',
+      ),
     strategies: z.array(z.enum(STRATEGIES)).min(1).default(['portfolio']),
   })
   .refine(({ seeds, time }) => (seeds === undefined) !== (time === undefined), {
@@ -84,7 +86,7 @@ export const policySchema = z.strictObject({
   inconclusive_max: fraction.default(0).describe('share of all runs'),
   coverage: z
     .strictObject({
-      features: z.int().min(1).optional().describe('of drawn plans, at least'),
+      features: z.int().min(1).optional().describe('the least number of features that generated plans must cover'),
       marks: z.array(words).min(1).optional().describe('marks that some run must reach'),
     })
     .optional(),

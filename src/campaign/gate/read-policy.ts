@@ -78,7 +78,9 @@ function relationMistakes(policy: GatePolicy, names: PolicyNames): Mistake[] {
     mistakes.push(mistake([], 'requires nothing to run', 'add rehearsals, drawn, or both'));
   }
   if (policy.coverage?.features !== undefined && policy.drawn === undefined) {
-    mistakes.push(mistake(['coverage', 'features'], 'counts features of drawn plans, and there are none', 'add drawn'));
+    mistakes.push(
+      mistake(['coverage', 'features'], 'counts features of generated plans, and there are none', 'add drawn'),
+    );
   }
   return mistakes;
 }
@@ -112,7 +114,7 @@ function emptyRehearsals({ rehearsals }: GatePolicy, names: PolicyNames): Mistak
       return runs(found.variants) ? [] : wrong(`${id} has no variant ${wanted}`, `it has ${own}: correct variants`);
     }
     return names.scenarios.includes(id)
-      ? wrong(`${id} stands for drawn plans and is no rehearsal`, 'leave it out and add drawn')
+      ? wrong(`${id} stands for generated plans and is not a scenario`, 'leave it out and add drawn')
       : wrong(`there is no scenario ${id}`, scenarioRemedy(id, ids));
   });
   const ofSystems = systems.flatMap((system, index) => {

@@ -89,7 +89,7 @@ function unexpectedRuns(policy: GatePolicy, { runs }: GateEvidence): GateReason[
       reason('unexpected-failure', `${what} (${runCount(list.length)}, first seed ${list[0]!.seed})`, list[0]!.again),
     ),
     ...[...passes].map(([what, list]) =>
-      reason('unexpected-pass', `${what} is declared to fail and passed (${runCount(list.length)})`, list[0]!.again),
+      reason('unexpected-pass', `${what} is expected to fail and passed (${runCount(list.length)})`, list[0]!.again),
     ),
   ];
 }
@@ -117,11 +117,7 @@ function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
   return canaries
     .filter(({ killed }) => !killed)
     .map(({ id, status }) =>
-      reason(
-        'canary-survived',
-        `the planted bug ${id} was not found (${status})`,
-        `npx firedrill mutants ${id} --starts 1`,
-      ),
+      reason('canary-survived', `the mutant ${id} was not found (${status})`, `npx firedrill mutants ${id} --starts 1`),
     );
 }
 
@@ -135,7 +131,7 @@ function waiverReasons({ waivers }: GatePolicy, { runs, today }: GateEvidence): 
     if (failing) return reasons;
     const declared = runs.some((run) => run.verdict === 'failed' && waives(waiver, run));
     const why = declared
-      ? 'runs fail so only where the scenario declares it, which needs no waiver'
+      ? 'this failure occurs only where the scenario expects it, which needs no waiver'
       : 'no run fails so any more';
     reasons.push(reason('waiver-unused', `${what}: ${why}; remove the waiver`));
     return reasons;
@@ -226,7 +222,7 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   }
   const least = accepted.features * (1 - rule.coverage_loss_max);
   if (accepted.features >= 0 && features < least) {
-    const words = features < 0 ? 'no drawn plans' : `${features} features`;
+    const words = features < 0 ? 'no generated plans' : `${features} features`;
     reasons.push(reason('coverage-lost', `${words}, the accepted run had ${accepted.features} features`));
   }
   for (const { scenario, medianUs } of rule.recovery_slower_max === undefined ? [] : now.recoveries) {

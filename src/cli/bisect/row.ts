@@ -5,7 +5,7 @@ import type { BisectCommandOptions } from './bisect.ts';
 export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectCommandOptions }> = {
   name: 'bisect',
   usage: 'bisect <bundle>',
-  summary: 'find the commit since which the plan of a bundle fails',
+  summary: 'find the first commit at which the plan of a bundle fails',
   positionals: [['bundle', 'the bundle of a failure']],
   options: [
     value('good', 'a revision where the plan passes (must be given)'),
@@ -14,9 +14,9 @@ export const BISECT: Row<{ readonly name: 'bisect'; readonly options: BisectComm
   ],
   examples: [['$0 bisect reports/runs/b.json --good v0.1.0', 'prints the first bad commit']],
   notes: [
-    'Works in a temporary worktree of the repository around the current folder: what you have checked out is not',
-    'touched. Each commit is installed, built and given the plan; one that does not build, cannot read the plan or',
-    'fails otherwise is skipped. Exits 2 when only skipped commits are left.',
+    'The search uses a temporary worktree of the current repository, and does not touch your checkout. It installs',
+    'and builds each commit, and runs the plan there. A commit is skipped if it does not build, cannot read the plan',
+    'or fails in another way. The exit code is 2 if only skipped commits are left.',
   ].join(' '),
   read: (values) => {
     const good = text(values, 'good');

@@ -5,10 +5,10 @@ import type { CheckHistoryOptions } from './check-history.ts';
 export const CHECK_HISTORY: Row<{ readonly name: 'check-history'; readonly options: CheckHistoryOptions }> = {
   name: 'check-history',
   usage: 'check-history <file>',
-  summary: 'judge whether a recorded history is linearizable',
+  summary: 'check whether a recorded history is linearizable',
   positionals: [['file', 'a history of Jepsen, Maelstrom, Knossos, Porcupine or firedrill (docs/histories.md)']],
   options: [
-    value('model', 'insist on this sequential model; without it the file says which', [
+    value('model', 'the sequential model (default: recognised from the file)', [
       'register',
       'cas-register',
       'multi-register',
@@ -19,19 +19,22 @@ export const CHECK_HISTORY: Row<{ readonly name: 'check-history'; readonly optio
     value('initial', 'what registers hold before the first write, in EDN, such as 0 or nil'),
     value(
       'failed-cas',
-      'what :fail of a cas says: only that it had no effect (the default), or that it found another value',
+      'what a failed compare-and-set means: only that it had no effect (the default), or that it found another value',
       ['no-effect', 'compared'],
     ),
-    value('seconds', 'wall time to search before the answer is unknown'),
-    value('steps', 'steps to search before it is (default: 200000000)'),
-    value('memory-mb', 'what the search may remember, in MiB, before it is (default: 256)'),
+    value('seconds', 'answer unknown after this many seconds'),
+    value('steps', 'answer unknown after this many steps (default: 200000000)'),
+    value('memory-mb', 'answer unknown when the search needs more MiB than this (default: 256)'),
     JSON_FLAG,
   ],
   examples: [
     ['$0 check-history store/latest/history.edn', 'exit code 0 linearizable, 1 not, 2 unknown'],
     ['$0 check-history kv.txt --seconds 10', 'unknown after ten seconds'],
   ],
-  notes: 'What no order explains is drawn: the shortest part of the history, one row a client.',
+  notes: [
+    'If the history is not linearizable, the output shows its shortest prefix that is not, with one row for each',
+    'client.',
+  ].join(' '),
   read: (values) => ({ name: 'check-history', options: readOptions(values) }),
 };
 

@@ -68,7 +68,7 @@ async function add(options: CorpusOptions, out: CommandOutput, engine: Workers):
   }
   out.stdout(`${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (${expect}: ${entrySignature(entry)})\n`);
   if (expect === 'passes' && result!.verdict === 'failed') {
-    out.stdout('it fails as yet: firedrill corpus run exits 1 until the bug is mended\n');
+    out.stdout('it still fails: firedrill corpus run exits with 1 until the bug is fixed\n');
   } else if (expect === 'passes' && result!.verdict === 'inconclusive') {
     out.stdout(`it proves nothing (${result!.reason}), so firedrill corpus run exits 1: keep a plan that passes\n`);
   }
@@ -98,7 +98,7 @@ function entryOf({ plan, expected }: BundleContent, result: RunResult, options: 
       'keep the bundle of a failure, written by this version of the code',
     );
   }
-  const note = (options.note ?? (planted === undefined ? '' : `planted: ${planted.what}`)).trim();
+  const note = (options.note ?? (planted === undefined ? '' : `mutant: ${planted.what}`)).trim();
   if (note === '' || note.includes('\n')) {
     throw new UserError(
       'corpus add: the note is missing or longer than a line',

@@ -11,25 +11,26 @@ export const CORPUS: Row<{ readonly name: 'corpus'; readonly options: CorpusOpti
   summary: 'keep plans that once failed, and replay them all',
   positionals: [
     ['action', 'add a bundle, list the entries, or run them all'],
-    ['bundle', 'a bundle of a failure, best a shrunk one (add only)'],
+    ['bundle', 'for add: the bundle of a failure, preferably a shrunk one'],
   ],
   options: [
-    value('note', 'what went wrong and why, in one line (add; not needed for a mutant)'),
-    value('db', 'campaign database in which the signature counts as known from now on (add)'),
+    value('note', 'for add: one line on what went wrong (not needed for a mutant)'),
+    value('db', 'for add: a campaign database in which this failure then counts as known'),
     value('corpus', 'folder of the entries (default: corpus)'),
-    value('jobs', 'worker processes (default: one a core)'),
+    value('jobs', 'worker processes (default: one for each core)'),
     JSON_FLAG,
   ],
   examples: [
     [
-      '$0 corpus add reports/runs/b.json --note "votes of former lives counted"',
+      '$0 corpus add reports/runs/b.json --note "a retry was charged twice"',
       'keep the plan of a bug after it is fixed',
     ],
-    ['$0 corpus run', 'exit code 1 when an entry no longer ends as it says'],
+    ['$0 corpus run', 'exit with 1 if an entry no longer ends as expected'],
   ],
   notes: [
-    'A plan with a mutant, a switched-off guard or a literal procedure must go on failing as it does; any other plan',
-    'must pass, because the bug was ours. A plan is kept, not its seed, so an entry survives a change of the generator.',
+    'An entry must pass once its bug is fixed. An entry with a mutant, a guard that is switched off or a literal',
+    'variant must keep failing in the same way. The corpus stores plans and not seeds, so an entry survives changes',
+    'to the generator.',
   ].join(' '),
   read: (values) => ({ name: 'corpus', options: readCorpusOptions(values) }),
 };

@@ -19,13 +19,13 @@ export const DRILL: Row<{ readonly name: 'drill'; readonly options: DrillOptions
     value('runs', 'runs for each scenario; with the same number and --jobs, the result is the same'),
     value('seed', 'one seed'),
     value('seeds', `a range of seeds, both included (default: ${SEEDS.from}..${SEEDS.to})`),
-    value('jobs', 'worker processes (default: one a core)'),
-    value('reports', 'folder for the HTML report; bundles go to its folder runs (default: reports)'),
+    value('jobs', 'worker processes (default: one for each core)'),
+    value('reports', 'folder for the HTML report; bundles go into its subfolder runs (default: reports)'),
     JSON_FLAG,
   ],
   examples: [
     ['$0 drill raftkv-maint-rolling-upgrade', 'which steps are necessary, and which mistakes are dangerous'],
-    ['$0 drill my-incident.yaml --for 5m --json', 'your own scenario, for a program to read'],
+    ['$0 drill my-incident.yaml --for 5m --json', 'drill your own scenario, and print JSON'],
   ],
   notes: [
     'A drill takes the safe variant, which must pass. It skips, hurries, repeats, delays, reorders, interrupts and',

@@ -22,7 +22,7 @@ export function explain({ scenario, json }: ExplainOptions, out: CommandOutput, 
   }
   if (page === null && systemDrawnAs(scenario) !== undefined) {
     throw new UserError(
-      `${scenario} stands for drawn plans, a new one for each seed: they have no page`,
+      `${scenario} stands for generated plans, which differ for each seed and have no description`,
       `run one with firedrill run ${scenario} --seed 7; docs/campaigns.md says where they come from`,
     );
   }

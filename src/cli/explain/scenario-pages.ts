@@ -100,7 +100,7 @@ function markText(mark: string): string {
   if (mark === 'ack') return 'an operation is acknowledged';
   if (mark.startsWith('operator:')) return `the operator begins step ${mark.slice('operator:'.length)}`;
   if (mark.startsWith('alert:')) return `${mark.slice('alert:'.length)} fires`;
-  if (mark.startsWith('fault:')) return `${mark.slice('fault:'.length)} has struck`;
+  if (mark.startsWith('fault:')) return `${mark.slice('fault:'.length)} was injected`;
   return `a replica reaches ${mark}`;
 }
 
@@ -232,7 +232,7 @@ function provenOf(scenario: Scenario, safe: ScenarioVariant): string[] {
   const { promise } = systemOf(scenario.system);
   const marks = safe.must_reach ?? scenario.must_reach;
   return [
-    `after every event of every run, the properties that judge all runs${promise === undefined ? '' : `: ${promise}`}`,
+    `after every event of every run, the properties that apply to all runs${promise === undefined ? '' : `: ${promise}`}`,
     ...properties.map((property) => `${property}, that is, never: ${propertyMeaning(property, scenario.system)}`),
     `full redundancy within ${durationText(scenario.recovered.within)} of the first alert`,
     `a run counts only when it has reached: ${marks.join(', ')}`,

@@ -93,14 +93,14 @@ async function casesOf(options: FuzzOptions, engine: Engine): Promise<Chosen> {
   const drawn = entries.find(({ variants }) => variants.includes('swarm'));
   if (drawn !== undefined && entries.length > 1) {
     throw new UserError(
-      `drawn plans (${drawn.id}) and scenarios do not share a campaign`,
+      `generated plans (${drawn.id}) and scenarios do not share a campaign`,
       `run one campaign with --scenario ${drawn.id} and another with the rest`,
     );
   }
   if (drawn !== undefined) return drawnCase(drawn.id, drawn.system, options);
   if (strategy !== null || unrestricted || profile !== undefined) {
     const option = strategy !== null ? '--strategy' : unrestricted ? '--unrestricted' : '--profile';
-    throw new UserError(`${option} is for drawn plans, not for scenarios`, `leave out ${option} or --scenario`);
+    throw new UserError(`${option} is for generated plans, not for scenarios`, `leave out ${option} or --scenario`);
   }
   const cases = entries.flatMap((entry) =>
     variantsOf(entry, { variant, without: null }).map((each) => ({ entry, variant: each })),
@@ -120,12 +120,12 @@ function drawnCase(id: string, system: string, { variant, strategy, profile }: F
   if (profile !== undefined) checkProfile(profile, [system]);
   if (variant !== null && systemDrawnAs(id)?.drawLiteral === undefined) {
     throw new UserError(
-      `no run is left: the drawn plans of ${system} have one form only`,
+      `no run is left: the generated plans of ${system} have one form only`,
       'leave out --variant, or name a --scenario',
     );
   }
   if (variant === 'literal' && strategy !== null) {
-    throw new UserError('the literal form is drawn in one way only', 'leave out --strategy');
+    throw new UserError('the literal variant has only one strategy', 'leave out --strategy');
   }
   const name = variant === 'literal' ? LITERAL : (strategy ?? DEFAULT_STRATEGY);
   return { system, scenarios: [id], variants: ['swarm'], strategy: name };

@@ -35,7 +35,7 @@ function stateText({ campaign, summary }: FuzzReport): string {
 
 function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): string[] {
   const { runs, passed, failed, inconclusive, unexpected, bars, byReason } = summary;
-  const failures = `${failed} failed${unexpected === failed ? '' : ` (${unexpected} runs ended otherwise than declared)`}`;
+  const failures = `${failed} failed${unexpected === failed ? '' : ` (${unexpected} runs did not end as expected)`}`;
   const barred = new Set(bars.map(({ reason }) => reason));
   const others = Object.entries(byReason).filter(([reason]) => !barred.has(reason));
   const shares = [
@@ -87,7 +87,7 @@ function sessionLine({ session, campaign }: FuzzReport): string {
 function signatureLines({ signatures }: FuzzReport, paint: Painter, columns: number): string[] {
   if (signatures.length === 0) return [];
   const rows = signatures.map(({ count, signature, triage, firstSeed, unexpected }) => {
-    const seen = unexpected || triage.seen !== 'new' ? seenText(triage) : 'declared';
+    const seen = unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
     return [count, unexpected ? paint.bad(signature) : signature, seen, firstSeed];
   });
   const lines = signatures.flatMap(({ triage, replay, shrink }) => [
@@ -129,10 +129,15 @@ function markLines({ rareMarks, summary }: FuzzReport, columns: number): string[
     const head = ['mark reached in less than 0.1 % of the runs', 'runs', 'scenarios that must reach it'];
     const rows = reachable.map(({ mark, runs, scenarios }) => [mark, runs, scenarios.join(', ') || '-']);
     lines.push(fittedTable(head, rows, columns));
-  } else lines.push(`every mark that drawn plans can reach was reached in at least 0.1 % of the ${summary.runs} runs`);
+  } else
+    lines.push(
+      `every coverage point that generated plans can reach was reached in at least 0.1 % of the ${summary.runs} runs`,
+    );
   // Why each cannot be reached stands in the system's table of marks and in the JSON; here only what contradicts it.
   if (elsewhere.length > 0)
-    lines.push(`${elsewhere.length} marks are for rehearsals: drawn plans cannot reach them (--json has the reasons)`);
+    lines.push(
+      `${elsewhere.length} coverage points belong to scenarios: generated plans cannot reach them (--json has the reasons)`,
+    );
   for (const { mark, runs, onlyElsewhere } of elsewhere) {
     if (runs > 0) lines.push(`  ${mark} (${onlyElsewhere}) was reached in ${runs} runs all the same`);
   }

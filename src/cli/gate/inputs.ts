@@ -29,7 +29,7 @@ export async function readGateInputs(
   if (policy.rehearsals?.systems !== undefined) refuseBroken(source);
   if (configFrom !== null && drawnSystems(policy)[0]?.id !== FIRST_SYSTEM_ID) {
     throw new UserError(
-      `--config-from reads a configuration of ${FIRST_SYSTEM_ID}, whose plans ${file} does not draw`,
+      `--config-from reads a configuration of ${FIRST_SYSTEM_ID}, for which ${file} generates no plans`,
       'leave it out',
     );
   }

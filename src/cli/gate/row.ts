@@ -6,27 +6,31 @@ import type { GateOptions } from './gate.ts';
 export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }> = {
   name: 'gate',
   usage: 'gate',
-  summary: 'one verdict against a written policy, with an attestation for a deploy to cite',
+  summary: 'check a commit against a policy file, and record what ran in an attestation',
   positionals: [],
   options: [
     SCENARIOS_OPTION,
     value('policy', 'the policy, YAML (docs/gates.md)'),
     value('accepted', 'attestation of the last accepted run, to compare with'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),
-    value('config-from', 'try this cluster configuration instead of the default, in drawn plans'),
-    flag('config-schema', 'print the JSON Schema of such a configuration and end'),
+    value('config-from', 'use this cluster configuration of Kimberlite in generated plans'),
+    flag('config-schema', 'print the JSON Schema of such a configuration, and exit'),
     value('out', 'folder of the report, the JUnit file and the attestation (default: reports/gate)'),
-    value('jobs', 'worker processes (default: one a core); the verdict does not depend on it'),
+    value('jobs', 'worker processes (default: one for each core); the verdict does not depend on it'),
     JSON_FLAG,
   ],
   examples: [
     ['$0 gate --policy gate.yaml', 'before a deploy'],
-    ['$0 gate --policy gate.yaml --accepted accepted/attestation.json', 'and nothing worse than last time'],
+    [
+      '$0 gate --policy gate.yaml --accepted accepted/attestation.json',
+      'also reject results that are worse than the last accepted ones',
+    ],
     ['$0 gate --policy gate.yaml --config-from cluster.yaml', 'with your own timeouts'],
   ],
   notes: [
-    'Exit code 0: the gate opens; 1: something failed, a canary survived or the policy is not met; 2: nothing worse than',
-    'inconclusive runs; 3: nondeterminism; 64: a mistake in the policy; 70: firedrill lost a run.',
+    'The exit code is 0 if the gate passes, 1 if something failed or the policy is not met, and 2 if inconclusive',
+    'runs are the only problem. It is 3 for nondeterminism, 64 for an error in the policy, and 70 if a run crashed or',
+    'hung.',
   ].join(' '),
   read: (values) => ({ name: 'gate', options: readOptions(values) }),
 };

@@ -104,5 +104,5 @@ function lintedText({ file, kind, mistakes, warnings }: Linted): string {
   const lines = [...mistakes, ...warnings.map((each) => ({ ...each, problem: `warning: ${each.problem}` }))].map(
     diagnosticText,
   );
-  return `${[...lines, ...(mistakes.length === 0 ? [`${file}: no mistake (${kind})`] : [])].join('\n')}\n`;
+  return `${[...lines, ...(mistakes.length === 0 ? [`${file}: no errors (${kind})`] : [])].join('\n')}\n`;
 }

@@ -5,11 +5,15 @@ import type { LintOptions } from './lint.ts';
 export const LINT: Row<{ readonly name: 'lint'; readonly options: LintOptions }> = {
   name: 'lint',
   usage: 'lint <files..>',
-  summary: 'tell all mistakes of files, without running anything',
+  summary: 'report every error in these files, without running them',
   positionals: [['files', 'scenarios, alert rules, policies, configurations, plans, bundles or histories']],
-  options: [value('kind', 'what the files are; without it their keys say', FILE_KINDS), SCENARIOS_OPTION, JSON_FLAG],
-  examples: [['$0 lint drills/*.yaml gate.yaml', 'file:line:column, what is wrong, what to do']],
-  notes: 'Exit code 0 or 64. An alert rule that is right and cannot be evaluated here is a warning.',
+  options: [
+    value('kind', 'the kind of the files (default: recognised by their keys)', FILE_KINDS),
+    SCENARIOS_OPTION,
+    JSON_FLAG,
+  ],
+  examples: [['$0 lint drills/*.yaml gate.yaml', 'print each error with its place and a remedy']],
+  notes: 'The exit code is 0 or 64. A valid alert rule that firedrill cannot evaluate causes a warning.',
   read: (values) => ({
     name: 'lint',
     options: {

@@ -105,8 +105,8 @@ function progressLine({ id, status, medianSeeds, runs }: MutantRow): string {
 function announce({ ids, starts, compareEvents }: MutantsOptions, out: CommandOutput): void {
   const all = plantedBugs().length + (compareEvents === null ? HARNESS_MUTANTS.length : 0);
   const count = ids.length > 0 ? ids.length : all;
-  const bugs = `${count} planted ${count === 1 ? 'bug' : 'bugs'}`;
-  out.stderr(`looking for ${bugs}, each from ${starts} starting seeds; each is told when it is through\n`);
+  const bugs = `${count} ${count === 1 ? 'mutant' : 'mutants'}`;
+  out.stderr(`looking for ${bugs}, each from ${starts} starting seeds; each is reported when its search ends\n`);
 }
 
 export function planOfSeed(strategy: string): (seed: number, system: string) => RunPlan {
@@ -123,7 +123,7 @@ function idsOf({ ids, system, compareEvents }: MutantsOptions): readonly string[
   const own = plantedBugs().filter((bug) => bug.system === system);
   if (own.length === 0) {
     const systems = [...new Set(plantedBugs().map((bug) => bug.system))];
-    throw new UserError(`there is no system ${system} with planted bugs`, `use one of ${systems.join(', ')}`);
+    throw new UserError(`there is no system ${system} with mutants`, `use one of ${systems.join(', ')}`);
   }
   checkIds(ids, own);
   return ids.length > 0 ? ids : own.map(({ id }) => id);

@@ -14,7 +14,7 @@ const TRIES_MAX = 24;
 
 /**
  * The nearest plan whose run passes: without the fault that took effect last, else the one before it, and so on (taking
- * a fault out changes nothing before its effect, R20); then without a step of the operator, without the planted bug, and
+ * a fault out changes nothing before its effect, R20); then without a step of the operator, without the mutant, and
  * the safe variant of the scenario. Null when all of these fail.
  */
 export async function nearestPassing(
@@ -40,7 +40,7 @@ function candidates(plan: RunPlan, fired: readonly string[], source: ScenarioSou
     plan: { ...plan, faults: plan.faults.filter(({ label }) => label !== fault.label) },
     change: `without ${fault.kind} (${fault.label})`,
   }));
-  if (plan.mutant !== null) found.push({ plan: { ...plan, mutant: null }, change: 'without the planted bug' });
+  if (plan.mutant !== null) found.push({ plan: { ...plan, mutant: null }, change: 'without the mutant' });
   const { operator } = plan;
   if (operator !== null) {
     for (const step of operator.steps.filter(({ phase }) => phase === 'resolve').reverse()) {

@@ -58,5 +58,5 @@ function rowsOfKind(chunks: readonly Chunk[], kind: number): number[] {
 /** A plan in a few words. */
 export function titleOf({ scenario, variant, seed, mutant }: RunPlan): string {
   const drawn = scenario === variant ? scenario : `${scenario} ${variant}`;
-  return `${drawn} seed ${seed}${mutant === null ? '' : `, planted bug ${mutant}`}`;
+  return `${drawn} seed ${seed}${mutant === null ? '' : `, mutant ${mutant}`}`;
 }

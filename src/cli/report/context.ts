@@ -35,7 +35,7 @@ export async function reportContext(engine: Engine, pages: ScenarioPages, report
   };
 }
 
-/** The property by which a variant of a scenario is declared to fail; '' where it must pass or is not known. */
+/** The property by which a variant of a scenario is expected to fail; '' where it must pass or is not known. */
 export function declaredProperty(
   { entries, source }: ReportContext,
   run: Pick<ReportRun, 'scenario' | 'variant'>,

@@ -65,7 +65,7 @@ function pageOf(model: ReportModel, { script, style, chartStyle }: PageParts): s
     "form-action 'none'",
   ].join('; ');
   const { runs, passed, failed, inconclusive, unexpected } = model.totals;
-  const sums = `${runs} runs: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive, ${unexpected} not as declared.`;
+  const sums = `${runs} runs: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive, ${unexpected} not as expected.`;
   return [
     '<!doctype html>',
     '<html lang="en">',

@@ -17,21 +17,18 @@ export const REPORT_FORMATS = [
 export const REPORT: Row<{ readonly name: 'report'; readonly options: ReportOptions }> = {
   name: 'report',
   usage: 'report [what]',
-  summary: 'show a run document, a bundle or a campaign as a page, for CI, or for a trace viewer',
+  summary: 'write a report of a run or a campaign, as HTML, for CI or for a trace viewer',
   positionals: [
-    ['what', 'JSON of firedrill run, a bundle (default: the newest), a report kept as JSON, or a campaign database'],
+    ['what', 'a bundle (default: the newest), a campaign database, the output of run --json, or a JSON report'],
   ],
   options: [
     SCENARIOS_OPTION,
-    value('format', 'how it is written (default: html)', REPORT_FORMATS),
-    value(
-      'out',
-      'write it to this file, - for stdout (default: stdout, on a terminal a file in the folder of reports)',
-    ),
+    value('format', 'the format of the report (default: html)', REPORT_FORMATS),
+    value('out', 'the file to write, or - for stdout (default: a file in reports on a terminal, and otherwise stdout)'),
     flag('open', 'show the file that was written'),
-    value('campaign', 'of a database: this campaign'),
-    value('reports', 'folder whose folder runs has the bundles (default: reports)'),
-    value('mutants', 'JSON of firedrill mutants, for the kill table'),
+    value('campaign', 'the campaign to report, if the database has several'),
+    value('reports', 'folder whose subfolder runs holds the bundles (default: reports)'),
+    value('mutants', 'the output of mutants --json, to add a table of the mutants'),
   ],
   examples: [
     ['$0 report reports/campaigns.db --out report.html', 'the newest campaign as one page'],
@@ -39,8 +36,10 @@ export const REPORT: Row<{ readonly name: 'report'; readonly options: ReportOpti
     ['$0 report runs.json --format junit --out junit.xml', 'for a CI system'],
     ['$0 report reports/runs/b.json --format perfetto --out trace.json', 'for ui.perfetto.dev'],
   ],
-  notes:
-    'perfetto and shiviz draw one run and need a bundle. The exit code is 0 for a report that was written, whatever it says.',
+  notes: [
+    'The formats perfetto and shiviz show one run, so they need a bundle. The exit code is 0 if the report was',
+    'written, even if it shows failures.',
+  ].join(' '),
   read: (values) => ({ name: 'report', options: readOptions(values) }),
 };
 

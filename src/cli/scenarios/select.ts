@@ -107,7 +107,7 @@ export function refuseBroken({ broken = [] }: ScenarioSource): void {
   if (broken.length === 0) return;
   throw new UserError(
     `all scenarios are asked for, and ${broken.join(', ')} cannot be read`,
-    'mend or remove it, or name those that are to run',
+    'fix or remove it, or name the scenarios to run',
   );
 }
 

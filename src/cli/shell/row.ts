@@ -25,7 +25,7 @@ export const SHELL: Row<{ readonly name: 'shell'; readonly options: ShellOptions
     JSON_FLAG,
   ],
   examples: [
-    ['$0 shell scn1-a-systemd', 'a prompt, just after the page'],
+    ['$0 shell scn1-a-systemd', 'open a prompt just after the alert'],
     ['$0 shell --on replica-1 -c df', 'one command in a healthy cluster'],
     ['$0 shell scn1-a-systemd step.sh --before restart --json', 'a script in the place of a step'],
   ],

@@ -8,23 +8,24 @@ const RUNS_MAX = 5_000;
 export const SHRINK: Row<{ readonly name: 'shrink'; readonly options: ShrinkCommandOptions }> = {
   name: 'shrink',
   usage: 'shrink [bundle]',
-  summary: 'shrink a failing plan, and explain the smallest run that fails alike',
+  summary: 'shrink a failing plan, and explain the smallest run that fails in the same way',
   positionals: [['bundle', 'the bundle of a failed run (default: the newest)']],
   options: [
-    value('runs', `runs to spend (default: ${RUNS_MAX}); the same number gives the same plan`),
-    value('for', 'wall time to spend, such as 60s or 5m (default: 60s)'),
+    value('runs', `the most runs to try (default: ${RUNS_MAX}); the same number gives the same plan`),
+    value('for', 'the limit of real time, such as 60s or 5m (default: 60s)'),
     value('out', 'file for the bundle of the small plan (default: reports/runs/...-shrunk.json)'),
     value('save-scenario', 'write the small plan as a scenario file, too'),
     value('reports', 'folder of the reports (default: reports)'),
     JSON_FLAG,
   ],
   examples: [
-    ['$0 shrink reports/runs/b.json', 'the steps of the smallest run, and what little would make it pass'],
-    ['$0 shrink reports/runs/b.json --for 5m --save-scenario lost.yaml', 'firedrill run lost.yaml fails alike'],
+    ['$0 shrink reports/runs/b.json', 'show the steps of the smallest run, and a small change that would make it pass'],
+    ['$0 shrink reports/runs/b.json --for 5m --save-scenario lost.yaml', 'also save the smallest run as a scenario'],
   ],
   notes: [
-    'Every candidate is run; it counts when the same property fails at the same place for the same reason. One core. Ctrl-C keeps the best',
-    'plan so far. A bundle of this build that does not reproduce exits 3.',
+    'A smaller plan counts only if the same check fails for the same reason. Shrinking uses one core, and Ctrl-C',
+    'keeps the best plan so far. If this build of firedrill wrote the bundle and it does not reproduce, the exit code',
+    'is 3.',
   ].join(' '),
   read: (values) => ({
     name: 'shrink',

@@ -164,7 +164,9 @@ function report(
 ): void {
   const story = storyOf(shrunk, final);
   if (!shrunk.materialised) {
-    out.stderr('firedrill shrink: the run with its chance decisions listed did not fail alike; rates were kept\n');
+    out.stderr(
+      'firedrill shrink: the run with its random decisions listed did not fail in the same way, so the rates were kept\n',
+    );
   }
   if (options.json) {
     const { original, minimal, runs, ended, neighbours } = story;

@@ -11,20 +11,20 @@ export const TUI: Row<{ readonly name: 'tui'; readonly options: TuiOptions }> = 
   scenarios: { namedBy: 'what', only: true },
   options: [
     SCENARIOS_OPTION,
-    value('variant', 'of a scenario: which of its variants (default: the literal one if there is one)', [
-      'safe',
-      'literal',
-    ]),
-    value('seed', 'of a scenario or of swarm: its seed (default: 1, or the pinned one)'),
-    flag('compare', 'show the nearest run that passes beside it'),
-    value('with', 'show this bundle or plan beside it'),
+    value('variant', 'the variant of the scenario (default: the literal one if there is one)', ['safe', 'literal']),
+    value('seed', 'the seed of the scenario or of swarm (default: 1, or the pinned one)'),
+    flag('compare', 'also show the most similar run that passes'),
+    value('with', 'also show this bundle or plan'),
   ],
   examples: [
-    ['$0 tui reports/runs/scn3-clock-literal-1-0123abcd.json', 'then ! for the moment of the failure'],
-    ['$0 tui scn1-a-systemd --variant safe --seed 7', 'a rehearsal from its beginning'],
-    ['$0 tui reports/runs/b.json --compare', 'the failing run and its nearest passing neighbour'],
+    ['$0 tui reports/runs/scn3-clock-literal-1-0123abcd.json', 'open a failure'],
+    ['$0 tui scn1-a-systemd --variant safe --seed 7', 'step through a scenario from its beginning'],
+    ['$0 tui reports/runs/b.json --compare', 'compare the failing run with the most similar one that passes'],
   ],
-  notes: 'Keys are listed with ?; docs/terminal-view.md explains the screen. It needs a terminal of 60x17 at least.',
+  notes: [
+    'The terminal must have at least 60 columns and 17 rows. Press ? for the keys. docs/terminal-view.md explains the',
+    'screen.',
+  ].join(' '),
   read: (values) => ({
     name: 'tui',
     options: {

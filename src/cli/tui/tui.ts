@@ -54,7 +54,7 @@ export async function tui(
   const { stdin, stdout, variables } = terminal;
   if (stdin.isTTY !== true || !canDraw(stdout, variables.TERM)) {
     throw new UserError(
-      'tui needs a terminal: standard input and output must both be one that can be drawn on',
+      'tui needs a terminal: both standard input and standard output must be one',
       'run it there; firedrill replay and firedrill explain print plain text anywhere',
     );
   }

@@ -11,18 +11,18 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
   summary: 'find the moment at which a failure became inevitable',
   positionals: [['bundle', 'the bundle of a failed run (default: the newest)']],
   options: [
-    value('for', 'wall time to spend, such as 30s or 5m (default: 60s)'),
-    value('runs', `runs to spend (default: ${RUNS_MAX}); the same number gives the same result`),
+    value('for', 'the limit of real time, such as 30s or 5m (default: 60s)'),
+    value('runs', `the most runs to try (default: ${RUNS_MAX}); the same number gives the same result`),
     JSON_FLAG,
   ],
   examples: [
-    ['$0 why reports/runs/b.json', 'the steps of the failure, with the moments at which its odds jump'],
-    ['$0 why reports/runs/b.json --for 5m', 'more time, for a long run'],
+    ['$0 why reports/runs/b.json', 'show the steps of the failure, and the moments at which it became more likely'],
+    ['$0 why reports/runs/b.json --for 5m', 'allow more time for a long run'],
   ],
   notes: [
-    'The run is kept up to a moment and continued with other random choices and other later faults, to count how often the',
-    'same failure follows. The result is saved beside the bundle, with the ending .why, and replay, tui and report show it.',
-    'Exits 2 when the result is unclear.',
+    'firedrill keeps the run up to a moment, continues it with other random choices and faults, and counts how often',
+    'the same failure follows. The result is saved beside the bundle with the ending .why, and replay, tui and report',
+    'show it. The exit code is 2 if the result is unclear.',
   ].join(' '),
   read(values) {
     const given = text(values, 'for') ?? '60s';

@@ -6,17 +6,17 @@ import type { WorkerCommandOptions } from './worker.ts';
 export const WORKER: Row<{ readonly name: 'worker'; readonly options: WorkerCommandOptions }> = {
   name: 'worker',
   usage: 'worker',
-  summary: 'run ranges of campaigns that are started with --engine bullmq',
+  summary: 'work for campaigns that were started with --engine bullmq',
   positionals: [],
   options: [
     value('redis', 'where the queue is, such as redis://host:6379 (must be given)'),
     value('queue', 'name of the queue (default: firedrill)'),
-    value('jobs', 'worker processes (default: one a core)'),
+    value('jobs', 'worker processes (default: one for each core)'),
   ],
-  examples: [['$0 worker --redis redis://queue.example:6379', 'on as many machines as there are']],
+  examples: [['$0 worker --redis redis://queue.example:6379', 'run this on each worker machine']],
   notes: [
-    'Works until Ctrl-C, which gives its ranges back. A worker of another version, or of another build of the same',
-    'version, runs nothing and exits 64: its results could differ.',
+    'The worker runs until Ctrl-C, and then returns its unfinished work to the queue. If its build of firedrill',
+    'differs from that of the campaign, it runs nothing and exits with 64, because its results could differ.',
   ].join(' '),
   read: (values) => ({ name: 'worker', options: readWorkerOptions(values) }),
 };

@@ -19,7 +19,7 @@ const REHEARSED: readonly string[] = [
 
 export const MARKS: readonly KnownMark[] = [
   ...DRAWN.map((mark) => ({ mark, onlyElsewhere: '' })),
-  ...REHEARSED.map((mark) => ({ mark, onlyElsewhere: 'only rehearsals have the fault that leads to it' })),
+  ...REHEARSED.map((mark) => ({ mark, onlyElsewhere: 'only scenarios have the fault that leads to it' })),
 ];
 
 /** The engine's, and those that only a planted bug or a wrong step sets. */

@@ -14,7 +14,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-REDIS-CLASS': 'a session or reservation was lost before its time',
   'INV-QUOTA': 'the same capacity was reserved twice at one time',
   'INV-AVAIL': 'a recovery action took away the last ready coordinator',
-  'INV-EVIDENCE': 'a log that tells the cause, or has to be kept, was destroyed without a copy',
+  'INV-EVIDENCE': 'a log that shows the cause, or has to be kept, was destroyed without a copy',
   'INV-SECURITY': 'the incident was closed with a port open, or without the default-deny policy',
   'INV-VERIFY': 'a verification passed while the fault was still there, or failed when it was gone',
 };

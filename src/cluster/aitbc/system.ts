@@ -17,7 +17,7 @@ import { PlatformSubject } from './subject.ts';
 export const AITBC: System = {
   id: 'aitbc',
   subject: (profiles) =>
-    `firedrill's model of the AITBC platform, ${profiles}, anchored at a4d4be4a1; not the shipped software`,
+    `firedrill's model of the AITBC platform, ${profiles}, at commit a4d4be4a1; not the shipped software`,
   promise: 'no accepted job, acknowledged row, final block or session is lost, and verifications tell the truth',
   hosts: hostsOf,
   settings: SETTINGS,

@@ -27,11 +27,11 @@ const WORDINGS: readonly Wording[] = [
 
 // biome-ignore format: a table
 const VIOLATIONS: Narrator['violations'] = {
-  'INV-DURABLE-ACK view-starts-without': '{@replica} started view {view} without op {op}, which a client had been told is done (its log ends at op {head})',
+  'INV-DURABLE-ACK view-starts-without': '{@replica} started view {view} without op {op}, which had been acknowledged to a client (its log ends at op {head})',
   'INV-DURABLE-ACK ack-without-quorum': '{@replica} told a client that op {op} is done while {held} replicas had it on disk, where {quorum} are needed',
   'INV-DURABLE-ACK promised-without-copy': '{@replica} acknowledged op {op} to its primary without having it on disk',
-  'INV-DURABLE-ACK acknowledged-op-replaced': '{@replica} replaced op {op}, which a client had been told is done',
-  'INV-DURABLE-ACK acknowledged-op-lost': 'op {op}, which a client had been told is done, is left on {held} disks, where {quorum} are needed',
+  'INV-DURABLE-ACK acknowledged-op-replaced': '{@replica} replaced op {op}, which had been acknowledged to a client',
+  'INV-DURABLE-ACK acknowledged-op-lost': 'op {op}, which had been acknowledged to a client, is left on {held} disks, where {quorum} are needed',
   'INV-SUPERBLOCK denies-acknowledged': '{@replica} voted as if it had never seen op {op}, although it had acknowledged everything up to op {acknowledged}',
   'INV-AGREEMENT applied-other-entry': '{@replica} applied another entry at op {op} than the one that was committed',
   'INV-STATE-EQUAL state-differs': '{@replica} has another state after op {op} than the other replicas had',

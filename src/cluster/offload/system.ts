@@ -65,7 +65,7 @@ export const OFFLOAD: System = {
     'INV-BACKUP': 'an operator deleted or lowered watermarks that no file restores',
     'INV-ONE-JOB': 'two jobs work from the watermark of one table',
     'INV-ONE-SCHED': 'two schedulers, or two flow runs, are at work',
-    'INV-NO-ORPHAN': 'after the runbook a job lives on for which nobody waits',
+    'INV-NO-ORPHAN': "after the runbook's steps, a job is still running that nobody waits for",
     'INV-OBS': 'after the runbook the scheduler runs and cannot be scraped',
   },
   narrator: NARRATOR,

@@ -231,7 +231,7 @@ export const MUTANTS: readonly Mutant[] = [
     'expiry-logged',
     'INV-LIN',
     'AMB-60',
-    'a server tells that a key has expired without logging it',
+    'a server reports that a key has expired without logging it',
   ),
   mutant(
     'raftkv-delete-before-commit',

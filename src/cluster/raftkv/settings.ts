@@ -74,7 +74,12 @@ export function planLimits(plan: RunPlan): PlanMistake[] {
   need(KEY_PATTERNS.includes(keyPattern), 'settings', `no keyPattern ${keyPattern}`, `use ${KEY_PATTERNS.join(', ')}`);
   for (const name of String(mended).match(/\S+/g) ?? []) {
     const isKnown = DEFECTS.some(([, ambiguity]) => ambiguity === name);
-    need(isKnown, 'settings', `${name} is no defect that could be mended`, 'take one of the table in docs/raftkv.md');
+    need(
+      isKnown,
+      'settings',
+      `${name} is not one of the defects that can be switched off`,
+      'take one of the table in docs/raftkv.md',
+    );
   }
   const problem = configProblem(configOf(plan, settings, 0));
   need(problem === '', 'settings', `no server would start: ${problem}`, 'correct the setting');

@@ -105,7 +105,7 @@ export const CLOCK_FREEZE = defineKind({
 /** The time server is wrong by `ms`, and the hosts' daemons believe it at once, as after a restart. */
 export const CLOCK_NTP_WRONG = defineKind({
   kind: 'clock.ntp-wrong',
-  words: 'the time server tells a wrong time',
+  words: 'the time server gives a wrong time',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -136,7 +136,7 @@ export const CLOCK_NTP_DOWN = defineKind({
   lasts: 'lasting',
   targets: 'hosts',
   params: [choice('cause', ['daemon', 'server'], 'daemon')],
-  drawn: { never: 'stops a time daemon; drawn hosts have none, and clock.drift is drawn' },
+  drawn: { never: 'stops a time daemon; generated plans have none, and use clock.drift' },
   strike(strike) {
     const { label } = strike.fault;
     const server = strike.choice('cause') === 'server';

@@ -62,7 +62,7 @@ export const DISK_ZEROED = defineKind({
 /** The next device read of a sector that was rewritten returns what stood there before. */
 export const DISK_STALE_READ = defineKind({
   kind: 'disk.stale-read',
-  words: 'a read answers with older bytes',
+  words: 'a read returns older bytes',
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',

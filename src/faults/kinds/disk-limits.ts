@@ -28,7 +28,7 @@ export const DISK_SLOW = defineKind({
 
 export const DISK_IOPS_CAP = defineKind({
   kind: 'disk.iops-cap',
-  words: 'the disk serves only so many requests a second',
+  words: 'the disk serves a limited number of requests a second',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',
@@ -103,7 +103,7 @@ export const DISK_FULL = defineKind({
 /** The block layer lets the device serve fewer requests at one time than it could. */
 export const DISK_QUEUE_DEPTH = defineKind({
   kind: 'disk.queue-depth',
-  words: 'the disk takes only so many requests at a time',
+  words: 'the disk takes a limited number of requests at a time',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

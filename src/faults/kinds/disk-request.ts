@@ -15,7 +15,7 @@ export const IO_ERROR = (): string => 'blk_update_request: I/O error, dev nvme0n
 
 export const DISK_FSYNC_ERROR = defineKind({
   kind: 'disk.fsync-error',
-  words: 'a sync fails and says so',
+  words: 'an fsync returns an error',
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -30,7 +30,7 @@ export const DISK_FSYNC_ERROR = defineKind({
 
 export const DISK_WRITE_ERROR = defineKind({
   kind: 'disk.write-error',
-  words: 'a write fails and says so',
+  words: 'a write returns an error',
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -43,7 +43,7 @@ export const DISK_WRITE_ERROR = defineKind({
 
 export const DISK_SHORT_WRITE = defineKind({
   kind: 'disk.short-write',
-  words: 'a write stores its first bytes only and says so',
+  words: 'a write stores only its first bytes, and reports that',
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -56,7 +56,7 @@ export const DISK_SHORT_WRITE = defineKind({
 
 export const DISK_READ_ERROR = defineKind({
   kind: 'disk.read-error',
-  words: 'a read fails and says so',
+  words: 'a read returns an error',
   faultClass: 'A',
   lasts: 'armed',
   targets: 'replicas',
@@ -69,7 +69,7 @@ export const DISK_READ_ERROR = defineKind({
 
 export const DISK_LYING_FSYNC = defineKind({
   kind: 'disk.lying-fsync',
-  words: 'a sync reports success and did nothing',
+  words: 'an fsync reports success without syncing',
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',
@@ -127,7 +127,7 @@ export const DISK_MISDIRECTED_WRITE = defineKind({
 
 export const DISK_MISDIRECTED_READ = defineKind({
   kind: 'disk.misdirected-read',
-  words: 'a read answers with what stands elsewhere',
+  words: 'a read returns the bytes of another address',
   faultClass: 'C',
   lasts: 'armed',
   targets: 'replicas',

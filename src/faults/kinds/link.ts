@@ -25,7 +25,7 @@ const LINK_PARAMS = [
 /** Cuts the hosts off everybody, opens again, and so on. Begins with a cut. */
 export const NET_FLAP = defineKind({
   kind: 'net.flap',
-  words: 'links come and go',
+  words: 'links go down and up again and again',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

@@ -10,7 +10,7 @@ const DOWN = number('downUs', 0, HOUR_US, 200_000);
 function step(act: (maintenance: Maintenance, host: number, strike: Strike) => string): (strike: Strike) => Outcome {
   return (strike) => {
     const { maintenance } = strike.surface;
-    if (maintenance === undefined) return refused('this run has no maintenance: in a rehearsal write it as a step');
+    if (maintenance === undefined) return refused('this run has no maintenance: in a scenario, write it as a step');
     if (strike.hosts.length > 1) return refused('an operator takes one host at a time');
     const problem = act(maintenance, strike.hosts[0] as number, strike);
     return problem === '' ? fired() : later(problem);
@@ -71,7 +71,7 @@ export const OPERATOR_BACKUP = defineKind({
 export const OPERATOR_RESTORE = defineKind({
   ...STEP,
   kind: 'operator.restore',
-  words: 'the disk is gone, and an operator puts the newest backup on another',
+  words: 'the disk is gone, and an operator restores the newest backup to a new disk',
   faultClass: 'B',
   charged: 'loss',
   params: [DOWN],
@@ -97,7 +97,7 @@ export const OPERATOR_FENCE = defineKind({
 export const OPERATOR_FORCE_LEADER = defineKind({
   ...STEP,
   kind: 'operator.force-leader',
-  words: 'an operator makes one host the only voter, and gives up what it lacks',
+  words: 'an operator makes one host the only voter, and accepts the loss of the data that it lacks',
   params: [choice('from', ['voters', 'standbys'], 'voters')],
   strike: step((maintenance, target, strike) => {
     const host = strike.choice('from') === 'voters' ? target : maintenance.unused(true)[0];
@@ -110,7 +110,7 @@ export const OPERATOR_FORCE_LEADER = defineKind({
 export const OPERATOR_RESTORE_CLUSTER = defineKind({
   ...STEP,
   kind: 'operator.restore-cluster',
-  words: 'an operator makes every voter anew from the newest backup, and gives up what came after it',
+  words: 'an operator restores every voter from the newest backup, and accepts the loss of later data',
   params: [],
   strike: step(({ lastResort }) => lastResort?.restoreCluster() ?? NO_LAST_RESORT),
 });

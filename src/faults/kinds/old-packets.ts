@@ -30,7 +30,7 @@ export const NET_ECHO = defineKind({
 /** What one link to a host has carried, the newest `packets` of it, comes again in its order. */
 export const NET_REPLAY = defineKind({
   kind: 'net.replay',
-  words: 'all that a link has carried arrives once more, in its order',
+  words: 'all packets that a link has carried arrive again, in the same order',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'hosts',

@@ -9,7 +9,7 @@ import { DIRECTION, DIRECTIONS, type Direction } from './link.ts';
 
 export const NET_PARTITION = defineKind({
   kind: 'net.partition',
-  words: 'hosts do not reach each other',
+  words: 'hosts cannot reach each other',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

@@ -7,7 +7,7 @@ const DRAWN = { mode: ['mix', 'unreadable'], bootUs: between(50 * MS, 400 * MS) 
 
 export const HOST_POWER_LOSS = defineKind({
   kind: 'host.power-loss',
-  words: 'the host loses its power, and what was not synced with it',
+  words: 'the host loses power, and with it all unsynced data',
   faultClass: 'A',
   lasts: 'instant',
   targets: 'replicas',
@@ -23,7 +23,7 @@ export const HOST_POWER_LOSS = defineKind({
 
 export const HOST_DOWN = defineKind({
   kind: 'host.down',
-  words: 'the host is gone for a while',
+  words: 'the host is down for a while',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

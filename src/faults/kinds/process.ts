@@ -57,7 +57,7 @@ function startAgain(strike: Strike, hosts: readonly number[]): void {
 
 export const PROCESS_PAUSE = defineKind({
   kind: 'process.pause',
-  words: 'the host stands still and goes on later as if nothing had been',
+  words: 'the host is paused, and later continues',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',

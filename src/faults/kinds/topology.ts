@@ -12,7 +12,7 @@ const TICK_US: Us = 10 * MS;
 /** A part of the way between hosts is in trouble: a cable loses frames, or a switch holds them back. */
 export const NET_WAY = defineKind({
   kind: 'net.way',
-  words: 'a cable or a switch on the way of a host loses or delays packets',
+  words: 'a cable or a switch on the path to a host loses or delays packets',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'hosts',
@@ -41,7 +41,7 @@ export const NET_WAY = defineKind({
 /** The provider has started the hosts again in regions of their own, far from each other. */
 export const NET_PLACEMENT = defineKind({
   kind: 'net.placement',
-  words: 'the hosts stand far from each other',
+  words: 'the hosts are far from each other',
   faultClass: 'A',
   lasts: 'lasting',
   targets: 'replicas',

@@ -46,7 +46,7 @@ export function readHistory(
     if (history !== undefined && history.operations.length > 0) return history;
     report(
       fault(
-        'no operation to judge',
+        'no operation to check',
         'give a history with at least one operation that completed or may have taken effect',
       ),
     );

@@ -12,9 +12,9 @@ import { Repetition } from './repeat.ts';
 type Name = 'requestsAnswered' | 'requestsRecover' | 'transactionsEnd' | 'connectionsBounded';
 
 const ASSUMES: Readonly<Record<Name, string>> = {
-  requestsAnswered: 'no request rightly takes so long, as a long poll may',
+  requestsAnswered: 'no correct request takes so long; a long poll would',
   requestsRecover: 'a status from 500 on means failure, and recovery needs no operator',
-  transactionsEnd: 'nothing rightly keeps a transaction or lock open for so long while no client is at work',
+  transactionsEnd: 'correct code keeps no transaction or lock open for so long while no client is at work',
   connectionsBounded: 'requests that come one after the other do not need more and more connections',
 };
 

@@ -3,24 +3,24 @@
  * on unless set to false. Each makes an assumption, which its failure repeats.
  */
 export interface Checks {
-  /** A service answers each HTTP request for which a client waits. Assumes that no request rightly takes `waitMs`. */
+  /** A service answers each HTTP request for which a client waits. Assumes that no correct request takes `waitMs`. */
   readonly requestsAnswered?: boolean;
   /** A request that succeeds without faults succeeds again. Assumes that a status from 500 on means failure. */
   readonly requestsRecover?: boolean;
-  /** No transaction or lock stays open at a `postgres()` or `redis()` host. Assumes that none rightly idles for `waitMs`. */
+  /** No transaction or lock stays open at a `postgres()` or `redis()` host. Assumes that none should idle for `waitMs`. */
   readonly transactionsEnd?: boolean;
-  /** A service's connections stop growing. Assumes that requests which come one after the other need no more and more. */
+  /** A service's connections stop growing. Assumes that sequential requests need only a bounded number. */
   readonly connectionsBounded?: boolean;
   /** How long the system gets to recover, in virtual time: 90,000, or eight times `faultMsMax` if that is more. */
   readonly waitMs?: number;
   /**
    * Whether the checks may send a client's POST, PUT, PATCH and DELETE again, as they do with GET. That changes what
-   * `atEnd` and auditors see, so it is on only for a system without them, unless given.
+   * `atEnd` and auditors see, so by default it is on only for a system that has neither.
    */
   readonly repeatWrites?: boolean;
 }
 
-/** An HTTP request of a client to a service. Times are true time, as `nowUs`. */
+/** An HTTP request of a client to a service. Times are on the simulator's own clock, like `nowUs`. */
 export interface ClientRequest {
   readonly client: string;
   readonly service: string;

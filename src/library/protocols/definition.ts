@@ -2,26 +2,26 @@ import type { Host, Message, Process } from '../../sim/api.ts';
 import { mixString } from '../../sim/mix.ts';
 import type { Definition, World } from '../definition.ts';
 
-/** What a state machine gets beside its host. */
+/** The second argument of a function that starts a state machine. */
 export interface Context {
   /** The numbers of the services' hosts, in the order of the definition. */
   readonly services: readonly number[];
-  /** A line for `logs` and the story. */
+  /** Prints a line, which appears in `logs` and in the trace. */
   print(line: string): void;
-  /** Enters an operation into the history; call the result with its output. */
+  /** Records the start of an operation in the history. Call the returned function with the operation's output. */
   operation(input: unknown): (output: unknown) => void;
-  /** A client has done its work. */
+  /** A client calls this when it has finished its work. */
   done(): void;
 }
 
-/** Makes the state machine of one life of a host. It must take time, chance and storage from `host` alone. */
+/** Creates the state machine for one process lifetime. It must take time, randomness and storage only from `host`. */
 export type Start<Machine = Partial<Process>> = (host: Host, context: Context) => Machine;
 
-/** A claim about the state machines of the services that are up, by host. It must not change them. */
+/** A condition on the state machines of the services that are up. It must not change them. */
 export interface Property<Service> {
   /**
    * `always`: after every event of a service. `eventually`: at some time within `timeoutMs` after faults and clients have
-   * ended. `sometimes`: after some event of some run, or `explore` has proved too little.
+   * ended. `sometimes`: after some event of at least one run, or else `explore` fails.
    */
   readonly when: 'always' | 'eventually' | 'sometimes';
   holds(services: ReadonlyMap<string, Service>, world: World): boolean;
@@ -30,7 +30,7 @@ export interface Property<Service> {
 /** Hosts that each run a state machine. */
 export interface ProtocolDefinition<Service extends Partial<Process>> extends Definition<Start> {
   readonly services: Readonly<Record<string, Start<Service>>>;
-  /** By the names under which they fail. */
+  /** The properties to check. A failure is reported under the property's key. */
   readonly properties?: Readonly<Record<string, Property<Service>>>;
 }
 

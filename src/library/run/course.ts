@@ -90,7 +90,7 @@ export abstract class Course implements Subject, Judging {
     if (this.work() && this.converges() && this.restart()) this.judging = evidence.atEnd(this.definition, this.view);
     if (evidence.mistake !== null) throw evidence.mistake;
     return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
-      ? 'no fault struck before the clients had ended'
+      ? 'no fault took effect before the clients had ended'
       : '';
   }
 

@@ -150,7 +150,9 @@ class Tally {
     if (missed.length > 0 && !this.budget.isReplay)
       throw new NothingProved(`none of ${runs} runs reached ${missed.join(', ')}`);
     if (passed === 0)
-      throw new NothingProved(`no fault struck in any of ${runs} runs: give the clients more to do, or set durationMs`);
+      throw new NothingProved(
+        `no fault took effect in any of ${runs} runs: give the clients more to do, or set durationMs`,
+      );
     const hash = this.hash.digest('hex').slice(0, 16);
     for (const line of this.uses.warning()) process.stderr.write(`firedrill: ${this.name}: ${line}\n`);
     return {

@@ -3,18 +3,18 @@ import type { Entry, Program } from '../programs/definition.ts';
 /** SQL as text, or the URL of a `.sql` file or of a folder of migrations. */
 export type SqlSource = string | URL;
 
-/** What `postgres()` takes. */
+/** The options of `postgres()`. */
 export interface PostgresOptions {
-  /** What every run starts from. It runs once, and a list runs in order. */
+  /** SQL that creates the state from which every run starts. It runs once, and a list runs in order. */
   readonly setup?: SqlSource | readonly SqlSource[] | { readonly migrate: Entry | Program };
   /** The project's own migration program. It runs once after `setup`, as a client in a simulation without faults. */
   readonly migrate?: Entry | Program;
   /** Lines of `postgresql.conf`, such as `{ max_connections: 20 }`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
-  /** 5432 unless given. */
+  /** The default is 5432. */
   readonly port?: number;
   /** The `postgres` program or its folder. Unless given, it is looked for in `FIREDRILL_POSTGRES`, `PATH` and the usual folders. */
   readonly bin?: string;
-  /** `server` unless given. `pglite` needs no server and no compiler, and tests no races between transactions. */
+  /** The default is `server`. `pglite` needs no server and no compiler, and tests no races between transactions. */
   readonly engine?: 'server' | 'pglite';
 }

@@ -68,7 +68,7 @@ function runAnnotations({ runs, totals }: ReportModel): Annotation[] {
 }
 
 function oddAnnotation({ scenario, variant, seed, verdict, reason, explanation, replay }: ReportRun): Annotation {
-  const message = verdict === 'passed' ? 'passed, although it is declared to fail' : explanation;
+  const message = verdict === 'passed' ? 'passed, although it is expected to fail' : explanation;
   return {
     level: 'error',
     title: `${scenario} ${variant} seed ${seed}: ${reason === '' ? verdict : reason}`,

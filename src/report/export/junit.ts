@@ -76,8 +76,8 @@ function failureOf(
   const passedInstead = first.verdict === 'passed';
   const [explained, seed] = explanationOf(model, unexpected) ?? [];
   const words = seed === first.seed ? explained?.headline : undefined;
-  const what = passedInstead ? `passed, although it is declared to fail ${declared}` : (words ?? first.explanation);
-  const message = `${unexpected.length} of ${runs} runs ended otherwise than declared; seed ${first.seed}: ${what}`;
+  const what = passedInstead ? `passed, although it is expected to fail ${declared}` : (words ?? first.explanation);
+  const message = `${unexpected.length} of ${runs} runs did not end as expected; seed ${first.seed}: ${what}`;
   const type = passedInstead ? 'unexpected-pass' : first.property;
   const steps = explained === undefined ? [] : [`seed ${seed}:`, ...explanationLines(explained), ''];
   return [element('failure', { message, type }, [[...steps, ...linesOf(unexpected)].join('\n')])];
@@ -101,7 +101,7 @@ function errorOf(lost: readonly ReportRun[]): XmlElement[] {
 
 function countsText(group: ReportGroup): string {
   const { runs, seedFrom, seedTo, passed, failed, inconclusive, unexpected, declared } = group;
-  const as = declared === '' ? '' : `; declared to fail ${declared}`;
+  const as = declared === '' ? '' : `; expected to fail ${declared}`;
   return `${runs} runs, seeds ${seedFrom}..${seedTo}: ${passed} passed, ${failed} failed, ${inconclusive} inconclusive, ${unexpected} unexpected${as}`;
 }
 

@@ -47,16 +47,16 @@ function fitting(parts: readonly string[]): string {
 
 function headPart({ subject, title, made, totals, gate }: ReportModel): string {
   const { runs, passed, failed, inconclusive, unexpected, byReason } = totals;
-  const asDeclared = unexpected === 0 ? 'As declared' : `${unexpected} runs ended otherwise than declared`;
+  const asDeclared = unexpected === 0 ? 'As expected' : `${unexpected} runs did not end as expected`;
   const reasons = byReason.map(([reason, count]) => `${count} ${reason}`).join(', ');
   return [
-    // A gate's title names its verdict, which may allow runs that ended otherwise than declared.
+    // A gate's title names its verdict, which may allow runs that ended not as expected.
     gate === null ? `# ${asDeclared}: ${safe(title)}` : `# ${safe(title)}`,
     '',
     safe(subject),
     '',
     `${runs} runs: **${passed} passed, ${failed} failed, ${inconclusive} inconclusive**${reasons === '' ? '' : ` (${safe(reasons)})`}` +
-      `${gate === null || unexpected === 0 ? '' : `, ${unexpected} otherwise than declared`}; ` +
+      `${gate === null || unexpected === 0 ? '' : `, ${unexpected} not as expected`}; ` +
       `commit ${code(made.commit)}${made.dirty ? ' with changed files' : ''}, firedrill ${safe(made.firedrill)}, Node ${safe(made.node)}`,
   ].join('\n');
 }
@@ -113,7 +113,7 @@ function groupsPart({ groups }: ReportModel): string {
       `${safe(group.scenario)} ${safe(group.variant)}${group.profile === 'intended' ? '' : ` ${safe(group.profile)}`}`,
       `${group.seedFrom}..${group.seedTo}`,
       String(group.passed),
-      `${group.failed}${group.declared === '' ? '' : ` (declared: ${safe(group.declared)})`}`,
+      `${group.failed}${group.declared === '' ? '' : ` (expected: ${safe(group.declared)})`}`,
       String(group.inconclusive),
       group.unexpected === 0 ? '0' : `**${group.unexpected}**`,
       group.replay === '' ? '' : code(group.replay),
@@ -173,7 +173,7 @@ function mutantsPart({ mutants }: ReportModel): string {
       String(runs),
     ]),
   );
-  return table('## Planted bugs', ['mutant', 'must fail', 'status', 'median seeds', 'runs'], rows);
+  return table('## Mutants', ['mutant', 'must fail', 'status', 'median seeds', 'runs'], rows);
 }
 
 function marksPart({ marks }: ReportModel): string {

@@ -104,7 +104,11 @@ function judgeFaults(base: Path, faults: readonly ScenarioFault[], known: Known,
       say([...path, 'fault'], `fault ${fault.fault} is not known`, suggestion(fault.fault, known.faults));
     }
     if ((fault.at === undefined) === (fault.on === undefined)) {
-      say(path, 'needs exactly one of at and on', 'write at: 5s, or on: {mark: ...} to strike by state');
+      say(
+        path,
+        'needs exactly one of at and on',
+        'write at: 5s, or on: {mark: ...} to inject it when that state is reached',
+      );
     }
   }
 }

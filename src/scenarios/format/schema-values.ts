@@ -27,7 +27,7 @@ export const duration = measured('duration', PATTERNS.duration, WRITTEN.duration
 export const drawnDuration = measured(
   'duration',
   PATTERNS.drawnDuration,
-  `${WRITTEN.duration}; drawn per seed as {5..10 s}`,
+  `${WRITTEN.duration}; a range from which the seed chooses is written {5..10 s}`,
 );
 export const size = measured('size', PATTERNS.size, WRITTEN.size).transform(fixed);
 /** Parts of 65536. */

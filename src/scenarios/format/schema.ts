@@ -176,7 +176,7 @@ const outcome = z.union(
 const replaceable = {
   in: z.record(name, outcome).optional().describe('how it ends in other profiles; it is only observed in the rest'),
   title: text.optional(),
-  guards_off: z.array(name).optional().describe('guards of the simulated product that are switched off (R18)'),
+  guards_off: z.array(name).optional().describe('guards of the simulated product that are switched off'),
   settings: params.optional().describe("those that differ from the scenario's"),
   inject: z.array(fault).optional(),
   prepare: z.array(step).optional(),
@@ -211,7 +211,7 @@ export const scenarioSchema = z.strictObject({
   title: text,
   severity: z.string().regex(/^P[0-4]$/, 'is not P0 to P4'),
   covers: z.array(id).min(1, 'is empty').describe('ids of the incidents that this file tests'),
-  why: text.describe('what the rehearsal teaches'),
+  why: text.describe('what the scenario shows'),
   profile: name.optional().describe('one of its system, such as as_built (default: intended)'),
   cluster,
   deployment: deployment.optional().describe('how servers are installed and started; who joins'),
@@ -237,9 +237,12 @@ export const scenarioSchema = z.strictObject({
   }),
   must_reach: z.array(name).min(1, 'is empty'),
   properties: z.array(property).optional(),
-  heals_alone: text.optional().describe('why the incident ends without its repair steps (R17)'),
-  loses_data: z.literal(true).optional().describe('every disk may be lost: what is rehearsed is a declared loss (R16)'),
-  fault_phase: duration.optional().describe('how long faults may strike'),
+  heals_alone: text.optional().describe('why the incident ends without its repair steps'),
+  loses_data: z
+    .literal(true)
+    .optional()
+    .describe('every disk may be lost, because the scenario is about an approved loss of data'),
+  fault_phase: duration.optional().describe('how long faults may be injected'),
   variants: z.strictObject({
     safe: z.strictObject({ ...replaceable, follows: follows.optional() }).optional(),
     literal: z.strictObject({ ...replaceable, instruction: instruction.optional(), fails }).optional(),

@@ -110,7 +110,7 @@ function awaitRecovery({ engine, operations }: Stage, zeroUs: Us): Us {
 function awaitAlerts({ engine, monitor, paging }: Stage, zeroUs: Us): void {
   const { plan, world, nemesis } = engine;
   for (const failure of monitor.engine.failures()) {
-    throw new UserError(`rule ${failure.id} cannot be evaluated: ${failure.message}`, 'mend its expression');
+    throw new UserError(`rule ${failure.id} cannot be evaluated: ${failure.message}`, 'fix its expression');
   }
   for (const { id, withinUs } of plan.alerts?.mustFire ?? []) {
     const limitUs = nemesis.firstFiredUs + withinUs;

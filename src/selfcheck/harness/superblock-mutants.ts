@@ -8,7 +8,7 @@ function copies(id: string, what: string, planted: Partial<CopyRules>): HarnessM
 }
 
 /**
- * Planted bugs of the superblock's copies. In whole runs they take two power failures within the milliseconds of one
+ * Mutants of the superblock's copies. In whole runs they take two power failures within the milliseconds of one
  * update (none killed in 150 storms that aim at them); a check of their own plays those histories by the hundred.
  */
 export const SUPERBLOCK_MUTANTS: readonly HarnessMutant[] = [

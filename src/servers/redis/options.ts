@@ -1,4 +1,4 @@
-/** What `redis()` takes. */
+/** The options of `redis()`. */
 export interface RedisOptions {
   /**
    * What survives a crash: nothing (`none`), the last snapshot (`rdb`), all but the last second before a power loss
@@ -7,7 +7,7 @@ export interface RedisOptions {
   readonly persist?: 'none' | 'rdb' | 'everysec' | 'always';
   /** The name of the `redis()` service of which this one is a replica. */
   readonly replicaOf?: string;
-  /** 6379 unless given. The port takes both `redis://` and `rediss://` connections. */
+  /** The default is 6379. The port takes both `redis://` and `rediss://` connections. */
   readonly port?: number;
   /** Further lines of redis.conf, such as `{ 'maxmemory-policy': 'allkeys-lru' }`. */
   readonly config?: Readonly<Record<string, string | number>>;

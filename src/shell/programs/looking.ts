@@ -74,7 +74,7 @@ export const file = tool(
     for (const path of paths) {
       const [words, mime] = kindOf(path, shell.tree.find(shell.path(path), options.has('L')));
       if (mime.startsWith('text/plain'))
-        shell.notice('firedrill: file tells no languages or long lines in a text here');
+        shell.notice('firedrill: file does not detect languages or long lines in a text here');
       if (words.startsWith('gzip') && !options.has('i', 'type'))
         shell.notice('firedrill: file leaves out the name, time and size within gzip data here');
       const kind = options.has('i') ? mime : options.has('type') ? mime.split(';')[0] : words;

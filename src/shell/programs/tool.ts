@@ -81,7 +81,7 @@ export function tool(spec: ToolSpec, body: ToolBody): Command {
   const command: Command = function* (shell, args): Steps<number> {
     const help = args.indexOf('--help');
     if (help === 0 || (help > 0 && spec.stops !== true && !/^-[-e]$/.test(args[help - 1] ?? ''))) {
-      shell.notice(`firedrill: ${spec.name} --help lists what is offered here, not the real tool's text`);
+      shell.notice(`firedrill: ${spec.name} --help lists what is supported here, not the real tool's text`);
       yield* shell.print(`Usage: ${spec.name} ${spec.usage}\n${offered(spec)}`);
       return 0;
     }

@@ -25,7 +25,7 @@ export function titleLines(run: Recording, row: number, base: string, width: num
 function titleParts({ facts }: Recording, title: string): Line {
   const differs =
     facts.reproduced === 'no'
-      ? [{ text: ' NOT REPRODUCED: the bundle tells of another run ', tone: 'bad' as const }]
+      ? [{ text: ' NOT REPRODUCED: the bundle recorded another run ', tone: 'bad' as const }]
       : [];
   return [{ text: cellText(title), tone: 'title' }, ...differs];
 }

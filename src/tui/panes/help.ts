@@ -11,7 +11,7 @@ export const KEYS: readonly (readonly [title: string, keys: readonly (readonly [
       ['PgDn PgUp', '100 events on and back'],
       ['m M', 'message that arrived or was dropped'],
       ['c C', 'commit: the highest commit number rose'],
-      ['f F', 'fault that struck or ended'],
+      ['f F', 'fault that began or ended'],
       ['o O', "operator's step"],
       ['a A', 'alert that changed'],
       ['p P', 'property that failed'],

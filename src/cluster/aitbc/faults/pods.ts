@@ -126,7 +126,7 @@ export const POD_FAULTS: readonly FaultKind[] = [
   }),
   ownKind<Platform>({
     kind: 'load.surge',
-    words: "more is asked of the target's app, in thousandths of a core",
+    words: "the load on the target's app rises, in thousandths of a core",
     lasts: 'lasting',
     params: [number('milliCpu', 1, 1_000_000, 3_000)],
     strike(strike, platform) {

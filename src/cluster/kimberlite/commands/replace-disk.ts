@@ -8,7 +8,7 @@ import { refuseWipe } from '../storage/wipe-guard.ts';
 const USAGE: CommandUsage = {
   command: 'replace-disk',
   about:
-    'Data-centre staff put an empty disk in the place of the data disk of a host (catalogue, replace-hardware). The server must be stopped. Refused as rm of the log is: what was on the old disk is gone.',
+    'Data-centre staff put an empty disk in the place of the data disk of a host. The server must be stopped. The data of the old disk is lost, so the guard against deleting the log applies.',
   flags: [],
   positionals: ['HOST'],
   positionalsMin: 1,

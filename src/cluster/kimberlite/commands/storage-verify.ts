@@ -12,7 +12,7 @@ const VERIFY: CommandUsage = {
     "Reads a replica's whole storage as the server would and lists what is damaged. Works on a stopped replica; on a running one it competes with it for the disk. Exit code 1 when something is damaged.",
   flags: [
     { name: 'replica-id', kind: 'integer', help: 'which replica', required: true },
-    { name: 'full-scan', kind: 'switch', help: 'read every record (the one depth that is offered)', required: true },
+    { name: 'full-scan', kind: 'switch', help: 'read every record (the only depth that is supported)', required: true },
   ],
   positionals: [],
   positionalsMin: 0,

@@ -40,7 +40,7 @@ import { STORAGE_RESTORE } from './storage-restore.ts';
 import { ADMIN_VERIFY_COMMAND, STORAGE_VERIFY } from './storage-verify.ts';
 import { SUPPORT_TOKEN } from './support-token.ts';
 
-const CLI_ABOUT = 'kimberlite-cli asks and tells the replicas of the cluster.';
+const CLI_ABOUT = 'kimberlite-cli queries and controls the replicas of the cluster.';
 const ADMIN_ABOUT = 'kimberlite-admin works on the data directory of the host that it runs on.';
 
 /** Every command that an operator of a simulated Kimberlite cluster has. */

@@ -93,7 +93,8 @@ function switchedOn(draw: Stream, frame: SwarmFrame): readonly KindRecipe[] {
       (frame.kinds === null || frame.kinds.includes(recipe.kind)) &&
       (recipe.victims !== 'clients' || frame.clientCount > 2),
   );
-  if (allowed.length === 0) throw new Error('swarm: no kind of fault is allowed; name at least one that can be drawn');
+  if (allowed.length === 0)
+    throw new Error('swarm: no kind of fault is allowed; name at least one that can be generated');
   const order = draw.shuffle(allowed);
   const kept = order.slice(0, Math.max(Math.min(4, order.length), draw.int(Math.ceil(order.length / 4), order.length)));
   if (kept.some((recipe) => recipe.sure !== false)) return kept;

@@ -1,6 +1,6 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of what a replica takes for written. */
+/** Mutants of what a replica takes for written. */
 export const DISK_MUTANTS: readonly Mutant[] = [
   {
     id: 'repaired-in-memory',

@@ -1,11 +1,11 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of what is built from the log. */
+/** Mutants of what is built from the log. */
 export const PROJECTION_MUTANTS: readonly Mutant[] = [
   {
     id: 'projection-twice-after-restart',
     what: 'a process that takes its projection over with a checkpoint projects the first op above it twice',
-    source: 'R27; catalogue INV-PROJECTION',
+    source: 'R27; the property INV-PROJECTION',
     property: 'INV-PROJECTION',
     needs: ['process.crash'],
     override: (honest, fired) => ({
@@ -15,7 +15,7 @@ export const PROJECTION_MUTANTS: readonly Mutant[] = [
   },
 ];
 
-/** Planted bugs after which nothing wrong is ever said, but something never happens. */
+/** Mutants after which nothing wrong is ever said, but something never happens. */
 export const LIVENESS_MUTANTS: readonly Mutant[] = [
   {
     id: 'no-next-view',
@@ -43,7 +43,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
   },
   {
     id: 'heartbeat-without-commit',
-    what: 'heartbeats do not tell what is committed',
+    what: 'heartbeats omit the commit number',
     source: 'R27',
     property: 'INV-RECOVERS',
     needs: [],

@@ -1,11 +1,11 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of membership changes, standbys and promotions. Drawn plans have none of them, so rehearsals hunt them. */
+/** Mutants of membership changes, standbys and promotions. Drawn plans have none of them, so rehearsals hunt them. */
 export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'joint-one-quorum',
     what: 'while a membership change is joint, a quorum of the new voters alone decides',
-    source: 'Ongaro 2014, section 4.3; catalogue model.reconfig_rule',
+    source: "Ongaro 2014, section 4.3; Kimberlite's rule for reconfiguration",
     property: 'INV-MEMBERSHIP',
     why: 'the change is what was decided wrongly; whether an acknowledged write goes with it takes a second fault',
     needs: [],
@@ -29,7 +29,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     id: 'standby-counted',
     what: 'a standby acknowledges prepares, and the primary counts it towards the quorum',
-    source: 'catalogue INV-STANDBY-NO-VOTE',
+    source: 'the property INV-STANDBY-NO-VOTE',
     property: 'INV-STANDBY-NO-VOTE',
     why: 'what a standby of another region says in time is luck: with few faults the voters acknowledge as well',
     needs: [],

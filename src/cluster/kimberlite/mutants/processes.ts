@@ -1,10 +1,10 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs that end a process which nothing is wrong with. A supervisor starts it again, and no client may notice. */
+/** Mutants that end a process which nothing is wrong with. A supervisor starts it again, and no client may notice. */
 export const PROCESS_MUTANTS: readonly Mutant[] = [
   {
     id: 'exits-for-no-reason',
-    what: 'the first life of each replica ends once as if its disk had refused something',
+    what: 'the first incarnation of each replica ends once as if its disk had refused something',
     source: 'R4',
     property: 'INV-NO-NEEDLESS-EXIT',
     why: 'the others go on and the supervisor brings it back: a cluster survives it until a second one is missing',
@@ -16,7 +16,7 @@ export const PROCESS_MUTANTS: readonly Mutant[] = [
   },
   {
     id: 'throws-in-handler',
-    what: 'a handler of the first life of each replica throws an error that nothing catches',
+    what: 'a handler of the first incarnation of each replica throws an error that nothing catches',
     source: 'R15',
     property: 'INV-NO-EXCEPTION',
     why: 'as for a needless exit',

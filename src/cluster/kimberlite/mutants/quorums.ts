@@ -1,6 +1,6 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of normal operation: who counts, what counts, and what is sent. */
+/** Mutants of normal operation: who counts, what counts, and what is sent. */
 export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     id: 'quorum-of-reachable',
@@ -15,7 +15,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     id: 'reply-before-commit',
     what: 'the primary executes and answers a request as soon as it is prepared',
-    source: 'R27; catalogue INV-QUORUM-REFUSE',
+    source: 'R27; the property INV-QUORUM-REFUSE',
     property: 'INV-QUORUM-REFUSE',
     why: 'the reply leaves before any other replica has spoken; INV-DURABLE-ACK sees the same on the disks',
     needs: [],

@@ -1,6 +1,6 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of recovery and of what is on disk. */
+/** Mutants of recovery and of what is on disk. */
 export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     id: 'transfer-installs-older',
@@ -51,7 +51,7 @@ export const RECOVERY_MUTANTS: readonly Mutant[] = [
   {
     id: 'damaged-slot-served',
     what: 'a slot that fails its checksum is taken for what its header says',
-    source: 'Alagappan et al., FAST 2018; catalogue INV-NO-CORRUPT-SERVE',
+    source: 'Alagappan et al., FAST 2018; the property INV-NO-CORRUPT-SERVE',
     property: 'INV-NO-CORRUPT-SERVE',
     needs: ['disk.bit-rot', 'process.crash'],
     override: (honest, fired) => ({ marksDamagedSlot: () => differs(fired, honest.marksDamagedSlot(), false) }),

@@ -1,12 +1,12 @@
 import { RELEASE_OF_UPGRADES } from '../../vsr/releases.ts';
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of upgrades. Drawn plans have no releases, so rehearsals hunt them. */
+/** Mutants of upgrades. Drawn plans have no releases, so rehearsals hunt them. */
 export const RELEASE_MUTANTS: readonly Mutant[] = [
   {
     id: 'upgrade-on-majority',
     what: 'the cluster is raised to the release that a majority of its members runs, not to the lowest of all',
-    source: 'catalogue model.version_rule',
+    source: "Kimberlite's rule for versions",
     property: 'INV-VERSION-GATE',
     why: 'the form that one member cannot read is the bug; that member stops, and no client sees it while the others live',
     needs: [],
@@ -18,7 +18,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   {
     id: 'mixed-form-misread',
     what: 'a binary reads every append in the newest form that it knows, also those that an older release wrote',
-    source: 'catalogue model.version_rule',
+    source: "Kimberlite's rule for versions",
     property: 'INV-STATE-EQUAL',
     why: 'replicas of two releases make two states of one log; clients see it only from a replica that leads later',
     needs: [],

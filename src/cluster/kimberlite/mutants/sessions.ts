@@ -1,6 +1,6 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of the client table and of what clients are told. */
+/** Mutants of the client table and of what clients are told. */
 export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     id: 'transfer-forgets-sessions',
@@ -23,7 +23,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     id: 'apply-reads-clock',
     what: 'an execution notes the time of the own clock instead of that of the entry',
-    source: 'R27; catalogue model.clock_rule',
+    source: "R27; Kimberlite's rule for clocks",
     property: 'INV-STATE-EQUAL',
     needs: [],
     override: (honest, fired) => ({
@@ -61,7 +61,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     id: 'reply-buffer-shared',
     what: 'the client table keeps one reply for all sessions: the one to the request executed last',
-    source: 'R13; catalogue INV-NO-CORRUPT-SERVE',
+    source: 'R13; the property INV-NO-CORRUPT-SERVE',
     property: 'INV-NO-CORRUPT-SERVE',
     needs: ['net.degrade'],
     override: (honest, fired) => ({

@@ -1,11 +1,11 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of what makes a log shorter. */
+/** Mutants of what makes a log shorter. */
 export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     id: 'compacted-past-snapshot',
     what: 'a checkpoint lets the log be cut one entry past the state that it holds',
-    source: 'catalogue INV-COMPACTION-SAFE',
+    source: 'the property INV-COMPACTION-SAFE',
     property: 'INV-STATE-EQUAL',
     needs: ['process.crash'],
     override: (honest, fired) => ({
@@ -15,7 +15,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
   {
     id: 'archive-deletes-unverified',
     what: 'archiving removes a log segment before its object was read back from the bucket',
-    source: 'catalogue scn6-d-archive, INV-COMPACTION-SAFE',
+    source: 'the scenario scn6-d-archive; INV-COMPACTION-SAFE',
     property: 'INV-COMPACTION-SAFE',
     why: 'the moment in which the segment lies nowhere is the bug; an upload that breaks off then makes it a loss',
     needs: [],

@@ -101,7 +101,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'commit-not-clamped',
     what: 'the commit number is taken over without looking at the own log',
-    source: 'catalogue scn5',
+    source: "Kimberlite's runbook, Scenario 5",
     property: 'INV-COMMIT-LE-OP',
     needs: ['net.degrade'],
     override: (honest, fired) => ({
@@ -141,7 +141,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'timestamp-not-clamped',
     what: 'the primary stamps its clock without looking at the entry before',
-    source: 'R27; catalogue INV-TIMESTAMP-MONOTONIC',
+    source: 'R27; the property INV-TIMESTAMP-MONOTONIC',
     property: 'INV-TIMESTAMP-MONOTONIC',
     needs: ['clock.step'],
     override: (honest, fired) => ({ clampsTimestamp: () => differs(fired, honest.clampsTimestamp(), false) }),
@@ -149,7 +149,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'recovering-acknowledges',
     what: 'a replica that lost its journal acknowledges before it has caught up',
-    source: 'R7; catalogue INV-RECOVERY-SAFE',
+    source: 'R7; the property INV-RECOVERY-SAFE',
     property: 'INV-RECOVERY-SAFE',
     needs: ['disk.file-lost'],
     override: (honest, fired) => ({
@@ -159,7 +159,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'projection-ahead',
     what: 'projections are built from the head of the log, not from the commit number',
-    source: 'catalogue INV-PROJECTION',
+    source: 'the property INV-PROJECTION',
     property: 'INV-PROJECTION',
     needs: ['net.partition'],
     override: (honest, fired) => ({
@@ -169,7 +169,7 @@ const FIRST_MUTANTS: readonly Mutant[] = [
   {
     id: 'commit-not-clamped-asserted',
     what: "as commit-not-clamped, with the replica's own assertion in place",
-    source: 'catalogue scn5',
+    source: "Kimberlite's runbook, Scenario 5",
     property: 'INV-NO-ASSERT',
     needs: ['net.degrade'],
     override: (honest, fired) => ({

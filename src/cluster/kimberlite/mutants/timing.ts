@@ -3,7 +3,7 @@ import { differs, type Mutant } from './mutant.ts';
 /** One and a half of the usual heartbeats. */
 const HASTY_US = 150_000;
 
-/** Planted bugs of time: all ends well, but too late, too early, or under a wrong date. */
+/** Mutants of time: all ends well, but too late, too early, or under a wrong date. */
 export const TIMING_MUTANTS: readonly Mutant[] = [
   {
     id: 'own-clock-stamps',

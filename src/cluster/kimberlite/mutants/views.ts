@@ -1,11 +1,11 @@
 import { differs, type Mutant } from './mutant.ts';
 
-/** Planted bugs of the view change. */
+/** Mutants of the view change. */
 export const VIEW_MUTANTS: readonly Mutant[] = [
   {
     id: 'view-quorum-half',
     what: 'a view begins with n/2 votes instead of n/2 + 1',
-    source: 'Liskov & Cowling 2012, section 4.2; catalogue model.quorum_rule',
+    source: "Liskov & Cowling 2012, section 4.2; Kimberlite's rule for quorums",
     property: 'INV-DURABLE-ACK',
     needs: ['net.partition'],
     override: (honest, fired) => ({

@@ -11,7 +11,7 @@ export function within<Kind extends { isOpen: boolean }>(
 ): Outcome {
   const machine = site.machine(host);
   const running = site.open(host, kind);
-  if (running === null || machine.paused) return later(`${machine.name} runs nothing that it could strike`);
+  if (running === null || machine.paused) return later(`${machine.name} runs nothing that it could hit`);
   machine.act(() => strike(running));
   return fired(end === undefined ? null : () => site.open(host, kind) === running && machine.act(() => end(running)));
 }

@@ -16,7 +16,8 @@ export const RAFT_MEANINGS = {
   'INV-SM': 'a server applied another entry at an index, or came to another state by it (State Machine Safety)',
   'INV-QUORUM':
     'an entry was committed that no majority of the voters has synced, or a read confirmed that none has answered',
-  'INV-PROMISE': 'a server did not keep what it had told the others: its term, an entry, or the removal of an entry',
+  'INV-PROMISE':
+    'a server forgot something that it had promised to the others: its term, an entry, or the removal of an entry',
   'INV-MEMBERS': 'the voters changed by more than one server at a time, or are not the ones that they should be',
 } as const;
 

@@ -19,7 +19,7 @@ export const MEANINGS = {
   ...RAFT_MEANINGS,
   ...STORE_MEANINGS,
   'INV-AVAIL': AVAILABLE_MEANING,
-  'INV-NO-NEEDLESS-EXIT': 'a server ended by its own wish, although nothing was wrong with its disk',
+  'INV-NO-NEEDLESS-EXIT': 'a server exited by itself, although nothing was wrong with its disk',
 } as const;
 
 /** By mark. A write counts as refused only when its server has lived to hear that. */

@@ -9,10 +9,10 @@ import { isSameItem, Truth } from './truth.ts';
 
 export const STORE_MEANINGS = {
   'INV-DUR': 'a write that was acknowledged is not in the store',
-  'INV-CUT': 'a snapshot or a restored store is not the state after the writes that it stands for',
+  'INV-CUT': 'a snapshot or a restored store differs from the state after the writes that it covers',
   'INV-LIN': 'no order of the writes and consistent reads of a key explains their answers',
-  'INV-STALE': 'a read was answered with something else than the committed state that its server had reached',
-  'INV-CACHE': 'the cache served what the log had replaced',
+  'INV-STALE': 'a read returned something other than the committed state that its server had reached',
+  'INV-CACHE': 'the cache served a value that the log had replaced',
   'INV-TTL': 'a key was served after its time, or its expiry was lost',
 } as const;
 

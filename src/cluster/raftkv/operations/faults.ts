@@ -4,7 +4,7 @@ import { fired, refused } from '../../../faults/strike.ts';
 import { KEY_PATTERNS } from '../cluster.ts';
 import type { Fleet } from './fleet/fleet.ts';
 
-const NO_REHEARSAL = 'only a rehearsal has it';
+const NO_REHEARSAL = 'only scenarios have it';
 
 export const REHEARSAL_FAULTS: readonly FaultKind[] = [
   ownKind<Fleet | undefined>({

@@ -5,12 +5,12 @@ export const PROCEDURE_MEANINGS = {
   'INV-AUTH': 'a snapshot or a change of members was granted without a valid token',
   'INV-BACKUP': 'a backup lacks writes that were acknowledged before it began, or none was tested',
   'INV-BOUND': "the WAL or Raft's log is still above its limit after the remedy",
-  'INV-CMD': 'a call reported success and had not had its effect',
+  'INV-CMD': 'a call reported success without having its effect',
   'INV-EVIDENCE': 'the log lines that explain the incident are gone when it closes',
   'INV-HIT-RATE': 'fewer than a fifth of the reads hit the cache after the remedy',
   'INV-LINEAGE': 'a second cluster was founded without a declared restore, or a server of the first has come into it',
   'INV-MARGIN': 'an operator stopped a server that the quorum needed',
-  'INV-OBS': 'what an operator read off the monitoring is not true, or nothing was read',
+  'INV-OBS': 'a value that an operator read from the monitoring is false, or no value was read',
   'INV-WRITE-LATENCY': 'writes still take more than 100 ms after the remedy',
 } as const;
 
