@@ -23,6 +23,7 @@ for (const file of globSync('servers/**/*.{c,h,lua}', { cwd: `${root}src` })) {
 const main = `${root}dist/cli/main.js`;
 if (existsSync(main)) chmodSync(main, 0o755);
 (await import(`${new URL('../../dist/', import.meta.url)}cli/scenarios/prebuilt.js`)).prebuild();
+await (await import(`${new URL('../../dist/', import.meta.url)}node/realm/guest-script.js`)).prebuildGuest();
 
 const page = await build({
   absWorkingDir: root,

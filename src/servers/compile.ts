@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { chmodSync, copyFileSync, existsSync, readFileSync, renameSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { cacheFolder } from '../node/cache-folder.ts';
 import { UserError } from '../plan/user-error.ts';
 import { findBinary, type Wanted } from './binaries.ts';
 
@@ -13,18 +13,6 @@ const COMPILER: Wanted = {
   variable: 'FIREDRILL_CC',
   packages: { apt: 'gcc libc6-dev', dnf: 'gcc', brew: 'gcc', conda: 'c-compiler' },
 };
-
-/** Where compiled libraries and empty databases are kept between processes. Null when it cannot be written. */
-export function cacheFolder(): string | null {
-  const { FIREDRILL_CACHE, XDG_CACHE_HOME } = process.env;
-  try {
-    const folder = FIREDRILL_CACHE || join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'firedrill');
-    mkdirSync(folder, { recursive: true });
-    return folder;
-  } catch {
-    return null;
-  }
-}
 
 /**
  * Compiles C files into one shared library, once for each text and platform, and puts a copy into a server's folder. The

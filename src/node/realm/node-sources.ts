@@ -1,5 +1,6 @@
-import { type Context, Script } from 'node:vm';
+import type { Context, Script } from 'node:vm';
 import type { Internal, NodeSource } from '../outside.ts';
+import { cachedScript } from './cached-scripts.ts';
 import { internals } from './internals.ts';
 
 const UNDICI = 'internal/deps/undici/undici';
@@ -53,7 +54,7 @@ function scriptOf(id: string): Script | undefined {
   const parameters = id.startsWith('internal/per_context/') ? PER_CONTEXT : own;
   // A script that returns would run the context's promise jobs in the middle of a turn, so this one throws its result.
   const code = `'use strict';throw ({${parameters}}, $report) => function () {${bodyOf(id, text)}}.call(exports)`;
-  scripts.set(id, new Script(code, { filename: `node:${id}` }));
+  scripts.set(id, cachedScript(code, `node:${id}`));
   return scripts.get(id);
 }
 

@@ -12,9 +12,10 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { cacheFolder } from '../../node/cache-folder.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
-import { cacheFolder, compileLibrary } from '../compile.ts';
+import { compileLibrary } from '../compile.ts';
 import { Daemon } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
 
