@@ -134,6 +134,7 @@ function readAlert(reading: Reading, map: LocatedMap, groupLabels: Pairs): Alert
   return {
     kind: 'alert',
     file,
+    line: map.line,
     alert,
     id,
     exprText,

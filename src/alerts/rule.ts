@@ -7,6 +7,7 @@ import type { Template } from './template/template.ts';
 export interface AlertRule {
   readonly kind: 'alert';
   readonly file: string;
+  readonly line: number;
   readonly alert: string;
   readonly id: string;
   readonly exprText: string;

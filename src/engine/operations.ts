@@ -13,6 +13,10 @@ export interface Operations {
   readonly acts?: readonly Act[];
   /** The folder in `scenarios/<system>` with the rule files of this profile, where it has its own. */
   readonly rulesFolder?: string | undefined;
+  /** Values for the placeholders of runbooks. */
+  readonly placeholders?: Readonly<Record<string, string>>;
+  /** Where the user's code decides which metrics there are: all that any target has offered, and why scrapes failed. */
+  readonly offered?: { readonly names: ReadonlySet<string>; readonly problems: ReadonlyMap<string, string> };
   /** What the monitor is to scrape now. A target that is listed no more has left its configuration. */
   targets(): readonly Target[];
   /**
@@ -26,6 +30,8 @@ export interface Operations {
   start?(): void;
   /** Restarts the healed servers cleanly, before the cold restart. Returns what did not come back; '' when all did. */
   restartAll?(): string;
+  /** Takes the place of healing, convergence and the cold restart. It reports what it finds. */
+  finish?(): void;
 }
 
 /** What has been seen of the incident so far. */
@@ -48,6 +54,8 @@ export interface Act {
 export interface Target {
   readonly host: number;
   readonly job: string;
+  /** Further labels, or another `instance`. */
+  readonly labels?: Readonly<Record<string, string>>;
   /** null: nobody answers. Not called while the network keeps the monitor away. */
   scrape(): readonly MetricSample[] | null;
 }

@@ -33,6 +33,8 @@ export interface HostTree {
   /** Makes the folders above it, too. */
   write(path: string, bytes: string, mode?: number): void;
   makeFolder(path: string): void;
+  /** Makes `path` a symbolic link, in the place of whatever is there. */
+  link(path: string, target: string): void;
   /** What stands at a path and all below it, each folder before its entries. */
   walk(path: string): readonly { path: string; isFile: boolean; mode: number; owner: string }[];
   /** Shows a disk as that folder, byte for byte. What the host's process writes there belongs to `owner`. */
@@ -47,6 +49,8 @@ export interface Reach<Fleet> {
   readonly files?: HostFiles;
   /** Called before anything has started, where a run has shells. */
   attach?(treeOf: (host: string) => HostTree): void;
+  /** Variables that each login on a host gets. */
+  environment?(host: string): Readonly<Record<string, string>>;
   /** The host's own name for a name or alias; null when it does not resolve. */
   resolveHost(name: string): string | null;
   /** Whether `ssh` from one host reaches another now (both by their own names). */

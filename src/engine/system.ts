@@ -21,6 +21,8 @@ export interface HostEntry {
   readonly role: 'replica' | 'standby' | 'client' | 'operator' | 'monitor';
   /** Hosts that stand for one another, as a scenario names them (`all standby`). Absent: its role. */
   readonly group?: string;
+  /** It is empty until a platform puts an instance there. */
+  readonly isSpare?: boolean;
 }
 
 /**
@@ -33,6 +35,8 @@ export interface System {
   readonly digest?: string;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
   scripts?(): readonly CompiledScript[];
+  /** Of a user's system of programs: what its config says in the place of its scenarios. */
+  readonly own?: OwnScenarios;
   /** What a report is about, in its first sentence; `profiles` in words: "profile intended". */
   subject(profiles: string): string;
   /** What the properties that judge all of its runs come to, for `explain`. */
@@ -83,6 +87,14 @@ export interface System {
   readonly workloads?: readonly Workload[];
   /** Builds a plan's processes in a world of their own. Nothing has run when it returns. */
   build(engine: Engine, options: BuildOptions): Subject;
+}
+
+export interface OwnScenarios {
+  cluster(): Partial<RunPlan['cluster']>;
+  /** Its Prometheus rule files. */
+  readonly rules: readonly { readonly file: string; readonly text: string }[];
+  /** Values for the placeholders of its runbooks. */
+  readonly values: Readonly<Record<string, string>>;
 }
 
 /** A file as V8 has compiled it, for `fuzz --coverage`. */

@@ -72,8 +72,10 @@ export function readForm<S extends z.ZodType>(
   schema: S,
   relations: (value: z.output<S>) => readonly Mistake[] = () => [],
   standIns: Readonly<Record<string, unknown>> = {},
+  fillDefaults: (value: unknown) => void = () => {},
 ): Parsed<z.output<S>> {
   const { value, located } = parseYaml(text, file);
+  fillDefaults(value);
   let whole = schema.safeParse(value, { reportInput: true });
   if (!whole.success && unquote(value, whole.error.issues, [])) whole = schema.safeParse(value, { reportInput: true });
   const mistakes = whole.success ? [] : formMistakes(whole.error.issues, schema);

@@ -21,7 +21,17 @@ export {
 } from './definition.ts';
 export { explore, replay } from './explore.ts';
 export { always, operation, sometimes } from './probes.ts';
-export type { Entry, OutsideApi, Program, SystemDefinition, SystemOutcome } from './programs/definition.ts';
+export type {
+  Entry,
+  MetricsEndpoint,
+  OperatedService,
+  OperationsDefinition,
+  OutsideApi,
+  Program,
+  Release,
+  SystemDefinition,
+  SystemOutcome,
+} from './programs/definition.ts';
 export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
 export { postgres } from './servers/postgres.ts';
 export type { PostgresOptions, SqlSource } from './servers/postgres-options.ts';

@@ -1,4 +1,5 @@
 import type { HostTree } from '../engine/reach.ts';
+import { LinkNode } from '../shell/kernel/file-nodes.ts';
 import { absolutePath } from '../shell/kernel/file-tree.ts';
 import { Failure } from '../shell/language/leave.ts';
 import type { ShellHost } from '../shell/language/shell.ts';
@@ -34,6 +35,10 @@ export function treeOf(host: ShellHost): HostTree {
       files.write(path, bytes).mode = mode;
     },
     makeFolder: (path) => files.makeFolders(path),
+    link(path, target) {
+      if (files.find(path, false) !== null) files.remove(path);
+      files.put(path, new LinkNode(host.wallMs(), target));
+    },
     walk(top) {
       const node = files.find(top);
       return [...(node === null ? [] : everything(top, node))].map(([path, { kind, mode, owner = 'root' }]) => ({

@@ -15,7 +15,20 @@ export function judgeStep(step: OperatorStep, result: ScriptResult): Finding['ar
   const output = result.stdout + result.stderr.replace(/firedrill: line \d+: .*\n/g, '');
   const problem = problemOf(step, result, output);
   if (problem === null) return null;
-  return { step: step.id, ...problem, code: result.code, wanted: step.expectCode, output: output.slice(-SHOWN_MAX) };
+  return {
+    step: step.id,
+    ...placeOf(step, problem),
+    ...problem,
+    code: result.code,
+    wanted: step.expectCode,
+    output: output.slice(-SHOWN_MAX),
+  };
+}
+
+/** The line of the runbook that went wrong. Where no single line did, it is the last one, which gave the exit code. */
+function placeOf({ places = [] }: OperatorStep, { line }: Finding['args']): Finding['args'] {
+  const place = typeof line === 'number' ? places[line - 1] : places.findLast((each) => each !== '');
+  return place ? { place } : {};
 }
 
 /** The same for a job that has outlived its step. A refusal does not count: a job meets the system in any state. */

@@ -137,6 +137,7 @@ export class Shells<Fleet> {
     let draws = 0;
     const draw32 = (): number => mix2(this.seed, DOMAIN.shell, mixString(0, name), draws++) >>> 0;
     const host = createHost({ name, kernel, programs, memo, draw32, wallMs: () => this.clock.wallMs(name) });
+    host.environment = () => this.reach.environment?.(name) ?? {};
     if (this.reach.files !== undefined) mountModel(host, this.reach.files);
     // A service runs as the user of its name.
     host.users.add((this.reach.fleet as Partial<HostFleet>).unit ?? 'root');

@@ -19,7 +19,8 @@ export const LOGIN_ENVIRONMENT: Readonly<Record<string, string>> = {
 /** A shell of root that has just logged in. Its standard input is empty. */
 export function loginShell(host: ShellHost, print: (bytes: string, descriptor: 1 | 2) => void): Shell {
   const shell = freshShell(host);
-  for (const [name, text] of Object.entries(LOGIN_ENVIRONMENT)) shell.variables.replace(name, { text, exported: true });
+  for (const [name, text] of Object.entries({ ...LOGIN_ENVIRONMENT, ...host.environment?.() }))
+    shell.variables.replace(name, { text, exported: true });
   shell.files = [new Device(), new Outlet((bytes) => print(bytes, 1)), new Outlet((bytes) => print(bytes, 2))];
   const told = new Set<string>();
   shell.notice = (text) => {

@@ -14,6 +14,8 @@ export interface GateRun {
   /** From the first fault to each alert that had to fire and did. */
   readonly alerts: readonly { readonly id: string; readonly severity: string; readonly afterUs: number }[];
   readonly again: string;
+  /** Of a failure in a runbook or a rule file: `FILE:LINE: what is wrong`. */
+  readonly placed?: string;
 }
 
 /** One variant of a scenario in one profile that the policy requires. */

@@ -85,9 +85,11 @@ function unexpectedRuns(policy: GatePolicy, { runs }: GateEvidence): GateReason[
     else if (run.verdict === 'passed') add(passes, `${run.scenario} ${run.variant}`, run);
   }
   return [
-    ...[...failures].map(([what, list]) =>
-      reason('unexpected-failure', `${what} (${runCount(list.length)}, first seed ${list[0]!.seed})`, list[0]!.again),
-    ),
+    ...[...failures].map(([what, list]) => {
+      const { seed, again, placed } = list[0]!;
+      const text = `${what} (${runCount(list.length)}, first seed ${seed})`;
+      return reason('unexpected-failure', placed === undefined ? text : `${text}: ${placed}`, again);
+    }),
     ...[...passes].map(([what, list]) =>
       reason('unexpected-pass', `${what} is expected to fail and passed (${runCount(list.length)})`, list[0]!.again),
     ),

@@ -143,8 +143,19 @@ export function gatedRun({ result, wallMs }: PoolRun, second: PoolRun | null): G
     recoveryUs: alertToRecoveryUs,
     alerts: alertTimes(judged),
     again: againOf(plan),
+    ...placedFinding(judged),
   };
   return { result: judged, replayed: result, run, wallMs };
+}
+
+/** A failure that lies in one of the user's files is reported with that file and line. */
+function placedFinding({ findings, property }: RunResult): Pick<GateRun, 'placed'> {
+  const { place, step, alert, problem, printed, output } =
+    findings.find((each) => each.property === property)?.args ?? {};
+  if (place === undefined) return {};
+  const subject = step === undefined ? `the alert ${alert} does not fire` : `the step ${step} fails`;
+  const cause = String(printed ?? (step === undefined ? (problem ?? '') : `${problem}: ${output}`));
+  return { placed: [place, subject, cause.trim().replace(/\s+/g, ' ')].filter(Boolean).join(': ') };
 }
 
 /** From the first fault to the first firing of each alert that must fire. */

@@ -15,19 +15,27 @@ const VALUE = /^(?:export )?(\w+)=(?:'([^']*)'|"([^"]*)"|(\S*))\s*$/;
 const isCommand = (name: string): boolean => KNOWN_TOOLS.has(name) || PROGRAMS.has(name) || BUILTINS.has(name);
 
 /** Replaces each line `FILE.md#heading` with the commands under that heading. Assignments before it fill placeholders. */
-export function withPublishedCommands(script: string, scenarioFile: string): StepText {
-  const values = new Map<string, string>();
+export function withPublishedCommands(
+  script: string,
+  scenarioFile: string,
+  given: Readonly<Record<string, string>> = {},
+): StepText {
+  const values = new Map(Object.entries(given));
   const lines: string[] = [];
+  const places: string[] = [];
   for (const line of script.split('\n')) {
     const [, name, ...value] = VALUE.exec(line) ?? [];
     if (name !== undefined) values.set(name, value.join(''));
     const [, path, heading = ''] = POINTER.exec(line) ?? [];
     const found =
-      path === undefined ? line : section(isAbsolute(path) ? path : join(dirname(scenarioFile), path), heading, values);
-    if (typeof found !== 'string') return found;
-    lines.push(found);
+      path === undefined
+        ? { run: line, places: [''] }
+        : section(isAbsolute(path) ? path : join(dirname(scenarioFile), path), heading, values);
+    if (!('places' in found)) return found;
+    lines.push(found.run);
+    places.push(...found.places);
   }
-  return lines.join('\n');
+  return { run: lines.join('\n'), places };
 }
 
 function section(file: string, heading: string, values: ReadonlyMap<string, string>): StepText {
@@ -46,7 +54,8 @@ function section(file: string, heading: string, values: ReadonlyMap<string, stri
       remedy: 'name a heading of that file',
     };
   const open = commands.find(({ unfilled }) => unfilled.length > 0);
-  if (open === undefined) return commands.map((command) => command.text).join('\n');
+  const places = commands.flatMap(({ text, line }) => text.split('\n').map((_, at) => `${file}:${line + at}`));
+  if (open === undefined) return { run: commands.map((command) => command.text).join('\n'), places };
   return {
     problem: `${file}:${open.line} has the placeholder ${open.unfilled[0]}`,
     remedy: 'give its value in a line NAME=VALUE before this one',

@@ -13,10 +13,9 @@ import { allSystems, findSystem, systemIds } from '../../systems/registry.ts';
 import type { withPublishedCommands } from '../runbook/published-steps.ts';
 
 /** Loaded only for a step that points at a runbook, because it brings the shell and the Markdown parser. */
-const published: typeof withPublishedCommands = (script, file) =>
+const published: typeof withPublishedCommands = (...args) =>
   createRequire(import.meta.url)(`../runbook/published-steps${extname(import.meta.url)}`).withPublishedCommands(
-    script,
-    file,
+    ...args,
   );
 
 /** Every name that a scenario may use and that stands elsewhere. `own`: the rule files that lie beside it. */

@@ -25,6 +25,12 @@ export interface HttpRequest {
   readonly body: string;
 }
 
+/** Who sends a request, and by which name they have asked for the host. */
+export interface Caller {
+  readonly from: Machine;
+  readonly name: string;
+}
+
 /** What an HTTP server of a host answers; null: nothing listens there. */
 export interface HttpAnswer {
   readonly code: number;
@@ -129,7 +135,7 @@ export interface HostFleet {
   /** Variables that units inherit which start from now on (`systemctl set-environment`). */
   managerEnvironment(machine: Machine): Map<string, string>;
   listens(machine: Machine, port: number): boolean;
-  http(machine: Machine, port: number, request: HttpRequest): HttpReply;
+  http(machine: Machine, port: number, request: HttpRequest, caller?: Caller): HttpReply;
   /** What a port shows that speaks TLS. Hosts trust every certificate that is not signed by itself. */
   certificate?(machine: Machine, port: number): Certificate | null;
   /** Whether a firewall drops what goes to this port, although the host answers. */
@@ -176,8 +182,8 @@ export function wallMsOf(fleet: HostFleet, machine: Machine): number {
 }
 
 /** The address of a machine, when it is asked for by `name`. */
-export function addressOf(machine: Pick<Machine, 'id'>, name = ''): string {
-  return name === 'localhost' || name === '127.0.0.1' ? '127.0.0.1' : `10.0.0.${10 + machine.id}`;
+export function addressOf(machine: Pick<Machine, 'id' | 'address'>, name = ''): string {
+  return name === 'localhost' || name === '127.0.0.1' ? '127.0.0.1' : (machine.address ?? `10.0.0.${10 + machine.id}`);
 }
 
 /** The machine whose shell runs a command. Shells run on known hosts only. */

@@ -3,7 +3,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { CLIENT_FAULTS, DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 
 /** As many as `src/node/kernel/sockets.ts` tells apart. */
-const HOSTS_MAX = 64;
+export const HOSTS_MAX = 64;
 
 export const milliseconds = z.int().min(0).max(1_000_000_000);
 export const callable = z.custom((value) => typeof value === 'function', 'expected a function');

@@ -7,6 +7,7 @@ import type { Server } from '../../servers/server.ts';
 export interface ServerPart {
   /** The name of the function that made it. */
   readonly server: string;
+  readonly options?: object;
   /** Loads the server's code and starts the real server. It is called once for each host that has this entry. */
   prepare(host: string, services: Readonly<Record<string, unknown>>): Promise<Server>;
 }

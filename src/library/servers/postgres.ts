@@ -5,6 +5,7 @@ import type { PostgresOptions } from './postgres-options.ts';
 export function postgres(options: PostgresOptions = {}): ServerPart {
   return {
     server: 'postgres',
+    options,
     prepare: async (host) => (await import('./prepare-postgres.ts')).preparePostgres(host, options),
   };
 }

@@ -45,6 +45,8 @@ export const cluster = z.strictObject({
   /** How the supervisor treats a dead process: `no` leaves it down (the operator restarts it). */
   restart: z.enum(['no', 'on-failure', 'always']),
   restartDelayUs: us,
+  /** Given in scenarios of a user's system, which has more hosts there: spare ones, the operator's and Prometheus's. */
+  operated: z.literal(true).exactOptional(),
   /** Given in clusters with standbys. */
   standbys: standbys.exactOptional(),
 });

@@ -7,6 +7,8 @@ const step = z.strictObject({
   /** Host name or alias whose shell runs the script. */
   on: z.string().min(1),
   script: z.string(),
+  /** Where the script comes from a runbook: `FILE:LINE` for each of its lines, or '' for one of the scenario. */
+  places: z.array(z.string()).exactOptional(),
   /** `prepare` steps set the scene before anything breaks; the mark `prepared` follows them. */
   phase: z.enum(['prepare', 'diagnose', 'resolve']),
   expectCode: z.int().min(0).max(255),

@@ -126,7 +126,7 @@ function serversOf(plan: RunPlan): (HostEntry & { readonly host: number })[] {
   const hosts = systemOf(plan.system).hosts(plan);
   return hosts
     .map((entry, host) => ({ ...entry, host }))
-    .filter(({ role }) => role === 'replica' || role === 'standby');
+    .filter(({ role, isSpare }) => (role === 'replica' || role === 'standby') && isSpare !== true);
 }
 
 /** People mix up hosts whose names look alike, so the wrong host is one of those with the longest common start. */

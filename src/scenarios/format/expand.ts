@@ -17,7 +17,7 @@ import type {
 } from '../../plan/plan.ts';
 import { PLAN_VERSION, START_WALL_MS } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
-import { findSystem } from '../../systems/registry.ts';
+import { addedSystems, findSystem } from '../../systems/registry.ts';
 import {
   BATCHING_DEFAULT,
   COMPACTION_DEFAULT,
@@ -164,6 +164,9 @@ export function clusterOf(scenario: Scenario): ClusterPlan {
     restart: cluster.restart ?? base.restart,
     restartDelayUs: cluster.restart_delay ?? base.restartDelayUs,
     ...standbysOf(scenario),
+    ...addedSystems()
+      .find(({ id }) => id === scenario.system)
+      ?.own?.cluster(),
   };
 }
 
@@ -245,6 +248,7 @@ function stepOf(step: ScenarioStep, phase: OperatorStep['phase']): OperatorStep 
     id: step.id,
     on: step.on ?? OPERATOR_HOST,
     script: step.run,
+    ...(step.places && { places: step.places }),
     phase,
     expectCode: step.expect?.code ?? 0,
     expectMatch: step.expect?.match ?? [],

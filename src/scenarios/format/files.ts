@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import type { RuleFileText } from '../../alerts/rule-file.ts';
 import { readText } from '../../input/text.ts';
+import { addedSystems } from '../../systems/known.ts';
 
 /** Folder of the scenario files, beside `src/` and `dist/`. */
 export const SCENARIO_ROOT = fileURLToPath(new URL('../../../scenarios/', import.meta.url));
@@ -13,6 +14,8 @@ export function isRuleFileName(name: string): boolean {
 
 /** The Prometheus rule files of a system, with their texts. */
 export function readAlertRules(system: string): RuleFileText[] {
+  const own = addedSystems().find(({ id }) => id === system)?.own;
+  if (own !== undefined) return [...own.rules];
   const folder = `${SCENARIO_ROOT}${system}/`;
   return (existsSync(folder) ? readdirSync(folder) : [])
     .filter(isRuleFileName)

@@ -1,5 +1,7 @@
 import { collecting, type Diagnostic, type Mistake } from '../../input/diagnostics.ts';
 import { readForm } from '../../input/yaml.ts';
+import { addedSystems } from '../../systems/known.ts';
+import { fillOwnDefaults } from './own-defaults.ts';
 import { type Known, relationMistakes } from './relations.ts';
 import { type Scenario, scenarioSchema } from './schema.ts';
 
@@ -26,11 +28,13 @@ function readPublished(scenario: Scenario, file: string, { published }: Known): 
     [['variants', 'literal'], literal],
   ] as const;
   const mistakes: Mistake[] = [];
+  const values = addedSystems().find(({ id }) => id === scenario.system)?.own?.values ?? {};
   for (const [path, part] of parts) {
     for (const phase of ['prepare', 'diagnose', 'resolve'] as const) {
       for (const [at, step] of (part?.[phase] ?? []).entries()) {
-        const text = published !== undefined && step.run.includes('.md#') ? published(step.run, file) : step.run;
-        if (typeof text === 'string') step.run = text;
+        if (published === undefined || !step.run.includes('.md#')) continue;
+        const text = published(step.run, file, values);
+        if ('places' in text) Object.assign(step, text);
         else mistakes.push({ path: [...path, phase, at, 'run'], ...text });
       }
     }
@@ -46,6 +50,8 @@ export function readScenario(content: string, file: string, known: Known): Scena
     ...relationMistakes(scenario, known),
     ...(known.expanded?.(scenario) ?? []),
   ];
-  const read = collecting(diagnostics, () => readForm(content, file, scenarioSchema, relations, STAND_INS));
+  const read = collecting(diagnostics, () =>
+    readForm(content, file, scenarioSchema, relations, STAND_INS, fillOwnDefaults),
+  );
   return read === undefined ? { ok: false, diagnostics } : { ok: true, scenario: read.value };
 }

@@ -4,8 +4,10 @@ import { suggestion } from '../../input/issues.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 
-/** The script of a step, or why it has none. */
-export type StepText = string | Pick<Mistake, 'problem' | 'remedy'>;
+/** The script of a step with the place in a runbook of each of its lines, or why it has none. */
+export type StepText =
+  | { readonly run: string; readonly places: readonly string[] }
+  | Pick<Mistake, 'problem' | 'remedy'>;
 
 /** Names that stand elsewhere. What is left out is not checked. */
 export interface Known {
@@ -16,7 +18,7 @@ export interface Known {
   /** What shows only in its plans. */
   readonly expanded?: (scenario: Scenario) => readonly Mistake[];
   /** A script with the commands of the Markdown files that it points at. */
-  readonly published?: (script: string, scenarioFile: string) => StepText;
+  readonly published?: (script: string, scenarioFile: string, values: Readonly<Record<string, string>>) => StepText;
   readonly properties?: readonly string[];
   readonly profiles?: (system: string) => readonly string[];
   readonly guards?: readonly string[];

@@ -85,7 +85,7 @@ export const target = z
       z
         .string()
         .regex(
-          /^(primary|any-replica|all-replicas|reacher|(backup|in-line)( \d)?|(all|any) [a-z][a-z0-9-]*)$/,
+          /^(primary|any-replica|all-replicas|reacher|(backup|in-line)( \d)?|(all|any) [a-z][a-z0-9.-]*)$/,
           NO_TARGET,
         ),
       z.array(z.int().min(0)).min(1).max(64),

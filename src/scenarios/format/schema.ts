@@ -136,7 +136,7 @@ const step = z.strictObject({
 });
 
 const signals = z.strictObject({
-  rules: z.array(name).min(1, 'is empty'),
+  rules: z.array(name),
   must_fire: z.array(z.strictObject({ id: name, within: duration })),
   may_fire: z.array(name).optional(),
   blind_in: z.array(name).optional().describe('profiles that lack the metrics: there the operator comes at `start`'),
@@ -252,7 +252,7 @@ export const scenarioSchema = z.strictObject({
 /** A scenario as read: durations in µs, sizes in bytes, shares in 65536ths. */
 export type Scenario = z.output<typeof scenarioSchema>;
 export type ScenarioFault = z.output<typeof fault>;
-export type ScenarioStep = z.output<typeof step>;
+export type ScenarioStep = z.output<typeof step> & { readonly places?: readonly string[] };
 export type ScenarioVariant = Omit<NonNullable<Scenario['variants']['safe']>, 'follows'>;
 
 /** JSON Schema of a scenario file for editors (`# yaml-language-server: $schema=...`). */

@@ -2,12 +2,13 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Property } from '../../engine/property.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { Monitor } from './monitor.ts';
+import type { RuleSources } from './rule-sources.ts';
 
 /** What is asked of a run. */
 type Judged = Pick<Engine, 'plan' | 'failed' | 'report'> & { readonly nemesis: { readonly firstFiredUs: number } };
 
 /** Fails as soon as an alert is overdue: what follows in an incident that nobody notices is another matter. */
-export function alertFires(engine: Engine, monitor: Monitor): Property {
+export function alertFires(engine: Engine, monitor: Monitor, sources?: RuleSources): Property {
   return {
     id: 'INV-ALERT-FIRES',
     onEvent({ kind }) {
@@ -17,7 +18,8 @@ export function alertFires(engine: Engine, monitor: Monitor): Property {
         const atUs = monitor.firstFiringUs([id]);
         const limitUs = firstFiredUs + withinUs;
         const missed = kind === 'scraped' ? atUs < 0 && engine.world.nowUs > limitUs : atUs < 0 || atUs > limitUs;
-        if (missed) engine.report(this.id, 'not-in-time', { alert: id, atS: Math.floor(atUs / SECOND) });
+        if (missed)
+          engine.report(this.id, 'not-in-time', { alert: id, atS: Math.floor(atUs / SECOND), ...sources?.factsOf(id) });
       }
     },
   };

@@ -29,14 +29,14 @@ export class Monitor {
   private readonly severities: ReadonlyMap<string, string>;
   private readonly names: ReadonlyMap<string, string>;
 
-  constructor({ plan, world }: Engine, host: number, rules: RuleSet) {
+  constructor({ plan, world }: Engine, host: number, rules: RuleSet, retentionUs = 0) {
     this.world = world;
     this.host = host;
     this.targets = new Map();
     const paging = new Set(plan.alerts?.mustFire.map(({ id }) => id));
     const reaches = rules.groups.flatMap(({ rules: list }) => list.filter(({ id }) => paging.has(id)));
     this.longestRangeUs = Math.max(LOOKBACK_US, ...reaches.map(({ expr }) => expr.reachUs));
-    this.store = new SeriesStore(rules.retentionUs);
+    this.store = new SeriesStore(Math.max(retentionUs, rules.retentionUs));
     this.epochUs = plan.startWallMs * 1_000;
     this.engine = new RuleEngine(rules, this.store, this.epochUs);
     const severities = new Map<string, string>();
@@ -56,7 +56,7 @@ export class Monitor {
     const { world } = this;
     const present = new Map<string, ScrapeTarget>();
     for (const target of targets) {
-      const key = `${target.host} ${target.job}`;
+      const key = `${target.host} ${target.job} ${Object.values(target.labels ?? {})}`;
       const series = this.targets.get(key) ?? this.discover(target);
       present.set(key, series);
       this.scrape(target, series);
@@ -68,9 +68,9 @@ export class Monitor {
     }
   }
 
-  private discover({ host, job }: Target): ScrapeTarget {
+  private discover({ host, job, labels }: Target): ScrapeTarget {
     const instance = (this.world.machines[host] as Machine).name;
-    return new ScrapeTarget(this.store, labelsOf(Object.entries({ instance, job })));
+    return new ScrapeTarget(this.store, labelsOf(Object.entries({ instance, job, ...labels })));
   }
 
   private scrape(target: Target, series: ScrapeTarget): void {

@@ -22,6 +22,10 @@ const sliceOf = ({ subject }: Engine): Us => subject.sliceUs ?? 250_000;
  * the runbook's own commands; recovery; then what every run ends with (R10, R12).
  */
 export function runScenario(engine: Engine, watcher: Watcher | null): Ending {
+  return engine.subject.guarded?.(() => rehearse(engine, watcher)) ?? rehearse(engine, watcher);
+}
+
+function rehearse(engine: Engine, watcher: Watcher | null): Ending {
   const staged = stage(engine, watcher);
   const { monitor, operator, paging } = staged;
   prepare(staged);
@@ -132,6 +136,10 @@ function awaitAlerts({ engine, monitor, paging }: Stage, zeroUs: Us): void {
 /** What every run ends with: convergence of the healed servers and the cold restart (R10, R12). */
 function finish({ engine, operations }: Stage): string {
   const { subject } = engine;
+  if (operations.finish !== undefined) {
+    operations.finish();
+    return '';
+  }
   heal(engine);
   const pending = converge(engine, subject.members);
   if (pending === '' && engine.running) engine.tell({ kind: 'at-rest' });

@@ -8,6 +8,7 @@ import { startTimeDaemons } from '../../engine/time-daemons.ts';
 import { Operator } from '../../operator/operator.ts';
 import type { CommandRecord } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { HOUR } from '../../sim/time.ts';
 import { systemOf } from '../../systems/registry.ts';
 import { ruleFiles } from '../format/files.ts';
 import { type Watcher, watchedCommands } from '../watcher.ts';
@@ -16,6 +17,10 @@ import { Gates } from './gates.ts';
 import { Monitor } from './monitor.ts';
 import { recoversInTime } from './recovers.ts';
 import { ruleNotes } from './rule-notes.ts';
+import { RuleSources } from './rule-sources.ts';
+
+/** A user's runbook may ask Prometheus for a longer range than any rule reads. */
+const QUERIED_US = 6 * HOUR;
 
 /** What stands around a system in a rehearsal. */
 export interface Stage {
@@ -45,7 +50,8 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const monitorHost = hosts.findIndex(({ role }) => role === 'monitor');
   const files: RuleFileText[] = ruleFiles(plan.system, plan.alerts?.files, operations.rulesFolder);
   const rules: RuleSet = loadRuleSet(files, new Set(plan.alerts?.rules));
-  const monitor: Monitor = new Monitor(engine, monitorHost, rules);
+  const monitor: Monitor = new Monitor(engine, monitorHost, rules, operations.offered && QUERIED_US);
+  const sources = operations.offered && new RuleSources(rules, operations.offered);
   engine.repeat(SCRAPE_INTERVAL_US, () => {
     monitor.tick(operations.targets());
     engine.tell({ kind: 'scraped' });
@@ -56,7 +62,8 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const operator = plan.operator === null ? null : hire(engine, operations.reach, watcher);
   const paging = plan.alerts?.mustFire.map(({ id }) => id) ?? [];
   engine.properties.push(
-    alertFires(engine, monitor),
+    alertFires(engine, monitor, sources),
+    ...(sources === undefined ? [] : [sources.deadRules(engine)]),
     noFalseAlert(engine, monitor),
     alertClears(engine, monitor),
     ruleNotes(engine, monitor, rules),

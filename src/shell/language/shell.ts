@@ -52,6 +52,8 @@ export interface ShellHost {
   readonly users: Set<string>;
   /** Locks of flock, by the file that is locked. */
   readonly locks: Map<TreeNode, Watched>;
+  /** Variables that each login gets, beside the usual ones. */
+  environment?(): Readonly<Record<string, string>>;
   /** Wall clock in ms since 1970. */
   wallMs(): number;
   /** A fresh unsigned 32-bit draw. */

@@ -95,7 +95,7 @@ export function* transfer(
   if (!fleet.reaches(machine, to) || ((isSecure || speaksTls) && !isOpen(fleet, to, port))) return refusal;
   const failure = isSecure ? handshake(call, to, name, port) : speaksTls ? silence : null;
   if (failure !== null) return failure;
-  const reply = fleet.http(to, port, { ...request, path, query });
+  const reply = fleet.http(to, port, { ...request, path, query }, { from: machine, name });
   if (reply === null) return refusal;
   const answer = 'code' in reply ? reply : yield* answerBy(call, reply, endUs);
   if (answer === undefined) return late;

@@ -1,0 +1,38 @@
+import { z } from 'zod';
+import { callable, milliseconds } from '../run/form.ts';
+
+const texts = z.record(z.string(), z.string());
+const port = z.int().min(1).max(65_535);
+const tag = z.string().regex(/^\w[\w.-]*$/, 'expected a tag such as v1.4.2');
+const name = z.string().regex(/^[a-z][a-z0-9.@-]*$/, 'expected lower-case letters, digits, dots and dashes');
+const labels = z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string());
+
+/** The form of `operations`. `entry` and `program` are the forms of a file and of a program. */
+export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodType {
+  const orFile = (form: z.ZodType) =>
+    z.preprocess((value) => (entry.safeParse(value).success ? { entry: value } : value), form);
+  const endpoint = z.strictObject({ port, path: z.string().startsWith('/'), job: z.string().min(1), labels }).partial();
+  const service = z.strictObject({
+    name,
+    metrics: z.preprocess((value) => (typeof value === 'number' ? { port: value } : value), endpoint),
+    release: tag,
+    releases: z.record(tag, orFile(program.pick({ entry: true, env: true, args: true }).partial())),
+    replicas: z.int().min(1).max(8),
+    env: texts,
+  });
+  return z
+    .strictObject({
+      platform: z.enum(['systemd', 'docker', 'kubernetes']),
+      namespace: name,
+      rules: z.preprocess((value) => [value].flat(), z.array(entry)),
+      services: z.record(z.string(), service.partial()),
+      env: z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string()),
+      values: texts,
+      files: z.record(z.string().min(1), z.union([z.string(), z.instanceof(URL)])),
+      stubs: z.record(z.string().regex(/^\w[\w.+-]*$/), z.string()),
+      load: z.record(name, orFile(program)),
+      pauseMs: milliseconds.min(1),
+      atEnd: callable,
+    })
+    .partial();
+}

@@ -1,0 +1,97 @@
+/** A user's system as its on-call team meets it: a platform, Prometheus, and shells with tools. */
+import { PEOPLE } from '../cluster/host/people.ts';
+import { HOST_TOOLS } from '../cluster/host/tools/table.ts';
+import { type IncidentLog, type Operations, reachOf } from '../engine/operations.ts';
+import type { HostTree } from '../engine/reach.ts';
+import { MINUTE } from '../sim/time.ts';
+import { INJECTORS } from './fault-kinds.ts';
+import { Fleet } from './fleet.ts';
+import { inject } from './incidents.ts';
+import { Scraper } from './monitoring/scraper.ts';
+import { platformOf } from './platforms/table.ts';
+import { releaseCommand } from './release-command.ts';
+import { type Platform, type Site, serviceOn } from './site.ts';
+
+/** How long a system that has recovered is watched for a relapse. */
+const WATCH_US = MINUTE;
+
+/** What only the run itself can do. */
+export interface Judge {
+  /** Why services or clients are not as they were before the incident; '' when they are. */
+  lack(): string;
+  finish(): void;
+}
+
+export class OnCall {
+  readonly platform: Platform;
+  private readonly log: IncidentLog;
+  private readonly site: Site;
+  private readonly fleet: Fleet;
+  private readonly scraper: Scraper;
+
+  constructor(log: IncidentLog, site: Site) {
+    this.log = log;
+    this.site = site;
+    this.fleet = new Fleet(site, log);
+    this.platform = this.fleet.platform = platformOf(site, this.fleet);
+    this.scraper = this.fleet.scraper = new Scraper(site, this.platform);
+    INJECTORS.set(site.engine.world, (strike) => inject(site, this.platform, strike));
+  }
+
+  operations(judge: Judge): Operations {
+    const { site, fleet, scraper, platform } = this;
+    const tools = [...HOST_TOOLS, ...PEOPLE, ['release', releaseCommand]] as const;
+    return {
+      reach: reachOf<Fleet>({
+        table: { commands: new Map(tools) },
+        fleet,
+        attach: (treeOf) => this.attach(treeOf),
+        environment: (host) => this.environment(host),
+        resolveHost: (name) =>
+          fleet.resolve(name === 'operator' ? site.engine.world.machines[site.operator]!.name : name),
+        canReach: (from, to) => fleet.canReach(from, to),
+      }),
+      acts: fleet.people.records,
+      watchUs: WATCH_US,
+      placeholders: site.values,
+      offered: scraper,
+      targets: () => scraper.targets(),
+      lack: () => {
+        const pending = judge.lack() || platform.lack?.() || this.firing();
+        return pending === '' ? null : { pending };
+      },
+      start() {
+        platform.start?.();
+        scraper.start();
+      },
+      finish: judge.finish,
+    };
+  }
+
+  /** An incident is not over while its alert fires. */
+  private firing(): string {
+    const paging = this.site.engine.plan.alerts?.mustFire.map(({ id }) => id) ?? [];
+    const alert = this.log.alerts().find(({ id, resolvedUs }) => resolvedUs < 0 && paging.includes(id));
+    return alert === undefined ? '' : `the alert ${alert.name} still fires`;
+  }
+
+  private attach(treeOf: (host: string) => HostTree): void {
+    const { site } = this;
+    for (const machine of site.engine.world.machines) {
+      if (machine.id !== site.operator && serviceOn(site, machine) === undefined) continue;
+      for (const [path, bytes] of site.files) treeOf(machine.name).write(path, bytes, 0o755);
+    }
+    this.platform.attach?.(treeOf);
+  }
+
+  /** A container's shell has the variables of its program. One on a host under systemd does not. */
+  private environment(host: string): Readonly<Record<string, string>> {
+    const { site } = this;
+    const machine = site.engine.world.machine(host);
+    const service = machine === null ? undefined : serviceOn(site, machine);
+    if (service === undefined) return site.env;
+    return site.platform === 'systemd'
+      ? { ...site.env, ...service.shellEnv }
+      : { ...site.programEnv(machine!), ...service.shellEnv };
+  }
+}

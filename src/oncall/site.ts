@@ -1,0 +1,96 @@
+import type { Unit } from '../cluster/host/unit.ts';
+import type { Engine } from '../engine/engine.ts';
+import type { HostTree } from '../engine/reach.ts';
+import type { Kernel } from '../node/kernel/kernel.ts';
+import type { Machine } from '../sim/host/machine.ts';
+
+/** One service of a user's system, with every default filled in. */
+export interface Service {
+  /** The host name by which programs reach it. */
+  readonly host: string;
+  /** Its unit, container or deployment. */
+  readonly name: string;
+  readonly kind: 'node' | 'postgres' | 'redis';
+  /** The machines that can run it. The first `replicas` do so from the start, and the others are empty. */
+  readonly pool: readonly number[];
+  readonly replicas: number;
+  /** The tag that runs at first, and all that exist. A real server has only its version. */
+  readonly release: string;
+  readonly releases: readonly string[];
+  /** The command line of its process. */
+  readonly command: string;
+  /** The variables of its first release, and those that only the shells on its hosts have. */
+  readonly env: Readonly<Record<string, string>>;
+  readonly shellEnv: Readonly<Record<string, string>>;
+  /** Where a real server listens; 0 for a Node program, which decides that itself. */
+  readonly port: number;
+  /** What a real server asks of its clients; '' for nothing. */
+  readonly password: string;
+  readonly metrics: Endpoint | null;
+}
+
+export interface Endpoint {
+  readonly port: number;
+  readonly path: string;
+  readonly job: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** What the config says about the place where operators work. It is the same in all runs. */
+export interface Setup {
+  readonly platform: 'systemd' | 'docker' | 'kubernetes';
+  readonly namespace: string;
+  readonly services: readonly Service[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly values: Readonly<Record<string, string>>;
+  /** Absolute paths with their bytes, one character each. Stubs are among them. */
+  readonly files: readonly (readonly [path: string, bytes: string])[];
+  /** The numbers of the operator's host and of the one that runs Prometheus. */
+  readonly operator: number;
+  readonly monitor: number;
+}
+
+/** A user's system in one run. A service runs on a machine exactly while that machine `isUp`. */
+export interface Site extends Setup {
+  readonly engine: Engine;
+  /** Undefined while the machine is not up. */
+  kernel(machine: Machine): Kernel | undefined;
+  /** From now on a start of the machine runs this release, with these variables on top of its own. */
+  install(machine: Machine, release: string, env: ReadonlyMap<string, string>): void;
+  /** The variables that the program of a machine has now. */
+  programEnv(machine: Machine): Readonly<Record<string, string>>;
+  /** Sends SIGTERM. The machine stops when its programs have ended. */
+  terminate(machine: Machine): void;
+  /** The databases of a PostgreSQL that runs. */
+  databases(machine: Machine): readonly string[];
+}
+
+/** What runs the services: systemd, Docker or Kubernetes. */
+export interface Platform {
+  /** Starts what it has to, after the first instances of all services have been scheduled. */
+  start?(): void;
+  /** Called before anything has started, where a run has shells. */
+  attach?(treeOf: (host: string) => HostTree): void;
+  /** A machine of a service is about to start its programs. */
+  starting?(machine: Machine): void;
+  /** The units of a host, where they differ from the `usual`. */
+  units?(machine: Machine, usual: Unit[]): Unit[];
+  /** The machines on which a service is meant to run now. Prometheus scrapes these. */
+  instances(service: Service): readonly Machine[];
+  /** The machine that a new connection to a name reaches; undefined where the name is just that of a host. */
+  route?(name: string): Machine | undefined;
+  /** Rolls a release out, as the team's pipeline would. */
+  deploy(service: Service, release: string): void;
+  /** Labels that service discovery gives to an instance, such as `pod`. */
+  labels?(machine: Machine): Readonly<Record<string, string>>;
+  /** What is not at rest, such as a rollout that is stuck; '' when all is. */
+  lack?(): string;
+}
+
+export function serviceOn({ services }: Setup, { id }: Pick<Machine, 'id'>): Service | undefined {
+  return services.find(({ pool }) => pool.includes(id));
+}
+
+export function machineAt({ engine }: Site, host: number): Machine {
+  return engine.world.machines[host] as Machine;
+}
