@@ -37,7 +37,7 @@ diagnose:
   - id: quota
     on: node1
     run: systemctl show raftkv | grep CPUQuota
-    expect: {match: ['=20%']}
+    expect: {match: ['=200ms']}
 resolve:
   - id: raise
     on: node1

@@ -100,7 +100,7 @@ export class Platform implements Surroundings {
       machinesOf: (app) => this.machinesOf(app),
     });
     this.kubernetes = isOnSystemd ? null : this.install();
-    this.systemd = isOnSystemd ? new Systemd(this.workloads, (machine) => this.strain.usage(machine)) : null;
+    this.systemd = isOnSystemd ? new Systemd(this.workloads, (machine) => this.strain.usage(machine), plan) : null;
     this.deployment = this.systemd ?? onKubernetes(this.kubernetes as Kubernetes);
     this.strain = new Strain(world, this.deployment, (machine) => this.purposeOf(machine));
     this.firewalls = new Firewalls(world, (machine) => this.workloadOn(machine));

@@ -10,6 +10,7 @@ import type { Journald } from './journald.ts';
 import type { Kubernetes } from './kubernetes/kubernetes.ts';
 import type { Runtime } from './runtime.ts';
 import type { Unit } from './unit.ts';
+import type { UnitFile } from './unit-file.ts';
 import type { Volumes } from './volumes.ts';
 
 export const DATA_DEVICE = '/dev/nvme0n1';
@@ -153,6 +154,8 @@ export interface HostFleet {
   interfaces?(machine: Machine): readonly NetworkDevice[];
   /** What operators call the service's unit on a host, where hosts run different ones. */
   unitOn?(machine: Machine): string;
+  /** The file of the service's unit, where operators can change it. */
+  unitFile?(machine: Machine): UnitFile | undefined;
   /** The units of a host, where they are more or others than the `usual`: chrony and the service. */
   units?(machine: Machine, usual: Unit[]): Unit[];
   /** Files whose bytes the disk only accounts, with their sizes: old log segments, or local backups. */

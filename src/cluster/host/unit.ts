@@ -1,4 +1,5 @@
 import type { Wait } from './command.ts';
+import type { UnitFile } from './unit-file.ts';
 
 /** A service of a host as systemd sees it now. */
 export interface Unit {
@@ -17,6 +18,6 @@ export interface Unit {
   stop(command: string): Generator<Wait, void, boolean>;
   /** Says whether a boot starts it. */
   enable?(atBoot: boolean): void;
-  /** `systemctl daemon-reload`. Without it a changed unit file is not modelled. */
-  reload?(readFile: (path: string) => string | null): void;
+  /** Without it a changed unit file is not modelled. */
+  readonly file?: UnitFile | undefined;
 }

@@ -8,6 +8,7 @@ import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { Compose, type ComposeService } from '../host/compose.ts';
 import type { OtherProcess } from '../host/host-fleet.ts';
+import { restartLines, UnitFile } from '../host/unit-file.ts';
 import { ClickHouse } from '../services/clickhouse/server.ts';
 import { ObjectStore } from '../services/object-store/server.ts';
 import type { PostgresEvent } from '../services/postgres/options.ts';
@@ -18,14 +19,13 @@ import { installSockets } from '../services/runtime/sockets.ts';
 import { Spark } from '../services/spark/container.ts';
 import { containersAmong } from './containers.ts';
 import type { PipelineEvent, WatermarkRow, Writer } from './events.ts';
-import { DAY, DEPLOYMENT, HOST, HOSTS, INTERVAL_US, TABLES, type Table, UNIT } from './layout.ts';
+import { DAY, DEPLOYMENT, HOST, HOSTS, INTERVAL_US, PATH, TABLES, type Table, UNIT } from './layout.ts';
 import { Feed, type Market } from './pipeline/feed.ts';
 import { Job } from './pipeline/job.ts';
 import { Scheduler } from './pipeline/scheduler.ts';
 import { type Files, loginOf, type Site } from './pipeline/site.ts';
 import { JOB_USER, WATERMARK_SQL, watermarkSchema } from './pipeline/watermarks.ts';
 import type { Bug, Guard } from './rules.ts';
-import { SchedulerUnit } from './scheduler-unit.ts';
 import type { Settings } from './settings.ts';
 
 /** A process of the Docker host that is none of the pipeline's. */
@@ -50,7 +50,7 @@ export class Installation implements Site {
   /** Where the supervised scheduler runs. */
   readonly schedulerHost: number;
   readonly neighbours = new Set<Neighbour>();
-  readonly unit: SchedulerUnit;
+  readonly unit: UnitFile;
   files: Files | null = null;
   private readonly engine: Engine;
   private readonly claims = new Map<string, { readonly host: number; readonly by: Process | null }>();
@@ -87,7 +87,8 @@ export class Installation implements Site {
     }));
     this.world = worldOf(plan, options, programs, UNIT);
     installSockets(this.world);
-    this.unit = new SchedulerUnit(this.machine(HOST.docker), plan.cluster);
+    const lines = [`ExecStart=/opt/k2/venv/bin/python3 ${PATH.scheduler}`, ...restartLines(plan.cluster)];
+    this.unit = new UnitFile(this.machine(HOST.docker), UNIT, lines, ['StartLimitBurst', 'StartLimitIntervalSec']);
     const containers = containersAmong(this.servers.map((host) => this.machine(host)));
     this.compose = new Compose(this.world.network, this.machine(HOST.docker), this.settings.network, containers);
   }

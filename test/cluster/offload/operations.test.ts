@@ -133,7 +133,7 @@ describe('commands', () => {
     [`spark spark-shell -e 'println(1)'`, /println\(1\) is not modelled/],
     [`${JDBC}; spark rm ${PATH.driver}; ${JDBC}`, /\+---\+\n\| {2}1\|\n\+---\+\n\n.*No suitable driver/],
     [`systemctl restart ${UNIT}; sleep 2; pgrep -fc 'docker exec k2-[s]park'`, /^1\n$/],
-    [`echo MemoryMax=1G >> ${PATH.unit}; systemctl daemon-reload`, /MemoryMax=1G is not modelled/],
+    [`echo Nice=5 >> ${PATH.unit}; systemctl daemon-reload`, /Nice=5 is not modelled/],
     ['spark spark-sql -e "SELECT 1 FROM cold.nothing"; echo $?', /does not exist\n1/],
     [`spark python3 ${PATH.job} --layer bronze`, /--source-table is missing/],
     ['docker network connect k2_k2-net k2-clickhouse', /already exists in network/],

@@ -1,42 +1,51 @@
 import type { Engine } from '../../../engine/engine.ts';
+import type { RunPlan } from '../../../plan/plan.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { Template, WorkloadSpec } from '../../host/kubernetes/objects.ts';
 import type { Amounts } from '../../host/runtime.ts';
+import { restartLines, UnitFile } from '../../host/unit-file.ts';
 import type { App } from '../layout.ts';
 import type { Deployment } from './deployment.ts';
 
-/** The `CPUQuota` of the project's units. */
-const QUOTA_MILLI_CPU = 500;
 const MEASURE_US: Us = 15 * SECOND;
 
-/** What drop-ins change of a unit. */
-export interface Overrides {
-  readonly limits: Partial<Amounts>;
-  readonly env: ReadonlyMap<string, string>;
-}
+const UNITS: ReadonlyMap<string, string> = new Map([
+  ['coordinator', 'aitbc-coordinator-api'],
+  ['blockchain-node', 'aitbc-blockchain-node'],
+  ['postgresql-replica', 'postgresql'],
+]);
+
+export const unitNameOf = (app: string): string => UNITS.get(app) ?? app;
 
 interface Installation {
-  /** The checkout, and the unit as it is shipped. */
+  readonly unit: UnitFile;
+  /** The checkout. */
   shipped: Template;
-  overrides: Overrides;
   running: Template;
 }
 
 /** A unit on each host, and no load balancer that would notice a dead one. */
 export class Systemd implements Deployment {
   private readonly byApp = new Map<string, readonly Machine[]>();
-  private readonly installations = new Map<Machine, Installation>();
+  readonly installations = new Map<Machine, Installation>();
   private readonly usage: (machine: Machine) => Amounts;
 
-  constructor(workloads: readonly WorkloadSpec[], usage: Systemd['usage']) {
+  constructor(workloads: readonly WorkloadSpec[], usage: Systemd['usage'], { cluster }: RunPlan) {
     this.usage = usage;
     for (const { app, hosts, replicas, template } of workloads) {
-      const shipped = { ...template, limits: { ...template.limits, milliCpu: QUOTA_MILLI_CPU } };
+      // The quota is that of the project's units.
+      const lines = [...restartLines(cluster), 'CPUQuota=50%', `MemoryMax=${template.limits.bytes}`];
       this.byApp.set(app, hosts.slice(0, replicas));
       for (const [nth, machine] of hosts.entries()) {
         machine.enabled = nth < replicas;
-        this.installations.set(machine, { shipped, overrides: { limits: {}, env: new Map() }, running: shipped });
+        const unit = new UnitFile(machine, unitNameOf(app), lines, [
+          'CPUQuota',
+          'MemoryMax',
+          'Environment',
+          'EnvironmentFile',
+        ]);
+        this.installations.set(machine, { unit, shipped: template, running: template });
       }
     }
   }
@@ -71,8 +80,12 @@ export class Systemd implements Deployment {
     return this.byApp.get(host) ?? [...this.installations.keys()].filter(({ name }) => name === host);
   }
 
+  /** Limits belong to the control group and hold at once; code and variables wait for the next start. */
   templateOn(machine: Machine): Template | undefined {
-    return this.installations.get(machine)?.running;
+    const installation = this.installations.get(machine);
+    if (installation === undefined) return undefined;
+    const { CPUQuota, MemoryMax } = installation.unit.settings;
+    return { ...installation.running, limits: { milliCpu: 10 * CPUQuota, bytes: MemoryMax } };
   }
 
   rollOut(app: App, change: (template: Template) => Template): void {
@@ -94,23 +107,16 @@ export class Systemd implements Deployment {
     return this.installations.get(machine) as Installation;
   }
 
-  /** Limits belong to the control group and hold at once; code and variables wait for the next start. */
-  reload(machine: Machine, overrides: Overrides): void {
-    const installation = this.installationOn(machine);
-    installation.overrides = overrides;
-    installation.running = { ...installation.running, limits: { ...installation.shipped.limits, ...overrides.limits } };
-  }
-
   onStart(machine: Machine): void {
     const installation = this.installations.get(machine);
     if (installation === undefined) return;
-    const { shipped, overrides, running } = installation;
-    installation.running = { ...running, image: shipped.image, env: new Map([...shipped.env, ...overrides.env]) };
+    const { shipped, unit } = installation;
+    installation.running = { ...shipped, env: new Map([...shipped.env, ...unit.environment()]) };
   }
 
   private enforceMemory(): void {
-    for (const [machine, { running }] of this.installations) {
-      if (!machine.isUp || this.usage(machine).bytes <= running.limits.bytes) continue;
+    for (const [machine, { unit }] of this.installations) {
+      if (!machine.isUp || this.usage(machine).bytes <= unit.settings.MemoryMax) continue;
       machine.logLine('kernel', 'error', 'Memory cgroup out of memory: Killed process (server)');
       machine.reached('unit-oom-killed');
       machine.stop('oom-kill');

@@ -1,4 +1,3 @@
-import type { HostTree } from '../../../engine/reach.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Firewall } from '../../host/firewall.ts';
 import { type HttpReply, type HttpRequest, SSH_PORT } from '../../host/host-fleet.ts';
@@ -8,33 +7,26 @@ import type { Staffed } from '../../host/people.ts';
 import type { PeopleLog } from '../../host/people-log.ts';
 import { PlainFleet } from '../../host/plain-fleet.ts';
 import { clusterIp } from '../../host/tools/containers/kubectl/kinds/network.ts';
-import type { Unit } from '../../host/unit.ts';
+import type { UnitFile } from '../../host/unit-file.ts';
 import { ChainNode } from '../chain/chain-node.ts';
 import { ROOT_BYTES } from '../deployment/root-disk.ts';
-import type { App, Purpose } from '../layout.ts';
+import { unitNameOf } from '../deployment/systemd.ts';
+import type { App } from '../layout.ts';
 import { serving } from '../outages.ts';
 import type { Platform } from '../platform.ts';
 import { askChainNode, askCoordinator } from './http.ts';
 import type { Metrics } from './metrics.ts';
-import { withDropIns } from './units.ts';
 
 /** The runbook's address of the API: a port-forward on the operator's machine. */
 const FORWARDED = '127.0.0.2';
 const JOURNAL_LINE_BYTES = 512;
 const SERVICES: readonly App[] = ['coordinator', 'postgresql', 'postgresql-replica', 'redis', 'blockchain-node'];
-const UNITS: ReadonlyMap<Purpose, string> = new Map([
-  ['coordinator', 'aitbc-coordinator-api'],
-  ['blockchain-node', 'aitbc-blockchain-node'],
-  ['postgresql-replica', 'postgresql'],
-]);
 
 /** The platform as the tools of its hosts see it. */
 export class PlatformFleet extends PlainFleet implements Staffed {
   readonly platform: Platform;
   readonly people: PeopleLog;
   readonly metrics: Metrics;
-  /** Known once there are shells. */
-  treeOf: ((host: string) => HostTree) | null = null;
   private readonly journals = new Map<Machine, Journald>();
 
   constructor(platform: Platform, metrics: Metrics) {
@@ -105,15 +97,11 @@ export class PlatformFleet extends PlainFleet implements Staffed {
   }
 
   unitOn(machine: Machine): string {
-    const purpose = this.platform.purposeOf(machine);
-    return UNITS.get(purpose) ?? purpose;
+    return unitNameOf(this.platform.purposeOf(machine));
   }
 
-  units(machine: Machine, usual: Unit[]): Unit[] {
-    const { systemd } = this.platform;
-    const tree = this.treeOf?.(machine.name);
-    if (systemd === null || tree === undefined) return usual;
-    return usual.map((unit) => (unit.name === this.unitOn(machine) ? withDropIns(unit, systemd, machine, tree) : unit));
+  unitFile(machine: Machine): UnitFile | undefined {
+    return this.platform.systemd?.installations.get(machine)?.unit;
   }
 
   journald(machine: Machine): Journald {

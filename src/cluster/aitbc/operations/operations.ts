@@ -51,7 +51,7 @@ export function operationsOf(platform: Platform, rows: AckedRows, log: IncidentL
       table: { commands: commandsOf(platform).set('post-incident-checklist', checklist(log, rows)) },
       files: filesOf(platform),
       attach(treeOf) {
-        fleet.treeOf = treeOf;
+        for (const [{ name }, { unit }] of platform.systemd?.installations ?? []) unit.install(treeOf(name));
         for (const { name } of platform.systemd?.hostsOf('coordinator') ?? []) treeOf(name).makeFolder(CHECKOUT);
       },
       resolveHost: (name) => fleet.resolve(name),

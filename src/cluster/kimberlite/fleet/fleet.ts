@@ -11,6 +11,7 @@ import {
 import type { Kubernetes } from '../../host/kubernetes/kubernetes.ts';
 import { PeopleLog } from '../../host/people-log.ts';
 import { PlainFleet } from '../../host/plain-fleet.ts';
+import { variablesIn } from '../../host/unit-file.ts';
 import { Volumes } from '../../host/volumes.ts';
 import { releaseText } from '../../vsr/releases.ts';
 import type { Replica } from '../../vsr/replica.ts';
@@ -218,8 +219,7 @@ export class KimberliteFleet extends PlainFleet {
 
   /** A variable of /etc/kimberlite/environment; null when it is not set there. The last line counts. */
   private variableInFile(host: number, name: string): string | null {
-    const lines = (this.environmentFiles.get(host) ?? '').split('\n');
-    return lines.findLast((text) => text.startsWith(`${name}=`))?.slice(name.length + 1) ?? null;
+    return variablesIn(this.environmentFiles.get(host) ?? '').get(name) ?? null;
   }
 
   // ---- Replicas ----

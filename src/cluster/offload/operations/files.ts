@@ -11,7 +11,7 @@ export function installFiles(site: Installation, treeByName: (host: string) => H
   const treeOf = (host: number): HostTree => treeByName(site.machine(host).name);
   const host = treeOf(HOST.docker);
   host.write(site.settings.scheduler === 'systemd' ? PATH.scheduler : PATH.flow, CONSTANTS);
-  if (site.settings.scheduler === 'systemd') host.write(PATH.unit, site.unit.text);
+  if (site.settings.scheduler === 'systemd') site.unit.install(host);
   else treeOf(HOST.worker).write(PATH.deploy, '');
   host.makeFolder('/etc/logrotate.d');
   host.write(PATH.environment, 'PREFECT_DB_HOST=prefect-db\n');

@@ -9,9 +9,9 @@ import type { Staffed } from '../../host/people.ts';
 import { PeopleLog } from '../../host/people-log.ts';
 import { PlainFleet } from '../../host/plain-fleet.ts';
 import { alertsAnswer, queryAnswer } from '../../host/prometheus-api.ts';
-import { gap } from '../../host/tool.ts';
 import { daemonUnit } from '../../host/tools/containers/docker-compose.ts';
 import type { Unit } from '../../host/unit.ts';
+import type { UnitFile } from '../../host/unit-file.ts';
 import { CLICKHOUSE_PORT } from '../../services/clickhouse/protocol.ts';
 import { ClickHouse } from '../../services/clickhouse/server.ts';
 import { POSTGRES_PORT } from '../../services/postgres/protocol.ts';
@@ -19,7 +19,7 @@ import { PREFECT_PORT } from '../../services/prefect/protocol.ts';
 import { PrefectServer } from '../../services/prefect/server.ts';
 import { sparkProcesses } from '../../services/spark/tools.ts';
 import type { Installation } from '../installation.ts';
-import { HOST, METRICS_PORT, PATH, UNIT } from '../layout.ts';
+import { HOST, METRICS_PORT, UNIT } from '../layout.ts';
 import { Scheduler } from '../pipeline/scheduler.ts';
 
 const PROMETHEUS_PORT = 9090;
@@ -90,15 +90,12 @@ export class Fleet extends PlainFleet implements Staffed {
     return id === HOST.docker ? [{ name: 'docker0', address: '172.17.0.1/16' }] : [];
   }
 
+  unitFile({ id }: Machine): UnitFile | undefined {
+    return id === HOST.docker ? this.site.unit : undefined;
+  }
+
   units({ id }: Machine, usual: Unit[]): Unit[] {
-    if (id !== HOST.docker) return usual;
-    const reload = (): void => {
-      const { files, unit } = this.site;
-      const dropIns = files?.below(id, `${PATH.unit}.d`).filter((path) => path.endsWith('.conf')) ?? [];
-      const line = unit.load([PATH.unit, ...dropIns].map((path) => files?.read(id, path)).join('\n'));
-      if (line !== null) gap({ name: 'systemctl' }, line);
-    };
-    return [...usual.map((each) => (each.name === UNIT ? { ...each, reload } : each)), daemonUnit(this, this.compose)];
+    return id === HOST.docker ? [...usual, daemonUnit(this, this.compose)] : usual;
   }
 
   private prometheus(request: HttpRequest): HttpAnswer {

@@ -61,14 +61,14 @@ function listen(fleet: Fleet, scrapes: Scrapes): void {
 
 /** A server has come to hold its keys so many times: twice during a snapshot (AMB-49). The kernel acts after its handler. */
 function chargeMemory({ cluster, engine, world, services }: Fleet, host: number, copies: number): void {
-  const limits = services[host]?.limits;
+  const limits = services[host]?.unit.settings;
   const usedBytes = copies * (cluster.status(host)?.items.size ?? 0) * settingOf(engine.plan, 'keyBytes');
-  if (limits === undefined || usedBytes <= Math.min(limits.memoryBytesHigh, limits.memoryBytesMax)) return;
+  if (limits === undefined || usedBytes <= Math.min(limits.MemoryHigh, limits.MemoryMax)) return;
   const machine = world.machines[host]!;
   const { process: server } = machine;
   engine.appoint(world.nowUs, () => {
     if (machine.process !== server || machine.paused) return;
-    if (usedBytes > limits.memoryBytesMax) {
+    if (usedBytes > limits.MemoryMax) {
       machine.logLine('kernel', 'error', 'Memory cgroup out of memory: Killed process (kvstore)');
       machine.stop('oom-kill');
       return;

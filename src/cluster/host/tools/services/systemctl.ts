@@ -107,6 +107,7 @@ function propertiesText(call: Call, unit: Unit): string {
     ['SubState', SUB_STATES[unit.state]],
     ['UnitFileState', enabledText(unit)],
     ['ActiveEnterTimestamp', main === undefined ? '' : sinceText(call, main)[0]],
+    ...(unit.file?.properties() ?? []),
     ...(unit.properties ?? []),
   ]);
   const wanted = [...args.list('-p'), ...args.list('-P')];
@@ -121,8 +122,8 @@ const show: Verb = (call, words) =>
 
 const cat: Verb = (call, words) => {
   const texts = words.flatMap((word) => {
-    const { folder } = find(call, word) ?? fail(1, `No files found for ${fileOf(word)}.`);
-    const paths = [`${folder}/${fileOf(word)}`, `/etc/systemd/system/${fileOf(word)}.d/override.conf`];
+    const { folder, file } = find(call, word) ?? fail(1, `No files found for ${fileOf(word)}.`);
+    const paths = file?.paths() ?? [`${folder}/${fileOf(word)}`, `/etc/systemd/system/${fileOf(word)}.d/override.conf`];
     return paths
       .filter((path, at) => at === 0 || call.exists?.(path))
       .map((path) => `# ${path}\n${call.readFile(path) ?? gap(call.args, path)}`);
@@ -160,10 +161,13 @@ const VERBS: ReadonlyMap<string, Verb> = new Map<string, Verb>([
   ['reboot', (call) => reboot([], '', call)],
   [
     'daemon-reload',
-    ({ args, fleet, machine, exists, readFile }) => {
+    ({ args, fleet, machine, exists, mayDiffer }) => {
       for (const unit of unitsOf(fleet, machine)) {
-        if (unit.reload !== undefined) unit.reload(readFile);
-        else if (['', '.d'].some((end) => exists?.(`/etc/systemd/system/${unit.name}.service${end}`)))
+        for (const name of unit.file?.reload() ?? []) mayDiffer?.(`${name}=, which has no effect on this model,`);
+        if (
+          unit.file === undefined &&
+          ['', '.d'].some((end) => exists?.(`/etc/systemd/system/${unit.name}.service${end}`))
+        )
           gap(args, 'a changed unit file');
       }
       return ok('');

@@ -38,8 +38,11 @@ function stateOf(machine: Machine): Unit['state'] {
 }
 
 /** The system under test. Once it is stopped, the supervisor leaves it alone until it is started. */
-export function serviceUnit(fleet: HostFleet, machine: Machine, stopTimeoutUs = STOP_TIMEOUT_US): Unit {
+export function serviceUnit(fleet: HostFleet, machine: Machine, timeoutUs?: Us): Unit {
+  const file = fleet.unitFile?.(machine);
+  const stopTimeoutUs = timeoutUs ?? file?.settings.TimeoutStopSec ?? STOP_TIMEOUT_US;
   return {
+    file,
     name: fleet.unitOn?.(machine) ?? fleet.unit,
     description: fleet.program,
     folder: '/etc/systemd/system',

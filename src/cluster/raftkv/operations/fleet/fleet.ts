@@ -16,6 +16,7 @@ import { PeopleLog } from '../../../host/people-log.ts';
 import { PlainFleet } from '../../../host/plain-fleet.ts';
 import { type Steps, until } from '../../../host/tool.ts';
 import type { Unit } from '../../../host/unit.ts';
+import type { UnitFile } from '../../../host/unit-file.ts';
 import type { Cluster } from '../../cluster.ts';
 import { HTTP_PORT, RAFT_PORT } from '../../config.ts';
 import { DATA_DIRECTORY, RAFT_LOG } from '../../layout.ts';
@@ -139,12 +140,13 @@ export class Fleet extends PlainFleet {
     return this.neighbours[id]?.processes() ?? [];
   }
 
+  unitFile({ id }: Machine): UnitFile | undefined {
+    return this.services[id]?.unit;
+  }
+
   units(machine: Machine, usual: Unit[]): Unit[] {
-    const service = this.services[machine.id];
-    if (service === undefined) return usual;
-    const own = { properties: service.properties(), reload: () => service.reload() };
-    const neighbour = this.neighbours[machine.id]!.unit(() => !this.listens(machine, HTTP_PORT));
-    return [...usual.map((unit) => (unit.name === this.unit ? { ...unit, ...own } : unit)), neighbour];
+    if (this.services[machine.id] === undefined) return usual;
+    return [...usual, this.neighbours[machine.id]!.unit(() => !this.listens(machine, HTTP_PORT))];
   }
 
   stopping({ id }: Machine, command: string): void {

@@ -1,19 +1,26 @@
 import type { HostTree } from '../../../../engine/reach.ts';
 import type { RunPlan } from '../../../../plan/plan.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
-import { sizeBytes } from '../../../host/journald.ts';
+import { restartLines, UnitFile } from '../../../host/unit-file.ts';
 import type { Cluster, Installation } from '../../cluster.ts';
 import type { Config } from '../../config.ts';
 import { configText, readConfig } from '../../config-file.ts';
 import { DATA_DIRECTORY } from '../../layout.ts';
 import { settingOf } from '../settings.ts';
-import { limitsOf, NEEDS, startProblem } from './limits.ts';
+import { NEEDS, startProblem } from './limits.ts';
 
 export const USER = 'raftkv';
 export const BINARY = '/usr/local/bin/kvstore';
 const CONFIG_FILE = '/etc/raftkv/config.yaml';
-const UNIT_FILE = '/etc/systemd/system/raftkv.service';
-const LIMITS = ['MemoryLimit', 'MemoryHigh', 'MemoryMax', 'CPUQuota', 'LimitNOFILE', 'LimitNPROC'] as const;
+const EFFECTIVE = [
+  'Environment',
+  'EnvironmentFile',
+  'MemoryHigh',
+  'MemoryMax',
+  'CPUQuota',
+  'LimitNOFILE',
+  'LimitNPROC',
+] as const;
 /** The runbook's quota, at which a snapshot takes the time that a plan says. */
 const CPU_PERCENT = 200;
 const [READ, WRITE] = [4, 2] as const;
@@ -39,8 +46,8 @@ export class Service {
   release = '';
   /** One that panics as it starts. */
   brokenRelease = '';
-  /** As systemd last read them. Those of memory act on a running process, too. */
-  limits = limitsOf(() => '');
+  /** Its limits of memory act on a running process, too. */
+  readonly unit: UnitFile;
   /** That others hold open, each with a file descriptor. */
   idleConnections = 0;
   private filesMax = Infinity;
@@ -49,8 +56,6 @@ export class Service {
   private readonly tree: HostTree;
   private readonly machine: Machine;
   private readonly plan: RunPlan;
-  /** The unit's lines as systemd last read them. */
-  private directives: (readonly [string, string])[] = [];
   /** Most starts find what the last one found, and parsing costs more than all else in them. */
   private parsed: { readonly source: string; readonly config: Config | string } | null = null;
 
@@ -60,6 +65,8 @@ export class Service {
     this.machine = machine;
     this.tree = tree;
     this.plan = plan;
+    const lines = [`User=${USER}`, `ExecStart=${BINARY} --config ${CONFIG_FILE}`, ...restartLines(plan.cluster)];
+    this.unit = new UnitFile(machine, 'raftkv', lines, EFFECTIVE);
   }
 
   /** A spare host has the unit, an empty data directory, and the binary in root's home. */
@@ -72,34 +79,8 @@ export class Service {
     const written = scaled(config, (count) => count * settingOf(this.plan, 'scale'));
     if (!isSpare) this.parsed = { source: configText(written), config: written };
     tree.write(CONFIG_FILE, this.parsed?.source ?? '');
-    tree.write(UNIT_FILE, `[Service]\nUser=${USER}\nExecStart=${BINARY} --config ${CONFIG_FILE}\n`);
+    this.unit.install(tree);
     tree.write('/etc/systemd/journald.conf', '[Journal]\n');
-  }
-
-  /** `systemctl daemon-reload` */
-  reload(): void {
-    const dropIns = this.tree.walk(`${UNIT_FILE}.d`).filter(({ path }) => path.endsWith('.conf'));
-    const text = [UNIT_FILE, ...dropIns.map(({ path }) => path)].map((path) => this.tree.read(path)).join('\n');
-    this.directives = [...text.matchAll(/^(\w+)=(.*)$/gm)].map(([, key = '', value = '']) => [key, value.trim()]);
-    this.limits = limitsOf((name) => this.directive(name));
-    const policy = this.directive('Restart');
-    if (policy === 'no' || policy === 'on-failure' || policy === 'always') this.machine.supervisor.policy = policy;
-  }
-
-  /** For `systemctl show`. */
-  properties(): (readonly [string, string | number])[] {
-    const limits = LIMITS.map(
-      (name) => [name, sizeBytes(this.directive(name)) ?? (this.directive(name) || 'infinity')] as const,
-    );
-    return [
-      [
-        'Environment',
-        this.variables()
-          .map((pair) => pair.join('='))
-          .join(' '),
-      ],
-      ...limits,
-    ];
   }
 
   /** Without a free file descriptor a connection waits in the backlog, until its client gives up. */
@@ -126,9 +107,9 @@ export class Service {
     const { tree, installation } = this;
     const [, release, walVersion] = /^kvstore (\S+) wal=(\d+)/.exec(tree.read(BINARY) ?? '') ?? [];
     if (release === undefined) return `Failed at step EXEC spawning ${BINARY}`;
-    const problem = startProblem(this.limits);
+    const problem = startProblem(this.unit.settings);
     if (problem !== '') return problem;
-    this.filesMax = this.limits.files;
+    this.filesMax = this.unit.settings.LimitNOFILE;
     this.release = release;
     installation.walVersion = Number(walVersion);
     this.machine.log('info', () => `Starting RaftKV version ${release}`);
@@ -136,7 +117,7 @@ export class Service {
       return 'panic: runtime error: invalid memory address or nil pointer dereference';
     const config =
       this.denial(CONFIG_FILE, READ) ||
-      this.configOf(tree.read(CONFIG_FILE) ?? '', new Map([...inherited, ...this.variables()]));
+      this.configOf(tree.read(CONFIG_FILE) ?? '', new Map([...inherited, ...this.unit.environment()]));
     if (typeof config === 'string') return `Failed to load configuration: ${config}`;
     const denial = this.denial(DATA_DIRECTORY, WRITE);
     return denial === '' ? this.effective(config) : `Failed to create store: ${denial}`;
@@ -147,7 +128,7 @@ export class Service {
     const first = this.installation.config;
     const config = { ...scaled(written, (count) => Math.ceil(count / settingOf(this.plan, 'scale'))) };
     config.snapshotCopyUs = Math.floor(
-      (config.snapshotCopyUs * CPU_PERCENT) / Math.min(this.limits.cpuPercent, CPU_PERCENT),
+      (config.snapshotCopyUs * CPU_PERCENT) / Math.min(this.unit.settings.CPUQuota, CPU_PERCENT),
     );
     if (config.cacheSizeMax > first.cacheSizeMax && guards.waives('cache-size-read'))
       config.cacheSizeMax = first.cacheSizeMax;
@@ -161,14 +142,5 @@ export class Service {
     if (entries.length === 0) return `open ${top}: no such file or directory`;
     const denied = entries.find(({ mode, owner }) => ((owner === USER ? mode >> 6 : mode) & right) === 0);
     return denied === undefined ? '' : `open ${denied.path}: permission denied`;
-  }
-
-  private directive(name: string): string {
-    return this.directives.findLast(([key]) => key === name)?.[1] ?? '';
-  }
-
-  private variables(): [string, string][] {
-    const text = this.directives.flatMap(([key, value]) => (key === 'Environment' ? [value] : [])).join(' ');
-    return [...text.matchAll(/(\w+)=([^\s"]*)/g)].map(([, name = '', value = '']) => [name, value]);
   }
 }
