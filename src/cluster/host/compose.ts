@@ -2,25 +2,10 @@ import type { Machine } from '../../sim/host/machine.ts';
 import type { LinkOptions } from '../../sim/network/link.ts';
 import type { Network } from '../../sim/network/network.ts';
 import { isolateOne } from '../../sim/network/partition.ts';
+import type { Container } from './container.ts';
 
-/** `docker update` changes them while the container runs. */
-export interface Limits {
-  memoryBytes: number;
-  cpus: number;
-}
-
-/** A container of a project is a host of the world, and has that host's name. */
-export interface ComposeService {
-  /** Its name in the compose file, and so its alias in the network. */
-  readonly service: string;
-  readonly image: string;
-  readonly command: string;
-  readonly machine: Machine;
-  readonly limits: Limits;
-  usage(): { readonly bytes: number; readonly cores: number };
-  /** Puts back the files of its image. */
-  recreated?(): void;
-}
+/** A container of a project is a host of the world. */
+export type ComposeService = Container & { readonly service: string };
 
 /** A project of Docker Compose: containers on one host, and the bridge network between them. */
 export class Compose {

@@ -4,7 +4,7 @@ import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { Certificate } from './certificate.ts';
 import type { Wait } from './command.ts';
-import type { Compose } from './compose.ts';
+import type { Docker } from './docker.ts';
 import { type Firewall, isDropped } from './firewall.ts';
 import type { Journald } from './journald.ts';
 import type { Kubernetes } from './kubernetes/kubernetes.ts';
@@ -97,16 +97,6 @@ export interface Cloud {
   bucket(name: string): readonly BucketObject[] | null;
 }
 
-/** Where the unit runs the server in a container. */
-export interface Docker {
-  readonly image: string;
-  /** By host that has Docker: the tags of the image that lie there. */
-  readonly tags: ReadonlyMap<number, Set<string>>;
-  runningTag(host: number): string;
-  /** The one that the unit would start now. */
-  nextTag(host: number): string;
-}
-
 /** What the ordinary tools of a host see of a simulated fleet, whatever system it runs. */
 export interface HostFleet {
   readonly world: World;
@@ -123,8 +113,8 @@ export interface HostFleet {
   readonly ports: readonly number[];
   readonly cloud: Cloud | null;
   readonly runtime: Runtime;
-  readonly docker: Docker | null;
-  readonly compose?: Compose;
+  /** By host that has Docker. */
+  readonly docker: ReadonlyMap<Machine, Docker>;
   /** Where Kubernetes runs the servers. */
   readonly kubernetes: Kubernetes | null;
   /** The machine that a name means on `onHost`; null when it does not resolve. */

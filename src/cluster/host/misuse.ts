@@ -126,7 +126,7 @@ export function unknownOption(command: string, word: string): CommandResult {
 
 /** As {@link unknownOption}, of a subcommand. */
 export function unknownVerb(command: string, word: string): CommandResult {
-  if (isReal(command, word)) return notModelled(command, word);
+  if (!REAL_OPTIONS.has(command) || isReal(command, word)) return notModelled(command, word);
   const { code, verb, verbCode = code } = dialectOf(command);
   return wrongUse(verbCode, `${verb?.(word, command) ?? `${command}: unknown command ${word}`}\n`);
 }

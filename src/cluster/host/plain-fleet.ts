@@ -1,10 +1,10 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
+import type { Docker } from './docker.ts';
 import {
   addressOf,
   type Cloud,
-  type Docker,
   type Evidence,
   type HostFleet,
   type HttpReply,
@@ -31,7 +31,7 @@ export class PlainFleet implements HostFleet {
   readonly dataFolders: readonly string[];
   readonly ports: readonly number[];
   cloud: Cloud | null = null;
-  docker: Docker | null = null;
+  readonly docker = new Map<Machine, Docker>();
   kubernetes: Kubernetes | null = null;
   runtime: Runtime = {};
   private readonly servers: readonly number[];

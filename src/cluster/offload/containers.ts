@@ -1,5 +1,7 @@
 import type { Machine } from '../../sim/host/machine.ts';
-import type { ComposeService, Limits } from '../host/compose.ts';
+import type { ComposeService } from '../host/compose.ts';
+import type { Limits } from '../host/container.ts';
+import type { Amounts } from '../host/runtime.ts';
 import { MIB } from '../host/tools/processes/process-table.ts';
 import { ClickHouse } from '../services/clickhouse/server.ts';
 import { Spark } from '../services/spark/container.ts';
@@ -17,19 +19,20 @@ const CONTAINERS = [
 /** Shown of a container whose memory nobody accounts. */
 const NOMINAL_BYTES = 128 * MIB;
 
-function usageOf({ process: running }: Machine, { cpus }: Limits): ReturnType<ComposeService['usage']> {
-  if (running instanceof Spark) return { bytes: running.usedBytes, cores: running.applications.length > 0 ? cpus : 0 };
-  if (!(running instanceof ClickHouse)) return { bytes: running === null ? 0 : NOMINAL_BYTES, cores: 0 };
-  return { bytes: running.usedBytes, cores: running.queries.some(({ durationUs }) => durationUs === null) ? cpus : 0 };
+export type Limited = ComposeService & { readonly limits: Limits };
+
+export function usageOf({ machine: { process: running }, limits }: Limited): Amounts {
+  const busy = (isBusy: boolean): number => (isBusy ? 1_000 * limits.cpus : 0);
+  if (running instanceof Spark) return { bytes: running.usedBytes, milliCpu: busy(running.applications.length > 0) };
+  if (!(running instanceof ClickHouse)) return { bytes: running === null ? 0 : NOMINAL_BYTES, milliCpu: 0 };
+  return { bytes: running.usedBytes, milliCpu: busy(running.queries.some(({ durationUs }) => durationUs === null)) };
 }
 
 /** Those among the machines that are containers. */
-export function containersAmong(machines: readonly Machine[]): ComposeService[] {
+export function containersAmong(machines: readonly Machine[]): Limited[] {
   return CONTAINERS.flatMap(([host, service, image, command, mebibytes, cpus]) => {
     const machine = machines.find(({ id }) => id === host);
     const limits = { memoryBytes: mebibytes * MIB, cpus };
-    return machine === undefined
-      ? []
-      : [{ service, image, command, machine, limits, usage: () => usageOf(machine, limits) }];
+    return machine === undefined ? [] : [{ service, image, command, machine, limits, name: machine.name }];
   });
 }

@@ -6,7 +6,7 @@ import type { Host, Process } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import { Compose, type ComposeService } from '../host/compose.ts';
+import { Compose } from '../host/compose.ts';
 import type { OtherProcess } from '../host/host-fleet.ts';
 import { restartLines, UnitFile } from '../host/unit-file.ts';
 import { ClickHouse } from '../services/clickhouse/server.ts';
@@ -17,7 +17,7 @@ import { PREFECT_SCHEMA, PrefectServer } from '../services/prefect/server.ts';
 import { failureOf } from '../services/runtime/failure.ts';
 import { installSockets } from '../services/runtime/sockets.ts';
 import { Spark } from '../services/spark/container.ts';
-import { containersAmong } from './containers.ts';
+import { containersAmong, type Limited } from './containers.ts';
 import type { PipelineEvent, WatermarkRow, Writer } from './events.ts';
 import { DAY, DEPLOYMENT, HOST, HOSTS, INTERVAL_US, PATH, TABLES, type Table, UNIT } from './layout.ts';
 import { Feed, type Market } from './pipeline/feed.ts';
@@ -97,8 +97,8 @@ export class Installation implements Site {
     return this.world.machines[host] as Machine;
   }
 
-  container(host: number): ComposeService {
-    return this.compose.services.find(({ machine }) => machine.id === host) as ComposeService;
+  container(host: number): Limited {
+    return this.compose.services.find(({ machine }) => machine.id === host) as Limited;
   }
 
   /** The host's process, if it is of that kind and has started. */

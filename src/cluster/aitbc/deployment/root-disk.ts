@@ -1,4 +1,5 @@
 import { HOUR, type Us } from '../../../sim/time.ts';
+import type { Unused } from '../../host/docker.ts';
 import { GIB } from './charts.ts';
 
 export const DAY_US: Us = 24 * HOUR;
@@ -41,5 +42,16 @@ export class RootDisk {
     const file = this.files.get(path);
     this.files.delete(path);
     if (file?.isEvidence === true) this.onDestroyed(path, file.text.trim());
+  }
+
+  /** `docker system prune` and `docker image prune` */
+  prune({ images, containers, untilUs }: Unused): { id: string; bytes: number }[] {
+    const folders = [...(images ? ['overlay2'] : []), ...(containers ? ['containers'] : [])];
+    const going = [...this.files].filter(
+      ([path, { modifiedUs }]) =>
+        modifiedUs < untilUs && folders.some((folder) => path.startsWith(`/var/lib/docker/${folder}/`)),
+    );
+    for (const [path] of going) this.remove(path);
+    return going.map(([path, { bytes }]) => ({ id: path.split('/')[5] as string, bytes }));
   }
 }

@@ -2,9 +2,8 @@ import { SECOND } from '../../../sim/time.ts';
 import { type CommandResult, failed, type OperatorCommand, ok } from '../../host/command.ts';
 import { ownMachine } from '../../host/host-fleet.ts';
 import { PEOPLE } from '../../host/people.ts';
-import { gap, lines, tool } from '../../host/tool.ts';
+import { gap, tool } from '../../host/tool.ts';
 import { HOST_TOOLS } from '../../host/tools/table.ts';
-import { parseDurationUs } from '../../host/wall-time.ts';
 import { Connection } from '../../services/postgres/client.ts';
 import { POSTGRES_TOOLS } from '../../services/postgres/tools/table.ts';
 import { REDIS_TOOLS } from '../../services/redis/redis-cli.ts';
@@ -34,38 +33,6 @@ const python = tool<PlatformFleet>(
   },
 );
 
-/** Kubernetes runs the containers, so all that is left for Docker is to free room. */
-const prune = tool<PlatformFleet>(
-  {
-    name: 'docker',
-    about: '`system prune` and `image prune` on a node.',
-    options: '-a,--all -f,--force --filter=',
-    operands: 'WORD...',
-  },
-  ({ args, fleet, machine }) => {
-    const words = args.operands.join(' ');
-    if (words !== 'system prune' && words !== 'image prune') gap(args, words);
-    if (!args.has('-f')) gap(args, 'the question that it asks without -f');
-    const filter = args.text('--filter') ?? 'until=0s';
-    const untilUs =
-      fleet.world.nowUs - (parseDurationUs(filter.replace(/^until=/, '')) ?? gap(args, `the filter ${filter}`));
-    const folders = [...(args.has('-a') ? ['overlay2'] : []), ...(words === 'system prune' ? ['containers'] : [])];
-    const disk = fleet.platform.rootDisk(machine);
-    const going = [...disk.files].filter(
-      ([path, { modifiedUs }]) =>
-        modifiedUs < untilUs && folders.some((folder) => path.startsWith(`/var/lib/docker/${folder}/`)),
-    );
-    for (const [path] of going) disk.remove(path);
-    const bytes = going.reduce((sum, [, file]) => sum + file.bytes, 0);
-    return ok(
-      lines([
-        ...going.map(([path]) => `deleted: ${path.split('/')[5]}`),
-        `Total reclaimed space: ${(bytes / 1e9).toFixed(2)}GB`,
-      ]),
-    );
-  },
-);
-
 /** What the images and the security context of the charts leave of a command, without `pod-tools`. */
 const LACKING: readonly (readonly [name: string, Purpose, CommandResult])[] = [
   ['redis-cli', 'coordinator', failed(126, 'exec: "redis-cli": executable file not found in $PATH\n')],
@@ -82,7 +49,6 @@ export function commandsOf(platform: Platform): Map<string, Command> {
     ...POSTGRES_TOOLS,
     ...REDIS_TOOLS,
     ['python', python],
-    ['docker', prune],
   ]);
   commands.delete(kubernetes === null ? 'kubectl' : 'systemctl');
   if (kubernetes === null) return commands.set('git', git).set('pg_basebackup', pgBasebackup);

@@ -41,6 +41,12 @@ export class PlatformFleet extends PlainFleet implements Staffed {
     });
     this.platform = platform;
     this.kubernetes = platform.kubernetes;
+    for (const machine of world.machines)
+      this.docker.set(machine, {
+        containers: null,
+        images: new Set(),
+        prune: (what) => platform.rootDisk(machine).prune(what),
+      });
     this.runtime = { usage: (machine) => platform.strain.usage(machine) };
     this.people = platform.people;
     this.metrics = metrics;

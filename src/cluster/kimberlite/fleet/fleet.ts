@@ -1,5 +1,6 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
+import { daemonOf } from '../../host/docker.ts';
 import {
   type BucketObject,
   type Cloud,
@@ -153,21 +154,31 @@ export class KimberliteFleet extends PlainFleet {
     const { deployment } = cluster.plan;
     if (deployment === undefined || deployment.platform === 'systemd') return null;
     const { releases } = deployment;
+    this.runtime = { exists: (image) => /^kimberlite\/server:v\d+\.\d+\.\d+$/.test(image) };
     if (deployment.platform === 'docker') {
-      for (const host of cluster.replicaHosts) {
-        this.environmentFiles.set(host, `KIMBERLITE_TAG=${releases[host]}\n`);
-      }
       const nextTag = (host: number): string =>
         this.variableInFile(host, 'KIMBERLITE_TAG') ?? (releases[host] as string);
-      const tags = new Map(cluster.replicaHosts.map((host) => [host, new Set([releases[host] as string])]));
-      this.docker = { image: IMAGE, tags, runningTag: (host) => releaseText(cluster.releases.of(host)), nextTag };
+      for (const host of cluster.replicaHosts) {
+        this.environmentFiles.set(host, `KIMBERLITE_TAG=${releases[host]}\n`);
+        const machine = this.machineOfReplica(host);
+        const container = {
+          name: this.unit,
+          command: this.program,
+          machine,
+          get image() {
+            return `${IMAGE}:${releaseText(cluster.releases.of(host))}`;
+          },
+          nextImage: () => `${IMAGE}:${nextTag(host)}`,
+        };
+        this.docker.set(machine, daemonOf([container]));
+      }
       cluster.releases.toStart = nextTag;
       return null;
     }
     const tags = [...releases];
     cluster.releases.toStart = (host) => tags[host] as string;
     return statefulSet(this, deployment, IMAGE, {
-      exists: (image) => /^kimberlite\/server:v\d+\.\d+\.\d+$/.test(image),
+      ...this.runtime,
       install: ({ id }, { image }) => tags.splice(id, 1, image.slice(IMAGE.length + 1)),
       isReady: ({ id }) => httpPage(this, id, '/ready').code === 200,
       onDeleted: ({ machine }, _wasReady, command) => {

@@ -22,7 +22,7 @@ export function installFiles(site: Installation, treeByName: (host: string) => H
     for (const path of [PATH.driver, PATH.job, PATH.maintenance]) treeOf(HOST.spark).write(path, '');
   };
   unpackImage();
-  site.container(HOST.spark).recreated = unpackImage;
+  site.container(HOST.spark).created = unpackImage;
   for (const { name } of site.tables) treeOf(HOST.spark).makeFolder(`${PATH.warehouse}/cold/${name}`);
   site.files = {
     read: (on, path) => treeOf(on).unpacked(path),

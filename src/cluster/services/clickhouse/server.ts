@@ -1,6 +1,6 @@
 import type { Host } from '../../../sim/api.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import type { Limits } from '../../host/compose.ts';
+import type { Limits } from '../../host/container.ts';
 import { DurableLog, type LogRules } from '../runtime/durable-log.ts';
 import { Failure, unmodelled } from '../runtime/failure.ts';
 import { Service } from '../runtime/service.ts';

@@ -1,6 +1,6 @@
 import type { Host } from '../../../sim/api.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import type { Limits } from '../../host/compose.ts';
+import type { Limits } from '../../host/container.ts';
 import type { Caller } from '../runtime/calls.ts';
 import { Failure } from '../runtime/failure.ts';
 import { method } from '../runtime/packet.ts';

@@ -8,14 +8,13 @@ import { type Call, fail, gap, lines, sleep, type Tool, tool } from '../../tool.
 import type { Unit } from '../../unit.ts';
 import { MIB } from '../processes/process-table.ts';
 import { serviceUnit } from '../services/units.ts';
-import { containerOf, daemonError, idOf } from './docker-containers.ts';
+import { containerOf, create, daemonError, dockerOf, idOf, STOP_TIMEOUT_US, start, stop } from './docker-containers.ts';
 
-export const STOP_TIMEOUT_US: Us = 10 * SECOND;
 /** Our own round figures. */
 const BUILD_US: Us = 180 * SECOND;
 const DAEMON_US: Us = 20 * SECOND;
 
-const composeOf = ({ args, fleet }: Call): Compose => fleet.compose ?? gap(args, 'a host without a compose project');
+const composeOf = (call: Call): Compose => dockerOf(call).compose ?? gap(call.args, 'a host without a compose project');
 
 const network = tool(
   {
@@ -71,7 +70,7 @@ const update = tool(
   },
   (call) => {
     const { args } = call;
-    const { limits } = containerOf(call).service ?? gap(args, 'a container outside a compose project');
+    const limits = containerOf(call).limits ?? gap(args, 'a limit of this container');
     const [memory, cpus = limits.cpus] = [args.text('-m'), args.number('--cpus')];
     if (cpus === 0) gap(args, 'no limit');
     if (memory !== undefined) {
@@ -91,7 +90,7 @@ const up = tool(
     operands: 'VERB [SERVICE...]',
   },
   function* (call) {
-    const { args, fleet } = call;
+    const { args } = call;
     const compose = composeOf(call);
     const [verb = '', ...names] = args.operands;
     if (verb !== 'up' || !args.has('-d')) gap(args, verb === 'up' ? 'up without -d' : verb);
@@ -99,15 +98,12 @@ const up = tool(
       (name) => compose.services.find(({ service }) => service === name) ?? fail(1, `no such service: ${name}`),
     );
     if (args.has('--build')) yield sleep(BUILD_US);
-    for (const { machine, service, recreated } of names.length > 0 ? named : compose.services) {
-      const unit = serviceUnit(fleet, machine, STOP_TIMEOUT_US);
-      if (args.has('--force-recreate')) {
-        yield* unit.stop(args.name);
-        compose.disconnect(machine);
-        compose.connect(machine, [service]);
-        recreated?.();
+    for (const container of names.length > 0 ? named : compose.services) {
+      if (args.has('--force-recreate') || container.isRemoved === true) {
+        yield* stop(call, container);
+        create(call, container, {});
       }
-      unit.start();
+      start(call, container);
     }
     return ok('');
   },

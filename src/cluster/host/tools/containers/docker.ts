@@ -1,23 +1,22 @@
 import { MS, SECOND, type Us } from '../../../../sim/time.ts';
 import { tabbed } from '../../columns.ts';
 import { type CommandResult, failed, ok } from '../../command.ts';
+import { type Container, isRunning } from '../../container.ts';
 import { type Document, documentText, valueAt } from '../../documents.ts';
-import { type Docker, ownMachine } from '../../host-fleet.ts';
-import { type Call, gap, lines, type Steps, sleep, suite, type Tool, type ToolSpec, tool } from '../../tool.ts';
+import { ownMachine } from '../../host-fleet.ts';
+import type { Amounts } from '../../runtime.ts';
+import { type Call, gap, lines, type Steps, sleep, suite, type Tool } from '../../tool.ts';
 import { isoText } from '../../wall-time.ts';
-import { MIB, memoryOf, serverPid, serverProcess } from '../processes/process-table.ts';
-import { serviceUnit } from '../services/units.ts';
-import { COMPOSE_VERBS, STOP_TIMEOUT_US } from './docker-compose.ts';
-import { type Container, containerOf, containersOf, daemonError, idOf } from './docker-containers.ts';
+import { MIB, memoryOf, serverPid, usageFromNow } from '../processes/process-table.ts';
+import { CHANGES, verb } from './docker-changes.ts';
+import { COMPOSE_VERBS } from './docker-compose.ts';
+import { containerOf, containersOf, daemonError, dockerOf, idOf, repositoryOf } from './docker-containers.ts';
 import { execIn } from './exec.ts';
 import { containerLogs } from './logs.ts';
 
-const PULL_US: Us = 8 * SECOND;
 const EXIT_CODES = { '': 0, stop: 0, exit: 0, crash: 1, assertion: 1, 'oom-kill': 137, 'power-loss': 255 } as const;
 
-const dockerOf = ({ args, fleet }: Call): Docker => fleet.docker ?? gap(args, 'an image of a compose project');
-const tagsOf = (call: Call): Set<string> => dockerOf(call).tags.get(call.machine.id) as Set<string>;
-const stateOf = ({ machine }: Container): string => (machine.isUp ? 'running' : 'exited');
+const stateOf = (container: Container): string => (isRunning(container) ? 'running' : 'exited');
 
 function spanText(us: Us): string {
   const [seconds, minutes, hours] = [
@@ -63,7 +62,7 @@ function psRow({ fleet }: Call, container: Container): Document {
     Image: container.image,
     Command: `"${container.command}"`,
     RunningFor: `${span} ago`,
-    Status: machine.isUp ? `Up ${span}` : `Exited (${EXIT_CODES[machine.stopCause]})`,
+    Status: isRunning(container) ? `Up ${span}` : `Exited (${EXIT_CODES[machine.stopCause]})`,
     State: stateOf(container),
     Ports: '',
     Names: container.name,
@@ -78,7 +77,7 @@ function ps(call: Call): CommandResult {
   const showsAll = args.has('-a') || args.all('-f').includes('status=exited');
   const shown = containersOf(call).filter(
     (each) =>
-      (each.machine.isUp || showsAll) &&
+      (isRunning(each) || showsAll) &&
       filters.every(([, key, value = '']) => (key === 'name' ? each.name.includes(value) : value === stateOf(each))),
   );
   const titles = {
@@ -101,34 +100,23 @@ function ps(call: Call): CommandResult {
 
 /** Age and size of an image are nominal. */
 function images(call: Call): CommandResult {
-  const { image } = dockerOf(call);
-  const tags = [...tagsOf(call)].filter((tag) => [undefined, image, `${image}:${tag}`].includes(call.args.operands[0]));
-  const rows = tags
+  if (dockerOf(call).containers === null) gap(call.args, 'an image on this host');
+  const [wanted] = call.args.operands;
+  const rows = [...dockerOf(call).images]
+    .filter((image) => [undefined, image, repositoryOf(image)].includes(wanted))
     .reverse()
-    .map((tag) => ({ Repository: image, Tag: tag, ID: idOf(tag), CreatedSince: '3 weeks ago', Size: '120MB' }));
+    .map((image) => ({
+      Repository: repositoryOf(image),
+      Tag: image.split(':')[1] ?? 'latest',
+      ID: idOf(image),
+      CreatedSince: '3 weeks ago',
+      Size: '120MB',
+    }));
   return listing(
     call,
     { Repository: 'REPOSITORY', Tag: 'TAG', ID: 'IMAGE ID', CreatedSince: 'CREATED', Size: 'SIZE' },
     'Repository Tag ID CreatedSince Size',
     rows,
-  );
-}
-
-function* pull(call: Call): Steps {
-  const [name = ''] = call.args.operands;
-  const [image, tag = 'latest'] = name.split(':');
-  if (image !== dockerOf(call).image) return failed(1, `Error response from daemon: pull access denied for ${image}\n`);
-  if (!/^v\d+\.\d+\.\d+$/.test(tag))
-    return failed(1, `Error response from daemon: manifest for ${image}:${tag} not found\n`);
-  const known = tagsOf(call).has(tag);
-  yield sleep(known ? SECOND : PULL_US);
-  tagsOf(call).add(tag);
-  return ok(
-    lines([
-      `${tag}: Pulling from ${image}`,
-      `Status: ${known ? 'Image is up to date' : 'Downloaded newer image'} for ${name}`,
-      `docker.io/${name}`,
-    ]),
   );
 }
 
@@ -138,7 +126,7 @@ function inspect(call: Call): CommandResult {
   const { machine, name, image } = container;
   const state = {
     Status: stateOf(container),
-    Running: machine.isUp,
+    Running: isRunning(container),
     OOMKilled: machine.stopCause === 'oom-kill',
     Pid: machine.isUp ? serverPid(machine) : 0,
     ExitCode: EXIT_CODES[machine.stopCause],
@@ -150,13 +138,8 @@ function inspect(call: Call): CommandResult {
 }
 
 /** Traffic and threads are not accounted by container. */
-function statsRow({ fleet }: Call, { name, machine, service }: Container, cpuBeforeUs: number): Document {
-  const server = serverProcess(fleet, machine);
-  const { bytes, cores } = service?.usage() ?? {
-    bytes: server?.bytes ?? 0,
-    cores: ((server?.cpuUs ?? 0) - cpuBeforeUs) / SECOND,
-  };
-  const total = service?.limits.memoryBytes ?? memoryOf(machine).total;
+function statsRow({ name, machine, limits }: Container, { bytes, milliCpu }: Amounts): Document {
+  const total = limits?.memoryBytes ?? memoryOf(machine).total;
   const size = (count: number): string =>
     count < 1_024 * MIB
       ? `${Number((count / MIB).toPrecision(4))}MiB`
@@ -165,7 +148,7 @@ function statsRow({ fleet }: Call, { name, machine, service }: Container, cpuBef
   return {
     ID: idOf(machine.name),
     Name: name,
-    CPUPerc: percent(cores),
+    CPUPerc: percent(milliCpu / 1_000),
     MemUsage: `${size(bytes)} / ${size(total)}`,
     MemPerc: percent(bytes / total),
     NetIO: '--',
@@ -178,9 +161,9 @@ function* stats(call: Call): Steps {
   const { args, fleet } = call;
   const named = args.operands.map((word) => containerOf(call, word));
   if (!args.has('--no-stream')) gap(args, 'a screen without --no-stream');
-  const cpuBeforeUs = serverProcess(fleet, call.machine)?.cpuUs ?? 0;
+  const shown = named.length > 0 ? named : containersOf(call).filter(isRunning);
+  const measured = shown.map((each) => [each, usageFromNow(fleet, each.machine)] as const);
   yield sleep(SECOND);
-  const shown = named.length > 0 ? named : containersOf(call).filter(({ machine }) => machine.isUp);
   const titles = {
     ID: 'CONTAINER ID',
     Name: 'NAME',
@@ -195,22 +178,8 @@ function* stats(call: Call): Steps {
     call,
     titles,
     'ID Name CPUPerc MemUsage MemPerc NetIO BlockIO PIDs',
-    shown.map((each) => statsRow(call, each, cpuBeforeUs)),
+    measured.map(([each, usage]) => statsRow(each, usage())),
   );
-}
-
-function* control(call: Call): Steps {
-  const { args, fleet } = call;
-  const starts = args.name !== 'docker stop';
-  for (const { machine } of args.operands.map((word) => containerOf(call, word))) {
-    // A real container keeps its image; here every start takes the one that the unit names.
-    if (starts && fleet.docker?.runningTag(machine.id) !== fleet.docker?.nextTag(machine.id))
-      gap(args, 'a container whose unit names another image');
-    const unit = serviceUnit(fleet, machine, (args.number('-t') ?? STOP_TIMEOUT_US / SECOND) * SECOND);
-    if (args.name !== 'docker start') yield* unit.stop(args.name);
-    if (starts) unit.start();
-  }
-  return ok(lines(args.operands));
 }
 
 function exec(call: Call): CommandResult {
@@ -223,10 +192,6 @@ function exec(call: Call): CommandResult {
     : { ...result, exec: { ...result.exec, withoutInput: !call.args.has('-i') } };
 }
 
-function verb(spec: ToolSpec, body: (call: Call) => Steps | CommandResult): readonly [string, Tool] {
-  return [spec.name, tool({ ...spec, name: `docker ${spec.name}` }, body)];
-}
-
 const client = suite('docker', '', [
   verb(
     { name: 'ps', about: 'The containers of this host.', options: '-a,--all -q,--quiet -f,--filter= --format=' },
@@ -236,7 +201,6 @@ const client = suite('docker', '', [
     { name: 'images', about: 'The images on this host.', options: '-q,--quiet --format=', operands: '[IMAGE]' },
     images,
   ),
-  verb({ name: 'pull', about: 'Fetches an image and changes nothing that runs.', operands: 'IMAGE' }, pull),
   verb(
     { name: 'inspect', about: 'State and image of the container.', options: '-f,--format=', operands: 'CONTAINER' },
     inspect,
@@ -249,12 +213,6 @@ const client = suite('docker', '', [
       operands: '[CONTAINER...]',
     },
     stats,
-  ),
-  verb({ name: 'start', about: 'Starts the server.', operands: 'CONTAINER...' }, control),
-  verb({ name: 'stop', about: 'Stops the server.', options: '-t,--time=', operands: 'CONTAINER...' }, control),
-  verb(
-    { name: 'restart', about: 'Stops and starts the server.', options: '-t,--time=', operands: 'CONTAINER...' },
-    control,
   ),
   verb(
     {
@@ -275,13 +233,13 @@ const client = suite('docker', '', [
     },
     (call) => containerLogs(call, containerOf(call).machine, () => true),
   ),
+  ...CHANGES,
   ...COMPOSE_VERBS,
 ]);
 
 /** Installed where the plan lets Docker run the servers. */
 const whereInstalled: Tool = function* (argv, stdin, ctx) {
-  const machine = ownMachine(ctx.fleet, ctx.onHost);
-  const installed = ctx.fleet.docker?.tags.has(machine.id) === true || ctx.fleet.compose?.host === machine;
+  const installed = ctx.fleet.docker.has(ownMachine(ctx.fleet, ctx.onHost));
   if (installed || argv.slice(0, 2).includes('--help')) return yield* client(argv, stdin, ctx);
   return { ...failed(127, 'docker: command not found\n'), complaint: 'unknown-command' };
 };

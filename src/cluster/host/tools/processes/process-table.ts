@@ -141,8 +141,9 @@ export function usageFromNow(fleet: HostFleet, machine: Machine): () => Amounts 
   const before = serverProcess(fleet, machine);
   return () => {
     const now = serverProcess(fleet, machine);
-    if (now === null) return { milliCpu: 0, bytes: 0 };
+    const told = machine.isUp ? fleet.runtime.usage?.(machine) : undefined;
+    if (told !== undefined || now === null) return told ?? { milliCpu: 0, bytes: 0 };
     const cpuUs = now.cpuUs - (now.pid === before?.pid ? before.cpuUs : 0);
-    return fleet.runtime.usage?.(machine) ?? { milliCpu: Math.ceil(cpuUs / 1_000), bytes: now.bytes };
+    return { milliCpu: Math.ceil(cpuUs / 1_000), bytes: now.bytes };
   };
 }

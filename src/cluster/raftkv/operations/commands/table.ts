@@ -5,7 +5,6 @@ import { HOST_TOOLS } from '../../../host/tools/table.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { FIGURES } from '../judges/figures.ts';
 import { declareRestore, testBackup } from './backups.ts';
-import { docker } from './docker.ts';
 import { kvLoad } from './load.ts';
 
 /** The data directory holds real bytes, so the shell's own programs do the work. */
@@ -45,7 +44,6 @@ export function commandTable(): CommandTable<Fleet> {
     ...HOST_TOOLS.filter(([name]) => !OF_THE_SHELL.includes(name)),
     ...PEOPLE,
     ['declare-restore', declareRestore],
-    ['docker', docker],
     ['kv-load', kvLoad],
     ['raftkv', raftkv],
     ['report', report],

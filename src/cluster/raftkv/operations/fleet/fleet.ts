@@ -3,6 +3,7 @@ import type { IncidentLog } from '../../../../engine/operations.ts';
 import type { HostTree } from '../../../../engine/reach.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND } from '../../../../sim/time.ts';
+import { daemonOf } from '../../../host/docker.ts';
 import type { Firewall } from '../../../host/firewall.ts';
 import {
   type HttpAnswer,
@@ -68,6 +69,7 @@ export class Fleet extends PlainFleet {
     this.people = new PeopleLog(world);
     this.prometheus = new Prometheus(log);
     this.grafana = new Grafana(this.prometheus);
+    this.installDocker();
     this.firewalls = new Firewalls(world);
     this.neighbours = servers.map(() => new Neighbour());
     this.journals = world.machines.map((machine) => new Journald(machine, settingOf(plan, 'lineBytes')));
@@ -151,6 +153,26 @@ export class Fleet extends PlainFleet {
 
   stopping({ id }: Machine, command: string): void {
     this.tell({ kind: 'stopping', host: id, command });
+  }
+
+  /** Only the container of Prometheus is modelled. */
+  private installDocker(): void {
+    const { prometheus: program, world } = this;
+    const created = (mounted: ReadonlyMap<string, string>): void => void Object.assign(program, { mounted });
+    for (const machine of world.machines) {
+      const container = {
+        name: 'prometheus',
+        image: 'prom/prometheus:latest',
+        command: '/bin/prometheus',
+        machine,
+        program,
+        created,
+      };
+      this.docker.set(
+        machine,
+        machine.name === 'monitor' ? daemonOf([container]) : { containers: null, images: new Set() },
+      );
+    }
   }
 
   private *ask(machine: Machine, request: HttpRequest): Steps<HttpAnswer | null> {

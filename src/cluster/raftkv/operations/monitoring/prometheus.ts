@@ -13,9 +13,11 @@ function listAt<Entry>(text: string, path: readonly (string | number)[]): Entry[
 
 /** The container of Prometheus on the monitor. Series and alerts are those of the rehearsal's monitor. */
 export class Prometheus {
-  isRunning = true;
+  isUp = true;
   /** `node1:8080`; null until somebody configures it: whoever is a member. */
   targets: readonly string[] | null = null;
+  /** Texts by their paths in the container; null in the first container. */
+  mounted: ReadonlyMap<string, string> | null = null;
   private ruleTexts: readonly string[] | null = null;
   private readonly log: IncidentLog;
 
@@ -23,21 +25,24 @@ export class Prometheus {
     this.log = log;
   }
 
-  /** `mounted`: texts by their paths in the container. As in Prometheus, a rule file that is not there is no mistake. */
-  start(mounted: ReadonlyMap<string, string>): void {
+  /** As in Prometheus, a rule file that is not there is no mistake. */
+  start(): void {
+    const { mounted } = this;
+    this.isUp = true;
+    this.targets = null;
+    if (mounted === null) return;
     const config = mounted.get(`${FOLDER}prometheus.yml`) ?? '';
-    this.isRunning = true;
     this.targets = listAt(config, ['scrape_configs', 0, 'static_configs', 0, 'targets']).map(String);
     this.ruleTexts = listAt(config, ['rule_files']).flatMap((name) => mounted.get(`${FOLDER}${name}`) ?? []);
   }
 
-  remove(): void {
-    this.isRunning = false;
+  stop(): void {
+    this.isUp = false;
     this.targets = [];
   }
 
   answer(request: HttpRequest, nowMs: number): HttpAnswer | null {
-    if (!this.isRunning) return null;
+    if (!this.isUp) return null;
     if (request.path === '/api/v1/query') return queryAnswer(request, nowMs, (text) => this.log.query(text));
     if (request.path === '/api/v1/alerts') {
       const firing = this.log.alerts().filter(({ resolvedUs }) => resolvedUs < 0);
