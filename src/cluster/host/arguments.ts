@@ -1,3 +1,4 @@
+import { type Problem, readOptions, type Takes } from '../../options/read-options.ts';
 import { Ending, missing, misused, unknownOption } from './misuse.ts';
 
 /** How a tool that exists outside the simulation is called. */
@@ -17,14 +18,14 @@ export interface Syntax {
 
 interface Option {
   readonly spellings: readonly string[];
-  readonly takes: string;
+  readonly takes: Takes;
   readonly required: boolean;
 }
 
 export function optionsOf(text = ''): Option[] {
   return [...text.matchAll(/([^\s=!]+)(=[?*]?)?(!)?/g)].map(([, names = '', takes = '', required]) => ({
     spellings: names.split(','),
-    takes,
+    takes: takes as Takes,
     required: required !== undefined,
   }));
 }
@@ -32,19 +33,26 @@ export function optionsOf(text = ''): Option[] {
 /** The arguments of one call. An option is asked for by any of its spellings. Throws an {@link Ending} when they are wrong. */
 export class Arguments {
   readonly name: string;
-  readonly operands: string[] = [];
+  readonly operands: string[];
   private readonly known: readonly Option[];
-  private readonly given: { readonly option: Option; readonly value: string }[] = [];
+  private readonly given: readonly (readonly [Option, string])[];
 
   constructor(syntax: Syntax, argv: readonly string[]) {
     this.name = syntax.name;
     this.known = optionsOf(syntax.options);
-    const rest = [...argv];
-    for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-      if (word === '--') this.operands.push(...rest.splice(0));
-      else if (/^-./.test(word)) this.take(word, rest);
-      else this.operands.push(word, ...(syntax.stops === true ? rest.splice(0) : []));
-    }
+    const { given, operands } = readOptions<Option>(
+      {
+        find: (spelling) => this.known.find(({ spellings }) => spellings.includes(spelling)),
+        reject: (problem, spelling) => this.reject(problem, spelling),
+        stops: syntax.stops,
+        hasWords: this.known.some(({ spellings }) => /^-\w\w/.test(spellings[0] ?? '')),
+        isGo: true,
+        isValue: ({ takes }, word) => takes !== '=?' || /^(-?\d+|all)$/.test(word),
+      },
+      argv,
+    );
+    this.given = given;
+    this.operands = operands;
     this.check(syntax.operands?.split(' ') ?? []);
   }
 
@@ -53,7 +61,7 @@ export class Arguments {
   }
 
   all(spelling: string): string[] {
-    return this.given.filter(({ option }) => option.spellings.includes(spelling)).map(({ value }) => value);
+    return this.given.filter(([option]) => option.spellings.includes(spelling)).map(([, value]) => value);
   }
 
   /** All values, each cut at its commas. */
@@ -63,7 +71,7 @@ export class Arguments {
 
   /** The first spelling of each option that was given. */
   inOrder(): string[] {
-    return this.given.map(({ option }) => option.spellings[0] as string);
+    return this.given.map(([option]) => option.spellings[0] as string);
   }
 
   text(spelling: string): string | undefined {
@@ -77,32 +85,10 @@ export class Arguments {
     throw new Ending(misused(this.name, `${this.name}: invalid argument for ${spelling}: '${text}'`));
   }
 
-  private find(spelling: string): Option | undefined {
-    return this.known.find(({ spellings }) => spellings.includes(spelling));
-  }
-
-  private take(word: string, rest: string[]): void {
-    // Whole words behind one dash are openssl's way.
-    const long = word.startsWith('--') || this.known.some(({ spellings }) => /^-\w\w/.test(spellings[0] ?? ''));
-    const spelling = long ? (word.split('=')[0] as string) : word.slice(0, 2);
-    const behind = word.slice(spelling.length);
-    const option = this.find(spelling);
-    if (option === undefined) throw new Ending(unknownOption(this.name, spelling));
-    if (option.takes === '') {
-      // Programs written in Go let a switch be set either way.
-      if (behind !== '=false') this.given.push({ option, value: '' });
-      if (/^(=true|=false)?$/.test(behind)) return;
-      if (long) throw new Ending(misused(this.name, `${this.name}: option '${spelling}' doesn't allow an argument`));
-      this.take(`-${behind}`, rest);
-      return;
-    }
-    const absent = option.takes === '=?' && !/^(-?\d+|all)$/.test(rest[0] ?? '');
-    const value = behind !== '' || absent ? behind.replace(/^=/, '') : rest.shift();
-    if (value === undefined)
-      throw new Ending(misused(this.name, `${this.name}: option '${spelling}' requires an argument`));
-    this.given.push({ option, value });
-    while (option.takes === '=*' && rest[0]?.startsWith('-') === false)
-      this.given.push({ option, value: rest.shift() as string });
+  private reject(problem: Problem, spelling: string): never {
+    if (problem === 'unknown') throw new Ending(unknownOption(this.name, spelling));
+    const why = problem === 'lacks-value' ? 'requires an argument' : "doesn't allow an argument";
+    throw new Ending(misused(this.name, `${this.name}: option '${spelling}' ${why}`));
   }
 
   private check(operands: readonly string[]): void {

@@ -1,3 +1,4 @@
+import { type Problem, readOptions, type Takes } from '../../options/read-options.ts';
 import type { Steps } from '../kernel/process.ts';
 import { Failure, lackingIn, notModelled, WrongUse } from '../language/leave.ts';
 import type { Command, Inner, Shell } from '../language/shell.ts';
@@ -123,33 +124,28 @@ function offered({ letters = '', names = {} }: ToolSpec): string {
   return all.length === 0 ? '' : `Options of this simulated host: ${all.join(' ')}\n`;
 }
 
+interface Option {
+  /** Its letter, or a name of its own. */
+  readonly key: string;
+  readonly takes: Takes;
+}
+
 export function readArguments(spec: ToolSpec, words: readonly string[]): { options: Options; operands: string[] } {
-  const args = spec.spell?.(words) ?? words;
-  const given: [string, string][] = [];
-  const operands: string[] = [];
-  let early: number | undefined;
-  for (let at = 0; at < args.length; at++) {
-    const word = args[at] as string;
-    if (word === '--') {
-      operands.push(...args.slice(at + 1));
-      break;
-    }
-    if (word === '-' || !word.startsWith('-')) {
-      operands.push(word);
-      early ??= given.length;
-      if (spec.stops !== true) continue;
-      operands.push(...args.slice(at + 1));
-      break;
-    }
-    if (spec.digits !== undefined && /^-\d+$/.test(word)) {
-      given.push([spec.digits, word.slice(1)]);
-      continue;
-    }
-    at += word.startsWith('--')
-      ? takeName(spec, given, word, args[at + 1])
-      : takeLetters(spec, given, word, args[at + 1]);
-  }
-  const options = new Options(given, early);
+  const { given, operands, early } = readOptions<Option>(
+    {
+      find: (spelling) =>
+        spelling.startsWith('--') ? byName(spec, spelling.slice(2)) : byLetter(spec, spelling.slice(1)),
+      reject: (problem, spelling) => reject(spec, problem, spelling),
+      stops: spec.stops,
+      digits: spec.digits === undefined ? undefined : { key: spec.digits, takes: '=' },
+    },
+    spec.spell?.(words) ?? words,
+  );
+  const options = new Options(
+    given.map(([{ key }, value]) => [key, value]),
+    early,
+  );
+  if (options.all('color').some((value) => /^(?:always|yes|force)$/.test(value))) throw notModelled('colour');
   spec.demand?.(options, operands);
   return { options, operands };
 }
@@ -158,68 +154,41 @@ export function readArguments(spec: ToolSpec, words: readonly string[]): { optio
 const MAY_HAVE_VALUE =
   /^(?:all-repeated|backup|check|classify|differences|follow|interactive|numeric-suffixes|preserve-env|preserve-root|unified)$/;
 
-/** Answers how many further words it used, as {@link takeLetters}. */
-function takeName(spec: ToolSpec, given: [string, string][], word: string, next: string | undefined): number {
-  const [, name = '', value] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(word) as RegExpExecArray;
-  const names = Object.keys(spec.names ?? {});
-  // As with GNU, the beginning of a name is enough when it is clear.
-  const close = names.filter((each) => each.startsWith(name));
-  const found = names.includes(name) ? name : close.length === 1 && !lacks(spec, name) ? close[0] : undefined;
-  if (found === undefined) {
-    if (lacks(spec, name)) throw notModelled(`option '--${name}'`);
-    throw wrongUse(spec, `unrecognized option '--${name}'`);
-  }
-  const target = spec.names?.[found] as string;
-  if (target === 'color?' && /^(?:always|yes|force)$/.test(value ?? '')) throw notModelled('colour');
+const takesOf = (sign: string | undefined): Takes | undefined => (sign === ':' ? '=' : sign === '?' ? '=?' : undefined);
+
+function byLetter({ letters = '' }: ToolSpec, key: string): Option | undefined {
+  const at = key.length === 1 && takesOf(key) === undefined ? letters.indexOf(key) : -1;
+  return at < 0 ? undefined : { key, takes: takesOf(letters[at + 1]) ?? '' };
+}
+
+/** As with GNU, the beginning of a name is enough when it is clear. */
+function wholeName(spec: ToolSpec, name: string): string | undefined {
+  const close = Object.keys(spec.names ?? {}).filter((each) => each.startsWith(name));
+  return close.includes(name) ? name : close.length === 1 && !lacks(spec, name) ? close[0] : undefined;
+}
+
+function byName(spec: ToolSpec, name: string): Option | undefined {
+  const target = spec.names?.[wholeName(spec, name) ?? ''];
+  if (target === undefined) return undefined;
   const key = target.replace(/[:?]/, '');
-  const takesValue = target.endsWith(':') || (takes(spec, key) === ':' && !target.endsWith('?'));
-  if (value !== undefined || !takesValue) {
-    if (value !== undefined && !takesValue && takes(spec, key) !== '?' && !target.endsWith('?')) {
-      if (MAY_HAVE_VALUE.test(found)) throw notModelled(`a value of option '--${found}'`);
-      throw wrongUse(spec, `option '--${found}' doesn't allow an argument`);
-    }
-    given.push([key, value ?? '']);
-    return 0;
-  }
-  if (next === undefined) throw wrongUse(spec, `option '--${found}' requires an argument`);
-  given.push([key, next]);
-  return 1;
+  return { key, takes: takesOf(target.at(-1)) ?? byLetter(spec, key)?.takes ?? '' };
 }
 
-function takeLetters(spec: ToolSpec, given: [string, string][], word: string, next: string | undefined): number {
-  for (let at = 1; at < word.length; at++) {
-    const letter = word[at] as string;
-    const kind = takes(spec, letter);
-    const digits = kind === null ? /^\d+/.exec(word.slice(at))?.[0] : undefined;
-    if (digits !== undefined && spec.digits !== undefined) {
-      given.push([spec.digits, digits]);
-      at += digits.length - 1;
-      continue;
-    }
-    if (kind === null) {
-      if (lacks(spec, letter)) throw notModelled(`option -${letter}`);
-      throw wrongUse(spec, `invalid option -- '${letter}'`);
-    }
-    const rest = word.slice(at + 1);
-    if (kind === '') given.push([letter, '']);
-    else if (kind === '?' || rest !== '') {
-      given.push([letter, rest]);
-      return 0;
-    } else {
-      if (next === undefined) throw wrongUse(spec, `option requires an argument -- '${letter}'`);
-      given.push([letter, next]);
-      return 1;
-    }
+function reject(spec: ToolSpec, problem: Problem, spelling: string): never {
+  if (spelling.length === 2) {
+    const letter = spelling.slice(1);
+    if (problem === 'unknown' && lacks(spec, letter)) throw notModelled(`option ${spelling}`);
+    throw wrongUse(spec, `${problem === 'unknown' ? 'invalid option' : 'option requires an argument'} -- '${letter}'`);
   }
-  return 0;
-}
-
-/** ':' or '?' behind a letter, '' for a plain one, null for one that there is not. */
-function takes({ letters = '' }: ToolSpec, letter: string): ':' | '?' | '' | null {
-  const at = letter.length === 1 && letter !== ':' && letter !== '?' ? letters.indexOf(letter) : -1;
-  if (at < 0) return null;
-  const next = letters[at + 1];
-  return next === ':' || next === '?' ? next : '';
+  const name = wholeName(spec, spelling.slice(2));
+  if (name === undefined)
+    throw lacks(spec, spelling.slice(2))
+      ? notModelled(`option '${spelling}'`)
+      : wrongUse(spec, `unrecognized option '${spelling}'`);
+  if (problem === 'lacks-value') throw wrongUse(spec, `option '--${name}' requires an argument`);
+  throw MAY_HAVE_VALUE.test(name)
+    ? notModelled(`a value of option '--${name}'`)
+    : wrongUse(spec, `option '--${name}' doesn't allow an argument`);
 }
 
 /** Tools that take a bare number as an option, an old form that their help does not list: `diff -u0`, `nice --5`. */
