@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { guides } from '../scripts/check/guides.mjs';
 import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
 import { type CommandLine, readCommandLine } from '../src/cli/command-line.ts';
 import { knownNames } from '../src/cli/scenarios/known-names.ts';
@@ -17,6 +18,7 @@ import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
 const PAGES = [...FRONT, 'examples/counter/README.md', ...filesUnder('docs').filter((path) => path.endsWith('.md'))];
+const FOLDER_PAGES = ['examples/orders/README.md', 'hunt/README.md', 'reports/README.md', 'scripts/README.md'];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
@@ -62,7 +64,7 @@ function missingPaths(text: string): string[] {
 
 /** What is wrong with a line that a reader may type; empty when npm and the command table know it. */
 async function lineMistake(line: string): Promise<string> {
-  const [program, ...words] = line.trim().split(/\s+/);
+  const [program, ...words] = (line.match(/"[^"]*"|\S+/g) ?? []) as string[];
   if (program === 'npm') return npmMistake(words);
   if (program === 'node') return existsSync(join(ROOT, words[0] ?? '-')) ? '' : `${line}: there is no such script`;
   const argv = words.slice(1);
@@ -77,13 +79,13 @@ function npmMistake([verb = '', name = '']: readonly string[]): string {
   return verb === 'ci' || scripts.includes(wanted) ? '' : `npm ${verb} ${name}: package.json has no script ${wanted}`;
 }
 
-/** Every line of the pages' shell blocks, `&&` taken apart. The tutorial's lines are run by its own test. */
-const typed = PAGES.filter((path) => path !== 'docs/your-services.md')
+/** Every line of the pages' shell blocks, `&&` taken apart. Those of the guides are run, by scripts/check/guides.mjs. */
+const typed = PAGES.filter((path) => !guides().includes(path))
   .flatMap((path) => blocks(pageText(path), 'sh').flatMap((block) => block.split(/\n|&&/).map((line) => line.trim())))
   .filter((line) => line !== '' && !line.startsWith('#'));
 
 describe('the pages', () => {
-  it.each(PAGES)('%s: links and paths lead somewhere', (path) => {
+  it.each([...PAGES, ...FOLDER_PAGES])('%s: links and paths lead somewhere', (path) => {
     expect({ links: brokenLinks(path, pageText(path)), paths: missingPaths(pageText(path)) }).toEqual({
       links: [],
       paths: [],
@@ -103,6 +105,10 @@ describe('the pages', () => {
     const readme = pageText('README.md');
     expect(blocks(readme, 'sh')[0]).toBe('npm ci && npm start\nnpm cit\n');
     expect(readme.split('\n').length).toBeLessThanOrEqual(150);
+  });
+
+  it.each(guides())('the guide %s has at most 200 lines', (path) => {
+    expect(pageText(path).trimEnd().split('\n').length).toBeLessThanOrEqual(200);
   });
 
   it.each(Object.entries(REFERENCES))(

@@ -77,7 +77,7 @@ export class NothingProved extends Error {
   override readonly name = 'NothingProved';
 }
 
-/** A seed failed, and went otherwise when it ran again. */
+/** A seed failed, and ended differently when it ran again. */
 export class NotRepeatable extends Error {
   override readonly name = 'NotRepeatable';
 }

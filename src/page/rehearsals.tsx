@@ -128,7 +128,7 @@ function Wrong({ page }: { page: Page }) {
   const { wrong } = page;
   if (wrong === null) return null;
   return (
-    <Section title="Followed to the letter">
+    <Section title="Followed as written">
       <p>
         {wrong.title}: fails by <b>{wrong.property}</b>, {wrong.meaning}
       </p>

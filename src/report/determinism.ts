@@ -1,7 +1,7 @@
 import { instantText } from './duration.ts';
 import type { TraceLine } from './trace-table.ts';
 
-/** A plan that did not run alike twice. */
+/** A plan that differed between two runs. */
 export interface Divergence {
   readonly scenario: string;
   readonly variant: string;
@@ -21,7 +21,7 @@ export interface Divergence {
 /** What `--check-determinism` says. */
 export function divergenceLines(divergences: readonly Divergence[], runs: number): string[] {
   if (divergences.length === 0) return [`determinism: ${runs} plans ran twice with equal hashes`];
-  const lines = [`NONDETERMINISM: ${divergences.length} of ${runs} plans did not run alike twice`];
+  const lines = [`NONDETERMINISM: ${divergences.length} of ${runs} plans differed between two runs`];
   for (const each of divergences) {
     lines.push(`  ${each.scenario} ${each.variant} seed ${each.seed}: ${each.differences.join('; ')}`);
     lines.push(`    first difference ${windowText(each)}`);

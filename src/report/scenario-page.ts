@@ -124,7 +124,7 @@ function sourceLines({ source }: ScenarioPage, wrapped: Wrap): string[] {
   if (source === null) return [];
   const { document, section, literal, ambiguities } = source;
   const open = ambiguities.length === 0 ? '' : ` (${ambiguities.join(', ')})`;
-  const worth = literal === '' ? '' : `. Followed to the letter: ${literal}`;
+  const worth = literal === '' ? '' : `. Followed as written: ${literal}`;
   return wrapped(`Runbook: ${document}, ${section}${worth}${open}.`, '');
 }
 

@@ -98,7 +98,7 @@ function countsTable({ original, minimal }: Story): string {
 function endText(ended: Story['ended']): string {
   switch (ended) {
     case 'done':
-      return 'no smaller plan of the kinds that are tried fails alike';
+      return 'none of the smaller plans that were tried fails in the same way';
     case 'runs':
       return 'stopped at the limit of runs: a longer search may find a smaller plan';
     case 'time':
@@ -149,7 +149,7 @@ function neighbourLines({ plan, neighbours, minimal, events }: Story, hostName: 
   if (nearest !== undefined) return [sentence(nearest), ...ofBug];
   if (minimal.faults + minimal.steps + minimal.decisions === 0) return ['It fails without any fault.', ...ofBug];
   if (neighbours.length === 0) return ['The budget ended before single changes to this plan could be tried.'];
-  return ['It still fails alike after each single change that was tried.', ...ofBug];
+  return ['It still fails in the same way after each single change that was tried.', ...ofBug];
 }
 
 function changeText(

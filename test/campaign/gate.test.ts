@@ -201,7 +201,7 @@ describe('a policy with a mistake is refused with its place', () => {
     [`${HEAD}drawn: {seeds: 5, time: 1m}\n`, 'gate.yaml:5:8: drawn: is without a size, or has two: give seeds or time'],
     [
       `${HEAD}waivers:\n  - {scenario: scn1, signature: INV-A, owner: o, reason: r, expires: 2027-01-01}\n`,
-      'is no signature',
+      'is not a signature',
     ],
     ['version: 2\nname: a\n', 'gate.yaml:1:10: version: '],
     ['version: 1\n  name: x\n', 'the YAML is broken'],
@@ -246,7 +246,7 @@ describe('a configuration', () => {
     expect(Object.keys((configJsonSchema() as { properties: object }).properties)).toContain('clock-tolerance-ms');
   });
 
-  it('says what the product itself would refuse', () => {
+  it('says what the product itself would reject', () => {
     expect(productRefusals({ 'cluster-size': 2 })).toEqual(['cluster-size 2: cluster size must be odd (2f+1)']);
     expect(
       productRefusals({ 'election-timeout-ms': 100, 'heartbeat-interval-ms': 50, network: { 'rtt-ms': 300 } }),

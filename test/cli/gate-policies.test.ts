@@ -181,6 +181,6 @@ describe('policies that keep it shut, each rule once', () => {
     expect([plan.scenario, result.traceHash]).toEqual(['config-steady', expected.hash]);
     const { runs } = JSON.parse(readFileSync(join(attestation, '../report.json'), 'utf8')) as ReportModel;
     for (const { replay } of runs) expect(replay).toMatch(/^$|^npx firedrill replay /);
-    expect(said).toContain('the product itself would refuse it (switched off here): fsync false');
+    expect(said).toContain('the product itself would reject it (switched off here): fsync false');
   });
 });

@@ -213,7 +213,7 @@ describe('other tables', () => {
       records: { first: line, second: null },
     };
     expect(divergenceLines([divergence], 4)).toEqual([
-      'NONDETERMINISM: 1 of 4 plans did not run alike twice',
+      'NONDETERMINISM: 1 of 4 plans differed between two runs',
       '  s safe seed 3: hash a and b',
       '    first difference after event 1024',
       '    first run:  event 1500 at 0.000001 s, host 2, draw: 7',

@@ -22,7 +22,7 @@ const network = z.strictObject({
     .describe('of packets'),
 });
 
-/** A cluster's configuration, with the product's names of its settings (docs/gates.md). What is absent keeps what was drawn. */
+/** A cluster's configuration, with the product's names of its settings (docs/policy.md). What is absent keeps what was drawn. */
 export const configSchema = z.strictObject({
   'cluster-size': z.int().min(1).max(7).optional(),
   'heartbeat-interval-ms': milliseconds(1, 10_000).optional(),
@@ -61,7 +61,7 @@ const NOT_MODELLED: readonly string[] = [
   'encryption-at-rest',
 ];
 
-const SET_SOMETHING = 'set something, or leave it away; --config-schema prints what there is';
+const SET_SOMETHING = 'set a value, or leave the key out; --config-schema lists the keys';
 
 function isEmpty(value: object | undefined): boolean {
   return value !== undefined && Object.keys(value).length === 0;

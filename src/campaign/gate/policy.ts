@@ -67,13 +67,13 @@ const drawn = z
 
 const waiver = z.strictObject({
   scenario: words,
-  signature: words.refine((text) => text.includes(' @ '), 'is no signature: write it as INV-DURABLE-ACK @ site'),
+  signature: words.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
   owner: words,
   reason: words,
   expires: day,
 });
 
-/** A gate's policy (docs/gates.md). Durations in µs, shares as fractions. */
+/** A gate's policy (docs/policy.md). Durations in µs, shares as fractions. */
 export const policySchema = z.strictObject({
   version: z.literal(1),
   name: words,

@@ -59,7 +59,7 @@ function name({ scenario, variant, profile, seed }: GateRun): string {
 function lostRuns({ runs }: GateEvidence): GateReason[] {
   return runs.flatMap((run) => {
     if (run.reason === 'nondeterminism') {
-      return [reason('nondeterminism', `${name(run)} ended otherwise when it was run again`, run.again)];
+      return [reason('nondeterminism', `${name(run)} ended differently when it was run again`, run.again)];
     }
     const lost = run.reason === 'crashed' || run.reason === 'hung';
     return lost ? [reason('lost-run', `${name(run)} ${run.reason}: it says nothing about the system`, run.again)] : [];
@@ -134,7 +134,7 @@ function waiverReasons({ waivers }: GatePolicy, { runs, today }: GateEvidence): 
     const declared = runs.some((run) => run.verdict === 'failed' && waives(waiver, run));
     const why = declared
       ? 'this failure occurs only where the scenario expects it, which needs no waiver'
-      : 'no run fails so any more';
+      : 'no run has this failure any more';
     reasons.push(reason('waiver-unused', `${what}: ${why}; remove the waiver`));
     return reasons;
   });
@@ -153,7 +153,7 @@ function inconclusiveRuns({ allow, inconclusive_max: max }: GatePolicy, { runs }
     ),
   );
   if (vague.length <= max * runs.length) return reasons;
-  const share = `${vague.length} of ${runs.length} runs prove nothing, allowed are ${percent(max)}`;
+  const share = `${vague.length} of ${runs.length} runs are inconclusive, and the limit is ${percent(max)}`;
   return [...reasons, reason('too-many-inconclusive', share, vague[0]!.again)];
 }
 

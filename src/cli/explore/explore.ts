@@ -68,7 +68,7 @@ function variablesOf({ seeds, forUs }: ExploreCommandOptions): Variables {
 async function ended(system: string, exploring: Promise<Explored>): Promise<Ended> {
   try {
     const explored = await exploring;
-    const idle = explored.vacuous === 0 ? '' : `; in ${explored.vacuous} more no fault came in time`;
+    const idle = explored.vacuous === 0 ? '' : `; in ${explored.vacuous} more, no fault took effect`;
     return { system, verdict: 'passed', message: `${explored.passed} seeds passed${idle}`, ...explored };
   } catch (error) {
     if (!(error instanceof Error) || isUserError(error)) throw error;

@@ -89,7 +89,7 @@ export function readAccepted(path: string): Attestation {
   return read;
 }
 
-const ACCEPTED = 'name the attestation.json of a gate that opened, or leave out --accepted';
+const ACCEPTED = 'name the attestation.json of a gate that passed, or leave out --accepted';
 
 /** Reads an attestation. Throws a `UserError` for another document, or one whose hash does not match. */
 export function readAttestation(path: string): Attestation {

@@ -142,7 +142,7 @@ function acceptedOf({ accepted, policy: file }: GateOptions, { policy }: GateInp
   if (policy.accepted !== undefined) return readAccepted(accepted);
   throw new UserError(
     `${file} has no key accepted, so nothing would be compared with ${accepted}`,
-    'add accepted: {} to the policy (docs/gates.md says what it may hold), or leave out --accepted',
+    'add accepted: {} to the policy (docs/policy.md says what it may hold), or leave out --accepted',
   );
 }
 
@@ -169,7 +169,7 @@ async function tryAll(
       done++;
       if (done > total) return;
       progress.show({
-        label: 'trying, runs',
+        label: 'gate: runs',
         total,
         done,
         latest: `${plan.scenario} ${plan.variant} seed ${plan.seed} ${verdict}`,
@@ -226,8 +226,8 @@ function gateText(attestation: Attested, written: readonly string[]): string {
       ? []
       : [
           config.refusals.length === 0
-            ? `configuration ${config.file}: the product itself would take it`
-            : `configuration ${config.file}: the product itself would refuse it (switched off here): ${config.refusals.join('; ')}`,
+            ? `configuration ${config.file}: the product itself would accept it`
+            : `configuration ${config.file}: the product itself would reject it (switched off here): ${config.refusals.join('; ')}`,
         ]),
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
       `${killed} of ${canaries.length} canaries found; seeds from ${seeds.from}, of commit ${seeds.commit}`,
@@ -235,7 +235,7 @@ function gateText(attestation: Attested, written: readonly string[]): string {
     `run by firedrill ${versions.firedrill}, build ${versions.build}`,
     ...(seeds.commit === UNKNOWN_COMMIT
       ? [
-          'the commit is unknown: this is no git repository; say what is tried with --commit NAME, the seeds derive from it',
+          'the commit is unknown: this is not a git repository. The seeds derive from the commit, so name it with --commit NAME',
         ]
       : []),
     `written: ${written.length === 0 ? 'nothing' : written.join(', ')}`,

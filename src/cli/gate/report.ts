@@ -38,7 +38,7 @@ export async function gateModel(parts: GateParts, _context: ReportContext): Prom
       mutants: canaries,
       gate: { verdict, policy: cited.file, policySha256: cited.sha256, reasons },
       problems: (config?.cited.refusals ?? []).map(
-        (text) => `the product itself would refuse the configuration: ${text}`,
+        (text) => `the product itself would reject the configuration: ${text}`,
       ),
     },
     (run) => ledger.detailOf(run),

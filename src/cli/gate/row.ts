@@ -10,10 +10,10 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
   positionals: [],
   options: [
     SCENARIOS_OPTION,
-    value('policy', 'the policy, YAML (docs/gates.md)'),
+    value('policy', 'the policy, YAML (docs/policy.md)'),
     value('accepted', 'attestation of the last accepted run, to compare with'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),
-    value('config-from', 'use this cluster configuration of Kimberlite in generated plans'),
+    value('config-from', 'use this cluster configuration in generated plans'),
     flag('config-schema', 'print the JSON Schema of such a configuration, and exit'),
     value('out', 'folder of the report, the JUnit file and the attestation (default: reports/gate)'),
     value('jobs', 'worker processes (default: one for each core); the verdict does not depend on it'),

@@ -126,7 +126,7 @@ export async function runGated(pool: Pool, plans: readonly RunPlan[], offset: nu
 export function gatedRun({ result, wallMs }: PoolRun, second: PoolRun | null): GatedRun {
   const drifts = second !== null && !sameOutcome(result, second.result);
   const judged: RunResult = drifts
-    ? { ...result, verdict: 'inconclusive', property: '', pending: 'it ended otherwise when it was run again' }
+    ? { ...result, verdict: 'inconclusive', property: '', pending: 'it ended differently when it was run again' }
     : result;
   const { plan, verdict, property, alertToRecoveryUs } = judged;
   const { scenario, variant, profile, seed } = plan;

@@ -115,7 +115,7 @@ function explanationOf({ verdict, property, reason, detail }: RunRow): string {
   const { pending = '' } = detail.startsWith('{') ? (JSON.parse(detail) as { pending?: string }) : {};
   const meaning =
     reason === 'nondeterminism'
-      ? 'it ended otherwise when it was run again'
+      ? 'it ended differently when it was run again'
       : reasonMeaning(reason as InconclusiveReason);
   return pending === '' ? meaning : `${meaning} (${pending})`;
 }

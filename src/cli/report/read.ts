@@ -39,7 +39,7 @@ export function readReportSource(path: string): ReportSource {
       // Documents from before the version was named have the first one's form.
       checkVersion(path, value['version'] ?? RUNS_VERSION, RUNS_VERSION, 'run document');
       const runs = value['runs'].map((run, index) => readRun(path, run, index));
-      checkForm(drillsForm, value['drills'], path, 'drills', 'hand in what firedrill drill --json printed');
+      checkForm(drillsForm, value['drills'], path, 'drills', 'pass the output that firedrill drill --json printed');
       return { kind: 'run', runs, drills: value['drills'] as readonly Drill[] | undefined };
     }
     if (isRecord(value['plan']) && isRecord(value['expected']) && 'checksum' in value) return { kind: 'bundle' };
@@ -66,7 +66,7 @@ function checkVersion(path: string, version: unknown, known: number, what: strin
 }
 
 function readRun(path: string, run: unknown, index: number): RunReport {
-  checkForm(runDocumentForm, run, path, `runs[${index}]`, 'hand in what firedrill run --json printed');
+  checkForm(runDocumentForm, run, path, `runs[${index}]`, 'pass the output that firedrill run --json printed');
   return run as RunReport;
 }
 

@@ -67,10 +67,10 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     if (!changed) return EXIT.nondeterminism;
     const since = changedSince(bundle, engine.versions);
     if (whole.result.verdict !== 'failed') {
-      const remedy = 'there is nothing to shrink today; shrink it with the firedrill that wrote it';
+      const remedy = 'shrink it with the firedrill that wrote it';
       throw new UserError(`${options.bundle}: ${since}; its run does not fail any more`, remedy);
     }
-    out.stderr(`  ${since}; it still fails, so what fails today is shrunk\n`);
+    out.stderr(`  ${since}; it still fails, so the current failure is shrunk\n`);
   }
   const shrunk = await search(bundle.plan, options, out, engine);
   if (shrunk === null) {

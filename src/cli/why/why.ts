@@ -41,7 +41,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   if (parted.length > 0) {
     out.stderr(`firedrill why: the bundle does not reproduce (bundle and replay): ${parted.join('; ')}\n`);
     if (!isOtherBuild(bundle, engine.versions)) return EXIT.nondeterminism;
-    out.stderr(`  ${changedSince(bundle, engine.versions)}; this is about the run of today\n`);
+    out.stderr(`  ${changedSince(bundle, engine.versions)}; this result is about the current code\n`);
   }
   const finding = mainFinding(system, result);
   if (finding === undefined || result.verdict !== 'failed') {

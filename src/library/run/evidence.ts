@@ -82,7 +82,7 @@ export class Evidence {
       result.catch(() => {});
       throw new UserError(
         `${name} returns a promise, and a run cannot wait`,
-        'make it synchronous; what has to ask a service goes under `auditors`',
+        'make it synchronous; put code that queries a service under `auditors`',
       );
     } catch (error) {
       thrown(name, fail, error);
@@ -121,7 +121,7 @@ export class Evidence {
         if (this.history.length === 0)
           throw new UserError(
             'the history is empty, so checking it proves nothing',
-            'let clients enter what they do with operation()',
+            "record the clients' requests with operation()",
           );
         const checked = checkHistory(history, model);
         this.isUndecided ||= checked.verdict === 'unknown';
@@ -144,7 +144,7 @@ function thrown(name: string, fail: Fail, error: unknown): void {
 async function inTime(promise: unknown): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise((_, reject) => {
-    const remedy = 'simulated time stands still in atEnd: what has to ask a service goes under `auditors`';
+    const remedy = 'simulated time stands still in atEnd: put code that queries a service under `auditors`';
     const giveUp = () => reject(new UserError(`atEnd has not ended after ${AT_END_MS / 1_000} s`, remedy));
     if (!isDebugged()) timer = setTimeout(giveUp, AT_END_MS);
   });

@@ -33,7 +33,7 @@ export async function failureOf(
       : null;
   if (shrunk === null)
     return new NotRepeatable(
-      `seed ${seed} failed, and went otherwise when it ran again: does a check or a process keep something between runs?`,
+      `seed ${seed} failed, and ended differently when it ran again: does a check or a process keep something between runs?`,
     );
   const { plan: minimal, finding, counts } = shrunk.minimal;
   const recorded = await runOn(system, minimal, { recording: true });
@@ -42,7 +42,7 @@ export async function failureOf(
     ...explanationLines(explain(system, recorded, finding)),
     '',
     `Shrunk from ${countText(plan.faults.length, 'fault')} to ${counts.faults}.`,
-    `The whole run: (await replay(system, ${seed})).story`,
+    `To get the whole trace in code: (await replay(system, ${seed})).story`,
     ...ending(recorded.result),
   ];
   return new RunFailure(lines.join('\n'), seed, finding.site);

@@ -16,7 +16,7 @@ import { runOn } from './system.ts';
 export function systemOf(defined: DefinedSystem): Promise<System> {
   const system = prepared(defined);
   if (system === undefined)
-    throw new UserError('the first argument is no system', 'pass what defineSystem or defineProtocol returned');
+    throw new UserError('the first argument is not a system', 'pass what defineSystem or defineProtocol returned');
   return system;
 }
 

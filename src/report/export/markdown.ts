@@ -152,7 +152,7 @@ function findingsPart({ runbookFindings }: ReportModel): string {
     const what = `${safe(property)}: ${safe(meaning)}`;
     return row([safe(scenario), safe(title), safe(source), what, `${failed} of ${runs}`, kind]);
   });
-  return table('## Followed to the letter', ['scenario', 'procedure', 'where', 'what fails', 'failed', 'class'], rows);
+  return table('## Followed as written', ['scenario', 'procedure', 'where', 'what fails', 'failed', 'class'], rows);
 }
 
 function drillsPart({ drills = [] }: ReportModel): string {

@@ -1,0 +1,82 @@
+// Runs the commands of the guides as they are printed, each page in a fresh folder. Build first.
+//
+//   node scripts/check/guides.mjs [docs/PAGE.md ...]
+//
+// The guides are the pages in the README's table of guides. A command must exit with 0, or with the code that its comment gives
+// ("# exits with 1"). A block after the words "Save this as `FILE`:" is written to that file.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import MarkdownIt from 'markdown-it';
+
+const root = join(import.meta.dirname, '../..');
+const read = (path) => readFileSync(join(root, path), 'utf8');
+const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
+
+/** These pages also ask the reader to edit files, so each has a test of its own. */
+const TESTED_ELSEWHERE = ['docs/your-services.md', 'docs/runbooks.md'];
+
+export function guides() {
+  const [table] = /^\| guides \|[\s\S]*?\n\n/m.exec(read('README.md'));
+  return [...table.matchAll(/\]\((docs\/[\w-]+\.md)\)/g)].map(([, path]) => path);
+}
+
+/** Has what the guides use of a clone. A link takes the place of the installation, and a fixed commit keeps a gate's seeds. */
+function freshFolder() {
+  const folder = mkdtempSync(join(tmpdir(), 'firedrill-guide-'));
+  cpSync(join(root, 'examples'), join(folder, 'examples'), { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
+  mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
+  symlinkSync(root, join(folder, 'node_modules/firedrill'));
+  symlinkSync('../firedrill/dist/cli/main.js', join(folder, 'node_modules/.bin/firedrill'));
+  const env = { ...process.env, GIT_AUTHOR_DATE: '@0 +0000', GIT_COMMITTER_DATE: '@0 +0000' };
+  const git = (line) => execFileSync('git', line.split(' '), { cwd: folder, env, stdio: 'ignore' });
+  git('init');
+  git('-c user.name=reader -c user.email=reader@example.org -c commit.gpgsign=false commit --allow-empty -m start');
+  return folder;
+}
+
+/** The terminal view gets a terminal, on which `q` is pressed until it quits. */
+const inTerminal = (line) =>
+  `while sleep 2 && printf q; do :; done | script -qec ${quoted(`stty rows 40 cols 120; ${line}`)} /dev/null >/dev/null`;
+
+function checked(line) {
+  const code = /# exits with (\d+)/.exec(line)?.[1] ?? '0';
+  const typed = line.startsWith('npx firedrill tui') ? inTerminal(line) : line;
+  return `echo ${quoted(`$ ${line}`)}\n${typed}\ncode=$?; [ $code = ${code} ] || { echo "exit code $code, not ${code}"; exit 1; }`;
+}
+
+/** The page as a list of shell commands. */
+function commandsOf(text) {
+  const tokens = new MarkdownIt().parse(text, {});
+  return tokens.flatMap(({ type, info, content }, index) => {
+    if (type !== 'fence') return [];
+    const file = /Save\s+this\s+as\s+`(\S+)`:$/.exec(tokens[index - 2]?.content ?? '')?.[1];
+    if (file !== undefined) return [`printf %s ${quoted(content)} > ${quoted(file)}`];
+    return info === 'sh' ? content.trim().split('\n').map(checked) : [];
+  });
+}
+
+function passes(path) {
+  const text = read(path);
+  const commands = commandsOf(text);
+  if (commands.length === 0) return true;
+  const folder = freshFolder();
+  const named = /the\s+folder\s+`(examples\/[\w-]+)`\s+of\s+a\s+clone/.exec(text)?.[1] ?? '.';
+  // Job control gives each background command a process group, as in the reader's terminal.
+  const script = ['exec 2>&1', 'set -m', "trap 'for job in $(jobs -p); do kill -- -$job; done' EXIT", ...commands];
+  const env = { ...process.env, PATH: `${dirname(process.execPath)}:${process.env.PATH}` };
+  const options = { cwd: join(folder, named), env, encoding: 'utf8', maxBuffer: 2 ** 28, timeout: 1_200_000 };
+  const { status, stdout } = spawnSync('bash', ['-c', script.join('\n')], options);
+  rmSync(folder, { recursive: true, force: true });
+  if (status !== 0) console.log(stdout.slice(stdout.lastIndexOf('\n$ ') + 1));
+  console.log(`${status === 0 ? 'passed' : 'FAILED'}  ${path} (${commands.length} commands in ${named})`);
+  return status === 0;
+}
+
+if (import.meta.main) {
+  const named = process.argv.slice(2);
+  const pages = named.length > 0 ? named : guides().filter((path) => !TESTED_ELSEWHERE.includes(path));
+  process.exitCode = pages.map(passes).every(Boolean) ? 0 : 1;
+}
