@@ -7,6 +7,8 @@ export interface PlantedBug {
   readonly source: string;
   /** The property that must fail. */
   readonly property: string;
+  /** The guards that it takes away (guards.ts). */
+  readonly without?: readonly string[];
   /** The rehearsal that exercises it, where drawn plans never do: its safe variant is what is hunted in. */
   readonly scenario?: string;
 }

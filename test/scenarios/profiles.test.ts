@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rulesOf } from '../../src/cluster/kimberlite/mutants/table.ts';
-import { AS_BUILT, guardsOffOf } from '../../src/cluster/kimberlite/subject/profiles.ts';
+import { guardsOf, rulesOf } from '../../src/cluster/kimberlite/mutants/table.ts';
+import { AS_BUILT } from '../../src/cluster/kimberlite/subject/profiles.ts';
 import { HONEST_RULES as HONEST } from '../../src/cluster/vsr/rules.ts';
 import { isExpected } from '../../src/plan/expected.ts';
 import { samplePlan } from '../support/sample-plan.ts';
@@ -12,8 +12,8 @@ it('a plan of the profile as_built runs under what was read in the code, any oth
   expect(built.restartsFromDisk()).toBe(false);
   expect(built.newViewResetsOks()).toBe(false);
   expect(built.reacksDuplicate()).toBe(false);
-  expect(guardsOffOf(samplePlan({ profile: 'intended', guardsOff: [] })).size).toBe(0);
-  expect([...guardsOffOf(samplePlan({ profile: 'as_built', guardsOff: [] }))]).toEqual(['standby-eligibility']);
+  const has = (profile: string) => guardsOf(samplePlan({ profile, guardsOff: [] })).has('standby-eligibility');
+  expect([has('intended'), has('as_built')]).toEqual([true, false]);
 });
 
 it('each difference names where it was read and changes something', () => {

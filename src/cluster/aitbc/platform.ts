@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import { MUTANT_FIRED } from '../../engine/marks.ts';
+import type { Guards } from '../../engine/guards.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import { worldOf } from '../../engine/world-of.ts';
 import type { Host, Process } from '../../sim/api.ts';
@@ -36,7 +36,7 @@ import { SCHEMA } from './market/job-table.ts';
 import { Miner } from './market/miner.ts';
 import { Tenant } from './market/tenant.ts';
 import { Traffic } from './market/traffic.ts';
-import { type Holds, rulesOf } from './rules.ts';
+import { guardsOf, type Rule } from './rules.ts';
 import type { Settings } from './settings.ts';
 import type { Surroundings } from './surroundings.ts';
 
@@ -50,7 +50,7 @@ export class Platform implements Surroundings {
   readonly world: World;
   readonly seed: number;
   readonly settings: Settings;
-  readonly holds: Holds;
+  readonly guards: Guards<Rule>;
   readonly hosts: readonly PlatformHost[];
   /** One of the two is null. */
   readonly kubernetes: Kubernetes | null;
@@ -87,13 +87,13 @@ export class Platform implements Surroundings {
     );
     this.world = world;
     installSockets(world);
-    this.holds = rulesOf(plan, () => world.mark(MUTANT_FIRED, -1));
+    this.guards = guardsOf(plan, (mark) => world.mark(mark, -1));
     this.traffic = new Traffic(engine);
     this.people = new PeopleLog(world);
     const isOnSystemd = plan.deployment?.platform === 'systemd';
-    const { holds, settings } = this;
+    const { guards, settings } = this;
     this.workloads = workloadsOf({
-      holds,
+      guards,
       settings,
       isOnSystemd,
       coordinators: plan.cluster.replicaCount,
@@ -212,7 +212,7 @@ export class Platform implements Surroundings {
       get sendDelayUs() {
         return walDelayUs();
       },
-      rules: { waitsForStandby: () => this.holds('standby-awaited') },
+      rules: { waitsForStandby: () => !this.guards.waives('standby-awaited') },
       observe: (event) => this.tell(event),
     });
   }
@@ -220,8 +220,8 @@ export class Platform implements Surroundings {
   private redis(host: Host): Redis {
     return new Redis(host, {
       startWallMs: this.engine.plan.startWallMs,
-      persistence: this.holds('redis-persistence') ? 'aof-always' : 'none',
-      policy: this.holds('no-eviction') ? 'noeviction' : 'allkeys-lru',
+      persistence: this.guards.has('redis-persistence') ? 'aof-always' : 'none',
+      policy: this.guards.waives('no-eviction') ? 'allkeys-lru' : 'noeviction',
       maxMemoryBytes: REDIS_BYTES,
       maxClients: REDIS_CLIENTS,
       observe: (event) => this.tell(event),
@@ -235,7 +235,7 @@ export class Platform implements Surroundings {
     const [workload, maxReplicas] = [cluster.workload('coordinator'), this.settings.autoscaleMax];
     if (workload !== undefined && maxReplicas > 0)
       cluster.autoscalers.push({ workload, milliCpu: 750, minReplicas: workload.replicas, maxReplicas, neededUs: 0 });
-    if (this.holds('runbook-names'))
+    if (this.guards.has('runbook-names'))
       cluster.cronJobs.push({
         name: 'log-cleanup',
         hour: 3,
@@ -254,7 +254,7 @@ export class Platform implements Surroundings {
       usage: (machine) => this.strain.usage(machine),
       onPlaced: (machine) => {
         this.firewalls.reset(machine);
-        if (machine.incarnation > 0 && !this.holds('pods-hardened')) this.firewalls.of(machine).replace([]);
+        if (machine.incarnation > 0 && this.guards.waives('pods-hardened')) this.firewalls.of(machine).replace([]);
       },
       onDeleted: ({ name, workload }, wasReady) => {
         if (!wasReady || workload.app !== 'coordinator' || this.isUnderAttack) return;
@@ -272,7 +272,7 @@ export class Platform implements Surroundings {
     for (const [machine, disk] of this.rootDisks) {
       for (const [path, { modifiedUs }] of disk.files) {
         if (!path.startsWith('/var/log/') || this.world.nowUs - modifiedUs < 7 * DAY_US) continue;
-        if (path.includes('/audit/') && this.holds('audit-log-spared')) continue;
+        if (path.includes('/audit/') && !this.guards.waives('audit-log-spared')) continue;
         disk.remove(path);
         machine.reached('old-log-removed');
       }

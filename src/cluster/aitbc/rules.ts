@@ -1,3 +1,4 @@
+import { Guards } from '../../engine/guards.ts';
 import type { PlantedBug } from '../../engine/planted-bug.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
@@ -47,15 +48,15 @@ export type Rule =
   | 'pods-hardened'
   | 'audit-log-spared';
 
-function bug(
-  name: string,
-  rule: Rule,
-  property: string,
-  source: string,
-  what: string,
-  scenario?: string,
-): PlantedBug & { readonly rule: Rule } {
-  return { id: `aitbc-${name}`, rule, property, source, what, ...(scenario === undefined ? {} : { scenario }) };
+function bug(name: string, rule: Rule, property: string, source: string, what: string, scenario?: string): PlantedBug {
+  return {
+    id: `aitbc-${name}`,
+    without: [rule],
+    property,
+    source,
+    what,
+    ...(scenario === undefined ? {} : { scenario }),
+  };
 }
 
 // biome-ignore format: a table
@@ -84,14 +85,6 @@ export const MUTANTS = [
   bug('cleanup-takes-audit-log', 'audit-log-spared', 'INV-EVIDENCE', 'amb-delete-open-files', 'the retention job deletes audit logs', 'storage-retention-missing'),
 ] as const;
 
-/** Whether a rule holds in this run. It is asked where the answer makes a difference. */
-export type Holds = (rule: Rule) => boolean;
-
-export function rulesOf({ guardsOff, profile, mutant }: RunPlan, onFired: () => void): Holds {
-  const off = new Set([...guardsOff, ...(profile === 'as_built' ? PRODUCT_GUARDS : [])]);
-  const planted = MUTANTS.find(({ id }) => id === mutant)?.rule;
-  return (rule) => {
-    if (rule === planted) onFired();
-    return rule !== planted && !off.has(rule);
-  };
+export function guardsOf(plan: RunPlan, mark: (mark: string) => void): Guards<Rule> {
+  return new Guards(plan, { mutants: MUTANTS, missing: plan.profile === 'as_built' ? PRODUCT_GUARDS : [] }, mark);
 }

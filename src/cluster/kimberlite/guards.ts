@@ -176,8 +176,3 @@ export const COMMAND_GUARDS = [
 ] as const;
 
 export type CommandGuard = (typeof COMMAND_GUARDS)[number]['name'];
-
-/** Whether a guard is on, given the names of those that a plan switches off. */
-export function guardIsOn(off: ReadonlySet<string>, name: CommandGuard): boolean {
-  return !off.has(name);
-}

@@ -1,5 +1,5 @@
 import type { Engine } from '../../engine/engine.ts';
-import { MUTANT_FIRED } from '../../engine/marks.ts';
+import { Guards } from '../../engine/guards.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import { worldOf } from '../../engine/world-of.ts';
 import type { Host, Process } from '../../sim/api.ts';
@@ -25,7 +25,7 @@ import { Job } from './pipeline/job.ts';
 import { Scheduler } from './pipeline/scheduler.ts';
 import { type Files, loginOf, type Site } from './pipeline/site.ts';
 import { JOB_USER, WATERMARK_SQL, watermarkSchema } from './pipeline/watermarks.ts';
-import type { Bug, Guard } from './rules.ts';
+import { MUTANTS, type Rule } from './rules.ts';
 import type { Settings } from './settings.ts';
 
 /** A process of the Docker host that is none of the pipeline's. */
@@ -40,6 +40,7 @@ const PREFECT_APPLICATION = 'prefect-server';
 /** The pipeline's services in a world: what runs where, and how they find each other. */
 export class Installation implements Site {
   readonly world: World;
+  readonly guards: Guards<Rule>;
   readonly compose: Compose;
   readonly settings: Settings;
   readonly profile: string;
@@ -85,6 +86,7 @@ export class Installation implements Site {
       name,
       factory: withProgram.includes(id) ? (host: Host) => this.programOf(host) : null,
     }));
+    this.guards = new Guards(plan, { mutants: MUTANTS }, (mark) => this.world.mark(mark, -1));
     this.world = worldOf(plan, options, programs, UNIT);
     installSockets(this.world);
     const lines = [`ExecStart=/opt/k2/venv/bin/python3 ${PATH.scheduler}`, ...restartLines(plan.cluster)];
@@ -118,16 +120,6 @@ export class Installation implements Site {
     return [...this.neighbours].some((each) => each.takes === takes);
   }
 
-  has(guard: Guard): boolean {
-    return !this.engine.plan.guardsOff.includes(guard);
-  }
-
-  isPlanted(bug: Bug): boolean {
-    if (this.engine.plan.mutant !== bug) return false;
-    this.world.mark(MUTANT_FIRED, -1);
-    return true;
-  }
-
   resolve(name: string, from: Host): number {
     return this.compose.resolve(name, this.machine(from.id))?.id ?? -1;
   }
@@ -147,14 +139,14 @@ export class Installation implements Site {
   private programOf(host: Host): Process {
     const { startWallMs } = this;
     const observe = (event: PipelineEvent): void => this.tell(event);
-    const unless = (bug: Bug) => (): boolean => !this.isPlanted(bug);
+    const heeds = (rule: Rule) => (): boolean => !this.guards.waives(rule);
     // Within the catalogue's times of a start. When a run begins, the containers are up already.
     const startUs = (seconds: number): Us => (host.incarnation === 1 ? 0 : seconds * SECOND);
     switch (host.id) {
       case HOST.clickhouse: {
-        const dayUs = this.isPlanted('offload-ttl-in-minutes') ? MINUTE : DAY;
+        const dayUs = this.guards.waives('ttl-in-days') ? MINUTE : DAY;
         const tables = this.tables.map((table) => ({ ...table, ttlUs: (table.ttlUs / DAY) * dayUs }));
-        const rules = { syncs: unless('offload-insert-unsynced') };
+        const rules = { syncs: heeds('insert-synced') };
         const { limits } = this.container(host.id);
         return new ClickHouse(host, {
           startWallMs,
@@ -186,7 +178,7 @@ export class Installation implements Site {
       case HOST.warehouse:
         return new ObjectStore(host, {
           observe,
-          rules: { syncs: unless('offload-warehouse-unsynced'), refusesTakenKey: unless('offload-rename-overwrites') },
+          rules: { syncs: heeds('warehouse-synced'), refusesTakenKey: heeds('exclusive-rename') },
         });
       case HOST.prefect:
         return new PrefectServer(host, {

@@ -1,5 +1,5 @@
 import { type FailedRun, type Moment, type Narrator, type Wording, worded } from '../../engine/narrator.ts';
-import { GUARDS, type Guard } from './rules.ts';
+import { GUARDS } from './rules.ts';
 
 // biome-ignore format: a table
 const WORDINGS: readonly Wording[] = [
@@ -26,7 +26,7 @@ const VIOLATIONS: Narrator['violations'] = {
 };
 
 /** What happens without each guard, and the properties to which that matters. */
-const WITHOUT: Readonly<Record<Guard, readonly [words: string, matters: RegExp]>> = {
+const WITHOUT: Readonly<Record<(typeof GUARDS)[number], readonly [words: string, matters: RegExp]>> = {
   'cold-cursor': [
     'a job trusts the watermark, which is written separately from the snapshot',
     /DUP|COVER|ORDER|LOSS|TTL/,

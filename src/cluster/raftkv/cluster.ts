@@ -1,12 +1,13 @@
+import type { Guards } from '../../engine/guards.ts';
 import type { Subject } from '../../engine/subject.ts';
 import type { Us } from '../../sim/time.ts';
 import type { HttpAnswer, HttpRequest } from '../host/host-fleet.ts';
 import type { Config } from './config.ts';
-import type { Guards } from './guards.ts';
+import type { Guard } from './guards.ts';
 
 /** RaftKV in a world, as operators and monitoring meet it. Servers are started and stopped through their `Machine`. */
 export interface Cluster extends Subject {
-  readonly guards: Guards;
+  readonly guards: Guards<Guard>;
   /** By host. */
   readonly installations: readonly Installation[];
   readonly load: Load;

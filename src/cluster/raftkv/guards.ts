@@ -1,4 +1,4 @@
-import { MUTANT_FIRED } from '../../engine/marks.ts';
+import type { Guarded } from '../../engine/guards.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
 export const PROFILES = ['intended', 'as_built', 'as_built_seekfix'] as const;
@@ -61,33 +61,13 @@ type Sound =
 
 export type Guard = (typeof DEFECTS)[number][0] | Sound;
 
-/** Which guards the servers of a run go without: by its profile, by `guardsOff`, or as its planted bug. */
-export class Guards<Name extends string = Guard> {
-  /** Each with the mark that says that its absence has made a difference. */
-  private readonly off = new Map<string, string>();
-  private readonly mark: (mark: string) => void;
-
-  constructor(plan: RunPlan, planted: readonly Name[], mark: (mark: string) => void) {
-    const { profile } = plan;
-    const mended = String(plan.settings?.['mended'] ?? '').split(' ');
-    if (profile === 'as_built_seekfix') mended.push('AMB-55');
-    for (const [guard, ambiguity] of DEFECTS) {
-      const isMissing = profile !== 'intended' && !mended.includes(ambiguity);
-      if (isMissing || plan.guardsOff.includes(guard)) this.off.set(guard, ambiguity.toLowerCase());
-    }
-    for (const guard of planted) this.off.set(guard, MUTANT_FIRED);
-    this.mark = mark;
-  }
-
-  has(guard: Name): boolean {
-    return !this.off.has(guard);
-  }
-
-  /** To be asked where the guard is about to act: if it is off, the run gets its mark, such as `amb-56`. */
-  waives(guard: Name): boolean {
-    if (this.off.size === 0) return false;
-    const mark = this.off.get(guard);
-    if (mark !== undefined) this.mark(mark);
-    return mark !== undefined;
-  }
+/** The defects of a plan's profile, less those that its settings have fixed. Each sets a mark such as `amb-56`. */
+export function defectsOf({ profile, settings }: RunPlan): Omit<Guarded, 'mutants'> {
+  const mended = String(settings?.['mended'] ?? '').split(' ');
+  if (profile === 'as_built_seekfix') mended.push('AMB-55');
+  const left = profile === 'intended' ? [] : DEFECTS.filter(([, ambiguity]) => !mended.includes(ambiguity));
+  return {
+    missing: left.map(([guard]) => guard),
+    markOf: (guard) => DEFECTS.find(([name]) => name === guard)?.[1].toLowerCase(),
+  };
 }

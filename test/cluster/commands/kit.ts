@@ -3,6 +3,7 @@ import { launch } from '../../../src/cluster/host/kubernetes/controllers.ts';
 import { KimberliteCluster } from '../../../src/cluster/kimberlite/cluster.ts';
 import { kimberliteCommands } from '../../../src/cluster/kimberlite/commands/table.ts';
 import { KimberliteFleet } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
+import { guardsOf } from '../../../src/cluster/kimberlite/mutants/table.ts';
 import { HONEST_RULES } from '../../../src/cluster/vsr/rules.ts';
 import { type HostsPlan, PLAN_VERSION, type RunPlan, START_WALL_MS } from '../../../src/plan/plan.ts';
 import { DISK_DEFAULT } from '../../../src/sim/disk/options.ts';
@@ -109,7 +110,7 @@ export class Rig {
     const observer = { onApply: nothing, onInstall: nothing, onCheckpoint: nothing };
     const clients = { onInvoke: nothing, onReturn: nothing, onEvicted: nothing, onUnknown: nothing };
     this.cluster = new KimberliteCluster(plan, HONEST_RULES, observer, clients, { recording: false, logging: true });
-    this.fleet = new KimberliteFleet(this.cluster, new Set(plan.guardsOff));
+    this.fleet = new KimberliteFleet(this.cluster, guardsOf(plan));
     this.cluster.start();
     this.turn = this.fleet.kubernetes && launch(this.fleet.kubernetes);
     this.pass(8 * SECOND);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { drawPlan } from '../../../src/cluster/offload/drawn.ts';
 import { HOST } from '../../../src/cluster/offload/layout.ts';
 import { JOB_MARKS } from '../../../src/cluster/offload/pipeline/job.ts';
-import { type Bug, MUTANTS } from '../../../src/cluster/offload/rules.ts';
+import { MUTANTS } from '../../../src/cluster/offload/rules.ts';
 import { OFFLOAD } from '../../../src/cluster/offload/system.ts';
 import { explainRun } from '../../../src/explain/explain.ts';
 import { nameMistakes } from '../../../src/scenarios/format/plan-names.ts';
@@ -85,7 +85,7 @@ describe('drawn plans', () => {
 
 describe('planted bugs', () => {
   /** Where the search for a kill begins. */
-  const FIRST_SEED: Partial<Record<Bug, number>> = {
+  const FIRST_SEED: Partial<Record<string, number>> = {
     'offload-error-swallowed': 3,
     'offload-retry-without-key': 3,
     'offload-every-attempt': 8,

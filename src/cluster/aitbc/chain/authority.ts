@@ -17,7 +17,10 @@ export class Authority extends ChainNode {
 
   protected *onSlot(slot: number): Task {
     const { around } = this;
-    if (this.isProducer || (!this.peers.connected.includes(this.members[0] as number) && !around.holds('one-hub'))) {
+    if (
+      this.isProducer ||
+      (!this.peers.connected.includes(this.members[0] as number) && around.guards.waives('one-hub'))
+    ) {
       const block = this.build(this.tip, slot, PROPOSER);
       this.tip = block;
       this.final = block;

@@ -41,7 +41,7 @@ export abstract class ChainNode extends Service {
     this.around = around;
     this.members = members;
     this.peers = new Peers(host, around, members);
-    this.log = new DurableLog(this, FILE, { syncs: () => around.holds('block-synced') });
+    this.log = new DurableLog(this, FILE, { syncs: () => !around.guards.waives('block-synced') });
   }
 
   protected abstract onSlot(slot: number): Task;
@@ -75,7 +75,7 @@ export abstract class ChainNode extends Service {
     const transfers = [...this.mempool.values()].filter(({ id }) => !unsettled.includes(id));
     const balances = [...parent.body.balances];
     for (const { from, to, amount } of transfers) {
-      if ((balances[from] ?? 0) < amount && this.around.holds('funds-checked')) continue;
+      if ((balances[from] ?? 0) < amount && !this.around.guards.waives('funds-checked')) continue;
       balances[from] = (balances[from] ?? 0) - amount;
       balances[to] = (balances[to] ?? 0) + amount;
     }
@@ -123,7 +123,7 @@ export abstract class ChainNode extends Service {
   }
 
   private *accept(transfer: Transfer): Task {
-    if (this.around.holds('durable-mempool')) yield* this.log.append(transfer);
+    if (!this.around.guards.waives('durable-mempool')) yield* this.log.append(transfer);
     this.admit(transfer);
     this.host.reached('transfer-accepted');
   }

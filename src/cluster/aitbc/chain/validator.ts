@@ -45,7 +45,7 @@ export class Validator extends ChainNode {
     // Its own promise is made once in all its lives, and so is its block.
     if (round.block !== null || !round.tips.has(host.id) || !this.isQuorum(round.tips.size)) return;
     const parent = [...round.tips.values()].reduce((best, other) =>
-      other.body.slot > best.body.slot && around.holds('fork-choice') ? other : best,
+      other.body.slot > best.body.slot && !around.guards.waives('fork-choice') ? other : best,
     );
     if (parent.body.slot >= slot) return;
     round.block = this.build(parent, slot, `validator-${members.indexOf(host.id)}`);
@@ -93,6 +93,6 @@ export class Validator extends ChainNode {
   /** n - f, with f = (n - 1) div 3. */
   private isQuorum(count: number): boolean {
     const { length } = this.members;
-    return count >= length - Math.floor((length - 1) / 3) || (count >= 2 && !this.around.holds('quorum'));
+    return count >= length - Math.floor((length - 1) / 3) || (count >= 2 && this.around.guards.waives('quorum'));
   }
 }

@@ -1,10 +1,11 @@
+import type { Guards } from '../../../engine/guards.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
 import type { Policy, Template, WorkloadSpec } from '../../host/kubernetes/objects.ts';
 import { POSTGRES_PORT } from '../../services/postgres/protocol.ts';
 import { REDIS_PORT } from '../../services/redis/protocol.ts';
 import type { App } from '../layout.ts';
-import type { Holds } from '../rules.ts';
+import type { Rule } from '../rules.ts';
 import type { Settings } from '../settings.ts';
 
 export const MIB = 1_048_576;
@@ -19,7 +20,7 @@ export interface Values {
   readonly coordinators: number;
   readonly settings: Settings;
   readonly isOnSystemd: boolean;
-  readonly holds: Holds;
+  readonly guards: Guards<Rule>;
   machinesOf(app: App): readonly Machine[];
 }
 
@@ -29,7 +30,7 @@ function template(image: string, bytes = GIB, ...env: readonly (readonly [string
 
 /** The workloads as the runbook addresses them, or without `runbook-names` as the charts name them. */
 export function workloadsOf(values: Values): WorkloadSpec[] {
-  const { holds, isOnSystemd } = values;
+  const { guards, isOnSystemd } = values;
   const workload = (app: App, own: Pick<WorkloadSpec, 'port' | 'template'> & Partial<WorkloadSpec>): WorkloadSpec => ({
     kind: 'Deployment',
     name: app,
@@ -48,8 +49,8 @@ export function workloadsOf(values: Values): WorkloadSpec[] {
     workload(app, {
       port: POSTGRES_PORT,
       template: template('bitnami/postgresql:15', 2 * GIB),
-      ...(holds('runbook-names')
-        ? { claims: [`${app}-data`], strategy: holds('recreate-database') ? 'recreate' : 'surge' }
+      ...(guards.has('runbook-names')
+        ? { claims: [`${app}-data`], strategy: guards.has('recreate-database') ? 'recreate' : 'surge' }
         : { kind: 'StatefulSet', name: `aitbc-${app}`, claims: [`data-aitbc-${app}-0`] }),
     });
   return [
@@ -61,16 +62,16 @@ export function workloadsOf(values: Values): WorkloadSpec[] {
       template: template('aitbc/blockchain-node:v1.4.2', 2 * GIB),
       replicas: values.settings.chainNodes,
       strategy: 'one-by-one',
-      claims: holds('chain-volume') ? values.machinesOf('blockchain-node').map(({ name }) => `data-${name}`) : [],
+      claims: guards.has('chain-volume') ? values.machinesOf('blockchain-node').map(({ name }) => `data-${name}`) : [],
     }),
     // Ours: the neighbour that leaks connections and memory.
     workload('reporting', { port: 0, template: template('aitbc/reporting:v0.9.0', NODE_CAPACITY.bytes), priority: 1 }),
     workload('coordinator', {
       port: isOnSystemd ? 8203 : 8011,
       template: template(GOOD_IMAGE, GIB, ['LOG_LEVEL', 'info']),
-      container: holds('runbook-names') ? 'coordinator' : 'aitbc-coordinator',
+      container: guards.has('runbook-names') ? 'coordinator' : 'aitbc-coordinator',
       replicas: values.coordinators,
-      strategy: holds('rolling-update') ? 'surge' : 'recreate',
+      strategy: guards.waives('rolling-update') ? 'recreate' : 'surge',
       startUs: 3 * SECOND,
     }),
   ];

@@ -56,8 +56,8 @@ function ask<Request, Answer>(
 }
 
 /** An asynchronous replica may lack rows, and these are not lost for as long as the primary's host has power. */
-function isWorthWaiting({ databases: [primary], settings, holds }: Platform): boolean {
-  return settings.replication === 'asynchronous' && primary.powered && holds('spare-living-primary');
+function isWorthWaiting({ databases: [primary], settings, guards }: Platform): boolean {
+  return settings.replication === 'asynchronous' && primary.powered && !guards.waives('spare-living-primary');
 }
 
 /** Tries until the replica is promoted, or until it is known not to be and the primary is worth waiting for again. */
@@ -65,7 +65,7 @@ function* promote(platform: Platform, say: Say): Steps<boolean> {
   const {
     databases: [, replica],
     settings,
-    holds,
+    guards,
     people,
   } = platform;
   const login = { user: 'postgres', server: () => replica.id, timeoutUs: 3 * SECOND };
@@ -76,7 +76,7 @@ function* promote(platform: Platform, say: Say): Steps<boolean> {
     if (!(state instanceof Failure)) {
       if (state.rows[0]?.[0] === false) return true;
       if (isWorthWaiting(platform)) return false;
-      if (settings.replication === 'asynchronous' && holds('declare-loss'))
+      if (settings.replication === 'asynchronous' && guards.has('declare-loss'))
         people.add('approve', 'data-loss', 'the incident commander');
       say('pg_ctl promote on the replica');
       if (!((yield* ask(replica, replica.id, PROMOTE, null, MINUTE)) instanceof Failure)) return true;
@@ -89,7 +89,7 @@ const failOver: Procedure = function* (platform, say) {
   const {
     databases: [primary, replica],
     kubernetes: cluster,
-    holds,
+    guards,
   } = platform;
   const service = cluster?.services.find(({ app }) => app === 'postgresql');
   if (cluster === null || service === undefined) return;
@@ -101,7 +101,7 @@ const failOver: Procedure = function* (platform, say) {
     primary.reached('fail-over-declined');
     return;
   }
-  const fences = holds('fence-first');
+  const fences = !guards.waives('fence-first');
   if (fences) {
     say('kubectl scale deployment/postgresql --replicas=0');
     old.replicas = 0;
@@ -121,10 +121,10 @@ const failOver: Procedure = function* (platform, say) {
   old.replicas = 1;
 };
 
-const clearKeys: Procedure = function* ({ deployment, holds }, say) {
+const clearKeys: Procedure = function* ({ deployment, guards }, say) {
   const [redis] = deployment.hostsOf('redis');
   if (redis === undefined) return;
-  const pattern = holds('cache-keys-only') ? 'cache:*' : '*:*';
+  const pattern = guards.has('cache-keys-only') ? 'cache:*' : '*:*';
   say(`redis-cli --scan --pattern "${pattern}" | xargs redis-cli del`);
   const keys = yield* ask(redis, redis.id, COMMAND, ['KEYS', pattern]);
   if (Array.isArray(keys) && keys.length > 0) yield* ask(redis, redis.id, COMMAND, ['DEL', ...keys]);
@@ -135,7 +135,7 @@ const verifyDatabase: Procedure = function* (platform, say) {
   const desk = platform.machinesOf('operator')[0] as Machine;
   const [to, sinceUs] = [platform.route('coordinator', desk.id), platform.world.nowUs];
   const wasOut = outageOf(platform, 'database') !== '';
-  const writes = platform.holds('verify-by-write');
+  const writes = !platform.guards.waives('verify-by-write');
   const step = writes ? 'curl -f -m 1 -X POST /v1/jobs' : 'curl -f /v1/health';
   const outcome = yield* writes
     ? ask(desk, to, SUBMIT, { session: '', intent: `verify.${sinceUs}` }, SECOND)

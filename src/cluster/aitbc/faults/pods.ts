@@ -92,9 +92,9 @@ export const POD_FAULTS: readonly FaultKind[] = [
     words: 'a release of the coordinator is rolled out that crashes, or leaks memory',
     lasts: 'lasting',
     params: [choice('defect', ['crash', 'leak'], 'crash'), number('minuteBytes', 1, GIB, 40 * MIB)],
-    strike(strike, { deployment, strain, holds }) {
+    strike(strike, { deployment, strain, guards }) {
       deployment.rollOut('coordinator', (template) => ({ ...template, image: NEXT_IMAGE }));
-      if (!holds('revision-kept')) deployment.rollOut('coordinator', (same) => same);
+      if (guards.waives('revision-kept')) deployment.rollOut('coordinator', (same) => same);
       if (strike.choice('defect') === 'crash') strain.crashesUs = strike.world.nowUs + DORMANT_US;
       else strain.leakBytesPerMinute = strike.number('minuteBytes');
       return fired(() => {

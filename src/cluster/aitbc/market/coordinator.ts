@@ -54,7 +54,7 @@ export class Coordinator extends Service {
       { user: 'coordinator', application: 'coordinator', server, timeoutUs: DATABASE_TIMEOUT_US },
       POOL_SIZE,
     );
-    const jobs = new JobTable(host, this.pool, around.holds, () => this.freshId());
+    const jobs = new JobTable(host, this.pool, around.guards, () => this.freshId());
     this.serve(HEALTH, ({ isDeep }) => this.health(isDeep));
     this.offer(LOG_IN, () => this.logIn());
     this.offer(OFFERS, ({ session }) => this.signed(session, this.offers()));
@@ -81,7 +81,7 @@ export class Coordinator extends Service {
     if (answer instanceof Failure) {
       if (answer.code === '401' || answer.code === '404') throw answer;
       // A login that a partition held back may reach the old primary when it has become a standby.
-      if (answer.code === READ_ONLY && this.around.holds('leave-standby')) this.pool.closeIdle();
+      if (answer.code === READ_ONLY && this.around.guards.has('leave-standby')) this.pool.closeIdle();
       this.host.log('error', () => `${route} failed: ${answer.message}`);
       throw new Failure('500', 'Internal Server Error');
     }
@@ -125,7 +125,7 @@ export class Coordinator extends Service {
   }
 
   private *reserve(): Task<boolean> {
-    const exclusive = this.around.holds('exclusive-reservation') ? ['NX'] : [];
+    const exclusive = this.around.guards.waives('exclusive-reservation') ? [] : ['NX'];
     return (
       (yield* this.command('SET', 'reservation:gpu', this.freshId(), 'EX', RESERVATION_US / SECOND, ...exclusive)) !==
       null

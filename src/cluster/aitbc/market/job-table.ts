@@ -1,3 +1,4 @@
+import type { Guards } from '../../../engine/guards.ts';
 import type { Host } from '../../../sim/api.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { Pool } from '../../services/postgres/client.ts';
@@ -5,7 +6,7 @@ import type { Postgres } from '../../services/postgres/server.ts';
 import { Failure, failureOf } from '../../services/runtime/failure.ts';
 import type { Task } from '../../services/runtime/tasks.ts';
 import type { Row } from '../../services/sql/relation.ts';
-import type { Holds } from '../rules.ts';
+import type { Rule } from '../rules.ts';
 import type { Claim, JobState } from './protocol.ts';
 
 /** A row of `jobs`. Every write raises `version`. */
@@ -53,18 +54,18 @@ export function jobsOn(server: Postgres): readonly JobRow[] {
 export class JobTable {
   private readonly host: Host;
   private readonly pool: Pool;
-  private readonly holds: Holds;
+  private readonly guards: Guards<Rule>;
   private readonly freshId: () => string;
 
-  constructor(host: Host, pool: Pool, holds: Holds, freshId: () => string) {
+  constructor(host: Host, pool: Pool, guards: Guards<Rule>, freshId: () => string) {
     this.host = host;
     this.pool = pool;
-    this.holds = holds;
+    this.guards = guards;
     this.freshId = freshId;
   }
 
   *submit(intent: string): Task<string> {
-    const id = `job-${this.holds('idempotency-key') ? intent : this.freshId()}`;
+    const id = `job-${this.guards.waives('idempotency-key') ? this.freshId() : intent}`;
     yield* this.pool.query(INSERT, [id, this.host.wallUs() + JOB_TTL_US, intent]);
     this.host.reached('job-stored');
     return id;
@@ -89,10 +90,10 @@ export class JobTable {
         this.changes(MOVE_IF_UNCHANGED, [id, to, miner, claim, state, holder, held]);
       if (expiresUs < host.wallUs()) yield* move('EXPIRED');
       else if (state === 'RUNNING') {
-        if (holder === miner && held < claim && this.holds('requeue') && (yield* move('QUEUED')))
+        if (holder === miner && held < claim && !this.guards.waives('requeue') && (yield* move('QUEUED')))
           host.reached('job-requeued');
       } else if (
-        yield* this.holds('claim-lock') ? move('RUNNING') : this.changes(MOVE, [id, 'RUNNING', miner, claim])
+        yield* this.guards.waives('claim-lock') ? this.changes(MOVE, [id, 'RUNNING', miner, claim]) : move('RUNNING')
       ) {
         host.reached('job-claimed');
         return id;
@@ -102,8 +103,8 @@ export class JobTable {
   }
 
   *complete(job: string, { miner, claim }: Claim): Task<boolean> {
-    const receipt = this.holds('one-receipt') ? `${miner}.${claim}` : this.freshId();
-    const isTaken = yield* this.holds('result-checks-state')
+    const receipt = this.guards.waives('one-receipt') ? this.freshId() : `${miner}.${claim}`;
+    const isTaken = yield* !this.guards.waives('result-checks-state')
       ? this.changes(COMPLETE_IF_HELD, [job, receipt, miner, claim])
       : this.changes(COMPLETE, [job, receipt]);
     this.host.reached(isTaken ? 'job-completed' : 'result-refused');

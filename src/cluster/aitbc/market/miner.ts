@@ -28,7 +28,7 @@ export class Miner extends ApiClient {
     yield* sleep(this.draw(0, around.settings.jobUs, 2 * around.settings.jobUs));
     let isTaken = yield* attempt(this.ask(DELIVER, result));
     if (isTaken instanceof Failure) {
-      if (!around.holds('result-retry')) throw isTaken;
+      if (around.guards.waives('result-retry')) throw isTaken;
       isTaken = yield* this.insist(() => this.ask(DELIVER, result));
       this.host.reached('result-delivered-late');
     }

@@ -52,7 +52,7 @@ export function commandsOf(platform: Platform): Map<string, Command> {
   ]);
   commands.delete(kubernetes === null ? 'kubectl' : 'systemctl');
   if (kubernetes === null) return commands.set('git', git).set('pg_basebackup', pgBasebackup);
-  for (const [name, purpose, result] of platform.holds('pod-tools') ? [] : LACKING) {
+  for (const [name, purpose, result] of platform.guards.has('pod-tools') ? [] : LACKING) {
     const whole = commands.get(name) as Command;
     const lacking: Command = function* (argv, stdin, ctx) {
       return platform.purposeOf(ownMachine(ctx.fleet, ctx.onHost)) === purpose

@@ -14,7 +14,7 @@ const notFound = (): HttpAnswer => jsonAnswer(404, { detail: 'Not Found' });
 
 /** A request of curl becomes a call like those of tenants; the ingress waits a minute for it. */
 export function askCoordinator(platform: Platform, machine: Machine, { method, path }: HttpRequest): HttpReply {
-  const { holds, world, systemd } = platform;
+  const { guards, world, systemd } = platform;
   function* ask<Request, Answer>(
     about: Method<Request, Answer>,
     request: Request,
@@ -31,7 +31,7 @@ export function askCoordinator(platform: Platform, machine: Machine, { method, p
   // The systemd edition of the runbook asks the same route without its prefix.
   switch (`${method} ${path === '/health' && systemd !== null ? '/v1/health' : path}`) {
     case 'GET /v1/health':
-      return ask(HEALTH, { isDeep: holds('health-asks-database') }, 200, 'status');
+      return ask(HEALTH, { isDeep: guards.has('health-asks-database') }, 200, 'status');
     case 'POST /v1/jobs':
       return ask(SUBMIT, { session: '', intent: `curl.${world.nowUs}` }, 201, 'job_id');
     case 'GET /v1/jobs':
@@ -54,7 +54,7 @@ export function askChainNode(platform: Platform, { head, peers }: ChainNode, { p
     return jsonAnswer(200, { height, hash: `0x${(hash >>> 0).toString(16)}`, timestamp });
   }
   const prefix = platform.kubernetes === null ? '/rpc' : '/v1';
-  if (!platform.holds('peer-routes')) return notFound();
+  if (!platform.guards.has('peer-routes')) return notFound();
   if (path === `${prefix}/peers`)
     return jsonAnswer(
       200,

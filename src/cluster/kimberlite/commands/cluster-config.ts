@@ -159,7 +159,7 @@ function* configSet(argv: readonly string[], _stdin: string, ctx: Context): Run 
   if (view === null || healthy < quorum) {
     return refused(1, `${SET.command}: refused: no quorum (${healthy} healthy, ${quorum} needed)\n`);
   }
-  const problem = fleet.guard('config-sane') ? insane(fleet, view, name, value) : '';
+  const problem = fleet.guards.has('config-sane') ? insane(fleet, view, name, value) : '';
   if (problem !== '') return refused(1, `${SET.command}: refused: ${problem}\n`);
   const before = valueOn(fleet, view, name);
   const op = yield* commitSetting(ctx, SETTING[name], value);

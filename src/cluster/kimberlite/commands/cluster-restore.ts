@@ -57,14 +57,14 @@ function refusalOf(ctx: Context, snapshot: Snapshot, scan: Scan, members: readon
   const { fleet } = ctx;
   const running = members.filter((host) => fleet.isRunning(host)).map((host) => shownId(fleet.cluster, host));
   if (running.length > 0) return `servers of replicas ${running.join(', ')} run: stop them first`;
-  if (fleet.guard('restore-verifies-chain') && (scan.damage.length > 0 || scan.brokenOp >= 0)) {
+  if (fleet.guards.has('restore-verifies-chain') && (scan.damage.length > 0 || scan.brokenOp >= 0)) {
     return `hash chain of ${snapshot.name} invalid`;
   }
-  if (fleet.guard('restore-after-survivors')) {
+  if (fleet.guards.has('restore-after-survivors')) {
     const found = survivors(ctx, snapshot);
     if (found.length > 0) return `${found.join(', ')} holds more than the snapshot (op ${snapshot.op}): use that first`;
   }
-  if (fleet.guard('restore-needs-approval') && !fleet.people.approved('data-loss')) {
+  if (fleet.guards.has('restore-needs-approval') && !fleet.people.approved('data-loss')) {
     return 'no approval of data loss is recorded: approve --what data-loss --by NAME';
   }
   return '';
@@ -114,7 +114,7 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (refusal !== '') return refused(1, `${loss}\n${USAGE.command}: refused: ${refusal}\n`);
   // First everything is fetched to everywhere, then all switch: nobody stops half way between two clusters (AMB-RESTORE-PARTIAL).
   for (const host of members) yield* moveBytes(fleet, fleet.machineOfReplica(host), snapshot.sizeBytes, 'write');
-  const epoch = fleet.guard('restore-new-identity') ? held.epoch + 1 : held.epoch;
+  const epoch = fleet.guards.waives('restore-new-identity') ? held.epoch : held.epoch + 1;
   const state = { ...forcedSuperblock(held, scan, epoch, members), tenure: held.tenure + 1 };
   for (const host of members) {
     fleet.changing(fleet.machineOfReplica(host), USAGE.command);

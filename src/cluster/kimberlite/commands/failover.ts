@@ -32,14 +32,14 @@ const LEAD_TIMEOUT_US: Us = 30 * SECOND;
 
 /** Why this standby may not be promoted now, or ''. */
 function refusalOf(fleet: KimberliteFleet, replica: Replica, acceptedUs: Us): string {
-  if (fleet.guard('failover-needs-fencing')) {
+  if (fleet.guards.has('failover-needs-fencing')) {
     const open = replica.members.filter((member) => !fleet.fenced.has(member));
     if (open.length > 0) {
       const ids = open.map((member) => shownId(fleet.cluster, member)).join(', ');
       return `replicas ${ids} of the old configuration are not fenced and may come back: fence HOST`;
     }
   }
-  if (!fleet.guard('failover-needs-eligible')) return '';
+  if (fleet.guards.waives('failover-needs-eligible')) return '';
   const problem = eligibilityProblem(fleet, replica);
   if (problem === '') return '';
   const lagUs = replica.following?.lag(replica).us ?? Number.MAX_SAFE_INTEGER;
@@ -49,7 +49,7 @@ function refusalOf(fleet: KimberliteFleet, replica: Replica, acceptedUs: Us): st
 /** How old at most the oldest operation is that the standby lacks: its lag, which counts the silence of the primary, and two heartbeats. */
 function declaredUs(fleet: KimberliteFleet, replica: Replica): Us {
   const lag = replica.following?.lag(replica);
-  if (!fleet.guard('failover-needs-eligible') || lag === undefined) return RPO_US;
+  if (fleet.guards.waives('failover-needs-eligible') || lag === undefined) return RPO_US;
   // What was prepared after the newest heartbeat left is not known to the standby: at most until the next one was due.
   return lag.us + 2 * replica.heartbeatUs();
 }
@@ -114,7 +114,7 @@ function* promote(fleet: KimberliteFleet, host: number, declared: Us): Generator
   const scan = scanDataDirectory(diskSource(machine.disk), fleet.cluster.config);
   const state = scan.superblock;
   if (state === null) return 'superblock of the standby is unreadable';
-  const epoch = fleet.guard('failover-new-epoch') ? state.epoch + 1 : state.epoch;
+  const epoch = fleet.guards.has('failover-new-epoch') ? state.epoch + 1 : state.epoch;
   const next = forcedSuperblock(state, scan, epoch, [host]);
   fleet.changing(machine, USAGE.command);
   const problem = writeSuperblock(machine.disk, next, scan.opened, 1);

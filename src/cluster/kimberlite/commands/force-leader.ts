@@ -31,15 +31,15 @@ function isNewer(left: Scan, right: Scan): boolean {
 
 /** Why this node may not be forced now, or ''. */
 function refusalOf(fleet: KimberliteFleet, ctx: Context, host: number, scan: Scan): string {
-  if (fleet.guard('force-needs-approval') && !fleet.people.approved('data-loss')) {
+  if (fleet.guards.has('force-needs-approval') && !fleet.people.approved('data-loss')) {
     return 'no approval of data loss is recorded: approve --what data-loss --by NAME';
   }
   const others = (scan.superblock?.members ?? []).filter((member) => member !== host);
-  if (fleet.guard('force-needs-fencing')) {
+  if (fleet.guards.has('force-needs-fencing')) {
     const open = others.filter((member) => !fleet.fenced.has(member)).map((member) => shownId(fleet.cluster, member));
     if (open.length > 0) return `members ${open.join(', ')} are not fenced and may come back: fence HOST`;
   }
-  if (!fleet.guard('force-needs-best-survivor')) return '';
+  if (fleet.guards.waives('force-needs-best-survivor')) return '';
   for (const member of others) {
     const machine = fleet.machineOfReplica(member);
     if (!fleet.reaches(here(ctx), machine)) continue;
@@ -73,7 +73,7 @@ function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Ru
   if (state === null) return failed(1, `${USAGE.command}: superblock unreadable: nothing to lead from\n`);
   const refusal = refusalOf(fleet, ctx, host, scan);
   if (refusal !== '') return refused(1, `${USAGE.command}: refused: ${refusal}\n`);
-  const epoch = fleet.guard('force-new-epoch') ? state.epoch + 1 : state.epoch;
+  const epoch = fleet.guards.has('force-new-epoch') ? state.epoch + 1 : state.epoch;
   const dropped = state.members.filter((member) => member !== host).map((member) => shownId(fleet.cluster, member));
   const next = forcedSuperblock(state, scan, epoch, [host]);
   fleet.changing(machine, USAGE.command);

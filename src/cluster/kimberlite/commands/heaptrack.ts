@@ -44,7 +44,7 @@ export const heaptrack: OperatorCommand<KimberliteFleet> = function* (argv, _std
  * does: it reads the superblock and writes it back with a sequence of its own, under the server that runs.
  */
 function second(fleet: KimberliteFleet, machine: Machine): CommandResult {
-  if (fleet.guard('data-directory-lock')) {
+  if (fleet.guards.has('data-directory-lock')) {
     return refused(
       1,
       `${fleet.program}: refused: data directory ${fleet.dataDirectory} is in use by process ${serverPid(machine)}\n`,

@@ -84,7 +84,7 @@ function refusal(
       return `replica ${id} was removed before and takes part no more: start it anew, without its data`;
   }
   const size = now.voters.length - remove.length + add.length;
-  if (size % 2 === 0 && fleet.guard('odd-membership')) return `cluster size must be odd (2f+1), not ${size}`;
+  if (size % 2 === 0 && fleet.guards.has('odd-membership')) return `cluster size must be odd (2f+1), not ${size}`;
   return '';
 }
 

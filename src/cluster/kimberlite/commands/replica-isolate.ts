@@ -58,7 +58,7 @@ function* isolate(argv: readonly string[], _stdin: string, ctx: Context): Run {
   yield* askAll(ctx);
   const id = parsed.flags.integer('replica-id') as number;
   const { voters, quorum } = votersWithout(fleet, ctx, host);
-  if (voters.length < quorum && fleet.guard('isolate-keeps-quorum')) {
+  if (voters.length < quorum && fleet.guards.has('isolate-keeps-quorum')) {
     const left = `only ${voters.length} caught-up voters would remain, ${quorum} are needed`;
     return refused(1, `${ISOLATE.command}: refused: ${left}\n`);
   }
@@ -74,7 +74,7 @@ function* isolate(argv: readonly string[], _stdin: string, ctx: Context): Run {
 
 /** Marks a replica whose server is dead; it will start isolated. */
 function isolateStopped(fleet: KimberliteFleet, host: number): string {
-  if (!fleet.guard('isolate-stopped')) return 'connection refused: the server does not run';
+  if (fleet.guards.waives('isolate-stopped')) return 'connection refused: the server does not run';
   const { disk } = fleet.machineOfReplica(host);
   const opened = readSuperblock(diskSource(disk));
   if (opened.kind === 'lost') return `superblock unreadable: ${opened.reason}`;
@@ -90,7 +90,7 @@ function* rejoin(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, REJOIN.command, host);
   yield* askAll(ctx);
   const id = parsed.flags.integer('replica-id') as number;
-  const needed = fleet.isolations.get(host) === 'assertion-failure' && fleet.guard('rejoin-needs-approval');
+  const needed = fleet.isolations.get(host) === 'assertion-failure' && fleet.guards.has('rejoin-needs-approval');
   if (needed && !fleet.people.approved('rejoin')) {
     return refused(1, `${REJOIN.command}: refused: no approval is recorded (approve --what rejoin --by NAME)\n`);
   }

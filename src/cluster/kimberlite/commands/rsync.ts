@@ -16,7 +16,7 @@ const SPEC: ToolSpec = {
 
 /** Why the guard does not let a backup be copied over what is there, or ''. */
 function refusalOf(fleet: KimberliteFleet, machine: Machine, snapshot: Snapshot): string {
-  if (!fleet.guard('copy-in-keeps-newer')) return '';
+  if (fleet.guards.waives('copy-in-keeps-newer')) return '';
   if (machine.isUp) return 'the server uses these files: stop it first';
   const { config } = fleet.cluster;
   const present = scanDataDirectory(diskSource(machine.disk), config);

@@ -46,10 +46,10 @@ export function* startNode(ctx: Context, command: string, id: number, peers: str
   if (peer === null) return failed(1, `${command}: no peer answers: ${peers === '' ? '--cluster-peers' : peers}\n`);
   const configured = configuredMembers(fleet);
   const isFormer = peer.epoch > 0 && configured.includes(host) && !peer.members.includes(host);
-  if (isFormer && fleet.guard('new-node-new-id')) {
+  if (isFormer && fleet.guards.has('new-node-new-id')) {
     return refuse(`node ${id} was a member before epoch ${peer.epoch}: a new machine takes a new id`);
   }
-  const waits = fleet.guard('new-node-has-no-vote');
+  const waits = fleet.guards.has('new-node-has-no-vote');
   const { epoch } = peer;
   const members = waits ? peer.members : configured;
   // A checkpoint without a superblock belongs to nobody.

@@ -82,7 +82,7 @@ function* archive(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const count = olderSegments(fleet, host, beforeMs, segment);
   if (count === 0) return ok('nothing to archive: no segment is older than that day\n');
   const limit = view.checkpointOp - fleet.cluster.config.checkpointOps;
-  const needed = fleet.guard('compact-keeps-needed') ? neededBy(fleet, ctx, host, limit) : '';
+  const needed = fleet.guards.has('compact-keeps-needed') ? neededBy(fleet, ctx, host, limit) : '';
   if (needed !== '') return refused(1, `${USAGE.command}: refused: ${needed}\n`);
   const before = logBytes(fleet, machine);
   const { rules } = fleet.cluster.config;

@@ -58,11 +58,11 @@ function* compact(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (old === 0) return ok('nothing to compact: no segments below the checkpoint\n');
   // Entries between the last two checkpoints may still be on their way to a peer that is only busy.
   const limit = view.checkpointOp - fleet.cluster.config.checkpointOps;
-  const needed = fleet.guard('compact-keeps-needed') ? neededBy(fleet, ctx, host, limit) : '';
+  const needed = fleet.guards.has('compact-keeps-needed') ? neededBy(fleet, ctx, host, limit) : '';
   if (needed !== '') return refused(1, `${USAGE.command}: refused: ${needed}\n`);
   const segment = segmentBytes(disk.capacityBytes);
   // The reserve is one of the accounted segments: it is overwritten, and nothing has to be free.
-  const extra = fleet.guard('compact-reserved-space') && old >= segment ? 0 : segment;
+  const extra = fleet.guards.has('compact-reserved-space') && old >= segment ? 0 : segment;
   if (disk.freeBytes() < extra) {
     return failed(
       1,

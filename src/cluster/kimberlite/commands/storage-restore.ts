@@ -37,7 +37,7 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const snapshot = fleet.backups.find(source);
   if (snapshot === null) return failed(1, `${USAGE.command}: ${source}: no such object\n`);
   if (snapshot.cluster !== fleet.cluster.config.cluster) return refuse('the snapshot belongs to another cluster');
-  const checks = parsed.flags.has('verify-hash-chain') || fleet.guard('restore-verifies-chain');
+  const checks = parsed.flags.has('verify-hash-chain') || fleet.guards.has('restore-verifies-chain');
   const scan = scanDataDirectory(snapshotSource(snapshot.zones), fleet.cluster.config);
   if (checks && (scan.damage.length > 0 || scan.brokenOp >= 0)) {
     const where = scan.damage[0];
@@ -54,7 +54,7 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   if (problem !== '') return failed(1, `${USAGE.command}: ${problem}\n`);
   fleet.tell({ kind: 'changed', host, command: USAGE.command });
   const chain = checks ? 'hash chain: valid' : 'hash chain: not verified';
-  const vote = fleet.guard('restore-clears-vote')
+  const vote = fleet.guards.has('restore-clears-vote')
     ? 'without a vote until it has recovered from its peers'
     : 'with its vote';
   const id = parsed.flags.integer('replica-id');
@@ -82,7 +82,7 @@ function replace(fleet: KimberliteFleet, host: number, snapshot: Snapshot, state
     replica: host,
     tenure: Math.max(state.tenure, own?.tenure ?? 0),
     isolated: own?.isolated ?? fleet.isolations.has(host),
-    mustRecover: fleet.guard('restore-clears-vote'),
+    mustRecover: fleet.guards.has('restore-clears-vote'),
   };
   const problem = writeSuperblock(disk, restored, former, 1);
   disk.syncAll();

@@ -78,7 +78,7 @@ function* adminVerify(argv: readonly string[], _stdin: string, ctx: Context): Ru
   const host = dataDirectoryHost(ctx, parsed.flags.text('data-dir') as string);
   if (typeof host !== 'number') return failed(1, `${ADMIN_VERIFY.command}: ${host.problem}\n`);
   const { fleet } = ctx;
-  if (fleet.machineOfReplica(host).isUp && fleet.guard('verify-needs-stopped')) {
+  if (fleet.machineOfReplica(host).isUp && fleet.guards.has('verify-needs-stopped')) {
     return refused(1, `${ADMIN_VERIFY.command}: refused: a server uses ${fleet.dataDirectory}: stop it first\n`);
   }
   const scan = yield* scanInTime(fleet, host);

@@ -69,7 +69,7 @@ function* issue(ctx: Context, text: string): Run {
   const key = TOKEN_KEYS + ((here(ctx).id << 16) | (fleet.tokens.length & 0xffff));
   let op = -1;
   let expiresS = Math.floor(ctx.nowMs() / 1_000) + lifeS;
-  if (fleet.guard('token-in-log')) {
+  if (fleet.guards.has('token-in-log')) {
     const done = yield* commitToken(ctx, key, lifeS);
     if (done === null) return failed(1, UNKNOWN);
     op = done.op;
@@ -98,7 +98,7 @@ function useHere(ctx: Context, token: string, expiresS: number): CommandResult {
 function* spend(ctx: Context, token: string, revokes: boolean): Run {
   const parsed = parseToken(token);
   if (parsed === null) return failed(2, `${USAGE.command}: ${token} is no token\n`);
-  if (!ctx.fleet.guard('token-in-log')) {
+  if (ctx.fleet.guards.waives('token-in-log')) {
     return revokes
       ? refused(1, `${USAGE.command}: refused: nodes that keep tokens by themselves cannot revoke\n`)
       : useHere(ctx, token, parsed.expiresS);

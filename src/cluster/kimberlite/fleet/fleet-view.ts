@@ -1,3 +1,4 @@
+import type { Guards } from '../../../engine/guards.ts';
 import type { MetricSample } from '../../../engine/operations.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
@@ -17,7 +18,7 @@ export interface FleetView extends HostFleet {
   readonly compactedUs: Map<number, Us>;
   readonly metrics: { scrape(host: number): MetricSample[] | null; healthyCount(host: number): number };
   tell(event: FleetEvent): void;
-  guard(name: CommandGuard): boolean;
+  readonly guards: Guards<CommandGuard>;
   machineOfReplica(host: number): Machine;
   replicas(): readonly number[];
   standbysOf(replica: Replica): readonly number[];

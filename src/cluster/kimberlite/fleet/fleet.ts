@@ -1,3 +1,4 @@
+import type { Guards } from '../../../engine/guards.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
 import { daemonOf } from '../../host/docker.ts';
@@ -18,7 +19,7 @@ import { releaseText } from '../../vsr/releases.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { isStandby } from '../../vsr/standby.ts';
 import type { KimberliteCluster } from '../cluster.ts';
-import { type CommandGuard, guardIsOn } from '../guards.ts';
+import type { CommandGuard } from '../guards.ts';
 import { STANDBY_ID_MIN } from '../hosts.ts';
 import { READ_NAME } from '../load/readers.ts';
 import { httpPage } from '../monitoring/http.ts';
@@ -84,10 +85,9 @@ export class KimberliteFleet extends PlainFleet {
   mend: (label: string) => boolean;
   /** Into the stream of the run's events: set by the engine. */
   tell: (event: FleetEvent) => void;
-  private readonly guardsOff: ReadonlySet<string>;
+  readonly guards: Guards<CommandGuard>;
 
-  /** `guardsOff` names the guards that the plan switches off (see guards.ts). */
-  constructor(cluster: KimberliteCluster, guardsOff: ReadonlySet<string>) {
+  constructor(cluster: KimberliteCluster, guards: Guards<CommandGuard>) {
     super(cluster.world, {
       startWallMs: cluster.plan.startWallMs,
       unit: 'kimberlite',
@@ -119,7 +119,7 @@ export class KimberliteFleet extends PlainFleet {
     this.sessions = 0;
     this.mend = () => false;
     this.tell = () => {};
-    this.guardsOff = guardsOff;
+    this.guards = guards;
     this.metrics = new Metrics(this);
     const { compaction } = cluster.plan;
     this.compaction = compaction === undefined ? null : new Compaction(compaction, this);
@@ -188,10 +188,6 @@ export class KimberliteFleet extends PlainFleet {
         if (!machine.paused) machine.stop('stop');
       },
     });
-  }
-
-  guard(name: CommandGuard): boolean {
-    return guardIsOn(this.guardsOff, name) && this.cluster.config.rules.guardHolds(name);
   }
 
   // ---- Hosts ----

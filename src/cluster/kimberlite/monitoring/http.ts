@@ -74,7 +74,7 @@ export function httpPage(fleet: FleetView, host: number, path: string): HttpAnsw
     case '/ready':
     case '/health/ready': {
       // The shipped probe looks at the process and its directory, not at the replica (AMB-READINESS-NOT-HEALTH).
-      const ready = view.status === 'normal' || !fleet.guard('ready-when-normal');
+      const ready = view.status === 'normal' || fleet.guards.waives('ready-when-normal');
       return { code: ready ? 200 : 503, contentType: JSON_TYPE, body: `{"ready": ${ready}}\n` };
     }
     default:

@@ -43,9 +43,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     property: 'INV-PROMOTE-CONSISTENT',
     needs: [],
     scenario: 'rca-compaction-region-lost-during',
-    override: (honest, fired) => ({
-      guardHolds: (guard) => differs(fired, honest.guardHolds(guard), guard !== 'failover-needs-eligible'),
-    }),
+    without: ['failover-needs-eligible'],
   },
   {
     id: 'restored-under-old-id',
@@ -54,8 +52,6 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     property: 'INV-FENCED',
     needs: [],
     scenario: 'scn2-c-restore-backup',
-    override: (honest, fired) => ({
-      guardHolds: (guard) => differs(fired, honest.guardHolds(guard), guard !== 'restore-new-identity'),
-    }),
+    without: ['restore-new-identity'],
   },
 ];

@@ -10,7 +10,8 @@ export interface Mutant extends PlantedBug {
   /** Why `property` is a structural one, where it is: what an end-to-end property would miss. */
   readonly why?: string;
   readonly needs: readonly string[];
-  override(honest: Rules, fired: () => void): Partial<Rules>;
+  /** For a decision of the protocol, which is asked too often for a look-up by name, and may answer with a number. */
+  override?(honest: Rules, fired: () => void): Partial<Rules>;
 }
 
 /** Calls `fired` whenever the planted answer differs from the honest one. */

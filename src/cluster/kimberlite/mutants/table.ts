@@ -1,6 +1,8 @@
+import { Guards } from '../../../engine/guards.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
 import type { Rules } from '../../vsr/rules.ts';
-import { profileRules } from '../subject/profiles.ts';
+import type { CommandGuard } from '../guards.ts';
+import { AS_BUILT, profileRules } from '../subject/profiles.ts';
 import { DISK_MUTANTS } from './disks.ts';
 import { LIVENESS_MUTANTS, PROJECTION_MUTANTS } from './liveness.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
@@ -223,15 +225,18 @@ export function mutantOf(id: string): Mutant | null {
   return MUTANTS.find((mutant) => mutant.id === id) ?? null;
 }
 
-/** The rules that a plan runs under: honest, as its profile has them (R30), less the guards that it switches off, with its mutant planted. */
+export function guardsOf(plan: RunPlan, mark: (mark: string) => void = () => {}): Guards<CommandGuard> {
+  const missing = plan.profile === 'as_built' ? AS_BUILT.flatMap(({ guardsOff = [] }) => guardsOff) : [];
+  return new Guards(plan, { mutants: MUTANTS, missing }, mark);
+}
+
+/** The rules that a plan runs under: honest, as its profile has them (R30), less the guards that are off, with its mutant planted. */
 export function rulesOf(plan: RunPlan, honest: Rules, fired: () => void = () => {}): Rules {
+  const guards: Guards<string> = guardsOf(plan);
   let rules: Rules = { ...honest, ...profileRules(plan) };
-  for (const name of plan.guardsOff) {
-    const guard = GUARDS.get(name);
-    if (guard !== undefined) rules = { ...rules, ...guard };
-  }
+  for (const [name, without] of GUARDS) if (!guards.has(name)) rules = { ...rules, ...without };
   if (plan.mutant === null) return rules;
   const mutant = mutantOf(plan.mutant);
   if (mutant === null) throw new Error(`no mutant ${plan.mutant}`);
-  return { ...rules, ...mutant.override(rules, fired) };
+  return { ...rules, ...mutant.override?.(rules, fired) };
 }

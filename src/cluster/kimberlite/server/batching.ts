@@ -4,6 +4,7 @@ import type { Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
 import type { Prepare } from '../../storage/prepare.ts';
 import { BackgroundLoad } from '../load/background-load.ts';
+import { guardsOf } from '../mutants/table.ts';
 import type { BatchingEnvironment } from './batcher.ts';
 import { bulkOf, type KimberliteMachine, SETTING } from './machine.ts';
 
@@ -117,5 +118,5 @@ export class Batching {
 /** The batches that a plan asks for; null for a plan that asks for none. */
 export function batchingOf(plan: RunPlan, hosts: number, world: () => World): Batching | null {
   if (plan.batching === undefined) return null;
-  return new Batching(plan.batching, !plan.guardsOff.includes('batch-counts-entries'), hosts, world);
+  return new Batching(plan.batching, guardsOf(plan).has('batch-counts-entries'), hosts, world);
 }

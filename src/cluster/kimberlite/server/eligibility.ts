@@ -9,6 +9,6 @@ export const STANDBY_MAX_LAG_US: Us = 100_000;
 export const RPO_US: Us = SECOND;
 /** What is wrong with the standby, by the rules that are in force, or ''. */
 export function eligibilityProblem(fleet: FleetView, replica: Replica): string {
-  if (!fleet.guard('standby-eligibility')) return flaggedEligible(replica) ? '' : 'a gap was seen';
+  if (fleet.guards.waives('standby-eligibility')) return flaggedEligible(replica) ? '' : 'a gap was seen';
   return promotionProblem(replica, STANDBY_MAX_LAG_US);
 }

@@ -161,9 +161,9 @@ export class Compaction {
     const { atPercent, atLogBytes } = this.plan;
     const offPeak = this.isOffPeak(host);
     const offPeakOnly = this.offPeakOnly.has(host);
-    const mayOverride = !offPeakOnly || offPeak || this.fleet.guard('usage-overrides-schedule');
+    const mayOverride = !offPeakOnly || offPeak || this.fleet.guards.has('usage-overrides-schedule');
     const full = atPercent > 0 && disk.usedBytes() * 100 >= atPercent * disk.capacityBytes;
-    const bySize = atLogBytes > 0 && this.fleet.guard('compact-by-log-size');
+    const bySize = atLogBytes > 0 && this.fleet.guards.has('compact-by-log-size');
     const long = bySize && logBytes(this.fleet, machine) >= atLogBytes;
     if ((full || long) && mayOverride) {
       if (full) this.fleet.world.mark('compaction-by-usage', host);

@@ -10,14 +10,14 @@ export const CAUGHT_UP_OPS = 64;
  * wipe-needs-evidence): its copies may be the only ones, and what is gone cannot be looked at.
  */
 export function refuseWipe(fleet: FleetView, host: number, what: 'rm' | 'restore'): string {
-  if (fleet.guard('wipe-needs-clean-quorum')) {
+  if (fleet.guards.has('wipe-needs-clean-quorum')) {
     if (fleet.machineOfReplica(host).isUp) return 'the server uses these files: stop it first';
     const { clean, wanted } = cleanOthers(fleet, host);
     if (clean < wanted) {
       return `only ${clean} other replicas are normal, caught up and clean, and ${wanted} are needed: acknowledged operations may exist on this disk alone`;
     }
   }
-  if (what === 'rm' && fleet.guard('wipe-needs-evidence') && !hasEvidence(fleet, host)) {
+  if (what === 'rm' && fleet.guards.has('wipe-needs-evidence') && !hasEvidence(fleet, host)) {
     return 'no copy of the damaged files was kept: make one first (cp -a, tar, storage export or debug dump-state)';
   }
   return '';

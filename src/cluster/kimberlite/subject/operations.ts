@@ -16,13 +16,16 @@ import { LossApproved } from '../judges/loss-approved.ts';
 import { quorumKept } from '../judges/quorum-kept.ts';
 import { Redundancy } from '../judges/redundancy.ts';
 import { configSane, temporaryReverted } from '../judges/temporary.ts';
-import { guardsOffOf } from './profiles.ts';
+import { guardsOf } from '../mutants/table.ts';
 import type { Simulation } from './simulation.ts';
 
 /** The cluster as its monitoring and its operators meet it. */
 export function operationsOf(simulation: Simulation, log: IncidentLog): Operations {
   const { plan, engine } = simulation;
-  const fleet = new KimberliteFleet(simulation.cluster, guardsOffOf(plan));
+  const fleet = new KimberliteFleet(
+    simulation.cluster,
+    guardsOf(plan, (mark) => engine.world.mark(mark, -1)),
+  );
   simulation.fleet = fleet;
   fleet.mend = (label) => engine.mend(label);
   fleet.incident = () => factsOf(simulation, fleet, log);

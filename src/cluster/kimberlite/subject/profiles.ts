@@ -57,9 +57,3 @@ export function profileRules({ profile }: RunPlan): Partial<Rules> {
   if (profile === 'as_built') for (const difference of AS_BUILT) rules = { ...rules, ...difference.rules };
   return rules;
 }
-
-/** The guards that are off: those of the plan, and those that its profile does not have. */
-export function guardsOffOf({ profile, guardsOff }: RunPlan): ReadonlySet<string> {
-  const missing = profile === 'as_built' ? AS_BUILT.flatMap((difference) => difference.guardsOff ?? []) : [];
-  return new Set([...guardsOff, ...missing]);
-}

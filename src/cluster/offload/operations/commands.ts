@@ -137,7 +137,7 @@ function installedIn(hosts: readonly number[], name: string, command: Command): 
 
 function withPlantedBug(pgDump: Command): Command {
   return (argv, stdin, ctx) =>
-    pgDump(ctx.fleet.site.isPlanted('offload-dump-without-rows') ? ['--schema-only', ...argv] : argv, stdin, ctx);
+    pgDump(ctx.fleet.site.guards.waives('dump-has-rows') ? ['--schema-only', ...argv] : argv, stdin, ctx);
 }
 
 export function commandsOf(tables: readonly Table[]): ReadonlyMap<string, Command> {

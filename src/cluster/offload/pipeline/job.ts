@@ -48,7 +48,7 @@ function* readOverJdbc(site: Site, { container }: Application, range: Range): Ta
 }
 
 export function lockTable(site: Site, application: Application, table: string): void {
-  if (!site.has('table-lock') || application.lock(table) || site.isPlanted('offload-lock-ignored')) return;
+  if (!site.guards.has('table-lock') || application.lock(table) || site.guards.waives('lock-heeded')) return;
   application.container.host.reached('job-locked-out');
   throw new Failure('locked', `another job holds the lock of ${table}`);
 }
@@ -79,13 +79,13 @@ export class Job {
     const outcome = yield* attempt(this.offload());
     if (outcome instanceof Failure) {
       yield* attempt(watermark.markFailed(outcome.message));
-      if (site.isPlanted('offload-failure-resets')) yield* watermark.write(0, 0, false);
+      if (site.guards.waives('failure-keeps-watermark')) yield* watermark.write(0, 0, false);
       throw outcome;
     }
-    if (site.isPlanted('offload-prunes-by-age')) yield* watermark.prune();
+    if (site.guards.waives('watermarks-kept')) yield* watermark.prune();
     site.tell({ kind: 'job-succeeded', table, pid: application.pid });
     application.print(`Offload job completed successfully. Rows offloaded: ${this.moved}`);
-    if (!application.hasClient() && site.isPlanted('offload-job-lingers')) yield* sleep(NEVER);
+    if (!application.hasClient() && site.guards.waives('job-exits')) yield* sleep(NEVER);
   }
 
   private *offload(): Task {
@@ -98,11 +98,11 @@ export class Job {
     application.atExit(() => site.tell({ kind: 'job-ended', table, pid }));
     host.reached('watermark-read');
     const untilUs = unixUs(site, host) - Number(application.option('--buffer-minutes') ?? BUFFER_US / MINUTE) * MINUTE;
-    const limit = site.has('bounded-window') ? BATCH_ROWS : Number.POSITIVE_INFINITY;
+    const limit = site.guards.has('bounded-window') ? BATCH_ROWS : Number.POSITIVE_INFINITY;
     for (;;) {
       const base = yield* this.cold.load();
       afterUs = yield* this.reconcile(afterUs, base);
-      if (site.isPlanted('offload-inclusive-start')) afterUs--;
+      if (site.guards.waives('exclusive-start')) afterUs--;
       const rows = untilUs <= afterUs ? [] : yield* readWarm(site, application, { table, afterUs, untilUs, limit });
       if (rows.length === 0) return host.reached('window-empty');
       afterUs = yield* this.move(base, rows);
@@ -126,14 +126,14 @@ export class Job {
     const newest = maximaOf(rows);
     application.cache(count);
     host.reached('batch-read');
-    if (site.isPlanted('offload-watermark-first')) yield* this.advance(newest.atUs, newest.sequence);
+    if (site.guards.waives('snapshot-first')) yield* this.advance(newest.atUs, newest.sequence);
     const written: string[] = [];
     const reported = yield* application.executors.stage(rows, (share) => this.writeFile(share, written));
-    const files = written.length > reported.length && site.isPlanted('offload-every-attempt') ? written : reported;
+    const files = written.length > reported.length && site.guards.waives('reported-files-only') ? written : reported;
     host.reached('files-written');
     yield* application.work(MANIFEST_US);
     yield* cold.append(base, files, ({ properties }) => {
-      if (!site.has('cold-cursor') || site.isPlanted('offload-retry-without-key')) return properties;
+      if (!site.guards.has('cold-cursor') || site.guards.waives('snapshot-names-rows')) return properties;
       if (properties['atUs'] === base.properties['atUs']) return newest;
       throw new Failure('Validation', 'ValidationException: another job has appended to this window');
     });
@@ -141,7 +141,7 @@ export class Job {
     host.reached('snapshot-committed');
     yield* application.work(COUNT_US);
     this.moved += count;
-    yield* this.advance(site.isPlanted('offload-window-end') ? unixUs(site, host) : newest.atUs, newest.sequence);
+    yield* this.advance(site.guards.waives('watermark-of-rows') ? unixUs(site, host) : newest.atUs, newest.sequence);
     return newest.atUs;
   }
 
@@ -163,7 +163,7 @@ export class Job {
     const { site, host } = this;
     const outcome = yield* attempt(this.watermark.write(atUs, sequence));
     if (!(outcome instanceof Failure)) return host.reached('watermark-written');
-    if (site.has('checked-update') && !site.isPlanted('offload-error-swallowed')) throw outcome;
+    if (site.guards.has('checked-update') && !site.guards.waives('update-error-raised')) throw outcome;
     host.reached('update-error-swallowed');
     this.application.print(`WARNING watermark update failed: ${outcome.message}`);
   }

@@ -30,7 +30,7 @@ export function* expire(site: Site, application: Application, table: string): Ta
   const cold = coldOf(application, table);
   yield* application.work(SECOND / 2);
   yield* cold.expire(KEPT.snapshotUs, KEPT.snapshots);
-  const removed = yield* cold.removeOrphans(site.isPlanted('offload-young-orphans') ? 0 : KEPT.orphanUs);
+  const removed = yield* cold.removeOrphans(site.guards.waives('old-orphans-only') ? 0 : KEPT.orphanUs);
   application.print(`${table}: ${removed} orphan files removed`);
 }
 
@@ -49,7 +49,7 @@ export function* audit(site: Site, application: Application, table: string, wind
 export function* repairWatermark(site: Site, application: Application, table: string, from: string): Task {
   lockTable(site, application, table);
   const cold = coldOf(application, table);
-  const source = site.isPlanted('offload-repair-from-warm') ? 'warm' : from;
+  const source = site.guards.waives('repair-from-cold') ? 'warm' : from;
   const { atUs, sequence } = maximaOf(
     source === 'warm'
       ? yield* readWarm(site, application, { table, afterUs: 0, untilUs: Number.MAX_SAFE_INTEGER })

@@ -61,7 +61,7 @@ export class Scheduler extends Service {
 
   /** Whether it gives way to another that is at work. */
   private yields(): boolean {
-    if (!this.site.has('one-scheduler') || this.site.isPlanted('offload-second-scheduler')) return false;
+    if (!this.site.guards.has('one-scheduler') || this.site.guards.waives('scheduler-yields')) return false;
     this.host.reached('second-scheduler-refused');
     return true;
   }
@@ -69,7 +69,7 @@ export class Scheduler extends Service {
   private startExporter(): void {
     const { site, host } = this;
     if (!this.config.hasExporter || (site.profile === 'as_written' && site.settings.scheduler === 'prefect')) return;
-    if (host.incarnation > 1 && site.isPlanted('offload-exporter-once')) return;
+    if (host.incarnation > 1 && site.guards.waives('exporter-restarts')) return;
     this.isExporting = site.claim('port', host);
     if (!this.isExporting) this.log('Port 8000 is in use: assuming that the metrics server runs');
   }
@@ -131,7 +131,7 @@ export class Scheduler extends Service {
       `CYCLE ${status === 'success' ? 'COMPLETED' : 'FAILED'}. Duration: ${secondsText(durationUs)} Rows offloaded: ${rows}`,
     );
     host.reached(status === 'success' ? 'cycle-completed' : 'cycle-failed');
-    if (status !== 'success' && site.isPlanted('offload-loop-ends')) this.isHung = true;
+    if (status !== 'success' && site.guards.waives('loop-goes-on')) this.isHung = true;
     return status === 'success';
   }
 

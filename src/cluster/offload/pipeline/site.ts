@@ -1,9 +1,10 @@
+import type { Guards } from '../../../engine/guards.ts';
 import type { Host } from '../../../sim/api.ts';
 import { MINUTE, MS, type Us } from '../../../sim/time.ts';
 import type { ClientOptions } from '../../services/postgres/client.ts';
 import type { PipelineEvent } from '../events.ts';
 import type { Table } from '../layout.ts';
-import type { Rules } from '../rules.ts';
+import type { Rule } from '../rules.ts';
 import type { Settings } from '../settings.ts';
 
 /** The files of the installation, where a run has operators who can change them. */
@@ -18,7 +19,8 @@ export interface Files {
 }
 
 /** What the pipeline's own programs know beside their host: configuration, names, files and ports. */
-export interface Site extends Rules {
+export interface Site {
+  readonly guards: Guards<Rule>;
   readonly settings: Settings;
   readonly profile: string;
   readonly startWallMs: number;

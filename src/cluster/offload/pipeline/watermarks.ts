@@ -59,7 +59,7 @@ export class Watermark {
     throw new Failure('watermark', `watermark ${row === undefined ? 'not found' : 'is NULL'} for table ${this.table}`);
   }
 
-  *write(atUs: Us, sequence: number, forwardOnly = this.site.has('checked-update')): Task {
+  *write(atUs: Us, sequence: number, forwardOnly = this.site.guards.has('checked-update')): Task {
     const { write, ifForward } = WATERMARK_SQL[this.site.settings.schema];
     const { count } = yield* this.connection.query(forwardOnly ? `${write} ${ifForward}` : write, [
       this.table,

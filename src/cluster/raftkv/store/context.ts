@@ -1,10 +1,11 @@
+import type { Guards } from '../../../engine/guards.ts';
 import type { Host } from '../../../sim/api.ts';
 import type { ByteSlab } from '../../../sim/slab.ts';
 import type { RaftObserver } from '../../raft/observe.ts';
 import type { Safeguard } from '../../raft/ports.ts';
 import type { Counters } from '../cluster.ts';
 import type { Config } from '../config.ts';
-import type { Guard, Guards } from '../guards.ts';
+import type { Guard } from '../guards.ts';
 import type { StoreObserver } from '../observe.ts';
 import type { Files } from './files.ts';
 

@@ -1,4 +1,5 @@
-import type { Guards } from '../guards.ts';
+import type { Guards } from '../../../engine/guards.ts';
+import type { Guard } from '../guards.ts';
 import { isSegment, isSnapshot, numberOf, SNAPSHOT_FOLDER } from '../layout.ts';
 import { decodeCommand, execute } from './command.ts';
 import { decodeImage, type Image } from './image.ts';
@@ -28,12 +29,12 @@ export interface Recovery {
   loss: string;
 }
 
-export function snapshotFolder(guards: Guards): string {
+export function snapshotFolder(guards: Guards<Guard>): string {
   return guards.has('snapshots-in-folder') ? SNAPSHOT_FOLDER : '';
 }
 
 /** The newest snapshot that can be read, and the WAL behind it. It touches no disk, so it can be asked about a backup. */
-export function recover(contents: Contents, guards: Guards, walVersion: number): Recovery {
+export function recover(contents: Contents, guards: Guards<Guard>, walVersion: number): Recovery {
   const names = [...contents.keys()].sort((left, right) => (left < right ? -1 : 1));
   const image: Image = { sequence: 0, index: 0, items: new Map() };
   const recovery: Recovery = { image, segments: [], badSnapshots: [], replayed: 0, refusal: '', loss: '' };
@@ -54,13 +55,13 @@ export function recover(contents: Contents, guards: Guards, walVersion: number):
 
 class Replay {
   private readonly recovery: Recovery;
-  private readonly guards: Guards;
+  private readonly guards: Guards<Guard>;
   private readonly walVersion: number;
   private readonly snapshotSequence: number;
   private ordinal = 0;
   private hasEnded = false;
 
-  constructor(recovery: Recovery, guards: Guards, walVersion: number) {
+  constructor(recovery: Recovery, guards: Guards<Guard>, walVersion: number) {
     this.recovery = recovery;
     this.guards = guards;
     this.walVersion = walVersion;

@@ -1,4 +1,5 @@
 import type { Engine } from '../../../engine/engine.ts';
+import { Guards } from '../../../engine/guards.ts';
 import type { Look, Screen } from '../../../engine/look.ts';
 import type { IncidentLog, Operations } from '../../../engine/operations.ts';
 import type { Property } from '../../../engine/property.ts';
@@ -16,7 +17,7 @@ import type { HttpRequest } from '../../host/host-fleet.ts';
 import { RaftMessage } from '../../raft/messages.ts';
 import { Client, type Clientele } from '../client.ts';
 import type { Answer, Cluster, Installation, Item, Load, Status } from '../cluster.ts';
-import { Guards } from '../guards.ts';
+import { defectsOf } from '../guards.ts';
 import { Judges } from '../judges/judges.ts';
 import { MUTANTS } from '../mutants.ts';
 import { operationsOf } from '../operations/operations.ts';
@@ -70,7 +71,7 @@ export class RaftKv implements Cluster {
     this.engine = engine;
     this.world = world;
     this.restUsMax = 40 * electionTimeoutUs + 4 * restartDelayUs;
-    this.guards = new Guards(plan, MUTANTS.find(({ id }) => id === plan.mutant)?.without ?? [], (mark) => {
+    this.guards = new Guards(plan, { mutants: MUTANTS, ...defectsOf(plan) }, (mark) => {
       if (!world.marks.has(mark)) world.mark(mark, -1);
     });
     this.judges = new Judges(engine, this, options.observer);
