@@ -6,6 +6,7 @@ import {
   type HttpAnswer,
   type HttpReply,
   type HttpRequest,
+  type ServiceProcess,
   SSH_PORT,
 } from '../cluster/host/host-fleet.ts';
 import { metricsText } from '../cluster/host/metrics-text.ts';
@@ -15,6 +16,7 @@ import { PlainFleet } from '../cluster/host/plain-fleet.ts';
 import { alertsAnswer, queryAnswer } from '../cluster/host/prometheus-api.ts';
 import { FOREVER_US, gap, type Steps } from '../cluster/host/tool.ts';
 import type { Unit } from '../cluster/host/unit.ts';
+import type { UnitFile } from '../cluster/host/unit-file.ts';
 import type { IncidentLog } from '../engine/operations.ts';
 import { addressOf } from '../node/kernel/packet.ts';
 import type { Machine } from '../sim/host/machine.ts';
@@ -66,6 +68,16 @@ export class Fleet extends PlainFleet implements Staffed {
 
   unitOn(machine: Machine): string {
     return serviceOn(this.site, machine)?.name ?? this.unit;
+  }
+
+  unitFile(machine: Machine): UnitFile | undefined {
+    return this.platform.unitFile?.(machine);
+  }
+
+  processOn(machine: Machine): ServiceProcess {
+    const { kind = 'node', command = '', metrics } = serviceOn(this.site, machine) ?? {};
+    const ports = this.site.kernel(machine)?.sockets.ports ?? [];
+    return { user: kind, command, ports: kind === 'node' || !metrics ? ports : [...ports, metrics.port] };
   }
 
   units(machine: Machine, usual: Unit[]): Unit[] {

@@ -1,4 +1,4 @@
-/** Injects the faults of fault-kinds.ts. The other application runs on the monitor's host, where no service is. */
+/** Injects the faults of fault-kinds.ts. The other application has a host of its own. */
 import { FOREVER_US, type Steps } from '../cluster/host/tool.ts';
 import { fired, later, type Outcome, type Strike } from '../faults/strike.ts';
 import { UserError } from '../plan/user-error.ts';
@@ -56,14 +56,14 @@ function* leaveSessions(site: Site, { port }: Service, machine: Machine, strike:
     if (!client.isLost) engine.world.mark(INCIDENT_MARKS.idle, machine.id);
   }
   for (let left = strike.number('sessions'); left > 0; left--) {
-    const client = yield* PostgresClient.open(site, machineAt(site, site.monitor), machine, port, login, FOREVER_US);
+    const client = yield* PostgresClient.open(site, machineAt(site, site.neighbour), machine, port, login, FOREVER_US);
     if (!(client instanceof PostgresClient)) return;
     inBackground(engine, run(client));
   }
 }
 
 function* fill(site: Site, { port, password }: Service, machine: Machine, strike: Strike): Steps<void> {
-  const client = yield* RedisClient.open(site, machineAt(site, site.monitor), machine, port, FOREVER_US);
+  const client = yield* RedisClient.open(site, machineAt(site, site.neighbour), machine, port, FOREVER_US);
   if (typeof client === 'string') return;
   if (password !== '') yield* client.ask(['AUTH', password], FOREVER_US);
   const [keys, bytes] = [strike.number('keys'), strike.number('valueBytes')];

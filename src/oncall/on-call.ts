@@ -9,6 +9,8 @@ import { Fleet } from './fleet.ts';
 import { inject } from './incidents.ts';
 import { Scraper } from './monitoring/scraper.ts';
 import { platformOf } from './platforms/table.ts';
+import { POSTGRES_TOOLS } from './postgres/tools.ts';
+import { redisCli } from './redis/redis-cli.ts';
 import { releaseCommand } from './release-command.ts';
 import { type Platform, type Site, serviceOn } from './site.ts';
 
@@ -40,7 +42,13 @@ export class OnCall {
 
   operations(judge: Judge): Operations {
     const { site, fleet, scraper, platform } = this;
-    const tools = [...HOST_TOOLS, ...PEOPLE, ['release', releaseCommand]] as const;
+    const tools = [
+      ...HOST_TOOLS,
+      ...PEOPLE,
+      ...POSTGRES_TOOLS,
+      ['redis-cli', redisCli],
+      ['release', releaseCommand],
+    ] as const;
     return {
       reach: reachOf<Fleet>({
         table: { commands: new Map(tools) },

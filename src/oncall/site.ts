@@ -1,4 +1,5 @@
 import type { Unit } from '../cluster/host/unit.ts';
+import type { UnitFile } from '../cluster/host/unit-file.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { HostTree } from '../engine/reach.ts';
 import type { Kernel } from '../node/kernel/kernel.ts';
@@ -17,6 +18,9 @@ export interface Service {
   /** The tag that runs at first, and all that exist. A real server has only its version. */
   readonly release: string;
   readonly releases: readonly string[];
+  /** What its supervisor does when it ends, and after how long. */
+  readonly restart: 'no' | 'on-failure' | 'always';
+  readonly restartMs: number;
   /** The command line of its process. */
   readonly command: string;
   /** The variables of its first release, and those that only the shells on its hosts have. */
@@ -45,7 +49,8 @@ export interface Setup {
   readonly values: Readonly<Record<string, string>>;
   /** Absolute paths with their bytes, one character each. Stubs are among them. */
   readonly files: readonly (readonly [path: string, bytes: string])[];
-  /** The numbers of the operator's host and of the one that runs Prometheus. */
+  /** The numbers of the hosts of another application that faults run, of the operator, and of Prometheus. */
+  readonly neighbour: number;
   readonly operator: number;
   readonly monitor: number;
 }
@@ -73,6 +78,7 @@ export interface Platform {
   attach?(treeOf: (host: string) => HostTree): void;
   /** A machine of a service is about to start its programs. */
   starting?(machine: Machine): void;
+  unitFile?(machine: Machine): UnitFile | undefined;
   /** The units of a host, where they differ from the `usual`. */
   units?(machine: Machine, usual: Unit[]): Unit[];
   /** The machines on which a service is meant to run now. Prometheus scrapes these. */

@@ -6,6 +6,7 @@ const { takeFromStock } = await load('stock');
 const { requestPayment } = await load('jobs');
 
 const app = express().use(express.json());
+if (process.env.METRICS) (await import('./metrics.js')).serveMetrics(app);
 
 // The customer chooses the order's id, so a repeated request places no second order.
 app.put('/orders/:id', async ({ params: { id }, body: { product } }, response) => {

@@ -2,6 +2,7 @@ import pg from 'pg';
 
 export const pool = new pg.Pool({
   connectionString: process.env.DATABASE_URL,
+  max: Number(process.env.POOL_SIZE ?? 10),
   connectionTimeoutMillis: 5_000,
   query_timeout: 10_000,
   idle_in_transaction_session_timeout: 10_000,

@@ -1,6 +1,7 @@
 CREATE TABLE products (
   id text PRIMARY KEY,
   cents int NOT NULL,
+  delivered int NOT NULL,
   stock int NOT NULL CHECK (stock >= 0)
 );
 
@@ -11,4 +12,4 @@ CREATE TABLE orders (
   placed_at timestamptz NOT NULL DEFAULT now()
 );
 
-INSERT INTO products VALUES ('mug', 1200, 100);
+INSERT INTO products VALUES ('mug', 1200, 10000, 10000);

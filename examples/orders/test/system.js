@@ -15,7 +15,7 @@ export function orders(bugs, more = {}) {
     name: 'orders',
     services: {
       db: postgres({ setup: file('../service/schema.sql') }),
-      cache: redis({ persist: 'always' }),
+      cache: redis({ persist: 'always', config: { maxmemory: '8mb' } }),
       api: { entry: file('../service/api.js'), env },
       worker: { entry: file('../service/worker.js'), env },
     },
@@ -23,8 +23,8 @@ export function orders(bugs, more = {}) {
     clients: { ann: customer('ann'), bob: customer('bob') },
     atEnd({ sql, requests, fail }) {
       const placed = sql('db', 'SELECT id FROM orders ORDER BY id');
-      const [{ stock }] = sql('db', 'SELECT stock FROM products');
-      if (stock + placed.length !== 100) fail('the stock is wrong', { stock, orders: placed.length });
+      const [{ stock, delivered }] = sql('db', 'SELECT stock, delivered FROM products');
+      if (stock + placed.length !== delivered) fail('the stock is wrong', { stock, orders: placed.length });
 
       const answers = requests('api.stripe.com').flatMap(({ response }) =>
         response ? [JSON.parse(response.body)] : [],

@@ -57,6 +57,12 @@ export interface OtherProcess {
   readonly end?: (signal: number) => void;
 }
 
+export interface ServiceProcess {
+  readonly user: string;
+  readonly command: string;
+  readonly ports: readonly number[];
+}
+
 /** An established TCP connection to a port of `to`. */
 export interface Connection {
   readonly from: Machine;
@@ -142,6 +148,8 @@ export interface HostFleet {
   /** Those from and to a host. Without it, whoever has sent to a running server has one to the first of `ports`. */
   connections?(machine: Machine): readonly Connection[];
   interfaces?(machine: Machine): readonly NetworkDevice[];
+  /** The service's process, where hosts run different programs. */
+  processOn?(machine: Machine): ServiceProcess;
   /** What operators call the service's unit on a host, where hosts run different ones. */
   unitOn?(machine: Machine): string;
   /** The file of the service's unit, where operators can change it. */
@@ -167,6 +175,10 @@ export const CONNECT_TIMEOUT_US: Us = 127_000_000;
 /** Whether the system's own program wrote a line of a journal. */
 export function isOutput({ runtime, unit }: HostFleet, line: JournalLine): boolean {
   return runtime.wrote?.(line) ?? line.unit === unit;
+}
+
+export function processOn(fleet: HostFleet, machine: Machine): ServiceProcess {
+  return fleet.processOn?.(machine) ?? { user: fleet.unit, command: fleet.program, ports: fleet.ports };
 }
 
 /** Wall clock of a machine in ms since 1970. */

@@ -18,6 +18,9 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-NO-EXCEPTION': '{on} crashed with {error}',
 };
 
+/** What Prometheus and the exporters do every 15 s in a scenario explains nothing. */
+const SCRAPING = /^(session \d+ of |sees that )?prometheus\b|^answers 200 # (HELP|TYPE)/;
+
 /** A word of the finding that more lines than this contain leads nowhere. */
 const CLUE_LINES_MAX = 40;
 
@@ -35,7 +38,7 @@ const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
 function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
-  const lines = all.filter((line) => !isAboutWaiting(line));
+  const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
   const clues = cluesOf(run.finding, lines);
   const isClue = (text: string): boolean => wordsOf(text).some((word) => clues.has(word));
   const waits = waitMoments(run, all, source);
@@ -62,7 +65,7 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
 }
 
 function hostAt({ plan: { cluster }, nameOf }: FailedRun, address: string): string {
-  for (let host = 0; host < cluster.replicaCount + cluster.clientCount; host++)
+  for (let host = 0; host < cluster.replicaCount + cluster.clientCount + (cluster.operated ? 2 : 0); host++)
     if (addressOf(host) === address) return nameOf(host);
   return address;
 }

@@ -36,7 +36,10 @@ function widened({ definition, programs }: Prepared, { hosts, clients, setup }: 
     clients: named(clients),
   };
   const outside = apis === undefined ? undefined : new OutsideHosts({ ...inner, outside: apis });
-  const auditors = { ...(outside?.definition ?? inner).auditors, ...named(hosts.slice(-2).map(({ name }) => name)) };
+  const auditors = {
+    ...(outside?.definition ?? inner).auditors,
+    ...named(hosts.slice(setup.neighbour).map(({ name }) => name)),
+  };
   const own = hosts.map(({ name }, id) => [...(programs.get(serviceOn(setup, { id })?.host ?? name) ?? [])]);
   return { whole: { ...inner, auditors }, programs: outside?.served(own) ?? own, outside };
 }
@@ -86,7 +89,7 @@ export class ScenarioCourse extends ProgramsCourse {
       machine.enabled = !hosts[host]!.isSpare;
       if (unit !== undefined) Object.assign(machine.supervisor, { policy: unit.restart, delayUs: unit.restartUs });
     }
-    for (const host of [setup.operator, setup.monitor]) this.machine(host).scheduleStart(0);
+    for (const host of [setup.neighbour, setup.operator, setup.monitor]) this.machine(host).scheduleStart(0);
   }
 
   override guarded<Ending>(drive: () => Ending): Ending {

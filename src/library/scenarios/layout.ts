@@ -28,7 +28,7 @@ export interface Prepared {
 }
 
 export interface Layout {
-  /** Services, their spare hosts, clients, auditors, outside APIs, the operator and Prometheus. */
+  /** Services, their spare hosts, clients, auditors, outside APIs, another application, the operator and Prometheus. */
   readonly hosts: readonly HostEntry[];
   readonly clients: readonly string[];
   readonly setup: Setup;
@@ -51,7 +51,7 @@ export function layoutOf(prepared: Prepared): Layout {
     const service = serviceOf(prepared, host, operations.services?.[host] ?? {});
     const pool = [id];
     const size = platform === 'systemd' || service.kind !== 'node' ? 1 : service.replicas + SPARES;
-    while (pool.length < size && hosts.length + others.length + 2 < HOSTS_MAX) {
+    while (pool.length < size && hosts.length + others.length + 3 < HOSTS_MAX) {
       const name = free(`${host}-${pool.length + 1}`);
       const isSpare = pool.length >= service.replicas;
       pool.push(
@@ -61,12 +61,13 @@ export function layoutOf(prepared: Prepared): Layout {
     return { ...service, pool, replicas: Math.min(service.replicas, pool.length) };
   });
   hosts.push(...others.map((name): HostEntry => ({ name, role: 'client', group: name })));
+  const neighbour = hosts.push({ name: free('other-app'), role: 'client', group: 'other-app' }) - 1;
   const operator = hosts.push({ name: free('operator'), role: 'operator' }) - 1;
   const monitor = hosts.push({ name: free('prometheus'), role: 'monitor' }) - 1;
   return {
     hosts,
     clients: Object.keys(operations.load ?? clients),
-    setup: { platform, namespace, services, env, values, files: filesOf(operations), operator, monitor },
+    setup: { platform, namespace, services, env, values, files: filesOf(operations), neighbour, operator, monitor },
   };
 }
 
@@ -76,7 +77,17 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
   const program = releases.get(host)?.get(release);
   const metrics = typeof given.metrics === 'number' ? { port: given.metrics } : given.metrics;
   const endpoint = (port: number, job: string): Endpoint => ({ port, job, path: '/metrics', labels: {}, ...metrics });
-  const common = { host, name, pool: [], replicas, env: program?.env ?? {}, shellEnv: given.env ?? {} };
+  const { restart = 'on-failure', restartMs = 100 } = program ?? {};
+  const common = {
+    restart,
+    restartMs,
+    host,
+    name,
+    pool: [],
+    replicas,
+    env: program?.env ?? {},
+    shellEnv: given.env ?? {},
+  };
   if (placed === undefined) {
     return {
       ...common,

@@ -70,7 +70,7 @@ export function* redisSamples(site: Site, service: Service, machine: Machine, en
     const info = yield* client.ask(['INFO', ...sections.split(' ')], endUs);
     if (typeof info !== 'string') return [sampleOf('redis_up', 0)];
     const fields = new Map(
-      [...info.matchAll(/^([^#:\r]+):([^\r]*)/gm)].map(([, name = '', text = '']) => [name, text]),
+      [...info.matchAll(/^([^#:\r\n]+):([^\r]*)/gm)].map(([, name = '', text = '']) => [name, text]),
     );
     const about = ['role', 'redis_version', 'maxmemory_policy'].map((name) => [name, fields.get(name) ?? '']);
     return [

@@ -1,16 +1,25 @@
 /** Each service is a unit on a host of its own. The link /opt/NAME/current says which release a start runs. */
 import type { HostFleet } from '../../cluster/host/host-fleet.ts';
-import type { Steps } from '../../cluster/host/tool.ts';
+import { lines, type Steps } from '../../cluster/host/tool.ts';
 import { serviceUnit } from '../../cluster/host/tools/services/units.ts';
 import type { Unit } from '../../cluster/host/unit.ts';
+import { UnitFile, variablesIn } from '../../cluster/host/unit-file.ts';
 import type { HostTree } from '../../engine/reach.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { inBackground } from '../link.ts';
 import { machineAt, type Platform, type Service, type Site, serviceOn } from '../site.ts';
 
+const environmentText = ({ env }: Service): string =>
+  lines(
+    Object.entries(env).flatMap(([name, value]) =>
+      /[\n']/.test(value) ? [] : [`${name}=${/[\s"&;]/.test(value) ? `'${value}'` : value}`],
+    ),
+  );
+
 export class Systemd implements Platform {
   private readonly site: Site;
   private readonly fleet: HostFleet;
+  private readonly files = new Map<Machine, UnitFile>();
   private readonly trees = new Map<Machine, HostTree>();
   /** The release that a pipeline last deployed. It counts where a run has no shells, and so no files. */
   private readonly deployed = new Map<Service, string>();
@@ -18,17 +27,37 @@ export class Systemd implements Platform {
   constructor(site: Site, fleet: HostFleet) {
     this.site = site;
     this.fleet = fleet;
+    for (const service of site.services) {
+      const { name, command, restart, restartMs } = service;
+      const [machine] = this.instances(service) as [Machine];
+      const directives = [
+        `ExecStart=${command}`,
+        `EnvironmentFile=-/etc/default/${name}`,
+        `Restart=${restart}`,
+        `RestartSec=${restartMs}ms`,
+      ];
+      this.files.set(
+        machine,
+        new UnitFile(machine, name, directives, service.kind === 'node' ? ['Environment', 'EnvironmentFile'] : []),
+      );
+    }
   }
 
   instances({ pool }: Service): Machine[] {
     return pool.map((host) => machineAt(this.site, host));
   }
 
+  unitFile(machine: Machine): UnitFile | undefined {
+    return this.files.get(machine);
+  }
+
   attach(treeOf: (host: string) => HostTree): void {
+    for (const [machine, file] of this.files) file.install(treeOf(machine.name));
     for (const service of this.site.services.filter(({ kind }) => kind === 'node')) {
       const [machine] = this.instances(service) as [Machine];
       const tree = treeOf(machine.name);
       this.trees.set(machine, tree);
+      tree.write(`/etc/default/${service.name}`, environmentText(service));
       for (const tag of service.releases) tree.write(`/opt/${service.name}/releases/${tag}/RELEASE`, `${tag}\n`);
       this.choose(service, service.release);
     }
@@ -37,7 +66,11 @@ export class Systemd implements Platform {
   starting(machine: Machine): void {
     const service = serviceOn(this.site, machine)!;
     const linked = this.trees.get(machine)?.read(`/opt/${service.name}/current/RELEASE`)?.trim();
-    this.site.install(machine, linked ?? this.deployed.get(service) ?? service.release, new Map());
+    // A release has variables of its own, so only what an operator has changed is put on top of them.
+    const shipped = variablesIn(environmentText(service));
+    const changed = [...this.files.get(machine)!.environment()].filter(([name, value]) => shipped.get(name) !== value);
+    const added = new Map([...this.fleet.managerEnvironment(machine), ...changed]);
+    this.site.install(machine, linked ?? this.deployed.get(service) ?? service.release, added);
     machine.keepLine(service.name, 'info', `Started ${service.name}.service.`);
   }
 

@@ -44,5 +44,5 @@ function fillPart(part: Mapping): void {
   fill(signals, { rules: [...new Set([...paging, ...[signals['may_fire'] ?? []].flat()])] });
   fill(part, { operator: {} });
   if (isMapping(part['operator']))
-    fill(part['operator'], paging.length > 0 ? { after_alert: paging } : { start: '3m' });
+    fill(part['operator'], paging.length > 0 ? { after_alert: paging, reaction: '1m' } : { start: '3m' });
 }

@@ -1,5 +1,12 @@
 import type { Machine } from '../../../../sim/host/machine.ts';
-import { addressOf, type Connection, type HostFleet, type OtherProcess, SSH_PORT } from '../../host-fleet.ts';
+import {
+  addressOf,
+  type Connection,
+  type HostFleet,
+  type OtherProcess,
+  processOn,
+  SSH_PORT,
+} from '../../host-fleet.ts';
 import { SSHD_PID, serverProcess } from '../processes/process-table.ts';
 
 /** One end of a socket; without a host it is any address. */
@@ -48,7 +55,8 @@ export function hostText({ host }: Endpoint, numeric: boolean, any = '0.0.0.0'):
 function listeners(fleet: HostFleet, machine: Machine): Map<number, OtherProcess | null> {
   const found = new Map<number, OtherProcess | null>();
   if (fleet.listens(machine, SSH_PORT)) found.set(SSH_PORT, { pid: SSHD_PID, user: 'root', command: 'sshd' });
-  for (const port of fleet.ports) if (fleet.listens(machine, port)) found.set(port, serverProcess(fleet, machine));
+  for (const port of processOn(fleet, machine).ports)
+    if (fleet.listens(machine, port)) found.set(port, serverProcess(fleet, machine));
   for (const each of fleet.processes?.(machine) ?? []) for (const port of each.ports ?? []) found.set(port, each);
   return found;
 }

@@ -1,7 +1,7 @@
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { mixString } from '../../../../sim/mix.ts';
 import type { Us } from '../../../../sim/time.ts';
-import type { HostFleet } from '../../host-fleet.ts';
+import { type HostFleet, processOn } from '../../host-fleet.ts';
 import type { Amounts } from '../../runtime.ts';
 import type { Call } from '../../tool.ts';
 
@@ -58,9 +58,10 @@ function idle(machine: Machine, pid: number, user: string, command: string): Hos
 export function serverProcess(fleet: HostFleet, machine: Machine): HostProcess | null {
   if (!machine.isUp || !fleet.hasService(machine)) return null;
   const { counters } = machine.disk;
+  const { user, command } = processOn(fleet, machine);
   const ofOthers = machine.jobs.all.reduce((sum, job) => sum + (job.ofService ? 0 : job.readBytes), 0);
   return {
-    ...idle(machine, serverPid(machine), fleet.unit, fleet.program),
+    ...idle(machine, serverPid(machine), user, command),
     startedUs: machine.startedUs,
     cpuUs: machine.cpu.processUs(),
     bytes: machine.cpu.model?.memory.resident(fleet.program)[0]?.bytes ?? NOMINAL.processBytes,

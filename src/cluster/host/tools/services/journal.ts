@@ -18,7 +18,7 @@ const OTHER_FORMATS =
 export const lineMs = (fleet: HostFleet, line: JournalLine): number =>
   fleet.startWallMs + Math.floor(line.atWallUs / MS);
 const identifierOf = (fleet: HostFleet, line: JournalLine): string =>
-  isOutput(fleet, line) ? fleet.program : line.unit;
+  isOutput(fleet, line) && fleet.processOn === undefined ? fleet.program : line.unit;
 
 export const unitOf = (fleet: HostFleet, machine: Machine, line: JournalLine): string =>
   isOutput(fleet, line) ? (fleet.unitOn?.(machine) ?? fleet.unit) : line.unit;

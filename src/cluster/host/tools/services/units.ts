@@ -1,7 +1,7 @@
 import { restarts } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../../../sim/time.ts';
-import type { HostFleet } from '../../host-fleet.ts';
+import { type HostFleet, processOn } from '../../host-fleet.ts';
 import { sleep, until } from '../../tool.ts';
 import type { Unit } from '../../unit.ts';
 import { CHRONYD_PID, serverPid } from '../processes/process-table.ts';
@@ -44,7 +44,7 @@ export function serviceUnit(fleet: HostFleet, machine: Machine, timeoutUs?: Us):
   return {
     file,
     name: fleet.unitOn?.(machine) ?? fleet.unit,
-    description: fleet.program,
+    description: processOn(fleet, machine).command,
     folder: '/etc/systemd/system',
     state: stateOf(machine),
     result: RESULTS[machine.stopCause],
