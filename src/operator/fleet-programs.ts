@@ -1,4 +1,5 @@
-import type { CommandContext, CommandResult, OperatorCommand, Wait } from '../cluster/host/command.ts';
+import type { CommandContext, CommandResult, OperatorCommand, ShellProcess, Wait } from '../cluster/host/command.ts';
+import type { HostFleet } from '../cluster/host/host-fleet.ts';
 import type { Reach } from '../engine/reach.ts';
 import { absolutePath } from '../shell/kernel/file-tree.ts';
 import { Device } from '../shell/kernel/open-file.ts';
@@ -11,6 +12,10 @@ import { runOnHost } from '../shell/run-script.ts';
 import { toBytes, toText } from '../shell/text/bytes.ts';
 import type { Us } from '../sim/time.ts';
 import { crontab } from './crontab.ts';
+import { ACTIVITY } from './linux/activity.ts';
+import { FRONT_ENDS } from './linux/front-ends.ts';
+import { HOST_FACTS } from './linux/host-facts.ts';
+import { logrotate } from './linux/logrotate.ts';
 import { rsync, scp } from './remote-copy.ts';
 import { ssh } from './ssh.ts';
 
@@ -22,15 +27,22 @@ const FOR_DATA_DISK: readonly string[] = ['cp', 'du', 'find', 'ls', 'rm', 'rsync
 
 type HostOf = (name: string) => ShellHost;
 
+/** A system that offers the ordinary tools of a host has a fleet that they can look at. */
+export function hostFleetOf<Fleet>({ table, fleet }: Reach<Fleet>): HostFleet | null {
+  return table.commands.has('vmstat') ? (fleet as HostFleet) : null;
+}
+
 /** The commands of a system as programs of the shell, and those that lead from one of its hosts to another. */
 export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<string, Command> {
   const programs = new Map([
     ['ssh', ssh(reach, hostOf)],
     ['crontab', crontab((host) => reach.canReach(host, host))],
+    ['logrotate', logrotate],
     ['scp', scp(reach, hostOf)],
     ['rsync', rsync(reach, hostOf)],
   ]);
-  for (const [name, command] of reach.table.commands) {
+  const general = hostFleetOf(reach) === null ? [] : Object.entries({ ...ACTIVITY, ...FRONT_ENDS, ...HOST_FACTS });
+  for (const [name, command] of [...(general as [string, OperatorCommand<unknown>][]), ...reach.table.commands]) {
     const ordinary = FOR_DATA_DISK.includes(name) ? (programs.get(name) ?? PROGRAMS.get(name)) : undefined;
     const program: Command = function* (shell, args) {
       if (ordinary !== undefined && !namesDataDisk(shell, args, reach.files?.roots(shell.host.name)[0])) {
@@ -79,6 +91,13 @@ function namesDataDisk(shell: Shell, args: readonly string[], root: string | und
   );
 }
 
+/** What operators run on a host. */
+export function processesOn({ kernel, name: host }: ShellHost): ShellProcess[] {
+  return [...kernel.processes.values()]
+    .filter((each) => each.host === host)
+    .map(({ pid, parent, name, startedUs }) => ({ pid, parentPid: parent?.pid ?? 1, command: name, startedUs }));
+}
+
 type Context<Fleet> = Omit<CommandContext<Fleet>, 'print'>;
 
 function contextOf<Fleet>(shell: Shell, fleet: Fleet, hostOf: HostOf): Context<Fleet> {
@@ -104,10 +123,7 @@ function contextOf<Fleet>(shell: Shell, fleet: Fleet, hostOf: HostOf): Context<F
       files.makeFolders(absolutePath(full, '..'));
       files.write(full, toBytes(text));
     },
-    processes: () =>
-      [...kernel.processes.values()]
-        .filter((each) => each.host === host.name && each !== shell.process)
-        .map(({ pid, parent, name, startedUs }) => ({ pid, parentPid: parent?.pid ?? 1, command: name, startedUs })),
+    processes: () => processesOn(host).filter(({ pid }) => pid !== shell.process?.pid),
     signal: (pid, signal) => {
       const process = kernel.processes.get(pid);
       if (process?.host === host.name) kernel.kill(process, signal);

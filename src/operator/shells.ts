@@ -10,8 +10,9 @@ import { toText } from '../shell/text/bytes.ts';
 import { Memo } from '../shell/text/memo.ts';
 import { DOMAIN, mix2, mixString } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
-import { fleetPrograms } from './fleet-programs.ts';
+import { fleetPrograms, hostFleetOf, processesOn } from './fleet-programs.ts';
 import { treeOf } from './host-tree.ts';
+import { mountKernelFiles } from './linux/kernel-files.ts';
 import { mountModel } from './model-files.ts';
 import { openSessions } from './sessions.ts';
 
@@ -139,6 +140,9 @@ export class Shells<Fleet> {
     const host = createHost({ name, kernel, programs, memo, draw32, wallMs: () => this.clock.wallMs(name) });
     host.environment = () => this.reach.environment?.(name) ?? {};
     if (this.reach.files !== undefined) mountModel(host, this.reach.files);
+    const fleet = hostFleetOf(this.reach);
+    const machine = fleet?.machineOf(name, name);
+    if (fleet && machine) mountKernelFiles(host, { fleet, machine, processes: () => processesOn(host) });
     // A service runs as the user of its name.
     host.users.add((this.reach.fleet as Partial<HostFleet>).unit ?? 'root');
     this.hosts.set(name, host);

@@ -37,10 +37,12 @@ export const OWN_PROCESS: ReadonlyMap<string, (shell: Shell) => string> = new Ma
 
 /** Processes take turns, so the links and descriptors in /proc/self can be those of the one that names a path there. */
 export function showOwnProcess(shell: Shell, path: string): void {
-  if (/^\/proc\/\d+(?:\/|$)/.test(path) && shell.tree.find(path) === null)
+  if (/^\/proc\/\d+(?:\/|$)/.test(path) && shell.tree.find(path) === null && shell.tree.find('/proc/1') === null)
     shell.notice(`firedrill: ${path} is missing here even while that process runs; ask kill -0 or ps`);
   else if (/^\/(?:proc\/(?!self\b)|sys\/)/.test(path) && shell.tree.find(path) === null)
     shell.notice(`firedrill: line ${shell.line}: ${path} is not modelled; a real host may have it`);
+  else if (/^\/proc\/(?:meminfo|cpuinfo|sys\/|\d+\/(?:status|io|limits))/.test(path))
+    shell.notice(`firedrill: line ${shell.line}: ${path} has only what is modelled, or Debian's defaults`);
   if (!/^\/proc\/self(?:\/|$)/.test(path)) return;
   const own = shell.tree.find('/proc/self');
   if (own?.kind !== 'folder') return;

@@ -111,6 +111,11 @@ class Expression {
   }
 
   /** Tests of what a file is. */
+  private days(option: string, nowMs: number): ReturnType<typeof measured> {
+    if (option === '-atime') mayDiffer(this.shell, 'find -atime, which goes by the time of the last write,');
+    return measured(this.next(option), ({ node }) => Math.floor((nowMs - timeOf(node)) / DAY_MS));
+  }
+
   private property(option: string): Test | null {
     const nowMs = this.shell.host.wallMs();
     switch (option) {
@@ -139,8 +144,9 @@ class Expression {
       case '-empty':
         return ({ node }) =>
           node.kind === 'folder' ? node.names().length === 0 : node.kind === 'file' && node.sizeBytes === 0;
+      case '-atime':
       case '-mtime':
-        return measured(this.next(option), ({ node }) => Math.floor((nowMs - timeOf(node)) / DAY_MS));
+        return this.days(option, nowMs);
       case '-mmin': {
         const text = this.next(option);
         const whole = text.startsWith('-') ? Math.floor : Math.ceil;

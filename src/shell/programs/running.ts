@@ -257,11 +257,15 @@ export const sudo = tool(
     name: 'sudo',
     runs: behindSettings,
     usage: '[OPTION]... [NAME=VALUE]... COMMAND',
-    letters: 'u:g:nEH',
+    letters: 'u:g:nEHis',
     names: { user: 'u', 'non-interactive': 'n', 'preserve-env': 'E' },
     stops: true,
   },
   (shell, options, words) => {
+    if (words.length === 0 && options.has('i', 's')) {
+      mayDiffer(shell, 'what follows sudo -i or -s, which opens no new shell here,');
+      return 0;
+    }
     if (words.length === 0) throw new WrongUse('unknown-option', 'a command is missing');
     const user = options.text('u') ?? 'root';
     demandUser(shell, user);

@@ -6,7 +6,7 @@ import { humanBytes, percentUp } from '../../sizes.ts';
 import { type Call, gap, lines, sleep, tool } from '../../tool.ts';
 import { diskName } from './data-files.ts';
 
-interface FileSystem {
+export interface FileSystem {
   readonly source: string;
   readonly target: string;
   readonly size: number;
@@ -24,10 +24,16 @@ const BLOCKS: ReadonlyMap<string, number> = new Map([
   ['G', GIB],
 ]);
 
+const inodeTitle = (title: string): string =>
+  title
+    .replace(/^Size|.*-blocks/, 'Inodes')
+    .replace(/^Avail.*/, 'IFree')
+    .replace(/^Use/, 'IUse');
+
 type Column = readonly [title: string, widthMin: number, cell: (each: FileSystem) => string];
 
 function columnsOf(args: Arguments): Column[] {
-  const block = args.text('-B') ?? (args.has('-m') ? '1M' : '1K');
+  const block = args.text('-B') ?? (args.has('-i') ? '1' : args.has('-m') ? '1M' : '1K');
   const unit = block.replace(/^1(?=\D)/, '');
   const blockBytes = BLOCKS.get(unit) ?? gap(args, `the block size ${block}`);
   const [human, chosen] = [args.has('-h'), args.has('--output')];
@@ -50,33 +56,44 @@ function columnsOf(args: Arguments): Column[] {
   return names.map((name) => all.get(name) ?? gap(args, `the field '${name}'`));
 }
 
-function dataDisk({ fleet, machine }: Call): FileSystem | null {
-  if (!fleet.hasService(machine)) return null;
+/** The root file system, and the data disk of a host that has one. */
+export function fileSystems({ fleet, machine }: Pick<Call, 'fleet' | 'machine'>): [FileSystem, ...FileSystem[]] {
+  const whole = fleet.rootDisk?.(machine) ?? ROOT;
+  const root = { ...ROOT, ...whole, avail: whole.size - whole.used };
+  if (!fleet.hasService(machine)) return [root];
   const { disk } = machine;
   const size = disk.capacityBytes;
-  return {
+  const data = {
     source: DATA_DEVICE,
     target: fleet.dataDirectory,
     size,
     used: Math.min(disk.usedBytes(), size),
     avail: disk.freeBytes(),
   };
+  return [root, data];
+}
+
+/** mkfs.ext4 makes one for each 16 KiB. */
+function inodesOf(each: FileSystem): FileSystem {
+  const [size, used] = [Math.floor(each.size / 16_384), Math.ceil(each.used / 1_048_576)];
+  return { ...each, size, used, avail: size - used };
 }
 
 export const df = tool(
   {
     name: 'df',
     about: 'Room on the data disk of this host, and on its root file system.',
-    options: '-h,--human-readable -k -m -B,--block-size= -P,--portability -T,--print-type -l,--local --output=?',
+    options:
+      '-h,--human-readable -k -m -B,--block-size= -P,--portability -T,--print-type -l,--local --output=? -i,--inodes -x,--exclude-type=',
     operands: '[FILE...]',
   },
   function* (call) {
     const { args, fleet } = call;
     const columns = columnsOf(args);
+    if (args.all('-x').includes('ext4')) gap(args, '-x ext4');
     yield sleep(5 * MS);
-    const data = dataDisk(call);
-    const { size, used } = fleet.rootDisk?.(call.machine) ?? ROOT;
-    const root = { ...ROOT, size, used, avail: size - used };
+    if (args.has('-i')) call.mayDiffer?.('df -i, which takes one inode for each MiB in use,');
+    const [root = ROOT, data = null] = fileSystems(call).map((each) => (args.has('-i') ? inodesOf(each) : each));
     const holding = (word: string): FileSystem | null => {
       const path = call.resolvePath?.(word) ?? word;
       if (path === DATA_DEVICE || diskName(fleet, path) !== null) return data;
@@ -88,7 +105,10 @@ export const df = tool(
     const errors = args.operands
       .filter((word) => holding(word) === null)
       .map((word) => `df: ${word}: No such file or directory`);
-    const rows = [columns.map(([title]) => title), ...found.map((each) => columns.map(([, , cell]) => cell(each)))];
+    const rows = [
+      columns.map(([title]) => (args.has('-i') ? inodeTitle(title) : title)),
+      ...found.map((each) => columns.map(([, , cell]) => cell(each))),
+    ];
     const widths = columns.map(([, least], at) =>
       least < 0 ? Math.min(least, -widthOf(rows, at)) : Math.max(least, widthOf(rows, at)),
     );

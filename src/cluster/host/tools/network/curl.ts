@@ -79,6 +79,10 @@ function* attempt(call: Call, first: string): Steps<Attempt> {
   const { args, fleet } = call;
   const data = dataOf(call);
   const headers = [...args.all('-H'), ...(args.has('--json') ? ['Content-Type: application/json'] : [])];
+  headers.push(
+    ...args.all('-A').map((each) => `User-Agent: ${each}`),
+    ...args.all('-b').map((each) => `Cookie: ${each}`),
+  );
   for (const user of args.all('-u'))
     headers.push(`Authorization: Basic ${btoa(/^[ -~]*:[ -~]*$/.test(user) ? user : gap(args, `the user ${user}`))}`);
   let request = { method: methodOf(args), headers, body: args.has('-G') ? '' : data };
@@ -176,7 +180,8 @@ export const curl = readingInput(
       options: `-s,--silent -S,--show-error -f,--fail --fail-with-body -L,--location -k,--insecure -4,--ipv4 -m,--max-time=
         --connect-timeout= -o,--output= -w,--write-out= -I,--head -i,--include -X,--request= -H,--header= -d,--data=
         --data-raw= --data-binary= --retry= --retry-delay= --retry-connrefused --retry-all-errors --no-progress-meter
-        -G,--get --data-urlencode= --json= -g,--globoff -D,--dump-header= --max-redirs= --cacert= -u,--user=`,
+        -G,--get --data-urlencode= --json= -g,--globoff -D,--dump-header= --max-redirs= --cacert= -u,--user=
+        -v,--verbose -A,--user-agent= -b,--cookie= -N,--no-buffer --compressed --http1.1`,
       operands: 'URL...',
     },
     function* (call) {
@@ -191,10 +196,14 @@ export const curl = readingInput(
       const attempts: Transfer[] = [];
       for (const [at, url] of args.operands.entries())
         attempts.push(...(yield* download(call, url, args.all('-o')[at] ?? '-')));
+      if (args.has('-v')) call.mayDiffer?.('curl -v, which shows only the heads of answers here,');
+      const heads = attempts.flatMap(({ answer }) =>
+        answer && args.has('-v') ? headText(answer).replace(/.*\r\n/g, '< $&') : [],
+      );
       const told = args.has('-s') && !args.has('-S') ? [] : attempts.filter(({ code }) => code !== 0);
       return {
         stdout: '',
-        stderr: told.map(({ code, problem }) => `curl: (${code}) ${problem}\n`).join(''),
+        stderr: heads.join('') + told.map(({ code, problem }) => `curl: (${code}) ${problem}\n`).join(''),
         code: attempts.at(-1)?.code ?? 0,
       };
     },

@@ -1,3 +1,4 @@
+import { padded } from '../../columns.ts';
 import { ok, wrongUse } from '../../command.ts';
 import { addressOf, NETWORK_DEVICE, type NetworkDevice } from '../../host-fleet.ts';
 import { type Call, fail, gap, lines, tool } from '../../tool.ts';
@@ -15,6 +16,21 @@ function devicesOf({ fleet, machine }: Call): NetworkDevice[] {
   ];
 }
 
+/** What a host has received and sent. Messages of the model count as packets. */
+export function trafficOf({
+  fleet: { world },
+  machine,
+}: Pick<Call, 'fleet' | 'machine'>): Record<'bytes' | 'packets' | 'lost', number>[] {
+  return [true, false].map((isIn) => {
+    const others = world.machines.filter((other) => other !== machine);
+    const links = others.map(({ id }) =>
+      isIn ? world.network.link(id, machine.id) : world.network.link(machine.id, id),
+    );
+    const sum = (name: 'sentBytes' | 'sent' | 'lost'): number => links.reduce((total, link) => total + link[name], 0);
+    return { bytes: sum('sentBytes'), packets: sum('sent'), lost: isIn ? sum('lost') : 0 };
+  });
+}
+
 function partsOf({ address }: NetworkDevice): { own: string; network: string; broadcast: string } {
   const [own = '', bits] = address.split('/');
   const filled = (rest: string): string =>
@@ -25,7 +41,8 @@ function partsOf({ address }: NetworkDevice): { own: string; network: string; br
   return { own, network: `${filled('0')}/${bits}`, broadcast: filled('255') };
 }
 
-function deviceText({ args }: Call, device: NetworkDevice, index: number, isLink: boolean): string {
+function deviceText(call: Call, device: NetworkDevice, index: number, isLink: boolean): string {
+  const { args } = call;
   const { name, address } = device;
   const { own, broadcast } = partsOf(device);
   const isLoop = name === 'lo';
@@ -35,7 +52,11 @@ function deviceText({ args }: Call, device: NetworkDevice, index: number, isLink
   if (args.has('-br')) return `${name.padEnd(16)} ${state.padEnd(14)} ${isLink ? `${hardware} ${flags}` : address} `;
   const head = `${index}: ${name}: ${flags} mtu ${isLoop ? 65_536 : 1_500} qdisc noqueue state ${state} ${isLink ? 'mode DEFAULT ' : ''}group default qlen 1000`;
   const link = `    link/${isLoop ? 'loopback' : 'ether'} ${hardware} brd ${isLoop ? hardware : 'ff:ff:ff:ff:ff:ff'}`;
-  if (isLink) return [head, link].join(args.has('-o') ? '\\' : '\n');
+  const counters = (args.has('-s') && name === NETWORK_DEVICE ? trafficOf(call) : []).map(
+    ({ bytes, packets, lost }, at) =>
+      `    ${'RT'[at]}X:  bytes packets errors\n    ${padded(bytes, 10)} ${padded(packets, 7)} ${padded(lost, 6)}`,
+  );
+  if (isLink) return [head, link, ...counters].join(args.has('-o') ? '\\' : '\n');
   const inet = [
     `    inet ${address} ${isLoop ? 'scope host' : `brd ${broadcast} scope global`} ${name}`,
     '       valid_lft forever preferred_lft forever',
@@ -58,7 +79,7 @@ export const ip = tool(
   {
     name: 'ip',
     about: 'Shows addresses, links and routes. Hosts have no IPv6.',
-    options: '-br,-brief -o,-oneline -4',
+    options: '-br,-brief -o,-oneline -4 -s,-stats',
     operands: 'address|link|route [show] [DEVICE...]',
   },
   (call) => {
@@ -70,6 +91,10 @@ export const ip = tool(
     const shows = ['show', 'list', 'lst'].some((each) => each.startsWith(verb)) && more === undefined;
     if (shows && object === 'route' && (name ?? 'default') === 'default')
       return ok(lines(routes(call).filter((line) => line.startsWith(name ?? ''))));
+    if (object === 'route' && verb === 'get')
+      return ok(
+        `${name} ${name?.startsWith('10.0.0.') ? '' : `via ${GATEWAY} `}dev ${NETWORK_DEVICE} src ${addressOf(call.machine)} uid 0 \n    cache \n`,
+      );
     if (!shows || (object !== 'address' && object !== 'link')) gap(args, args.operands.join(' '));
     const shown = devicesOf(call).flatMap((device, at) =>
       [undefined, 'up', device.name].includes(name) ? [deviceText(call, device, at + 1, object === 'link')] : [],

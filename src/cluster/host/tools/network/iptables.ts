@@ -80,12 +80,13 @@ export const iptables = tool(
     name: 'iptables',
     about: 'Rules that accept or drop, by host and TCP port.',
     options: `-L,--list -S,--list-rules -F,--flush -A,--append -I,--insert -D,--delete -C,--check -n,--numeric --line-numbers
-      -s,--source= -d,--destination= -p,--protocol= -m,--match= --dport= -j,--jump=`,
+      -s,--source= -d,--destination= -p,--protocol= -m,--match= --dport= -j,--jump= -v,--verbose`,
     operands: '[CHAIN] [NUMBER...]',
   },
   (call) => {
     const { args, fleet, machine } = call;
     const firewall = fleet.firewall?.(machine) ?? gap(args, 'the firewall of this host');
+    if (args.has('-v')) call.mayDiffer?.('iptables -v, which counts no packets here,');
     if (args.operands.includes('!')) gap(args, 'a negated match');
     const chains = CHAINS.filter((chain) => chain === (args.operands[0] ?? chain));
     if (chains.length === 0) fail(1, 'iptables: No chain/target/match by that name.');

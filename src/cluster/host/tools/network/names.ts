@@ -4,7 +4,7 @@ import { addressOf } from '../../host-fleet.ts';
 import { Ending } from '../../misuse.ts';
 import { type Call, gap, lines, type Steps, sleep, tool } from '../../tool.ts';
 
-const NAME_SERVER = '10.0.0.2';
+export const NAME_SERVER = '10.0.0.2';
 /** Three tries of five seconds. */
 const PATIENCE_US = 15 * SECOND;
 const UNANSWERED = `${`;; communications error to ${NAME_SERVER}#53: timed out\n`.repeat(3)};; no servers could be reached\n\n`;
@@ -36,17 +36,18 @@ export const nslookup = tool(
   },
 );
 
-export const dig = tool(
-  { name: 'dig', about: 'With +short: the address of a name.', operands: 'WORD...' },
-  function* (call) {
-    const { args } = call;
-    const [name, more] = args.operands.filter((word) => !/^(\+short|A)$/i.test(word));
-    if (name === undefined || more !== undefined || !args.operands.includes('+short'))
-      return gap(args, 'more than +short NAME');
-    const address = yield* lookUp(call, name, { ...ok(UNANSWERED), code: 9 });
-    return ok(address === null ? '' : `${address}\n`);
-  },
-);
+export const dig = tool({ name: 'dig', about: 'The address of a name.', operands: 'WORD...' }, function* (call) {
+  const { args } = call;
+  const [name, more] = args.operands.filter((word) => !/^(\+(short|noall|answer)|A)$/i.test(word));
+  if (name === undefined || more !== undefined) return gap(args, 'more than the address of a name');
+  const address = yield* lookUp(call, name, { ...ok(UNANSWERED), code: 9 });
+  if (args.operands.includes('+short')) return ok(address === null ? '' : `${address}\n`);
+  call.mayDiffer?.('what dig prints around its answer');
+  const head = `;; ->>HEADER<<- opcode: QUERY, status: ${address === null ? 'NXDOMAIN' : 'NOERROR'}`;
+  return ok(
+    lines([head, ...(address === null ? [] : ['', ';; ANSWER SECTION:', `${name}.\t\t30\tIN\tA\t${address}`])]),
+  );
+});
 
 export const getent = tool(
   { name: 'getent', about: 'The address of a name.', operands: 'hosts [NAME...]' },

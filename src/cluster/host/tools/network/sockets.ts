@@ -48,12 +48,17 @@ export const ss = tool(
   {
     name: 'ss',
     about: 'The TCP sockets of this host, listening and established.',
-    options: '-a,--all -l,--listening -t,--tcp -u,--udp -n,--numeric -p,--processes -4,--ipv4 -H,--no-header',
+    options:
+      '-a,--all -l,--listening -t,--tcp -u,--udp -n,--numeric -p,--processes -4,--ipv4 -H,--no-header -s,--summary',
     operands: '[FILTER...]',
   },
   ({ args, fleet, machine }) => {
+    const all = socketTable(fleet, machine);
+    const open = all.filter(({ peer }) => peer !== null).length;
+    if (args.has('-s'))
+      return ok(`Total: ${all.length}\nTCP:   ${all.length} (estab ${open}, closed 0, orphaned 0, timewait 0)\n`);
     const [, state, filter = ''] = /^(?:state (established|listening) ?)?(.*)$/s.exec(args.operands.join(' ')) ?? [];
-    const rows = (wantsTcp(args) ? socketTable(fleet, machine) : [])
+    const rows = (wantsTcp(args) ? all : [])
       .filter((each) => (state === undefined ? isListed(args, each) : (state === 'listening') === (each.peer === null)))
       .filter(filterOf(args, filter))
       .map((each) => ssRow(args, each));
@@ -102,15 +107,14 @@ export const netstat = tool(
 );
 
 function lsofFilter(args: Arguments): (socket: Socket) => boolean {
-  if (!args.has('-i') || args.operands.length > 0) gap(args, 'a list of open files');
-  const ports = args
-    .all('-i')
-    .flatMap((word) =>
-      ((/^4?(?:tcp)?(?::((?:\d+,?)+|[a-z-]+))?$/i.exec(word) ?? gap(args, `the address ${word}`))[1] ?? '').split(','),
-    );
+  const ports = (args.has('-i') ? args.all('-i') : ['']).flatMap((word) =>
+    ((/^4?(?:tcp)?(?::((?:\d+,?)+|[a-z-]+))?$/i.exec(word) ?? gap(args, `the address ${word}`))[1] ?? '').split(','),
+  );
   const state = args.text('-s')?.toUpperCase();
   if (state !== undefined && !/^TCP:(LISTEN|ESTABLISHED)$/.test(state)) gap(args, `the state ${state}`);
-  return ({ local, peer }) =>
+  return ({ local, peer, owner }) =>
+    args.operands.length === 0 &&
+    (!args.has('-p') || args.list('-p').includes(String(owner?.pid))) &&
     ports.some((port) => port === '' || isPort(local, port) || isPort(peer, port)) &&
     (state === undefined || (state === 'TCP:LISTEN') === (peer === null));
 }
@@ -122,11 +126,12 @@ export const lsof = rewording(
   tool(
     {
       name: 'lsof',
-      about: 'With -i: the processes that have TCP sockets.',
-      options: '-i= -s= -n -P -t -w',
+      about: 'The processes that have TCP sockets.',
+      options: '-i= -s= -n -P -t -w -p= -a',
       operands: '[FILE...]',
     },
-    ({ args, fleet, machine }) => {
+    ({ args, fleet, machine, mayDiffer }) => {
+      if (!args.has('-i')) mayDiffer?.('lsof, which knows sockets and no open files,');
       const endText = (end: Endpoint): string =>
         `${hostText(end, args.has('-n'), '*')}:${portText(end.port, args.has('-P'))}`;
       const rows = socketTable(fleet, machine)

@@ -62,8 +62,11 @@ export function* transfer(
   endUs: Us,
 ): Steps<Transfer> {
   const { args, fleet, machine } = call;
-  if (/[{[]/.test(url) && !args.has('-g')) gap(args, 'a URL with brackets or braces, without -g,');
-  const match = /^(?:(\w+):\/\/)?([\w.-]+)(?::(\d{1,5}))?(\/[^?#\s]*)?(?:\?([^#\s]*))?(?:#.*)?$/.exec(url);
+  if (/\[\w+-\w+|\{[^}]*,/.test(url) && !args.has('-g')) gap(args, 'a range or a list in a URL');
+  if (/\[[^\]]/.test(url) && !args.has('-g')) return broken(3, 'bad range in URL');
+  const match = /^(?:(\w+):\/\/)?([\w.-]+)(?::(\d{1,5}))?(\/[^?#\s]*)?(?:\?([^#\s]*))?(?:#.*)?$/.exec(
+    args.has('-g') ? url : url.replace(/[{}]/g, ''),
+  );
   if (match === null)
     return url.includes('@')
       ? gap(args, 'a user in the URL')

@@ -103,8 +103,11 @@ function neighbours(fleet: HostFleet, machine: Machine): HostProcess[] {
   });
 }
 
+/** What is needed to look at a host. */
+export type HostView = Pick<Call, 'fleet' | 'machine' | 'processes' | 'signal'>;
+
 /** All processes of the host of a call, by number. */
-export function processTable({ fleet, machine, processes, signal }: Call): HostProcess[] {
+export function processTable({ fleet, machine, processes, signal }: HostView): HostProcess[] {
   const { clock, jobs } = machine;
   const chronyd: HostProcess = {
     ...idle(machine, CHRONYD_PID, '_chrony', '/usr/sbin/chronyd -F 1'),

@@ -3,7 +3,7 @@ import type { Arguments } from '../../arguments.ts';
 import { ascending, clipped } from '../../columns.ts';
 import { failed, ok } from '../../command.ts';
 import { type Call, gap, lines, rewording, sleep, type Tool, tool } from '../../tool.ts';
-import { clockText, two } from '../../wall-time.ts';
+import { clockText, ctimeText, two } from '../../wall-time.ts';
 import { type HostProcess, memoryOf, processTable, shortName } from './process-table.ts';
 
 interface Column {
@@ -41,7 +41,13 @@ const COLUMNS: ReadonlyMap<string, Column> = new Map([
   ...column('%mem pmem', '%MEM', 4, ({ bytes }, { machine }) => (bytes * 100) / memoryOf(machine).total, percent),
   ...column('vsz', 'VSZ', 6, ({ bytes }) => bytes / 1_024),
   ...column('rss', 'RSS', 5, ({ bytes }) => bytes / 1_024),
-  ...column('tname', 'TTY', -8, () => '?'),
+  ...column('tname tty', 'TTY', -8, () => '?'),
+  ...column('ni nice', 'NI', 3, () => 0),
+  ...column('pri', 'PRI', 3, () => 19),
+  ...column('wchan', 'WCHAN', -6, () => '-'),
+  ...column('nlwp thcount', 'NLWP', 4, () => 1),
+  ...column('lstart', 'STARTED', 24, startedMs, ctimeText),
+  ...column('start', 'STARTED', 8, startedMs, clockText),
   ...column('stat', 'STAT', -4, ({ state }) => state),
   ...column('state s', 'S', -1, ({ state }) => state),
   ...column('start_time', 'START', -5, startedMs, (ms) => clockText(ms).slice(0, 5)),
@@ -60,7 +66,8 @@ const COLUMNS: ReadonlyMap<string, Column> = new Map([
   ...column('cmd', 'CMD', -27, ({ command }) => command),
 ]);
 
-const columnOf = (args: Arguments, name: string): Column => COLUMNS.get(name) ?? gap(args, `the column ${name}`);
+const columnOf = (args: Arguments, name: string): Column =>
+  COLUMNS.get(name.replace(/:\d+$/, '')) ?? gap(args, `the column ${name}`);
 
 /** `bsd`: the options that were given without a dash. */
 function formatOf(args: Arguments, bsd: string): string {
@@ -105,13 +112,15 @@ const list = tool(
   {
     name: 'ps',
     about: 'The processes of this host. %CPU is the mean since each began.',
-    options: '-e,-A -f -w -o,--format= -p,--pid= -C= -u,-U,--user= --sort= --no-headers,--no-heading',
+    options: '-e,-A -f -w -o,--format= -p,--pid= -C= -u,-U,--user= --sort= --no-headers,--no-heading --forest,-H -L,-T',
     operands: '[aux...]',
   },
   function* (call) {
     const { args } = call;
     const bsd = args.operands.join('');
-    if (!/^[auxw]*$/.test(bsd)) gap(args, args.operands.join(' '));
+    if (!/^[auxwf]*$/.test(bsd)) gap(args, args.operands.join(' '));
+    if (bsd.includes('f') || args.has('-H', '-L') || /nlwp|thcount|wchan/.test(formatOf(args, bsd)))
+      call.mayDiffer?.('ps, which draws no tree and takes each process for one thread,');
     const columns = formatOf(args, bsd)
       .split(' ')
       .map((word) => {
@@ -139,4 +148,13 @@ const list = tool(
 );
 
 /** `ps -aux` is `ps aux`, as with the real one. */
-export const ps: Tool = rewording((argv) => argv.map((word) => word.replace(/^-(au?xw*)$/, '$1')), list);
+export const ps: Tool = rewording(
+  (argv) =>
+    argv.flatMap((word) =>
+      word
+        .replace(/^-(au?x[wf]*)$/, '$1')
+        .replace(/^(a?x)o$/, '$1\0-o')
+        .split('\0'),
+    ),
+  list,
+);

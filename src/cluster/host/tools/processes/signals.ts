@@ -13,8 +13,8 @@ const SIGNALS = [
 const MATCHING = '-f,--full -x,--exact -i,--ignore-case -n,--newest -o,--oldest -u,-U,--euid= -P,--parent= -c,--count';
 
 /** Sends what `--signal` names, TERM unless told. */
-export function sendSignal(args: Arguments, target: HostProcess): void {
-  const word = (args.text('--signal') ?? 'TERM').toUpperCase().replace(/^SIG/, '');
+export function sendSignal(args: Arguments, target: HostProcess, usual = 'TERM'): void {
+  const word = (args.text('--signal') ?? usual).toUpperCase().replace(/^SIG/, '');
   const [, signal] =
     SIGNALS.find(([name, number]) => word === name || word === String(number)) ?? gap(args, `signal ${word}`);
   if (signal !== 0) (target.end ?? gap(args, `the end of ${target.command}`))(signal);

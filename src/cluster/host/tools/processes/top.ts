@@ -27,11 +27,14 @@ function sinceBoot({ fleet, machine }: Call): readonly [days: number, hours: num
   return [Math.floor(minutes / 1_440), Math.floor(minutes / 60) % 24, minutes % 60];
 }
 
-function uptimeLine(call: Call): string {
+export function loadsOf({ cpu: { model, usPerEvent } }: Call['machine']): readonly number[] {
+  return model?.threads.loadAverages() ?? new Array<number>(3).fill(usPerEvent > 0 ? 1 : 0);
+}
+
+export function uptimeLine(call: Call): string {
   const [days, hours, minutes] = sinceBoot(call);
   const up = `${days > 0 ? `${counted(days, 'day')}, ` : ''}${hours > 0 ? `${padded(hours, 2)}:${two(minutes)}` : `${minutes} min`}`;
-  const { model, usPerEvent } = call.machine.cpu;
-  const loads = model?.threads.loadAverages() ?? new Array<number>(3).fill(usPerEvent > 0 ? 1 : 0);
+  const loads = loadsOf(call.machine);
   return ` ${clockText(call.nowMs())} up ${up},  1 user,  load average: ${loads.map((load) => load.toFixed(2)).join(', ')}`;
 }
 
@@ -89,12 +92,13 @@ export const top = tool(
     name: 'top',
     about: 'Load, memory and processes of this host. Names are cut to fit 80 columns: -c -w shows them whole.',
     options:
-      '-b,--batch-mode -c,--cmdline-toggle -d,--delay= -i,--idle-toggle -n,--iterations= -o,--sort-override= -p,--pid= -u,-U= -w,--width=?',
+      '-b,--batch-mode -c,--cmdline-toggle -d,--delay= -H,--threads-show -i,--idle-toggle -n,--iterations= -o,--sort-override= -p,--pid= -u,-U= -w,--width=?',
   },
   function* (call) {
     const { args, fleet, machine, env } = call;
     if (!args.has('-b') && env.has('SSH_CONNECTION') && !env.has('SSH_TTY')) return failed(1, 'top: failed tty get\n');
     const by = ORDERS.get(args.text('-o')?.replace(/^\+/, '') ?? '%CPU') ?? gap(args, `the order ${args.text('-o')}`);
+    if (args.has('-H')) call.mayDiffer?.('top -H, for which each process is one thread,');
     const screens = args.number('-n') ?? Number.POSITIVE_INFINITY;
     for (let screen = 0; screen < screens; screen++) {
       const [before, former] = [readCpu(fleet, machine), processTable(call)];

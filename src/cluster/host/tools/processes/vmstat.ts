@@ -13,6 +13,7 @@ const HEADER: readonly string[] = [
   'procs -----------memory---------- ---swap-- -----io---- -system-- ------cpu-----',
   ' r  b   swpd   free   buff  cache   si   so    bi    bo   in   cs us sy id wa st',
 ];
+const TOTALS: readonly string[] = ['total memory', 'used memory', 'free memory', 'total swap'];
 const WIDTHS: readonly number[] = [2, 2, 6, 6, 6, 6, 4, 4, 5, 5, 4, 4, 2, 2, 2, 2, 2];
 /** Without a terminal, procps takes the screen for 24 lines. */
 const ROWS_PER_HEADER = 21;
@@ -38,7 +39,7 @@ export const vmstat = tool(
   {
     name: 'vmstat',
     about: 'Cores, memory and the data disk: first since the run began, then per interval.',
-    options: '-n,--one-header -S,--unit=',
+    options: '-n,--one-header -S,--unit= -w,--wide -s,--stats',
     operands: '[DELAY] [COUNT]',
   },
   function* (call) {
@@ -46,6 +47,10 @@ export const vmstat = tool(
     const { everyUs, count } = schedule(args, args.operands);
     const unitBytes =
       UNITS.get(args.text('-S')?.[0] ?? 'K') ?? fail(1, 'vmstat: -S requires k, K, m or M (default is KiB)');
+    if (args.has('-w', '-s')) call.mayDiffer?.('the form of vmstat -w and -s');
+    const { total, used, free } = memoryOf(machine);
+    const sizes = [total, used, free, 0].map((bytes) => `${fixed(bytes / unitBytes, 13, 0)} ${args.text('-S') ?? 'K'}`);
+    if (args.has('-s')) return ok(lines(TOTALS.map((name, at) => `${sizes[at]} ${name}`)));
     let before: Reading = { ...NO_REQUESTS, ...NO_CPU_TIME };
     for (let done = 0; done < count; done++) {
       if (done > 0) yield sleep(everyUs);

@@ -18,12 +18,12 @@ export const apt = tool(
   {
     name: 'apt',
     about: 'Takes its time and changes nothing that is modelled; a new kernel runs after a reboot.',
-    options: '-y,--yes -q,--quiet --only-upgrade --no-install-recommends',
-    operands: 'update|install [PACKAGE...]',
+    options: '-y,--yes -q,--quiet --only-upgrade --no-install-recommends --purge',
+    operands: 'update|install|clean|autoclean|autoremove [PACKAGE...]',
   },
   function* ({ args, print }) {
     const [verb = '', ...packages] = args.operands;
-    if (verb !== 'install' && verb !== 'update') gap(args, verb);
+    if (!/^(?:install|update|(?:auto)?clean|autoremove)$/.test(verb)) gap(args, verb);
     print('Reading package lists... Done\n');
     yield sleep((packages.length > 0 ? 30 : 3) * SECOND);
     return ok(lines(packages.map((name) => `Setting up ${name} ...`)));
