@@ -109,7 +109,7 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
       'ps -p $(pgrep nobody)',
       'kubectl rollout undo deploy/coordinator',
       'kubectl get ...',
-      'cat /proc/meminfo',
+      'cat /proc/interrupts',
       'systemctl status',
     ];
     const { found } = await check(lines.map((line) => fenced(line)).join(''));

@@ -26,6 +26,8 @@ export interface Circumstances {
   readonly commands: readonly string[];
   readonly isOnOperator: boolean;
   lacksKubernetes(): boolean;
+  /** The runbook describes another system, so a failure says nothing about it. */
+  readonly hasStandIns: boolean;
   /** The service of the system's servers. */
   readonly unit: string | undefined;
   /** What may have made a correct command fail, such as "line 7 did not work"; null when nothing is known. */
@@ -55,6 +57,17 @@ const firstLine = (text: string): string => (text.trim().split('\n')[0] ?? '').r
 
 /** Null for a command that worked. */
 export function judge(outcome: Outcome, around: Circumstances): Judgement | null {
+  const judgement = ofOutcome(outcome, around);
+  if (
+    judgement?.verdict !== 'wrong' ||
+    !around.hasStandIns ||
+    /^(?:unknown-(?:command|option)|syntax)$/.test(judgement.kind)
+  )
+    return judgement;
+  return judged('not-checked', judgement.kind, `${judgement.message} (the runbook describes another system)`);
+}
+
+function ofOutcome(outcome: Outcome, around: Circumstances): Judgement | null {
   const { text, complaints, interruptedAfter } = outcome;
   const all = complaints.map((complaint) => ofComplaint(complaint, text, around));
   if (all[0] !== undefined) return all[0];

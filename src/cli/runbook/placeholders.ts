@@ -7,7 +7,7 @@ export type Values = ReadonlyMap<string, string>;
 
 /** `<pod name>`, `{{ pod }}`, `{{ $labels.pod }}`, and as a whole word `{pod}` or `[pod-name]`. */
 const PLACEHOLDER =
-  /(?<![<\\]|\?P?)<([A-Za-z](?:[\w ./:|@-]*\w)?)>|\{\{ *(?:\$labels\.)?(?!(?:end|else)\b)([A-Za-z][\w-]*) *\}\}|(?<=[\s/=])[{[]([A-Za-z]{2}[\w-]*)[\]}](?=[\s/]|$)/g;
+  /(?<![<\\]|\?P?)<([A-Za-z](?:[\w ./:|@+,-]*\w)?)>|\{\{ *(?:\$labels\.)?(?!(?:end|else)\b)([A-Za-z][\w-]*) *\}\}|(?<=[\s/=])[{[]([A-Za-z]{2}[\w-]*)[\]}](?=[\s/]|$)/g;
 /** What kubectl and ps print, and runbooks therefore search for. */
 const PRINTED = /^(?:none|unknown|unset|nil|defunct)$/;
 
@@ -19,7 +19,11 @@ export function givenValue(values: Values, name: string): string | undefined {
 }
 
 /** Puts in the values. A placeholder without one becomes a plain word, so that the rest can still be parsed. */
-export function fill(text: string, values: Values): { text: string; unfilled: string[] } {
+export function fill(
+  text: string,
+  values: Values,
+  standIn?: (name: string) => string,
+): { text: string; unfilled: string[] } {
   const unfilled: string[] = [];
   const filled = text.replace(PLACEHOLDER, (whole, angled, doubled, single, at: number) => {
     const name: string = angled ?? doubled ?? single;
@@ -30,6 +34,7 @@ export function fill(text: string, values: Values): { text: string; unfilled: st
     const isCode = single !== undefined && /['"]/.test(before.replace(/'[^']*'|"[^"]*"/g, ''));
     const isComment = /(?:^|\s)#/.test(before.replace(/'[^']*(?:'|$)|"[^"]*(?:"|$)/g, ''));
     if (isCode || isComment || PRINTED.test(name) || text.includes(`</${name.split(' ')[0]}>`)) return whole;
+    if (standIn !== undefined) return standIn(name);
     unfilled.push(whole);
     return 'PLACEHOLDER';
   });

@@ -9,7 +9,9 @@ import { SECOND, type Us } from '../../sim/time.ts';
 import { programOf, type RunbookCommand } from './commands.ts';
 import { FOLLOWS, type Judgement, judge, type Outcome } from './judge.ts';
 import { KNOWN_TOOLS } from './known-tools.ts';
-import { givenValue, type Values, variablesNeeded } from './placeholders.ts';
+import { Layout, PORTS } from './layout.ts';
+import { fill, givenValue, type Values, variablesNeeded } from './placeholders.ts';
+import { StandIns } from './stand-ins.ts';
 
 export interface Problem extends Judgement {
   readonly line: number;
@@ -23,15 +25,24 @@ export interface ReaderOptions {
   readonly stubs: readonly string[];
   readonly timeoutUs: Us;
   readonly inIncident: boolean;
+  /** A command for a local server may go to the host that has it, because the user has named no host. */
+  readonly mayMove: boolean;
+  readonly withStandIns: boolean;
 }
 
 /** How long a reader watches a command that follows a log. */
 const FOLLOW_US: Us = 10 * SECOND;
+/** A command names few things, and each try replaces one of them. */
+const TRIES_MAX = 8;
 /** After such a command a server may rightly not answer. */
 const DISTURBS =
   /\b(?:stop|restart|p?kill|delete|scale|drain|reboot|shutdown|iptables|undo|set (?:image|env)|rm|mv)\b/i;
 
 export class Reader {
+  readonly layout: Layout;
+  readonly standIns: StandIns | null;
+  /** The commands that were meant for a server, and ran there. */
+  readonly moved: { readonly line: number; readonly host: string }[] = [];
   private readonly visit: Visit;
   private readonly options: ReaderOptions;
   private terminal: Terminal<unknown>;
@@ -48,6 +59,8 @@ export class Reader {
     this.options = options;
     this.disturbance = options.inIncident ? 'the incident may be the reason' : null;
     this.terminal = this.logIn();
+    this.layout = new Layout(visit, options.host);
+    this.standIns = options.withStandIns ? new StandIns(this.layout) : null;
     const { builtins, programs } = visit.shells.login(options.host, () => {}).host;
     this.commands = [...programs.keys(), ...builtins.keys(), ...options.stubs];
   }
@@ -86,7 +99,13 @@ export class Reader {
     return problems;
   }
 
-  private read({ text, unfilled }: RunbookCommand, excuse: string | null): Judgement | null {
+  private read(command: RunbookCommand, excuse: string | null): Judgement | null {
+    const { standIns, options } = this;
+    if (standIns !== null) standIns.line = command.line;
+    const { text, unfilled } =
+      standIns === null
+        ? command
+        : fill(command.written, options.values, (name) => standIns.valueOf(name, command.written));
     if (this.terminal.shell === undefined) this.terminal = this.logIn();
     const { shell } = this.terminal;
     if (shell === undefined || this.isOver) {
@@ -101,17 +120,65 @@ export class Reader {
       /^\S*\//.test(programOf(text))
     )
       return null;
-    const outcome = this.type(text);
-    if (this.isOver) return this.read({ text, unfilled, line: 0, written: text }, excuse);
+    const { outcome, host } = this.attempt(text, shell);
+    if (this.isOver) return this.read(command, excuse);
+    if (host !== shell.host.name) this.moved.push({ line: command.line, host });
     return judge(outcome, {
-      lacksKubernetes: () =>
-        this.visit.shells.run('kubectl get nodes -o name', shell.host.name, FOLLOW_US)?.stdout === '',
+      lacksKubernetes: () => this.layout.objects('pods').length === 0,
+      hasStandIns: standIns !== null,
       commands: this.commands,
-      isOnOperator: this.options.isOnOperator && shell.host.name === this.options.host,
+      isOnOperator: options.isOnOperator && host === options.host,
       unit: (this.visit.shells.reach.fleet as Partial<HostFleet>).unit,
       excuse,
       disturbance: this.disturbance,
     });
+  }
+
+  /** Types a command, and again as long as another host or a stand-in may help. */
+  private attempt(given: string, shell: Shell): { outcome: Outcome; host: string } {
+    // With -s alone, curl would not say why it fails.
+    let text = (this.standIns?.before(given) ?? given).replace(
+      /\bcurl(?= [^|;]*(?<= )(?:-[a-zA-Z]*s|--silent))/g,
+      'curl -S',
+    );
+    let terminal = this.terminal;
+    for (let tries = 1; ; tries++) {
+      const outcome = this.type(text, terminal);
+      const there = terminal.shell ?? shell;
+      const result = { outcome, host: terminal === this.terminal ? shell.host.name : there.host.name };
+      if (terminal !== this.terminal) copyVariables(there, shell);
+      if (tries === TRIES_MAX || this.isOver || outcome.complaints.length > 0) return result;
+      const server = this.serverFor(outcome, shell);
+      if (server !== undefined && server !== result.host) {
+        terminal = this.logIn(server);
+        if (terminal.shell === undefined) return result;
+        copyVariables(shell, terminal.shell);
+        continue;
+      }
+      const next =
+        this.standIns?.after(text, outcome.stderr + (outcome.code === 0 ? '' : outcome.stdout), there) ?? null;
+      if (next === null) return result;
+      text = next;
+    }
+  }
+
+  /** Runbooks rarely say on which host they are typed. This is the one whose unit or local port a command has missed. */
+  private serverFor({ text, code, stdout, stderr }: Outcome, shell: Shell): string | undefined {
+    const isAtHome = shell.host.name === this.options.host;
+    if (!this.options.mayMove || !(isAtHome || this.standIns !== null) || /\b(?:ssh|exec)\b/.test(text))
+      return undefined;
+    const said = stderr + (code === 0 ? '' : stdout);
+    const unit = /Unit (?:file )?([\w@-]+)/.exec(said)?.[1];
+    if (unit !== undefined) return this.layout.hostWithUnit(unit)?.name;
+    // A network policy may keep the operator's host from a server.
+    const closed = /(?:port |:)(\d+)\b.*(?:timed out|Timeout was)|:(\d+) - no response/
+      .exec(said)
+      ?.slice(1)
+      .find(Boolean);
+    if (closed !== undefined && this.standIns !== null) return this.layout.hostWithPort(Number(closed))?.name;
+    const port = /(?:localhost|127\.0\.0\.1|\/run\/postgresql)\b.*?(?:port |:|PGSQL\.)(\d+)\b/.exec(said)?.[1];
+    const wanted = port ?? (/^pg_ctl\b/m.test(said) ? PORTS.postgres : undefined);
+    return wanted === undefined ? undefined : this.layout.hostWithPort(Number(wanted))?.name;
   }
 
   /** Gives the shell the stubs and the variables that a command needs, and answers those that have no value. */
@@ -123,7 +190,7 @@ export class Reader {
     }
     return variablesNeeded(text).flatMap((name) => {
       if (shell.variables.find(name) !== undefined && !this.spoiled.has(name)) return [];
-      const value = givenValue(this.options.values, name);
+      const value = givenValue(this.options.values, name) ?? this.standIns?.valueOf(name, text);
       if (value === undefined) return [`$${name}`];
       shell.variables.replace(name, { text: toBytes(value), exported: true });
       return [];
@@ -139,8 +206,7 @@ export class Reader {
     return `no value for the placeholder ${missing.join(', ')}; ${remedy}`;
   }
 
-  private type(text: string): Outcome {
-    const { terminal } = this;
+  private type(text: string, terminal = this.terminal): Outcome {
     const { shells, engine } = this.visit;
     const complaints: Complaint[] = [];
     const { shell } = terminal;
@@ -158,8 +224,8 @@ export class Reader {
     return { text, code: started ? terminal.code : 0, stdout, stderr, complaints, interruptedAfter };
   }
 
-  private logIn(): Terminal<unknown> {
-    const terminal = new Terminal(this.visit.shells, this.options.host, (text, descriptor) => {
+  private logIn(host = this.options.host): Terminal<unknown> {
+    const terminal = new Terminal(this.visit.shells, host, (text, descriptor) => {
       this.printed[descriptor] += text;
     });
     // Programs read variables such as PGHOST without any command naming them.
@@ -167,5 +233,14 @@ export class Reader {
       if (/^[A-Z_][A-Z\d_]*$/.test(name))
         terminal.shell?.variables.replace(name, { text: toBytes(value), exported: true });
     return terminal;
+  }
+}
+
+/** Those that a runbook may have set. The others describe the login itself. */
+function copyVariables(from: Shell, to: Shell): void {
+  for (const name of from.variables.names()) {
+    const variable = from.variables.find(name);
+    if (variable !== undefined && variable.readonly !== true && !/^(?:HOSTNAME|(?:OLD)?PWD|BASH\w*|_)$/.test(name))
+      to.variables.replace(name, { ...variable });
   }
 }

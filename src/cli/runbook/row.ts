@@ -3,6 +3,9 @@ import { readSeeds, readTimeUs } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { RunbookOptions } from './runbook.ts';
 
+const PLATFORMS = ['systemd', 'docker', 'kubernetes'] as const;
+const STAND_INS = ['auto', 'always', 'never'] as const;
+
 function readValue(given: string): [string, string] {
   const [, name, found] = /^([^=]+)=(.*)$/s.exec(given) ?? [];
   if (name === undefined || found === undefined)
@@ -23,6 +26,12 @@ export const RUNBOOK: Row<{ readonly name: 'runbook'; readonly options: RunbookO
     value('on', "the host to log in to (default: the operator's)"),
     value('set', 'NAME=VALUE for the placeholders <NAME> and $NAME; may be repeated'),
     value('stub', 'a command of your own, which then does nothing and succeeds; may be repeated'),
+    value('platform', 'how a built-in system is deployed (default: as the commands suggest)', PLATFORMS),
+    value(
+      'stand-ins',
+      "replace names that the system lacks with its own (default: auto, for another system's runbook)",
+      STAND_INS,
+    ),
     value('seed', 'of the run (default: 1)'),
     value('timeout', 'virtual time after which a command counts as never ending (default: 5m)'),
     value('write', 'also write a scenario skeleton with these commands to this new file'),
@@ -47,6 +56,8 @@ export const RUNBOOK: Row<{ readonly name: 'runbook'; readonly options: RunbookO
       on: text(values, 'on') ?? null,
       values: new Map(list(values, 'set').map(readValue)),
       stubs: list(values, 'stub'),
+      platform: PLATFORMS.find((each) => each === text(values, 'platform')) ?? null,
+      standIns: STAND_INS.find((each) => each === text(values, 'stand-ins')) ?? 'auto',
       seed: readSeeds(text(values, 'seed'), undefined),
       timeoutUs: readTimeUs('--timeout', text(values, 'timeout')) ?? 300_000_000,
       write: text(values, 'write') ?? null,

@@ -2,19 +2,20 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { type CodeBlock, codeBlocks, isUnder } from '../../input/markdown.ts';
 import { readText } from '../../input/text.ts';
+import type { DeploymentPlan, RunPlan } from '../../plan/plan.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { findingText, hostNames } from '../../report/findings.ts';
-import { plainText } from '../../report/plain-text.ts';
 import { visit } from '../../scenarios/rehearsal/visit.ts';
 import { singleQuoted } from '../../shell/text/quote.ts';
+import { addedSystems, systemOf } from '../../systems/registry.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { hostOf, type Place, planOf } from '../shell/place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { commandsOf } from './commands.ts';
-import type { Verdict } from './judge.ts';
 import { givenValue, type Values, variablesNeeded } from './placeholders.ts';
 import { type Problem, Reader } from './reader.ts';
+import { printReport, type Reading } from './report.ts';
 import { type SkeletonStep, skeleton } from './skeleton.ts';
 
 export interface RunbookOptions extends Place {
@@ -23,29 +24,49 @@ export interface RunbookOptions extends Place {
   readonly on: string | null;
   readonly values: Values;
   readonly stubs: readonly string[];
+  readonly platform: DeploymentPlan['platform'] | null;
+  readonly standIns: 'auto' | 'always' | 'never';
   readonly timeoutUs: number;
   readonly write: string | null;
   readonly github: boolean;
   readonly json: boolean;
 }
 
-const WORDS: Readonly<Record<Verdict, string>> = {
-  wrong: 'the runbook is wrong',
-  'not-modelled': 'firedrill does not model this',
-  'not-checked': 'not checked',
-};
-
 /** Runs the shell blocks of a Markdown file on a simulated system, and lists the commands that do not work. */
 export async function runbook(options: RunbookOptions, out: CommandOutput, engine: Engine): Promise<number> {
   const { file, write } = options;
-  const blocks = blocksOf(options);
+  const text = readText(file, 'runbook');
+  const blocks = blocksOf(text, options);
   if (write !== null && existsSync(write))
     throw new UserError(`${write} exists already`, 'name a new file with --write');
-  const plan = await planOf(options, engine);
+  const plan = onPlatform(await planOf(options, engine), options, blocks);
+  let reading = read(plan, blocks, options, options.standIns === 'always');
+  if (options.standIns === 'auto' && describesAnotherSystem(text, plan, reading))
+    reading = read(plan, blocks, options, true);
+  if (reading.total === 0)
+    throw new UserError(`${file} has no shell commands to run`, 'put them in a block that begins with ```sh');
+  if (write !== null) writeNew(write, skeleton(basename(write, extname(write)), file, plan, reading.steps));
+  printReport(reading, plan, options, out);
+  if (reading.problems.some(({ verdict }) => verdict === 'wrong')) return EXIT.unexpected;
+  return reading.problems.length + reading.standIns.length > 0 ? EXIT.inconclusive : EXIT.expected;
+}
+
+function read(
+  plan: RunPlan,
+  blocks: readonly CodeBlock[],
+  options: RunbookOptions,
+  withStandIns: boolean,
+): Reading & { readonly steps: readonly SkeletonStep[] } {
   const visited = visit(plan, null);
   const host = hostOf(visited, options.on);
-  const isOnOperator = host === hostOf(visited, null);
-  const reader = new Reader(visited, { ...options, host, isOnOperator, inIncident: options.scenario !== null });
+  const reader = new Reader(visited, {
+    ...options,
+    host,
+    isOnOperator: host === hostOf(visited, null),
+    inIncident: options.scenario !== null,
+    mayMove: options.on === null,
+    withStandIns,
+  });
   const problems: Problem[] = [];
   const steps: SkeletonStep[] = [];
   const skippedBlocks: number[] = [];
@@ -58,44 +79,68 @@ export async function runbook(options: RunbookOptions, out: CommandOutput, engin
     total += commands.length;
     problems.push(...reader.readBlock(commands));
     const script = commands.map(({ text, written, unfilled }) => (unfilled.length > 0 ? written : text)).join('\n');
+    const hosts = reader.moved.filter(({ line }) => line >= block.line).map((each) => each.host);
     steps.push({
       heading: block.headings.at(-1) ?? '',
       line: block.line,
       script: exportsFor(script, options) + script,
+      on: options.on ?? hosts[0] ?? null,
     });
   }
-  if (total === 0)
-    throw new UserError(`${file} has no shell commands to run`, 'put them in a block that begins with ```sh');
-  if (write !== null) writeNew(write, skeleton(basename(write, extname(write)), file, plan, options.on, steps));
-
-  const count = (wanted: Verdict): number => problems.filter(({ verdict }) => verdict === wanted).length;
-  const [wrong, notModelled, notChecked] = [count('wrong'), count('not-modelled'), count('not-checked')];
-  const counts = { commands: total, worked: total - problems.length, wrong, notModelled, notChecked };
   const findings = [...new Map(visited.engine.findings.map((each) => [each.property, each])).values()].map((each) =>
     findingText(each, hostNames(plan)),
   );
-  if (options.json) {
-    const about = { runbook: 1, file, system: plan.system, scenario: options.scenario, seed: plan.seed };
-    out.stdout(`${JSON.stringify({ ...about, counts, problems, skippedBlocks, findings }, null, 2)}\n`, 'document');
-  } else {
-    for (const problem of problems) {
-      out.stdout(`${file}:${problem.line}: ${WORDS[problem.verdict]}: ${problem.message}\n`);
-      if (options.github) out.stdout(annotation(file, problem), 'document');
-    }
-    for (const finding of findings) out.stdout(`A check of the system failed meanwhile: ${finding}\n`);
-    out.stdout(
-      `${counts.worked} of ${total} commands worked on ${plan.system}: ${wrong} wrong, ${notModelled} not modelled, ${notChecked} not checked.\n`,
-    );
-    if (skippedBlocks.length > 0)
-      out.stdout(`Blocks that are skipped or are not shell, by line: ${skippedBlocks.join(', ')}.\n`);
-    if (write !== null) out.stdout(`Wrote ${write}. Add its fault and its mark, then run it.\n`);
-  }
-  if (wrong > 0) return EXIT.unexpected;
-  return problems.length > 0 ? EXIT.inconclusive : EXIT.expected;
+  return {
+    total,
+    problems,
+    skippedBlocks,
+    findings,
+    steps,
+    moved: reader.moved,
+    standIns: reader.standIns?.used ?? [],
+  };
 }
 
-function blocksOf({ file, section }: RunbookOptions): CodeBlock[] {
-  const all = codeBlocks(readText(file, 'runbook'));
+const isBuiltIn = ({ system }: RunPlan): boolean => !addedSystems().some(({ id }) => id === system);
+
+/** Some built-in systems can be deployed in several ways. A scenario or a config has chosen one already. */
+function onPlatform(plan: RunPlan, { platform, scenario }: RunbookOptions, blocks: readonly CodeBlock[]): RunPlan {
+  const count = (tool: RegExp): number => blocks.flatMap(({ lines }) => lines.filter((line) => tool.test(line))).length;
+  const [kubectl, systemctl] = [count(/\bkubectl /), count(/\b(?:systemctl|journalctl|service \S+ (?:re)?start)\b/)];
+  const isFree = scenario === null && isBuiltIn(plan);
+  if (!isFree && platform !== null)
+    throw new UserError(
+      '--platform is for a healthy built-in system',
+      'leave it out: the scenario or the config chooses the platform',
+    );
+  if (!isFree || (platform === null && kubectl + systemctl === 0)) return plan;
+  const releases = new Array<string>(plan.cluster.replicaCount).fill('v0.3.0');
+  const chosen = platform ?? (2 * kubectl >= systemctl ? 'kubernetes' : 'systemd');
+  const deployed: RunPlan = { ...plan, deployment: { platform: chosen, releases, volume: 'claim', joining: -1 } };
+  const [mistake] = systemOf(plan.system).limits?.(deployed) ?? [];
+  if (mistake === undefined) return deployed;
+  if (platform === null) return plan;
+  throw new UserError(`${plan.system} does not run on ${platform}`, 'leave out --platform');
+}
+
+/** One or two names that a built-in system lacks may be slips. More, in a text that never mentions the system, are not. */
+function describesAnotherSystem(text: string, plan: RunPlan, { problems }: Reading): boolean {
+  const own = [
+    plan.system,
+    ...systemOf(plan.system)
+      .hosts(plan)
+      .map(({ name }) => name.replace(/-?\d+$/, '')),
+  ];
+  const common = /^(?:postgres|redis|node|client|replica|operator|monitor|reporting|tenant)/;
+  const isMentioned = own.some((name) => !common.test(name) && text.toLowerCase().includes(name));
+  const missed = problems.filter(
+    ({ kind, message }) => kind === 'unknown-resource' || / host .* outside/.test(message),
+  );
+  return isBuiltIn(plan) && !isMentioned && missed.length > 2;
+}
+
+function blocksOf(text: string, { file, section }: RunbookOptions): CodeBlock[] {
+  const all = codeBlocks(text);
   const blocks = all.filter((block) => section === null || isUnder(block, section));
   if (blocks.length > 0 || all.length === 0) return blocks;
   const headings = [...new Set(all.flatMap((block) => block.headings))];
@@ -117,11 +162,4 @@ function writeNew(path: string, text: string): void {
   } catch (error) {
     throw new UserError(`cannot write ${path}: ${systemReason(error)}`, 'name a new file in a folder that exists');
   }
-}
-
-/** A workflow command of GitHub Actions. Only the runbook's own mistakes are errors. */
-function annotation(file: string, { line, verdict, message }: Problem): string {
-  const data = (text: string): string => plainText(text).replace(/[%\r\n]/g, encodeURIComponent);
-  const place = `file=${data(file).replace(/[:,]/g, encodeURIComponent)},line=${line}`;
-  return `::${verdict === 'wrong' ? 'error' : 'notice'} ${place},title=${WORDS[verdict]}::${data(message)}\n`;
 }

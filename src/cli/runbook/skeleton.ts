@@ -6,16 +6,12 @@ export interface SkeletonStep {
   readonly heading: string;
   readonly line: number;
   readonly script: string;
+  /** The host, where it is not the operator's. */
+  readonly on: string | null;
 }
 
 /** A scenario file with a step for each block. The fault and the alert are left to its author. */
-export function skeleton(
-  id: string,
-  file: string,
-  plan: RunPlan,
-  on: string | null,
-  steps: readonly SkeletonStep[],
-): string {
+export function skeleton(id: string, file: string, plan: RunPlan, steps: readonly SkeletonStep[]): string {
   const quoted = (text: string): string => JSON.stringify(text);
   const slug = (text: string): string =>
     anchorOf(text)
@@ -23,8 +19,8 @@ export function skeleton(
       .replace(/^[^a-z]+|-$/g, '') || 'step';
   const idOf = (step?: SkeletonStep): string => `${slug(step?.heading ?? '')}-line-${step?.line}`;
   const [alert = 'YourAlert'] = knownNames().alerts?.(plan.system) ?? [];
-  const stepLines = steps.flatMap(({ heading, line, script }) => [
-    `  - id: ${idOf({ heading, line, script })}`,
+  const stepLines = steps.flatMap(({ heading, line, script, on }) => [
+    `  - id: ${idOf({ heading, line, script, on })}`,
     ...(on === null ? [] : [`    on: ${quoted(on)}`]),
     '    run: |2',
     ...script.split('\n').map((text) => `      ${text}`.trimEnd()),
@@ -37,6 +33,7 @@ export function skeleton(
     `covers: [${slug(id)}]`,
     'why: Say here what this rehearsal shows.',
     `cluster: {replicas: ${plan.cluster.replicaCount}}`,
+    ...(plan.deployment === undefined ? [] : [`deployment: {platform: ${plan.deployment.platform}}`]),
     'load: {think_min: 3s, think_max: 7s}',
     `# Add the fault that starts the incident: firedrill reference faults --system ${plan.system}`,
     'inject: []',

@@ -110,12 +110,12 @@ class Expression {
     return this.property(option) ?? this.action(option) ?? unknown(option);
   }
 
-  /** Tests of what a file is. */
   private days(option: string, nowMs: number): ReturnType<typeof measured> {
     if (option === '-atime') mayDiffer(this.shell, 'find -atime, which goes by the time of the last write,');
     return measured(this.next(option), ({ node }) => Math.floor((nowMs - timeOf(node)) / DAY_MS));
   }
 
+  /** Tests of what a file is. */
   private property(option: string): Test | null {
     const nowMs = this.shell.host.wallMs();
     switch (option) {

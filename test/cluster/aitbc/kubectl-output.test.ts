@@ -28,6 +28,7 @@ describe('what runbooks ask of kubectl', { timeout: 120_000 }, () => {
   it.each([
     ['kubectl get pods -o json', 'only the fields that are modelled'],
     ["kubectl get pods -o jsonpath='{.items[*].spec.tolerations}'", 'no field that is modelled'],
-    ['cat /proc/meminfo', '/proc/meminfo is not modelled'],
+    ['cat /proc/meminfo', '/proc/meminfo has only what is modelled'],
+    ['cat /proc/interrupts', '/proc/interrupts is not modelled'],
   ])('%s says what it lacks', (script, notice) => expect(run(script).stderr).toContain(notice));
 });

@@ -1,0 +1,107 @@
+/** Looks up what the visited system has: its servers, their units and its Kubernetes objects. */
+import type { HostFleet } from '../../cluster/host/host-fleet.ts';
+import type { Visit } from '../../scenarios/rehearsal/visit.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MINUTE } from '../../sim/time.ts';
+
+/** What a name or a command is about. */
+export type Role = 'postgres' | 'redis' | 'service';
+
+export const PORTS = { postgres: 5432, redis: 6379 } as const;
+
+export function roleOf(text: string): Role | undefined {
+  if (/redis|valkey|(?<![a-z_])cache(?![a-z_])/i.test(text)) return 'redis';
+  return /postgres|psql|database|(?<![a-z])(?:some|cn)?(?:pg(?!rep)|db(?![a-z])|db(?:host|name|user|pod))/i.test(text)
+    ? 'postgres'
+    : undefined;
+}
+
+export interface KubernetesObject {
+  readonly kind: string;
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace?: string;
+    readonly labels?: Record<string, string>;
+    readonly deletionTimestamp?: string;
+  };
+  readonly spec?: { readonly containers?: readonly { readonly name: string }[] };
+  readonly status?: { readonly podIP?: string; readonly containerStatuses?: readonly { readonly ready: boolean }[] };
+}
+
+export class Layout {
+  private readonly visit: Visit;
+  private readonly host: string;
+  /** Empty for a system whose hosts lack the ordinary tools. */
+  private readonly fleet: Partial<HostFleet>;
+  /** As they were before the runbook stopped any. */
+  private readonly servers: readonly { readonly machine: Machine; readonly ports: readonly number[] }[];
+
+  constructor(visit: Visit, host: string) {
+    this.visit = visit;
+    this.host = host;
+    const fleet = visit.shells.reach.fleet as Partial<HostFleet>;
+    this.fleet = fleet;
+    this.servers = visit.engine.world.machines
+      .filter((machine) => fleet.hasService?.(machine) === true)
+      .map((machine) => ({ machine, ports: fleet.ports?.filter((port) => fleet.listens?.(machine, port)) ?? [] }));
+  }
+
+  /** Runs a script beside the runbook's own login, and returns its output. */
+  ask(script: string): string {
+    return this.visit.shells.run(script, this.host, 10 * MINUTE)?.stdout.trim() ?? '';
+  }
+
+  unitOn(machine: Machine): string {
+    return this.fleet.unitOn?.(machine) ?? this.fleet.unit ?? '';
+  }
+
+  hostWithUnit(unit: string): Machine | undefined {
+    return this.servers.find(({ machine }) => this.unitOn(machine) === unit)?.machine;
+  }
+
+  hostWithPort(port: number): Machine | undefined {
+    const all = this.servers.filter(({ ports }) => ports.includes(port));
+    // A pod that replaces another runs on a host that was idle at first.
+    const machines = [...all.map(({ machine }) => machine), ...this.visit.engine.world.machines];
+    return machines.find((machine) => this.fleet.listens?.(machine, port)) ?? all[0]?.machine;
+  }
+
+  /** Systems list their stores first, so the last server is the one that clients talk to. */
+  portOf(role: Role): number | undefined {
+    if (role !== 'service') return PORTS[role];
+    const others = this.servers.map(({ ports }) =>
+      ports.find((port) => port !== PORTS.postgres && port !== PORTS.redis),
+    );
+    return others.findLast((port) => port !== undefined);
+  }
+
+  serverOf(role: Role): Machine | undefined {
+    const port = this.portOf(role);
+    return port === undefined ? this.servers[0]?.machine : this.hostWithPort(port);
+  }
+
+  /** Crashes the servers of a role, and waits for their restart. */
+  crash(role: Role): void {
+    const port = this.portOf(role) ?? 0;
+    for (const machine of this.visit.engine.world.machines)
+      if (this.fleet.listens?.(machine, port)) machine.stop('crash');
+    this.ask('sleep 40');
+  }
+
+  objects(type: string): KubernetesObject[] {
+    if (!/^[a-z][\w.,]*$/i.test(type)) return [];
+    const text = this.ask(`kubectl get ${type} -A -o json`);
+    const items: KubernetesObject[] = text.startsWith('{') ? JSON.parse(text).items : [];
+    return items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  }
+
+  /** The object of a type that belongs to the servers of a role, or else the first. */
+  objectOf(type: string, role: Role): KubernetesObject | undefined {
+    const all = this.objects(type);
+    const server = this.serverOf(role) ?? this.serverOf('service');
+    const app = server?.name.replace(/-?\d+$/, '') ?? '';
+    const isReady = ({ status }: KubernetesObject): boolean => status?.containerStatuses?.[0]?.ready !== false;
+    const own = all.filter(({ metadata }) => metadata.name.includes(app) && !metadata.name.includes('replica'));
+    return own.find(isReady) ?? own[0] ?? all[0];
+  }
+}

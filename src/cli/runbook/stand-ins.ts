@@ -1,0 +1,213 @@
+/**
+ * Lets a runbook of another system run on this one. Each name that the system lacks is replaced by one of the same kind,
+ * so that the commands and their options are checked although the names are not.
+ */
+import { posix } from 'node:path';
+import type { Shell } from '../../shell/language/shell.ts';
+import { singleQuoted } from '../../shell/text/quote.ts';
+import { type Layout, type Role, roleOf } from './layout.ts';
+
+export interface StandIn {
+  readonly line: number;
+  /** What the name stands for, such as `namespace` or `deployment`. */
+  readonly kind: string;
+  readonly name: string;
+  readonly by: string;
+}
+
+/** The part of a call of kubectl that is not the command for a container. */
+const KUBECTL = /\bkubectl\b(?:(?! -- )(?:\\\n|[^|;&\n)]))*/g;
+const NAMESPACE = /(\s(?:-n[ =]?|--namespace[ =]))(["']?[\w${}.%/*-]+["']?)/g;
+const SELECTOR = /(\s(?:-l[ =]?|--selector[ =]))(["']?[\w./-]+=[\w${}=,./-]+["']?)/g;
+const WORKLOADS = 'deployments,statefulsets';
+const WORKLOAD_TYPE = '(?:deploy(?:ments?)?|sts|statefulsets?|ds|daemonsets?)(?:\\.apps)?';
+
+/** Values for placeholders whose name says what they are. The others name something, which is looked up when it is missed. */
+const PLAIN_VALUES: readonly (readonly [RegExp, string])[] = [
+  [/replicas|count|number|^n$|lines|limit|revision|seconds|days|minutes/i, '2'],
+  [/interface|iface/i, 'eth0'],
+  [/path|dir|folder|mount/i, '/var/log'],
+  [/since|start|time|date/i, '2024-01-01'],
+];
+
+const escaped = (text: string): string => text.replace(/[^\w]/g, '\\$&');
+const asWord = (name: string, before = ''): RegExp =>
+  new RegExp(`${before === '' ? '(?<![\\w.-])' : `(?<=${before})`}${escaped(name)}(?![\\w-])`);
+
+export class StandIns {
+  readonly used: StandIn[] = [];
+  /** The line that is being read. */
+  line = 0;
+  private readonly layout: Layout;
+  private readonly namespace: string | undefined;
+
+  constructor(layout: Layout) {
+    this.layout = layout;
+    this.namespace = layout.objects('pods')[0]?.metadata.namespace;
+  }
+
+  /** A value for a placeholder or a variable. */
+  valueOf(name: string, command: string): string {
+    const role = roleOf(name) ?? roleOf(command) ?? 'service';
+    const [host, port] = [this.layout.serverOf(role)?.name, this.layout.portOf(role)];
+    const scheme = { postgres: 'postgresql://postgres@', redis: 'redis://', service: 'http://' }[role];
+    const values: (readonly [RegExp, string])[] = [
+      [/url|uri|dsn/i, `${scheme}${host}:${port}`],
+      [/(?<![a-z])port/i, String(port)],
+      [/(?<![a-z])(?:ip|addr)/i, host ?? 'localhost'],
+      ...PLAIN_VALUES,
+    ];
+    if (/(?<![a-z])pid|process.?id/i.test(name))
+      return this.note(
+        'placeholder',
+        name,
+        /ssh|exec/.test(command) ? '1' : this.layout.ask('sleep 1d &>/dev/null & echo $!'),
+      );
+    const value = values.find(([pattern]) => pattern.test(name))?.[1];
+    return this.note('placeholder', name, value ?? `some${name.toLowerCase().replace(/[^a-z\d]+/g, '')}`);
+  }
+
+  /** Replaces the names that kubectl would find nothing for, without an error. */
+  before(text: string): string {
+    const { namespace, layout } = this;
+    if (namespace === undefined) return text;
+    return text.replace(KUBECTL, (call) =>
+      call
+        .replace(NAMESPACE, (_all, option, name) => option + this.note('namespace', name, namespace))
+        .replace(SELECTOR, (all, option, selector) => {
+          if (layout.ask(`kubectl get pods -A -o name -l ${selector}`) !== '' || /\bnodes?\b/.test(call)) return all;
+          const pod = layout.objectOf('pods', roleOf(selector) ?? 'service');
+          const [label] = Object.entries(pod?.metadata.labels ?? {});
+          return label === undefined ? all : option + this.note('selector', selector, label.join('='));
+        }),
+    );
+  }
+
+  /** The command to try after one that printed these errors; null when no stand-in helps. */
+  after(text: string, errors: string, shell: Shell): string | null {
+    const found = (pattern: RegExp): string[] => pattern.exec(errors)?.slice(1).filter(Boolean) ?? [];
+    const swap = (kind: string, name: string, by: string | undefined, ...before: string[]): string | null =>
+      by === undefined || by === name ? null : this.swap(text, shell, { kind, name, by }, before);
+    const { layout } = this;
+    const [type, object] = found(/\(NotFound\): (\w+)\S* "([^"]+)" not found/);
+    if (type !== undefined && object !== undefined) return this.forObject(text, shell, type, object);
+    const [container] = found(/container (\S+) is not valid for pod|unable to find container named "([^"]+)"/);
+    if (container !== undefined) {
+      const pod = layout.objectOf('pods', this.roleIn(text.replace(asWord(container, '-c '), '')));
+      return swap('container', container, pod?.spec?.containers?.[0]?.name, '(?:-c|--containers?)[ =]', ' (?=\\S+=)');
+    }
+    const [unit] = found(
+      /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)/,
+    );
+    if (unit !== undefined) {
+      const server = layout.serverOf(roleOf(unit) ?? 'service') ?? layout.serverOf('service');
+      return swap('unit', unit, server && layout.unitOn(server));
+    }
+    const [database] = found(/database "([^"]+)" does not exist/);
+    if (database !== undefined)
+      return swap('database', database, 'postgres', '-d ?|--dbname[ =]', '[\\w:]/', ' (?=\\S+ *$)');
+    const [role] = found(/FATAL: +role "([^"]+)" does not exist/);
+    if (role !== undefined) return swap('role', role, 'postgres', '-U ?|--username[ =]|://');
+    return this.forAddress(text, errors, shell) ?? this.forHistory(text, errors) ?? this.forFile(text, errors);
+  }
+
+  private roleIn(text: string): Role {
+    const inner = / -- (.*)/s.exec(text)?.[1] ?? '';
+    return roleOf(/\b(?:psql|pg_\w+|redis-cli)\b/.exec(inner)?.[0] ?? text.replace(/( -- |\|).*/s, '')) ?? 'service';
+  }
+
+  private forObject(text: string, shell: Shell, type: string, name: string): string | null {
+    const isWorkload = new RegExp(`^${WORKLOAD_TYPE}$`).test(type);
+    const role = text.includes(' -- ') ? this.roleIn(text) : (roleOf(name) ?? 'service');
+    const object = this.layout.objectOf(isWorkload ? WORKLOADS : type, role);
+    if (object === undefined) return null;
+    const standIn = { kind: type.replace(/(?<=ss)es$|s$/, ''), name, by: object.metadata.name };
+    const typed = new RegExp(`\\b${WORKLOAD_TYPE}(?=[/ ])`);
+    const retyped = isWorkload ? text.replace(typed, object.kind.toLowerCase()) : text;
+    if (standIn.by === name) return retyped === text ? null : retyped;
+    return this.swap(retyped, shell, standIn, ['/', '(?<!-n|-c) ']);
+  }
+
+  private forAddress(text: string, errors: string, shell: Shell): string | null {
+    const { layout } = this;
+    const host = UNKNOWN_HOST.exec(errors)?.slice(1).find(Boolean);
+    const role = roleOf(/\b(?:psql|pg_\w+|redis-cli)\b/.exec(text)?.[0] ?? host ?? '') ?? 'service';
+    const [server, port] = [layout.serverOf(role), layout.portOf(role)];
+    if (server === undefined) return null;
+    if (host !== undefined)
+      return this.swap(text, shell, { kind: 'host', name: host, by: server.name }, ['-h ?|--host[ =]|://|@']);
+    const [, name, refused] = /Failed to connect to (\S+) port (\d+)/.exec(errors) ?? [];
+    if (name === undefined || port === undefined || refused === String(port)) return null;
+    const address = new RegExp(`(?:https?://)?(?<![\\w.-])${escaped(name)}(?::${refused})?(?=[/\\s"']|$)`);
+    if (!address.test(text)) return null;
+    this.note('port', refused ?? '', String(port));
+    return text.replace(address, `http://${server.name}:${port}`);
+  }
+
+  /** A system that has just started has no earlier release, and none of its containers has crashed. */
+  private forHistory(text: string, errors: string): string | null {
+    const { layout } = this;
+    if (/previous terminated container/.test(errors)) {
+      layout.crash(this.roleIn(text));
+      this.note('earlier container', 'of --previous', 'a crash');
+      return text;
+    }
+    if (/waiting to start|unable to upgrade connection|starting up|LOADING/.test(errors)) return `sleep 20; ${text}`;
+    const target = new RegExp(`${WORKLOAD_TYPE}[/ ][\\w-]+`).exec(text)?.[0];
+    if (!NO_HISTORY.test(errors) || target === undefined) return null;
+    const call = (verb: string): string => `kubectl rollout ${verb} ${target} -n ${this.namespace}`;
+    layout.ask(`${call('restart')}; ${call('status')}`);
+    this.note('earlier release', `of ${target}`, 'a restart');
+    return text.replace(/\s--to-revision[ =]\S+/, '').replace(/(?<=\s--revision[ =])\S+/, '1');
+  }
+
+  /** Only for programs that look at files or write them. An empty manifest, script or dump would show nothing. */
+  private forFile(text: string, errors: string): string | null {
+    const [, program = '', read, written] = MISSING_FILE.exec(errors) ?? [];
+    const isWritten = written !== undefined || /cannot create/.test(errors);
+    const path = (read ?? written)?.replace(/[*?]/g, 'x');
+    if (path === undefined || /^\/(?:proc|sys|dev)\//.test(path) || (isWritten && !path.includes('/'))) return null;
+    const isFolder =
+      isWritten || path.endsWith('/') || (/^(?:cd|du|df|find|ls|tar)$/.test(program) && !/\.\w+$/.test(path));
+    const folder = singleQuoted(isFolder && !isWritten ? path : posix.dirname(path));
+    const there =
+      /\b(?:kubectl[^|;\n]* exec [^|;]*? --|ssh +(?:-\w +\S+ +)*\S+)\s/.exec(
+        text.replace(/kubectl exec/, 'kubectl  exec'),
+      )?.[0] ?? '';
+    const making = `${there}mkdir -p ${folder}; ${isFolder ? '' : `${there}touch ${singleQuoted(path)}; `}`;
+    if (text.includes(making) || (written !== undefined && !/>|tee/.test(text))) return null;
+    this.note(isFolder ? 'folder' : 'file', isWritten ? posix.dirname(path) : path, 'an empty one');
+    return making + text;
+  }
+
+  /** Replaces a name where one of the `before` patterns precedes it, or else anywhere, or else in the variables. */
+  private swap(text: string, shell: Shell, standIn: Omit<StandIn, 'line'>, before: string[]): string | null {
+    const { kind, name, by } = standIn;
+    const place = [...before, ''].map((each) => asWord(name, each)).find((pattern) => pattern.test(text));
+    if (place !== undefined) return text.replace(place, () => this.note(kind, name, by));
+    const variables = [...text.matchAll(/\$\{?(\w+)/g)].map(([, each = '']) => each);
+    const holder = [...variables, ...shell.variables.exported().keys()].find((each) =>
+      asWord(name).test(shell.text(each)),
+    );
+    if (holder === undefined) return null;
+    const value = shell.text(holder).replace(asWord(name), () => this.note(kind, name, by));
+    // One variable may name a deployment here and a host there, so it keeps its value where that is possible.
+    if (variables.includes(holder) && /^[\w./:@-]+$/.test(value))
+      return text.replace(new RegExp(`\\$\\{${holder}\\}|\\$${holder}\\b`), value);
+    shell.variables.own(holder).text = value;
+    return text;
+  }
+
+  private note(kind: string, name: string, by: string): string {
+    const isNew = name !== by && !this.used.some((each) => each.kind === kind && each.name === name);
+    if (isNew) this.used.push({ line: this.line, kind, name, by });
+    return by;
+  }
+}
+
+const UNKNOWN_HOST =
+  /Could not resolve host(?:name)?:? ([\w.-]+)|could not translate host name "([^"]+)"|([\w.-]+)(?::\d+)?: Name or service not known|can't find ([\w.-]+)|failure: +([\w.-]+)|^([a-z][\w.-]+):\d+ - no response|getaddrinfo for host "([^"]+)"/;
+const NO_HISTORY = /no rollout history|no last revision|unable to find (?:the )?specified revision/;
+/** A file that is read, with its program, or one that is written. */
+const MISSING_FILE =
+  /(?:\b(cd|du|df|find|ls|cat|tail|head|e?grep|less|wc|stat|awk|sed|truncate|rm|cp|mv|chown|chmod|tar|gzip): (?:(?:cannot|can't) [a-z ]+ )?['‘"]?([^\s'’":]+)['’"]?(?: for \w+)?|(?:bash|tee): (?:line \d+: )?([^\s:]+)): (?:Cannot \w+: )?No such file/;
