@@ -13,7 +13,7 @@ const completed = (line) => words(said(`COMP_LINE='${line}' COMP_POINT=${line.le
 
 const table = new Map();
 for (const name of words(`chronyc df dmesg ethtool free iftop iostat iotop journalctl mpstat mtr nc pgrep ping pkill
-  pg_isready psql redis-cli resize2fs rsync smartctl ss systemctl tcpdump top uptime vmstat cp rm tar ls du`)) {
+  resize2fs rsync smartctl ss systemctl tcpdump top uptime vmstat cp rm tar ls du psql pg_dump pg_isready redis-cli`)) {
   table.set(name, [...options(`${name} --help`), ...clusters(`${name} --help`)]);
 }
 table.set('pidof', options('pidof -h'));
@@ -33,7 +33,8 @@ for (const verb of words('exec images inspect logs ps pull restart start stats s
 table.set('kubectl', [...verbs('kubectl'), ...flags('kubectl options')]);
 for (const verb of words('rollout set top')) table.set(`kubectl ${verb}`, verbs(`kubectl ${verb}`));
 for (const verb of words(
-  'delete exec get logs patch wait rollout+status rollout+restart rollout+undo set+image top+pod top+node',
+  `apply delete describe drain exec get logs patch scale wait rollout+history rollout+status rollout+restart rollout+undo
+  set+env set+image set+resources top+pod top+node`,
 )) {
   const command = `kubectl ${verb.replace('+', ' ')}`;
   table.set(command, flags(`${command} --help`));

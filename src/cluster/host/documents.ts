@@ -23,6 +23,14 @@ export function namesOf(document: unknown): string[] {
   return names.sort(ascending);
 }
 
+/** A JSON merge patch (RFC 7386): objects are merged, null removes a field, and anything else replaces it. */
+export function merged(target: unknown, patch: unknown): unknown {
+  if (!isDocument(patch)) return patch ?? undefined;
+  const result: Record<string, unknown> = isDocument(target) ? { ...target } : {};
+  for (const name of namesOf(patch)) if (name !== '__proto__') result[name] = merged(result[name], patch[name]);
+  return result;
+}
+
 /** Undefined when the text is no JSON. */
 export function parseDocument(text: string): unknown {
   try {

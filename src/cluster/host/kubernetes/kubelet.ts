@@ -41,7 +41,7 @@ export function start(cluster: Kubernetes, pod: Pod, machine: Machine): void {
   pod.liveUs = cluster.world.nowUs;
   cluster.note(pod, 'Normal', 'Started', `Started container ${pod.workload.container}`);
   cluster.pulled.add(`${machine.id} ${image}`);
-  cluster.containers.install?.(machine, pod.template);
+  cluster.containers.install?.(machine, cluster.releaseOf(pod));
   machine.start();
 }
 

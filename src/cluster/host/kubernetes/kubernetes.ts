@@ -2,6 +2,7 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
+import { type Document, merged, namesOf, valueAt } from '../documents.ts';
 import type { Amounts } from '../runtime.ts';
 import type {
   Autoscaler,
@@ -56,6 +57,14 @@ export class Kubernetes {
   readonly events: PodEvent[] = [];
   /** `HOST IMAGE` for each image that lies on a host. */
   readonly pulled = new Set<string>();
+  /** Objects that no controller looks at. */
+  stored: readonly { readonly name: string; readonly document: Document; readonly createdUs: Us }[] = [];
+  /** The labels and annotations that operators have added, by `Kind/name`. */
+  readonly marks = new Map<string, unknown>();
+  /** Where `kubectl port-forward` leads, by `HOST:PORT`. */
+  readonly forwards = new Map<string, { readonly machine: Machine; readonly port: number }>();
+  /** That of kubectl's context. */
+  usualNamespace = 'default';
   private podsMade = 0;
 
   constructor(
@@ -77,6 +86,7 @@ export class Kubernetes {
     this.workloads = specs.map(workloadOf);
     this.services = specs.filter(({ port }) => port > 0).map(({ app, port }) => ({ name: app, app, port }));
     this.policies = new Policies(world, specs);
+    for (const name of ['default', naming.namespace]) this.store({ kind: 'Namespace', metadata: { name } });
     // Only a kubelet starts these, never a supervisor or a boot.
     for (const { hosts } of specs) for (const machine of hosts) machine.enabled = false;
   }
@@ -115,6 +125,28 @@ export class Kubernetes {
       }
     }
     return sum;
+  }
+
+  /** Creates or replaces an object. The `stringData` of a secret becomes its encoded `data`. */
+  store({ stringData = {}, ...given }: Document): void {
+    const encoded = (key: string): Document => ({
+      data: { [key]: btoa(`${valueAt(stringData, key)}`.replace(/[^\0-\xff]/g, '?')) },
+    });
+    const document = namesOf(stringData).map(encoded).reduce(merged, given) as Document;
+    const name = String(valueAt(document, 'metadata', 'name'));
+    const old = this.stored.find((each) => each.name === name && each.document['kind'] === document['kind']);
+    const createdUs = old?.createdUs ?? this.world.nowUs;
+    this.stored = [...this.stored.filter((each) => each !== old), { name, document, createdUs }];
+  }
+
+  /** A pod's own variables win over those of its config maps and secrets. */
+  releaseOf({ workload: { envFrom }, template }: Pod): Template {
+    if (envFrom === undefined) return template;
+    const sources = this.stored.filter(({ name, document }) => envFrom.includes(`${document['kind']}/${name}`));
+    const entries = sources.flatMap(({ document: { kind, data = {} } }) =>
+      namesOf(data).map((key) => [key, (kind === 'Secret' ? atob : String)(`${valueAt(data, key)}`)] as const),
+    );
+    return { ...template, env: new Map([...entries, ...template.env]) };
   }
 
   /** Makes a template the newest revision; one that was there before leaves its old number. */

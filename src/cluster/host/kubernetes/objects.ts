@@ -34,7 +34,9 @@ export interface WorkloadSpec {
   readonly claims: readonly string[];
   /** Of a deployment. `surge` is the default: a quarter more, rounded up, and a quarter fewer, rounded down. */
   readonly strategy: 'surge' | 'one-by-one' | 'recreate';
-  readonly requestBytes: number;
+  requestBytes: number;
+  /** Config maps and secrets, as `ConfigMap/NAME`, whose entries a container gets as variables when it starts. */
+  readonly envFrom?: readonly string[];
   /** Pods of a lower one are evicted first. */
   readonly priority: number;
   /** From a pod's place on a node to the start of its process. */
@@ -56,6 +58,8 @@ export interface Workload extends WorkloadSpec {
   update: { readonly type: 'RollingUpdate' | 'OnDelete'; readonly partition: number | null };
   /** The last template that all pods had. Those below a partition keep it. */
   settled: Template;
+  /** `rollout pause`: changes of the template wait. */
+  isPaused?: boolean;
 }
 
 export type Phase =

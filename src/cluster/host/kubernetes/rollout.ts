@@ -45,7 +45,7 @@ function rollInOrder(cluster: Kubernetes, workload: Workload): void {
 
 /** One turn of a workload's controller. */
 export function roll(cluster: Kubernetes, workload: Workload): void {
-  if (isRolledOut(workload)) return;
+  if (isRolledOut(workload) || (workload.isPaused && workload.pods.length >= workload.replicas)) return;
   if (workload.kind === 'StatefulSet') rollInOrder(cluster, workload);
   else rollAtOnce(cluster, workload);
 }

@@ -74,8 +74,12 @@ export function* transfer(
   const [, scheme = 'http', name = '', portText, path = '/', query = ''] = match;
   const isSecure = scheme === 'https';
   if (scheme !== 'http' && !isSecure) gap(args, scheme);
-  const port = Number(portText ?? (isSecure ? 443 : 80));
-  const to = fleet.machineOf(name, call.onHost);
+  const asked = Number(portText ?? (isSecure ? 443 : 80));
+  const named = fleet.machineOf(name, call.onHost);
+  const { machine: to, port } = fleet.kubernetes?.forwards.get(`${named?.name}:${asked}`) ?? {
+    machine: named,
+    port: asked,
+  };
   if (to === null) return broken(6, `Could not resolve host: ${name}`);
   const unconnected = (us: Us): string => `Failed to connect to ${name} port ${port} after ${Math.floor(us / MS)} ms`;
   const leftUs = endUs - fleet.world.nowUs;

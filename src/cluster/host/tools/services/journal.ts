@@ -12,8 +12,7 @@ import { unitName } from './units.ts';
 
 const PRIORITIES: readonly string[] = ['emerg', 'alert', 'crit', 'err', 'warning', 'notice', 'info', 'debug'];
 const PRIORITY = { error: 3, warn: 4, info: 6, debug: 7 } as const;
-const OTHER_FORMATS =
-  /^(verbose|export|with-unit|json-(pretty|sse|seq)|short-(full|monotonic|unix|delta|iso-precise))$/;
+const OTHER_FORMATS = /^(verbose|export|with-unit|json-(sse|seq)|short-(full|monotonic|unix|delta|iso-precise))$/;
 
 export const lineMs = (fleet: HostFleet, line: JournalLine): number =>
   fleet.startWallMs + Math.floor(line.atWallUs / MS);
@@ -62,17 +61,22 @@ function formatOf({ args, fleet, machine }: Call): (line: JournalLine) => string
     case 'cat':
       return (line) => `${messageOf(line)}\n`;
     case 'json':
+    case 'json-pretty':
       return (line) =>
-        `${JSON.stringify({
-          __REALTIME_TIMESTAMP: unixUs(line),
-          _HOSTNAME: machine.name,
-          PRIORITY: String(PRIORITY[line.level]),
-          SYSLOG_IDENTIFIER: identifierOf(fleet, line),
-          ...(isOutput(fleet, line)
-            ? { _SYSTEMD_UNIT: `${unitOf(fleet, machine, line)}.service`, _PID: String(serverPid(line)) }
-            : {}),
-          MESSAGE: messageOf(line),
-        })}\n`;
+        `${JSON.stringify(
+          {
+            __REALTIME_TIMESTAMP: unixUs(line),
+            _HOSTNAME: machine.name,
+            PRIORITY: String(PRIORITY[line.level]),
+            SYSLOG_IDENTIFIER: identifierOf(fleet, line),
+            ...(isOutput(fleet, line)
+              ? { _SYSTEMD_UNIT: `${unitOf(fleet, machine, line)}.service`, _PID: String(serverPid(line)) }
+              : {}),
+            MESSAGE: messageOf(line),
+          },
+          null,
+          format === 'json' ? 0 : '\t',
+        )}\n`;
     default:
       return OTHER_FORMATS.test(format)
         ? gap(args, `the format ${format}`)
@@ -99,10 +103,13 @@ function filterOf({ args, fleet, machine, nowMs }: Call): (line: JournalLine) =>
   const source = args.text('-g') ?? '';
   const pattern = patternOf(args, source, source === source.toLowerCase());
   const units = args.has('-k') ? ['kernel'] : args.all('-u').map(unitName);
-  if (units.some((unit) => /[*?[]/.test(unit))) gap(args, 'a pattern of units');
+  const named = patternOf(
+    args,
+    `^(?:${units.map((unit) => unit.replace(/[^\w*]/g, '.').replaceAll('*', '.*')).join('|') || '.*'})$`,
+  );
   if (Number(args.text('-b') ?? 0) !== 0) gap(args, 'another boot');
   return (line) =>
-    (units.length === 0 || units.includes(unitOf(fleet, machine, line))) &&
+    named.test(unitOf(fleet, machine, line)) &&
     (!args.has('-t') || args.all('-t').includes(identifierOf(fleet, line))) &&
     (!args.has('-b', '-k') || line.atUs >= machine.boot.atUs) &&
     PRIORITY[line.level] >= Math.min(one, other) &&

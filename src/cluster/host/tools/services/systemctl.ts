@@ -1,4 +1,5 @@
 import { MS, SECOND } from '../../../../sim/time.ts';
+import { tabbed } from '../../columns.ts';
 import { type CommandResult, ok, wrongUse } from '../../command.ts';
 import { unknownVerb } from '../../misuse.ts';
 import { type Call, fail, gap, lines, type Steps, sleep, tool } from '../../tool.ts';
@@ -41,7 +42,10 @@ function* control(call: Call, words: readonly string[]): Steps {
     const main = mainProcess(call, unit);
     if (verb === 'kill' && main !== undefined) sendSignal(args, main);
     if (verb === (unit.enabled ? 'disable' : 'enable')) (unit.enable ?? gap(args, `${verb} ${word}`))(!unit.enabled);
-    const restarts = verb === 'restart' || (verb === 'try-restart' && main !== undefined);
+    if (/^(?:reload|edit|reset-failed)$/.test(verb ?? ''))
+      call.mayDiffer?.(`systemctl ${verb}, which changes nothing here,`);
+    if (verb === 'reload' && main === undefined) fail(1, `${fileOf(word)} is not active, cannot reload.`);
+    const restarts = /^(?:reload-or-)?restart$/.test(verb ?? '') || (verb === 'try-restart' && main !== undefined);
     if (verb === 'stop' || restarts || (verb === 'disable' && args.has('--now'))) yield* unit.stop(`systemctl ${verb}`);
     if (verb === 'start' || restarts || (verb === 'enable' && args.has('--now'))) unit.start();
   }
@@ -144,8 +148,48 @@ const environment: Verb = ({ args, fleet, machine }, words) => {
   return ok('');
 };
 
+/** `list-units` and its kin. A host has no timers. */
+const list: Verb = ({ args, fleet, machine, mayDiffer }, patterns) => {
+  const [verb = 'list-units'] = args.operands;
+  const states = [...args.list('--state'), ...(args.has('--failed') ? ['failed'] : [])];
+  const isWanted = (unit: Unit): boolean =>
+    states.every((each) => [unit.state, SUB_STATES[unit.state], enabledText(unit)].includes(each)) &&
+    (unit.state !== 'inactive' || args.has('-a', '--state') || verb !== 'list-units') &&
+    patterns.every((pattern) => unit.name.includes(unitName(pattern).replaceAll('*', '')));
+  const units =
+    verb === 'list-timers' || (args.text('-t') ?? 'service') !== 'service'
+      ? []
+      : unitsOf(fleet, machine).filter(isWanted);
+  const rows = units.map((unit) => [
+    fileOf(unit.name),
+    ...(verb === 'list-units' ? ['loaded', unit.state, SUB_STATES[unit.state], unit.description] : [enabledText(unit)]),
+  ]);
+  const titles = verb === 'list-units' ? ['UNIT', 'LOAD', 'ACTIVE', 'SUB', 'DESCRIPTION'] : ['UNIT', 'STATE'];
+  mayDiffer?.(`systemctl ${verb}, which lists only the units that are modelled,`);
+  return ok(
+    args.has('--no-legend') ? tabbed(rows, 0) : `${tabbed([titles, ...rows], 0)}\n${rows.length} units listed.\n`,
+  );
+};
+
+const systemState: Verb = ({ fleet, machine }) =>
+  unitsOf(fleet, machine).some(({ state }) => state === 'failed') ? { ...ok('degraded\n'), code: 1 } : ok('running\n');
+
 const VERBS: ReadonlyMap<string, Verb> = new Map<string, Verb>([
-  ...['start', 'stop', 'restart', 'try-restart', 'kill', 'enable', 'disable'].map((verb) => [verb, control] as const),
+  ...[
+    'start',
+    'stop',
+    'restart',
+    'try-restart',
+    'kill',
+    'enable',
+    'disable',
+    'reload',
+    'reload-or-restart',
+    'edit',
+    'reset-failed',
+  ].map((verb) => [verb, control] as const),
+  ...['list-units', 'list-unit-files', 'list-timers'].map((verb) => [verb, list] as const),
+  ['is-system-running', systemState],
   ...['set-environment', 'unset-environment', 'show-environment'].map((verb) => [verb, environment] as const),
   ['is-active', question('active', 3, (unit) => unit?.state ?? 'inactive')],
   ['is-failed', question('failed', 1, (unit) => unit?.state ?? 'inactive')],
@@ -179,7 +223,8 @@ export const systemctl = tool(
   {
     name: 'systemctl',
     about: `Controls the service under test and chrony: ${[...VERBS.keys()].join(', ')}. A unit that hangs is killed 90 s after stop.`,
-    options: '-q,--quiet --no-pager -l,--full -n,--lines= -p,--property= -P= --value --now -s,--signal=',
+    options:
+      '-q,--quiet --no-pager -l,--full -n,--lines= -p,--property= -P= --value --now -s,--signal= -a,--all -t,--type= --state= --failed --no-legend --plain',
     operands: '[VERB] [UNIT...]',
     verbs: [...VERBS.keys()],
   },
@@ -187,7 +232,10 @@ export const systemctl = tool(
     const [verb = 'list-units', ...words] = call.args.operands;
     const run = VERBS.get(verb);
     if (run === undefined) return unknownVerb('systemctl', verb);
-    if (words.length === 0 && !['daemon-reload', 'reboot', 'show-environment'].includes(verb)) {
+    if (
+      words.length === 0 &&
+      !/^(?:daemon-reload|reboot|show-environment|list-.*|is-system-running|reset-failed)$/.test(verb)
+    ) {
       return run === status || run === show
         ? gap(call.args, `${verb} without a unit`)
         : wrongUse(1, 'Too few arguments.\n');

@@ -45,7 +45,7 @@ export interface Resource {
   readonly patch?: (patch: unknown) => boolean;
   readonly scale?: (replicas: number) => void;
   readonly setImage?: (container: string, image: string) => boolean;
-  readonly setEnv?: (variables: ReadonlyMap<string, string>) => boolean;
+  readonly setEnv?: (variables: ReadonlyMap<string, string | null>) => boolean;
   readonly restart?: () => void;
   /** 0: the revision before the present one. */
   readonly undo?: (revision: number) => void;

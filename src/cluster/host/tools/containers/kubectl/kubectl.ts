@@ -2,17 +2,32 @@ import { SECOND } from '../../../../../sim/time.ts';
 import { ascending, tabbed } from '../../../columns.ts';
 import { type CommandResult, failed, ok, readingInput } from '../../../command.ts';
 import { type Document, documentText, namesOf, valueAt } from '../../../documents.ts';
-import { type Call, FOREVER_US, fail, gap, lines, type Steps, sleep, suite, type Tool, until } from '../../../tool.ts';
+import {
+  type Call,
+  FOREVER_US,
+  fail,
+  gap,
+  lines,
+  rewording,
+  type Steps,
+  sleep,
+  suite,
+  type Tool,
+  until,
+} from '../../../tool.ts';
 import { yamlText } from '../../../yaml-documents.ts';
 import { execIn } from '../exec.ts';
 import { containerLogs } from '../logs.ts';
+import { ACCESS_VERBS } from './access.ts';
 import type { ApiCall, Container, Resource } from './api.ts';
 import { CHANGES } from './changes.ts';
 import { fill, select, valueText } from './jsonpath.ts';
 import { apiOf } from './kinds/kinds.ts';
-import { ability, lookUp, namespaceOf } from './look-up.ts';
+import { ability, containerOf, kindOf, lookUp, namespaceOf } from './look-up.ts';
+import { MANIFEST_VERBS, manifestsOf } from './manifests.ts';
 import { group, nothingFound, SHARED, timeoutUsOf, type Verb, verb } from './verb.ts';
 
+type Found = ReturnType<typeof lookUp>;
 type Row = readonly string[];
 
 const table = ({ args }: Call, titles: Row, rows: readonly Row[]): CommandResult =>
@@ -47,9 +62,38 @@ function* get(call: ApiCall): Steps {
   }
 }
 
+/** `get pods,services` and `get all` show one table after another, or one list. */
 function listing(call: ApiCall): CommandResult {
+  const [types = '', ...names] = call.args.operands;
+  const all = types
+    .replace(/^all$/, 'pods,svc,deploy,rs,sts,hpa,cj')
+    .split(',')
+    .map((type) => lookUp(call, [type, ...names]));
+  const [first] = all as [Found];
+  if (all.length === 1) return listingOf(call, first);
+  if (/^(?:json|yaml|custom)/.test(call.args.text('-o') ?? ''))
+    return listingOf(call, { ...first, found: all.flatMap(({ found }) => found) });
+  const prefixed = ({ kind, found, named }: Found): Found => ({
+    kind,
+    named,
+    found: found.map((each) => ({ ...each, cells: each.cells.with(0, `${kind.names[0]}/${each.name}`) })),
+  });
+  const texts = all.map((each) => listingOf(call, prefixed(each)).stdout).filter(Boolean);
+  return texts.length === 0 ? nothingFound(call) : ok(texts.join(call.args.text('-o') === 'name' ? '' : '\n'));
+}
+
+function events(call: ApiCall): CommandResult {
+  const { args } = call;
+  const all = lookUp(call, ['events']);
+  const names = args.has('--for') ? lookUp(call, args.all('--for')).found.map(({ name }) => `pod/${name}`) : [''];
+  const isWanted = ({ cells: [, type = '', , object] }: Resource): boolean =>
+    names.some((name) => object?.startsWith(name)) && (args.text('--types') ?? type).includes(type);
+  return listingOf(call, { ...all, found: all.found.filter(isWanted) });
+}
+
+function listingOf(call: ApiCall, { kind, found, named }: Found): CommandResult {
   const { args, api } = call;
-  const { kind, found, named } = lookUp(call, args.operands);
+  if (found.length === 0 && args.has('--ignore-not-found')) return ok('');
   for (const path of args.all('--sort-by')) {
     const key = (each: Resource) => valuesAt(each, path)[0] as string | number;
     found.sort((left, right) => ascending(key(left), key(right)));
@@ -78,13 +122,13 @@ function listing(call: ApiCall): CommandResult {
       rows,
     );
   }
-  if (format !== '' && (format !== 'wide' || kind.wideTitles.length === 0)) gap(args, `-o ${format}`);
+  if (format !== '' && format !== 'wide') gap(args, `-o ${format}`);
   if (found.length === 0) return nothingFound(call);
   const shown = format === 'wide' ? [...kind.titles, ...kind.wideTitles] : kind.titles;
   const hasLabels = args.has('--show-labels');
   const titles = hasLabels ? [...shown, 'LABELS'] : shown;
   const rows = found.map((each) => [...each.cells.slice(0, shown.length), ...(hasLabels ? [labelsOf(each)] : [])]);
-  if (!args.has('-A')) return table(call, titles, rows);
+  if (!args.has('-A') || kind.isGlobal) return table(call, titles, rows);
   return table(
     call,
     ['NAMESPACE', ...titles],
@@ -95,26 +139,23 @@ function listing(call: ApiCall): CommandResult {
 function describe(call: ApiCall): CommandResult {
   const { found } = lookUp(call, call.args.operands);
   if (found.length === 0) return nothingFound(call);
-  return ok(
-    found.map((each) => lines([`Name:          ${each.name}`, ...ability(call, each, 'describe')()])).join('\n\n'),
-  );
+  call.mayDiffer?.('kubectl describe, which has only the lines that are modelled,');
+  const fields = ({ document: { spec, status, data, kind } }: Resource): string[] => [
+    yamlText({ Spec: spec, Status: status, Data: kind === 'Secret' ? namesOf(data ?? {}) : data }).trimEnd(),
+  ];
+  const textOf = (each: Resource): string =>
+    lines([`Name:          ${each.name}`, `Labels:        ${labelsOf(each)}`, ...(each.describe?.() ?? fields(each))]);
+  return ok(found.map(textOf).join('\n\n'));
 }
 
 /** What `delete` and `wait` are about: never everything by default. */
-function chosen(call: ApiCall): ReturnType<typeof lookUp> {
-  const result = lookUp(call, call.args.operands);
+function chosen(call: ApiCall): Found {
+  const [file, more] = call.args.has('-f') ? manifestsOf(call) : [];
+  if (more !== undefined) gap(call.args, 'a file of several objects');
+  const result = lookUp(call, file === undefined ? call.args.operands : [file.type, file.name]);
   if (result.named === 0 && !call.args.has('-l', '--all', '--field-selector'))
     fail(1, 'error: resource(s) were provided, but no name was specified');
   return result;
-}
-
-/** That of `exec` and `logs`. */
-function containerOf(call: ApiCall, word = call.args.operands[0] ?? ''): Container {
-  const { args } = call;
-  const [first] = lookUp(call, word.includes('/') ? [word] : ['pod', word]).found;
-  const container = ability(call, first as Resource, 'container')();
-  const wanted = args.text('-c') ?? container.name;
-  return wanted === container.name ? container : fail(1, `error: container ${wanted} is not valid for pod ${word}`);
 }
 
 const FORCED =
@@ -125,8 +166,8 @@ function* remove(call: ApiCall): Steps {
   const { args } = call;
   const { kind, found } = chosen(call);
   const [timeoutUs, isForced] = [timeoutUsOf(call) || FOREVER_US, args.has('--force')];
-  if (args.has('--grace-period') && !(isForced && args.text('--grace-period') === '0'))
-    gap(args, '--grace-period, but for 0 with --force,');
+  if ((args.number('--grace-period') ?? (isForced ? 0 : 30)) !== (isForced ? 0 : 30))
+    call.mayDiffer?.('--grace-period, which is always 30 s here, or none with --force,');
   if (found.length === 0) return ok('No resources found\n');
   const going = found.map((each) => ability(call, each, 'remove')(isForced));
   for (const { name } of found)
@@ -139,13 +180,22 @@ function* remove(call: ApiCall): Steps {
 
 function* wait(call: ApiCall): Steps {
   const condition = call.args.text('--for') ?? '';
-  if (!/^condition=ready(=true)?$/i.test(condition)) gap(call.args, `--for ${condition}`);
-  const { found } = chosen(call);
+  if (!/^(condition=(ready|available)(=true)?|delete)$/i.test(condition)) gap(call.args, `--for ${condition}`);
+  const { kind, found } = chosen(call);
+  const isGone = (name: string) => () =>
+    kindOf({ ...call, api: apiOf(call) }, kind.names[0])
+      .list()
+      .every((each) => each.name !== name);
   if (found.length === 0) return failed(1, 'error: no matching resources found\n');
   for (const pod of found) {
-    if (!(yield until(ability(call, pod, 'isReady'), timeoutUsOf(call) ?? 30 * SECOND)))
-      return failed(1, `error: timed out waiting for the condition on pods/${pod.name}\n`);
-    call.print(`pod/${pod.name} condition met\n`);
+    if (
+      !(yield until(
+        condition === 'delete' ? isGone(pod.name) : ability(call, pod, 'isReady'),
+        timeoutUsOf(call) ?? 30 * SECOND,
+      ))
+    )
+      return failed(1, `error: timed out waiting for the condition on ${kind.names[1]}/${pod.name}\n`);
+    call.print(`${kind.names[0]}/${pod.name} condition met\n`);
   }
   return ok('');
 }
@@ -164,16 +214,19 @@ function* logs(call: ApiCall): Steps {
   if (args.has('-l') === args.operands.length > 0) fail(1, 'error: expected either a POD or a selector (-l)');
   if (!args.has('-l')) return yield* logsOf(call, containerOf(call));
   const { found } = lookUp(call, ['pod']);
-  if (found.length > 1 && args.has('-f')) gap(args, '--follow for several pods');
+  if (found.length > 1 && args.has('-f'))
+    call.mayDiffer?.('kubectl logs -f, which follows only one pod at a time here,');
   for (const { name } of found) yield* logsOf(call, containerOf(call, name), SELECTED_TAIL);
   return found.length === 0 ? nothingFound(call) : ok('');
 }
 
-function logsOf(call: ApiCall, { machine, restarts }: Container, tail?: string): Steps {
+function logsOf(call: ApiCall, { name, machine, restarts }: Container, tail?: string): Steps {
+  const prefix = call.args.has('--prefix') ? `[pod/${call.fleet.kubernetes?.podOn(machine)?.name}/${name}] ` : '';
+  const print = (text: string): void => call.print(text.replace(/^(?=.)/gm, prefix));
   const previous = call.args.has('-p');
   if (previous && restarts === 0) fail(1, 'Error from server (BadRequest): previous terminated container not found');
   const life = machine.incarnation - (previous && machine.isUp ? 1 : 0);
-  return containerLogs(call, machine, (incarnation) => incarnation === life, tail);
+  return containerLogs({ ...call, print }, machine, (incarnation) => incarnation === life, tail);
 }
 
 /** `top pod` or `top node`, and its plural. */
@@ -181,7 +234,7 @@ function top(type: string, titles: Row): Verb[] {
   const spec = {
     name: `top ${type}`,
     about: 'CPU and memory, over a second.',
-    options: '-l,--selector= --no-headers --sort-by=',
+    options: `-l,--selector= --no-headers --sort-by= ${type === 'pod' ? '-A,--all-namespaces --containers' : ''}`,
     operands: '[NAME]',
   };
   function* body(call: ApiCall): Steps {
@@ -195,7 +248,13 @@ function top(type: string, titles: Row): Verb[] {
       const amount = (row: Row): number => Number.parseInt(row[column] ?? '', 10) || 0;
       rows.sort((left, right) => amount(right) - amount(left));
     }
-    return rows.length === 0 ? nothingFound(call) : table(call, ['NAME', ...titles], rows);
+    const { args, api } = call;
+    const whole = [['NAME', ...titles], ...rows].map(([name = '', ...cells], at) => [
+      ...(args.has('-A') ? [at === 0 ? 'NAMESPACE' : api.namespace] : []),
+      ...(args.has('--containers') ? (at === 0 ? ['POD', name] : [name, containerOf(call, name).name]) : [name]),
+      ...cells,
+    ]);
+    return rows.length === 0 ? nothingFound(call) : table(call, whole[0] as Row, whole.slice(1));
   }
   return [verb(spec, body), verb(spec, body, `${type}s`)];
 }
@@ -205,7 +264,7 @@ const VERBS: readonly Verb[] = [
     {
       name: 'describe',
       about: 'Those lines of a description that the model knows.',
-      options: '-l,--selector=',
+      options: '-l,--selector= -A,--all-namespaces',
       operands: 'TYPE [NAME...]',
     },
     describe,
@@ -215,7 +274,7 @@ const VERBS: readonly Verb[] = [
       name: 'get',
       about: 'Lists objects; -o wide, name, json, yaml, jsonpath= or custom-columns=.',
       options:
-        '-o,--output= -l,--selector= --field-selector= -A,--all-namespaces --no-headers --sort-by= --show-labels -w,--watch',
+        '-o,--output= -l,--selector= --field-selector= -A,--all-namespaces --no-headers --sort-by= --show-labels -w,--watch --ignore-not-found',
       operands: 'TYPE [NAME...]',
     },
     get,
@@ -223,18 +282,19 @@ const VERBS: readonly Verb[] = [
   verb(
     {
       name: 'delete',
-      about: 'Deletes network policies, or pods, which their controller makes again.',
-      options: '-l,--selector= --field-selector= --all --wait=? --timeout= --force --grace-period=',
-      operands: 'TYPE [NAME...]',
+      about: 'Deletes stored objects, or pods, which their controller makes again.',
+      options:
+        '-l,--selector= --field-selector= --all --wait=? --timeout= --force --grace-period= --ignore-not-found -A,--all-namespaces -f,--filename=',
+      operands: '[TYPE] [NAME...]',
     },
     remove,
   ),
   verb(
     {
       name: 'wait',
-      about: 'Waits until pods are ready.',
+      about: 'Waits until objects are ready, available or deleted.',
       options: '--for=! -l,--selector= --all --timeout=',
-      operands: 'pod [NAME...]',
+      operands: 'TYPE [NAME...]',
     },
     wait,
   ),
@@ -252,7 +312,7 @@ const VERBS: readonly Verb[] = [
       name: 'logs',
       about: 'What the container of a pod wrote, or the one before it.',
       options:
-        '--tail= --since= --timestamps -f,--follow -p,--previous -c,--container= -l,--selector= --all-containers=?',
+        '--tail= --since= --timestamps -f,--follow -p,--previous -c,--container= -l,--selector= --all-containers=? --prefix --max-log-requests=',
       operands: '[POD]',
     },
     logs,
@@ -261,10 +321,16 @@ const VERBS: readonly Verb[] = [
     ...top('pod', ['CPU(cores)', 'MEMORY(bytes)']),
     ...top('node', ['CPU(cores)', 'CPU(%)', 'MEMORY(bytes)', 'MEMORY(%)']),
   ]),
+  verb({ name: 'events', about: 'Lists events.', options: '--for= --types= -A,--all-namespaces' }, events),
   ...CHANGES,
+  ...MANIFEST_VERBS,
+  ...ACCESS_VERBS,
 ];
 
 export const kubectl: Tool = readingInput(
-  suite('kubectl', SHARED, VERBS),
-  (argv) => argv.includes('apply') && argv.some((word) => /^(-f|--filename=)?-$/.test(word)),
+  rewording(
+    (argv) => argv.map((word) => (word === 'create' && argv.includes('-f') ? 'create -f' : word)),
+    suite('kubectl', SHARED, VERBS),
+  ),
+  (argv) => !argv.includes('--') && argv.some((word) => /^(-f|--filename=)?-$/.test(word)),
 );

@@ -6,7 +6,7 @@ import type { ApiCall } from './api.ts';
 import { apiOf } from './kinds/kinds.ts';
 import { namespaceOf } from './look-up.ts';
 
-export const SHARED = '-n,--namespace=';
+export const SHARED = '-n,--namespace= --context= --kubeconfig= --request-timeout= --record=?';
 
 /** A subcommand of kubectl, as a row of its suite. */
 export type Verb = readonly [string, Tool];
@@ -29,7 +29,7 @@ export function verb(
 }
 
 export function group(word: string, verbs: readonly Verb[]): Verb {
-  return [word, suite(`kubectl ${word}`, SHARED, verbs)];
+  return [word.replace(/.* /, ''), suite(`kubectl ${word}`, SHARED, verbs)];
 }
 
 export function nothingFound(call: Call): CommandResult {

@@ -20,6 +20,7 @@ const REPLICAS_MAX = 100;
 const API_GROUPS: ReadonlyMap<string, string> = new Map([
   ['StatefulSet', 'apps/'],
   ['Deployment', 'apps/'],
+  ['ReplicaSet', 'apps/'],
   ['CronJob', 'batch/'],
   ['NetworkPolicy', 'networking.k8s.io/'],
   ['HorizontalPodAutoscaler', 'autoscaling/'],

@@ -6,6 +6,7 @@ import type { Api, Kind, Resource } from '../api.ts';
 import { endpointsOf, policyOf, readPolicy, serviceOf } from './network.ts';
 import { claimsOf, cronJobOf, eventsOf, nodeOf } from './others.ts';
 import { podOf } from './pods.ts';
+import { replicaSetsOf, storedKinds, volumeOf } from './stored.ts';
 import { autoscalerOf, workloadOf } from './workloads.ts';
 
 const PODS = {
@@ -31,7 +32,7 @@ const EVENTS = {
 const NODES = {
   names: ['node', 'nodes', 'no'],
   titles: ['NAME', 'STATUS', 'ROLES', 'AGE', 'VERSION'],
-  wideTitles: [],
+  wideTitles: ['INTERNAL-IP'],
   isGlobal: true,
 } as const;
 const DEPLOYMENTS = {
@@ -76,6 +77,18 @@ const CRON_JOBS = {
   wideTitles: [],
 } as const;
 
+const REPLICA_SETS = {
+  names: ['replicaset.apps', 'replicasets.apps', 'replicaset', 'replicasets', 'rs'],
+  titles: ['NAME', 'DESIRED', 'CURRENT', 'READY', 'AGE'],
+  wideTitles: [],
+} as const;
+const VOLUMES = {
+  names: ['persistentvolume', 'persistentvolumes', 'pv'],
+  titles: ['NAME', 'CAPACITY', 'STATUS', 'CLAIM', 'STORAGECLASS', 'AGE'],
+  wideTitles: [],
+  isGlobal: true,
+} as const;
+
 /** The fleet's cluster as kubectl sees it now. */
 export function apiOf(call: Call): Api {
   const { kubernetes: cluster } = call.fleet;
@@ -91,6 +104,7 @@ export function apiOf(call: Call): Api {
   const { workloads, policies } = cluster;
   const ofKind = (wanted: Workload['kind']): Workload[] => workloads.filter(({ kind }) => kind === wanted);
   const shown = cluster.pods.filter(({ isForgotten }) => !isForgotten);
+  const claims = (): Resource[] => workloads.flatMap((workload) => claimsOf(call, cluster, workload));
   return {
     namespace: cluster.naming.namespace,
     kinds: [
@@ -107,7 +121,10 @@ export function apiOf(call: Call): Api {
       },
       { ...NODES, list: listing(cluster.nodes, nodeOf) },
       { ...CRON_JOBS, list: () => cluster.cronJobs.map((job) => cronJobOf(call, cluster, job)) },
-      { ...CLAIMS, list: () => workloads.flatMap((workload) => claimsOf(call, cluster, workload)) },
+      { ...CLAIMS, list: claims },
+      { ...VOLUMES, list: () => claims().map((claim) => volumeOf(call, claim)) },
+      { ...REPLICA_SETS, list: () => ofKind('Deployment').flatMap((each) => replicaSetsOf(call, cluster, each)) },
+      ...storedKinds(call, cluster),
       { ...EVENTS, list: () => eventsOf(call, cluster) },
     ],
   };

@@ -2,9 +2,10 @@ import { type Document, valueAt } from '../../../../documents.ts';
 import { addressOf } from '../../../../host-fleet.ts';
 import type { Kubernetes, Naming } from '../../../../kubernetes/kubernetes.ts';
 import type { Policy, PolicyRule, Service } from '../../../../kubernetes/objects.ts';
-import { type Call, gap } from '../../../../tool.ts';
+import { type Call, fail, gap } from '../../../../tool.ts';
 import type { Resource } from '../api.ts';
 import { age, head, invalid, metadataOf, only, set, soleAt } from './fields.ts';
+import { containerOf } from './pods.ts';
 
 export function clusterIp({ services }: Kubernetes, service: Service): string {
   return `10.96.0.${20 + services.indexOf(service)}`;
@@ -26,6 +27,10 @@ export function serviceOf(call: Call, cluster: Kubernetes, service: Service): Re
         type: 'ClusterIP',
       },
     },
+    container: () =>
+      containerOf(
+        cluster.workload(app)?.pods.find(({ ready }) => ready) ?? fail(1, 'error: timed out waiting for the condition'),
+      ),
     cells: [name, 'ClusterIP', address, '<none>', `${port}/TCP`, age(call, 0), selectorText(naming, app)],
     describe: () => [
       `Selector:      ${selectorText(naming, app)}`,
@@ -103,7 +108,7 @@ export function policyOf(call: Call, cluster: Kubernetes, policy: Policy): Resou
   };
   return {
     name,
-    document: policyManifest(naming, policy),
+    document: { ...policyManifest(naming, policy), ...head(call, 'NetworkPolicy', metadataOf(naming, name)) },
     cells: [name, selectorText(naming, app), age(call, 0)],
     describe: () => [
       'Spec:',

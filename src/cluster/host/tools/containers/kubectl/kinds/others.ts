@@ -1,4 +1,5 @@
 import type { Machine } from '../../../../../../sim/host/machine.ts';
+import { addressOf } from '../../../../host-fleet.ts';
 import type { Kubernetes } from '../../../../kubernetes/kubernetes.ts';
 import type { CronJob, Node, Workload } from '../../../../kubernetes/objects.ts';
 import { type Call, fail } from '../../../../tool.ts';
@@ -6,6 +7,8 @@ import { coresOf, cpuUse, readCpu } from '../../../processes/cpu-reading.ts';
 import { memoryOf } from '../../../processes/process-table.ts';
 import type { Resource } from '../api.ts';
 import { age, flag, head, mebibytes, metadataOf, quantity, set, soleAt, stamp } from './fields.ts';
+
+export const KUBELET_VERSION = 'v1.34.0';
 
 /** A claim is bound to the disk of a host, whose file system grows with it at once. */
 export function claimsOf(call: Call, { naming }: Kubernetes, { app, claims, hosts }: Workload): Resource[] {
@@ -46,21 +49,34 @@ export function claimsOf(call: Call, { naming }: Kubernetes, { app, claims, host
 export function nodeOf(call: Call, cluster: Kubernetes, node: Node): Resource {
   const { machine, isCordoned, hasMemoryPressure } = node;
   const { name, powered } = machine;
-  const kubeletVersion = 'v1.34.0';
+  const conditions = [
+    { status: hasMemoryPressure ? 'True' : 'False', type: 'MemoryPressure' },
+    { status: powered ? 'True' : 'Unknown', type: 'Ready' },
+  ];
+  const capacity = { cpu: `${node.capacity.milliCpu}m`, memory: mebibytes(node.capacity.bytes) };
+  const addresses = [{ address: addressOf(machine), type: 'InternalIP' }];
+  const pods = cluster.pods.filter((pod) => pod.node === node);
   const status = `${powered ? 'Ready' : 'NotReady'}${isCordoned ? ',SchedulingDisabled' : ''}`;
   return {
     name,
     document: {
       ...head(call, 'Node', { name }),
       spec: isCordoned ? { unschedulable: true } : {},
-      status: { conditions: [{ status: powered ? 'True' : 'Unknown', type: 'Ready' }], nodeInfo: { kubeletVersion } },
+      status: { addresses, allocatable: capacity, capacity, conditions, nodeInfo: { kubeletVersion: KUBELET_VERSION } },
     },
-    cells: [name, status, '<none>', age(call, 0), kubeletVersion],
+    cells: [name, status, '<none>', age(call, 0), KUBELET_VERSION, addressOf(machine)],
     describe: () => [
       `Taints:        ${hasMemoryPressure ? 'node.kubernetes.io/memory-pressure:NoSchedule' : '<none>'}`,
       `Unschedulable: ${isCordoned}`,
+      'Conditions:',
+      ...conditions.map((each) => `  ${each.type.padEnd(16)} ${each.status}`),
+      `Allocatable:\n  cpu:     ${capacity.cpu}\n  memory:  ${capacity.memory}`,
+      `Non-terminated Pods:  (${pods.length} in total)`,
+      ...pods.map((pod) => `  ${pod.name}`),
+      `Allocated resources:\n  memory  ${mebibytes(pods.reduce((sum, pod) => sum + pod.workload.requestBytes, 0))}`,
     ],
     patch: (patch) => set(node, 'isCordoned', flag(soleAt(call, patch, 'spec', 'unschedulable'))),
+    isReady: () => machine.powered,
     measure: () => measureNode(call, cluster, node),
   };
 }
@@ -89,7 +105,11 @@ export function cronJobOf(call: Call, { naming }: Kubernetes, job: CronJob): Res
   const [schedule, suspended] = [`0 ${job.hour} * * *`, suspend ? 'True' : 'False'];
   return {
     name,
-    document: { ...head(call, 'CronJob', metadataOf(naming, name)), spec: { schedule, suspend } },
+    document: {
+      ...head(call, 'CronJob', { ...metadataOf(naming, name), createdUs: Math.min(0, job.lastUs) }),
+      spec: { schedule, suspend },
+      status: { lastScheduleTime: stamp(call, job.lastUs) },
+    },
     cells: [name, schedule, '<none>', suspended, '0', age(call, job.lastUs), age(call, Math.min(0, job.lastUs))],
     describe: () => [`Schedule:      ${schedule}`, `Suspend:       ${suspended}`],
     patch: (patch) => set(job, 'isSuspended', flag(soleAt(call, patch, 'spec', 'suspend'))),
@@ -102,6 +122,7 @@ export function eventsOf(call: Call, { naming: { namespace }, events }: Kubernet
     name: `${pod}.${at}`,
     document: {
       ...head(call, 'Event', { name: `${pod}.${at}`, namespace, createdUs: atUs }),
+      count: 1,
       involvedObject: { kind: 'Pod', name: pod },
       lastTimestamp: stamp(call, atUs),
       message,

@@ -1,7 +1,7 @@
-import type { Document } from '../../../../documents.ts';
+import { type Document, merged } from '../../../../documents.ts';
 import { addressOf } from '../../../../host-fleet.ts';
 import type { Kubernetes } from '../../../../kubernetes/kubernetes.ts';
-import type { Pod, Template } from '../../../../kubernetes/objects.ts';
+import type { Pod, Template, Workload } from '../../../../kubernetes/objects.ts';
 import { type Call, fail } from '../../../../tool.ts';
 import { usageFromNow } from '../../../processes/process-table.ts';
 import type { Container, Resource } from '../api.ts';
@@ -15,13 +15,17 @@ function limitsOf({ limits: { milliCpu, bytes } }: Template): [string, string][]
   return limits;
 }
 
-export function containerDocument(name: string, template: Template): Document {
+export function containerDocument(name: string, template: Template, { requestBytes, envFrom }: Workload): Document {
   const limits = limitsOf(template);
+  const requests = requestBytes === 0 ? undefined : { memory: mebibytes(requestBytes) };
   return {
+    envFrom: envFrom?.map((each) => ({
+      [each.startsWith('Secret') ? 'secretRef' : 'configMapRef']: { name: each.replace(/.*\//, '') },
+    })),
     env: [...template.env].map(([variable, value]) => ({ name: variable, value })),
     image: template.image,
     name,
-    resources: limits.length === 0 ? {} : { limits: Object.fromEntries(limits) },
+    resources: { limits: limits.length === 0 ? undefined : Object.fromEntries(limits), requests },
   };
 }
 
@@ -46,21 +50,35 @@ export function containerOf({ name, workload, machine, restarts, phase, createdU
 
 function podDocument(call: Call, cluster: Kubernetes, pod: Pod): Document {
   const { name, workload, createdUs, phase, ready, machine } = pod;
-  const container = containerDocument(workload.container, pod.template);
+  const container = containerDocument(workload.container, pod.template, workload);
   const claimName = machine === null ? undefined : workload.claims[workload.hosts.indexOf(machine)];
   const volumes = claimName === undefined ? undefined : [{ name: 'data', persistentVolumeClaim: { claimName } }];
   const state = machine?.isUp
     ? { running: { startedAt: stamp(call, machine.startedUs) } }
     : { waiting: { reason: phase } };
+  const { lastState: reason, diedUs, dueUs } = pod;
+  const terminated = {
+    exitCode: reason === 'OOMKilled' ? 137 : 1,
+    finishedAt: stamp(call, Math.max(0, diedUs)),
+    reason,
+  };
+  const lastState = reason === '' ? {} : { terminated };
+  const deletion = phase === 'Terminating' ? { metadata: { deletionTimestamp: stamp(call, dueUs) } } : {};
   return {
-    ...head(call, 'Pod', { ...metadataOf(cluster.naming, name, workload.app), createdUs }),
+    ...(merged(
+      head(call, 'Pod', { ...metadataOf(cluster.naming, name, workload.app), createdUs }),
+      deletion,
+    ) as Document),
     spec: { containers: [container], nodeName: pod.node?.machine.name, volumes },
     status: {
       conditions: [{ status: ready ? 'True' : 'False', type: 'Ready' }],
-      containerStatuses: [{ ...container, ready, restartCount: pod.restarts, state }],
+      containerStatuses: [
+        { image: pod.template.image, lastState, name: workload.container, ready, restartCount: pod.restarts, state },
+      ],
       phase:
         phase === 'Evicted' ? 'Failed' : /^(Pending|ContainerCreating|ImagePull)/.test(phase) ? 'Pending' : 'Running',
       podIP: machine === null ? undefined : addressOf(machine),
+      reason: phase === 'Evicted' ? phase : undefined,
     },
   };
 }

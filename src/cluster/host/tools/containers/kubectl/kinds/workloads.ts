@@ -2,10 +2,9 @@ import { valueAt } from '../../../../documents.ts';
 import type { Kubernetes } from '../../../../kubernetes/kubernetes.ts';
 import type { Autoscaler, Template, Workload } from '../../../../kubernetes/objects.ts';
 import { isActive, isRolledOut } from '../../../../kubernetes/rollout.ts';
-import type { Amounts } from '../../../../runtime.ts';
 import { type Call, fail, gap } from '../../../../tool.ts';
 import type { Resource } from '../api.ts';
-import { age, head, invalid, metadataOf, only, quantity, replicaCount, set, soleAt } from './fields.ts';
+import { age, flag, head, invalid, metadataOf, only, quantity, replicaCount, set } from './fields.ts';
 import { containerDocument, containerOf, templateLines } from './pods.ts';
 import { patchUpdate, setProgress, updateDocument } from './stateful-sets.ts';
 
@@ -18,7 +17,8 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
   const counts = isSet ? [] : [`${updatedReplicas}`, `${ready.length}`];
   const revise = (changes: Partial<Template>): boolean => {
     const next = { ...template, ...changes };
-    const text = (each: Template): string => JSON.stringify([containerDocument(container, each), each.restartedUs]);
+    const text = (each: Template): string =>
+      JSON.stringify([containerDocument(container, each, workload), each.restartedUs]);
     // Pods that were made of an equal template are up to date again.
     const known = workload.revisions.findLast((each) => text(each.template) === text(next))?.template;
     if (known !== template) cluster.revise(workload, known ?? next);
@@ -30,7 +30,8 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
       ...head(call, kind, metadataOf(cluster.naming, name, workload.app)),
       spec: {
         replicas,
-        template: { spec: { containers: [containerDocument(container, template)] } },
+        selector: { matchLabels: { [cluster.naming.appLabel]: workload.app } },
+        template: { spec: { containers: [containerDocument(container, template, workload)] } },
         updateStrategy: isSet ? updateDocument(workload) : undefined,
       },
       status: { availableReplicas: ready.length, readyReplicas: ready.length, replicas: pods.length, updatedReplicas },
@@ -46,11 +47,9 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
       ...templateLines(template),
     ],
     scale: (count) => set(workload, 'replicas', replicaCount(call, count)),
-    patch: (patch) =>
-      isSet && valueAt(patch, 'spec', 'template') === undefined
-        ? patchUpdate(call, workload, patch)
-        : revise({ limits: patchedLimits(call, workload, patch) }),
-    setEnv: (variables) => revise({ env: new Map([...template.env, ...variables]) }),
+    isReady: () => workload.pods.filter((pod) => pod.ready).length >= workload.replicas,
+    patch: (patch) => patchWorkload(call, workload, patch, revise),
+    setEnv: (variables) => revise({ env: withVariables(template, variables) }),
     setImage: (wanted, image) =>
       wanted === container || wanted === '*'
         ? revise({ image })
@@ -69,17 +68,66 @@ function noRevision({ kind, name }: Workload, revision: number): string {
     : `no rollout history found for deployment "${name}"`;
 }
 
+function withVariables({ env }: Template, variables: Iterable<readonly [string, string | null]>): Template['env'] {
+  const all = [...new Map<string, string | null>([...env, ...variables])];
+  return new Map(all.flatMap(([name, value]) => (value === null ? [] : [[name, value]])));
+}
+
+function patchWorkload(
+  call: Call,
+  workload: Workload,
+  patch: unknown,
+  revise: (changes: Partial<Template>) => boolean,
+): boolean {
+  const spec = only(call, patch, 'spec');
+  if (workload.kind === 'StatefulSet' && valueAt(spec, 'updateStrategy') !== undefined)
+    return patchUpdate(call, workload, patch);
+  const template = only(call, spec, 'template', 'replicas', 'paused');
+  const containers = only(call, only(call, template, 'spec', 'metadata'), 'containers');
+  const [replicas = workload.replicas, paused = workload.isPaused === true] = [
+    valueAt(spec, 'replicas'),
+    valueAt(spec, 'paused'),
+  ];
+  // A changed annotation is the old way to restart the pods.
+  const restarts = only(call, valueAt(template, 'metadata'), 'annotations') !== undefined;
+  const changes = {
+    ...(containers === undefined ? {} : patchedContainer(call, workload, containers)),
+    ...(restarts && { restartedUs: call.fleet.world.nowUs }),
+  };
+  workload.isPaused ??= false;
+  return [
+    set(workload, 'replicas', replicaCount(call, replicas)),
+    set(workload, 'isPaused', flag(paused)),
+    revise(changes),
+  ].includes(true);
+}
+
 /** Containers are merged by their names: one of another name would be added, and lacks an image. */
-function patchedLimits(call: Call, { kind, name, container, template }: Workload, patch: unknown): Amounts {
-  const given = soleAt(call, patch, 'spec', 'template', 'spec', 'containers');
+function patchedContainer(call: Call, workload: Workload, given: unknown): Partial<Template> {
+  const { kind, name, container, template } = workload;
   if (!Array.isArray(given) || given.length !== 1) return gap(call.args, 'a patch of anything but one container');
-  if (only(call, given[0], 'name', 'resources') !== container)
+  if (only(call, given[0], 'name', 'resources', 'image', 'env') !== container)
     fail(1, `The ${kind} "${name}" is invalid: spec.template.spec.containers[0].image: Required value`);
-  const limits = only(call, valueAt(given[0], 'resources'), 'limits');
-  const [cpu, memory] = [only(call, limits, 'cpu', 'memory'), valueAt(limits, 'memory')];
+  const { resources, image = template.image, env = [] } = given[0];
+  const limits = only(call, resources, 'limits', 'requests');
+  const [cpu, memory, requested] = [
+    only(call, limits, 'cpu', 'memory'),
+    valueAt(limits, 'memory'),
+    valueAt(resources, 'requests', 'memory'),
+  ];
+  if (valueAt(resources, 'requests', 'cpu') !== undefined)
+    call.mayDiffer?.('a request for CPU, which has no effect here,');
+  if (requested !== undefined) workload.requestBytes = quantity(requested);
+  const variables = (Array.isArray(env) ? env : gap(call.args, 'this patch of env')).map(
+    (each) => [`${only(call, each, 'name', 'value')}`, `${valueAt(each, 'value')}`] as const,
+  );
   return {
-    milliCpu: cpu === undefined ? template.limits.milliCpu : Math.floor(quantity(cpu) * 1_000 + 0.5),
-    bytes: memory === undefined ? template.limits.bytes : quantity(memory),
+    image: String(image),
+    env: withVariables(template, variables),
+    limits: {
+      milliCpu: cpu === undefined ? template.limits.milliCpu : Math.floor(quantity(cpu) * 1_000 + 0.5),
+      bytes: memory === undefined ? template.limits.bytes : quantity(memory),
+    },
   };
 }
 
@@ -120,6 +168,10 @@ export function autoscalerOf(call: Call, cluster: Kubernetes, autoscaler: Autosc
       `${replicas}`,
       age(call, 0),
     ],
+    remove() {
+      cluster.autoscalers.splice(cluster.autoscalers.indexOf(autoscaler), 1);
+      return () => true;
+    },
     patch(patch) {
       const spec = only(call, patch, 'spec');
       const least = replicaCount(call, only(call, spec, 'minReplicas', 'maxReplicas') ?? minReplicas);
