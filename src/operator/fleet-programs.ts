@@ -56,7 +56,7 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
         args,
         contextOf(shell, reach.fleet, hostOf),
       );
-      if (complaint !== undefined) complain(shell, complaint, [name, ...args], stderr.trimEnd(), code);
+      if (complaint !== undefined) complain(shell, complaint, [name, ...args], (stderr || stdout).trimEnd(), code);
       yield* shell.print(stdout);
       if (stderr !== '') yield* shell.warn(stderr);
       if (exec === undefined) return code;

@@ -25,7 +25,9 @@ export interface Outcome {
 export interface Circumstances {
   readonly commands: readonly string[];
   readonly isOnOperator: boolean;
-  lacksKubernetes(): boolean;
+  /** Whether the system has Kubernetes objects of a type. */
+  hasAny(type: string): boolean;
+  hasNamespace(name: string): boolean;
   /** The runbook describes another system, so a failure says nothing about it. */
   readonly hasStandIns: boolean;
   /** The service of the system's servers. */
@@ -50,6 +52,15 @@ const NO_FILE =
   /No such file or directory|the path "[^"]*" does not exist|(?:can't|cannot|could not) (?:open|read)|No such device/i;
 const NO_ANSWER =
   /refused|timed out|Failed to connect|Could not connect|returned error: 5|unable to upgrade|waiting to start|unreachable/i;
+/** Where a cluster keeps what is not the team's own service. */
+const SHARED_NAMESPACE =
+  /(?:-n|--namespace)[ =]?(kube-\w+|[\w-]+-system|monitoring|observability|logging|ingress[\w-]*|cert-manager|argocd|velero)\b/;
+/** Plugins add subcommands to kubectl. */
+const PLUGIN =
+  /unknown command "(argo|cert-manager|cnpg|ctx|df-pv|ingress-nginx|krew|neat|node-shell|ns|stern|tree|view-\w+)" for "kubectl"/;
+/** What only a system with a past can answer. */
+const NEEDS_PAST =
+  /no rollout history|no last revision|specified revision|previous terminated container|no crontab for/;
 const ON_HOST = 'if the command is meant for a server, pass --on HOST';
 
 const judged = (verdict: Verdict, kind: Judgement['kind'], message: string): Judgement => ({ verdict, kind, message });
@@ -87,6 +98,8 @@ function ofComplaint(
   { commands, disturbance, excuse }: Circumstances,
 ): Judgement {
   if (kind === 'not-modelled') return judged(kind, kind, firstLine(printed).replace(/ is not modelled$/, ''));
+  const plugin = PLUGIN.exec(printed)?.[1];
+  if (plugin !== undefined) return judged('not-modelled', 'not-modelled', `the plugin kubectl ${plugin}`);
   if (kind === 'syntax' && !commands.includes(programOf(text)) && !/^\s*(?:if|for|while|until|case|\w+=)\b/.test(text))
     return judged('not-checked', kind, 'this line does not look like a shell command');
   const earlier = disturbance?.startsWith('line') === true ? disturbance : excuse;
@@ -108,13 +121,21 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   // The author has thought of a failure here.
   if (code === 0 && /\|\||^\s*(?:if|while|until)\b/.test(text)) return null;
   // In a pipeline only the message shows that an earlier command has failed.
-  const errors = stderr.split('\n').filter((line) => !/^(?:firedrill: |No resources found|Warning|$)/.test(line));
+  const errors = stderr
+    .split('\n')
+    .filter(
+      (line) =>
+        !/^(?:firedrill: |No resources found|Warning|NOTICE|Edit cancelled|(?:real|user|sys)\t|[<>*] |$)/.test(line),
+    );
   const saying = (pattern: RegExp): string | undefined => errors.find((line) => pattern.test(line));
   const [resource, host] = [saying(NO_RESOURCE), saying(NO_HOST)];
   // Some tools, such as smartctl, print their error on standard output.
   const last = code === 0 || errors.length > 0 ? '' : (stdout.trim().split('\n').at(-1) ?? '');
   const file = saying(NO_FILE) ?? (NO_FILE.test(last) && !ANSWERS.test(text) ? last : undefined);
   if (resource !== undefined) return ofResource(resource, text, around);
+  const namespace = /^No resources found in (\S+) namespace/m.exec(stderr)?.[1];
+  if (namespace !== undefined && around.hasAny('pods') && !around.hasNamespace(namespace))
+    return ofResource(`the system has no namespace ${namespace}`, text, around);
   if (host !== undefined) {
     const name = NO_HOST.exec(host)?.slice(1).find(Boolean) ?? '';
     return name.includes('.')
@@ -133,26 +154,24 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   const isLocal =
     around.isOnOperator && /localhost|127\.0\.0\.1|on socket/.test(text + said) && !/\b(?:ssh|exec)\b/.test(text);
   const isElsewhere = (isSilent && isLocal) || (around.isOnOperator && / on operator /.test(said));
-  const needsIncident = /no rollout history|no last revision/.test(said)
-    ? 'nothing has been released in this run'
-    : null;
+  const needsIncident = NEEDS_PAST.test(said) ? 'the simulated system has only just started' : null;
   const excuse = (isElsewhere ? ON_HOST : isSilent ? around.disturbance : needsIncident) ?? around.excuse;
   return excuse === null ? judged('wrong', 'fails', message) : judged('not-checked', 'fails', `${message} (${excuse})`);
 }
 
-function ofResource(
-  said: string,
-  text: string,
-  { unit, isOnOperator, excuse, lacksKubernetes }: Circumstances,
-): Judgement {
-  if (said.includes('(NotFound)') && lacksKubernetes())
+function ofResource(said: string, text: string, { unit, isOnOperator, excuse, hasAny }: Circumstances): Judgement {
+  if (said.includes('(NotFound)') && !hasAny('pods'))
     return judged('not-checked', 'unknown-resource', `${said} (the system does not run on Kubernetes here)`);
   const name = /Unit (?:file )?([\w@-]+)/.exec(said)?.[1];
   if (name !== undefined && name === unit && isOnOperator)
     return judged('not-checked', 'unknown-resource', `${said} (${ON_HOST})`);
   if (name !== undefined && KNOWN_TOOLS.has(name))
     return judged('not-modelled', 'not-modelled', `the service ${name} on this host`);
-  if (/\bkube-system\b/.test(text)) return judged('not-modelled', 'not-modelled', 'the namespace kube-system');
+  const shared = SHARED_NAMESPACE.exec(text)?.[1];
+  if (shared !== undefined) return judged('not-modelled', 'not-modelled', `the namespace ${shared}`);
+  const type = /\(NotFound\): (\w+)/.exec(said)?.[1];
+  if (type !== undefined && !hasAny(type))
+    return judged('not-checked', 'unknown-resource', `${said} (the simulated system has no ${type} at all)`);
   if (/"pg_\w+" does not exist/.test(said)) return judged('not-modelled', 'not-modelled', said);
   return excuse !== null && /\bcreate\b|\bapply\b/i.test(excuse)
     ? judged('not-checked', 'unknown-resource', `${said} (${excuse})`)

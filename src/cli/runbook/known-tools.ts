@@ -5,7 +5,7 @@ const TOOLS = `curl df dmesg free iostat journalctl ping ps ss ssh systemctl top
   alertmanager amtool ansible ansible-playbook apache2 argocd atop aws az bun cargo celery ceph certbot chronyd
   clickhouse-client conntrack consul containerd createdb crictl cron ctr dnf docker docker-compose doctl dropdb dstat eksctl
   etcd etcdctl firewall-cmd flux fly gcloud gh go grafana-server grpcurl gsutil haproxy helm heroku http httpd istioctl java
-  jcmd jmap jstack k9s kafka kind kubeadm kubectl kubectx kubelet kubens kustomize less lvextend minikube mongo mongosh more
+  jcmd jmap jstat systemd-resolve resolvectl jstack k9s kafka kind kubeadm kubectl kubectx kubelet kubens kustomize less lvextend minikube mongo mongosh more
   mysql mysqladmin mysqldump ncat ncdu nginx nmap node npm npx ntp ntpd ntpq nvme open patronictl pg_basebackup pg_ctl
   pg_ctlcluster pg_dump pg_dumpall pg_isready pg_restore pgbackrest pgbench pgbouncer pip pip3 pm2 pnpm podman postgres
   postgresql prometheus promtool psql rabbitmqctl redis redis-benchmark redis-check-aof redis-check-rdb redis-cli

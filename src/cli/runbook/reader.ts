@@ -36,14 +36,14 @@ const FOLLOW_US: Us = 10 * SECOND;
 const TRIES_MAX = 8;
 /** After such a command a server may rightly not answer. */
 const DISTURBS =
-  /\b(?:stop|restart|p?kill|delete|scale|drain|reboot|shutdown|iptables|undo|set (?:image|env)|rm|mv)\b/i;
+  /\b(?:stop|restart|p?kill|delete|scale|drain|reboot|shutdown|iptables|undo|set (?:image|env)|rm|mv|edit|vim?|nano|patch|apply)\b/i;
 
 export class Reader {
   readonly layout: Layout;
   readonly standIns: StandIns | null;
   /** The commands that were meant for a server, and ran there. */
   readonly moved: { readonly line: number; readonly host: string }[] = [];
-  private readonly visit: Visit;
+  readonly visit: Visit;
   private readonly options: ReaderOptions;
   private terminal: Terminal<unknown>;
   private printed = { 1: '', 2: '' };
@@ -63,6 +63,10 @@ export class Reader {
     this.standIns = options.withStandIns ? new StandIns(this.layout) : null;
     const { builtins, programs } = visit.shells.login(options.host, () => {}).host;
     this.commands = [...programs.keys(), ...builtins.keys(), ...options.stubs];
+  }
+
+  offers(name: string): boolean {
+    return this.commands.includes(name);
   }
 
   isCommand(name: string): boolean {
@@ -124,7 +128,8 @@ export class Reader {
     if (this.isOver) return this.read(command, excuse);
     if (host !== shell.host.name) this.moved.push({ line: command.line, host });
     return judge(outcome, {
-      lacksKubernetes: () => this.layout.objects('pods').length === 0,
+      hasAny: (type) => this.layout.objects(type).length > 0,
+      hasNamespace: (name) => this.layout.objects('namespaces').some(({ metadata }) => metadata.name === name),
       hasStandIns: standIns !== null,
       commands: this.commands,
       isOnOperator: options.isOnOperator && host === options.host,
@@ -141,13 +146,16 @@ export class Reader {
       /\bcurl(?= [^|;]*(?<= )(?:-[a-zA-Z]*s|--silent))/g,
       'curl -S',
     );
+    // Its reader leaves a port-forward running in a second terminal.
+    text = text.replace(/^(\s*kubectl [^#&|;]*port-forward [^#&|;]*?) *&? *(?:#.*)?$/, '$1 & sleep 1');
     let terminal = this.terminal;
     for (let tries = 1; ; tries++) {
       const outcome = this.type(text, terminal);
       const there = terminal.shell ?? shell;
       const result = { outcome, host: terminal === this.terminal ? shell.host.name : there.host.name };
       if (terminal !== this.terminal) copyVariables(there, shell);
-      if (tries === TRIES_MAX || this.isOver || outcome.complaints.length > 0) return result;
+      if (tries === TRIES_MAX || this.isOver || outcome.complaints.some(({ printed }) => !/the unit /.test(printed)))
+        return result;
       const server = this.serverFor(outcome, shell);
       if (server !== undefined && server !== result.host) {
         terminal = this.logIn(server);

@@ -7,6 +7,7 @@ import type { Problem } from './reader.ts';
 import type { StandIn } from './stand-ins.ts';
 
 export interface Reading {
+  readonly plan: RunPlan;
   readonly total: number;
   readonly problems: readonly Problem[];
   readonly standIns: readonly StandIn[];
@@ -29,8 +30,8 @@ const WORDS: Readonly<Record<Verdict, string>> = {
   'not-checked': 'not checked',
 };
 
-export function printReport(reading: Reading, plan: RunPlan, options: ReportOptions, out: CommandOutput): void {
-  const { total, problems, standIns, moved, skippedBlocks, findings } = reading;
+export function printReport(reading: Reading, options: ReportOptions, out: CommandOutput): void {
+  const { plan, total, problems, standIns, moved, skippedBlocks, findings } = reading;
   const { file, scenario, write } = options;
   const count = (wanted: Verdict): number => problems.filter(({ verdict }) => verdict === wanted).length;
   const [wrong, notModelled, notChecked] = [count('wrong'), count('not-modelled'), count('not-checked')];

@@ -32,6 +32,9 @@ export interface RunbookOptions extends Place {
   readonly json: boolean;
 }
 
+const KUBECTL = /\bkubectl /;
+const SYSTEMCTL = /\bsystemctl |(?:^|sudo )service \S+ \w/;
+
 /** Runs the shell blocks of a Markdown file on a simulated system, and lists the commands that do not work. */
 export async function runbook(options: RunbookOptions, out: CommandOutput, engine: Engine): Promise<number> {
   const { file, write } = options;
@@ -39,16 +42,26 @@ export async function runbook(options: RunbookOptions, out: CommandOutput, engin
   const blocks = blocksOf(text, options);
   if (write !== null && existsSync(write))
     throw new UserError(`${write} exists already`, 'name a new file with --write');
-  const plan = onPlatform(await planOf(options, engine), options, blocks);
-  let reading = read(plan, blocks, options, options.standIns === 'always');
-  if (options.standIns === 'auto' && describesAnotherSystem(text, plan, reading))
-    reading = read(plan, blocks, options, true);
+  const given = await planOf(options, engine);
+  const readWith = (withStandIns: boolean): ReturnType<typeof read> =>
+    read(onPlatform(given, options, blocks, withStandIns), blocks, options, withStandIns);
+  let reading = readWith(options.standIns === 'always');
+  if (options.standIns === 'auto' && describesAnotherSystem(text, reading)) reading = readWith(true);
+  const { plan } = reading;
   if (reading.total === 0)
     throw new UserError(`${file} has no shell commands to run`, 'put them in a block that begins with ```sh');
   if (write !== null) writeNew(write, skeleton(basename(write, extname(write)), file, plan, reading.steps));
-  printReport(reading, plan, options, out);
+  printReport(reading, options, out);
   if (reading.problems.some(({ verdict }) => verdict === 'wrong')) return EXIT.unexpected;
   return reading.problems.length + reading.standIns.length > 0 ? EXIT.inconclusive : EXIT.expected;
+}
+
+function readerOf(plan: RunPlan, options: RunbookOptions, withStandIns: boolean): Reader {
+  const visited = visit(plan, null);
+  const host = hostOf(visited, options.on);
+  const isOnOperator = host === hostOf(visited, null);
+  const [inIncident, mayMove] = [options.scenario !== null, options.on === null];
+  return new Reader(visited, { ...options, host, isOnOperator, inIncident, mayMove, withStandIns });
 }
 
 function read(
@@ -57,16 +70,10 @@ function read(
   options: RunbookOptions,
   withStandIns: boolean,
 ): Reading & { readonly steps: readonly SkeletonStep[] } {
-  const visited = visit(plan, null);
-  const host = hostOf(visited, options.on);
-  const reader = new Reader(visited, {
-    ...options,
-    host,
-    isOnOperator: host === hostOf(visited, null),
-    inIncident: options.scenario !== null,
-    mayMove: options.on === null,
-    withStandIns,
-  });
+  const reader = readerOf(plan, options, withStandIns);
+  // No simulated system has both, and a runbook of another system may use both.
+  const onSystemd = withStandIns && !reader.offers('systemctl') ? deployedOn('systemd', plan) : null;
+  let second: Reader | undefined;
   const problems: Problem[] = [];
   const steps: SkeletonStep[] = [];
   const skippedBlocks: number[] = [];
@@ -77,7 +84,10 @@ function read(
     if (commands === null) skippedBlocks.push(block.line);
     if (commands === null || commands.length === 0) continue;
     total += commands.length;
-    problems.push(...reader.readBlock(commands));
+    const apart = commands.filter(({ text }) => onSystemd !== null && SYSTEMCTL.test(text) && !KUBECTL.test(text));
+    problems.push(...reader.readBlock(commands.filter((each) => !apart.includes(each))));
+    if (onSystemd !== null && apart.length > 0) second ??= readerOf(onSystemd, options, true);
+    problems.push(...(second?.readBlock(apart) ?? []));
     const script = commands.map(({ text, written, unfilled }) => (unfilled.length > 0 ? written : text)).join('\n');
     const hosts = reader.moved.filter(({ line }) => line >= block.line).map((each) => each.host);
     steps.push({
@@ -87,44 +97,54 @@ function read(
       on: options.on ?? hosts[0] ?? null,
     });
   }
-  const findings = [...new Map(visited.engine.findings.map((each) => [each.property, each])).values()].map((each) =>
-    findingText(each, hostNames(plan)),
+  const findings = [...new Map(reader.visit.engine.findings.map((each) => [each.property, each])).values()].map(
+    (each) => findingText(each, hostNames(plan)),
   );
   return {
+    plan,
     total,
-    problems,
+    problems: problems.sort((one, other) => one.line - other.line),
     skippedBlocks,
     findings,
     steps,
     moved: reader.moved,
-    standIns: reader.standIns?.used ?? [],
+    standIns: [reader, second].flatMap((each) => each?.standIns?.used ?? []),
   };
 }
 
 const isBuiltIn = ({ system }: RunPlan): boolean => !addedSystems().some(({ id }) => id === system);
 
-/** Some built-in systems can be deployed in several ways. A scenario or a config has chosen one already. */
-function onPlatform(plan: RunPlan, { platform, scenario }: RunbookOptions, blocks: readonly CodeBlock[]): RunPlan {
-  const count = (tool: RegExp): number => blocks.flatMap(({ lines }) => lines.filter((line) => tool.test(line))).length;
-  const [kubectl, systemctl] = [count(/\bkubectl /), count(/\b(?:systemctl|journalctl|service \S+ (?:re)?start)\b/)];
-  const isFree = scenario === null && isBuiltIn(plan);
-  if (!isFree && platform !== null)
-    throw new UserError(
-      '--platform is for a healthy built-in system',
-      'leave it out: the scenario or the config chooses the platform',
-    );
-  if (!isFree || (platform === null && kubectl + systemctl === 0)) return plan;
+/** Null where the plan or the system does not allow that platform. */
+function deployedOn(platform: DeploymentPlan['platform'], plan: RunPlan): RunPlan | null {
+  if (plan.scenario !== 'healthy' || !isBuiltIn(plan)) return null;
   const releases = new Array<string>(plan.cluster.replicaCount).fill('v0.3.0');
-  const chosen = platform ?? (2 * kubectl >= systemctl ? 'kubernetes' : 'systemd');
-  const deployed: RunPlan = { ...plan, deployment: { platform: chosen, releases, volume: 'claim', joining: -1 } };
-  const [mistake] = systemOf(plan.system).limits?.(deployed) ?? [];
-  if (mistake === undefined) return deployed;
-  if (platform === null) return plan;
-  throw new UserError(`${plan.system} does not run on ${platform}`, 'leave out --platform');
+  const deployed: RunPlan = { ...plan, deployment: { platform, releases, volume: 'claim', joining: -1 } };
+  return (systemOf(plan.system).limits?.(deployed) ?? []).length === 0 ? deployed : null;
+}
+
+/** Some built-in systems can be deployed in several ways. A scenario or a config has chosen one already. */
+function onPlatform(
+  plan: RunPlan,
+  { platform }: RunbookOptions,
+  blocks: readonly CodeBlock[],
+  withStandIns: boolean,
+): RunPlan {
+  const count = (tool: RegExp): number => blocks.flatMap(({ lines }) => lines.filter((line) => tool.test(line))).length;
+  const [kubectl, systemctl] = [count(KUBECTL), count(SYSTEMCTL) + count(/\bjournalctl /)];
+  if (platform === null && kubectl + systemctl === 0) return plan;
+  const deployed = deployedOn(
+    platform ?? (kubectl >= systemctl || (kubectl > 0 && withStandIns) ? 'kubernetes' : 'systemd'),
+    plan,
+  );
+  if (deployed !== null || platform === null) return deployed ?? plan;
+  throw new UserError(
+    `${plan.system} cannot be put on ${platform} here`,
+    'leave out --platform; a scenario or a config chooses its own',
+  );
 }
 
 /** One or two names that a built-in system lacks may be slips. More, in a text that never mentions the system, are not. */
-function describesAnotherSystem(text: string, plan: RunPlan, { problems }: Reading): boolean {
+function describesAnotherSystem(text: string, { plan, problems }: Reading): boolean {
   const own = [
     plan.system,
     ...systemOf(plan.system)

@@ -97,7 +97,7 @@ export class StandIns {
       return swap('container', container, pod?.spec?.containers?.[0]?.name, '(?:-c|--containers?)[ =]', ' (?=\\S+=)');
     }
     const [unit] = found(
-      /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)/,
+      /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)|the unit (\S+?)(?:\.service)? is not|No files found for (\S+)\.service/,
     );
     if (unit !== undefined) {
       const server = layout.serverOf(roleOf(unit) ?? 'service') ?? layout.serverOf('service');
@@ -119,13 +119,32 @@ export class StandIns {
   private forObject(text: string, shell: Shell, type: string, name: string): string | null {
     const isWorkload = new RegExp(`^${WORKLOAD_TYPE}$`).test(type);
     const role = text.includes(' -- ') ? this.roleIn(text) : (roleOf(name) ?? 'service');
-    const object = this.layout.objectOf(isWorkload ? WORKLOADS : type, role);
-    if (object === undefined) return null;
+    if (type === 'namespaces')
+      return this.namespace === undefined
+        ? null
+        : this.swap(text, shell, { kind: 'namespace', name, by: this.namespace }, ['namespace: ']);
+    const object = /^(?:configmaps|secrets)$/.test(type)
+      ? undefined
+      : this.layout.objectOf(isWorkload ? WORKLOADS : type, role);
+    if (object === undefined) return this.forMissingType(text, type, name);
     const standIn = { kind: type.replace(/(?<=ss)es$|s$/, ''), name, by: object.metadata.name };
     const typed = new RegExp(`\\b${WORKLOAD_TYPE}(?=[/ ])`);
     const retyped = isWorkload ? text.replace(typed, object.kind.toLowerCase()) : text;
     if (standIn.by === name) return retyped === text ? null : retyped;
     return this.swap(retyped, shell, standIn, ['/', '(?<!-n|-c) ']);
+  }
+
+  /** Makes an object of a type that the system has none of, where the API keeps one without further fields. */
+  private forMissingType(text: string, type: string, name: string): string | null {
+    const [workload] = type.startsWith('horizontal') ? [this.layout.objectOf(WORKLOADS, 'service')] : [];
+    const kind = type.replace(/(?<=ss)es$|s$/, '');
+    const making =
+      workload === undefined
+        ? `apply -f - <<<${singleQuoted(JSON.stringify({ kind, metadata: { name } }))}`
+        : `autoscale ${workload.kind}/${workload.metadata.name} --min=3 --max=6`;
+    if (this.layout.ask(`kubectl -n ${this.namespace} ${making}`) === '') return null;
+    if (workload === undefined) this.note(kind, name, 'an empty one');
+    return text;
   }
 
   private forAddress(text: string, errors: string, shell: Shell): string | null {
