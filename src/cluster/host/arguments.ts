@@ -53,7 +53,7 @@ export class Arguments {
     );
     this.given = given;
     this.operands = operands;
-    this.check(syntax.operands?.split(' ') ?? []);
+    this.check(syntax.operands?.match(/\S+/g) ?? []);
   }
 
   has(...spellings: readonly string[]): boolean {
