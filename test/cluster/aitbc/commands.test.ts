@@ -81,8 +81,8 @@ it('kubectl turns down what the API would, and names what the model lacks', () =
   expect(run(`kubectl patch pvc redis-data -p '{"spec":{"resources":{"requests":{"storage":"much"}}}}'`)).toContain(
     'must be a quantity',
   );
-  expect(run(`kubectl patch deploy redis -p '{"spec":{"paused":true}}'`)).toContain(
-    'a patch of paused is not modelled',
+  expect(run(`kubectl patch deploy redis -p '{"spec":{"minReadySeconds":5}}'`)).toContain(
+    'a patch of minReadySeconds is not modelled',
   );
   expect(run('kubectl delete service redis')).toContain('a Service is not modelled');
   expect(run('kubectl apply -f /tmp/none')).toContain('does not exist');

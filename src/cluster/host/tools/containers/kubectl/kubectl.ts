@@ -329,7 +329,11 @@ const VERBS: readonly Verb[] = [
 
 export const kubectl: Tool = readingInput(
   rewording(
-    (argv) => argv.map((word) => (word === 'create' && argv.includes('-f') ? 'create -f' : word)),
+    // The help of kubectl no longer lists --record, which it still takes.
+    (argv) =>
+      argv
+        .filter((word) => !/^--record(?:=true)?$/.test(word))
+        .map((word) => (word === 'create' && argv.includes('-f') ? 'create -f' : word)),
     suite('kubectl', SHARED, VERBS),
   ),
   (argv) => !argv.includes('--') && argv.some((word) => /^(-f|--filename=)?-$/.test(word)),

@@ -6,7 +6,7 @@ import type { ApiCall } from './api.ts';
 import { apiOf } from './kinds/kinds.ts';
 import { namespaceOf } from './look-up.ts';
 
-export const SHARED = '-n,--namespace= --context= --kubeconfig= --request-timeout= --record=?';
+export const SHARED = '-n,--namespace= --context= --kubeconfig= --request-timeout=';
 
 /** A subcommand of kubectl, as a row of its suite. */
 export type Verb = readonly [string, Tool];
