@@ -110,9 +110,11 @@ class Expression {
     return this.property(option) ?? this.action(option) ?? unknown(option);
   }
 
-  private days(option: string, nowMs: number): ReturnType<typeof measured> {
+  private age(option: string, nowMs: number): ReturnType<typeof measured> {
     if (option === '-atime') mayDiffer(this.shell, 'find -atime, which goes by the time of the last write,');
-    return measured(this.next(option), ({ node }) => Math.floor((nowMs - timeOf(node)) / DAY_MS));
+    const text = this.next(option);
+    const whole = option !== '-mmin' || text.startsWith('-') ? Math.floor : Math.ceil;
+    return measured(text, ({ node }) => whole((nowMs - timeOf(node)) / (option === '-mmin' ? 60_000 : DAY_MS)));
   }
 
   /** Tests of what a file is. */
@@ -144,14 +146,10 @@ class Expression {
       case '-empty':
         return ({ node }) =>
           node.kind === 'folder' ? node.names().length === 0 : node.kind === 'file' && node.sizeBytes === 0;
+      case '-mmin':
       case '-atime':
       case '-mtime':
-        return this.days(option, nowMs);
-      case '-mmin': {
-        const text = this.next(option);
-        const whole = text.startsWith('-') ? Math.floor : Math.ceil;
-        return measured(text, ({ node }) => whole((nowMs - timeOf(node)) / 60_000));
-      }
+        return this.age(option, nowMs);
       case '-newer': {
         const { modifiedMs } = this.shell.tree.get(this.shell.path(this.next(option)));
         return ({ node }) => timeOf(node) > modifiedMs;

@@ -74,6 +74,11 @@ it('copies and lists files of the product outside the data disk', () => {
 
 it('refuses what the tools of a host lack before anything runs', () => {
   const run = terminal(new Rig());
-  for (const line of ['ssh replica-1 systemctl mask x', 'kubectl -n a cp a b', 'journalctl --cursor x', 'find . -ls'])
+  for (const line of [
+    'ssh replica-1 systemctl mask x',
+    'kubectl -n a taint a b',
+    'journalctl --cursor x',
+    'find . -ls',
+  ])
     expect(run(`echo ran\n${line}`)).toMatchObject({ stdout: '', complaints: [{ kind: 'not-modelled', line: 2 }] });
 });
