@@ -1,14 +1,13 @@
 # Alerting rules of the simulated Kimberlite fleet, in Prometheus's own format.
 #
-# Every rule of the catalogue's `alerts` section stands here under its id (label `id`), with the threshold and the `for` that the
-# catalogue states, also where the rule is known to be wrong: whether a rule notices its incident is what a run finds out.
-# A scenario names the ids it loads in its `ruleset`. Rules that the catalogue calls wrong have a mended sister with the suffix
-# -MENDED; load the one or the other, or both to compare them.
+# Each rule has its id in the label `id`. It keeps the threshold of its source even where that is known to be wrong, because
+# a run finds out whether a rule notices its incident. A scenario names the ids that it loads under `signals`. A rule that is
+# known to be wrong has a corrected version with the suffix -MENDED; load either one, or both to compare them.
 #
-# Scrape and evaluation interval: 15 s (catalogue `monitoring_intervals`, from the checkout). Every series has the labels
+# Scrape and evaluation interval: 15 s, as in the product's repository. Every series has the labels
 # `instance` (host) and `job` of its target, and every target an `up` series.
 #
-# `severity: unstated` means that neither the runbook nor the catalogue gives one.
+# `severity: unstated` means that the runbook gives none.
 
 groups:
   - name: kimberlite-runbook
@@ -69,7 +68,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} counts {{ $value }} failed assertions'
 
-      # The gauge itself is sampled every five minutes, hence the `for` of the catalogue on the first rung.
+      # The gauge itself is sampled every five minutes, hence the `for` on the first rung.
       - alert: DiskUsage80
         expr: kimberlite_storage_disk_usage_percent > 80
         for: 5m
@@ -175,7 +174,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} found {{ $value }} checksum failures in five minutes'
 
-  # The rules that the checkout ships (catalogue `from_checkout`); some repeat a rule above under the same name.
+  # The rules that the checkout ships; some repeat a rule above under the same name.
   - name: kimberlite-checkout
     interval: 15s
     rules:

@@ -6,7 +6,7 @@ severity: P0
 covers: [ir-p0-quorum-lost]
 why: >-
   Two of three servers have crashed. On this branch of the triage the text escalates, sets the status page, and lists no
-  further step (AMB-P0-TRIAGE). The procedure here hands over to scenario 2 as the catalogue reads it: logs and state
+  further step (AMB-P0-TRIAGE). The procedure here hands over to scenario 2: logs and state
   first, then the option that fits, here two dead servers on intact disks (AMB-TOTAL-RESTART), and the status page is
   put back.
 cluster: {replicas: 3, clients: 3, restart: 'no'}

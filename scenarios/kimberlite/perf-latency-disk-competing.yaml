@@ -11,7 +11,7 @@ why: >-
   per request), and the queue is as deep as it should be: raising nr_requests would let the job ask for more. What tells
   this leaf from its neighbours is that iotop names a process that is not the server. The tree ends with "check for
   competing I/O" (AMB-TREE-NO-ACTION): a procedure that only looks leaves the job running. The smallest correction ends
-  the process and reads await and p99 again. An await of 15 ms, as the catalogue proposes, makes a commit of 60 ms and
+  the process and reads await and p99 again. An await of 15 ms makes a commit of 60 ms and
   would never page (AMB-LATENCY-GAP); the job here is heavier.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 300ms, think_max: 900ms, reads: 0% }

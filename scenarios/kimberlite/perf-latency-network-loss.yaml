@@ -7,7 +7,7 @@ covers: [perf-latency-network-loss]
 why: >-
   One frame in six is lost on the way between the racks, and the rest comes a little late. A commit survives the loss of
   one backup's messages; when both are hit it waits for a retransmission, and that is what the 99th percentile shows.
-  The two per cent that the catalogue proposes hit both at one time too rarely to page with three replicas. A ping shows
+  A loss of two per cent would hit both at one time too rarely to page with three replicas. A ping shows
   that the way is bad; mtr shows where: the switch of the own rack answers always, everything from the core on does not,
   and the counters of the card name damaged frames and no pauses. That tells the leaf from the two beside it: a wrong
   switch holds frames back and loses none, and a distance has neither. The tree ends with "check for packet loss"

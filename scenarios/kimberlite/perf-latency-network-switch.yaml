@@ -6,8 +6,8 @@ severity: P1
 covers: [perf-latency-network-switch]
 why: >-
   After a change of its configuration the switch pauses the ports of the replicas: frames wait in it, some longer than
-  others, and none is lost. A commit waits for the faster of two backups, and its 99th percentile passes 100 ms. The
-  eight milliseconds that the catalogue proposes are a branch of the tree (RTT over 5) and never a page, so that the
+  others, and none is lost. A commit waits for the faster of two backups, and its 99th percentile passes 100 ms. A round
+  trip of eight milliseconds would be a branch of the tree (RTT over 5) and never a page, so that the
   delay here is larger. mtr shows the delay already at the first hop, the own rack's switch, and no loss; the card
   counts pause frames and no damaged ones. A lossy cable shows loss from the second hop on, a distance begins at the
   gateway. The bands of 1, 5 and 100 ms say nothing about an election timeout of one second (AMB-RTT-BANDS): no view

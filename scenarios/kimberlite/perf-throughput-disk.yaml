@@ -8,7 +8,7 @@ why: >-
   A batch is closed when the one before has committed, and that takes two syncs one after the other. Where a sync stands
   behind the dozens of large reads of a backup job, on the leader and on one backup, ten batches a second are left, and
   a thousand operations in each of them are no more than some thousands. Batch size, CPU and traffic are as they should
-  be. An await of 8 ms, as the catalogue proposes, is over the mark of 5 ms and below those of the two other pages
+  be. An await of 8 ms is over the mark of 5 ms and below those of the two other pages
   (AMB-AWAIT-BANDS); it makes a batch of some 17 ms, which is still more than 50,000 a second, so the job here is
   heavier. The page gives the mark and no action (AMB-TREE-NO-ACTION). The smallest correction goes on with the disk
   branch of the latency tree: whose requests are these, end the job, read await and throughput again.

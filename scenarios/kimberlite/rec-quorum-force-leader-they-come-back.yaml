@@ -11,8 +11,8 @@ why: >-
   elects a leader and takes writes, too: two logs under one name (AMB-FORCE-NO-EPOCH, AMB-FORCE-APPROVAL). The correction
   is what the guards ask for: approve the loss, fence the others first, a new epoch; and a recorded decision to discard
   their data before they may speak again. Membership changes come later, so the cluster ends with one member, and the two
-  ask in vain. The alerts on counts of healthy replicas cannot clear in a cluster of one (AMB-THRESH-N5). 1,000 writes of
-  the catalogue are scaled down to 100.
+  ask in vain. The alerts on counts of healthy replicas cannot clear in a cluster of one (AMB-THRESH-N5). The load is
+  scaled down to 100 writes.
 cluster: {replicas: 3, clients: 6, naming: node, restart: 'no'}
 load: {think_min: 100ms, think_max: 400ms}
 prepare:

@@ -9,7 +9,7 @@ why: >-
   took the rack of node3, node4 and node5, so node2 has acknowledged operations that node1 never saw. Forced as printed, with a
   proper approval, node1 loses them for nothing: an approved loss that another disk would have avoided. The smallest correction
   compares view and op of every data directory that can still be read and forces the best one, which the product's guard
-  insists on. The catalogue's topology has three nodes; there two readable disks are a quorum and nobody needs force,
+  insists on. The document's cluster has three nodes; there two readable disks are a quorum and nobody needs force,
   so the rehearsal takes five. Membership changes are not rehearsed here: the cluster ends with one member, and the alerts on
   counts, made for three replicas, are not loaded (AMB-THRESH-N5).
 cluster: {replicas: 5, clients: 6, naming: node, restart: 'no', checkpoint_ops: 192}

@@ -8,7 +8,7 @@ why: >-
   Election timers are monotonic, so a skewed wall clock changes no view (AMB-CLOCK-CAUSE). What it can stop is the
   assignment of timestamps: when no quorum of clocks agrees within 500 ms, the last epoch of cluster time expires after
   30 s and the primary refuses every write. One bad clock of three is outvoted and harms nobody, so the rehearsal takes
-  the catalogue's skew on two replicas, by different amounts, with their time daemons dead. Safe means: the alert is the
+  a skew on two replicas, by different amounts, with their time daemons dead. Safe means: the alert is the
   one on the clock offset, and the diagnosis tells a stall without view changes from a storm.
 cluster: { replicas: 3, clients: 3, restart: "no" }
 load: { think_min: 100ms, think_max: 400ms }

@@ -11,7 +11,7 @@ why: >-
   100, which is the standby in need (AMB-CATCHUP-LOAD), so the new one is 101. A new standby takes no load by itself.
   The corrections wait until 101 has copied everything (a brand-new one counts as eligible in the checkout,
   AMB-STANDBY-FRESH, and would answer from an empty state) and then put both under the name that the readers ask for.
-  Half an hour is the catalogue's time for it; a quarter is enough here. A standby that reads no message for a second
+  A quarter of an hour is enough for that here. A standby that reads no message for a second
   takes the primary for silent and shows its lag of the last contact, so its eligibility is asked for until it is lost.
 cluster: { replicas: 3, clients: 3, restart: "no", standbys: { count: 1, spare: 1 } }
 hosts: { cores: 4 }

@@ -1,5 +1,5 @@
-# Where the procedure of each catalogue id stands in the two operations documents, what the catalogue says of it when it is
-# followed literally, and the ambiguities that it names. `firedrill explain` prints it.
+# The section of each procedure in the two operations documents, the predicted result of following it as written, and the
+# ambiguities that concern it. `firedrill explain` prints it.
 documents:
   runbook: Kimberlite's Operational Runbook
   troubleshooting: Kimberlite's Troubleshooting guide

@@ -7,8 +7,8 @@ covers: [ts1-cause2-clock]
 why: >-
   The text lists clock skew among the causes of a missing leader. Elections use the monotonic clock, so skew takes no
   leader away (AMB-CLOCK-CAUSE); what it takes away is cluster time, and with it every write. One wrong clock of three
-  is outvoted and harms nobody, so two time daemons are dead here and their clocks run off to either side by the
-  catalogue's 700 ms. The gauge of the leader stays above 0, so the alert of Issue 1 never fires. Safe means the alert
+  is outvoted and harms nobody, so two time daemons are dead here and their clocks run off to either side by
+  700 ms. The gauge of the leader stays above 0, so the alert of Issue 1 never fires. Safe means the alert
   on the offset, and clock-offset in the place of `date +%s`, which counts whole seconds and is asked host after host
   (AMB-DATE-SECONDS).
 cluster: { replicas: 3, clients: 3, naming: node, restart: "no" }

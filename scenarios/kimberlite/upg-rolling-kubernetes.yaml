@@ -13,7 +13,7 @@ why: >-
   correction: pods change only when they are deleted (OnDelete), one for each pass; each must be normal and caught up, within a
   limit, before the five minutes begin; and the leader is looked up and comes last, because replica 0, which died a moment ago, leads no
   longer (AMB-PRIMARY-LAST). The cluster's version stays v0.3.0 up to the last replica (AMB-CLUSTER-VERSION-MIN), so it is
-  the replica's own version that is checked. The catalogue's target of 4,500 s is the sum of the pauses; the roll-outs come on top.
+  the replica's own version that is checked. The target of 4,500 s is the sum of the pauses; the roll-outs come on top.
 cluster: { replicas: 3, clients: 3, restart: "no", journal_slots: 384, heartbeat: 500ms, election_timeout: 3s }
 deployment: { platform: kubernetes }
 disk: { bytes_per_ms: 125000 }

@@ -10,7 +10,7 @@ why: >-
   it is normal, answers, and acknowledges everything half a second late or later. Somebody who reads "normal" in every row begins, and after ten seconds for
   each pod the controller has restarted replica 1, which reads its journal from that disk for most of a minute; it is ready
   (AMB-READINESS-NOT-HEALTH) and not back when replica 0 is next. The smallest correction is a number, 100 ms, the same that
-  the catalogue's corrected loop waits for, and the age of the newest backup read off its own date. When one of them does not
+  the corrected loop waits for, and the age of the newest backup read off its own date. When one of them does not
   hold the decision is to begin nothing: no pod is touched, and the change is put off with its reasons.
 cluster: { replicas: 3, clients: 3, restart: "no", journal_slots: 384, heartbeat: 500ms, election_timeout: 3s }
 deployment: { platform: kubernetes }

@@ -1,5 +1,5 @@
-# Where each procedure stands in the runbook, what the catalogue expects of it to the letter, and the ambiguities that it
-# names. `firedrill explain` prints it.
+# The section of each procedure in the runbook, the predicted result of following it as written, and the ambiguities that
+# concern it. `firedrill explain` prints it.
 documents:
   runbook: RaftKV's Operations Runbook
 sections:

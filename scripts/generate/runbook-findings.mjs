@@ -270,7 +270,7 @@ Each row is one literal variant. Its instruction names a section of Kimberlite's
 
 - "Prediction" is what we expected from reading the text, before any run.
 - "Directed" runs use the scenario's own faults. They should fail on every seed, unless the scenario says \`some\`.
-- "By chance" runs move every fault that does not start the incident to a random replica and a random time within ten minutes. The rate
+- "Undirected" runs move every fault that does not start the incident to a random replica and a random time within ten minutes. The rate
   comes with its 95 % interval.
 - "Corrected" runs use the safe variant with the directed faults.
 - \`as_built\` shows the directed runs on the product as its code was read. That profile has no expected results.
@@ -284,7 +284,7 @@ ${table(
     'instruction',
     'property (profile `intended`)',
     'directed: fails',
-    'by chance: fails',
+    'undirected: fails',
     'corrected: passes',
     '`as_built`',
     'smallest counter-example',
@@ -295,10 +295,10 @@ ${table(
 
 ## The corrected procedures on the product as it was read
 
-What the safe variants end with in the profile \`as_built\`. A failure here is one of the product, not of the procedure:
-the profile differs from \`intended\` in what follows. Nearly every procedure restarts a replica at some time, and every
-run ends with a restart of all; where the replica had a durable checkpoint before, a blank one has taken back what it had
-committed, and INV-COMMIT-MONOTONIC (\`restarted-below-checkpoint\`) says so before anything worse can come of it.
+The table gives the results of the safe variants in the profile \`as_built\`. A failure here is caused by the product, and not
+by the procedure. Nearly every procedure restarts a replica, and every run ends with a restart of all of them. In this profile a
+restarted replica is blank, so it loses commits that it had stored, and INV-COMMIT-MONOTONIC fails before anything else can.
+The profile differs from the intended one in these ways:
 
 ${AS_BUILT.map(({ id, source, what }) => `- \`${id}\`: ${what} (${source})`).join('\n')}
 
@@ -306,8 +306,8 @@ ${table(['id', 'safe variant'], builtRows)}
 `;
 const times = `${head('How long recovery takes', 'profile `intended`')}
 
-From the first alert that must fire to full redundancy, in virtual time, over the seeds of the corrected (safe) variants;
-the target is the scenario's \`recovered: {within}\`, which is the runbook's where it gives one. A run that is later than
+The table gives the virtual time from the first required alert to full redundancy, in the corrected (safe) variants.
+The target is the scenario's \`recovered: {within}\`, which is the runbook's where it gives one. A run that is later than
 its target fails INV-RECOVERS.
 
 ${table(['id', 'incident', 'seeds', 'shortest', 'median', 'longest', 'target', 'later'], safe.map(timesRow))}
