@@ -59,7 +59,8 @@ export class Fleet extends PlainFleet implements Staffed {
   }
 
   override machineOf(name: string, onHost: string): Machine | null {
-    return this.platform.route?.(name) ?? super.machineOf(name, onHost);
+    // The first host of a service has its name, and must still find itself.
+    return (name === onHost ? undefined : this.platform.route?.(name)) ?? super.machineOf(name, onHost);
   }
 
   override resolve(name: string): string | null {

@@ -1,3 +1,4 @@
+import type { Sample } from '../cluster/host/metrics-text.ts';
 import type { Unit } from '../cluster/host/unit.ts';
 import type { UnitFile } from '../cluster/host/unit-file.ts';
 import type { Engine } from '../engine/engine.ts';
@@ -31,6 +32,27 @@ export interface Service {
   /** What a real server asks of its clients; '' for nothing. */
   readonly password: string;
   readonly metrics: Endpoint | null;
+  readonly container: ContainerSettings;
+}
+
+/** An HTTP GET that passes with a status from 200 to 399. */
+export interface Probe {
+  readonly port: number;
+  readonly path: string;
+}
+
+/** How a service runs under Docker and Kubernetes. */
+export interface ContainerSettings {
+  /** Its image without the tag. Unless given, that is its `name`, in any registry. */
+  readonly image?: string;
+  /** Its files outlive its containers. Those of a real server always do. */
+  readonly volume?: boolean;
+  /** The container's name in a pod; the service's `name` unless given. */
+  readonly name?: string;
+  /** A stateful set where it has a volume, and else a deployment, unless given. */
+  readonly workload?: 'Deployment' | 'StatefulSet';
+  readonly readiness?: Probe;
+  readonly liveness?: Probe;
 }
 
 export interface Endpoint {
@@ -44,6 +66,7 @@ export interface Endpoint {
 export interface Setup {
   readonly platform: 'systemd' | 'docker' | 'kubernetes';
   readonly namespace: string;
+  readonly appLabel: string;
   readonly services: readonly Service[];
   readonly env: Readonly<Record<string, string>>;
   readonly values: Readonly<Record<string, string>>;
@@ -64,6 +87,8 @@ export interface Site extends Setup {
   install(machine: Machine, release: string, env: ReadonlyMap<string, string>): void;
   /** The variables that the program of a machine has now. */
   programEnv(machine: Machine): Readonly<Record<string, string>>;
+  /** Gives a machine that is down the files with which it began, as a new container has those of its image. */
+  resetFiles(machine: Machine): void;
   /** Sends SIGTERM. The machine stops when its programs have ended. */
   terminate(machine: Machine): void;
   /** The databases of a PostgreSQL that runs. */
@@ -89,6 +114,8 @@ export interface Platform {
   deploy(service: Service, release: string): void;
   /** Labels that service discovery gives to an instance, such as `pod`. */
   labels?(machine: Machine): Readonly<Record<string, string>>;
+  /** The platform's own metrics, such as those of kube-state-metrics. */
+  samples?(): Sample[];
   /** What is not at rest, such as a rollout that is stuck; '' when all is. */
   lack?(): string;
 }

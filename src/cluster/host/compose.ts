@@ -2,10 +2,21 @@ import type { Machine } from '../../sim/host/machine.ts';
 import type { LinkOptions } from '../../sim/network/link.ts';
 import type { Network } from '../../sim/network/network.ts';
 import { isolateOne } from '../../sim/network/partition.ts';
+import type { CommandContext } from './command.ts';
 import type { Container } from './container.ts';
 
 /** A container of a project is a host of the world. */
 export type ComposeService = Container & { readonly service: string };
+
+/** What a compose file says of a service. What it leaves out stays as it is. */
+export interface Wanted {
+  readonly image: string | undefined;
+  readonly env: ReadonlyMap<string, string>;
+  readonly replicas: number | undefined;
+}
+
+/** The files and variables of whoever runs `docker compose`. */
+export type Surroundings = Pick<CommandContext<unknown>, 'readFile' | 'env' | 'resolvePath'>;
 
 /** A project of Docker Compose: containers on one host, and the bridge network between them. */
 export class Compose {
@@ -14,6 +25,8 @@ export class Compose {
   readonly services: readonly ComposeService[];
   /** The containers that are attached, with the names that they have beside their own. */
   readonly aliases: Map<Machine, readonly string[]>;
+  /** Where the project has a file: reads it, or the one that `-f` names. */
+  read?: (file: string | undefined, around: Surroundings) => ReadonlyMap<string, Wanted>;
   private readonly network: Network;
 
   constructor(network: Network, host: Machine, networkName: string, services: readonly ComposeService[]) {

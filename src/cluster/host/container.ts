@@ -12,6 +12,10 @@ export interface Container {
   image: string;
   env?: ReadonlyMap<string, string>;
   isRemoved?: boolean;
+  /** How many lives its machine had before the container was made. Their logs are gone. */
+  livesBefore?: number;
+  /** The life that was last begun by hand. Later ones are restarts. */
+  livesAtStart?: number;
   readonly command: string;
   /** The container is this machine's process, unless it has a `program` of its own. */
   readonly machine: Machine;

@@ -20,8 +20,8 @@ export interface Release {
  * `machine.stop('stop')`, and a program that ends by itself calls `machine.stop('exit')` or `machine.stop('crash')`.
  */
 export interface Runtime {
-  /** Whether the registry has an image. Without this, it has all. */
-  exists?(image: string): boolean;
+  /** Whether the registry has an image, and one that the machine can run. Without this, it has all. */
+  exists?(image: string, machine?: Machine): boolean;
   /** From now on, a start of the machine runs this release. */
   install?(machine: Machine, release: Release): void;
   /** Sends SIGTERM, and says whether the program will end by itself. It is killed if it outlasts the grace period. */

@@ -12,6 +12,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE, MS, SECOND, type Us } from '../../sim/time.ts';
 import { type Compiled, ProgramsCourse } from '../programs/course.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
+import { besideEntry } from '../programs/files.ts';
 import { OutsideHosts } from '../servers/outside.ts';
 import type { Layout, Prepared } from './layout.ts';
 import { SupervisedKernel } from './supervised-kernel.ts';
@@ -72,6 +73,7 @@ export class ScenarioCourse extends ProgramsCourse {
       kernel: (machine) => (machine.isUp ? this.kernels[machine.id] : undefined),
       install: (machine, release, env) => this.installRelease(machine, release, env),
       programEnv: ({ id }) => this.installations[id]!.units[0]?.env ?? {},
+      resetFiles: (machine) => this.resetFiles(machine),
       terminate: (machine) => this.terminate(machine),
       databases: ({ name }) =>
         this.realServers.queries.sql(`${name}/template1`, DATABASES).map((row) => row['datname']),
@@ -184,6 +186,17 @@ export class ScenarioCourse extends ProgramsCourse {
       args,
       env: { ...env, ...Object.fromEntries(added) },
     });
+  }
+
+  private resetFiles({ id, disk }: Machine): void {
+    const programs = this.prepared.programs.get(this.serviceOn(id)!.host) ?? [];
+    for (const file of disk.files()) disk.removeFile(file);
+    const inodes = this.fill(
+      id,
+      programs.flatMap(({ given, image }) => [...besideEntry(given, image), ...given]),
+    );
+    Object.assign(this.installations[id]!, { inodes });
+    disk.syncAll();
   }
 
   private terminate(machine: Machine): void {

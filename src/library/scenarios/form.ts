@@ -12,18 +12,29 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
   const orFile = (form: z.ZodType) =>
     z.preprocess((value) => (entry.safeParse(value).success ? { entry: value } : value), form);
   const endpoint = z.strictObject({ port, path: z.string().startsWith('/'), job: z.string().min(1), labels }).partial();
+  const probe = z.strictObject({ port, path: z.string().startsWith('/') });
+  const container = z.strictObject({
+    image: z.string().regex(/^([\w.:-]+\/)*[\w.-]+$/, 'expected an image without its tag'),
+    volume: z.boolean(),
+    name,
+    workload: z.enum(['Deployment', 'StatefulSet']),
+    readiness: probe,
+    liveness: probe,
+  });
   const service = z.strictObject({
     name,
     metrics: z.preprocess((value) => (typeof value === 'number' ? { port: value } : value), endpoint),
     release: tag,
     releases: z.record(tag, orFile(program.pick({ entry: true, env: true, args: true }).partial())),
     replicas: z.int().min(1).max(8),
+    container: container.partial(),
     env: texts,
   });
   return z
     .strictObject({
       platform: z.enum(['systemd', 'docker', 'kubernetes']),
       namespace: name,
+      appLabel: z.string().regex(/^\w[\w./-]*$/, 'expected the key of a label'),
       rules: z.preprocess((value) => [value].flat(), z.array(entry)),
       services: z.record(z.string(), service.partial()),
       env: z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string()),

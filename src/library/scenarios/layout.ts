@@ -41,7 +41,7 @@ export function valuesOf({ operations: { namespace, env, values } = {} }: System
 
 export function layoutOf(prepared: Prepared): Layout {
   const { services: parts, clients = {}, auditors = {}, outside = {}, operations = {} } = prepared.definition;
-  const { platform = 'systemd', namespace = 'default', env = {} } = operations;
+  const { platform = 'systemd', namespace = 'default', appLabel = 'app', env = {} } = operations;
   const values = valuesOf(prepared.definition);
   const hosts: HostEntry[] = Object.keys(parts).map((name) => ({ name, role: 'replica', group: name }));
   const others = [operations.load ?? clients, auditors, outside].flatMap((each) => Object.keys(each));
@@ -67,7 +67,18 @@ export function layoutOf(prepared: Prepared): Layout {
   return {
     hosts,
     clients: Object.keys(operations.load ?? clients),
-    setup: { platform, namespace, services, env, values, files: filesOf(operations), neighbour, operator, monitor },
+    setup: {
+      platform,
+      appLabel,
+      namespace,
+      services,
+      env,
+      values,
+      files: filesOf(operations),
+      neighbour,
+      operator,
+      monitor,
+    },
   };
 }
 
@@ -86,6 +97,7 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
     pool: [],
     replicas,
     env: program?.env ?? {},
+    container: given.container ?? {},
     shellEnv: given.env ?? {},
   };
   if (placed === undefined) {

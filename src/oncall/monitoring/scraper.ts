@@ -46,7 +46,10 @@ export class Scraper {
   }
 
   targets(): Target[] {
-    return this.endpoints()
+    const samples = this.platform.samples?.() ?? [];
+    const own = { host: this.site.monitor, job: 'kube-state-metrics', scrape: () => samples };
+    for (const { name } of samples) this.names.add(name);
+    const scraped: Target[] = this.endpoints()
       .filter(({ machine }) => this.latest.has(machine.id))
       .map(({ machine, endpoint }) => ({
         host: machine.id,
@@ -54,6 +57,7 @@ export class Scraper {
         labels: this.labelsOf(endpoint, machine),
         scrape: () => this.latest.get(machine.id) ?? null,
       }));
+    return samples.length === 0 ? scraped : [...scraped, own];
   }
 
   /** What the exporter of a real server finds now. */

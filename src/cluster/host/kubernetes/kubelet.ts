@@ -32,7 +32,7 @@ export function tend(cluster: Kubernetes, pod: Pod): void {
 
 export function start(cluster: Kubernetes, pod: Pod, machine: Machine): void {
   const { image } = pod.template;
-  if (cluster.containers.exists?.(image) === false) {
+  if (cluster.containers.exists?.(image, machine) === false) {
     pod.phase = 'ImagePullBackOff';
     cluster.note(pod, 'Warning', 'Failed', `Failed to pull image "${image}": not found`);
     return;
@@ -50,15 +50,15 @@ function probe(cluster: Kubernetes, pod: Pod, machine: Machine): void {
   const { firstUs, periodUs, unreadyUs, deadUs } = probesOf(pod);
   if (nowUs < pod.dueUs) return;
   pod.dueUs = nowUs + periodUs;
-  if (!machine.paused) pod.liveUs = nowUs;
-  if (!machine.paused && cluster.containers.isReady?.(machine) !== false) {
+  if (!machine.paused && cluster.containers.isAlive?.(machine) !== false) pod.liveUs = nowUs;
+  if (nowUs - pod.liveUs >= deadUs) {
+    cluster.note(pod, 'Warning', 'Unhealthy', 'Liveness probe failed');
+    machine.stop('crash');
+  } else if (!machine.paused && cluster.containers.isReady?.(machine) !== false) {
     pod.readyUs = nowUs;
     if (pod.ready || nowUs - machine.startedUs < firstUs) return;
     pod.ready = true;
     machine.reached('pod-ready');
-  } else if (nowUs - pod.liveUs >= deadUs) {
-    cluster.note(pod, 'Warning', 'Unhealthy', 'Liveness probe failed');
-    machine.stop('crash');
   } else if (pod.ready && nowUs - pod.readyUs >= unreadyUs) {
     cluster.note(pod, 'Warning', 'Unhealthy', 'Readiness probe failed');
     pod.ready = false;
@@ -78,7 +78,8 @@ function backOff(cluster: Kubernetes, pod: Pod, machine: Machine): void {
     pod.dueUs = machine.boot.answersUs;
     return;
   }
-  pod.dueUs = nowUs + Math.min(BACKOFF_US * (1 << Math.min(pod.deaths++, 5)), BACKOFF_US_MAX);
+  const doublings = pod.deaths++ - Number(pod.workload.restartsAtOnce === true);
+  pod.dueUs = nowUs + (doublings < 0 ? 0 : Math.min(BACKOFF_US * (1 << Math.min(doublings, 5)), BACKOFF_US_MAX));
   cluster.note(pod, 'Warning', 'BackOff', `Back-off restarting failed container ${pod.workload.container}`);
   machine.reached('pod-backs-off');
 }

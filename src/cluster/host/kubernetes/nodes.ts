@@ -1,3 +1,4 @@
+import type { Machine } from '../../../sim/host/machine.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import type { Node, Pod } from './objects.ts';
 
@@ -20,8 +21,12 @@ function objection(cluster: Kubernetes, node: Node, pod: Pod): string {
 export function schedule(cluster: Kubernetes, pod: Pod): void {
   const { nodes } = cluster;
   const { kind, hosts, claims, pods, startUs, pullUs = 0 } = pod.workload;
+  const isClosed = (host: Machine): boolean =>
+    nodes.some((node) => node.machine === host && (node.isCordoned || !host.powered));
   const place =
-    kind === 'StatefulSet' ? pod.ordinal : hosts.findIndex((host) => pods.every(({ machine }) => machine !== host));
+    kind === 'StatefulSet'
+      ? pod.ordinal
+      : hosts.findIndex((host) => !isClosed(host) && pods.every(({ machine }) => machine !== host));
   const machine = hosts[place];
   const own = nodes.find((node) => node.machine === machine);
   const fit = (own === undefined ? nodes : [own]).filter((node) => objection(cluster, node, pod) === '');

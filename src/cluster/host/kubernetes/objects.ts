@@ -43,6 +43,8 @@ export interface WorkloadSpec {
   readonly startUs: Us;
   /** What that takes longer on a host that does not have the image yet. */
   readonly pullUs?: Us;
+  /** A container's first death is followed by no back-off, as with a real kubelet. */
+  readonly restartsAtOnce?: boolean;
   readonly probes?: Probes;
   /** The templates of the first pods, where a run begins in the middle of a rollout. */
   readonly found?: readonly Template[];
@@ -152,8 +154,10 @@ export interface PodEvent {
   readonly message: string;
 }
 
-/** The programs in the pods, and what their system wants to be told. A liveness probe fails only while one is paused. */
+/** The programs in the pods, and what their system wants to be told. */
 export interface Containers extends Runtime {
+  /** The liveness probe. Without this, it fails only while the process is paused. */
+  isAlive?(machine: Machine): boolean;
   /** A new pod has got this host. */
   onPlaced?(machine: Machine): void;
   /** A pod is being deleted, by its controller or by the named command. Its process has not been told yet. */

@@ -1,7 +1,7 @@
 import { type OperatorCommand, readingInput } from '../command.ts';
 import type { HostFleet } from '../host-fleet.ts';
 import { aws } from './aws/aws.ts';
-import { docker } from './containers/docker.ts';
+import { docker, dockerCompose } from './containers/docker.ts';
 import { kubectl } from './containers/kubectl/kubectl.ts';
 import { dd } from './disks/dd.ts';
 import { df } from './disks/df.ts';
@@ -50,6 +50,7 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['dig', dig],
   ['dmesg', dmesg],
   ['docker', docker],
+  ['docker-compose', dockerCompose],
   ['du', du],
   ['ethtool', ethtool],
   ['flamegraph.pl', readingInput(flamegraph)],

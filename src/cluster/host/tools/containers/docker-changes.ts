@@ -14,6 +14,7 @@ import {
   placesOf,
   repositoryOf,
   STOP_TIMEOUT_US,
+  shortName,
   start,
   stop,
   tagged,
@@ -71,11 +72,9 @@ function* run(call: Call): Steps {
   const existing = containersOf(call);
   if (existing.some((each) => each.name === name))
     fail(125, `docker: Error response from daemon: Conflict. The container name "/${name}" is already in use.`);
-  const free = placesOf(call).filter(
-    (each) => !existing.includes(each) && repositoryOf(each.image) === repositoryOf(image),
-  );
+  const free = placesOf(call).filter((each) => !existing.includes(each) && shortName(each.image) === shortName(image));
   const container = free.find((each) => each.name === name) ?? free[0] ?? gap(args, `a further container of ${image}`);
-  demandImage(call, image, 125);
+  demandImage(call, image, 125, container);
   const env = new Map(
     args.all('-e').map((pair) => [pair.replace(/=.*/s, ''), /=(.*)/s.exec(pair)?.[1] ?? call.env.get(pair) ?? '']),
   );
@@ -86,6 +85,9 @@ function* run(call: Call): Steps {
     { image, env, name: name ?? container.name },
     new Map(mounts.map(([outside = '', inside = '']) => [inside, readFile(outside) ?? ''])),
   );
+  const policy = args.text('--restart')?.replace('unless-stopped', 'always') ?? 'no';
+  container.machine.supervisor.policy =
+    policy === 'no' || policy === 'always' || policy === 'on-failure' ? policy : gap(args, `--restart ${policy}`);
   start(call, container);
   return ok(`${idOf(container.machine.name)}\n`);
 }
@@ -115,7 +117,7 @@ export const CHANGES: readonly (readonly [string, Tool])[] = [
     {
       name: 'run',
       about: 'Makes a container in the place of a removed one, with the same ports and network.',
-      options: '-d,--detach --name= --network= -p,--publish= -v,--volume= -e,--env=',
+      options: '-d,--detach --name= --network= -p,--publish= -v,--volume= -e,--env= --restart=',
       operands: 'IMAGE [COMMAND...]',
       stops: true,
     },

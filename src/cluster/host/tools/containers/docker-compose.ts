@@ -4,17 +4,17 @@ import { ok } from '../../command.ts';
 import type { Compose } from '../../compose.ts';
 import { documentText } from '../../documents.ts';
 import { addressOf, type HostFleet } from '../../host-fleet.ts';
-import { type Call, fail, gap, lines, sleep, type Tool, tool } from '../../tool.ts';
+import { type Call, gap, lines, sleep, type Tool, tool } from '../../tool.ts';
 import type { Unit } from '../../unit.ts';
 import { MIB } from '../processes/process-table.ts';
 import { serviceUnit } from '../services/units.ts';
-import { containerOf, create, daemonError, dockerOf, idOf, STOP_TIMEOUT_US, start, stop } from './docker-containers.ts';
+import { containerOf, daemonError, dockerOf, idOf, STOP_TIMEOUT_US } from './docker-containers.ts';
 
-/** Our own round figures. */
-const BUILD_US: Us = 180 * SECOND;
+/** Our own round figure. */
 const DAEMON_US: Us = 20 * SECOND;
 
-const composeOf = (call: Call): Compose => dockerOf(call).compose ?? gap(call.args, 'a host without a compose project');
+export const composeOf = (call: Call): Compose =>
+  dockerOf(call).compose ?? gap(call.args, 'a host without a compose project');
 
 const network = tool(
   {
@@ -82,37 +82,9 @@ const update = tool(
   },
 );
 
-const up = tool(
-  {
-    name: 'docker compose',
-    about: 'up -d: starts services. A container that is made anew has the files of its image, and its alias.',
-    options: '-d,--detach --build --force-recreate',
-    operands: 'VERB [SERVICE...]',
-  },
-  function* (call) {
-    const { args } = call;
-    const compose = composeOf(call);
-    const [verb = '', ...names] = args.operands;
-    if (verb !== 'up' || !args.has('-d')) gap(args, verb === 'up' ? 'up without -d' : verb);
-    const named = names.map(
-      (name) => compose.services.find(({ service }) => service === name) ?? fail(1, `no such service: ${name}`),
-    );
-    if (args.has('--build')) yield sleep(BUILD_US);
-    for (const container of names.length > 0 ? named : compose.services) {
-      if (args.has('--force-recreate') || container.isRemoved === true) {
-        yield* stop(call, container);
-        create(call, container, {});
-      }
-      start(call, container);
-    }
-    return ok('');
-  },
-);
-
 export const COMPOSE_VERBS: readonly (readonly [string, Tool])[] = [
   ['network', network],
   ['update', update],
-  ['compose', up],
 ];
 
 /** For `systemctl restart docker`: endpoints are made anew, and all containers come back but those stopped by hand. */

@@ -1,33 +1,28 @@
-import { MS, SECOND, type Us } from '../../../../sim/time.ts';
+import { MS, SECOND } from '../../../../sim/time.ts';
 import { tabbed } from '../../columns.ts';
 import { type CommandResult, failed, ok } from '../../command.ts';
 import { type Container, isRunning } from '../../container.ts';
 import { type Document, documentText, valueAt } from '../../documents.ts';
 import { ownMachine } from '../../host-fleet.ts';
 import type { Amounts } from '../../runtime.ts';
-import { type Call, gap, lines, type Steps, sleep, suite, type Tool } from '../../tool.ts';
+import { type Call, gap, lines, rewording, type Steps, sleep, suite, type Tool } from '../../tool.ts';
 import { isoText } from '../../wall-time.ts';
 import { MIB, memoryOf, serverPid, usageFromNow } from '../processes/process-table.ts';
+import { compose } from './compose-verbs.ts';
 import { CHANGES, verb } from './docker-changes.ts';
 import { COMPOSE_VERBS } from './docker-compose.ts';
-import { containerOf, containersOf, daemonError, dockerOf, idOf, repositoryOf } from './docker-containers.ts';
+import {
+  containerOf,
+  containersOf,
+  daemonError,
+  dockerOf,
+  EXIT_CODES,
+  idOf,
+  repositoryOf,
+  statusOf,
+} from './docker-containers.ts';
 import { execIn } from './exec.ts';
 import { containerLogs } from './logs.ts';
-
-const EXIT_CODES = { '': 0, stop: 0, exit: 0, crash: 1, assertion: 1, 'oom-kill': 137, 'power-loss': 255 } as const;
-
-const stateOf = (container: Container): string => (isRunning(container) ? 'running' : 'exited');
-
-function spanText(us: Us): string {
-  const [seconds, minutes, hours] = [
-    Math.floor(us / SECOND),
-    Math.floor(us / SECOND / 60),
-    Math.floor(us / SECOND / 3_600 + 0.5),
-  ];
-  if (minutes < 1) return ['Less than a second', '1 second'][seconds] ?? `${seconds} seconds`;
-  if (minutes < 60) return minutes === 1 ? 'About a minute' : `${minutes} minutes`;
-  return hours === 1 ? 'About an hour' : `${hours} hours`;
-}
 
 /** A Go template, as far as it names fields: `{{.State.Status}}`, `{{json .State}}`. */
 function fill({ args }: Call, template: string, document: Document): string {
@@ -54,16 +49,16 @@ function listing(call: Call, titles: Document, usual: string, rows: readonly Doc
   );
 }
 
-function psRow({ fleet }: Call, container: Container): Document {
+function psRow(call: Call, container: Container): Document {
   const { machine } = container;
-  const span = spanText(fleet.world.nowUs - machine.startedUs);
+  const { span, state, status } = statusOf(call, container);
   return {
     ID: idOf(machine.name),
     Image: container.image,
     Command: `"${container.command}"`,
     RunningFor: `${span} ago`,
-    Status: isRunning(container) ? `Up ${span}` : `Exited (${EXIT_CODES[machine.stopCause]})`,
-    State: stateOf(container),
+    Status: status,
+    State: state,
     Ports: '',
     Names: container.name,
   };
@@ -77,8 +72,10 @@ function ps(call: Call): CommandResult {
   const showsAll = args.has('-a') || args.all('-f').includes('status=exited');
   const shown = containersOf(call).filter(
     (each) =>
-      (isRunning(each) || showsAll) &&
-      filters.every(([, key, value = '']) => (key === 'name' ? each.name.includes(value) : value === stateOf(each))),
+      (statusOf(call, each).state !== 'exited' || showsAll) &&
+      filters.every(([, key, value = '']) =>
+        key === 'name' ? each.name.includes(value) : value === statusOf(call, each).state,
+      ),
   );
   const titles = {
     ID: 'CONTAINER ID',
@@ -125,14 +122,20 @@ function inspect(call: Call): CommandResult {
   const container = containerOf(call);
   const { machine, name, image } = container;
   const state = {
-    Status: stateOf(container),
+    Status: statusOf(call, container).state,
     Running: isRunning(container),
     OOMKilled: machine.stopCause === 'oom-kill',
     Pid: machine.isUp ? serverPid(machine) : 0,
     ExitCode: EXIT_CODES[machine.stopCause],
     StartedAt: isoText(fleet.startWallMs + machine.startedWallUs / MS),
   };
-  const document = { Id: idOf(machine.name), State: state, Name: `/${name}`, Config: { Image: image } };
+  const document = {
+    Id: idOf(machine.name),
+    State: state,
+    Name: `/${name}`,
+    RestartCount: Math.max(0, machine.incarnation - (container.livesAtStart ?? 1)),
+    Config: { Image: image },
+  };
   const format = args.text('-f');
   return ok(format === undefined ? documentText([document]) : `${fill(call, format, document)}\n`);
 }
@@ -231,10 +234,11 @@ const client = suite('docker', '', [
       options: '-n,--tail= --since= -t,--timestamps -f,--follow',
       operands: 'CONTAINER',
     },
-    (call) => containerLogs(call, containerOf(call).machine, () => true),
+    (call) => containerLogs(call, containerOf(call).machine, (life) => life > (containerOf(call).livesBefore ?? 0)),
   ),
   ...CHANGES,
   ...COMPOSE_VERBS,
+  ['compose', compose],
 ]);
 
 /** Installed where the plan lets Docker run the servers. */
@@ -245,3 +249,5 @@ const whereInstalled: Tool = function* (argv, stdin, ctx) {
 };
 
 export const docker: Tool = Object.assign(whereInstalled, client);
+/** The older name of `docker compose`. */
+export const dockerCompose = rewording((argv) => ['compose', ...argv], docker);
