@@ -17,6 +17,8 @@ export interface Operations {
   readonly placeholders?: Readonly<Record<string, string>>;
   /** Where the user's code decides which metrics there are: all that any target has offered, and why scrapes failed. */
   readonly offered?: { readonly names: ReadonlySet<string>; readonly problems: ReadonlyMap<string, string> };
+  /** Where the user's code decides which marks there are: those known so far, each with what it means. */
+  marks?(): readonly (readonly [mark: string, about: string])[];
   /** What the monitor is to scrape now. A target that is listed no more has left its configuration. */
   targets(): readonly Target[];
   /**

@@ -6,6 +6,7 @@ import {
   type HttpAnswer,
   type HttpReply,
   type HttpRequest,
+  type OtherProcess,
   type ServiceProcess,
   SSH_PORT,
 } from '../cluster/host/host-fleet.ts';
@@ -85,7 +86,17 @@ export class Fleet extends PlainFleet implements Staffed {
     return this.platform.units?.(machine, usual) ?? usual;
   }
 
-  override listens(machine: Machine, port: number): boolean {
+  processes(machine: Machine): OtherProcess[] {
+    return this.platform.processes?.(machine) ?? [];
+  }
+
+  /** The machine that answers on a port of a host. */
+  behind(host: Machine, port: number): Machine {
+    return this.platform.published?.(host, port) ?? host;
+  }
+
+  override listens(host: Machine, port: number): boolean {
+    const machine = this.behind(host, port);
     if (port === SSH_PORT) return super.listens(machine, port);
     if (this.exporterOn(machine, port) !== undefined || this.isPrometheus(machine, port)) return machine.powered;
     return this.site.kernel(machine)?.sockets.ports.includes(port) === true;
@@ -109,7 +120,8 @@ export class Fleet extends PlainFleet implements Staffed {
     return { names, issuer: 'CN=firedrill', fromMs: 0, untilMs: this.startWallMs + FOREVER_US / MS };
   }
 
-  override http(machine: Machine, port: number, request: HttpRequest, caller?: Caller): HttpReply {
+  override http(host: Machine, port: number, request: HttpRequest, caller?: Caller): HttpReply {
+    const machine = this.behind(host, port);
     if (!this.listens(machine, port)) return null;
     if (this.isPrometheus(machine, port)) return this.prometheus(request);
     const exported = this.exporterOn(machine, port);

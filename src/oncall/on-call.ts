@@ -1,13 +1,16 @@
 /** A user's system as its on-call team meets it: a platform, Prometheus, and shells with tools. */
+import type { OperatorCommand } from '../cluster/host/command.ts';
 import { PEOPLE } from '../cluster/host/people.ts';
 import { HOST_TOOLS } from '../cluster/host/tools/table.ts';
 import { type IncidentLog, type Operations, reachOf } from '../engine/operations.ts';
 import type { HostTree } from '../engine/reach.ts';
+import { ASKED, HELD } from '../node/kernel/unit.ts';
 import { MINUTE } from '../sim/time.ts';
 import { INJECTORS } from './fault-kinds.ts';
 import { Fleet } from './fleet.ts';
-import { inject } from './incidents.ts';
+import { INCIDENT_MARKS, inject } from './incidents.ts';
 import { Scraper } from './monitoring/scraper.ts';
+import { onServiceHosts } from './platforms/one-host.ts';
 import { platformOf } from './platforms/table.ts';
 import { POSTGRES_TOOLS } from './postgres/tools.ts';
 import { redisCli } from './redis/redis-cli.ts';
@@ -49,9 +52,11 @@ export class OnCall {
       ['redis-cli', redisCli],
       ['release', releaseCommand],
     ] as const;
+    const commands = new Map<string, OperatorCommand<Fleet>>(tools);
+    for (const name of ['systemctl', 'journalctl']) commands.set(name, onServiceHosts(commands.get(name)!));
     return {
       reach: reachOf<Fleet>({
-        table: { commands: new Map(tools) },
+        table: { commands },
         fleet,
         attach: (treeOf) => this.attach(treeOf),
         environment: (host) => this.environment(host),
@@ -63,6 +68,7 @@ export class OnCall {
       watchUs: WATCH_US,
       placeholders: site.values,
       offered: scraper,
+      marks: () => this.marks(),
       targets: () => scraper.targets(),
       lack: () => {
         const pending = judge.lack() || platform.lack?.() || this.firing();
@@ -74,6 +80,24 @@ export class OnCall {
       },
       finish: judge.finish,
     };
+  }
+
+  private marks(): (readonly [string, string])[] {
+    const { site } = this;
+    const has = (kind: string): boolean => site.services.some((each) => each.kind === kind);
+    const own = [...site.engine.world.marks.keys()].filter((mark) => mark.startsWith(ASKED));
+    return [
+      ['fault:KIND', 'a fault of that kind has taken effect'],
+      ['alert:NAME', 'the alert fires'],
+      ['operator:STEP', 'the operator begins the step'],
+      ['prepared', 'the steps under prepare have ended'],
+      ...(has('postgres')
+        ? [[INCIDENT_MARKS.idle, 'a session of postgres.idle-sessions has run its SQL'] as const]
+        : []),
+      ...(has('redis') ? [[INCIDENT_MARKS.full, 'Redis has refused a key of redis.fill'] as const] : []),
+      ...own.map((mark) => [HELD + mark.slice(ASKED.length), 'this sometimes() of your code holds'] as const),
+      ...site.serverMarks().map((mark) => [mark, 'only for `on` and `until` of a fault'] as const),
+    ];
   }
 
   /** An incident is not over while its alert fires. */

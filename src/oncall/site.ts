@@ -1,3 +1,4 @@
+import type { OtherProcess } from '../cluster/host/host-fleet.ts';
 import type { Sample } from '../cluster/host/metrics-text.ts';
 import type { Unit } from '../cluster/host/unit.ts';
 import type { UnitFile } from '../cluster/host/unit-file.ts';
@@ -67,6 +68,7 @@ export interface Setup {
   readonly platform: 'systemd' | 'docker' | 'kubernetes';
   readonly namespace: string;
   readonly appLabel: string;
+  readonly oneHost: boolean;
   readonly services: readonly Service[];
   readonly env: Readonly<Record<string, string>>;
   readonly values: Readonly<Record<string, string>>;
@@ -91,6 +93,8 @@ export interface Site extends Setup {
   resetFiles(machine: Machine): void;
   /** Sends SIGTERM. The machine stops when its programs have ended. */
   terminate(machine: Machine): void;
+  /** The coverage points at the real servers that this run has passed. */
+  serverMarks(): readonly string[];
   /** The databases of a PostgreSQL that runs. */
   databases(machine: Machine): readonly string[];
 }
@@ -110,6 +114,10 @@ export interface Platform {
   instances(service: Service): readonly Machine[];
   /** The machine that a new connection to a name reaches; undefined where the name is just that of a host. */
   route?(name: string): Machine | undefined;
+  /** The machine behind a port that a host only publishes. */
+  published?(machine: Machine, port: number): Machine | undefined;
+  /** The processes that a host shows of other machines. */
+  processes?(machine: Machine): OtherProcess[];
   /** Rolls a release out, as the team's pipeline would. */
   deploy(service: Service, release: string): void;
   /** Labels that service discovery gives to an instance, such as `pod`. */

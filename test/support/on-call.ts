@@ -1,5 +1,12 @@
+import { fileURLToPath } from 'node:url';
+import { knownNames } from '../../src/cli/scenarios/known-names.ts';
+import { InputError } from '../../src/input/diagnostics.ts';
 import type { DefinedSystem } from '../../src/library/node.ts';
+import type { RunPlan, Variant } from '../../src/plan/plan.ts';
+import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { readScenario } from '../../src/scenarios/format/read.ts';
 import { healthyPlan, visit } from '../../src/scenarios/rehearsal/visit.ts';
+import { runPlan } from '../../src/scenarios/run.ts';
 import { MINUTE } from '../../src/sim/time.ts';
 import { prepared } from '../../src/systems/defined.ts';
 import { register } from '../../src/systems/registry.ts';
@@ -10,3 +17,17 @@ export async function shellOn(defined: DefinedSystem) {
   const { shells } = visit(healthyPlan(defined.name, 1), null);
   return (script: string, host = 'operator') => shells.run(script, host, 5 * MINUTE)!;
 }
+
+export const fixture = (name: string): URL => new URL(`../fixtures/oncall/${name}`, import.meta.url);
+
+/** Reads a scenario of the system as if it lay beside the fixtures, and gives its plan. */
+export async function planOn(defined: DefinedSystem, yaml: string, variant: Variant = 'safe'): Promise<RunPlan> {
+  const system = (await prepared(defined))!;
+  register(system);
+  const known = knownNames([], () => [system]);
+  const reading = readScenario(`id: x\nsystem: ${defined.name}\n${yaml}`, fileURLToPath(fixture('x.yaml')), known);
+  if (!reading.ok) throw new InputError(reading.diagnostics);
+  return toPlan(reading.scenario, variant, 1);
+}
+
+export const resultOf = async (plan: RunPlan, recording = false) => (await runPlan(plan, { recording })).result;

@@ -106,6 +106,7 @@ function markText(mark: string): string {
 
 /** Hosts by the names that the commands on the page use. */
 function targetText(scenario: Scenario, target: ScenarioFault['target']): string {
+  if (target.kind === 'group' && target.which === 'all' && systemOf(scenario.system).own) return target.group;
   if (target.kind === 'group') return `${target.which === 'all' ? 'every' : 'one'} ${target.group}`;
   if (target.kind === 'role') return `${target.role}${target.index > 0 ? ` ${target.index}` : ''}`;
   const cluster = clusterOf(scenario);
@@ -229,12 +230,12 @@ function outcomeTexts({ variants }: Scenario): string[] {
 
 function provenOf(scenario: Scenario, safe: ScenarioVariant): string[] {
   const properties = safe.properties ?? scenario.properties ?? [];
-  const { promise } = systemOf(scenario.system);
+  const { promise, own } = systemOf(scenario.system);
   const marks = safe.must_reach ?? scenario.must_reach;
   return [
     `after every event of every run, the properties that apply to all runs${promise === undefined ? '' : `: ${promise}`}`,
     ...properties.map((property) => `${property}, that is, never: ${propertyMeaning(property, scenario.system)}`),
-    `full redundancy within ${durationText(scenario.recovered.within)} of the first alert`,
+    `${own ? 'all services run, requests succeed and the alerts have cleared' : 'full redundancy'} within ${durationText(scenario.recovered.within)} of the first alert`,
     `a run counts only when it has reached: ${marks.join(', ')}`,
     scenario.heals_alone === undefined
       ? 'without the steps under "resolve" it does not end well'

@@ -55,16 +55,29 @@ function metrics({ id }: System): Entry[] {
     files: [{ file: 'every-metric.yml', text: EVERY_METRIC }],
     rules: ['EveryMetric'],
   };
-  for (const target of visit({ ...plan, alerts }, null).operations.targets()) {
+  const { operations } = visit({ ...plan, alerts }, null);
+  for (const name of operations.offered?.names ?? []) labels.set(name, new Set(['instance', 'job']));
+  for (const target of operations.targets()) {
     for (const sample of target.scrape() ?? []) {
       const known = labels.get(sample.name) ?? ['instance', 'job'];
-      labels.set(sample.name, new Set([...known, ...sample.labels.map(([name]) => name)]));
+      labels.set(
+        sample.name,
+        new Set([...known, ...Object.keys(target.labels ?? {}), ...sample.labels.map(([name]) => name)]),
+      );
     }
   }
-  return [...labels].map(([name, keys]) => ({ name, about: `labels: ${[...keys].join(', ')}` }));
+  const failed = [...(operations.offered?.problems ?? [])].map(
+    ([target, why]) => `; the scrape of ${target} failed: ${why}`,
+  );
+  return [...labels].map(([name, keys]) => ({
+    name,
+    about: `labels: ${[...keys].join(', ')}${name === 'up' ? failed.join('') : ''}`,
+  }));
 }
 
-function marks({ id }: System): Entry[] {
+function marks({ id, own }: System): Entry[] {
+  const seen = own && visit(healthyPlan(id, DEFAULT_SEED), null).operations.marks?.();
+  if (seen !== undefined) return seen.map(([name, about]) => ({ name, about }));
   return (knownMarks(id) ?? []).map((name) => ({ name, about: '' }));
 }
 

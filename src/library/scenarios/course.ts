@@ -7,6 +7,7 @@ import type { Unit } from '../../node/kernel/unit.ts';
 import { OnCall } from '../../oncall/on-call.ts';
 import { type Service, serviceOn } from '../../oncall/site.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { markOf } from '../../servers/faults.ts';
 import type { ServerKernel } from '../../servers/host.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE, MS, SECOND, type Us } from '../../sim/time.ts';
@@ -75,6 +76,8 @@ export class ScenarioCourse extends ProgramsCourse {
       programEnv: ({ id }) => this.installations[id]!.units[0]?.env ?? {},
       resetFiles: (machine) => this.resetFiles(machine),
       terminate: (machine) => this.terminate(machine),
+      serverMarks: () =>
+        [...this.realServers.faults.passages.values()].filter(({ peer }) => peer < this.servers.length).map(markOf),
       databases: ({ name }) =>
         this.realServers.queries.sql(`${name}/template1`, DATABASES).map((row) => row['datname']),
     });

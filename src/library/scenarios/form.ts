@@ -35,6 +35,7 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
       platform: z.enum(['systemd', 'docker', 'kubernetes']),
       namespace: name,
       appLabel: z.string().regex(/^\w[\w./-]*$/, 'expected the key of a label'),
+      oneHost: z.boolean(),
       rules: z.preprocess((value) => [value].flat(), z.array(entry)),
       services: z.record(z.string(), service.partial()),
       env: z.record(z.string().regex(/^[A-Za-z_]\w*$/), z.string()),

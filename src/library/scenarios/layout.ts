@@ -41,7 +41,7 @@ export function valuesOf({ operations: { namespace, env, values } = {} }: System
 
 export function layoutOf(prepared: Prepared): Layout {
   const { services: parts, clients = {}, auditors = {}, outside = {}, operations = {} } = prepared.definition;
-  const { platform = 'systemd', namespace = 'default', appLabel = 'app', env = {} } = operations;
+  const { platform = 'systemd', namespace = 'default', appLabel = 'app', oneHost = false, env = {} } = operations;
   const values = valuesOf(prepared.definition);
   const hosts: HostEntry[] = Object.keys(parts).map((name) => ({ name, role: 'replica', group: name }));
   const others = [operations.load ?? clients, auditors, outside].flatMap((each) => Object.keys(each));
@@ -71,6 +71,7 @@ export function layoutOf(prepared: Prepared): Layout {
       platform,
       appLabel,
       namespace,
+      oneHost,
       services,
       env,
       values,
@@ -159,6 +160,8 @@ export function checkOperations({ services, auditors, outside, operations = {} }
         'list several hosts under `services`, with the same `name`',
       );
   }
+  if (operations.oneHost && (operations.platform ?? 'systemd') !== 'systemd')
+    fail('oneHost', 'it is only for systemd', 'leave it out');
   for (const name of Object.keys(operations.load ?? {}))
     if (Object.hasOwn({ ...services, ...auditors, ...outside }, name))
       fail(`load.${name}`, 'another host has that name', 'rename one of them');

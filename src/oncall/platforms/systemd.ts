@@ -1,6 +1,7 @@
 /** Each service is a unit on a host of its own. The link /opt/NAME/current says which release a start runs. */
-import type { HostFleet } from '../../cluster/host/host-fleet.ts';
+import { type HostFleet, type OtherProcess, processOn, SSH_PORT } from '../../cluster/host/host-fleet.ts';
 import { lines, type Steps } from '../../cluster/host/tool.ts';
+import { serverProcess } from '../../cluster/host/tools/processes/process-table.ts';
 import { serviceUnit } from '../../cluster/host/tools/services/units.ts';
 import type { Unit } from '../../cluster/host/unit.ts';
 import { UnitFile, variablesIn } from '../../cluster/host/unit-file.ts';
@@ -52,10 +53,10 @@ export class Systemd implements Platform {
   }
 
   attach(treeOf: (host: string) => HostTree): void {
-    for (const [machine, file] of this.files) file.install(treeOf(machine.name));
+    for (const [machine, file] of this.files) file.install(treeOf(this.shownOn(machine).name));
     for (const service of this.site.services.filter(({ kind }) => kind === 'node')) {
       const [machine] = this.instances(service) as [Machine];
-      const tree = treeOf(machine.name);
+      const tree = treeOf(this.shownOn(machine).name);
       this.trees.set(machine, tree);
       tree.write(`/etc/default/${service.name}`, environmentText(service));
       for (const tag of service.releases) tree.write(`/opt/${service.name}/releases/${tag}/RELEASE`, `${tag}\n`);
@@ -79,8 +80,40 @@ export class Systemd implements Platform {
     inBackground(this.site.engine, this.restart(this.instances(service)[0]!));
   }
 
-  /** Under `redis.down` the host's kernel goes on, so the unit has to be told that its server is gone. */
   units(machine: Machine, usual: Unit[]): Unit[] {
+    const shown = this.shownBy(machine).flatMap((each) => this.withRedisDown(each, [serviceUnit(this.fleet, each)]));
+    return [...this.withRedisDown(machine, usual), ...shown];
+  }
+
+  published(machine: Machine, port: number): Machine | undefined {
+    if (!this.site.oneHost || machine.id !== this.site.operator || port === SSH_PORT) return undefined;
+    return [...this.shownBy(machine), machineAt(this.site, this.site.monitor)].find((each) =>
+      this.fleet.listens(each, port),
+    );
+  }
+
+  processes(machine: Machine): OtherProcess[] {
+    return this.shownBy(machine).flatMap((each) => {
+      const process = serverProcess(this.fleet, each);
+      // On their own hosts, all services count their processes alike.
+      return process === null
+        ? []
+        : [{ ...process, pid: process.pid + 100 * each.id, ports: processOn(this.fleet, each).ports }];
+    });
+  }
+
+  /** The host whose shells see the files of a service. */
+  private shownOn(machine: Machine): Machine {
+    return this.site.oneHost ? machineAt(this.site, this.site.operator) : machine;
+  }
+
+  /** The machines of the services that a host shows as its own. */
+  private shownBy(host: Machine): Machine[] {
+    return [...this.files.keys()].filter((machine) => machine !== host && this.shownOn(machine) === host);
+  }
+
+  /** Under `redis.down` the host's kernel goes on, so the unit has to be told that its server is gone. */
+  private withRedisDown(machine: Machine, usual: Unit[]): Unit[] {
     const { engine } = this.site;
     const down = [...engine.nemesis.inForce].find(
       ({ fault, hosts }) => fault.kind === 'redis.down' && hosts.includes(machine.id),

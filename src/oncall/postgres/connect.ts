@@ -1,13 +1,14 @@
 /** How libpq finds a server: options, a URI or `key=value` pairs in the place of the database, and PG* variables. */
-import { type Call, FOREVER_US, gap, type Steps } from '../../cluster/host/tool.ts';
+import { type Call, FOREVER_US, gap, type Steps, sleep } from '../../cluster/host/tool.ts';
 import { addressOf } from '../../node/kernel/packet.ts';
-import { SECOND, type Us } from '../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { Fleet } from '../fleet.ts';
 import { TIMED_OUT } from '../link.ts';
 import { serviceOn } from '../site.ts';
 import { type Login, PostgresClient } from './client.ts';
 
 export const CONNECTION_OPTIONS = '-h,--host= -p,--port= -U,--username= -d,--dbname=';
+const RECOVERY_US = 50 * MS;
 const SOCKET_FOLDER = '/var/run/postgresql';
 
 export interface Address extends Login {
@@ -61,9 +62,10 @@ export function* connect({ fleet, machine, onHost }: Call<Fleet>, address: Addre
   const { site, world } = fleet;
   const { host, port, database, timeoutUs } = address;
   const isSocket = host.startsWith('/');
-  const to = isSocket ? machine : fleet.machineOf(host, onHost);
-  if (to === null)
+  const named = isSocket ? machine : fleet.machineOf(host, onHost);
+  if (named === null)
     return { text: `could not translate host name "${host}" to address: Name or service not known`, sqlState: '' };
+  const to = fleet.behind(named, port);
   const ip = host === 'localhost' ? '127.0.0.1' : addressOf(to.id);
   const place = isSocket
     ? `on socket "${host}/.s.PGSQL.${port}"`
@@ -77,6 +79,8 @@ export function* connect({ fleet, machine, onHost }: Call<Fleet>, address: Addre
     return failure(
       'No such file or directory\n\tIs the server running locally and accepting connections on that socket?',
     );
+  // A real `systemctl start` returns only when recovery is over.
+  if (isServer && to.startedUs + RECOVERY_US > world.nowUs) yield sleep(RECOVERY_US);
   // The server makes a database for any name that a program logs in with, which would hide a runbook's misspelling.
   const isMissing = isServer && !site.databases(to).includes(database);
   const login = isMissing ? { ...address, user: 'postgres', database: 'postgres' } : address;

@@ -71,6 +71,7 @@ export class Session {
     const { args, fleet } = this.call;
     const lacking = NOT_SIMULATED.exec(sql)?.[0];
     if (lacking !== undefined) gap(args, `${lacking} on the real server`);
+    if (/\bclient_(addr|port|hostname)\b/i.test(sql)) this.call.mayDiffer?.('client_addr, which is always NULL here,');
     if (take === undefined && args.has('-e', '-a')) this.print(`${sql}\n`);
     const startUs = fleet.world.nowUs;
     const outputs = yield* this.client.query(sql, FOREVER_US, input);

@@ -163,7 +163,9 @@ function* run(call: Call<Fleet>): Steps<CommandResult> {
   const warning = isPasswordTyped && !args.has('--no-auth-warning') ? WARNING : '';
   const to = fleet.machineOf(host, onHost);
   const client =
-    to === null ? 'Name or service not known' : yield* RedisClient.open(fleet.site, machine, to, port, FOREVER_US);
+    to === null
+      ? 'Name or service not known'
+      : yield* RedisClient.open(fleet.site, machine, fleet.behind(to, port), port, FOREVER_US);
   if (typeof client === 'string')
     return failed(1, `${warning}Could not connect to Redis at ${host}:${port}: ${client}\n`);
   const conversation = new Conversation(call, client);

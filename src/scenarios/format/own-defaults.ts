@@ -20,8 +20,8 @@ export function fillOwnDefaults(scenario: unknown): void {
   const variants = isMapping(scenario['variants']) ? scenario['variants'] : {};
   if (Object.keys(variants).length === 0) variants['safe'] = {};
   for (const part of [scenario, ...mappingsIn(Object.values(variants))]) fillPart(part);
-  const fails = Object(variants['literal']).fails;
-  if (isMapping(fails)) fill(fails, { adversary: [], seeds: 'every' });
+  const { fails, inject = scenario['inject'] } = Object(variants['literal']);
+  if (isMapping(fails)) fill(fails, { adversary: mappingsIn(inject).map(({ label }) => label), seeds: 'every' });
 }
 
 const isUsers = (system: string): boolean => addedSystems().some(({ id, own }) => id === system && own !== undefined);

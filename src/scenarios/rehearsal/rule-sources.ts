@@ -10,6 +10,7 @@ type Offered = NonNullable<Operations['offered']>;
 
 /** Metrics of exporters that a production cluster has, and the simulation does not. */
 const OF_OTHER_EXPORTERS = /^(node|kube|kubelet|container|probe|prometheus|alertmanager|haproxy|nginx|pgbouncer)_/;
+const FLAT = /^(process_(cpu|resident|virtual|heap|open)_|nodejs_(heap|external|eventloop|gc)_)/;
 /** A service may use these prefixes too, so such a name may be misspelled or only not simulated. */
 const OF_SERVERS = /^(pg|redis)_/;
 
@@ -33,6 +34,13 @@ export class RuleSources {
       throw new UserError(
         `${place}: the alert ${id} reads ${foreign}, and firedrill does not simulate its exporter`,
         'choose an alert on metrics that `firedrill reference metrics` lists',
+      );
+    }
+    const flat = rule.expr.metrics.find((name) => FLAT.test(name));
+    if (flat !== undefined) {
+      throw new UserError(
+        `${place}: the alert ${id} reads ${flat}, which never changes here, because programs use no CPU time or memory`,
+        'choose an alert on another metric',
       );
     }
     if (missing.length === 0) return { place };

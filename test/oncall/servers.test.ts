@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import { defineSystem, postgres, redis } from '../../src/library/node.ts';
+import { withoutResolve } from '../../src/plan/without.ts';
+import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { REDIS } from '../../src/servers/redis/server.ts';
+import { fixture, planOn, resultOf, shellOn } from '../support/on-call.ts';
+import { skipWithout } from '../support/servers.ts';
+
+skipWithout(POSTGRES);
+skipWithout(REDIS);
+
+const STORES = defineSystem({
+  name: 'stores',
+  services: {
+    db: postgres({ setup: 'CREATE TABLE things (id int)' }),
+    cache: redis({ persist: 'rdb', config: { maxmemory: '4mb', requirepass: 'secret' } }),
+  },
+  durationMs: 1,
+  operations: { rules: fixture('alerts.yml'), env: { PGHOST: 'db', PGUSER: 'postgres', REDISCLI_AUTH: 'secret' } },
+});
+
+it.each([
+  [
+    'postgres.idle-sessions',
+    'db',
+    'IdleTransaction',
+    `psql -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state ~ 'in trans'"`,
+  ],
+  ['redis.fill', 'cache', 'RedisFull', "redis-cli -h cache --scan --pattern 'filler:*' | xargs redis-cli -h cache DEL"],
+  ['redis.down', 'cache', 'RedisDown', 'ssh cache "systemctl is-failed cache && systemctl start cache"'],
+])('the exporter shows %s until the operator repairs it', async (fault, target, alert, run) => {
+  const plan = await planOn(
+    STORES,
+    `inject: [{label: it, fault: ${fault}, target: ${target}}]\nsignals: {must_fire: [{id: ${alert}, within: 1m}]}
+resolve: [{id: repair, run: ${JSON.stringify(run)}}]\nrecovered: {within: 2m}`,
+  );
+  const [passed, recorded] = [await resultOf(plan), await resultOf(plan, true)];
+  expect([passed.verdict, passed.findings, passed.traceHash]).toEqual(['passed', [], recorded.traceHash]);
+  expect((await resultOf(withoutResolve(plan))).findings[0]?.args['pending']).toBe(`the alert ${alert} still fires`);
+});
+
+it('keeps the data of a server that is restarted in order', async () => {
+  const run = await shellOn(STORES);
+  run('psql -c "INSERT INTO things VALUES (1)"; redis-cli -h cache SET a 1');
+  expect(run('systemctl stop db; pg_isready; systemctl start db; pg_isready', 'db').stdout).toBe(
+    'db:5432 - no response\ndb:5432 - accepting connections\n',
+  );
+  expect(run('systemctl restart cache; redis-cli GET a; psql -Atc "TABLE things"', 'cache').stdout).toBe('1\n1\n');
+});
+
+it('keeps a misspelling apart from what is not simulated', async () => {
+  const run = await shellOn(STORES);
+  const kindOf = (script: string) => run(script).complaints[0]?.kind;
+  expect(['redis-cli -h cache FLUSHAL', 'echo "SELECT * FROM thngs" | psql'].map(kindOf)).toEqual([
+    'unknown-option',
+    'unknown-option',
+  ]);
+  expect(['redis-cli -h cache MEMORY DOCTOR', 'psql -c "SELECT pg_promote()"'].map(kindOf)).toEqual([
+    'not-modelled',
+    'not-modelled',
+  ]);
+  expect(kindOf('psql -c "SELECT 1/0"')).toBeUndefined();
+});
