@@ -14,8 +14,8 @@ const root = join(import.meta.dirname, '../..');
 const read = (path) => readFileSync(join(root, path), 'utf8');
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
-/** These pages also ask the reader to edit files, so each has a test of its own. */
-const TESTED_ELSEWHERE = ['docs/your-services.md', 'docs/runbooks.md'];
+/** These pages also ask the reader to edit files or to install packages, so each has a test of its own. */
+const TESTED_ELSEWHERE = ['docs/your-services.md', 'docs/runbooks.md', 'docs/rehearse-your-system.md'];
 
 export function guides() {
   const [table] = /^\| guides \|[\s\S]*?\n\n/m.exec(read('README.md'));
@@ -48,7 +48,7 @@ function checked(line) {
 }
 
 /** The page as a list of shell commands. */
-function commandsOf(text) {
+export function commandsOf(text) {
   const tokens = new MarkdownIt().parse(text, {});
   return tokens.flatMap(({ type, info, content }, index) => {
     if (type !== 'fence') return [];
