@@ -1,4 +1,4 @@
-import type { CommandTable } from '../cluster/host/command.ts';
+import type { CommandTable, Wait } from '../cluster/host/command.ts';
 import type { Disk } from '../sim/disk/disk.ts';
 
 /**
@@ -12,14 +12,25 @@ export interface HostFiles {
   read(host: string, path: string): string | null;
   /** Bytes of a file whose text only describes it; null where its text is all of it. */
   size?(host: string, path: string): number | null;
-  /** Absent: the model keeps no times of files. */
-  modifiedMs?(host: string, path: string): number;
+  /** Null where the model keeps no time of a file. */
+  modifiedMs?(host: string, path: string): number | null;
   /** False where that is not modelled. */
   remove?(host: string, path: string): boolean;
   /** Names in a folder, sorted; null when it is none. */
   list(host: string, path: string): readonly string[] | null;
   /** Replaces a file's text; answers '' or the reason of a refusal (`No space left on device`). */
   write(host: string, path: string, text: string): string;
+  /** Where the texts of the files in the first root only describe them. */
+  readonly dataDisk?: DataDisk;
+}
+
+/** What it costs and means when `rm`, `cp` and `tar` act on files and folders of a data disk. */
+export interface DataDisk {
+  readonly owner: string;
+  /** Removes all of them, or answers why a guard of the product lets none go. */
+  remove(host: string, paths: readonly string[]): Generator<Wait, string, boolean>;
+  /** They are about to be copied to `to`, which lies elsewhere. */
+  copy(host: string, paths: readonly string[], to: string): Generator<Wait, void, boolean>;
 }
 
 /** The files that the shells of a host keep, as its system meets them. Bytes are one character each. */

@@ -7,7 +7,6 @@ import type { Steps } from '../shell/kernel/process.ts';
 import { keepsErrors, mayDiffer } from '../shell/language/notices.ts';
 import { complain, runProgram } from '../shell/language/programs.ts';
 import type { Command, Shell, ShellHost } from '../shell/language/shell.ts';
-import { PROGRAMS } from '../shell/programs/table.ts';
 import { runOnHost } from '../shell/run-script.ts';
 import { toBytes, toText } from '../shell/text/bytes.ts';
 import type { Us } from '../sim/time.ts';
@@ -21,9 +20,6 @@ import { ssh } from './ssh.ts';
 
 /** How long the world runs at least between two looks at what a command waits for. */
 const POLL_US_MIN: Us = 1_000;
-
-/** A system has these for its data disk, whose files are not text; elsewhere the shell's own do the work. */
-const FOR_DATA_DISK: readonly string[] = ['cp', 'du', 'find', 'ls', 'rm', 'rsync', 'tar'];
 
 type HostOf = (name: string) => ShellHost;
 
@@ -43,7 +39,8 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
   ]);
   const general = hostFleetOf(reach) === null ? [] : Object.entries({ ...ACTIVITY, ...FRONT_ENDS, ...HOST_FACTS });
   for (const [name, command] of [...(general as [string, OperatorCommand<unknown>][]), ...reach.table.commands]) {
-    const ordinary = FOR_DATA_DISK.includes(name) ? (programs.get(name) ?? PROGRAMS.get(name)) : undefined;
+    // A system may have an rsync for its data disk, whose files are not text.
+    const ordinary = name === 'rsync' ? programs.get(name) : undefined;
     const program: Command = function* (shell, args) {
       if (ordinary !== undefined && !namesDataDisk(shell, args, reach.files?.roots(shell.host.name)[0])) {
         const steps = ordinary(shell, args);
@@ -152,7 +149,7 @@ function* run<Fleet>(
   }
 }
 
-function* waitFor(shell: Shell, wait: Wait): Steps<boolean> {
+export function* waitFor(shell: Shell, wait: Wait): Steps<boolean> {
   if (wait.kind === 'sleep') {
     yield* shell.sleep(wait.us);
     return true;

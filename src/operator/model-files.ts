@@ -1,9 +1,13 @@
-import type { HostFiles } from '../engine/reach.ts';
+import type { Wait } from '../cluster/host/command.ts';
+import type { DataDisk, HostFiles } from '../engine/reach.ts';
 import { type FileNode, FolderNode, type TreeNode } from '../shell/kernel/file-nodes.ts';
 import { FileProblem } from '../shell/kernel/file-problem.ts';
-import { notModelled } from '../shell/language/leave.ts';
-import type { ShellHost } from '../shell/language/shell.ts';
+import { absolutePath } from '../shell/kernel/file-tree.ts';
+import type { Steps } from '../shell/kernel/process.ts';
+import { notModelled, WrongUse } from '../shell/language/leave.ts';
+import type { Shell, ShellHost } from '../shell/language/shell.ts';
 import { compareText, toBytes, toText } from '../shell/text/bytes.ts';
+import { waitFor } from './fleet-programs.ts';
 
 interface Mount {
   readonly host: ShellHost;
@@ -15,7 +19,31 @@ export function mountModel(host: ShellHost, model: HostFiles): void {
   for (const [index, root] of model.roots(host.name).entries()) {
     host.files.makeFolders(root);
     host.files.put(root, new ModelFolder({ host, model }, root, index === 0));
+    if (index === 0 && model.dataDisk !== undefined) mountDataDisk(host, root, model.dataDisk);
   }
+}
+
+function mountDataDisk(host: ShellHost, root: string, disk: DataDisk): void {
+  const holds = (path: string): boolean => `${path}/`.startsWith(`${root}/`);
+  const plain = (path: string): string => absolutePath('/', path);
+  host.dataDisk = {
+    holds,
+    *remove(shell, paths) {
+      const refusal = yield* waitingFor(shell, disk.remove(host.name, paths.map(plain)));
+      if (refusal !== '') throw new WrongUse('refused', `refused: ${refusal}`);
+    },
+    *copy(shell, paths, to) {
+      if (holds(to)) throw notModelled(`writing into ${root}`);
+      const own = paths.filter(holds).map(plain);
+      if (own.length > 0) yield* waitingFor(shell, disk.copy(host.name, own, to));
+    },
+  };
+}
+
+function* waitingFor<Result>(shell: Shell, steps: Generator<Wait, Result, boolean>): Steps<Result> {
+  let step = steps.next();
+  while (step.done !== true) step = steps.next(yield* waitFor(shell, step.value));
+  return step.value;
 }
 
 class ModelFile implements FileNode {
@@ -48,7 +76,7 @@ class ModelFile implements FileNode {
   }
 
   get isUndated(): boolean {
-    if (this.mount.model.modifiedMs !== undefined) return false;
+    if (typeof this.mount.model.modifiedMs?.(this.mount.host.name, this.path) === 'number') return false;
     return this.written === null || this.written !== this.read();
   }
 
@@ -69,6 +97,7 @@ class ModelFolder extends FolderNode {
     this.mount = mount;
     this.path = path;
     this.isOnDataDisk = isOnDataDisk;
+    Object.assign(this, this.ownership);
   }
 
   override get(name: string): TreeNode | undefined {
@@ -107,12 +136,18 @@ class ModelFolder extends FolderNode {
     return true;
   }
 
+  private get ownership(): Pick<TreeNode, 'owner' | 'group'> {
+    const owner = this.isOnDataDisk ? this.mount.model.dataDisk?.owner : undefined;
+    return owner === undefined ? {} : { owner, group: owner };
+  }
+
   private fileOf(name: string): ModelFile {
-    const file = this.known.get(name) ?? new ModelFile(this.mount, `${this.path}/${name}`);
+    const file =
+      this.known.get(name) ?? Object.assign(new ModelFile(this.mount, `${this.path}/${name}`), this.ownership);
     this.known.set(name, file);
     const { host, model } = this.mount;
     const modifiedMs = model.modifiedMs?.(host.name, `${this.path}/${name}`);
-    if (modifiedMs !== undefined) file.modifiedMs = modifiedMs;
+    if (typeof modifiedMs === 'number') file.modifiedMs = modifiedMs;
     else if (file.isUndated) file.modifiedMs = host.wallMs();
     return file;
   }

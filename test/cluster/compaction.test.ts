@@ -127,7 +127,7 @@ describe('recovery points', () => {
     rig.fleet.tell = ({ kind, host }) => kind === 'backups-removed' && removed(host);
     expect(rig.run(`rm ${folder}/${names[0]}`, 'replica-2').code).toBe(0);
     expect([percent(rig, 2) > 49, percent(rig, 2) < 51, removed.mock.calls]).toEqual([true, true, [[2]]]);
-    expect(rig.run(`rm -rfv ${folder}`, 'replica-2').stdout.match(/removed/g)?.length).toBe(5);
+    expect(rig.run(`rm -rfv ${folder}`, 'replica-2').stdout.match(/removed '/g)?.length).toBe(5);
     expect(percent(rig, 2)).toBeLessThan(1);
     expect(rig.run(`du -s ${folder}`, 'replica-2').code).toBe(1);
     expect(rig.run(`find ${folder}`, 'replica-2').stdout).toBe('');

@@ -55,12 +55,6 @@ const status: OperatorCommand<FakeWorld> = function* (argv, _stdin, ctx) {
   return ok(`{"id": ${id}, "status": "${healthy() ? 'normal' : 'recovering'}", "from": "${ctx.onHost}"}\n`);
 };
 
-const remove: OperatorCommand<FakeWorld> = function* (argv, _stdin, ctx) {
-  ctx.fleet.seen.push(`${ctx.onHost}: rm ${argv.join(' ')}`);
-  yield { kind: 'sleep', us: 1000 };
-  return ok('');
-};
-
 const read: OperatorCommand<FakeWorld> = function* (argv, stdin, ctx) {
   yield { kind: 'sleep', us: 10 };
   return ok(
@@ -86,7 +80,6 @@ const enter: OperatorCommand<FakeWorld> = function* ([host = '', ...argv]) {
 const TABLE: CommandTable<FakeWorld> = {
   commands: new Map<string, OperatorCommand<FakeWorld>>([
     ['kctl', status],
-    ['rm', remove],
     ['look', readingInput(read)],
     ['wipe', wipe],
     ['enter', enter],
@@ -98,6 +91,18 @@ function filesOf(world: FakeWorld): HostFiles {
   const key = (host: string, path: string): string => `${host}:${path}`;
   return {
     roots: () => ['/var/lib/kimberlite', '/var/log/kimberlite', '/etc/kimberlite'],
+    dataDisk: {
+      owner: 'kimberlite',
+      *remove(host, paths) {
+        yield { kind: 'sleep', us: 1000 };
+        world.seen.push(`${host}: rm ${paths.join(' ')}`);
+        return paths.some((path) => path.endsWith('/log')) ? 'the last copy' : '';
+      },
+      *copy(host, paths, to) {
+        yield { kind: 'sleep', us: 1000 };
+        world.seen.push(`${host}: copy ${paths.join(' ')} to ${to}`);
+      },
+    },
     read: (host, path) => world.modelFiles.get(key(host, path)) ?? null,
     list: (host, path) => {
       const names = [...world.modelFiles.keys()]

@@ -116,13 +116,28 @@ describe('files of a simulated host', () => {
     expect(world.modelFiles.get('bastion:/etc/kimberlite/environment')).toBe('RUST_LOG=kimberlite=débug\n');
   });
 
-  it('go to our command, globs expanded, while other paths go to the shell’s own', () => {
+  it('are removed by the model, all at once, while other paths are the shell’s own', () => {
     const script =
       'rm -rf /var/lib/kimberlite/log/*; echo x > /tmp/x; rm /tmp/x; ls /tmp; mv /var/lib/kimberlite/log/0001 /tmp';
     const { world, stdout, stderr } = sh(script, withLog);
-    expect(world.seen).toEqual(['bastion: rm -rf /var/lib/kimberlite/log/0001 /var/lib/kimberlite/log/0002']);
+    expect(world.seen).toEqual(['bastion: rm /var/lib/kimberlite/log/0001 /var/lib/kimberlite/log/0002']);
     expect(stdout).toBe('');
     expect(stderr).toContain('mv');
+    expect(sh('rm -rv /var/lib/kimberlite/log', withLog)).toMatchObject({
+      stdout: '',
+      stderr: 'rm: refused: the last copy\n',
+      code: 1,
+    });
+  });
+
+  it('are copied and packed as the model allows, and never copied back', () => {
+    const script =
+      'cd /var/lib/kimberlite; cp -a log /tmp/a; tar czf /tmp/t.tgz log; ls /tmp/a; tar tzf /tmp/t.tgz | wc -l';
+    const { world, stdout } = sh(script, withLog);
+    expect(stdout).toBe('0001\n0002\n3\n');
+    expect(world.seen).toEqual(['/tmp/a', '/tmp/t.tgz'].map((to) => `bastion: copy /var/lib/kimberlite/log to ${to}`));
+    for (const back of ['cp /tmp/a/0001 log', 'tar xzf /tmp/t.tgz'])
+      expect(sh(`${script}; ${back}`, withLog).stderr).toContain('writing into /var/lib/kimberlite is not modelled');
   });
 });
 

@@ -13,7 +13,7 @@ const completed = (line) => words(said(`COMP_LINE='${line}' COMP_POINT=${line.le
 
 const table = new Map();
 for (const name of words(`chronyc df dmesg ethtool free iftop iostat iotop journalctl mpstat mtr nc pgrep ping pkill
-  resize2fs rsync smartctl ss systemctl tcpdump top uptime vmstat cp rm tar ls du psql pg_dump pg_isready redis-cli`)) {
+  resize2fs rsync smartctl ss systemctl tcpdump top uptime vmstat psql pg_dump pg_isready redis-cli`)) {
   table.set(name, [...options(`${name} --help`), ...clusters(`${name} --help`)]);
 }
 table.set('pidof', options('pidof -h'));

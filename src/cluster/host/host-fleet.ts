@@ -158,10 +158,6 @@ export interface HostFleet {
   units?(machine: Machine, usual: Unit[]): Unit[];
   /** Files whose bytes the disk only accounts, with their sizes: old log segments, or local backups. */
   accounted(machine: Machine): ReadonlyMap<string, number>;
-  /** Removes files that are among the accounted ones. */
-  removeAccounted(machine: Machine, files: readonly string[]): void;
-  /** Why these files may not be removed now, or ''. */
-  refuseRemoval(machine: Machine, files: readonly string[]): string;
   keepEvidence(kind: Evidence['kind'], host: number, path: string): void;
   /** A command is about to end the server on a host. */
   stopping?(machine: Machine, command: string): void;

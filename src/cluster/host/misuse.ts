@@ -47,7 +47,6 @@ const DIALECTS: ReadonlyMap<string, Dialect> = new Map<string, Dialect>([
     },
   ],
   ['chronyc', { code: 1, option: getopt, verb: () => 'Unrecognized command' }],
-  ['cp', { code: 1, option: hinting }],
   [
     'curl',
     {
@@ -92,7 +91,6 @@ const DIALECTS: ReadonlyMap<string, Dialect> = new Map<string, Dialect>([
   ['ping', { code: 2, option: getopt }],
   ['pkill', { code: 2 }],
   ['ps', { code: 1, option: (word) => `error: ${isLong(word) ? 'unknown gnu long' : 'unsupported SysV'} option` }],
-  ['rm', { code: 1, option: hinting }],
   ['rsync', { code: 1, option: (word) => `rsync: ${word}: unknown option` }],
   [
     'smartctl',
@@ -105,7 +103,6 @@ const DIALECTS: ReadonlyMap<string, Dialect> = new Map<string, Dialect>([
   ],
   ['ss', { code: 255 }],
   ['systemctl', { code: 1, verb: (word) => `Unknown command verb ${word}.` }],
-  ['tar', { code: 64 }],
   // procps 4.0.2 does exit 0 here.
   ['top', { code: 0 }],
 ]);

@@ -97,12 +97,6 @@ export class PlainFleet implements HostFleet {
     return new Map();
   }
 
-  removeAccounted(_machine: Machine, _files: readonly string[]): void {}
-
-  refuseRemoval(_machine: Machine, _files: readonly string[]): string {
-    return '';
-  }
-
   keepEvidence(_kind: Evidence['kind'], _host: number, _path: string): void {}
 
   changing(_machine: Machine, _command: string): void {}

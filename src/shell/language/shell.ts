@@ -54,6 +54,13 @@ export interface ShellHost {
   readonly locks: Map<TreeNode, Watched>;
   /** Variables that each login gets, beside the usual ones. */
   environment?(): Readonly<Record<string, string>>;
+  /** A folder whose files a model keeps and the shell only sees described. Paths are absolute. */
+  dataDisk?: {
+    holds(path: string): boolean;
+    remove(shell: Shell, paths: readonly string[]): Steps<void>;
+    /** To be called before any files are copied, wherever they are. */
+    copy(shell: Shell, paths: readonly string[], to: string): Steps<void>;
+  };
   /** Wall clock in ms since 1970. */
   wallMs(): number;
   /** A fresh unsigned 32-bit draw. */

@@ -128,6 +128,10 @@ function* transferOne(shell: Shell, { name, options, to, intoFolder }: Transfer,
     return `cannot overwrite directory '${shown}' with non-directory`;
   if (old !== null && old.kind !== 'folder' && node.kind === 'folder')
     return `cannot overwrite non-directory '${shown}' with directory '${from}'`;
+  if (shell.host.dataDisk !== undefined) {
+    if (name === 'mv' && shell.host.dataDisk.holds(source)) throw notModelled(`moving ${from}`);
+    yield* shell.host.dataDisk.copy(shell, [source], target);
+  }
   return yield* carry(shell, { name, options, from, shown, node, target, spares });
 }
 

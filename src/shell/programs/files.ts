@@ -137,9 +137,12 @@ export const rm = tool(
       'one-file-system': 'one',
     },
   },
-  (shell, options, paths) => {
+  function* (shell, options, paths) {
     if (!options.has('f')) demand(paths);
-    return eachPath(shell, paths, 'rm: cannot remove', function* (path) {
+    const { dataDisk } = shell.host;
+    // A product's guard decides about these all at once.
+    const later: (readonly [path: string, said: string])[] = [];
+    const status = yield* eachPath(shell, paths, 'rm: cannot remove', function* (path) {
       const full = shell.path(path);
       if (full === '/')
         throw new Failure(
@@ -151,9 +154,20 @@ export const rm = tool(
       if (node?.kind === 'link' && path.endsWith('/')) throw notModelled('a link with a slash behind it');
       const mayGo = node?.kind !== 'folder' || options.has('r', 'R') || (options.has('d') && node.names().length === 0);
       if (!mayGo) throw new FileProblem('Is a directory', path);
-      shell.tree.remove(full);
-      if (options.has('v') && node !== null) yield* shell.print(removedText(path, node));
+      const said = options.has('v') && node !== null ? removedText(path, node) : '';
+      if (node !== null && dataDisk?.holds(full) === true) later.push([full, said]);
+      else {
+        shell.tree.remove(full);
+        if (said !== '') yield* shell.print(said);
+      }
     });
+    if (dataDisk === undefined || later.length === 0) return status;
+    yield* dataDisk.remove(
+      shell,
+      later.map(([path]) => path),
+    );
+    yield* shell.print(later.map(([, said]) => said).join(''));
+    return status;
   },
 );
 

@@ -9,6 +9,7 @@ import { type HostsPlan, PLAN_VERSION, type RunPlan, START_WALL_MS } from '../..
 import { DISK_DEFAULT } from '../../../src/sim/disk/options.ts';
 import type { Machine } from '../../../src/sim/host/machine.ts';
 import { MS, SECOND } from '../../../src/sim/time.ts';
+import { terminal } from './terminal.ts';
 
 export interface RigOptions {
   readonly naming?: 'replica' | 'node';
@@ -134,7 +135,7 @@ export class Rig {
   run(line: string, onHost = 'operator', limitUs = 600 * SECOND): CommandResult {
     const words = [...line.matchAll(/"([^"]*)"|(\S+)/g)].map((match) => match[1] ?? match[2] ?? '');
     const command = this.table.commands.get(words[0] as string);
-    if (command === undefined) throw new Error(`no command ${words[0]}`);
+    if (command === undefined) return terminal(this, onHost)(line);
     const { world } = this.cluster;
     const host = this.fleet.machineOf(onHost, onHost) as Machine;
     let printed = '';

@@ -3,12 +3,16 @@ import { FleetFiles } from '../../../src/cluster/kimberlite/fleet/files.ts';
 import type { KimberliteFleet } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
 import { type ScriptResult, Shells } from '../../../src/operator/shells.ts';
 import type { Machine } from '../../../src/sim/host/machine.ts';
-import type { Rig } from './kit.ts';
+
+interface Rig {
+  readonly fleet: KimberliteFleet;
+  pass(us: number): void;
+}
 
 /** Runs scripts on a host, the world passing while they wait; files and jobs stay from one to the next. */
 export function terminal(rig: Rig, host = 'operator'): (text: string) => ScriptResult {
   const { fleet } = rig;
-  const { world } = rig.cluster;
+  const { world } = fleet;
   const shells = new Shells<KimberliteFleet>(
     {
       table: kimberliteCommands(),

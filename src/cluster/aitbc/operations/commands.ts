@@ -16,9 +16,6 @@ import { git, pgBasebackup } from './host-commands.ts';
 
 type Command = OperatorCommand<PlatformFleet>;
 
-/** They act on a data disk of a shape that no host here has; the shell's own do the work. */
-const LEFT_OUT: readonly string[] = ['cp', 'du', 'ls', 'rm', 'tar'];
-
 const PSYCOPG =
   /^import psycopg2; conn = psycopg2\.connect\('postgresql:\/\/(\w+):\w*@([\w-]+):5432\/(\w+)'\); print\('(\w+)'\)$/;
 
@@ -42,9 +39,8 @@ const LACKING: readonly (readonly [name: string, Purpose, CommandResult])[] = [
 
 export function commandsOf(platform: Platform): Map<string, Command> {
   const { kubernetes } = platform;
-  const usual = HOST_TOOLS.filter(([name]) => !LEFT_OUT.includes(name));
   const commands = new Map<string, Command>([
-    ...usual,
+    ...HOST_TOOLS,
     ...PEOPLE,
     ...POSTGRES_TOOLS,
     ...REDIS_TOOLS,

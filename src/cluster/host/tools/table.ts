@@ -7,8 +7,6 @@ import { dd } from './disks/dd.ts';
 import { df } from './disks/df.ts';
 import { iostat } from './disks/iostat.ts';
 import { iotop } from './disks/iotop.ts';
-import { du, ls } from './disks/listing.ts';
-import { cp, rm, tar } from './disks/remove-and-copy.ts';
 import { resize2fs } from './disks/resize2fs.ts';
 import { smartctl } from './disks/smartctl.ts';
 import { nc, telnet } from './network/connect.ts';
@@ -35,15 +33,11 @@ import { apt, reboot } from './services/reboot.ts';
 import { systemctl } from './services/systemctl.ts';
 import { uuidgen } from './uuidgen.ts';
 
-/**
- * The ordinary tools of a simulated host. Those that a shell has of its own (`rm`, `ls`, `du`, `cp`, `tar`) stand before
- * it only for paths in the data directory.
- */
+/** The ordinary tools of a simulated host, beside those of its shell. */
 export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>])[] = [
   ['apt', apt],
   ['aws', aws],
   ['chronyc', chronyc],
-  ['cp', cp],
   ['curl', curl],
   ['dd', dd],
   ['df', df],
@@ -51,7 +45,6 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['dmesg', dmesg],
   ['docker', docker],
   ['docker-compose', dockerCompose],
-  ['du', du],
   ['ethtool', ethtool],
   ['flamegraph.pl', readingInput(flamegraph)],
   ['free', free],
@@ -65,7 +58,6 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['kill', kill],
   ['kubectl', kubectl],
   ['logger', logger],
-  ['ls', ls],
   ['lsof', lsof],
   ['memtester', memtester],
   ['mpstat', mpstat],
@@ -83,12 +75,10 @@ export const HOST_TOOLS: readonly (readonly [string, OperatorCommand<HostFleet>]
   ['ps', ps],
   ['reboot', reboot],
   ['resize2fs', resize2fs],
-  ['rm', rm],
   ['smartctl', smartctl],
   ['ss', ss],
   ['stackcollapse-perf.pl', readingInput(stackcollapse)],
   ['systemctl', systemctl],
-  ['tar', tar],
   ['tcpdump', tcpdump],
   ['telnet', telnet],
   ['top', top],

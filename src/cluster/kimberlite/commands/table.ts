@@ -18,7 +18,6 @@ import { DIAGNOSTICS } from './diagnostics.ts';
 import { EVIDENCE } from './evidence.ts';
 import { FAILOVER } from './failover.ts';
 import { FENCES } from './fence.ts';
-import { find } from './find-files.ts';
 import { FORCE_LEADER } from './force-leader.ts';
 import { heaptrack } from './heaptrack.ts';
 import { INCIDENT_REPORTS } from './incident-report.ts';
@@ -89,7 +88,6 @@ export function kimberliteCommands(): CommandTable<KimberliteFleet> {
   commands.set('move-host', moveHost);
   commands.set('replace-disk', replaceDisk);
   commands.set('rsync', rsync);
-  commands.set('find', find);
   for (const [name, command] of [...PEOPLE, ...FENCES, ...INCIDENT_REPORTS, ...SETUP]) commands.set(name, command);
   return { commands };
 }

@@ -1,6 +1,9 @@
+import type { DataDisk } from '../../../engine/reach.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { journalStamp } from '../../host/wall-time.ts';
+import type { LocalBackup } from '../storage/local-backups.ts';
 import { configText } from './config-text.ts';
+import { dataDiskOf } from './data-disk.ts';
 import type { KimberliteFleet } from './fleet.ts';
 
 const LOG_DIRECTORY = '/var/log/kimberlite';
@@ -15,14 +18,18 @@ const NR_REQUESTS_MAX = 1_024;
  * disk under /var/lib/kimberlite, the server's log, its configuration. The shape is what the shell asks of a host.
  */
 export class FleetFiles {
+  readonly dataDisk: DataDisk;
   private readonly fleet: KimberliteFleet;
   /** Files that operators wrote beside the zones (`dd of=/var/lib/kimberlite/test`), by host and path. */
   private readonly extra: Map<string, string>;
+  /** Hosts whose folder of backups is there even without a file. */
+  private readonly emptied = new Set<string>();
   /** The log that was read last, with the newest line that its journal had: a reader asks again for each line. */
   private log: { readonly newest: unknown; readonly text: string } = { newest: undefined, text: '' };
 
   constructor(fleet: KimberliteFleet) {
     this.fleet = fleet;
+    this.dataDisk = dataDiskOf(fleet);
     this.extra = new Map();
   }
 
@@ -63,8 +70,28 @@ export class FleetFiles {
     const machine = this.replica(host);
     const file = dataFile(this.fleet, path);
     if (machine === null || file === null || this.extra.has(`${host}:${path}`)) return null;
-    if (machine.disk.fillBytes > 0 && file === this.fleet.fillName(machine)) return machine.disk.fillBytes;
-    return machine.disk.fileExists(file) ? machine.disk.fileSizeBytes(file) : null;
+    return (
+      this.fleet.accounted(machine).get(file) ??
+      (machine.disk.fileExists(file) ? machine.disk.fileSizeBytes(file) : null)
+    );
+  }
+
+  /** Only backups have ages, and only they may go in other ways than by `rm`, such as `find -delete`. */
+  modifiedMs(host: string, path: string): number | null {
+    return this.backupAt(host, path)?.modifiedWallMs ?? null;
+  }
+
+  remove(host: string, path: string): boolean {
+    const backup = this.backupAt(host, path);
+    if (backup === undefined) return false;
+    this.fleet.localBackups.remove(this.replica(host) as Machine, new Set([backup.name]));
+    this.emptied.add(host);
+    return true;
+  }
+
+  private backupAt(host: string, path: string): LocalBackup | undefined {
+    const { localBackups, dataDirectory } = this.fleet;
+    return localBackups.of(this.replica(host)?.id ?? -1).find(({ name }) => path === `${dataDirectory}/backup/${name}`);
   }
 
   /** A file below /etc/kimberlite that the product reads, or null. */
@@ -92,7 +119,7 @@ export class FleetFiles {
     }
     const prefix = path === this.fleet.dataDirectory ? '' : dataFile(this.fleet, path);
     if (prefix === null) return null;
-    const names = listData(this.fleet, machine, prefix);
+    const names = listData(this.fleet, machine, prefix) ?? (prefix === 'backup' && this.emptied.has(host) ? [] : null);
     const folder = `${host}:${path}/`;
     const beside = [...this.extra.keys()]
       .filter((key) => key.startsWith(folder))

@@ -30,7 +30,6 @@ import type { TokenRecord } from '../server/support-tokens.ts';
 import { ARCHIVE_BUCKET, BackupStore, BUCKET, type Snapshot } from '../storage/backups.ts';
 import { Compaction } from '../storage/compaction.ts';
 import { LocalBackups } from '../storage/local-backups.ts';
-import { refuseWipe } from '../storage/wipe-guard.ts';
 import type { FleetEvent } from './events.ts';
 import type { IncidentFacts, IncidentReport } from './incident.ts';
 import { statefulSet } from './stateful-set.ts';
@@ -287,16 +286,11 @@ export class KimberliteFleet extends PlainFleet {
     return files;
   }
 
-  override removeAccounted(machine: Machine, files: readonly string[]): void {
+  removeAccounted(machine: Machine, files: readonly string[]): void {
     if (files.includes(this.fillName(machine))) machine.disk.setFill(0);
     const backups = new Set(files.map((file) => file.replace(/^backup\//, '')));
     if (this.localBackups.of(machine.id).some(({ name }) => backups.has(name)))
       this.localBackups.remove(machine, backups);
-  }
-
-  override refuseRemoval(machine: Machine, files: readonly string[]): string {
-    if (!this.hasService(machine) || !files.some((file) => file.startsWith('log/') || file === 'superblock')) return '';
-    return refuseWipe(this, machine.id, 'rm');
   }
 
   /** Copies a replica's zones into the bucket, as the nightly backup does. */

@@ -85,6 +85,8 @@ function* create(shell: Shell, options: Options, paths: readonly string[], from:
   const bytes = packed([...before, ...entries.map(({ name, node }) => ({ name: inside(name), node }))]);
   const archive = withSizeNotice(shell, wrapped(bytes, options));
   const file = options.text('f') ?? '-';
+  const sources = paths.map((path) => absolutePath(from, path));
+  yield* shell.host.dataDisk?.copy(shell, sources, file === '-' ? file : shell.path(file)) ?? [];
   if (file === '-') yield* shell.write(1, archive);
   else yield* writePath(shell, file, archive);
   if (entries.some(({ node }) => node.kind === 'file' && node.links > 1)) mayDiffer(shell, 'how tar keeps hard links');
@@ -123,6 +125,7 @@ function* extract(shell: Shell, options: Options, wanted: readonly string[], to:
       continue;
     }
     const path = absolutePath(to, options.has('P') ? name : `./${name}`);
+    yield* shell.host.dataDisk?.copy(shell, [], path) ?? [];
     if (options.has('m')) entry.node.modifiedMs = shell.host.wallMs();
     if (options.has('k') && entry.node.kind !== 'folder' && shell.tree.find(path, false) !== null) {
       yield* printError(shell, `tar: ${name}: Cannot open: File exists`);

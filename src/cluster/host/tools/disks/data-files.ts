@@ -1,6 +1,5 @@
 import type { Machine } from '../../../../sim/host/machine.ts';
 import type { HostFleet } from '../../host-fleet.ts';
-import { type Call, gap } from '../../tool.ts';
 
 /** Name on the simulated disk of a path in or at the data directory ('' for the directory itself); null elsewhere. */
 export function diskName(fleet: HostFleet, path: string): string | null {
@@ -25,18 +24,4 @@ export function filesBelow(fleet: HostFleet, machine: Machine, name: string): Ma
 export function isFolder(fleet: HostFleet, machine: Machine, name: string): boolean {
   if (name === '' || fleet.dataFolders.includes(name)) return true;
   return [...filesBelow(fleet, machine, name).keys()].some((file) => file !== name);
-}
-
-/** A file or folder of the data disk, with all files at or below it. */
-export interface DataEntry {
-  readonly name: string;
-  readonly isFolder: boolean;
-  readonly files: ReadonlyMap<string, number>;
-}
-
-/** What an operand names on the data disk; null when there is no such thing. */
-export function entryOf({ args, fleet, machine, resolvePath }: Call, word: string): DataEntry | null {
-  const name = diskName(fleet, resolvePath?.(word) ?? word) ?? gap(args, `one call for both ${word} and the data disk`);
-  const entry = { name, isFolder: isFolder(fleet, machine, name), files: filesBelow(fleet, machine, name) };
-  return fleet.hasService(machine) && (entry.isFolder || entry.files.size > 0) ? entry : null;
 }

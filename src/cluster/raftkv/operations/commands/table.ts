@@ -7,9 +7,6 @@ import { FIGURES } from '../judges/figures.ts';
 import { declareRestore, testBackup } from './backups.ts';
 import { kvLoad } from './load.ts';
 
-/** The data directory holds real bytes, so the shell's own programs do the work. */
-const OF_THE_SHELL: readonly string[] = ['cp', 'du', 'ls', 'rm', 'tar'];
-
 const raftkv = tool<Fleet>(
   { name: 'raftkv', about: 'Checks a configuration file.', options: '--config= --validate' },
   ({ args, fleet, machine, env, readFile }) => {
@@ -41,7 +38,7 @@ const report = tool<Fleet>(
 
 export function commandTable(): CommandTable<Fleet> {
   const commands = new Map<string, OperatorCommand<Fleet>>([
-    ...HOST_TOOLS.filter(([name]) => !OF_THE_SHELL.includes(name)),
+    ...HOST_TOOLS,
     ...PEOPLE,
     ['declare-restore', declareRestore],
     ['kv-load', kvLoad],
