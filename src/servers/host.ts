@@ -88,6 +88,14 @@ class Host implements ServerHost, Owner {
     }
   }
 
+  get isOperated(): boolean {
+    return this.kernel.around.isOperated === true;
+  }
+
+  log(line: string): void {
+    if (this.isOperated) this.kernel.around.print(this.machine.id, line);
+  }
+
   get nowUs(): Us {
     return this.kernel.world.nowUs;
   }

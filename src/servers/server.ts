@@ -87,6 +87,9 @@ export interface ServerHost {
   readonly name: string;
   /** Whether anybody reads {@link note}s. It must not change what the server does. */
   readonly isRecording: boolean;
+  /** Whether the run is a scenario, in which an operator logs in and reads the {@link log}. */
+  readonly isOperated: boolean;
+  log(line: string): void;
   /** True time, for traces only. */
   readonly nowUs: Us;
   monotonicUs(): Us;

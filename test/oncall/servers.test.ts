@@ -12,7 +12,7 @@ skipWithout(REDIS);
 const STORES = defineSystem({
   name: 'stores',
   services: {
-    db: postgres({ setup: 'CREATE TABLE things (id int)' }),
+    db: postgres({ setup: 'CREATE TABLE things (id int)', settings: { max_connections: 10 } }),
     cache: redis({ persist: 'rdb', config: { maxmemory: '4mb', requirepass: 'secret' } }),
   },
   durationMs: 1,
@@ -46,6 +46,25 @@ it('keeps the data of a server that is restarted in order', async () => {
     'db:5432 - no response\ndb:5432 - accepting connections\n',
   );
   expect(run('systemctl restart cache; redis-cli GET a; psql -Atc "TABLE things"', 'cache').stdout).toBe('1\n1\n');
+});
+
+it('leaves the operator a connection when an application has taken all others', async () => {
+  const plan = await planOn(
+    STORES,
+    `inject: [{label: it, fault: postgres.idle-sessions, target: db, params: {sessions: 20}}]
+diagnose: [{id: look, on: db, run: "journalctl -u db -n 1 -o cat; psql -Atc 'SELECT count(*) FROM pg_stat_activity WHERE usename > $$$$'"}]`,
+  );
+  expect((await resultOf(plan)).commands[0]?.stdout).toMatch(/^FATAL: {2}remaining connection slots .*\n8\n$/);
+});
+
+it('applies ALTER SYSTEM after a reload or a restart, and forgets it with the run', async () => {
+  const show = 'psql -Atc "SHOW statement_timeout"';
+  const run = await shellOn(STORES);
+  expect(run(`psql -qc "ALTER SYSTEM SET statement_timeout = '7s'"; ${show}`).stdout).toBe('0\n');
+  expect(run(`psql -Atc "SELECT pg_reload_conf()"; ${show}`).stdout).toBe('t\n7s\n');
+  expect(run(`systemctl restart db; ${show}`, 'db').stdout).toBe('7s\n');
+  expect(run('psql -c "ALTER SYSTEM SET max_connections = 50"').complaints[0]?.kind).toBe('not-modelled');
+  expect((await shellOn(STORES))(show).stdout).toBe('0\n');
 });
 
 it('keeps a misspelling apart from what is not simulated', async () => {

@@ -49,6 +49,7 @@ function widened({ definition, programs }: Prepared, { hosts, clients, setup }: 
 /** A run of a scenario on a user's system. The clients work all the time, and a platform supervises the services. */
 export class ScenarioCourse extends ProgramsCourse {
   readonly sliceUs = SECOND;
+  readonly isOperated = true;
   private readonly prepared: Prepared;
   private readonly layout: Layout;
   private readonly traffic: Traffic;

@@ -64,6 +64,7 @@ const COLLECTORS: readonly Collector[] = [
     values: words('size_bytes connection_limit'),
     sql: `SELECT datname, pg_database_size(oid), datconnlimit FROM ${DATABASES}`,
   },
+  // The real server has one more connection than the user's, for firedrill's own statements.
   {
     prefix: 'pg',
     labels: [],
@@ -72,8 +73,8 @@ const COLLECTORS: readonly Collector[] = [
       replication_is_replica replication_lag_seconds settings_max_connections settings_superuser_reserved_connections
       settings_max_locks_per_transaction settings_default_transaction_read_only`),
     sql: `SELECT count(*), coalesce(max(extract(epoch FROM now() - xact_start)), 0),
-      extract(epoch FROM pg_postmaster_start_time()), pg_is_in_recovery()::int, 0, current_setting('max_connections'),
-      current_setting('superuser_reserved_connections'), current_setting('max_locks_per_transaction'),
+      extract(epoch FROM pg_postmaster_start_time()), pg_is_in_recovery()::int, 0, current_setting('max_connections')::int - 1,
+      current_setting('superuser_reserved_connections')::int - 1, current_setting('max_locks_per_transaction'),
       current_setting('default_transaction_read_only')::bool::int
       FROM pg_stat_activity WHERE state <> 'idle' AND xact_start IS NOT NULL AND pid <> pg_backend_pid()`,
   },

@@ -6,11 +6,9 @@ import { CLOSED, PostgresClient, type Result } from './client.ts';
 import { type Address, connect } from './connect.ts';
 import { describe, isListing, isShortened } from './describe.ts';
 import { type Piece, Script, wordsOf } from './script.ts';
+import { lackingIn } from './settings.ts';
 import { type Layout, reportText, type Table, tableText } from './table.ts';
 
-/** The real server would need its postmaster's signals, the real machine, or a library that is not loaded. */
-const NOT_SIMULATED =
-  /\b(pg_reload_conf|alter\s+system|pg_promote|pg_stat_statements\w*(?!\s*['"])|(?:from|to)\s+program)\b/i;
 /** Syntax errors, and unknown tables, columns and functions: the statement is wrong whatever the incident is. */
 const MISSPELLED: readonly string[] = ['42601', '42P01', '42703', '42883'];
 /** Commands of the real psql that are not modelled. Any other one is a misspelling. */
@@ -69,8 +67,8 @@ export class Session {
   /** Sends one or more statements, and prints their results unless `take` does. False after an error. */
   *send(sql: string, input = '', take?: (output: Result | string) => void): Steps<boolean> {
     const { args, fleet } = this.call;
-    const lacking = NOT_SIMULATED.exec(sql)?.[0];
-    if (lacking !== undefined) gap(args, `${lacking} on the real server`);
+    const lacking = yield* lackingIn(sql, this.client);
+    if (lacking !== null) gap(args, `${lacking} on the real server`);
     if (/\bclient_(addr|port|hostname)\b/i.test(sql)) this.call.mayDiffer?.('client_addr, which is always NULL here,');
     if (take === undefined && args.has('-e', '-a')) this.print(`${sql}\n`);
     const startUs = fleet.world.nowUs;

@@ -3,7 +3,7 @@ import { NO_BYTES } from './wire.ts';
 
 /** The simulator's end of lock-step. src/servers/postgres/preload/preload.h has the layout of orders and reports. */
 
-export const SIGNAL = { interrupt: 2, terminate: 15 } as const;
+export const SIGNAL = { hangUp: 1, interrupt: 2, terminate: 15 } as const;
 
 const ORDER_BYTES = 64;
 const REPORT_BYTES = 32;

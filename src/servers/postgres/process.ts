@@ -14,6 +14,7 @@ import { fatalMessage, NO_BYTES, startupOptions } from './wire.ts';
 
 /** A backend's pid is its session's number plus this. */
 const PID_BASE = 100;
+const POSTMASTER_PID = 1;
 /** PostgreSQL's default `wal_writer_delay`: by then an asynchronous commit is on disk. */
 const WAL_WRITER_US = 200 * MS;
 /** Linux's default `tcp_keepalive_time`: for so long the session of a vanished client keeps its locks. */
@@ -22,6 +23,13 @@ const KEEP_ALIVE_US = 2 * HOUR;
 const RECOVERY_US_MAX = 50 * MS;
 const STARTING_UP = ['57P03', 'the database system is starting up'] as const;
 const TOO_MANY = ['53300', 'sorry, too many clients already'] as const;
+/** PostgreSQL's default `superuser_reserved_connections`. Every user is a superuser here, so the operator's tools get them. */
+const RESERVED_SLOTS = 3;
+const RESERVED = [
+  '53300',
+  'remaining connection slots are reserved for non-replication superuser connections',
+] as const;
+const OPERATORS_TOOLS = /^(psql|pg_isready|postgres_exporter)$/;
 const REJECTIONS = [
   [FAULT.crash, ['57P03', 'the database system is in recovery mode']],
   [FAULT.startingUp, STARTING_UP],
@@ -55,6 +63,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
   private readonly readyUs: Us;
   /** The end of the latest asynchronous commit that is not on disk yet, or 0. */
   private unflushedLsn = 0;
+  private hasReloaded = false;
 
   constructor(host: ServerHost, run: RunState) {
     this.host = host;
@@ -78,7 +87,10 @@ export class PostgresProcess implements ServerProcess, Postmaster {
   }
 
   reported({ signals, unflushedLsn }: Report): void {
-    for (const [pid, signal] of signals) if (signal > 0) this.open.get(this.numberOf(pid))?.signal(signal);
+    for (const [pid, signal] of signals) {
+      if (pid === POSTMASTER_PID && signal === SIGNAL.hangUp) this.reload();
+      else if (signal > 0) this.open.get(this.numberOf(pid))?.signal(signal);
+    }
     if (unflushedLsn > 0 && this.unflushedLsn === 0) this.host.after(WAL_WRITER_US, () => this.writeLog());
     this.unflushedLsn = Math.max(this.unflushedLsn, unflushedLsn);
   }
@@ -160,6 +172,12 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     });
   }
 
+  /** The real postmaster must not be signalled, so each backend reads the configuration itself, later ones too. */
+  private reload(): void {
+    this.hasReloaded = true;
+    for (const session of this.open.values()) session.signal(SIGNAL.hangUp);
+  }
+
   /** There is no WAL writer, so a backend does its work. */
   private writeLog(): void {
     const { unflushedLsn } = this;
@@ -223,6 +241,8 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     const database = options.get('database') || user;
     if (rejection !== undefined) return this.reject(end, rejection[0], rejection[1]);
     if (this.open.size >= run.connectionsMax) return this.reject(end, ...TOO_MANY);
+    const mayUseReserved = !host.isOperated || OPERATORS_TOOLS.test(options.get('application_name') ?? '');
+    if (!mayUseReserved && this.open.size >= run.connectionsMax - RESERVED_SLOTS) return this.reject(end, ...RESERVED);
     if (!/^(false|off|no|0|)$/.test(options.get('replication') ?? '')) {
       host.unsupported('a replication connection to PostgreSQL', '', 'do without it under test');
       return null;
@@ -237,11 +257,13 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     const backend = run.engine.connect({ pid: PID_BASE + number, seed: host.random(), startedWallUs });
     const session = new Session(this, number, end, backend, startup);
     this.open.set(number, session);
+    if (this.hasReloaded) session.signal(SIGNAL.hangUp);
     return session;
   }
 
   private reject(end: StreamEnd, sqlState: string, text: string): null {
     this.host.note(`rejects a login of ${this.host.peerOf(end).name}: FATAL ${sqlState} ${text}`, '');
+    this.host.log(`FATAL:  ${text}`);
     end.write(fatalMessage(sqlState, text));
     end.close();
     return null;

@@ -1,12 +1,13 @@
 import type { Closable, Site, StreamEnd } from '../../node/syscalls.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
+import { shortened } from './admin.ts';
 import type { Backend, Clock, Report } from './backend.ts';
 import { FAULT, POINT } from './faults.ts';
 import { Narrator } from './narrator.ts';
 import { asOnStandby, readOnlyStartup } from './standby.ts';
 import { classOf, type Statement, Statements, textOf } from './statements.ts';
-import { Framer, NO_BYTES, typeOf } from './wire.ts';
+import { errorFields, Framer, NO_BYTES, typeOf } from './wire.ts';
 
 /** Round figures of our own: one step of a backend, and the wait for the disk in a commit. */
 const STEP_US = [20, 320] as const;
@@ -222,6 +223,7 @@ export class Session {
     if (this.cancelKey.length === 0)
       this.cancelKey = messages.find((each) => typeOf(each) === 'K')?.subarray(5) ?? NO_BYTES;
     const answers = this.statements.received(messages);
+    if (host.isOperated) for (const each of messages) if (typeOf(each) === 'E') this.log(errorFields(each));
     this.narrator.follow(report, messages, answers);
     if (this.isReset) return false;
     const isCommit =
@@ -232,6 +234,13 @@ export class Session {
     if (this.statements.state === 'idle' && answers.length > 0 && report.reason === 'reads') this.lastWrite = '';
     if (hasCommitted && host.pass(POINT.committed, lastWrite, end) !== undefined) return true;
     return answers.some(({ statement }) => host.pass(POINT.after, classOf(statement.sql), end) !== undefined);
+  }
+
+  /** As the server logs an error. */
+  private log(fields: ReadonlyMap<string, string>): void {
+    const { last } = this.statements;
+    this.host.log(`${fields.get('S')}:  ${fields.get('M')}`);
+    if (fields.get('S') === 'ERROR' && last !== null) this.host.log(`STATEMENT:  ${shortened(last.sql)}`);
   }
 
   private finish({ reason, output, dueUs }: Report): void {

@@ -121,7 +121,6 @@ pid_t getpid(void) { return client < 0 ? REAL(getpid)() : (pid_t)order.pid; }
 
 int kill(pid_t pid, int signal) {
   if (client < 0) return REAL(kill)(pid, signal);
-  if (signal == SIGHUP) report_unsupported("reloading the configuration");
   if (abs(pid) == getpid()) return raise(signal);
   send_virtual_signal(abs(pid), signal);
   return 0;
