@@ -52,6 +52,8 @@ export interface ContainerSettings {
   readonly name?: string;
   /** A stateful set where it has a volume, and else a deployment, unless given. */
   readonly workload?: 'Deployment' | 'StatefulSet';
+  /** The name of a config map that holds its variables. */
+  readonly configMap?: string;
   readonly readiness?: Probe;
   readonly liveness?: Probe;
 }

@@ -18,6 +18,7 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
     volume: z.boolean(),
     name,
     workload: z.enum(['Deployment', 'StatefulSet']),
+    configMap: name,
     readiness: probe,
     liveness: probe,
   });

@@ -10,8 +10,8 @@ import { HOSTS_MAX } from '../run/form.ts';
 import type { PlacedServer } from '../servers/run.ts';
 
 export const FIRST_RELEASE = 'v1';
-/** Empty hosts of each Node service under Docker and Kubernetes, for scaling up and for rolling updates. */
-const SPARES = 3;
+/** The hosts of a Node service under Docker and Kubernetes. The empty ones are for scaling up and for rolling updates. */
+const POOL_SIZE_MAX = 12;
 const SERVERS = {
   postgres: { port: 5_432, exporter: 9_187, command: 'postgres -D /var/lib/postgresql/data' },
   redis: { port: 6_379, exporter: 9_121, command: 'redis-server /etc/redis/redis.conf' },
@@ -47,10 +47,14 @@ export function layoutOf(prepared: Prepared): Layout {
   const others = [operations.load ?? clients, auditors, outside].flatMap((each) => Object.keys(each));
   const free = (name: string): string =>
     others.includes(name) || hosts.some((each) => each.name === name) ? free(`${name}-x`) : name;
+  const share = Math.floor((HOSTS_MAX - others.length - 3) / hosts.length);
   const services = Object.keys(parts).map((host, id): Service => {
     const service = serviceOf(prepared, host, operations.services?.[host] ?? {});
     const pool = [id];
-    const size = platform === 'systemd' || service.kind !== 'node' ? 1 : service.replicas + SPARES;
+    const size =
+      platform === 'systemd' || service.kind !== 'node'
+        ? 1
+        : Math.max(service.replicas + 1, Math.min(POOL_SIZE_MAX, share));
     while (pool.length < size && hosts.length + others.length + 3 < HOSTS_MAX) {
       const name = free(`${host}-${pool.length + 1}`);
       const isSpare = pool.length >= service.replicas;

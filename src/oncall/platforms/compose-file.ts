@@ -1,5 +1,4 @@
 /** Reads what a compose file says of images, variables and replicas. The config says all else about a service. */
-import { posix } from 'node:path';
 import type { Surroundings, Wanted } from '../../cluster/host/compose.ts';
 import { valueAt } from '../../cluster/host/documents.ts';
 import { fail } from '../../cluster/host/tool.ts';
@@ -8,6 +7,9 @@ import { parseYaml } from '../../cluster/host/yaml-documents.ts';
 
 /** In the order in which Compose looks for them. */
 export const FILE_NAMES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+
+export const besideFile = (path: string, name: string): string =>
+  name.startsWith('/') ? name : path.replace(/[^/]*$/, () => name.replace(/^\.\//, ''));
 
 /** `$NAME`, `${NAME}`, `${NAME:-default}` and `${NAME:?message}`, with or without the colon. */
 function interpolated(text: string, variables: ReadonlyMap<string, string>): string {
@@ -26,7 +28,7 @@ function entriesOf(environment: unknown): [string, unknown][] {
 
 /** By service. `path` is absolute. */
 export function readComposeFile(path: string, { readFile, env: shell }: Surroundings): Map<string, Wanted> {
-  const beside = (name: string): Map<string, string> => variablesIn(readFile(posix.resolve(path, '..', name)) ?? '');
+  const beside = (name: string): Map<string, string> => variablesIn(readFile(besideFile(path, name)) ?? '');
   const text = readFile(path) ?? fail(1, `open ${path}: no such file or directory`);
   const services = valueAt(parseYaml(text) ?? fail(1, `${path} is not valid YAML`), 'services') ?? {};
   const variables = new Map([...beside('.env'), ...shell]);

@@ -1,7 +1,7 @@
 /** The services are the containers of one Compose project, whose daemon runs on the operator's host. */
-import { posix } from 'node:path';
 import { Compose, type ComposeService, type Surroundings, type Wanted } from '../../cluster/host/compose.ts';
 import { type Docker, daemonOf } from '../../cluster/host/docker.ts';
+import { SSH_PORT } from '../../cluster/host/host-fleet.ts';
 import { Ending } from '../../cluster/host/misuse.ts';
 import type { PlainFleet } from '../../cluster/host/plain-fleet.ts';
 import type { Steps } from '../../cluster/host/tool.ts';
@@ -14,7 +14,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { inBackground } from '../link.ts';
 import { machineAt, type Platform, type Service, type Site } from '../site.ts';
-import { FILE_NAMES, readComposeFile } from './compose-file.ts';
+import { besideFile, FILE_NAMES, readComposeFile } from './compose-file.ts';
 import { balancer, endOutage, imageOf, keepsFiles, poolOf, withImages } from './containers.ts';
 
 /** The first container has the service's name, and further ones are numbered. */
@@ -46,7 +46,7 @@ export class OnDocker implements Platform {
     this.site = site;
     this.fleet = fleet;
     this.choose = balancer(site);
-    this.file = site.files.find(([path]) => FILE_NAMES.includes(posix.basename(path)))?.[0] ?? '/root/compose.yaml';
+    this.file = site.files.find(([path]) => FILE_NAMES.includes(path.replace(/.*\//, '')))?.[0] ?? '/root/compose.yaml';
     this.compose = new Compose(
       site.engine.world.network,
       machineAt(site, site.operator),
@@ -101,6 +101,13 @@ export class OnDocker implements Platform {
     );
   }
 
+  /** Every port on which a container listens is published on the daemon's host. */
+  published(host: Machine, port: number): Machine | undefined {
+    if (host !== this.compose.host || port === SSH_PORT) return undefined;
+    const machines = [...this.compose.aliases.keys(), machineAt(this.site, this.site.monitor)];
+    return machines.find((machine) => this.fleet.listens(machine, port));
+  }
+
   /** A pipeline writes the new tag into the compose file or its `.env`, and makes the containers anew. */
   deploy(service: Service, release: string): void {
     const containers = this.containersOf(service);
@@ -108,7 +115,7 @@ export class OnDocker implements Platform {
     const { tree, file } = this;
     const text = tree?.read(file) ?? '';
     const variable = new RegExp(`${before.replace(/.*\/|:.*/g, '')}:\\$\\{?(\\w+)`).exec(text)?.[1];
-    const dotEnv = posix.resolve(file, '../.env');
+    const dotEnv = besideFile(file, '.env');
     if (variable === undefined) tree?.write(file, text.replaceAll(before, image));
     else
       tree?.write(

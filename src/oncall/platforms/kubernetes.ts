@@ -5,6 +5,7 @@ import { NO_LIMITS, type Workload, type WorkloadSpec } from '../../cluster/host/
 import { isRolledOut } from '../../cluster/host/kubernetes/rollout.ts';
 import type { Sample } from '../../cluster/host/metrics-text.ts';
 import type { PlainFleet } from '../../cluster/host/plain-fleet.ts';
+import type { Release } from '../../cluster/host/runtime.ts';
 import { coresOf } from '../../cluster/host/tools/processes/cpu-reading.ts';
 import { memoryOf } from '../../cluster/host/tools/processes/process-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
@@ -36,6 +37,7 @@ function specOf(site: Site, service: Service): WorkloadSpec {
     priority: 0,
     startUs: SECOND,
     restartsAtOnce: true,
+    isUnbounded: true,
     probes: { firstUs: SECOND, periodUs: 0, unreadyUs: FAILING_US, deadUs: container.liveness ? FAILING_US : Infinity },
     replicas,
     template: { image: imageOf(service), limits: NO_LIMITS, env: new Map() },
@@ -60,6 +62,8 @@ export class OnKubernetes implements Platform {
     fleet.runtime = withImages(site, fleet.runtime);
     const containers = {
       ...fleet.runtime,
+      install: (machine: Machine, { image, env }: Release) =>
+        fleet.runtime.install?.(machine, { image, env: new Map([...this.configured(machine), ...env]) }),
       isReady: (machine: Machine) => prober.isReady(machine),
       isAlive: (machine: Machine) => prober.isAlive(machine),
       onPlaced(machine: Machine) {
@@ -79,7 +83,13 @@ export class OnKubernetes implements Platform {
 
   start(): void {
     const { cluster, site } = this;
-    for (const { machine } of cluster.nodes) machine.enabled = false;
+    for (const node of cluster.nodes) {
+      node.isSpare = true;
+      node.machine.enabled = false;
+    }
+    for (const { container, env: data } of site.services)
+      if (container.configMap !== undefined)
+        cluster.store({ kind: 'ConfigMap', metadata: { name: container.configMap, namespace: site.namespace }, data });
     site.engine.appoint(0, () => {
       const turn = launch(cluster);
       this.isLaunched = true;
@@ -134,6 +144,19 @@ export class OnKubernetes implements Platform {
   lack(): string {
     const late = this.cluster.workloads.find((each) => !isRolledOut(each));
     return late === undefined ? '' : `the pods of ${late.name} are not all up to date and ready`;
+  }
+
+  /** A release has variables of its own, so only what an operator has changed in the config map is put on top of them. */
+  private configured(machine: Machine): [string, string][] {
+    const { container, env } = serviceOn(this.site, machine)!;
+    const map = this.cluster.stored.find(
+      ({ name, document }) => name === container.configMap && document['kind'] === 'ConfigMap',
+    );
+    const all = Object.entries(map?.document['data'] ?? {}).map(([name, value]): [string, string] => [
+      name,
+      String(value),
+    ]);
+    return all.filter(([name, value]) => env[name] !== value);
   }
 
   private workloadOf({ name }: Service): Workload {

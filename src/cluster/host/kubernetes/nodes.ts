@@ -44,6 +44,7 @@ export function schedule(cluster: Kubernetes, pod: Pod): void {
     pod.node = fit.reduce((best, node) =>
       unrequestedBytes(cluster, node) > unrequestedBytes(cluster, best) ? node : best,
     );
+    pod.node.isSpare = false;
     pod.machine = machine;
     pod.phase = 'ContainerCreating';
     pod.dueUs =

@@ -45,6 +45,8 @@ export interface WorkloadSpec {
   readonly pullUs?: Us;
   /** A container's first death is followed by no back-off, as with a real kubelet. */
   readonly restartsAtOnce?: boolean;
+  /** More pods than hosts are a limit of the simulation, and not one of the cluster. */
+  readonly isUnbounded?: boolean;
   readonly probes?: Probes;
   /** The templates of the first pods, where a run begins in the middle of a rollout. */
   readonly found?: readonly Template[];
@@ -101,6 +103,8 @@ export interface Pod {
 export interface Node {
   readonly machine: Machine;
   readonly capacity: Amounts;
+  /** It joins the cluster when a pod first needs it, as with a cluster autoscaler. */
+  isSpare?: boolean;
   isCordoned: boolean;
   hasMemoryPressure: boolean;
 }

@@ -90,7 +90,7 @@ function* up(call: Call): Steps {
   return progress(done);
 }
 
-const WORDS = new Map([
+const WORDS: ReadonlyMap<string, string> = new Map([
   ['start', 'Started'],
   ['restart', 'Started'],
   ['stop', 'Stopped'],

@@ -48,7 +48,8 @@ export function* stop(
 }
 
 export function differs({ image, env = new Map() }: Container, changes: Changes): boolean {
-  return (changes.image ?? image) !== image || `${[...(changes.env ?? env)]}` !== `${[...env]}`;
+  const plain = (name: string): string => name.replace(/.*\//, '');
+  return plain(changes.image ?? image) !== plain(image) || `${[...(changes.env ?? env)]}` !== `${[...env]}`;
 }
 
 /** Makes a container in a free place, or anew in its own. It then has the files of its image, and its alias. */

@@ -11,7 +11,7 @@ export function execIn({ args, fleet }: Call, machine: Machine, argv: readonly s
   if (killing === null) return { ...ok(''), exec: { host: machine.name, argv } };
   if (killing[1] === undefined) {
     fleet.stopping?.(machine, `${args.name} ${args.operands[0]} -- kill 1`);
-    machine.stop('exit');
+    if (fleet.runtime.terminate?.(machine) !== true) machine.stop('exit');
   }
   return ok('');
 }

@@ -119,7 +119,13 @@ export function apiOf(call: Call): Api {
         list: listing(policies.all, policyOf),
         apply: (name, manifest) => policies.apply(readPolicy(call, cluster.naming, name, manifest)),
       },
-      { ...NODES, list: listing(cluster.nodes, nodeOf) },
+      {
+        ...NODES,
+        list: listing(
+          cluster.nodes.filter(({ isSpare }) => isSpare !== true),
+          nodeOf,
+        ),
+      },
       { ...CRON_JOBS, list: () => cluster.cronJobs.map((job) => cronJobOf(call, cluster, job)) },
       { ...CLAIMS, list: claims },
       { ...VOLUMES, list: () => claims().map((claim) => volumeOf(call, claim)) },

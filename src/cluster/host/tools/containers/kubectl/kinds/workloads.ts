@@ -46,7 +46,7 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
       `    Image:  ${template.image}`,
       ...templateLines(template),
     ],
-    scale: (count) => set(workload, 'replicas', replicaCount(call, count)),
+    scale: (count) => scale(call, workload, count),
     isReady: () => workload.pods.filter((pod) => pod.ready).length >= workload.replicas,
     patch: (patch) => patchWorkload(call, workload, patch, revise),
     setEnv: (variables) => revise({ env: withVariables(template, variables) }),
@@ -59,6 +59,13 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
     history: () => workload.revisions.map((each) => [each.number, each.template.image]),
     progress: () => (isSet ? setProgress(workload) : progress(workload)),
   };
+}
+
+function scale(call: Call, workload: Workload, given: unknown): boolean {
+  const { isUnbounded, hosts, name } = workload;
+  const count = replicaCount(call, given);
+  if (isUnbounded === true && count > hosts.length) gap(call.args, `more than ${hosts.length} pods of ${name}`);
+  return set(workload, 'replicas', count);
 }
 
 function noRevision({ kind, name }: Workload, revision: number): string {
@@ -95,11 +102,7 @@ function patchWorkload(
     ...(restarts && { restartedUs: call.fleet.world.nowUs }),
   };
   workload.isPaused ??= false;
-  return [
-    set(workload, 'replicas', replicaCount(call, replicas)),
-    set(workload, 'isPaused', flag(paused)),
-    revise(changes),
-  ].includes(true);
+  return [scale(call, workload, replicas), set(workload, 'isPaused', flag(paused)), revise(changes)].includes(true);
 }
 
 /** Containers are merged by their names: one of another name would be added, and lacks an image. */
