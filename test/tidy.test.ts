@@ -89,7 +89,7 @@ describe('determinism', () => {
   it('a rehearsal and its shells need no promise, and no ambient time', () => {
     // bash counts with 64 bits and awk has logarithms, so the rules about numbers and style do not hold there.
     const rules = /^(async|promise|dynamic-import|timer|date|performance|process|crypto|intl|locale|io|weak)$/;
-    const judged = ours.filter(({ path }) => /^src\/(shell|operator|scenarios\/rehearsal)\//.test(path));
+    const judged = ours.filter(({ path }) => /^src\/(options|shell|operator|scenarios\/rehearsal)\//.test(path));
     const found = judged
       .flatMap(banFindings)
       .filter(({ rule, message }) => rules.test(rule) || message.startsWith('Math.random'));
