@@ -33,6 +33,18 @@ export interface DataDisk {
   copy(host: string, paths: readonly string[], to: string): Generator<Wait, void, boolean>;
 }
 
+/** The file system of a user's programs on one host. Bytes are one character each. A change answers '' or why it failed. */
+export interface ProgramFiles {
+  status(path: string): { readonly isFolder: boolean; readonly size: number; readonly modifiedMs: number } | null;
+  list(path: string): readonly string[];
+  read(path: string): string;
+  write(path: string, bytes: string): string;
+  touch(path: string, atMs: number): void;
+  makeFolder(path: string): string;
+  /** Of a file, or of an empty folder. */
+  remove(path: string): string;
+}
+
 /** The files that the shells of a host keep, as its system meets them. Bytes are one character each. */
 export interface HostTree {
   /** null when there is no such file. */
@@ -60,6 +72,8 @@ export interface Reach<Fleet> {
   readonly files?: HostFiles;
   /** Called before anything has started, where a run has shells. */
   attach?(treeOf: (host: string) => HostTree): void;
+  /** Where several have a file of the same name, the first one counts. */
+  programFiles?(host: string): readonly ProgramFiles[];
   /** Variables that each login on a host gets. */
   environment?(host: string): Readonly<Record<string, string>>;
   /** The host's own name for a name or alias; null when it does not resolve. */

@@ -3,7 +3,7 @@ import type { OperatorCommand } from '../cluster/host/command.ts';
 import { PEOPLE } from '../cluster/host/people.ts';
 import { HOST_TOOLS } from '../cluster/host/tools/table.ts';
 import { type IncidentLog, type Operations, reachOf } from '../engine/operations.ts';
-import type { HostTree } from '../engine/reach.ts';
+import type { HostTree, ProgramFiles } from '../engine/reach.ts';
 import { ASKED, HELD } from '../node/kernel/unit.ts';
 import { MINUTE } from '../sim/time.ts';
 import { INJECTORS } from './fault-kinds.ts';
@@ -21,10 +21,11 @@ import { type Platform, type Site, serviceOn } from './site.ts';
 const WATCH_US = MINUTE;
 
 /** What only the run itself can do. */
-export interface Judge {
+export interface Run {
   /** Why services or clients are not as they were before the incident; '' when they are. */
   lack(): string;
   finish(): void;
+  programFiles(host: number): ProgramFiles;
 }
 
 export class OnCall {
@@ -43,7 +44,7 @@ export class OnCall {
     INJECTORS.set(site.engine.world, (strike) => inject(site, this.platform, strike));
   }
 
-  operations(judge: Judge): Operations {
+  operations(run: Run): Operations {
     const { site, fleet, scraper, platform } = this;
     const tools = [
       ...HOST_TOOLS,
@@ -59,6 +60,7 @@ export class OnCall {
         table: { commands },
         fleet,
         attach: (treeOf) => this.attach(treeOf),
+        programFiles: (host) => this.programsShownOn(host).map(run.programFiles),
         environment: (host) => this.environment(host),
         resolveHost: (name) =>
           fleet.resolve(name === 'operator' ? site.engine.world.machines[site.operator]!.name : name),
@@ -71,15 +73,22 @@ export class OnCall {
       marks: () => this.marks(),
       targets: () => scraper.targets(),
       lack: () => {
-        const pending = judge.lack() || platform.lack?.() || this.firing();
+        const pending = run.lack() || platform.lack?.() || this.firing();
         return pending === '' ? null : { pending };
       },
       start() {
         platform.start?.();
         scraper.start();
       },
-      finish: judge.finish,
+      finish: run.finish,
     };
+  }
+
+  private programsShownOn(name: string): number[] {
+    const { site } = this;
+    const id = site.engine.world.machine(name)?.id;
+    const hosts = site.services.flatMap(({ kind, pool }) => (kind === 'node' ? pool : []));
+    return hosts.filter((host) => host === id || (site.oneHost && id === site.operator));
   }
 
   private marks(): (readonly [string, string])[] {

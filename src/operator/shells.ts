@@ -14,6 +14,7 @@ import { fleetPrograms, hostFleetOf, processesOn } from './fleet-programs.ts';
 import { treeOf } from './host-tree.ts';
 import { mountKernelFiles } from './linux/kernel-files.ts';
 import { mountModel } from './model-files.ts';
+import { showProgramFiles } from './program-files.ts';
 import { openSessions } from './sessions.ts';
 
 /** The time of the world in which shells run. */
@@ -133,7 +134,13 @@ export class Shells<Fleet> {
 
   private hostOf(name: string): ShellHost {
     const known = this.hosts.get(name);
-    if (known !== undefined) return known;
+    const host = known ?? this.newHost(name);
+    // Programs may have made new folders since the last login.
+    for (const files of this.reach.programFiles?.(name) ?? []) showProgramFiles(host, files);
+    return host;
+  }
+
+  private newHost(name: string): ShellHost {
     const { kernel, programs, memo } = this;
     let draws = 0;
     const draw32 = (): number => mix2(this.seed, DOMAIN.shell, mixString(0, name), draws++) >>> 0;

@@ -65,6 +65,13 @@ describe('a scenario of a system of programs', () => {
     expect((await resultOf(withoutResolve(plan))).findings[0]?.args['pending']).toBe('web is down');
   });
 
+  it('waits for the alert of an incident that has no steps and ends by itself', async () => {
+    const text = `inject: [{label: off, fault: host.down, target: web, at: 2m, for: 3m}]
+signals: {must_fire: [{id: WebDown, within: 1m}]}`;
+    const { verdict, alertToRecoveryUs } = await resultOf(await planOn(SHOP, text));
+    expect([verdict, Math.round(alertToRecoveryUs / 60e6)]).toEqual(['passed', 3]);
+  });
+
   it('names the line of a misspelled command', async () => {
     const { findings } = await resultOf(await planOn(SHOP, incident('v2', 'WebErrors', 'RUNBOOK.md#misspelled')));
     expect(findings[0]?.args).toMatchObject({
@@ -126,12 +133,28 @@ describe('the hosts of a system of programs', () => {
     );
   });
 
+  it('show the files of a program, which sees what the operator changes', async () => {
+    const run = await shellOn(SHOP);
+    expect(
+      run('touch /app/maintenance; curl -s localhost:8080; mv /app/maintenance /app/old; curl -s localhost:8080', 'web')
+        .stdout,
+    ).toBe('closedhello');
+    const script = `cd /var/log; systemctl restart shop-web; gzip web/starts.log; mv web rotated; systemctl restart shop-web
+      zcat rotated/starts.log.gz; ls rotated; ls /app/package.json`;
+    expect(run(script, 'web')).toMatchObject({
+      stdout: 'started\nstarted\nstarts.log.gz\n/app/package.json\n',
+      stderr: '',
+    });
+    expect(run('cat /var/log/web/starts.log', 'web').stdout).toBe('started\n');
+  });
+
   it("are all on the operator's host with oneHost", async () => {
     const run = await shellOn(shop({}, { oneHost: true }));
     run('ln -sfn releases/v2 /opt/shop-web/current; systemctl daemon-reload; service shop-web restart');
     expect(run('journalctl -u shop-web -n 1 -o cat; curl -s localhost:8080; pgrep -c node').stdout).toBe(
       'listening in mode "failing"\n11\n',
     );
+    expect(run('wc -l < /var/log/web/starts.log').stdout).toBe('2\n');
     run('pkill -9 node');
     expect(run('systemctl is-active shop-web').stdout).toBe('activating\n');
   });

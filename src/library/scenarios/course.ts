@@ -16,6 +16,7 @@ import type { SystemDefinition } from '../programs/definition.ts';
 import { besideEntry } from '../programs/files.ts';
 import { OutsideHosts } from '../servers/outside.ts';
 import type { Layout, Prepared } from './layout.ts';
+import { programFilesOf } from './program-files.ts';
 import { SupervisedKernel } from './supervised-kernel.ts';
 import { Traffic } from './traffic.ts';
 
@@ -82,7 +83,11 @@ export class ScenarioCourse extends ProgramsCourse {
       databases: ({ name }) =>
         this.realServers.queries.sql(`${name}/template1`, DATABASES).map((row) => row['datname']),
     });
-    return this.onCall.operations({ lack: () => this.lack(), finish: () => this.finish() });
+    return this.onCall.operations({
+      lack: () => this.lack(),
+      finish: () => this.finish(),
+      programFiles: (host) => programFilesOf(this.installations[host]!),
+    });
   }
 
   override start(): void {

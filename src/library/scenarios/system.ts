@@ -76,6 +76,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
     own: { cluster: operated, rules, values: valuesOf(definition) },
     profiles: ['intended'],
+    ignores: ['cluster', 'load', 'deployment', 'hosts', 'batching', 'compaction', 'recovered.release'],
     faults: [...(system.faults ?? []), ...incidents],
     hosts: (plan) => (plan.cluster.operated ? layout().hosts : system.hosts(plan)),
     story: (plan, records) => storyLines(whole, plan, records),

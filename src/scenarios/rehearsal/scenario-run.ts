@@ -65,10 +65,13 @@ function stepsOf({ plan }: Engine, phase: OperatorStep['phase']): readonly Opera
 }
 
 /** The operator is paged, diagnoses and resolves; a plan without one only lets the faults strike. */
-function workThrough({ engine, monitor, operator }: Stage): void {
+function workThrough({ engine, monitor, operator, paging }: Stage): void {
   const { plan } = engine;
   if (operator === null || plan.operator === null) {
     engine.advance(plan.faultPhaseUs);
+    // A user's system that still looks well must not count as recovered before its incident has shown.
+    const startUs = Math.max(0, ...plan.faults.map(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs : 0)));
+    if (plan.cluster.operated) awaitPage(engine, monitor, { startUs, onAlerts: paging, reactionUs: 0, steps: [] });
     return;
   }
   // Where no alert calls anybody it is the incident itself that somebody looks into: without faults there is none (R17).
