@@ -8,8 +8,11 @@ const MORE_READS = [49_152, 32_768, 24_576];
 
 /** Fewer clients, fewer operations of each, longer pauses between them (R26, 4). */
 export async function reduceOperations(search: Search): Promise<void> {
-  await slower(search);
+  // Programs make their own load, and no number of the plan changes it.
+  const hasLoad = search.best.counts.operations > 0;
+  if (hasLoad) await slower(search);
   await fewerClients(search);
+  if (!hasLoad) return;
   await moreReads(search);
   const { counts } = search.best;
   for (const limit of ladder(counts.operations)) {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { faultKind } from '../../faults/kinds.ts';
 import type { PlanDecision } from '../../plan/decision.ts';
@@ -15,6 +16,8 @@ export interface Scalar {
 
 /** Smaller values that are tried for one number in one round; the first are the boldest. */
 const TRIES_MAX = 12;
+/** The least value and half of the way there. Most runs of a full search go into the last digits. */
+const TRIES_QUICK = 2;
 /** More operations than this make a run long. */
 const OPERATIONS_MAX = 100;
 /** Numbers of listed decisions shrink only in lists this short. */
@@ -25,9 +28,10 @@ const DECISIONS_MAX = 12;
  * generate, because plans come out of files: integers, and integers of milliseconds through a mapping that has an
  * inverse. Nothing is chained.
  */
-export async function shrinkScalars(search: Search, thorough: boolean): Promise<void> {
+export async function shrinkScalars(search: Search, thorough: boolean, isQuick = false): Promise<void> {
   for (const calm of [calmClocks, calmNetwork, calmDisk, calmLoad, calmCluster]) {
-    await search.simplify(calm(search.best.plan));
+    const calmer = calm(search.best.plan);
+    if (!isDeepStrictEqual(calmer, search.best.plan)) await search.simplify(calmer);
   }
   // Single numbers of a long run are dear and help little: first it has to become short.
   const long = search.best.counts.operations > OPERATIONS_MAX && !thorough;
@@ -35,13 +39,13 @@ export async function shrinkScalars(search: Search, thorough: boolean): Promise<
     for (let again = true; again && search.over === ''; ) {
       const scalar = scalarsOf(search.best.plan).find((each) => each.path === path);
       if (scalar === undefined) break;
-      again = await shrinkOne(search, scalar);
+      again = await shrinkOne(search, scalar, isQuick);
     }
   }
 }
 
-async function shrinkOne(search: Search, scalar: Scalar): Promise<boolean> {
-  for (const value of smallerValues(scalar)) {
+async function shrinkOne(search: Search, scalar: Scalar, isQuick: boolean): Promise<boolean> {
+  for (const value of smallerValues(scalar).slice(0, isQuick ? TRIES_QUICK : TRIES_MAX)) {
     if (await search.simplify(scalar.put(search.best.plan, value))) return true;
   }
   return false;

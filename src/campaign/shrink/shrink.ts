@@ -15,6 +15,8 @@ import { asTriggers, pullTogether } from './times.ts';
 export interface ShrinkOptions extends ShrinkBudget {
   /** Hears how far the search is, after each pass. */
   readonly onPass: (progress: ShrinkProgress) => void;
+  /** For a test that waits for its message: numbers only shrink by large steps, and no neighbours are run. */
+  readonly isQuick?: boolean;
 }
 
 export interface ShrinkProgress {
@@ -63,7 +65,7 @@ export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: S
   const ended = search.over === '' ? 'done' : search.over;
   search.allow(1);
   await dropBriefFaults(search);
-  const neighbours = search.over === 'cancelled' ? [] : await nearestPassing(search);
+  const neighbours = search.over === 'cancelled' || options.isQuick ? [] : await nearestPassing(search);
   return { failure, original: first.counts, minimal: search.best, runs: search.runs, ended, materialised, neighbours };
 }
 
@@ -98,7 +100,7 @@ async function passes(plan: RunPlan, search: Search, options: ShrinkOptions): Pr
     await pass('replicas', () => reduceReplicas(search));
     await pass('times', () => pullTogether(search));
     await pass('earlier operations', () => moveToEarlierOperations(search));
-    await pass('numbers', () => shrinkScalars(search, round > 0));
+    await pass('numbers', () => shrinkScalars(search, round > 0, options.isQuick));
     await otherSeeds(round, SEEDS_MANY);
     const coarse = search.best.counts.decisions > partsMax;
     const long = search.best.counts.operations > LONG;

@@ -26,6 +26,7 @@ export async function failureOf(
     cancelled: () => false,
     async breathe() {},
     onPass() {},
+    isQuick: true,
   };
   const shrunk =
     again.result.traceHash === traceHash
