@@ -45,21 +45,49 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
       label: `f${101 + index}`,
       ...random.pick(random.pick(groups))(random),
     }));
+    const outage = longOutage(ground, stream(plan.seed, 'outage'));
+    const drawn = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
-    const phaseUs = count === 0 ? 0 : calm.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+    const phaseUs = count === 0 && outage === null ? 0 : calm.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
     return {
       ...plan,
-      faults: [...(mix === 1 && count > 0 ? [] : general), ...own, ...laidDown, ...strikes],
+      faults: [...drawn, ...laidDown, ...strikes],
       faultPhaseUs: Math.max(plan.faultPhaseUs, phaseUs, ...(definition.strikes ?? []).map(endOf)),
     };
   };
 }
 
-function choicesOf(ground: Ground, { host, server }: Suffering): Choice[] {
-  const { faults: listed, faultMsMax = FAULT_MS_MAX } = ground.definition;
+function wantedOf({ definition }: Ground, { server }: Suffering): ServerFault[] {
+  return server.faults.filter(({ kind, isOptIn }) => definition.faults?.some((each) => each === kind) ?? !isOptIn);
+}
+
+/**
+ * One run in eight has a single fault, which lasts nearly as long as it may. Only such a fault outlasts the timeouts of
+ * clients, and in the mixture it is rare and a later restart often hides what it has left behind.
+ */
+function longOutage(ground: Ground, random: Stream): FaultPlan | null {
+  const { definition, hosts, calm } = ground;
+  const lasting = hosts.flatMap((each) =>
+    wantedOf(ground, each).flatMap((fault) => (fault.when === 'lasting' ? { host: each.host, ...fault } : [])),
+  );
+  if (lasting.length === 0 || !random.chance(1, 8)) return null;
+  const { host, kind, draw } = random.pick(lasting);
+  const { faultMsMax = FAULT_MS_MAX } = definition;
+  return {
+    label: 'f101',
+    kind,
+    trigger: { kind: 'at', atUs: random.int(calm.fromUs, calm.untilUs) },
+    target: on(host),
+    durationUs: random.int(Math.ceil(0.75 * faultMsMax * MS), Math.ceil(faultMsMax * MS)),
+    params: draw?.(random, faultMsMax) ?? {},
+  };
+}
+
+function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
+  const { host } = suffering;
+  const { faultMsMax = FAULT_MS_MAX } = ground.definition;
   const passages = ground.passages.filter((each) => each.host === host);
-  const isWanted = ({ kind, isOptIn }: ServerFault): boolean => listed?.some((each) => each === kind) ?? !isOptIn;
-  return server.faults.filter(isWanted).flatMap(({ kind, when, draw }): Choice[] => {
+  return wantedOf(ground, suffering).flatMap(({ kind, when, draw }): Choice[] => {
     const common = (random: Stream) => ({ kind, target: on(host), params: draw?.(random, faultMsMax) ?? {} });
     if (typeof when !== 'object')
       return [
