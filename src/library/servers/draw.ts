@@ -48,7 +48,8 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
     const outage = longOutage(ground, stream(plan.seed, 'outage'));
     const drawn = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
-    const phaseUs = count === 0 && outage === null ? 0 : calm.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+    const phaseUs =
+      count === 0 && outage === null ? 0 : calm.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
     return {
       ...plan,
       faults: [...drawn, ...laidDown, ...strikes],
