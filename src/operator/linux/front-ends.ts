@@ -59,14 +59,57 @@ const su = tool(
   },
 );
 
+/** Nobody types into an editor, so its file stays as it is. */
+const editor = (name: string): Tool =>
+  tool({ name, about: 'Changes nothing.', operands: '[FILE...]' }, ({ mayDiffer }) => {
+    mayDiffer?.(`${name}, into which nobody types here,`);
+    return ok('');
+  });
+
 const tracing = (name: string): Tool =>
   frontEnd(name, '-n -I -T -4 -p= -m= -w=', 'HOST', ({ args }) => ['mtr', '-r', '-c', '3', ...args.operands]);
+
+const CONNECTION = { '-h': '-h', '-p': '-p', '-U': '-U' } as const;
+
+/** PostgreSQL's own programs for single statements. */
+function statement(name: string, options: string, sql: (call: Call) => string): [string, Tool] {
+  const all = `-h,--host= -p,--port= -U,--username= -d,--dbname= -t,--table= -v,--verbose ${options}`;
+  const run = frontEnd(name, all, '[DBNAME]', (call) => {
+    const { args } = call;
+    const database = sql(call).includes('DATABASE "') ? 'postgres' : (args.text('-d') ?? args.operands[0]);
+    return [
+      'psql',
+      '-q',
+      ...passed(call, CONNECTION),
+      ...(database === undefined ? [] : ['-d', database]),
+      '-c',
+      sql(call),
+    ];
+  });
+  return [name, run];
+}
+
+const quotedName = ({ args }: Call): string => `"${args.operands[0]?.replaceAll('"', '""')}"`;
+
+/** For a system that has psql. */
+export const PSQL_FRONT_ENDS: readonly [string, Tool][] = [
+  statement('createdb', '', (call) => `CREATE DATABASE ${quotedName(call)}`),
+  statement(
+    'dropdb',
+    '--if-exists',
+    (call) => `DROP DATABASE ${call.args.has('--if-exists') ? 'IF EXISTS ' : ''}${quotedName(call)}`,
+  ),
+  statement('vacuumdb', '-z,--analyze -f,--full', ({ args }) =>
+    ['VACUUM', args.has('-f') ? 'FULL' : '', args.has('-z') ? 'ANALYZE' : '', args.all('-t').join()].join(' '),
+  ),
+];
 
 export const FRONT_ENDS: Readonly<Record<string, Tool>> = {
   'apt-get': apt,
   host: frontEnd('host', '', 'NAME', ({ args }) => ['nslookup', ...args.operands]),
   htop: frontEnd('htop', '-p,--pid= -u,--user=', '', (call) => ['top', ...passed(call, { '-p': '-p', '-u': '-u' })]),
   killall,
+  nano: editor('nano'),
   route: frontEnd('route', '-n', '[WORD...]', ({ args }) =>
     args.operands.length > 0 ? gap(args, 'a change of routes') : ['ip', 'route'],
   ),
@@ -76,5 +119,7 @@ export const FRONT_ENDS: Readonly<Record<string, Tool>> = {
   su,
   tracepath: tracing('tracepath'),
   traceroute: tracing('traceroute'),
+  vi: editor('vi'),
+  vim: editor('vim'),
   wget,
 };

@@ -82,6 +82,13 @@ const COMPUTED: Readonly<Record<string, (view: HostView) => string[]>> = {
   '/proc/swaps': () => ['Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority'],
   '/proc/cmdline': () => ['root=/dev/root ro'],
   '/proc/net/dev': deviceLines,
+  '/sys/fs/cgroup/cpu.stat': (view) => [`usage_usec ${Math.floor(busyUs(view))}`],
+  '/sys/fs/cgroup/memory.current': ({ fleet, machine }) => [
+    `${Math.floor(fleet.runtime.usage?.(machine).bytes ?? memoryOf(machine).used)}`,
+  ],
+  '/sys/fs/cgroup/memory.max': ({ fleet, machine }) => [
+    `${fleet.kubernetes?.podOn(machine)?.template.limits.bytes ?? Infinity}`.replace('Infinity', 'max'),
+  ],
 };
 
 /** A file whose text is computed each time that it is read. */

@@ -41,7 +41,7 @@ export function showOwnProcess(shell: Shell, path: string): void {
     shell.notice(`firedrill: ${path} is missing here even while that process runs; ask kill -0 or ps`);
   else if (/^\/(?:proc\/(?!self\b)|sys\/)/.test(path) && shell.tree.find(path) === null)
     shell.notice(`firedrill: line ${shell.line}: ${path} is not modelled; a real host may have it`);
-  else if (/^\/proc\/(?:meminfo|cpuinfo|sys\/|\d+\/(?:status|io|limits))/.test(path))
+  else if (/^\/proc\/(?:meminfo|cpuinfo|sys\/|\d+\/(?:status|io|limits))|^\/sys\/.*cpu\.stat/.test(path))
     shell.notice(`firedrill: line ${shell.line}: ${path} has only what is modelled, or Debian's defaults`);
   if (!/^\/proc\/self(?:\/|$)/.test(path)) return;
   const own = shell.tree.find('/proc/self');

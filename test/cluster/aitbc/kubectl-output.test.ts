@@ -21,6 +21,41 @@ describe('what runbooks ask of kubectl', { timeout: 120_000 }, () => {
       '(sleep 2; kubectl rollout restart deploy/coordinator) & timeout 9 kubectl get pods -w',
       /restarted\n.*coordinator-\S+ +0\/1/s,
     ],
+    ['kubectl get deploy,svc -o name | grep redis', /^deployment.apps\/redis\nservice\/redis\n$/],
+    ["kubectl get pods -l 'app.kubernetes.io/name in (redis, reporting)' -o name | wc -l", /^2\n$/],
+    [
+      "kubectl create secret generic s --from-literal=k=v --dry-run=client -o yaml | kubectl apply -f -; kubectl get secret s -o jsonpath='{.data.k}' | base64 -d",
+      /^secret\/s created\nv$/,
+    ],
+    [
+      `kubectl create configmap c --from-literal=a=1; kubectl patch cm c -p '{"data":{"a":null,"b":"2"}}'; kubectl get cm c -o json | jq -c .data`,
+      /patched\n\{"b":"2"\}\n$/,
+    ],
+    [
+      `kubectl set resources deploy/reporting --limits=memory=3Gi; kubectl patch deploy reporting --type=json -p '[{"op":"replace","path":"/spec/template/spec/containers/0/resources/limits/cpu","value":"2"}]'; kubectl describe deploy reporting`,
+      /cpu: +2000m\n +memory: +3072Mi/,
+    ],
+    [
+      'kubectl set env deploy/reporting A=1 B=2; kubectl set env deploy/reporting A-; kubectl set env deploy/reporting --list',
+      /updated\n(?!A=)(.*\n)*B=2\n$/,
+    ],
+    ['kubectl label node node-0 a=b; kubectl get nodes -l a -o name', /labeled\nnode\/node-0\n$/],
+    [
+      'echo x >f; P=$(kubectl get pods -o name | grep redis); kubectl cp f $(basename $P):/tmp/g; kubectl exec $P -- cat /tmp/g',
+      /^x\n$/,
+    ],
+    [
+      'kubectl port-forward svc/blockchain-node 1234:8080 >/dev/null & sleep 1; curl -s localhost:1234/rpc/head; kill $!',
+      /"height"/,
+    ],
+    [
+      'kubectl drain node-2 --ignore-daemonsets >/dev/null; kubectl get pods -o wide | grep -c node-2; kubectl uncordon node-2',
+      /^0\n/,
+    ],
+    [
+      "P=$(kubectl get pods -o name | head -1); kubectl delete $P --wait=false; kubectl get $P -o jsonpath='{.metadata.deletionTimestamp}'",
+      /\n2026-.*Z$/,
+    ],
   ])('%s', (script, printed) => {
     expect(run(script)).toMatchObject({ stdout: expect.stringMatching(printed), complaints: [] });
   });

@@ -189,6 +189,10 @@ export class Session {
       const name = settingOf(tree.VariableShowStmt.name);
       return { command: 'SHOW', count: 1, columns: [{ name, type: 'text' }], rows: [[this.setting(name)]] };
     }
+    // The model has no dead rows and no statistics, and syncs at each commit.
+    if ('VacuumStmt' in tree && tree.VacuumStmt.rels === undefined)
+      return done(tree.VacuumStmt.is_vacuumcmd ? 'VACUUM' : 'ANALYZE');
+    if ('CheckPointStmt' in tree) return done('CHECKPOINT');
     if ('AlterSystemStmt' in tree) {
       if (!isAlone || this.block !== 'none') refuse('25001', 'ALTER SYSTEM cannot run inside a transaction block');
       const [setting, value] = assignmentOf(tree.AlterSystemStmt.setstmt);

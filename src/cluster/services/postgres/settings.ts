@@ -1,5 +1,6 @@
 import type { VariableSetStmt } from 'libpg-query';
 import { MS, type Us } from '../../../sim/time.ts';
+import { namesOf } from '../../host/documents.ts';
 import { parseDurationUs } from '../../host/wall-time.ts';
 import { unmodelled } from '../runtime/failure.ts';
 import { literal } from '../sql/expression.ts';
@@ -21,6 +22,8 @@ const FORMS = {
 } as const;
 
 export type Setting = keyof typeof FORMS;
+
+export const SETTINGS = namesOf(FORMS) as readonly Setting[];
 
 export function settingOf(name = 'ALL'): Setting {
   return Object.hasOwn(FORMS, name) ? (name as Setting) : unmodelled(`the setting ${name}`);

@@ -32,18 +32,28 @@ function giving<Args extends unknown[]>(value: Value, effect: (...args: Args) =>
   };
 }
 
+function prettySize(bytes: number, units: readonly string[] = ['bytes', 'kB', 'MB', 'GB', 'TB']): string {
+  const fits = Math.abs(bytes) < 10_240 || units.length === 1;
+  return fits ? `${Math.floor(bytes + 0.5)} ${units[0]}` : prettySize(bytes / 1_024, units.slice(1));
+}
+
 function ofServer({ instance }: Internals): Entry[] {
   const { store, service } = instance;
   const setValue = (name: string, value: number): number => {
     store.beginWrite('setval()', name, MODE.rowExclusive);
     return store.setSequence(name.replace(/^public\./, ''), value);
   };
+  const tableBytes = (name: string): number => store.table(name.replace(/^public\./, '')).rows.size * RECORD_BYTES;
   return [
     ['version', 'text', [], () => 'PostgreSQL 15 (simulated)'],
     ['current_database', 'text', [], () => instance.options.database],
     ['clock_timestamp', 'timestamptz', [], () => instance.nowUs()],
     ['pg_reload_conf', 'boolean', [], giving(true, () => instance.reload())],
     ['pg_database_size', 'integer', ['text'], () => service.host.fileSizeBytes(WAL_FILE)],
+    ['age', 'interval', ['timestamptz', 'timestamptz'], (later: number, earlier: number) => later - earlier],
+    ['pg_size_pretty', 'text', ['numeric'], prettySize],
+    ['pg_relation_size', 'integer', ['text'], tableBytes],
+    ['pg_total_relation_size', 'integer', ['text'], tableBytes],
     ['setval', 'integer', ['text', 'integer'], setValue],
     // Not PostgreSQL's numbers: they only have to tell the names of advisory locks apart.
     ['hashtext', 'integer', ['text'], (text: string) => mixString(0, text) | 0],

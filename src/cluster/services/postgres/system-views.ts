@@ -4,6 +4,7 @@ import { columnsOf, type Relation, type Row } from '../sql/relation.ts';
 import { type Instance, RECORD_BYTES } from './instance.ts';
 import { type Receiver, SILENCE_US } from './replication.ts';
 import type { Session } from './session.ts';
+import { SETTINGS } from './settings.ts';
 import type { Lock } from './tables/locks.ts';
 
 /** What the views and functions of a server look at. */
@@ -96,11 +97,33 @@ const COLUMNS: Readonly<View> = [
     ),
 ];
 
+const DATABASES: Readonly<View> = [
+  'datname text, numbackends integer, datistemplate boolean',
+  ({ instance, sessions }) => [[instance.options.database, sessions.size, false]],
+];
+
+/** A row that is replaced leaves no dead one behind, so nothing is ever vacuumed. */
+const TABLE_COUNTS: Readonly<View> = [
+  `schemaname text, relname text, relid text, n_live_tup integer, n_dead_tup integer, last_vacuum timestamptz,
+   last_autovacuum timestamptz, last_analyze timestamptz, last_autoanalyze timestamptz`,
+  ({ instance }) =>
+    [...instance.store.tables].map(([name, { rows }]) => ['public', name, name, rows.size, 0, null, null, null, null]),
+];
+
 const VIEWS: ReadonlyMap<string, View> = new Map([
   ['pg_catalog.pg_stat_activity', ACTIVITY],
   ['pg_catalog.pg_locks', LOCKS],
   ['pg_catalog.pg_stat_replication', REPLICATION],
   ['pg_catalog.pg_stat_wal_receiver', RECEIVER],
+  ['pg_catalog.pg_database', DATABASES],
+  ['pg_catalog.pg_stat_database', DATABASES],
+  ['pg_catalog.pg_stat_user_tables', TABLE_COUNTS],
+  ['pg_catalog.pg_statio_user_tables', TABLE_COUNTS],
+  [
+    'pg_catalog.pg_settings',
+    ['name text, setting text', ({ instance }) => SETTINGS.map((name) => [name, instance.setting(name)])],
+  ],
+  ['pg_catalog.pg_replication_slots', ['slot_name text, slot_type text, active boolean, restart_lsn pg_lsn', () => []]],
   ['pg_catalog.pg_tables', TABLES],
   ['information_schema.columns', COLUMNS],
 ]);

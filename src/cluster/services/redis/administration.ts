@@ -1,3 +1,4 @@
+import { addressOf } from '../../host/host-fleet.ts';
 import type { Caller } from '../runtime/calls.ts';
 import { unmodelled } from '../runtime/failure.ts';
 import type { Service } from '../runtime/service.ts';
@@ -7,7 +8,7 @@ import { error, integerOf, pairsOf } from './commands.ts';
 import { bytesOf, type Keyspace } from './keyspace.ts';
 import { POLICIES, type Policy, type RedisOptions } from './options.ts';
 import type { Persistence } from './persistence.ts';
-import type { Reply } from './protocol.ts';
+import { REDIS_PORT, type Reply } from './protocol.ts';
 import type { Replication } from './replication.ts';
 
 export interface Administered extends Service {
@@ -17,9 +18,14 @@ export interface Administered extends Service {
   readonly persistence: Persistence;
   readonly replication: Replication;
   readonly isOpen: boolean;
+  /** The newest first, as SLOWLOG GET lists them. */
+  readonly slowCommands: Reply[];
   maxMemoryBytes: number;
   policy: Policy;
 }
+
+/** The default of `slowlog-log-slower-than`. */
+export const SLOW_US = 10_000;
 
 /** The commands that are about the server and not about keys. */
 export function* administer(server: Administered, words: readonly string[], caller: Caller): Task<Reply> {
@@ -31,19 +37,42 @@ export function* administer(server: Administered, words: readonly string[], call
   if (line === 'save') return (yield* persistence.save()) ? 'OK' : error('ERR');
   if (line === 'lastsave') return Math.floor((server.options.startWallMs + persistence.savedUs / 1_000) / 1_000);
   if (line === 'client kill type normal') return server.clients.closeAllBut(caller);
-  if (line.startsWith('config get ')) return args.slice(1).flatMap((each) => [each, String(setting(server, each))]);
+  if (line.startsWith('config get '))
+    return args
+      .slice(1)
+      .flatMap((each) => (each === 'maxmemory*' ? ['maxmemory', 'maxmemory-policy'] : each))
+      .flatMap((each) => [each, String(setting(server, each))]);
+  if (line === 'client list')
+    return [...server.clients.callers]
+      .map(({ host }, at) => `id=${at + 1} addr=${addressOf({ id: host })} db=0`)
+      .join('\n');
+  if (/^slowlog (?:get|len|reset)/.test(line)) return slowLog(server, args);
+  if (line === 'memory stats') return ['total.allocated', keyspace.usedBytes, 'keys.count', keyspace.items.size];
+  if (line === 'role') return server.replication.master < 0 ? 'master' : 'slave';
+  // The model has no fragmentation to purge.
+  if (line === 'memory purge') return 'OK';
   if (line.startsWith('memory usage ')) {
     const item = keyspace.peek(words[2] ?? '');
     return item === undefined ? null : bytesOf(words[2] ?? '', item);
   }
-  if (line === 'bgsave') server.spawn(persistence.save());
+  if (line === 'bgsave' || line === 'bgrewriteaof') server.spawn(persistence.save());
   else if (line === 'replicaof no one') server.replication.master = -1;
   else if (line.startsWith('config set ')) for (const pair of pairsOf(args.slice(1))) configure(server, ...pair);
   else unmodelled(`the command ${(/^(client|config|memory|replicaof)$/.test(name) ? line : name).toUpperCase()}`);
+  if (line === 'bgrewriteaof') return 'Background append only file rewriting started';
   return line === 'bgsave' ? 'Background saving started' : 'OK';
 }
 
+function slowLog({ slowCommands }: Administered, [verb, count = '10']: readonly string[]): Reply {
+  if (verb === 'get') return slowCommands.slice(0, integerOf(count));
+  if (verb === 'len') return slowCommands.length;
+  slowCommands.length = 0;
+  return 'OK';
+}
+
 function setting({ maxMemoryBytes, policy, clients, persistence }: Administered, name: string): string | number {
+  if (name === 'dbfilename') return 'dump.rdb';
+  if (name === 'slowlog-log-slower-than') return SLOW_US;
   if (name === 'maxmemory') return maxMemoryBytes;
   if (name === 'maxmemory-policy') return policy;
   if (name === 'maxclients') return clients.limit;
@@ -81,6 +110,7 @@ function info(server: Administered, wanted: readonly string[]): string {
   const expiring = [...items.values()].filter(({ expiresUs }) => expiresUs !== null).length;
   const role = replication.master < 0 ? 'master' : `slave master_link_status:${replication.isLinkUp ? 'up' : 'down'}`;
   const sections = [
+    `Server redis_mode:standalone tcp_port:${REDIS_PORT}`,
     `Clients connected_clients:${clients.count} maxclients:${clients.limit}`,
     `Memory used_memory:${usedBytes} used_memory_human:${human(usedBytes)} maxmemory:${maxMemoryBytes}
       maxmemory_human:${human(maxMemoryBytes)} maxmemory_policy:${server.policy}`,

@@ -1,5 +1,5 @@
 import type { Arguments } from '../../host/arguments.ts';
-import { ok } from '../../host/command.ts';
+import { ok, readingInput } from '../../host/command.ts';
 import { CONNECT_TIMEOUT_US } from '../../host/host-fleet.ts';
 import { fail, gap, lines, type Tool, tool } from '../../host/tool.ts';
 import { Failure, NOT_MODELLED } from '../runtime/failure.ts';
@@ -11,21 +11,23 @@ import { REDIS_PORT, type Reply } from './protocol.ts';
 const redisCli = tool(
   {
     name: 'redis-cli',
-    about: 'sends one command, and prints as it does into a pipe',
-    options: '-h= -p= -e --raw --scan --pattern= --bigkeys',
+    about: 'sends one command, and prints as it does into a pipe. The server takes any password',
+    options: '-h= -p= -a= -u= -n= -e --raw --no-auth-warning --scan --pattern= --bigkeys',
     operands: '[COMMAND...]',
     stops: true,
   },
-  function* ({ args, fleet, machine, onHost }) {
+  function* ({ args, fleet, machine, onHost, stdin }) {
     const walks = args.has('--scan', '--bigkeys');
-    if (!walks && args.operands.length === 0) gap(args, 'a session without a command');
-    const [name, port] = [args.text('-h'), args.number('-p') ?? REDIS_PORT];
+    if ((args.text('-n') ?? '0') !== '0') gap(args, 'a database other than 0');
+    const [, named, at] = /^redis:\/\/(?:.*@)?([\w.-]+)(?::(\d+))?(?:\/0?)?$/.exec(args.text('-u') ?? '') ?? [];
+    if (args.has('-u') && named === undefined) gap(args, 'this URL');
+    const [name, port] = [named ?? args.text('-h'), Number(at ?? args.number('-p') ?? REDIS_PORT)];
     const unreachable = (why: string) =>
       fail(1, `Could not connect to Redis at ${name ?? '127.0.0.1'}:${port}: ${why}`);
     const { id } =
       name === undefined ? machine : (fleet.machineOf(name, onHost) ?? unreachable('Name or service not known'));
     const options = { server: () => (port === REDIS_PORT ? id : -1), timeoutUs: CONNECT_TIMEOUT_US };
-    const outcome = yield* runTask(machine, (service) => work(new RedisClient(service, options), args));
+    const outcome = yield* runTask(machine, (service) => work(new RedisClient(service, options), args, stdin));
     if (!(outcome instanceof Failure)) return ok(outcome);
     if (outcome.code === NOT_MODELLED) gap(args, outcome.message);
     if (outcome.isOfNetwork) unreachable(outcome.message);
@@ -34,12 +36,24 @@ const redisCli = tool(
   },
 );
 
-export const REDIS_TOOLS: readonly (readonly [string, Tool])[] = [['redis-cli', redisCli]];
+export const REDIS_TOOLS: readonly (readonly [string, Tool])[] = [
+  [
+    'redis-cli',
+    readingInput(redisCli, (argv) =>
+      argv.every((word, at) => /^-[^-]/.test(word) || /^-[hpanu]$/.test(argv[at - 1] ?? '')),
+    ),
+  ],
+];
 
-function* work(client: RedisClient, args: Arguments): Task<string> {
+function* work(client: RedisClient, args: Arguments, stdin: string): Task<string> {
   if (!args.has('--scan', '--bigkeys')) {
-    const text = textOf(yield* client.command(...args.operands));
-    return /^info$/i.test(args.operands[0] ?? '') ? text : `${text}\n`;
+    const typed = (stdin.match(/\S.*/g) ?? []).map(
+      (line) => line.match(/"[^"]*"|\S+/g)?.map((word) => word.replaceAll('"', '')) ?? [],
+    );
+    let text = '';
+    for (const words of args.operands.length > 0 ? [args.operands] : typed)
+      text += textOf(yield* client.command(...words)) + (/^info$/i.test(words[0] ?? '') ? '' : '\n');
+    return text;
   }
   const [, keys] = (yield* client.command('scan', 0, 'match', args.text('--pattern') ?? '*')) as [string, string[]];
   return lines(args.has('--scan') ? keys : yield* bigKeys(client, keys));

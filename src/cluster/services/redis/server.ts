@@ -3,7 +3,7 @@ import type { Us } from '../../../sim/time.ts';
 import type { Caller } from '../runtime/calls.ts';
 import { Service } from '../runtime/service.ts';
 import { sleep, type Task } from '../runtime/tasks.ts';
-import { type Administered, administer } from './administration.ts';
+import { type Administered, administer, SLOW_US } from './administration.ts';
 import { Clients } from './clients.ts';
 import { error, KEY_COMMANDS, LINEAR } from './commands.ts';
 import { type Effect, Keyspace, type KeyType } from './keyspace.ts';
@@ -30,6 +30,7 @@ export class Redis extends Service implements Administered {
   readonly clients: Clients;
   readonly persistence: Persistence;
   readonly replication: Replication;
+  readonly slowCommands: Reply[] = [];
   maxMemoryBytes: number;
   policy: Policy;
   isOpen = false;
@@ -94,7 +95,7 @@ export class Redis extends Service implements Administered {
     const name = first.toLowerCase();
     this.clients.admit(caller);
     if (!this.isOpen && name !== 'info') error('LOADING Redis is loading the dataset in memory');
-    yield* this.takeTurn(LINEAR.includes(name) ? args : []);
+    yield* this.takeTurn(LINEAR.includes(name) ? args : [], words);
     const hasRoom = this.makeRoom();
     const command = KEY_COMMANDS.get(name);
     if (command === undefined) return yield* administer(this, words, caller);
@@ -114,11 +115,19 @@ export class Redis extends Service implements Administered {
   }
 
   /** Waits for the commands before it, and for as long as it takes to go through these keys. */
-  private takeTurn(keys: readonly string[]): Task {
+  private takeTurn(keys: readonly string[], words: readonly string[]): Task {
     const elements = keys.reduce((sum, key) => sum + (this.keyspace.peek(key)?.bulk?.elements ?? 0), 0);
     const nowUs = this.host.monotonicUs();
     if (this.busyUntilUs > nowUs) this.host.reached('redis-blocked');
-    this.busyUntilUs = Math.max(nowUs, this.busyUntilUs) + Math.floor(elements / ELEMENTS_PER_US);
+    const tookUs = Math.floor(elements / ELEMENTS_PER_US);
+    if (tookUs > SLOW_US)
+      this.slowCommands.unshift([
+        this.slowCommands.length,
+        Math.floor((this.options.startWallMs + this.host.wallUs() / 1_000) / 1_000),
+        tookUs,
+        ...words,
+      ]);
+    this.busyUntilUs = Math.max(nowUs, this.busyUntilUs) + tookUs;
     return sleep(this.busyUntilUs - nowUs);
   }
 

@@ -181,7 +181,7 @@ export const curl = readingInput(
         --connect-timeout= -o,--output= -w,--write-out= -I,--head -i,--include -X,--request= -H,--header= -d,--data=
         --data-raw= --data-binary= --retry= --retry-delay= --retry-connrefused --retry-all-errors --no-progress-meter
         -G,--get --data-urlencode= --json= -g,--globoff -D,--dump-header= --max-redirs= --cacert= -u,--user=
-        -v,--verbose -A,--user-agent= -b,--cookie= -N,--no-buffer --compressed --http1.1`,
+        -v,--verbose -A,--user-agent= -b,--cookie= -N,--no-buffer --compressed --http1.1 -O,--remote-name`,
       operands: 'URL...',
     },
     function* (call) {
@@ -195,7 +195,9 @@ export const curl = readingInput(
         if (/^@|^\/dev\/(?:stderr|fd)/.test(word)) gap(args, word);
       const attempts: Transfer[] = [];
       for (const [at, url] of args.operands.entries())
-        attempts.push(...(yield* download(call, url, args.all('-o')[at] ?? '-')));
+        attempts.push(
+          ...(yield* download(call, url, args.all('-o')[at] ?? (args.has('-O') ? url.replace(/.*\//, '') : '-'))),
+        );
       if (args.has('-v')) call.mayDiffer?.('curl -v, which shows only the heads of answers here,');
       const heads = attempts.flatMap(({ answer }) =>
         answer && args.has('-v') ? headText(answer).replace(/.*\r\n/g, '< $&') : [],

@@ -59,7 +59,23 @@ const x509 = tool(
   },
 );
 
+const rand = tool(
+  { name: 'openssl rand', about: 'Random bytes of the run.', options: '-hex -base64', operands: 'COUNT' },
+  ({ args, onHost }) => {
+    const count = /^\d{1,4}$/.exec(args.operands[0] ?? '')?.[0] ?? gap(args, 'this count');
+    const encode = args.has('-hex')
+      ? "od -An -vtx1 | tr -d ' \\n'; echo"
+      : args.has('-base64')
+        ? 'base64 -w 64'
+        : 'cat';
+    return { ...ok(''), exec: { host: onHost, argv: ['sh', '-c', `head -c ${count} /dev/urandom | ${encode}`] } };
+  },
+);
+
 export const openssl = readingInput(
-  suite('openssl', '', [['x509', x509]]),
+  suite('openssl', '', [
+    ['x509', x509],
+    ['rand', rand],
+  ]),
   (argv) => argv[0] === 'x509' && !argv.includes('-in') && !argv.includes('--help'),
 );

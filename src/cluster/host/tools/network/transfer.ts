@@ -63,9 +63,9 @@ export function* transfer(
 ): Steps<Transfer> {
   const { args, fleet, machine } = call;
   if (/\[\w+-\w+|\{[^}]*,/.test(url) && !args.has('-g')) gap(args, 'a range or a list in a URL');
-  if (/\[[^\]]/.test(url) && !args.has('-g')) return broken(3, 'bad range in URL');
+  if (/(?<![\\/])\[[^\]]/.test(url) && !args.has('-g')) return broken(3, 'bad range in URL');
   const match = /^(?:(\w+):\/\/)?([\w.-]+)(?::(\d{1,5}))?(\/[^?#\s]*)?(?:\?([^#\s]*))?(?:#.*)?$/.exec(
-    args.has('-g') ? url : url.replace(/[{}]/g, ''),
+    args.has('-g') ? url : url.replace(/(?<!\\)[{}]|\\(?=[{}[\]])/g, ''),
   );
   if (match === null)
     return url.includes('@')

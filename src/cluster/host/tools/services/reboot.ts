@@ -23,7 +23,7 @@ export const apt = tool(
   },
   function* ({ args, print }) {
     const [verb = '', ...packages] = args.operands;
-    if (!/^(?:install|update|(?:auto)?clean|autoremove)$/.test(verb)) gap(args, verb);
+    if (!/^(?:install|update|upgrade|(?:auto)?clean|autoremove)$/.test(verb)) gap(args, verb);
     print('Reading package lists... Done\n');
     yield sleep((packages.length > 0 ? 30 : 3) * SECOND);
     return ok(lines(packages.map((name) => `Setting up ${name} ...`)));

@@ -29,7 +29,12 @@ const URI =
 function uriOf({
   args,
 }: Pick<Call, 'args'>): Partial<Record<'user' | 'password' | 'host' | 'port' | 'database', string>> | undefined {
-  return URI.exec(args.text('-d') ?? args.operands[0] ?? '')?.groups;
+  const text = args.text('-d') ?? args.operands[0] ?? '';
+  const pairs = [...text.replace('dbname=', 'database=').matchAll(/(?:^| )(\w+)=(\S+)/g)].map(([, name, value]) => [
+    name,
+    value,
+  ]);
+  return pairs.length > 0 ? Object.fromEntries(pairs) : URI.exec(text.replace(/\?.*/, ''))?.groups;
 }
 
 export function endpointOf({ args, env, fleet, onHost, machine: own }: Call): Endpoint {

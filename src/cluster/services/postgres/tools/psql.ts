@@ -12,7 +12,7 @@ const SPEC = {
   name: 'psql',
   about: 'runs SQL in a session of its own',
   options: `${CONNECTION_OPTIONS} -c,--command= -f,--file= -t,--tuples-only -A,--no-align -F,--field-separator=
-    -P,--pset= -q,--quiet -X,--no-psqlrc -v,--set,--variable= -1,--single-transaction`,
+    -P,--pset= -q,--quiet -X,--no-psqlrc -v,--set,--variable= -1,--single-transaction -l,--list`,
   operands: '[DBNAME] [USERNAME]',
 } as const;
 
@@ -26,10 +26,12 @@ export const psql = readingInput(
     if (variable !== undefined) gap(args, `the variable ${variable}`);
     for (const setting of args.all('-P')) if (!setting.startsWith('null=')) gap(args, `-P ${setting}`);
     if (args.has('-c') && args.has('-f')) gap(args, '-c together with -f');
-    const pieces = args.has('-c') ? args.all('-c').map((text) => ({ text })) : piecesOf(scriptOf(call));
+    const pieces = args.has('-c')
+      ? args.all('-c').map((text) => ({ text }))
+      : piecesOf(args.has('-l') ? '\\l' : scriptOf(call));
     return inSession(call, 2, (connection) => runAll(pieces, connection, call));
   }),
-  (argv) => argv.includes('-') || !argv.some((word) => /^(-[tAqXw1]*[cf]|--command|--file|--help)/.test(word)),
+  (argv) => argv.includes('-') || !argv.some((word) => /^(-[tAqXw1]*[cfl]|--command|--file|--help)/.test(word)),
 );
 
 function scriptOf({ args, stdin, readFile }: Call): string {
@@ -57,6 +59,9 @@ function* runAll(pieces: readonly Piece[], connection: Connection, { args, print
       print(outcome);
       continue;
     }
+    // The views of the model have only some of their columns.
+    if (outcome.code === '42703' && /\b(?:from|join)\s+(?:pg_|information_schema)/i.test(piece.text))
+      unmodelled(outcome.message.replace(/^ERROR: +(.*) does not exist/, 'the $1'));
     stderr += `${outcome.message}\n`;
     if (outcome.code === NOTICE) continue;
     if (connection.isClosed) return { stdout: '', stderr: `${stderr}connection to server was lost\n`, code: 2 };
@@ -80,6 +85,9 @@ function* run({ text, rows }: Piece, connection: Connection, layout: Layout): Ta
     return [...(result.earlier ?? []), result].map((each) => printed(each, layout)).join('');
   }
   const [command = '', pattern] = text.trim().split(/\s+/);
+  if (command === '\\q') return '';
+  if (command === '\\l')
+    return printed(yield* connection.query('SELECT datname AS "Name" FROM pg_database'), layout, 'List of databases');
   if (command !== '\\dt') unmodelled(command);
   const result = yield* connection.query(LIST_TABLES, [(pattern ?? '*').replace(/^public\./, '').replaceAll('*', '%')]);
   if (result.count > 0) return printed(result, layout, 'List of relations');

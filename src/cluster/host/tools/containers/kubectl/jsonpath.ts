@@ -3,7 +3,15 @@ import { gap } from '../../../tool.ts';
 
 // kubectl's JSONPath is a template language of its own (`range`, texts, `\.`), which no JSONPath library reads.
 const KUBECTL = { name: 'kubectl' } as const;
-const STEP = /^(?:\.((?:[\w/-]|\\\.)+)|\[(-?\d*|\*)\]|\[\?\(@([\w.]+) ?([=!])= ?["']?([^"')]*)["']?\)\])/;
+const STEP = /^(?:\.((?:[\w/-]|\\\.)+)|\[(-?\d*|\*)\]|\[\?\(@([\w.[\]]+) ?([=!]=|[<>]=?) ?["']?([^"')]*)["']?\)\])/;
+
+function holds(value: string, relation = '', wanted = ''): boolean {
+  if (value === wanted) return relation !== '!=' && relation.endsWith('=');
+  return (
+    relation === '!=' ||
+    relation.startsWith(Number(value) < Number(wanted) ? '<' : Number(value) > Number(wanted) ? '>' : '?')
+  );
+}
 
 /** The values that a path leads to: names, `[N]`, `[*]` and `[?(@.name=="text")]`. */
 export function select(value: unknown, path: string): unknown[] {
@@ -13,8 +21,7 @@ export function select(value: unknown, path: string): unknown[] {
   const [step, name, index, inner = '', relation, wanted] = STEP.exec(rest) ?? gap(KUBECTL, `the JSONPath ${path}`);
   let found: unknown[] = Array.isArray(value) ? value : [];
   if (name !== undefined) found = [valueAt(value, name.replaceAll('\\.', '.'))];
-  else if (index === undefined)
-    found = found.filter((each) => (String(select(each, inner)[0]) === wanted) === (relation === '='));
+  else if (index === undefined) found = found.filter((each) => holds(String(select(each, inner)[0]), relation, wanted));
   else if (index !== '*') found = [found.at(Number(index))];
   return found.flatMap((each) => select(each, rest.slice(step.length)));
 }

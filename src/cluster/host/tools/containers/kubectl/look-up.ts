@@ -6,7 +6,11 @@ export const namespaceOf = ({ args, fleet }: Call): string =>
   args.text('-n') ?? fleet.kubernetes?.usualNamespace ?? 'default';
 
 export function kindOf({ api, args }: ApiCall, type: string): Kind {
-  return api.kinds.find(({ names }) => names.includes(type.toLowerCase())) ?? gap(args, `the resource type "${type}"`);
+  return (
+    api.kinds.find(({ names }) =>
+      names.includes(type.toLowerCase().replace(/\.(?:apps|batch|policy|[a-z.]+\.k8s\.io)$/, '')),
+    ) ?? gap(args, `the resource type "${type}"`)
+  );
 }
 
 function isSelected({ args }: Call, { document }: Resource): boolean {

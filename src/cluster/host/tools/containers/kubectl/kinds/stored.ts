@@ -12,7 +12,8 @@ import { age, head, metadataOf } from './fields.ts';
 const STORED = `ConfigMap,configmaps,cm Secret,secrets Namespace*,namespaces,ns Ingress,ingresses,ing Job,jobs
   DaemonSet,daemonsets,ds PodDisruptionBudget,poddisruptionbudgets,pdb ResourceQuota,resourcequotas,quota
   LimitRange,limitranges,limits ServiceAccount,serviceaccounts,sa Role,roles RoleBinding,rolebindings
-  StorageClass*,storageclasses,sc PriorityClass*,priorityclasses,pc`;
+  StorageClass*,storageclasses,sc PriorityClass*,priorityclasses,pc IngressClass*,ingressclasses
+  ClusterRole*,clusterroles ClusterRoleBinding*,clusterrolebindings CustomResourceDefinition*,customresourcedefinitions,crd,crds`;
 const BASE64 = /^(?:[A-Za-z\d+/]{4})*(?:[A-Za-z\d+/]{2}[A-Za-z\d+/=]=)?$/;
 /** These would start pods, which the model cannot. */
 const RUNS_PODS = /^(?:Job|DaemonSet)$/;
