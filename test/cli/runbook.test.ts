@@ -38,6 +38,20 @@ describe('reading Markdown', () => {
     ["root's prompt", '```console\n# df\nFilesystem\n```', [[2, 'df']]],
     ['comments and a loop', fenced('# df', 'for i in 1; do', ':', 'done'), [[3, 'for i in 1; do\n:\ndone']]],
     ['blocks without a language', '```\ndf\n```\n```\nERROR full\n```\n```yaml\ndf: 1\n```', [[2, 'df']]],
+    ['a checklist', '```\n[ ] df\n```', []],
+    [
+      'a session of psql',
+      fenced('psql -U a', 'SELECT 1', '  FROM t;', 'df'),
+      [
+        [2, "psql -U a <<'END_OF_INPUT'\nSELECT 1\n  FROM t;\nEND_OF_INPUT"],
+        [5, 'df'],
+      ],
+    ],
+    [
+      'a session of redis-cli',
+      fenced('redis-cli -h a', 'a:6379> ping', 'PONG'),
+      [[2, "redis-cli -h a <<'END_OF_INPUT'\nping\n\nEND_OF_INPUT"]],
+    ],
     ['a note of MkDocs', '!!! note\n\n    ```sh\n    df\n    ```', [[4, 'df']]],
   ])('%s', (_name, text, commands) => expect(typed(text)).toEqual(commands));
 
@@ -120,6 +134,44 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
       'not-modelled',
       'not-modelled',
     ]);
+  });
+
+  it('reports the wrong names that the tools take without an error', async () => {
+    const lines = ['get pods -n prod', 'logs -l app.kubernetes.io/name=x', 'get pods -n monitoring', 'get cm settings'];
+    const { found } = await check(`aitbc\n${lines.map((line) => fenced(`kubectl ${line}`)).join('')}`);
+    expect(found.map((each) => each.split(' ')[1])).toEqual(['wrong', 'wrong', 'not-modelled', 'not-checked']);
+    expect((await check(fenced('journalctl -u postgresq | tail'))).found).toEqual(['2 wrong unknown-resource']);
+  });
+
+  it('runs a command for a local server on the host that has it, unless --on is given', async () => {
+    const text = `${fenced('N=$(redis-cli dbsize)', 'test $N -ge 0', 'systemctl status postgresql')}\`\`\`sql\nSELECT 1;\n\`\`\``;
+    const { code, report } = await check(text, '--sql', 'psql');
+    expect([code, report.moved.map(({ line, host }) => `${line} ${host}`)]).toEqual([
+      0,
+      ['2 redis-0', '4 postgresql-0', '7 postgresql-0'],
+    ]);
+    expect((await check(text, '--on', 'monitor')).report.counts.worked).toBe(0);
+  });
+
+  it("checks another system's runbook with stand-ins, and still finds a wrong option", async () => {
+    const text = fenced(
+      'kubectl -n shop rollout undo deployment/web',
+      'kubectl -n shop exec sts/shop-db -- psql -d shop -c "SELECT 1"',
+      'kubectl -n shop logs <pod> --tail=<count>',
+      'kubectl -n shop describe configmap settings',
+      'sudo systemctl restart web',
+      'kubectl -n shop logs deploy/web --tial=1',
+    );
+    const { found, report } = await check(text);
+    expect(found).toEqual(['7 wrong unknown-option']);
+    expect(report.standIns).toEqual(
+      expect.arrayContaining([
+        { line: 2, kind: 'namespace', name: 'shop', by: 'default' },
+        { line: 3, kind: 'statefulset', name: 'shop-db', by: 'postgresql' },
+      ]),
+    );
+    expect((await check(text.replace('tial', 'tail'))).code).toBe(2);
+    expect((await check(text, '--stand-ins', 'never')).report.counts.worked).toBe(0);
   });
 
   it('takes a missing device for a gap of the simulated host', async () => {

@@ -30,6 +30,10 @@ export interface Circumstances {
   hasNamespace(name: string): boolean;
   /** The runbook describes another system, so a failure says nothing about it. */
   readonly hasStandIns: boolean;
+  /** Stand-ins have filled the command's placeholders, perhaps with values that do not fit. */
+  readonly hasMadeUpValues: boolean;
+  /** The key of the one label that simulated pods have. */
+  readonly appLabel: string | undefined;
   /** The service of the system's servers. */
   readonly unit: string | undefined;
   /** What may have made a correct command fail, such as "line 7 did not work"; null when nothing is known. */
@@ -40,12 +44,12 @@ export interface Circumstances {
 
 /** Commands that go on until their reader presses Ctrl-C. */
 export const FOLLOWS =
-  /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bget\b.* -w\b|(?:^|sudo |["'] ?)(?:watch|top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|(?:io|mp|vm|pid)stat(?: \D\S*)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
+  /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bmtr\b(?!.* -(?:\w*[rw]|-report))|\bget\b.* -w\b|(?:^|sudo |["'] ?)watch |(?:^|sudo |["'] ?)(?:h?top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|(?:(?:io|mp|vm|pid)stat|sar)(?: \D\S*)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
 /** Their exit code is an answer: nothing matched, the files differ, the service is stopped. */
 const ANSWERS =
-  /(?:^|[\s|;("'])(?:[ez]?grep|rg|pgrep|pidof|pkill|lsof|diff|cmp|test|\[\[?|which|command -v|systemctl (?:\S+ )*(?:status|is-\w+))\s/;
+  /(?:^|[\s|;("'])(?:[ez]?grep|rg|pgrep|pidof|pkill|lsof|diff|cmp|test|\[\[?|which|printenv|fuser|command -v|systemctl (?:\S+ )*(?:status|is-\w+))\s/;
 const NO_RESOURCE =
-  /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|No such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
+  /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|(?:No files found|file state) for \S+\.service|No such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
 const NO_HOST =
   /Could not resolve host(?:name)?:? ([\w.-]+(?::\d+)?)|could not translate host name "([^"]+)"|([\w.-]+): Name or service not known/;
 const NO_FILE =
@@ -69,11 +73,12 @@ const firstLine = (text: string): string => (text.trim().split('\n')[0] ?? '').r
 /** Null for a command that worked. */
 export function judge(outcome: Outcome, around: Circumstances): Judgement | null {
   const judgement = ofOutcome(outcome, around);
-  if (
-    judgement?.verdict !== 'wrong' ||
-    !around.hasStandIns ||
-    /^(?:unknown-(?:command|option)|syntax)$/.test(judgement.kind)
-  )
+  if (judgement?.verdict !== 'wrong' || !around.hasStandIns) return judgement;
+  const isOfForm =
+    !around.hasMadeUpValues &&
+    (/^(?:unknown-(?:command|option)|syntax)$/.test(judgement.kind) ||
+      /curl: \(3\)|syntax error at/.test(judgement.message));
+  if (isOfForm || /unknown (?:shorthand |)(?:flag|command)|(?:unrecognized|invalid) option/.test(judgement.message))
     return judgement;
   return judged('not-checked', judgement.kind, `${judgement.message} (the runbook describes another system)`);
 }
@@ -92,11 +97,8 @@ function ofOutcome(outcome: Outcome, around: Circumstances): Judgement | null {
     : judged('not-checked', 'never-ends', `the command did not end; ${cut} (${excuse})`);
 }
 
-function ofComplaint(
-  { kind, command, printed }: Complaint,
-  text: string,
-  { commands, disturbance, excuse }: Circumstances,
-): Judgement {
+function ofComplaint({ kind, command, printed }: Complaint, text: string, around: Circumstances): Judgement {
+  const { commands, disturbance, excuse } = around;
   if (kind === 'not-modelled') return judged(kind, kind, firstLine(printed).replace(/ is not modelled$/, ''));
   const plugin = PLUGIN.exec(printed)?.[1];
   if (plugin !== undefined) return judged('not-modelled', 'not-modelled', `the plugin kubectl ${plugin}`);
@@ -106,6 +108,9 @@ function ofComplaint(
   if (kind === 'refused' && earlier !== null) return judged('not-checked', kind, `${firstLine(printed)} (${earlier})`);
   if (kind === 'unknown-option' && /\$\(|`/.test(text) && /requires an argument|missing/.test(printed))
     return judged('not-checked', kind, `${firstLine(printed)} (the command that computes it may have found nothing)`);
+  if (kind === 'unknown-option' && NO_RESOURCE.test(printed)) return ofResource(firstLine(printed), text, around);
+  if (kind === 'unknown-option' && /^(?:python|git): /.test(printed))
+    return judged('not-modelled', 'not-modelled', `this use of ${command.split(' ')[0]}`);
   if (kind !== 'unknown-command') return judged('wrong', kind, firstLine(printed));
   const name = command.split(' ')[0] ?? '';
   if (KNOWN_TOOLS.has(name)) return judged('not-modelled', 'not-modelled', `this system has no ${name}`);
@@ -133,9 +138,8 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   const last = code === 0 || errors.length > 0 ? '' : (stdout.trim().split('\n').at(-1) ?? '');
   const file = saying(NO_FILE) ?? (NO_FILE.test(last) && !ANSWERS.test(text) ? last : undefined);
   if (resource !== undefined) return ofResource(resource, text, around);
-  const namespace = /^No resources found in (\S+) namespace/m.exec(stderr)?.[1];
-  if (namespace !== undefined && around.hasAny('pods') && !around.hasNamespace(namespace))
-    return ofResource(`the system has no namespace ${namespace}`, text, around);
+  const unmatched = ofEmptyList(text, stderr, around);
+  if (unmatched !== null) return unmatched;
   if (host !== undefined) {
     const name = NO_HOST.exec(host)?.slice(1).find(Boolean) ?? '';
     return name.includes('.')
@@ -159,19 +163,36 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   return excuse === null ? judged('wrong', 'fails', message) : judged('not-checked', 'fails', `${message} (${excuse})`);
 }
 
+/** kubectl finds nothing for a wrong namespace or label, and calls that no error. */
+function ofEmptyList(text: string, stderr: string, around: Circumstances): Judgement | null {
+  const namespace = /^No resources found in (\S+) namespace/m.exec(stderr)?.[1];
+  if (namespace === undefined || !around.hasAny('pods')) return null;
+  if (!around.hasNamespace(namespace)) return ofResource(`the system has no namespace ${namespace}`, text, around);
+  const [, label, key] =
+    /\b(?:logs|pods?|po)\b[^|]* (?:-l|--selector)[ =]["']?(([\w./-]+)=[\w.-]+)["']?(?:\s|$)/.exec(text) ?? [];
+  if (label === undefined || text.includes('--field-selector')) return null;
+  const said = `no pod in the namespace ${namespace} has the label ${label}`;
+  const excuse = key === around.appLabel ? around.disturbance : `simulated pods have only the label ${around.appLabel}`;
+  return excuse === null
+    ? ofResource(said, text, around)
+    : judged('not-checked', 'unknown-resource', `${said} (${excuse})`);
+}
+
 function ofResource(said: string, text: string, { unit, isOnOperator, excuse, hasAny }: Circumstances): Judgement {
   if (said.includes('(NotFound)') && !hasAny('pods'))
     return judged('not-checked', 'unknown-resource', `${said} (the system does not run on Kubernetes here)`);
-  const name = /Unit (?:file )?([\w@-]+)/.exec(said)?.[1];
+  const name = /(?:Unit (?:file )?| for )([\w@-]+)\S*service/.exec(said)?.[1];
   if (name !== undefined && name === unit && isOnOperator)
     return judged('not-checked', 'unknown-resource', `${said} (${ON_HOST})`);
-  if (name !== undefined && KNOWN_TOOLS.has(name))
+  if (name !== undefined && (KNOWN_TOOLS.has(name) || /^(?:systemd-|NetworkManager|networking)/.test(name)))
     return judged('not-modelled', 'not-modelled', `the service ${name} on this host`);
   const shared = SHARED_NAMESPACE.exec(text)?.[1];
   if (shared !== undefined) return judged('not-modelled', 'not-modelled', `the namespace ${shared}`);
   const type = /\(NotFound\): (\w+)/.exec(said)?.[1];
   if (type !== undefined && !hasAny(type))
     return judged('not-checked', 'unknown-resource', `${said} (the simulated system has no ${type} at all)`);
+  if (/"pg_stat_statements" does not exist/.test(said))
+    return judged('not-checked', 'fails', `${said} (the simulated server lacks that extension)`);
   if (/"pg_\w+" does not exist/.test(said)) return judged('not-modelled', 'not-modelled', said);
   return excuse !== null && /\bcreate\b|\bapply\b/i.test(excuse)
     ? judged('not-checked', 'unknown-resource', `${said} (${excuse})`)

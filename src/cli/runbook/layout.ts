@@ -1,5 +1,6 @@
 /** Looks up what the visited system has: its servers, their units and its Kubernetes objects. */
 import type { HostFleet } from '../../cluster/host/host-fleet.ts';
+import { unitName, unitsOf } from '../../cluster/host/tools/services/units.ts';
 import type { Visit } from '../../scenarios/rehearsal/visit.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE } from '../../sim/time.ts';
@@ -24,7 +25,7 @@ export interface KubernetesObject {
     readonly labels?: Record<string, string>;
     readonly deletionTimestamp?: string;
   };
-  readonly spec?: { readonly containers?: readonly { readonly name: string }[] };
+  readonly spec?: { readonly containers?: readonly { readonly name: string; readonly image: string }[] };
   readonly status?: { readonly podIP?: string; readonly containerStatuses?: readonly { readonly ready: boolean }[] };
 }
 
@@ -43,7 +44,10 @@ export class Layout {
     this.fleet = fleet;
     this.servers = visit.engine.world.machines
       .filter((machine) => fleet.hasService?.(machine) === true)
-      .map((machine) => ({ machine, ports: fleet.ports?.filter((port) => fleet.listens?.(machine, port)) ?? [] }));
+      .map((machine) => ({
+        machine,
+        ports: (fleet.processOn?.(machine).ports ?? fleet.ports ?? []).filter((port) => fleet.listens?.(machine, port)),
+      }));
   }
 
   /** Runs a script beside the runbook's own login, and returns its output. */
@@ -56,7 +60,12 @@ export class Layout {
   }
 
   hostWithUnit(unit: string): Machine | undefined {
-    return this.servers.find(({ machine }) => this.unitOn(machine) === unit)?.machine;
+    return this.servers.find(({ machine }) => this.hasUnit(machine.name, unit))?.machine;
+  }
+
+  hasUnit(host: string, unit: string): boolean {
+    const machine = this.fleet.machineOf?.(host, host);
+    return Boolean(machine && unitsOf(this.fleet as HostFleet, machine).some(({ name }) => name === unitName(unit)));
   }
 
   hostWithPort(port: number): Machine | undefined {
@@ -69,10 +78,17 @@ export class Layout {
   /** Systems list their stores first, so the last server is the one that clients talk to. */
   portOf(role: Role): number | undefined {
     if (role !== 'service') return PORTS[role];
-    const others = this.servers.map(({ ports }) =>
-      ports.find((port) => port !== PORTS.postgres && port !== PORTS.redis),
-    );
-    return others.findLast((port) => port !== undefined);
+    const isStore = (port: number): boolean => port === PORTS.postgres || port === PORTS.redis;
+    return this.servers.findLast(({ ports }) => ports.length > 0 && !ports.some(isStore))?.ports[0];
+  }
+
+  /** The names of the hosts and of their units. */
+  names(): string[] {
+    return this.servers.flatMap(({ machine }) => [
+      machine.name,
+      machine.name.replace(/-?\d+$/, ''),
+      this.unitOn(machine),
+    ]);
   }
 
   serverOf(role: Role): Machine | undefined {
@@ -99,7 +115,8 @@ export class Layout {
   objectOf(type: string, role: Role): KubernetesObject | undefined {
     const all = this.objects(type);
     const server = this.serverOf(role) ?? this.serverOf('service');
-    const app = server?.name.replace(/-?\d+$/, '') ?? '';
+    const pod = server && this.fleet.kubernetes?.podOn(server);
+    const app = pod?.workload.name ?? '';
     const isReady = ({ status }: KubernetesObject): boolean => status?.containerStatuses?.[0]?.ready !== false;
     const own = all.filter(({ metadata }) => metadata.name.includes(app) && !metadata.name.includes('replica'));
     return own.find(isReady) ?? own[0] ?? all[0];

@@ -15,7 +15,7 @@ const keyOf = (name: string): string => name.toLowerCase().replace(/[ _]/g, '-')
 
 /** `<pod name>`, `<POD_NAME>` and `$POD_NAME` all take the value of `pod-name`. */
 export function givenValue(values: Values, name: string): string | undefined {
-  return values.get(name) ?? [...values].find(([key]) => keyOf(key) === keyOf(name))?.[1];
+  return [...values].findLast(([key]) => keyOf(key) === keyOf(name))?.[1];
 }
 
 /** Puts in the values. A placeholder without one becomes a plain word, so that the rest can still be parsed. */

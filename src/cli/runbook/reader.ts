@@ -34,6 +34,8 @@ export interface ReaderOptions {
 const FOLLOW_US: Us = 10 * SECOND;
 /** A command names few things, and each try replaces one of them. */
 const TRIES_MAX = 8;
+/** `ssh` without a command. Its options choose a key or a route, which a simulated login does not need. */
+const LOGIN = /^\s*ssh +(?:-[iJlop] +\S+ +|-[Atv]+ +)*((?:<[^>]*>|[^\s-])(?:<[^>]*>|\S)*) *(?:#.*)?$/;
 /** After such a command a server may rightly not answer. */
 const DISTURBS =
   /\b(?:stop|restart|p?kill|delete|scale|drain|reboot|shutdown|iptables|undo|set (?:image|env)|rm|mv|edit|vim?|nano|patch|apply)\b/i;
@@ -43,6 +45,8 @@ export class Reader {
   readonly standIns: StandIns | null;
   /** The commands that were meant for a server, and ran there. */
   readonly moved: { readonly line: number; readonly host: string }[] = [];
+  /** The words of the commands that worked. */
+  readonly workedWords = new Set<string>();
   readonly visit: Visit;
   private readonly options: ReaderOptions;
   private terminal: Terminal<unknown>;
@@ -93,9 +97,12 @@ export class Reader {
       for (const [, name = ''] of written.matchAll(/^\s*(?:export )?(\w+)=/gm))
         if (judgement === null) this.spoiled.delete(name);
         else this.spoiled.set(name, line);
+      if (judgement === null)
+        for (const word of written.replace(/\s#.*|\s-l\s\S+|\|.*|^\s*echo .*/g, '').split(/[^\w-]+/))
+          this.workedWords.add(word);
       if (judgement === null) continue;
       problems.push({ line, command: written, ...judgement });
-      if (/^\s*ssh +(?:<[^>]*>|\S)+ *(?:#.*)?$/.test(written)) lostLogin = line;
+      if (LOGIN.test(written)) lostLogin = line;
       if (!FOLLOWS.test(written)) excuse = `line ${line} did not work: ${written.trim().split(/\s+/, 2).join(' ')}`;
     }
     // The `set -e` of one block is not meant for the next.
@@ -131,6 +138,12 @@ export class Reader {
       hasAny: (type) => this.layout.objects(type).length > 0,
       hasNamespace: (name) => this.layout.objects('namespaces').some(({ metadata }) => metadata.name === name),
       hasStandIns: standIns !== null,
+      hasMadeUpValues:
+        standIns !== null &&
+        (command.unfilled.length > 0 ||
+          text.includes('$') ||
+          outcome.text.replaceAll(' -S', '') !== text.replaceAll(' -S', '')),
+      appLabel: (this.visit.shells.reach.fleet as Partial<HostFleet>).kubernetes?.naming.appLabel,
       commands: this.commands,
       isOnOperator: options.isOnOperator && host === options.host,
       unit: (this.visit.shells.reach.fleet as Partial<HostFleet>).unit,
@@ -150,12 +163,21 @@ export class Reader {
     text = text.replace(/^(\s*kubectl [^#&|;]*port-forward [^#&|;]*?) *&? *(?:#.*)?$/, '$1 & sleep 1');
     let terminal = this.terminal;
     for (let tries = 1; ; tries++) {
-      const outcome = this.type(text, terminal);
       const there = terminal.shell ?? shell;
+      const outcome = this.withMissingUnit(this.type(text, terminal), there.host.name);
       const result = { outcome, host: terminal === this.terminal ? shell.host.name : there.host.name };
       if (terminal !== this.terminal) copyVariables(there, shell);
-      if (tries === TRIES_MAX || this.isOver || outcome.complaints.some(({ printed }) => !/the unit /.test(printed)))
+      if (
+        tries === TRIES_MAX ||
+        this.isOver ||
+        outcome.complaints.some(({ printed }) => !/the unit |does not exist/.test(printed))
+      )
         return result;
+      // Only the message tells whose failure it is.
+      if (outcome.code !== 0 && outcome.stderr === '' && text.includes(' 2>/dev/null')) {
+        text = text.replaceAll(' 2>/dev/null', '');
+        continue;
+      }
       const server = this.serverFor(outcome, shell);
       if (server !== undefined && server !== result.host) {
         terminal = this.logIn(server);
@@ -170,13 +192,25 @@ export class Reader {
     }
   }
 
+  /** journalctl and `systemctl is-active` take any name without an error, and so would hide one that is wrong. */
+  private withMissingUnit(outcome: Outcome, host: string): Outcome {
+    const { text, stderr } = outcome;
+    const unit =
+      /(?:journalctl[^|;]* (?:-\w*u|--unit)[ =]|systemctl is-(?:active|failed) )(\w[\w@-]*)(?:\.service)?(?![^\s'"])/.exec(
+        text,
+      )?.[1];
+    if (unit === undefined || this.layout.hasUnit(host, unit)) return outcome;
+    if (/\bssh\b/.test(text) && this.layout.hostWithUnit(unit) !== undefined) return outcome;
+    return { ...outcome, interruptedAfter: null, stderr: `${stderr}Unit ${unit}.service could not be found.\n` };
+  }
+
   /** Runbooks rarely say on which host they are typed. This is the one whose unit or local port a command has missed. */
   private serverFor({ text, code, stdout, stderr }: Outcome, shell: Shell): string | undefined {
     const isAtHome = shell.host.name === this.options.host;
     if (!this.options.mayMove || !(isAtHome || this.standIns !== null) || /\b(?:ssh|exec)\b/.test(text))
       return undefined;
     const said = stderr + (code === 0 ? '' : stdout);
-    const unit = /Unit (?:file )?([\w@-]+)/.exec(said)?.[1];
+    const unit = /(?:Unit (?:file )?|No files found for |file state for |the unit )([\w@-]+)/.exec(said)?.[1];
     if (unit !== undefined) return this.layout.hostWithUnit(unit)?.name;
     // A network policy may keep the operator's host from a server.
     const closed = /(?:port |:)(\d+)\b.*(?:timed out|Timeout was)|:(\d+) - no response/
@@ -197,7 +231,8 @@ export class Reader {
       shell.tree.get(path).mode = 0o755;
     }
     return variablesNeeded(text).flatMap((name) => {
-      if (shell.variables.find(name) !== undefined && !this.spoiled.has(name)) return [];
+      const isSet = shell.variables.find(name) !== undefined && (this.standIns === null || shell.text(name) !== '');
+      if (isSet && !this.spoiled.has(name)) return [];
       const value = givenValue(this.options.values, name) ?? this.standIns?.valueOf(name, text);
       if (value === undefined) return [`$${name}`];
       shell.variables.replace(name, { text: toBytes(value), exported: true });
@@ -221,7 +256,7 @@ export class Reader {
     if (shell !== undefined) shell.complain = (complaint) => complaints.push(complaint);
     this.printed = { 1: '', 2: '' };
     const limitUs = FOLLOWS.test(text) ? Math.min(FOLLOW_US, this.options.timeoutUs) : this.options.timeoutUs;
-    const started = terminal.enter(text.replace(/^(\s*ssh +\S+) +#.*$/, '$1'));
+    const started = terminal.enter(text.replace(LOGIN, 'ssh $1'));
     this.isOver ||= !shells.pass(() => !terminal.isBusy, engine.world.nowUs + limitUs);
     const interruptedAfter = terminal.isBusy ? limitUs / SECOND : null;
     for (let presses = 0; presses < 2 && terminal.isBusy; presses++) {

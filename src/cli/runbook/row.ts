@@ -26,6 +26,7 @@ export const RUNBOOK: Row<{ readonly name: 'runbook'; readonly options: RunbookO
     value('on', "the host to log in to (default: the operator's)"),
     value('set', 'NAME=VALUE for the placeholders <NAME> and $NAME; may be repeated'),
     value('stub', 'a command of your own, which then does nothing and succeeds; may be repeated'),
+    value('sql', "a psql command that runs the blocks of SQL, such as 'psql $DATABASE_URL'"),
     value('platform', 'how a built-in system is deployed (default: as the commands suggest)', PLATFORMS),
     value(
       'stand-ins',
@@ -56,6 +57,7 @@ export const RUNBOOK: Row<{ readonly name: 'runbook'; readonly options: RunbookO
       on: text(values, 'on') ?? null,
       values: new Map(list(values, 'set').map(readValue)),
       stubs: list(values, 'stub'),
+      sql: text(values, 'sql') ?? null,
       platform: PLATFORMS.find((each) => each === text(values, 'platform')) ?? null,
       standIns: STAND_INS.find((each) => each === text(values, 'stand-ins')) ?? 'auto',
       seed: readSeeds(text(values, 'seed'), undefined),

@@ -12,7 +12,7 @@ import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { hostOf, type Place, planOf } from '../shell/place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { commandsOf } from './commands.ts';
+import { commandsOf, sqlOf } from './commands.ts';
 import { givenValue, type Values, variablesNeeded } from './placeholders.ts';
 import { type Problem, Reader } from './reader.ts';
 import { printReport, type Reading } from './report.ts';
@@ -24,12 +24,19 @@ export interface RunbookOptions extends Place {
   readonly on: string | null;
   readonly values: Values;
   readonly stubs: readonly string[];
+  readonly sql: string | null;
   readonly platform: DeploymentPlan['platform'] | null;
   readonly standIns: 'auto' | 'always' | 'never';
   readonly timeoutUs: number;
   readonly write: string | null;
   readonly github: boolean;
   readonly json: boolean;
+}
+
+interface Result extends Reading {
+  readonly steps: readonly SkeletonStep[];
+  /** A command that worked has named a server of the system, other than a store that every system has. */
+  readonly namesItsParts: boolean;
 }
 
 const KUBECTL = /\bkubectl /;
@@ -43,8 +50,9 @@ export async function runbook(options: RunbookOptions, out: CommandOutput, engin
   if (write !== null && existsSync(write))
     throw new UserError(`${write} exists already`, 'name a new file with --write');
   const given = await planOf(options, engine);
-  const readWith = (withStandIns: boolean): ReturnType<typeof read> =>
-    read(onPlatform(given, options, blocks, withStandIns), blocks, options, withStandIns);
+  const values = new Map([...Object.entries(systemOf(given.system).own?.values ?? {}), ...options.values]);
+  const readWith = (withStandIns: boolean): Result =>
+    read(onPlatform(given, options, blocks, withStandIns), blocks, { ...options, values }, withStandIns);
   let reading = readWith(options.standIns === 'always');
   if (options.standIns === 'auto' && describesAnotherSystem(text, reading)) reading = readWith(true);
   const { plan } = reading;
@@ -64,12 +72,7 @@ function readerOf(plan: RunPlan, options: RunbookOptions, withStandIns: boolean)
   return new Reader(visited, { ...options, host, isOnOperator, inIncident, mayMove, withStandIns });
 }
 
-function read(
-  plan: RunPlan,
-  blocks: readonly CodeBlock[],
-  options: RunbookOptions,
-  withStandIns: boolean,
-): Reading & { readonly steps: readonly SkeletonStep[] } {
+function read(plan: RunPlan, blocks: readonly CodeBlock[], options: RunbookOptions, withStandIns: boolean): Result {
   const reader = readerOf(plan, options, withStandIns);
   // No simulated system has both, and a runbook of another system may use both.
   const onSystemd = withStandIns && !reader.offers('systemctl') ? deployedOn('systemd', plan) : null;
@@ -80,7 +83,10 @@ function read(
   let total = 0;
   for (const [at, block] of blocks.entries()) {
     if (block.headings.join('\n') !== blocks[at - 1]?.headings.join('\n')) reader.beginSection();
-    const commands = block.isSkipped ? null : commandsOf(block, options.values, (name) => reader.isCommand(name));
+    const sql = options.sql === null ? null : sqlOf(block, options.values, options.sql);
+    const commands = block.isSkipped
+      ? null
+      : (sql ?? commandsOf(block, options.values, (name) => reader.isCommand(name)));
     if (commands === null) skippedBlocks.push(block.line);
     if (commands === null || commands.length === 0) continue;
     total += commands.length;
@@ -102,6 +108,9 @@ function read(
   );
   return {
     plan,
+    namesItsParts: reader.layout
+      .names()
+      .some((name) => !/postgres|redis|^node/.test(name) && reader.workedWords.has(name)),
     total,
     problems: problems.sort((one, other) => one.line - other.line),
     skippedBlocks,
@@ -143,20 +152,14 @@ function onPlatform(
   );
 }
 
-/** One or two names that a built-in system lacks may be slips. More, in a text that never mentions the system, are not. */
-function describesAnotherSystem(text: string, { plan, problems }: Reading): boolean {
-  const own = [
-    plan.system,
-    ...systemOf(plan.system)
-      .hosts(plan)
-      .map(({ name }) => name.replace(/-?\d+$/, '')),
-  ];
-  const common = /^(?:postgres|redis|node|client|replica|operator|monitor|reporting|tenant)/;
-  const isMentioned = own.some((name) => !common.test(name) && text.toLowerCase().includes(name));
+/** One or two names that the system lacks may be slips. More are not, in a runbook that names nothing of the system. */
+function describesAnotherSystem(text: string, { plan, problems, namesItsParts }: Result): boolean {
   const missed = problems.filter(
-    ({ kind, message }) => kind === 'unknown-resource' || / host .* outside/.test(message),
+    ({ kind, message }) => (kind === 'unknown-resource' && !/column/.test(message)) || / host .* outside/.test(message),
   );
-  return isBuiltIn(plan) && !isMentioned && missed.length > 2;
+  // A user's system may have a common word for its name.
+  const isMentioned = isBuiltIn(plan) && text.toLowerCase().includes(plan.system);
+  return missed.length > 2 && !isMentioned && !namesItsParts;
 }
 
 function blocksOf(text: string, { file, section }: RunbookOptions): CodeBlock[] {

@@ -1,5 +1,6 @@
 import { anchorOf } from '../../input/markdown.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import { systemOf } from '../../systems/registry.ts';
 import { knownNames } from '../scenarios/known-names.ts';
 
 export interface SkeletonStep {
@@ -25,10 +26,21 @@ export function skeleton(id: string, file: string, plan: RunPlan, steps: readonl
     '    run: |2',
     ...script.split('\n').map((text) => `      ${text}`.trimEnd()),
   ]);
+  const heading = [`id: ${slug(id)}`, `system: ${plan.system}`, `title: ${quoted(`The commands of ${file}`)}`];
+  // The scenarios of a user's system have defaults for all other keys.
+  if (systemOf(plan.system).own !== undefined)
+    return [
+      ...heading,
+      `# Add the fault, such as {label: crash, fault: process.crash, target: HOST}: firedrill reference faults --system ${plan.system}`,
+      'inject: []',
+      '# Name the alert that must fire, such as {id: ALERT, within: 3m}.',
+      'signals: {must_fire: []}',
+      'resolve:',
+      ...stepLines,
+      '',
+    ].join('\n');
   return [
-    `id: ${slug(id)}`,
-    `system: ${plan.system}`,
-    `title: ${quoted(`The commands of ${file}`)}`,
+    ...heading,
     'severity: P2',
     `covers: [${slug(id)}]`,
     'why: Say here what this rehearsal shows.',

@@ -17,14 +17,15 @@ export interface StandIn {
 
 /** The part of a call of kubectl that is not the command for a container. */
 const KUBECTL = /\bkubectl\b(?:(?! -- )(?:\\\n|[^|;&\n)]))*/g;
-const NAMESPACE = /(\s(?:-n[ =]?|--namespace[ =]))(["']?[\w${}.%/*-]+["']?)/g;
-const SELECTOR = /(\s(?:-l[ =]?|--selector[ =]))(["']?[\w./-]+=[\w${}=,./-]+["']?)/g;
+const NAMESPACE = /(\s(?:-n[ =]?|--namespace[ =]))((["']?)[\w${}.%/*-]+\3)/g;
+const SELECTOR = /(\s(?:-l[ =]?|--selector[ =]))((["']?)[\w./-]+=[\w${}=,./-]+\3)/g;
+const PROMETHEUS_PORT = 9090;
 const WORKLOADS = 'deployments,statefulsets';
 const WORKLOAD_TYPE = '(?:deploy(?:ments?)?|sts|statefulsets?|ds|daemonsets?)(?:\\.apps)?';
 
 /** Values for placeholders whose name says what they are. The others name something, which is looked up when it is missed. */
 const PLAIN_VALUES: readonly (readonly [RegExp, string])[] = [
-  [/replicas|count|number|^n$|lines|limit|revision|seconds|days|minutes/i, '2'],
+  [/replicas|count|number|^n$|lines|tail|limit|revision|seconds|days|minutes/i, '2'],
   [/interface|iface/i, 'eth0'],
   [/path|dir|folder|mount/i, '/var/log'],
   [/since|start|time|date/i, '2024-01-01'],
@@ -63,7 +64,8 @@ export class StandIns {
         name,
         /ssh|exec/.test(command) ? '1' : this.layout.ask('sleep 1d &>/dev/null & echo $!'),
       );
-    const value = values.find(([pattern]) => pattern.test(name))?.[1];
+    const option = new RegExp(`--(\\w+)[= ]\\W*${escaped(name)}`).exec(command)?.[1] ?? '';
+    const value = values.find(([pattern]) => pattern.test(`${name} ${option}`.trim()))?.[1];
     return this.note('placeholder', name, value ?? `some${name.toLowerCase().replace(/[^a-z\d]+/g, '')}`);
   }
 
@@ -74,9 +76,15 @@ export class StandIns {
     return text.replace(KUBECTL, (call) =>
       call
         .replace(NAMESPACE, (_all, option, name) => option + this.note('namespace', name, namespace))
+        .replace(/(?<=set image .*\s[\w*][\w-]*=)[^\s=]+/s, (image) =>
+          this.note('image', image, this.imageOf(call) ?? image),
+        )
         .replace(SELECTOR, (all, option, selector) => {
           if (layout.ask(`kubectl get pods -A -o name -l ${selector}`) !== '' || /\bnodes?\b/.test(call)) return all;
-          const pod = layout.objectOf('pods', roleOf(selector) ?? 'service');
+          const pod = layout.objectOf(
+            'pods',
+            text.includes(' -- ') ? this.roleIn(text) : (roleOf(selector) ?? 'service'),
+          );
           const [label] = Object.entries(pod?.metadata.labels ?? {});
           return label === undefined ? all : option + this.note('selector', selector, label.join('='));
         }),
@@ -91,13 +99,23 @@ export class StandIns {
     const { layout } = this;
     const [type, object] = found(/\(NotFound\): (\w+)\S* "([^"]+)" not found/);
     if (type !== undefined && object !== undefined) return this.forObject(text, shell, type, object);
-    const [container] = found(/container (\S+) is not valid for pod|unable to find container named "([^"]+)"/);
+    const [named] = found(/container (\S+) is not valid for pod|unable to find container named "([^"]+)"/);
+    const patched = /image: Required value/.test(errors)
+      ? /containers\W+name\W+([\w-]+)|-c[ =](\S+)/.exec(text)?.slice(1).find(Boolean)
+      : undefined;
+    const container = named ?? patched;
     if (container !== undefined) {
       const pod = layout.objectOf('pods', this.roleIn(text.replace(asWord(container, '-c '), '')));
-      return swap('container', container, pod?.spec?.containers?.[0]?.name, '(?:-c|--containers?)[ =]', ' (?=\\S+=)');
+      return swap(
+        'container',
+        container,
+        pod?.spec?.containers?.[0]?.name,
+        '(?:-c|--containers?)[ =]|containers\\W+name\\W+',
+        ' (?=\\S+=)',
+      );
     }
     const [unit] = found(
-      /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)|the unit (\S+?)(?:\.service)? is not|No files found for (\S+)\.service/,
+      /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)|the unit (\S+?)(?:\.service)? is not|(?:No files found|file state) for (\S+)\.service/,
     );
     if (unit !== undefined) {
       const server = layout.serverOf(roleOf(unit) ?? 'service') ?? layout.serverOf('service');
@@ -109,6 +127,10 @@ export class StandIns {
     const [role] = found(/FATAL: +role "([^"]+)" does not exist/);
     if (role !== undefined) return swap('role', role, 'postgres', '-U ?|--username[ =]|://');
     return this.forAddress(text, errors, shell) ?? this.forHistory(text, errors) ?? this.forFile(text, errors);
+  }
+
+  private imageOf(call: string): string | undefined {
+    return this.layout.objectOf('pods', this.roleIn(call))?.spec?.containers?.[0]?.image;
   }
 
   private roleIn(text: string): Role {
@@ -143,7 +165,8 @@ export class StandIns {
         ? `apply -f - <<<${singleQuoted(JSON.stringify({ kind, metadata: { name } }))}`
         : `autoscale ${workload.kind}/${workload.metadata.name} --min=3 --max=6`;
     if (this.layout.ask(`kubectl -n ${this.namespace} ${making}`) === '') return null;
-    if (workload === undefined) this.note(kind, name, 'an empty one');
+    if (workload !== undefined) return text.replace(asWord(name), this.note(kind, name, workload.metadata.name));
+    this.note(kind, name, 'an empty one');
     return text;
   }
 
@@ -153,14 +176,32 @@ export class StandIns {
     const role = roleOf(/\b(?:psql|pg_\w+|redis-cli)\b/.exec(text)?.[0] ?? host ?? '') ?? 'service';
     const [server, port] = [layout.serverOf(role), layout.portOf(role)];
     if (server === undefined) return null;
+    const monitor = /prometheus/.test(host ?? '') ? layout.hostWithPort(PROMETHEUS_PORT) : undefined;
     if (host !== undefined)
-      return this.swap(text, shell, { kind: 'host', name: host, by: server.name }, ['-h ?|--host[ =]|://|@']);
+      return this.swap(text, shell, { kind: 'host', name: host, by: (monitor ?? server).name }, [
+        '-h ?|--host[ =]|://|@',
+      ]);
     const [, name, refused] = /Failed to connect to (\S+) port (\d+)/.exec(errors) ?? [];
-    if (name === undefined || port === undefined || refused === String(port)) return null;
-    const address = new RegExp(`(?:https?://)?(?<![\\w.-])${escaped(name)}(?::${refused})?(?=[/\\s"']|$)`);
-    if (!address.test(text)) return null;
+    if (name === undefined || port === undefined) return this.forPath(text, errors);
+    const address = new RegExp(`(?:https?://)?(?<![\\w.-])${escaped(name)}(?::${refused})?(?=[/\\s"'$]|$)`);
+    if (refused === String(port) || !address.test(text)) return null;
     this.note('port', refused ?? '', String(port));
-    return text.replace(address, `http://${server.name}:${port}`);
+    return text.replace(
+      address,
+      `http://${name === 'localhost' && text.includes(' -- ') ? name : server.name}:${port}`,
+    );
+  }
+
+  /** The service that stands in has other routes. */
+  private forPath(text: string, errors: string): string | null {
+    const [, path] = /\/\/[^/\s]+(\/[^\s"'|)]*)/.exec(text) ?? [];
+    if (!errors.includes('returned error: 404') || path === undefined) return null;
+    const { layout } = this;
+    const root = `${layout.serverOf('service')?.name}:${layout.portOf('service')}`;
+    const by = layout.ask(
+      `for p in /health /healthz /metrics /; do curl -sfo /dev/null ${root}$p && echo $p && break; done`,
+    );
+    return by === '' || by === path ? null : text.replace(/(?<=\/\/[^/\s]+)\/[^\s"'|)]*/, this.note('path', path, by));
   }
 
   /** A system that has just started has no earlier release, and none of its containers has crashed. */
@@ -169,6 +210,14 @@ export class StandIns {
     if (/previous terminated container/.test(errors)) {
       layout.crash(this.roleIn(text));
       this.note('earlier container', 'of --previous', 'a crash');
+      return text;
+    }
+    // All names have the same few stand-ins, so one that an earlier line has stopped is started again.
+    if (/^error: timed out waiting for the condition$/m.test(errors) && / exec | logs /.test(text)) {
+      const workload = layout.objectOf(WORKLOADS, this.roleIn(text));
+      layout.ask(
+        `kubectl scale ${workload?.kind}/${workload?.metadata.name} -n ${this.namespace} --replicas=1; sleep 30`,
+      );
       return text;
     }
     if (/waiting to start|unable to upgrade connection|starting up|LOADING/.test(errors)) return `sleep 20; ${text}`;
@@ -229,4 +278,4 @@ const UNKNOWN_HOST =
 const NO_HISTORY = /no rollout history|no last revision|unable to find (?:the )?specified revision/;
 /** A file that is read, with its program, or one that is written. */
 const MISSING_FILE =
-  /(?:\b(cd|du|df|find|ls|cat|tail|head|e?grep|less|wc|stat|awk|sed|truncate|rm|cp|mv|chown|chmod|tar|gzip): (?:(?:cannot|can't) [a-z ]+ )?['‘"]?([^\s'’":]+)['’"]?(?: for \w+)?|(?:bash|tee): (?:line \d+: )?([^\s:]+)): (?:Cannot \w+: )?No such file/;
+  /(?:\b(cd|du|df|find|ls|cat|tail|head|e?grep|less|wc|stat|awk|sed|truncate|rm|cp|mv|chown|chmod|tar|gzip|logrotate|scp): (?:error: )?(?:(?:cannot|can't) [a-z ]+ )?['‘"]?([^\s'’":]+)['’"]?(?: for \w+)?|(?:bash|tee): (?:line \d+: )?([^\s:]+)): (?:Cannot \w+: )?No such file/;
