@@ -7,8 +7,9 @@
 //   --sample N       the seed that chooses the mutants and the plans (1)
 //   --count N        mutants (60)
 //   --plans N        plans that a mutant must survive (1000)
-//   --pool N         mutants that share a run after the first hundred plans (8); 1 is exact and slow
+//   --pool N         mutants that share a run (4); 1 is exact and slow
 //   --without FILE   leaves out the mutants of another state, such as the sample that was tuned on
+//   --same-as FILE   takes the mutants of another state, to measure them on another checkout
 //   --root DIR       the checkout to measure (this one)
 //   --shared DIR     samples only mutants that this other checkout has too, so that the two can be compared
 //   --strategy NAME  one generator in the place of the default
@@ -26,6 +27,9 @@ const FOLDERS = { raftkv: 'raft', kimberlite: 'vsr' };
 /** These files hold settings, formats, views for the checkers, and the decisions that the known mutants change. */
 const NO_PROTOCOL = /^(config|messages?|observe|ports|rules)\.ts$/;
 
+/** A checkout that fails so often without any mutant cannot be measured. */
+const ALARMS_MAX = 50;
+
 function refuse(problem) {
   console.error(`${problem}; the head of scripts/measure/blind-mutants.mjs lists the options`);
   process.exit(64);
@@ -33,8 +37,14 @@ function refuse(problem) {
 
 function readOptions() {
   const text = (byDefault) => ({ type: 'string', ...(byDefault && { default: byDefault }) });
-  const numbers = { sample: text('1'), count: text('60'), plans: text('1000'), pool: text('8') };
-  const files = { state: text(), without: text(), root: text(`${import.meta.dirname}/../..`), shared: text() };
+  const numbers = { sample: text('1'), count: text('60'), plans: text('1000'), pool: text('4') };
+  const files = {
+    state: text(),
+    without: text(),
+    'same-as': text(),
+    root: text(`${import.meta.dirname}/../..`),
+    shared: text(),
+  };
   const others = {
     system: text(),
     strategy: text('portfolio'),
@@ -53,7 +63,7 @@ function readOptions() {
     if (!/^[1-9]\d{0,5}$/.test(values[name])) refuse(`--${name} ${values[name]} is no number from 1 to 999999`);
     values[name] = Number(values[name]);
   }
-  for (const name of ['without', 'root', 'shared']) {
+  for (const name of ['without', 'same-as', 'root', 'shared']) {
     if (values[name] !== undefined && !existsSync(values[name])) refuse(`--${name} ${values[name]} does not exist`);
   }
   return { ...values, root: realpathSync(values.root) };
@@ -67,15 +77,19 @@ const filesIn = (root) => readdirSync(folderIn(root)).filter((name) => name.ends
 const sourceOf = (root, file) => readFileSync(`${folderIn(root)}/${file}`, 'utf8');
 const mutationsIn = (root) => filesIn(root).flatMap((file) => mutationsOf(file, sourceOf(root, file)));
 
+function sampleOf(file) {
+  const known = new Map(mutationsIn(options.root).map((each) => [each.id, each]));
+  return readJson(file).rows.map(({ id }) => known.get(id) ?? refuse(`${options.root} has no mutation ${id}`));
+}
+
 function drawSample() {
-  const { root, shared, without, sample, count, only } = options;
+  const { root, shared, without, sample, count } = options;
   const elsewhere = shared === undefined ? null : new Set(mutationsIn(shared).map(({ id }) => id));
   const used = new Set(without === undefined ? [] : readJson(without).rows.map(({ id }) => id));
   const all = mutationsIn(root).filter(({ id }) => !used.has(id) && (elsewhere?.has(id) ?? true));
   const lots = all.map((each) => ({ ...each, lot: createHash('sha256').update(`${sample} ${each.id}`).digest('hex') }));
   console.log(`${options.system}: sample ${sample}, ${Math.min(count, all.length)} of ${all.length} mutations`);
-  const drawn = lots.sort((one, other) => (one.lot < other.lot ? -1 : 1)).slice(0, count);
-  return drawn.filter(({ id }) => only?.some((text) => id.includes(text)) ?? true);
+  return lots.sort((one, other) => (one.lot < other.lot ? -1 : 1)).slice(0, count);
 }
 
 function buildIn(mutants) {
@@ -99,37 +113,24 @@ function openState(mutants) {
   const { state: file, system, sample, pool, strategy, root } = options;
   const asked = JSON.stringify({ system, sample, pool, strategy, root, ids: mutants.map(({ id }) => id) });
   const key = createHash('sha256').update(asked).digest('hex');
-  const rows = mutants.map(({ id, line }) => ({ id, line, plans: 0, differed: 0, killedBy: '', lessons: -1 }));
+  const rows = mutants.map(({ id, line }) => ({ id, line, plans: 0, differed: 0, inconclusive: 0, killedBy: '' }));
   const state = existsSync(file) ? readJson(file) : { key, rows, lessons: [], alarms: [], cpuSeconds: 0 };
   if (state.key !== key) refuse(`${file} belongs to other options or other sources: name another --state`);
   return state;
 }
 
-/** Most mutants die at once, so each begins alone. Those whose decision differs about as often then share a pool. */
 async function huntAll(hunt, state) {
-  const { rows } = state;
+  const { rows, lessons, alarms } = state;
   const spentBefore = state.cpuSeconds;
   const isOpen = ({ id, killedBy }) => killedBy === '' && !(options['skip-harmless'] && id in harmless);
-  const stages = [
-    [10, 1],
-    [100, Math.ceil(options.pool / 2)],
-    [options.plans, options.pool],
-  ];
-  for (const [until, size] of stages) {
-    const to = Math.min(until, options.plans);
-    const open = [...rows.keys()].filter((n) => isOpen(rows[n]) && rows[n].plans < to);
-    open.sort((one, other) => rows[one].plans - rows[other].plans || rows[one].differed - rows[other].differed);
-    for (let pools = Math.ceil(open.length / size); pools > 0; pools--) {
-      const members = open.splice(0, Math.ceil(open.length / pools));
-      const lessons = await hunt.pool(members, state.lessons[rows[members[0]].lessons] ?? [], to);
-      const survivors = members.filter((n) => rows[n].killedBy === '');
-      if (survivors.length > 0) state.lessons.push(lessons);
-      for (const n of survivors) rows[n].lessons = state.lessons.length - 1;
-      const { user, system } = process.cpuUsage();
-      state.cpuSeconds = spentBefore + Math.round((user + system) / 1e6);
-      writeFileSync(`${options.state}.new`, JSON.stringify(state));
-      renameSync(`${options.state}.new`, options.state);
-    }
+  const isOver = () => lessons.length >= options.plans || alarms.length > ALARMS_MAX;
+  while (!isOver()) {
+    await hunt.next([...rows.keys()].filter((n) => isOpen(rows[n])));
+    if (lessons.length % 20 !== 0 && !isOver()) continue;
+    const { user, system } = process.cpuUsage();
+    state.cpuSeconds = spentBefore + Math.round((user + system) / 1e6);
+    writeFileSync(`${options.state}.new`, JSON.stringify(state));
+    renameSync(`${options.state}.new`, options.state);
   }
 }
 
@@ -153,13 +154,14 @@ function report({ rows, alarms, cpuSeconds }) {
   if (alarms.length > 0) process.exitCode = 1;
 }
 
-const mutants = drawSample();
+const sampled = options['same-as'] === undefined ? drawSample() : sampleOf(options['same-as']);
+const mutants = sampled.filter(({ id }) => options.only?.some((text) => id.includes(text)) ?? true);
 const switches = buildIn(mutants);
 const state = openState(mutants);
-const hunt = new Hunt(await campaignOf(options.root, options.system), switches, state.rows, {
+const hunt = new Hunt(await campaignOf(options.root, options.system), switches, state, {
   strategy: options.strategy,
   seedFrom: 1 + ((options.sample * 1_000_003) % 2_000_000_000),
-  onAlarm: (plan, failure) => state.alarms.push({ failure, plan }),
+  pool: options.pool,
 });
 await huntAll(hunt, state);
 report(state);

@@ -46,7 +46,21 @@ it.each([
   expect(under(change, a, isOpen)).toEqual(expected);
 });
 
+it('tells from a run without mutants which ones cannot differ in it', () => {
+  under('no mutant', 1);
+  const tempted = mutations.filter((_, n) => switches.mayDiffer(n)).map(({ id }) => id.replace('x.ts step: ', ''));
+  expect(tempted).toEqual(['b + 1 [+ 1 dropped]', 's.count = 0 [dropped]']);
+});
+
+it('builds in two mutations of one comparison, in either order', () => {
+  const text = 'function less(a, b) { if (a < b) return 1; return 0; }';
+  const both = mutationsOf('x.ts', text).map((each: (typeof mutations)[0], n: number) => each.edits(n));
+  for (const order of [both, both.toReversed()]) {
+    const less = new Function('MUTANTS', `return ${withEdits('x.ts', text, order.flat())}`)(new Switches(2));
+    expect([both.length, less(1, 2), less(2, 1)]).toEqual([2, 1, 0]);
+  }
+});
+
 it('ends a loop that a mutant makes endless', () => {
-  switches.turns = 0;
   expect(() => under('spins = false [dropped]', 1, true, true)).toThrow('a loop does not end');
 });

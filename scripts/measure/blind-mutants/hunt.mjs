@@ -1,13 +1,14 @@
 // Runs the default campaign of a checkout against mutants that are built into its sources.
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 
 /** A mutant can make a run endless. Unmutated runs of drawn plans stay far below this. */
 const EVENTS_MAX = 400_000;
-/** A pool is halved when so many of its runs have failed although none of its mutants fails that plan alone. */
-const UNEXPLAINED_MAX = 3;
-/** A mutant that stops the work fails no check, but a campaign with many such runs ends inconclusive. That counts as a kill. */
-const VACUOUS_MAX = 10;
+/** A mutant that stops the work or floods the network fails no check, but so many such runs make a campaign inconclusive. */
+const INCONCLUSIVE_MAX = 10;
+/** Most mutants die at once, and would only spoil the runs that they share. */
+const PLANS_ALONE = 4;
 
 export async function campaignOf(root, id) {
   const load = (file) => import(pathToFileURL(`${root}/src/${file}.ts`).href);
@@ -27,73 +28,71 @@ export async function campaignOf(root, id) {
 }
 
 /**
- * Most of the time goes to mutants that survive, so several are switched on in one run (a pool). A mutant counts as killed
- * only when a plan fails with it alone and does not fail without it. Pools can therefore hide a kill, but never make one up.
+ * Each plan of the campaign runs first without a mutant, which tells whose decision can differ in it. Only those mutants
+ * then run it, several at once (a pool). A mutant counts as killed only when the plan fails with it alone. Pools can
+ * therefore hide a kill but never make one up, and they are formed anew for each plan, so that none is hidden for long.
  */
 export class Hunt {
-  /** `rows` by number of the switch: what is known of each mutant. They are changed in place. */
-  constructor(campaign, switches, rows, { strategy, seedFrom, onAlarm }) {
-    Object.assign(this, { campaign, switches, rows, strategy, seedFrom, onAlarm });
+  /** `state.rows` by number of the switch: what is known of each mutant. The state is changed in place. */
+  constructor(campaign, switches, state, { strategy, seedFrom, pool }) {
+    Object.assign(this, { campaign, switches, state, pool });
+    this.plans = campaign.plans(strategy, seedFrom);
+    for (const [index, lesson] of state.lessons.entries()) this.plans.report(index, lesson);
   }
 
   async run(plan, numbers) {
     this.switches.begin(numbers);
     const untilEvent = Math.min(EVENTS_MAX, plan.limits.eventsMax);
     try {
-      const { verdict, reason, reached, findings } = (
-        await this.campaign.runPlan(plan, { recording: false, untilEvent })
-      ).result;
-      const failure = verdict === 'failed' ? `${findings[0].property} @ ${findings[0].site}` : '';
-      return { verdict, reached, failure, isEndless: reason === 'out-of-budget', isVacuous: reason === 'vacuous' };
+      const { verdict, reached, findings } = (await this.campaign.runPlan(plan, { recording: false, untilEvent }))
+        .result;
+      return { verdict, reached, failure: verdict === 'failed' ? `${findings[0].property} @ ${findings[0].site}` : '' };
     } catch (error) {
       // A campaign reports such a run as crashed, and ends with exit code 70.
       return { verdict: 'inconclusive', reached: [], failure: `crash: ${error.message.slice(0, 60)}` };
     }
   }
 
-  /** Goes on from the runs in `lessons` up to run `to`. Returns the lessons of all runs. */
-  async pool(members, lessons, to) {
-    const plans = this.campaign.plans(this.strategy, this.seedFrom);
-    const learned = [...lessons];
-    for (const [index, lesson] of learned.entries()) plans.report(index, lesson);
-    let [alive, unexplained] = [members, 0];
-    while (learned.length < to && alive.length > 0) {
-      if (unexplained >= UNEXPLAINED_MAX && alive.length > 1) {
-        const halves = [alive.slice(0, alive.length >> 1), alive.slice(alive.length >> 1)];
-        const [one, other] = [await this.pool(halves[0], learned, to), await this.pool(halves[1], learned, to)];
-        return one.length < other.length ? other : one;
-      }
-      const index = learned.length;
-      const plan = plans.plan(index);
-      const outcome = await this.run(plan, alive);
-      const suspects = alive.filter((n) => this.switches.hasDiffered(n));
-      for (const n of suspects) this.rows[n].differed++;
-      for (const n of alive) this.rows[n].plans = index + 1;
-      learned.push({ verdict: outcome.verdict, reached: outcome.reached });
-      plans.report(index, outcome);
-      if (outcome.verdict === 'passed') continue;
-      const origin = plans.isBranch(index) ? 'branch' : 'seed';
-      const killed = await this.blame(plan, suspects, alive.length === 1 ? outcome : null, origin);
-      if (killed.length === 0 && (outcome.failure !== '' || outcome.isEndless)) unexplained++;
-      alive = alive.filter((n) => !killed.includes(n));
+  /** Runs the campaign's next plan against the mutants with these numbers. */
+  async next(open) {
+    const { rows, lessons, alarms } = this.state;
+    const index = lessons.length;
+    const plan = this.plans.plan(index);
+    const { verdict, reached, failure } = await this.run(plan, []);
+    const suspects = open.filter((n) => this.switches.mayDiffer(n));
+    lessons.push({ verdict, reached });
+    this.plans.report(index, lessons[index]);
+    for (const n of open) rows[n].plans = index + 1;
+    if (failure !== '') return void alarms.push({ failure, plan });
+    for (const members of this.poolsOf(suspects, index)) {
+      const outcome = await this.run(plan, members);
+      const differed = members.filter((n) => this.switches.hasDiffered(n));
+      for (const n of differed) rows[n].differed++;
+      if (outcome.failure === '' && [verdict, 'passed'].includes(outcome.verdict)) continue;
+      for (const n of differed) this.blame(rows[n], differed.length === 1 ? outcome : await this.run(plan, [n]), index);
     }
-    return learned;
   }
 
-  async blame(plan, suspects, known, origin) {
-    const honest = await this.run(plan, []);
-    if (honest.failure !== '') this.onAlarm(plan, honest.failure);
-    if (honest.failure !== '' || honest.isEndless) return [];
-    const killed = [];
-    for (const n of suspects) {
-      const alone = known ?? (await this.run(plan, [n]));
-      const row = this.rows[n];
-      if (alone.isVacuous && honest.verdict === 'passed') row.vacuous = (row.vacuous ?? 0) + 1;
-      const failure = alone.failure || (row.vacuous >= VACUOUS_MAX ? 'runs become vacuous' : '');
-      if (failure === '') continue;
-      Object.assign(row, { killedBy: failure, origin });
-      killed.push(n);
+  blame(row, alone, index) {
+    if (alone.verdict === 'inconclusive' && this.state.lessons[index].verdict === 'passed') row.inconclusive++;
+    row.killedBy = alone.failure || (row.inconclusive >= INCONCLUSIVE_MAX ? 'runs become inconclusive' : '');
+    row.origin = this.plans.isBranch(index) ? 'branch' : 'seed';
+  }
+
+  /** Mutants whose decision seldom differs seldom meet in a run, so up to four of them take the place of one. */
+  poolsOf(suspects, index) {
+    if (index < PLANS_ALONE || this.pool === 1) return suspects.map((n) => [n]);
+    const lots = suspects.map((n) => [createHash('sha1').update(`${index} ${n}`).digest('hex'), n]).sort();
+    const pools = [];
+    let load = Infinity;
+    for (const [, n] of lots) {
+      if (load >= this.pool) {
+        pools.push([]);
+        load = 0;
+      }
+      pools.at(-1).push(n);
+      load += Math.max(0.25, Math.min(1, (2 * this.state.rows[n].differed) / index));
     }
-    return killed;
+    return pools;
   }
 }

@@ -56,7 +56,8 @@ export function mutationsOf(file, text) {
       const { left, right, operator } = node;
       if (operator in SHIFTED) {
         const between = { start: left.end, end: right.start, replacement: ', ' };
-        const call = (n) => around(node, `MUTANTS.compare(${n}, '${operator}', `, ')');
+        // The operands become two arguments, so nothing else may be wrapped around them inside the call.
+        const call = (n) => ({ ...around(node, `MUTANTS.compare(${n}, '${operator}', `, ')'), isInnermost: true });
         add(node, `${operator} becomes ${SHIFTED[operator]}`, (n) => [call(n), between]);
       } else if ((operator === '+' || operator === '-') && right.value === 1) {
         add(node, `${operator} 1 dropped`, (n) => [around(right, `(MUTANTS.skips(${n}, true) ? 0 : `, ')')]);
@@ -92,10 +93,12 @@ function named(file, text, mutations) {
 /** The text with the edits made. Every loop is counted, since a mutant may keep one from ending. */
 export function withEdits(file, text, edits) {
   const loops = [];
-  const count = ({ body }) => loops.push(around(body, '{ MUTANTS.turn(); ', ' }'));
+  const count = (loop) =>
+    loops.push(around(loop, '{ let $turns = 0; ', ' }'), around(loop.body, '{ MUTANTS.turn(++$turns); ', ' }'));
   new Visitor({ WhileStatement: count, ForStatement: count }).visit(parseSync(file, text).program);
   // At one place, what ends is closed first, the innermost first; then what begins is opened, the outermost first.
-  const pieces = [...loops, ...edits].flatMap(({ start, end, before, after, replacement }, order) => {
+  const ordered = [...loops, ...edits].sort((a, b) => Number(a.isInnermost ?? 0) - Number(b.isInnermost ?? 0));
+  const pieces = ordered.flatMap(({ start, end, before, after, replacement }, order) => {
     if (replacement !== undefined) return [{ at: start, to: end, text: replacement, rank: [1, 0, 0] }];
     return [
       { at: start, to: start, text: before, rank: [2, -end, order] },
@@ -111,7 +114,8 @@ export function withEdits(file, text, edits) {
   return result + text.slice(from);
 }
 
-const TURNS_MAX = 50_000_000;
+/** Low enough that a loop which sends or writes in each turn does not exhaust the memory. */
+const TURNS_MAX = 100_000;
 
 /** What the edited sources call: which mutants are on in this run, and whose decision has differed from the original. */
 export class Switches {
@@ -119,13 +123,12 @@ export class Switches {
     this.on = new Uint8Array(count);
     this.differed = new Uint8Array(count);
     this.flipped = new Uint8Array(count);
-    this.turns = 0;
+    this.tempted = new Uint8Array(count);
   }
 
   begin(numbers) {
-    for (const flags of [this.on, this.differed, this.flipped]) flags.fill(0);
+    for (const flags of [this.on, this.differed, this.flipped, this.tempted]) flags.fill(0);
     for (const n of numbers) this.on[n] = 1;
-    this.turns = 0;
   }
 
   /** A flipped operand whose chain never ended has let the next one throw. */
@@ -133,12 +136,17 @@ export class Switches {
     return this.differed[n] === 1 || this.flipped[n] === 1;
   }
 
-  turn() {
-    if (++this.turns > TURNS_MAX) throw new Error('a loop does not end');
+  /** False only if the run would have been the same with this mutant, which was off. */
+  mayDiffer(n) {
+    return this.tempted[n] === 1;
+  }
+
+  turn(turns) {
+    if (turns > TURNS_MAX) throw new Error('a loop does not end');
   }
 
   skips(n, differs) {
-    if (this.on[n] === 1 && differs) this.differed[n] = 1;
+    if (differs) (this.on[n] === 1 ? this.differed : this.tempted)[n] = 1;
     return this.on[n] === 1;
   }
 
@@ -147,9 +155,9 @@ export class Switches {
   }
 
   operand(n, to, value) {
-    if (this.on[n] === 0 || Boolean(value) === to) return value;
-    this.flipped[n] = 1;
-    return to;
+    if (Boolean(value) === to) return value;
+    (this.on[n] === 1 ? this.flipped : this.tempted)[n] = 1;
+    return this.on[n] === 1 ? to : value;
   }
 
   /** A dropped operand has changed the decision only if the rest of the chain did not decide as it would have. */

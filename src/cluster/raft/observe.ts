@@ -1,4 +1,6 @@
-import type { Entry, Membership, Position } from './entry.ts';
+import type { Host } from '../../sim/api.ts';
+import type { Us } from '../../sim/time.ts';
+import type { Entry, Membership, Position, Snapshot } from './entry.ts';
 
 /** A log as the properties may read it. */
 export interface LogView {
@@ -20,6 +22,8 @@ export interface Sent {
 
 /** What a server lets the properties know. They never answer. */
 export interface RaftObserver {
+  /** null where nobody checks the steps. */
+  readonly steps: StepObserver | null;
   /** With what it has read from its disk. */
   onStart(host: number, term: number, log: LogView): void;
   /** A leader's snapshot has replaced the log. */
@@ -43,4 +47,38 @@ export interface RaftObserver {
   onCut(host: number, term: number, by: Entry): void;
   /** It hands an entry to its state machine, being in `term`. */
   onCommit(host: number, term: number, entry: Entry, log: LogView): void;
+}
+
+export interface Received extends Sent {
+  readonly commit: number;
+  readonly diskId: number;
+  readonly entries: readonly Entry[];
+}
+
+/** A server as the properties may read it between two of its steps. */
+export interface ServerView {
+  readonly host: Pick<Host, 'id' | 'monotonicUs' | 'isArmed'>;
+  readonly options: { readonly electionTimeoutUs: Us; readonly trailingLogs: number };
+  readonly role: string;
+  readonly term: number;
+  readonly votedFor: number;
+  readonly leader: number;
+  readonly commitIndex: number;
+  readonly diskId: number;
+  readonly log: LogView;
+  readonly snapshot: Snapshot | null;
+}
+
+/** What the product around a server lets the properties know of each input, so that they can check the response. */
+export interface StepObserver {
+  onStart(server: ServerView): void;
+  onReceive(server: ServerView, from: number, message: Received): void;
+  /** `isSynced`: nothing is on its way to the disk. `waiting`: writes and reads of clients that it has not answered. */
+  onHandled(server: ServerView, isSynced: boolean, waiting: number): void;
+  onTimeout(server: ServerView): void;
+  onRead(server: ServerView): void;
+  onReadEnd(server: ServerView): void;
+  onHandOver(server: ServerView, to: number): void;
+  /** The product has made a snapshot up to `index` durable, and has told the server. */
+  onSnapshot(server: ServerView, index: number): void;
 }

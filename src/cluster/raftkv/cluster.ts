@@ -30,6 +30,8 @@ export interface Cluster extends Subject {
   declareRestore(positionMin: number): void;
   /** The data of a server that was removed has been deleted. */
   declareEmptied(host: number): void;
+  /** Whether the server runs on another data directory than the one that has a vote under its name. */
+  isEmptied(host: number): boolean;
 }
 
 /** What outlives the processes of a host, beside its disk. */

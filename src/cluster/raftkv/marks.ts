@@ -40,6 +40,7 @@ const OF_RAFT = [
 const OF_THE_STORE = [
   'stale-value-served',
   'non-voter-promoted',
+  'emptied-voter-demoted',
   'cluster-founded',
   'founded-on-backup',
   'read-confirmed',
@@ -71,7 +72,6 @@ const OF_THE_STORE = [
 export const MARKS: readonly KnownMark[] = [
   ...['ack', ...OF_RAFT, ...OF_THE_STORE].map((mark) => ({ mark, onlyElsewhere: '' })),
   { mark: 'follower-forgot', onlyElsewhere: 'needs a member that has lost its log, which Raft does not allow for' },
-  { mark: 'emptied-voter-demoted', onlyElsewhere: 'needs a voter that is emptied without being removed first' },
   { mark: 'store-refused-to-open', onlyElsewhere: 'needs damage to the only copy, which no budget admits' },
 ];
 

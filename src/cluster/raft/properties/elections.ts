@@ -19,6 +19,10 @@ export class Elections {
     return this.leading.has(host);
   }
 
+  leaderOf(term: number): number | undefined {
+    return this.leaders.get(term);
+  }
+
   onVote(replica: number, term: number, second: number): void {
     const key = `${replica}/${term}`;
     const first = this.votes.get(key) ?? second;

@@ -1,6 +1,7 @@
 import type { Report } from '../../../engine/property.ts';
 import type { Entry, Position } from '../entry.ts';
 import type { LogView, Sent } from '../observe.ts';
+import { termAt } from './views.ts';
 
 /** Entries that a conflict has removed from a log, and the entry that took the place of the first. */
 interface Cut {
@@ -21,10 +22,6 @@ class Word {
   cuts: Cut[] = [];
   /** How much of a snapshot it has accepted from the leader of a term. */
   accepted = { term: 0, index: 0, bytes: 0 };
-}
-
-function termAt({ base, entries }: LogView, index: number): number | undefined {
-  return index === base.index ? base.term : entries[index - base.index - 1]?.term;
 }
 
 /**

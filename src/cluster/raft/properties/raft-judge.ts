@@ -6,6 +6,7 @@ import { Elections } from './elections.ts';
 import { Logs } from './logs.ts';
 import { Promises } from './promises.ts';
 import { Reads } from './reads.ts';
+import { ServerRules } from './server-rules.ts';
 
 export const RAFT_MEANINGS = {
   'INV-ELECT': 'two leaders were elected in one term, or one without a majority (Election Safety)',
@@ -30,6 +31,7 @@ export interface Audience {
 
 /** Passes what servers tell to the properties of Raft. */
 export class RaftJudge implements RaftObserver {
+  steps: ServerRules | null = null;
   private readonly report: Report;
   private readonly audience: Audience;
   private readonly knowsDisks: boolean;
@@ -62,12 +64,15 @@ export class RaftJudge implements RaftObserver {
     this.elections = new Elections(this.report);
     this.logs = new Logs(this.report);
     this.reads = new Reads(this.report);
-    if (this.knowsDisks) this.promises = new Promises(this.report, (host, at) => this.logs.isSynced(host, at));
+    if (!this.knowsDisks) return;
+    this.promises = new Promises(this.report, (host, at) => this.logs.isSynced(host, at));
+    this.steps = new ServerRules(this.report, (term) => this.elections.leaderOf(term));
   }
 
   /** The server's files were deleted or damaged. What that does to the cluster is still judged. */
   forgetHost(host: number): void {
     this.promises?.forget(host);
+    this.steps?.forget(host);
     this.elections.forgetVotesOf(host);
   }
 
@@ -86,6 +91,7 @@ export class RaftJudge implements RaftObserver {
     if (message.kind === 'heartbeat-reply') this.reads.onHeartbeatReply(host, message.term);
     else this.candidacies.onSend(host, to, message);
     this.promises?.onSend(host, to, message);
+    this.steps?.onSend(host, to, message);
   }
 
   onReadBegin(): number {
@@ -125,6 +131,7 @@ export class RaftJudge implements RaftObserver {
   onSynced(host: number, entries: readonly Entry[]): void {
     this.logs.onSynced(host, entries);
     this.promises?.onSynced(host, entries);
+    this.steps?.onSynced(host, entries[entries.length - 1]?.index ?? 0);
   }
 
   onTermSynced(host: number, term: number): void {

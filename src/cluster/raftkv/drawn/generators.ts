@@ -29,14 +29,15 @@ const changeMembers: Move<Script> = (script, { trigger, target }) => {
   return label;
 };
 
-function step(kind: Parameters<Script['add']>[0]): Move<Script> {
-  return (script, { trigger, target }) => script.add(kind, trigger, target, {});
+function step(kind: Parameters<Script['add']>[0], params = {}): Move<Script> {
+  return (script, { trigger, target }) => script.add(kind, trigger, target, params);
 }
 
 const OPERATIONS = weighted([
   [changeMembers, 4],
   [step('operator.switch-vote'), 1],
-  [step('operator.transfer-lead'), 1],
+  [step('operator.transfer-lead'), 2],
+  [step('operator.wipe', { whom: 'voter' }), 2],
   [step('operator.backup'), 1],
   [step('operator.upgrade'), 1],
 ]);

@@ -69,6 +69,7 @@ function transfer(exchange: Exchange, { raft: { leader, state } }: Replica): Ans
     .sort((left, right) => leader.matchOf(right) - leader.matchOf(left));
   const to = typeof id === 'string' ? nodeOf(id, exchange.context.serverCount) : nearest;
   if (!leader.handOver(to)) return failure(500, 'failed to transfer leadership');
+  exchange.context.raftObserver.steps?.onHandOver(state, to);
   return json(200, { message: 'leadership transfer started', node_id: nodeName(to) });
 }
 

@@ -3,7 +3,7 @@ import type { Us } from '../../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';
 
 export const AVAILABLE_MEANING =
-  'a healthy majority stayed without a leader or answered no write, or its leader was challenged or resigned without need';
+  'a healthy majority stayed without a leader or answered no write, its leader was challenged or resigned without need, or a server left a duty undone';
 
 /** Election timeouts: three to notice, and room for many split votes. */
 const LEADERLESS_MAX = 20;
@@ -75,7 +75,13 @@ export class Available {
     const { members, world } = this.cluster;
     const { paused, disk } = world.machines[host]!;
     const raft = this.cluster.status(host)?.raft;
-    return !paused && disk.freeBytes() > 0 && raft?.state !== 'shutdown' && raft?.voters.join() === members.join();
+    return (
+      !this.cluster.isEmptied(host) &&
+      !paused &&
+      disk.freeBytes() > 0 &&
+      raft?.state !== 'shutdown' &&
+      raft?.voters.join() === members.join()
+    );
   }
 
   /** Whether a majority with this host in it is healthy, and all of it well connected. */

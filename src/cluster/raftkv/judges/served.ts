@@ -84,6 +84,7 @@ export class Served {
   private isHealthy(host: number): boolean {
     const state = this.cluster.status(host)?.raft?.state;
     if (state === undefined || state === 'shutdown' || this.cluster.world.machines[host]!.paused) return false;
+    if (this.cluster.isEmptied(host)) return false;
     const faults = [...this.engine.nemesis.inForce];
     return !faults.some(({ fault, hosts }) => fault.kind.startsWith('disk.') && hosts.includes(host));
   }

@@ -41,7 +41,7 @@ export class Keys {
     if (call.op !== 'get') this.write(call, call.op, answer);
     else if (!leader || call.isStale || guards.waives('reads-confirmed')) this.read(call, answer);
     else {
-      leader.read((isConfirmed) => {
+      this.replica!.read((isConfirmed) => {
         host.reached(isConfirmed ? 'read-confirmed' : 'read-lost-its-leader');
         if (isConfirmed) store.whenApplied(() => this.read(call, answer));
         else answer(refusal(503));

@@ -98,7 +98,7 @@ export class Server implements Process {
   onMessage(from: number, message: Message): void {
     const { host } = this.context;
     if (message.tag === HTTP_TAG.reply) this.joiner?.onReply(message as Reply);
-    else if (message.tag !== HTTP_TAG.request) this.replica?.raft.onMessage(from, message as RaftMessage<Command>);
+    else if (message.tag !== HTTP_TAG.request) this.replica?.onMessage(from, message as RaftMessage<Command>);
     else if (!this.around.tcp.delivers(from, host.id, message as Request)) return;
     else if (this.listener === null) host.send(from, replyTo(message as Request, REFUSED));
     else if (this.installation.accepts?.() !== false) this.listener.onRequest(from, message as Request);
@@ -107,7 +107,7 @@ export class Server implements Process {
 
   onTimer(timer: number): void {
     const { host, files } = this.context;
-    if (timer < RAFT_TIMER.end) this.replica?.raft.onTimer(timer);
+    if (timer < RAFT_TIMER.end) this.replica?.onTimer(timer);
     else if (timer === TIMER.batch) this.store.onBatchDue();
     else if (timer === TIMER.raftSnapshot) this.replica?.onSnapshotDue();
     else if (timer === TIMER.join) this.joiner?.onTimeout();

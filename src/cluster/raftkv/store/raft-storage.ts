@@ -90,6 +90,10 @@ export class RaftStorage implements Storage<Command> {
     this.add(null, [], () => this.log.rewrite(base, entries));
   }
 
+  get isSynced(): boolean {
+    return this.changes.length === 0;
+  }
+
   whenDurable(done: () => void): void {
     const { changes } = this;
     if (changes.length === 0) done();

@@ -1,4 +1,4 @@
-import { type FaultKind, HOUR_US, number } from '../../../faults/kind.ts';
+import { choice, type FaultKind, HOUR_US, number } from '../../../faults/kind.ts';
 import { ownKind } from '../../../faults/own-kind.ts';
 import { fired, later, type Outcome, type Strike } from '../../../faults/strike.ts';
 import type { Zone } from '../../../faults/surface.ts';
@@ -47,9 +47,12 @@ export const OPERATOR_STEPS: readonly FaultKind[] = [
   }),
   ownKind({
     kind: 'operator.wipe',
-    words: 'an operator deletes the data of a server that was removed, and starts it again',
+    words: 'an operator deletes the data of a server that was removed, or of a voter, and starts it again',
     lasts: 'instant',
-    strike: step((operator, { hosts }) => operator.wipe(hosts[0]!)),
+    params: [choice('whom', ['removed', 'voter'], 'removed')],
+    strike: step((operator, strike) =>
+      operator[strike.choice('whom') === 'voter' ? 'wipeVoter' : 'wipe'](strike.hosts[0]!),
+    ),
   }),
   ownKind({
     kind: 'operator.restore-all',

@@ -2,6 +2,7 @@ import type { Engine } from '../../../engine/engine.ts';
 import type { Maintenance } from '../../../faults/surface.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
+import { diskIdOf } from '../../raft/entry.ts';
 import type { Cluster } from '../cluster.ts';
 import { nodeName } from '../config.ts';
 import { raftAddress } from '../http/exchange.ts';
@@ -21,6 +22,8 @@ export class DrawnOperator implements Maintenance {
   private readonly changing = new Set<number>();
   /** Hosts that were emptied, and have not been asked to join since. */
   private readonly wiped = new Set<number>();
+  /** A voter that was emptied without being removed, with the data directory that its vote still belongs to. */
+  private emptied: { readonly host: number; readonly diskId: number } | null = null;
 
   constructor(engine: Engine, cluster: Cluster, servers: Servers) {
     this.engine = engine;
@@ -39,6 +42,8 @@ export class DrawnOperator implements Maintenance {
   /** Raft changes one server at a time, and a leader may be lost at any step: each mixture of old and new can come. */
   electoratesToCome(): readonly (readonly number[])[] {
     if (this.isSettled()) return [];
+    // Until the emptied voter has a vote again, the cluster may need every one of its servers.
+    if (this.hasEmptiedVoter()) return this.settled.map((host) => [host]);
     let sets = [this.settled.filter((host) => !this.changing.has(host))];
     for (const host of this.changing) sets = sets.flatMap((set) => [set, [...set, host]]);
     return sets;
@@ -89,21 +94,46 @@ export class DrawnOperator implements Maintenance {
     const removed = servers.hosts.filter((each) => isOut(each) && !this.wiped.has(each) && this.answers(each));
     const host = removed.includes(target) ? target : removed[0];
     if (host === undefined || !this.hasChanged) return 'no server that was removed answers';
-    const [machine, installation] = [this.machine(host), cluster.installations[host]!];
+    this.wiped.add(host);
+    return this.empty(host);
+  }
+
+  /** As after a disk has failed: a voter comes back empty, and the leader has to notice that by itself. */
+  wipeVoter(host: number): string {
+    const { members, membership } = this.servers;
+    if (!this.isSettled()) return 'the change is not through';
+    if (!members.includes(host) || membership === null) return 'it has no vote';
+    const obstacle = this.obstacle(members.length - 1);
+    if (obstacle !== '') return obstacle;
+    if (!members.every((each) => this.answers(each))) return 'a voter does not answer';
+    this.begin([host]);
+    this.emptied = { host, diskId: diskIdOf(membership, host) };
+    return this.empty(host);
+  }
+
+  private empty(host: number): string {
+    const [machine, installation] = [this.machine(host), this.cluster.installations[host]!];
     machine.stop('stop');
     for (const file of machine.disk.files()) machine.disk.removeFile(file);
     machine.disk.syncAll();
     installation.config = { ...installation.config, bootstrap: 0 };
-    this.wiped.add(host);
-    cluster.declareEmptied(host);
+    this.cluster.declareEmptied(host);
     machine.start();
     return '';
+  }
+
+  private hasEmptiedVoter(): boolean {
+    const { emptied } = this;
+    const { membership } = this.servers;
+    if (emptied === null || membership === null) return false;
+    return membership.voters.includes(emptied.host) && diskIdOf(membership, emptied.host) === emptied.diskId;
   }
 
   private obstacle(votersLeft: number): string {
     const { servers } = this;
     if (servers.isForming || !this.answers(servers.leader())) return 'no leader answers';
     if (servers.hosts.some((host) => servers.at(host)?.joiner?.isJoining)) return 'a server is joining';
+    if (this.hasEmptiedVoter()) return 'a voter has been emptied';
     return votersLeft < 2 ? 'too few voters would be left' : '';
   }
 
@@ -118,7 +148,7 @@ export class DrawnOperator implements Maintenance {
   /** A change that nobody has committed can come back with any election, until the newest leader has committed an entry. */
   private isSettled(): boolean {
     const { servers, changing } = this;
-    const replica = changing.size === 0 ? null : servers.at(servers.leader())?.replica;
+    const replica = changing.size === 0 || this.hasEmptiedVoter() ? null : servers.at(servers.leader())?.replica;
     if (replica?.raft.leader?.isEstablished === true && replica.changes.isIdle) {
       const { isChanging, term } = replica.raft.state;
       if (!isChanging && term === servers.newestLedTerm) changing.clear();

@@ -1,6 +1,6 @@
 import type { Engine } from '../../../engine/engine.ts';
 import type { World } from '../../../sim/world.ts';
-import { NOBODY } from '../../raft/entry.ts';
+import { type Membership, NOBODY } from '../../raft/entry.ts';
 import type { RaftJudge } from '../../raft/properties/raft-judge.ts';
 import { nodeName } from '../config.ts';
 import { Server } from '../server/server.ts';
@@ -26,6 +26,11 @@ export class Servers {
 
   get members(): readonly number[] {
     return this.isForming ? this.founders : (this.judge.membership?.voters ?? this.founders);
+  }
+
+  /** The newest that is committed; null before the first. */
+  get membership(): Membership | null {
+    return this.judge.membership;
   }
 
   get newestLedTerm(): number {

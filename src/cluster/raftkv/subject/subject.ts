@@ -14,6 +14,7 @@ import { ByteSlab } from '../../../sim/slab.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
 import type { HttpRequest } from '../../host/host-fleet.ts';
+import { diskIdOf } from '../../raft/entry.ts';
 import { RaftMessage } from '../../raft/messages.ts';
 import { Client, type Clientele } from '../client.ts';
 import type { Answer, Cluster, Installation, Item, Load, Status } from '../cluster.ts';
@@ -120,6 +121,11 @@ export class RaftKv implements Cluster {
 
   declareEmptied(host: number): void {
     this.judges.raft.forgetHost(host);
+  }
+
+  isEmptied(host: number): boolean {
+    const state = this.all.at(host)?.replica?.raft.state;
+    return state !== undefined && diskIdOf(state.log.membership, host) !== state.diskId;
   }
 
   status(host: number): Status | null {
