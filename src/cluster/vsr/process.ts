@@ -284,6 +284,8 @@ export class VsrProcess implements Process {
     if (r.journal.onDisk(op)) return;
     if (r.superblock.onDisk(op)) return;
     if (onCheckpointDisk(r, op)) return;
+    // Without room, the first entry that is written fails, too. An error of the device would go unnoticed.
+    if (op.token === TOKEN.create && op.error === 'EIO') this.diskFailed(`${op.kind} of ${op.file}: ${op.error}`);
     this.reader.onDisk(op);
   }
 

@@ -3,7 +3,7 @@ import type { Stream } from '../../sim/random.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RARE_MARK } from '../rare-points.ts';
 import { EVERYBODY, type FaultScript, following, inLine, next, REACHER } from '../script.ts';
-import type { Move } from './moves.ts';
+import { death, type Move } from './moves.ts';
 
 /** What a system offers to the search. It names no order, moment or victim: those are drawn. */
 export interface Repertoire<Script> {
@@ -19,6 +19,7 @@ export interface Repertoire<Script> {
 const PRIMARY: Target = { kind: 'role', role: 'primary', index: 0 };
 /** The usual fault outlasts an election or two. */
 const LASTS_US_MAX: Us = 4 * SECOND;
+const PHASES = [1, 3, 5, 7] as const;
 
 /** Any server: by its role at that moment, or by number, so that several moves can meet the same one. */
 export function anyTarget(draw: Stream, servers: number): Target {
@@ -39,21 +40,47 @@ export function anyDurationUs(draw: Stream): Us {
 
 /**
  * Adds a random sequence of faults and operations, in which any of them can overlap any other and any change of state.
- * It comes in rounds: a round begins at a time, and its other moves are tied to what its first one sets off. Returns the
- * time that all take. As in swarm testing, each plan uses only a few kinds of move, so that the same kind comes often.
+ * Returns the time that all take. Most of a short run goes to its start and to the checks at its end, so most plans have
+ * several phases. The first is the only one in a quarter of the plans, whose failures are the easiest to shrink.
  */
 export function mix<Script extends FaultScript<string>>(
   script: Script,
-  { faults, operations, servers, outageUsMax }: Repertoire<Script>,
+  repertoire: Repertoire<Script>,
   after: (delayUs: Us) => Trigger,
+): Us {
+  const { draw } = script;
+  const { faults, servers, outageUsMax } = repertoire;
+  const longFault = draw.chance(1, 2) ? draw.pick(faults) : null;
+  const longTarget = anyTarget(draw, servers);
+  let [fromUs, delayUs] = [0, draw.int(0, 200) * MS];
+  for (let left = draw.pick(PHASES); left > 0; left--) {
+    fromUs = delayUs;
+    // After a death, most faults would only stop the cluster.
+    const allowed = left === 1 ? faults : faults.filter((move) => move !== death);
+    delayUs = addPhase(script, { ...repertoire, faults: allowed }, after, delayUs);
+  }
+  if (longFault === null) return delayUs + LASTS_US_MAX;
+  // One host misses or hinders the whole last phase, and then meets what has become of the others.
+  const lastsUs = Math.max(delayUs - fromUs, draw.chance(1, 5) ? outageUsMax : 0);
+  longFault(script, { trigger: after(fromUs), target: longTarget, lastsUs });
+  return fromUs + lastsUs + LASTS_US_MAX;
+}
+
+/**
+ * A phase comes in rounds: a round begins at a time, and its other moves are tied to what its first one sets off. As in
+ * swarm testing, each phase uses only a few kinds of move, so that the same kind comes often. Returns when it ends.
+ */
+function addPhase<Script extends FaultScript<string>>(
+  script: Script,
+  { faults, operations, servers }: Repertoire<Script>,
+  after: (delayUs: Us) => Trigger,
+  fromUs: Us,
 ): Us {
   const { draw } = script;
   const blows = Array.from({ length: draw.int(2, 4) }, () => draw.pick(faults));
   const steps = operations.length === 0 ? [] : Array.from({ length: draw.int(0, 3) }, () => draw.pick(operations));
   const isOperation = (chance: number): boolean => steps.length > 0 && draw.chance(chance, 4);
-  const longFault = draw.chance(1, 2) ? draw.pick(faults) : null;
-  const longTarget = anyTarget(draw, servers);
-  let delayUs = draw.int(0, 200) * MS;
+  let delayUs = fromUs;
   for (let rounds = draw.int(1, 4); rounds > 0; rounds--) {
     const place = { trigger: after(delayUs), target: anyTarget(draw, servers), lastsUs: anyDurationUs(draw) };
     const operates = isOperation(3);
@@ -64,11 +91,7 @@ export function mix<Script extends FaultScript<string>>(
     }
     delayUs += draw.int(300, operates ? 2_000 : 4_000) * MS;
   }
-  if (longFault === null) return delayUs + LASTS_US_MAX;
-  // One host misses or hinders everything, and then meets what has become of the others.
-  const lastsUs = draw.chance(1, 5) ? Math.max(delayUs, outageUsMax) : delayUs;
-  longFault(script, { trigger: after(0), target: longTarget, lastsUs });
-  return lastsUs + LASTS_US_MAX;
+  return delayUs;
 }
 
 /** A place right after a fault, or at one of the changes of state that follow it. */

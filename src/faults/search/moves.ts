@@ -20,7 +20,7 @@ export function weighted<Item>(rows: readonly (readonly [item: Item, weight: num
 }
 
 /** Any recipe of the kinds that match. A loss of power only mixes old and new bytes, which every system must survive. */
-function byRecipe(kinds: RegExp): Move {
+export function byRecipe(kinds: RegExp): Move {
   const recipes = RECIPES.filter(({ kind }) => kinds.test(kind));
   return (script, { trigger, target, lastsUs }) => {
     const recipe = script.draw.pick(recipes);

@@ -11,9 +11,9 @@ import { uniformPlan } from './uniform.ts';
 /** Ordeals and mixes get most: they cost the fewest events, and alone have operator steps. */
 export const GENERATORS: readonly Generator[] = [
   { name: 'ordeal', share: 8, draw: echoing(ordealPlan) },
-  { name: 'mix', share: 5, draw: echoing(mixPlan) },
+  { name: 'mix', share: 9, draw: echoing(mixPlan) },
   { name: 'siege', share: 2, draw: siegePlan },
-  { name: 'disaster', share: 1, draw: disasterPlan },
+  { name: 'disaster', share: 2, draw: disasterPlan },
   { name: 'swarm', share: 2, draw: (seed) => swarmPlan(seed) },
   { name: 'storm', share: 3, draw: echoing(stormPlan) },
   { name: 'pct', share: 1, draw: pctPlan },

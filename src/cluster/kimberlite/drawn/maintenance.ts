@@ -18,11 +18,20 @@ export const NEW_RELEASE = 'v0.4.0';
 const EVEN = 'cluster size must be odd (2f+1)';
 /** After so long no answer of a fenced server is on its way any more. */
 const DRAIN_US = SECOND;
+const REJOIN_US = SECOND / 5;
 
 interface Backup {
   readonly scan: Scan;
   readonly superblock: SuperblockState;
   readonly files: ReadonlyMap<string, Uint8Array>;
+}
+
+interface Hooks {
+  onForced(forced: ForcedLeader): void;
+  /** The primary has accepted a change of the voters, and has put nothing into its log. */
+  onIgnored(replica: number): void;
+  /** As `Engine.repeat`. */
+  repeat(delayUs: Us, turn: () => Us): void;
 }
 
 /** The operator of a drawn plan: does what the product's commands do, without a shell. */
@@ -40,11 +49,14 @@ export class KimberliteMaintenance implements Maintenance, LastResort {
   private epoch = 0;
   /** When all servers were stopped; -1: they were not, or a new epoch has begun since. */
   private fencedUs: Us = -1;
-  private readonly onForced: (forced: ForcedLeader) => void;
+  private readonly hooks: Hooks;
+  /** Replicas that are to be isolated now. */
+  private readonly isolated = new Set<number>();
+  private isWatching = false;
 
-  constructor(cluster: KimberliteCluster, voters: () => readonly number[], onForced: (forced: ForcedLeader) => void) {
+  constructor(cluster: KimberliteCluster, voters: () => readonly number[], hooks: Hooks) {
     this.cluster = cluster;
-    this.onForced = onForced;
+    this.hooks = hooks;
     this.voters = voters;
     this.used = new Set(voters());
   }
@@ -132,6 +144,29 @@ export class KimberliteMaintenance implements Maintenance, LastResort {
       const installed = releases.toStart;
       releases.toStart = (each) => (each === host ? NEW_RELEASE : installed(each));
     });
+  }
+
+  /** Returns the action that lets the replica rejoin, or why it cannot be isolated now. */
+  isolate(host: number): (() => void) | string {
+    if (!this.answers(host) || this.isolated.has(host)) return 'the server does not answer, or is isolated';
+    // Its server may be down when it is to rejoin, or find an isolation in a backup, so the operator keeps looking.
+    if (!this.isWatching) this.hooks.repeat(REJOIN_US, () => this.rejoinAll());
+    this.isWatching = true;
+    this.isolated.add(host);
+    this.machine(host).act(() => this.cluster.nodes[host]?.isolate());
+    return () => void this.isolated.delete(host);
+  }
+
+  private rejoinAll(): Us {
+    for (const host of this.cluster.serverHosts) {
+      if (this.isolated.has(host) || !this.answers(host) || !this.cluster.observation(host)?.isolated) continue;
+      this.machine(host).act(() => this.cluster.nodes[host]?.rejoin());
+    }
+    return REJOIN_US;
+  }
+
+  private answers(host: number): boolean {
+    return this.cluster.observation(host) !== null && !this.machine(host).paused;
   }
 
   backUp(host: number): string {
@@ -231,7 +266,7 @@ export class KimberliteMaintenance implements Maintenance, LastResort {
     this.fencedUs = -1;
     cluster.serviceHosts = [...members, ...this.unused(false)];
     const sumAt: ForcedLeader['sumAt'] = (op) => entries.get(op)?.sum ?? null;
-    this.onForced({
+    this.hooks.onForced({
       host: members[0] as number,
       members,
       epoch: ++this.epoch,
@@ -262,7 +297,9 @@ export class KimberliteMaintenance implements Maintenance, LastResort {
     if (primary === null || this.machine(primary.replica).paused) return answer;
     this.machine(primary.replica).act(() => {
       primary.assertInvariants();
+      const { op } = primary.membership;
       answer = command(primary);
+      if (answer === '' && primary.membership.op === op) this.hooks.onIgnored(primary.replica);
     });
     return answer;
   }

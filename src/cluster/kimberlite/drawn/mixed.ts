@@ -1,8 +1,10 @@
+import { WITNESSES } from '../../../faults/kinds/zones.ts';
 import { following, inLine, next } from '../../../faults/script.ts';
 import { branch, type Point, withEchoes } from '../../../faults/search/branch.ts';
 import { mix } from '../../../faults/search/mix.ts';
-import { death, GENERAL_MOVES, type Move, weighted } from '../../../faults/search/moves.ts';
-import type { RunPlan } from '../../../plan/plan.ts';
+import { byRecipe, death, GENERAL_MOVES, type Move, weighted } from '../../../faults/search/moves.ts';
+import { drawDuration, drawParams, RECIPES } from '../../../faults/swarm-recipes.ts';
+import type { RunPlan, Target } from '../../../plan/plan.ts';
 import { type Stream, stream } from '../../../sim/random.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
 import { scriptedPlan } from './ordeals.ts';
@@ -46,15 +48,54 @@ const restore: Move<Script> = (script, { trigger, target }) => {
   return label;
 };
 
+const isolate: Move<Script> = (script, { trigger, target, lastsUs }) =>
+  script.add('operator.isolate', trigger, target, {}, lastsUs);
+
 const OPERATIONS = weighted([
   [changeMembers, 3],
   [upgrade, 1],
   [restore, 1],
+  [isolate, 1],
 ]);
 
 /** Unlike Raft, VSR also has to survive damage to its files, as far as the budget admits it. */
 const damage: Move<Script> = (script, { trigger, target }) => script.damage(trigger, target);
-const FAULTS: readonly Move<Script>[] = [...GENERAL_MOVES, death, ...weighted([[damage, 6]])];
+/** Errors that the disk reports have one recipe each, but four zones to hit. */
+const DISK_RECIPES = [...RECIPES, ...RECIPES.filter(({ kind }) => /(fsync|write)-error/.test(kind))].filter(
+  ({ kind }) => kind.startsWith('disk.') && !/slow|stall|cap|full|\.lost$|file/.test(kind),
+);
+
+/** Any error or damage of a disk, in any zone. Damage shows only when it is read, so the host restarts soon after. */
+const anyDiskFault: Move<Script> = (script, { trigger }) => {
+  const { draw } = script;
+  const recipe = draw.pick(DISK_RECIPES);
+  const target: Target = { kind: 'hosts', hosts: [draw.int(0, script.firstVoters - 1)] };
+  const takesAnyZone = /^disk\.(fsync|write)-error$/.test(recipe.kind);
+  const params = {
+    ...drawParams(draw, recipe),
+    ...(takesAnyZone && { zone: draw.pick([...WITNESSES, 'checkpoint']) }),
+  };
+  const lastsUs = drawDuration(draw, recipe) ?? draw.int(100, 1_500) * MS;
+  if (recipe.companion === undefined) return script.add(recipe.kind, trigger, target, params, lastsUs);
+  // Many of these find nothing to hit, which must not make the run vacuous.
+  script.setting(recipe.kind, trigger, target, params, lastsUs);
+  const laterUs = draw.int(1, recipe.kind.includes('read') ? 30 : 800) * MS;
+  const later =
+    trigger.kind === 'at'
+      ? { ...trigger, atUs: trigger.atUs + laterUs }
+      : { ...trigger, delayUs: trigger.delayUs + laterUs };
+  return script.add(recipe.companion, later, target, recipe.companion === 'process.crash' ? {} : { outageUs: 50 * MS });
+};
+
+const FAULTS: readonly Move<Script>[] = [
+  ...GENERAL_MOVES,
+  death,
+  ...weighted([
+    [damage, 4],
+    [anyDiskFault, 14],
+    [byRecipe(/^clock\./), 1],
+  ]),
+];
 
 /** The cluster and the slow load of an ordeal, with no written episode. */
 export function mixPlan(seed: number): RunPlan {

@@ -4,7 +4,7 @@ import type { Stream } from '../../../sim/random.ts';
 import { MS, type Us } from '../../../sim/time.ts';
 
 /** The faults of an ordeal while they are drawn, what they need of the cluster, and the parts that episodes share. */
-export class Script extends FaultScript {
+export class Script extends FaultScript<'operator.isolate'> {
   readonly firstVoters: number;
   /** Voters and standbys after the steps so far, if all of them succeed. */
   voters: number;

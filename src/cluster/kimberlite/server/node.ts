@@ -5,6 +5,7 @@ import type { VsrConfig } from '../../vsr/config.ts';
 import type { VsrMessage } from '../../vsr/message.ts';
 import type { VsrObserver } from '../../vsr/observe.ts';
 import { VsrProcess } from '../../vsr/process.ts';
+import type { Steps } from '../../vsr/properties/steps/steps.ts';
 import { abdicate } from '../../vsr/proposals.ts';
 import { releaseText } from '../../vsr/releases.ts';
 import { isStandby } from '../../vsr/standby.ts';
@@ -82,6 +83,8 @@ export class KimberliteNode implements Process {
   private defect: ReleaseDefect | null;
   /** The handshake with other servers; null where servers have no identities. */
   gate: JoinGate | null;
+  /** Checks each step of the replica; null in scenarios. */
+  steps: Steps | null = null;
   private readonly host: Host;
   private readonly config: VsrConfig;
   private readonly batcher: Batcher | null;
@@ -160,6 +163,7 @@ export class KimberliteNode implements Process {
 
   onStart(): void {
     for (const defect of this.defects) this.feel(defect);
+    this.steps?.onBoot(this.vsr.replica);
     this.vsr.onStart();
     this.host.setTimer(TIMER_PROJECTION, PROJECTION_US, PROJECTION_US, 0);
     this.batcher?.onStart();
@@ -174,7 +178,9 @@ export class KimberliteNode implements Process {
   onMessage(from: number, message: Message): void {
     if (this.debug) this.host.log('debug', () => `kimberlite::vsr: ${message.kind} from host ${from}`);
     if (this.gate !== null && !this.gate.admits(this.vsr.replica, from, message)) return;
+    this.steps?.onReceive(this.host.id, from, message as VsrMessage);
     this.vsr.onMessage(from, message);
+    this.steps?.afterMessage(this.host.id, from, message as VsrMessage);
   }
 
   onTimer(timer: number): void {
@@ -190,7 +196,9 @@ export class KimberliteNode implements Process {
       return;
     }
     if (timer !== TIMER_PROJECTION) {
+      this.steps?.onTimer(this.host.id, timer);
       this.vsr.onTimer(timer);
+      this.steps?.afterTimer(this.host.id, timer);
       return;
     }
     this.vsr.replica.assertInvariants();
@@ -238,7 +246,9 @@ export class KimberliteNode implements Process {
   }
 
   onDisk(op: DiskOp): void {
+    this.steps?.onDisk(this.host.id);
     this.vsr.onDisk(op);
+    this.steps?.afterDisk(this.host.id, op);
   }
 
   /** `replica isolate`: no more votes and no more answers; membership and quorum size stay (catalogue, replica-isolate). */

@@ -1,6 +1,7 @@
 import type { Remembered } from '../../../engine/subject.ts';
 import { operationBody } from '../../vsr/client.ts';
 import { KIMBERLITE_OPERATION, type StreamState } from '../server/machine.ts';
+import { checkFinishedWork } from './finished-work.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
@@ -11,6 +12,7 @@ export function remember(simulation: Simulation): Remembered {
   const { cluster } = simulation;
   const reference = cluster.nodes[cluster.primaryHost()]?.machine;
   if (reference === undefined) return { missing: 'no primary', audit: () => '' };
+  checkFinishedWork(simulation);
   const before = new Map<number, StreamState>();
   for (const [key, stream] of reference.streams) before.set(key, { ...stream });
   return {

@@ -216,6 +216,22 @@ const PROCESS_POISON_OP = defineKind({
   },
 });
 
+const OPERATOR_ISOLATE = defineKind({
+  kind: 'operator.isolate',
+  words: 'an operator isolates a replica, and lets it rejoin later',
+  faultClass: 'A',
+  lasts: 'lasting',
+  targets: 'replicas',
+  params: [],
+  drawn: [],
+  strike({ surface, hosts }) {
+    const operator = surface.maintenance as { isolate(host: number): (() => void) | string } | undefined;
+    if (operator === undefined) return refused('a scenario isolates a replica by a step of its operator');
+    const rejoin = operator.isolate(hosts[0] as number);
+    return typeof rejoin === 'string' ? later(rejoin) : fired(rejoin);
+  },
+});
+
 export const OWN_FAULTS: readonly FaultKind[] = [
   PROCESS_POISON_OP,
   LOAD_OFFERED,
@@ -225,4 +241,5 @@ export const OWN_FAULTS: readonly FaultKind[] = [
   TLS_MISMATCH,
   RELEASE_REGRESSION,
   LOAD_READS,
+  OPERATOR_ISOLATE,
 ];

@@ -85,11 +85,11 @@ export abstract class Simulation {
     this.members = this.cluster.replicaHosts.slice(0, firstVoterCount(plan.cluster));
     this.maintenance =
       plan.variant === 'swarm'
-        ? new KimberliteMaintenance(
-            this.cluster,
-            () => this.members,
-            (forced) => takeForcedLeader(this, forced),
-          )
+        ? new KimberliteMaintenance(this.cluster, () => this.members, {
+            onForced: (forced) => takeForcedLeader(this, forced),
+            onIgnored: (replica) => this.report('INV-MEMBERSHIP', 'change-not-logged', { replica }),
+            repeat: engine.repeat.bind(engine),
+          })
         : null;
     this.truth = groundTruth(this.cluster);
     this.checks = options.checks(this.truth, (property, site, args) => this.report(property, site, args), this);
@@ -99,6 +99,7 @@ export abstract class Simulation {
       ...observers(options.observer ?? null, this.truth),
     ]);
     this.cluster.onProjection = this.heard.onProjection.bind(this.heard);
+    this.cluster.steps = this.checks.steps ?? null;
     relay.simulation = this;
     relay.set = this.heard;
     this.samples = new Float64Array(this.cluster.serverHosts.length * FIELDS).fill(-1);

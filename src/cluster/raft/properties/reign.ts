@@ -39,10 +39,11 @@ export class Reign {
   private handedAtIndex = 0;
   private isUrged = false;
   /** How far its own disk has come, and since when the others have been committing beyond that. */
-  private syncedIndex = 0;
+  private syncedIndex: number;
   private stalledUs: Us = Infinity;
 
-  constructor(server: ServerView, report: Report) {
+  constructor(server: ServerView, syncedIndex: number, report: Report) {
+    this.syncedIndex = syncedIndex;
     this.server = server;
     this.report = report;
     this.term = server.term;

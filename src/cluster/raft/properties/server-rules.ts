@@ -5,7 +5,7 @@ import { Reign } from './reign.ts';
 import { holds, lastIndexOf, membershipsOf, NO_ONE, termAt, votesIn } from './views.ts';
 
 /** The numbers of a server's two timers. */
-const [ELECTION_TIMER, HEARTBEAT_TIMER] = [0, 1];
+const [ELECTION_TIMER, HEARTBEAT_TIMER] = [0, 1] as const;
 
 /** One process of a server. */
 class Life {
@@ -23,6 +23,7 @@ class Life {
   hasAnswered = false;
   /** When it last heard from the leader of its term, or gave a vote. */
   contactUs: Us = -Infinity;
+  syncedIndex = 0;
   reign: Reign | null = null;
 }
 
@@ -84,7 +85,10 @@ export class ServerRules implements StepObserver {
   }
 
   onSynced(host: number, index: number): void {
-    this.lives[host]?.reign?.onSynced(index);
+    const life = this.lives[host];
+    if (life === undefined) return;
+    life.syncedIndex = index;
+    life.reign?.onSynced(index);
   }
 
   onSend(replica: number, to: number, message: Sent): void {
@@ -106,7 +110,7 @@ export class ServerRules implements StepObserver {
     const life = this.lives[host.id]!;
     const replica = host.id;
     if (role !== 'leader') life.reign = null;
-    else if (life.reign?.term !== term) life.reign = new Reign(server, this.report);
+    else if (life.reign?.term !== term) life.reign = new Reign(server, life.syncedIndex, this.report);
     if (life.input === null) this.afterTimeout(server, life);
     else this.afterMessage(server, life, life.input);
     if (leader !== NO_ONE && this.leaderOf(term) !== leader) this.fail('follows-wrong-leader', replica, term);

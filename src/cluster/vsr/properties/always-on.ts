@@ -28,6 +28,7 @@ import { NoNeedlessExit } from './processes/needless-exit.ts';
 import { NoAssert } from './processes/no-assert.ts';
 import { SingleInstance } from './processes/single-instance.ts';
 import type { GroundTruth, Property, Report } from './property.ts';
+import { Steps } from './steps/steps.ts';
 import type { LossyLinks } from './views/losses.ts';
 import { NoNeedlessViewChange } from './views/no-needless-view-change.ts';
 import { NoSplitBrain } from './views/no-split-brain.ts';
@@ -74,6 +75,8 @@ export interface Checks {
   readonly linearizable: Linearizable;
   readonly voters: VoterTable;
   readonly promotions: PromoteConsistent;
+  /** Wants to hear of each step of each replica; null where an operator's shell changes their files and settings. */
+  readonly steps?: Steps | null;
 }
 
 /**
@@ -88,6 +91,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
   const linearizable = new Linearizable(committed, options.streams, options.search, report);
   const promotions = new PromoteConsistent(committed, report);
   const { clocks, service, silenceUs } = options;
+  const steps = options.knowsDisks === true ? new Steps(truth, report) : null;
   const properties: Property[] = [
     new Agreement(committed, report),
     new MembershipKept(copies, voters, report),
@@ -120,6 +124,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
     ...(truth.voterCount === undefined || truth.voterCount === truth.replicaCount
       ? []
       : [new StandbyNoVote(truth, voters, report), promotions]),
+    ...(steps === null ? [] : [steps]),
   ];
-  return { properties, committed, durableAck, linearizable, voters, promotions };
+  return { steps, properties, committed, durableAck, linearizable, voters, promotions };
 }

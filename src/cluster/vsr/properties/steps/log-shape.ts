@@ -1,0 +1,52 @@
+import { equalSums } from '../durability/disk-image.ts';
+import { entryOf, type Fail, headerOf, type Inside, isAtWork } from './inside.ts';
+
+/** The state of a slot whose record and header are both synced, and the operation that changes the membership. */
+const [DURABLE, RECONFIGURE] = [3, 4] as const;
+
+/** What must hold of a replica's log between any two steps, whether or not a view change or a restart comes to need it. */
+export function checkLog(r: Inside, fail: Fail): void {
+  const { journal, checkpointOp, membership } = r;
+  let parent = r.checkpointOpSum as typeof r.checkpointOpSum | null;
+  for (let op = checkpointOp + 1; op <= r.op; op++) {
+    const [header, entry] = [headerOf(r, op), entryOf(r, op)];
+    if (header !== null && parent !== null && op > 1 && isAtWork(r) && !equalSums(header.parent, parent))
+      fail('INV-HASH-CHAIN', 'log-does-not-chain', { op });
+    if (entry !== null && (header === null || !equalSums(header.sum, entry.sum)))
+      fail('INV-HASH-CHAIN', 'entry-differs-from-header', { op });
+    if (op <= r.durableOp && isAtWork(r) && (entry === null || journal.states[op % journal.slotCount] !== DURABLE))
+      fail('INV-DURABLE-ACK', 'counts-unsynced-entry', { op });
+    if (entry?.operation === RECONFIGURE && entry.epoch === r.epoch && op > membership.op && isAtWork(r))
+      fail('INV-MEMBERSHIP', 'entry-not-in-force', { op });
+    parent = header?.sum ?? null;
+  }
+  for (const [slot, header] of journal.headers.entries()) {
+    if (header !== null && header.op % journal.slotCount !== slot)
+      fail('INV-HASH-CHAIN', 'entry-in-other-slot', { slot });
+  }
+  if (!isAtWork(r)) return;
+  checkViewHeaders(r, fail);
+  const named = membership.op > checkpointOp ? headerOf(r, membership.op) : null;
+  if (membership.op > r.op || (named !== null && !equalSums(named.sum, membership.sum)))
+    fail('INV-MEMBERSHIP', 'not-in-own-log', { op: membership.op });
+  if (r.mustRecover && r.catchUpTo > Math.max(r.op, r.commitMax)) fail('INV-AVAILABLE', 'waits-for-dropped-op');
+  if (r.change.settledOp === membership.op && membership.op > r.commitMax)
+    fail('INV-MEMBERSHIP', 'settled-before-commit', { op: membership.op });
+}
+
+/** A restart rebuilds the log from these headers. */
+function checkViewHeaders(r: Inside, fail: Fail): void {
+  let before = 0;
+  for (const { op, sum } of r.viewHeaders) {
+    const own = op > r.checkpointOp ? headerOf(r, op) : null;
+    if (op <= before || op > r.op || (own !== null && !equalSums(own.sum, sum)))
+      fail('INV-SUPERBLOCK', 'names-other-log', { op });
+    before = op;
+  }
+}
+
+/** A primary has just appended an entry of membership: one step at a time (R16). */
+export function checkOwnChange({ former, membership, commitMax }: Inside, fail: Fail): void {
+  const needed = former.phase === 'joint' ? membership.op - 1 : former.op;
+  if (commitMax < needed) fail('INV-MEMBERSHIP', 'step-before-commit', { op: membership.op, commit: commitMax });
+}
