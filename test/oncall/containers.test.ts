@@ -127,6 +127,11 @@ describe.each([
   ['kubernetes', `kubectl rollout restart $(kubectl get deploy,sts -o name); sleep 15`],
   ['docker', 'docker compose up -d --force-recreate; sleep 2'],
 ] as const)('on %s', (platform, anew) => {
+  it('the first release has its own variables', async () => {
+    const run = await terminal(platform, { releases: { v1: { env: { MODE: 'first' } } } });
+    expect(run('curl -s web:8080')).toBe('first\n');
+  });
+
   it.each([
     [false, '1'],
     [true, '2'],

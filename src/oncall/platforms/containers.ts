@@ -37,6 +37,12 @@ export function withImages(site: Site, runtime: Runtime): Runtime {
   };
 }
 
+/** The first instances are scheduled before a platform has made any container. */
+export function installFirst(site: Site): void {
+  for (const service of site.services)
+    for (const machine of poolOf(site, service)) site.install(machine, service.release, new Map());
+}
+
 /** Under `redis.down` only the server is gone and not its machine's process. A new container has it again. */
 export function endOutage({ engine }: Site, { id }: Machine): void {
   for (const { fault, hosts } of [...engine.nemesis.inForce])

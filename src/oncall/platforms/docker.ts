@@ -15,7 +15,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { inBackground } from '../link.ts';
 import { machineAt, type Platform, type Service, type Site } from '../site.ts';
 import { besideFile, FILE_NAMES, readComposeFile } from './compose-file.ts';
-import { balancer, endOutage, imageOf, keepsFiles, poolOf, withImages } from './containers.ts';
+import { balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
 
 /** The first container has the service's name, and further ones are numbered. */
 function placesOf(site: Site, service: Service): ComposeService[] {
@@ -75,6 +75,10 @@ export class OnDocker implements Platform {
         `correct ${this.file}, or set its variables in operations.env`,
       );
     }
+  }
+
+  start(): void {
+    installFirst(this.site);
   }
 
   starting(machine: Machine): void {

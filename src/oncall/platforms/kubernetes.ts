@@ -12,7 +12,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND } from '../../sim/time.ts';
 import { kubeSamples } from '../monitoring/kube-state.ts';
 import { type Platform, type Service, type Site, serviceOn } from '../site.ts';
-import { balancer, endOutage, imageOf, keepsFiles, poolOf, withImages } from './containers.ts';
+import { balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
 import { Prober } from './probes.ts';
 
 /** With Kubernetes' defaults, a probe has failed for good after three failures that are 10 s apart. */
@@ -83,6 +83,7 @@ export class OnKubernetes implements Platform {
 
   start(): void {
     const { cluster, site } = this;
+    installFirst(site);
     for (const node of cluster.nodes) {
       node.isSpare = true;
       node.machine.enabled = false;
