@@ -17,18 +17,18 @@ export function judgeStep(step: OperatorStep, result: ScriptResult): Finding['ar
   if (problem === null) return null;
   return {
     step: step.id,
-    ...placeOf(step, problem),
-    ...problem,
+    ...placed(step, problem),
     code: result.code,
     wanted: step.expectCode,
     output: output.slice(-SHOWN_MAX),
   };
 }
 
-/** The line of the runbook that went wrong. Where no single line did, it is the last one, which gave the exit code. */
-function placeOf({ places = [] }: OperatorStep, { line }: Finding['args']): Finding['args'] {
+/** The facts with the runbook's line in the place of the script's. Where no single line went wrong, it is the last one. */
+function placed({ places = [] }: OperatorStep, facts: Finding['args']): Finding['args'] {
+  const { line, ...others } = facts;
   const place = typeof line === 'number' ? places[line - 1] : places.findLast((each) => each !== '');
-  return place ? { place } : {};
+  return place ? { place, ...others } : facts;
 }
 
 /** The same for a job that has outlived its step. A refusal does not count: a job meets the system in any state. */

@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { recordRun } from '../../src/cli/recording/record.ts';
 import { defineSystem, type OperationsDefinition } from '../../src/library/node.ts';
 import { withoutFaults, withoutResolve } from '../../src/plan/without.ts';
 import { classify } from '../../src/scenarios/controls/classify.ts';
+import { runPlan } from '../../src/scenarios/run.ts';
 import { prepared } from '../../src/systems/defined.ts';
 import { fixture, planOn, resultOf, shellOn } from '../support/on-call.ts';
 
@@ -56,6 +58,12 @@ describe('a scenario of a system of programs', () => {
     const plan = await planOn(SHOP, incident('v2', 'WebErrors', 'ssh web journalctl; deployctl web v1'));
     const [plain, recorded] = [await resultOf(plan), await resultOf(plan, true)];
     expect([recorded.traceHash, recorded.commands]).toEqual([plain.traceHash, plain.commands]);
+  });
+
+  it('can be recorded for the reports and the terminal view', async () => {
+    const plan = await planOn(SHOP, incident('v2', 'WebErrors'));
+    const { facts } = await recordRun(plan, runPlan, { expectedHash: null });
+    expect(facts.result.traceHash).toBe((await resultOf(plan)).traceHash);
   });
 
   it('takes a crash loop for the incident, and not for a failure of its own', async () => {

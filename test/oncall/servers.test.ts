@@ -67,6 +67,18 @@ it('applies ALTER SYSTEM after a reload or a restart, and forgets it with the ru
   expect((await shellOn(STORES))(show).stdout).toBe('0\n');
 });
 
+it('restores a dump into an empty database', async () => {
+  const run = await shellOn(STORES);
+  const look = `-c '\\d a' -c '\\d b' -c 'TABLE a' -c "INSERT INTO a (note) VALUES ('next') RETURNING id"`;
+  const { stdout, stderr, code } =
+    run(`set -e; psql -q -c "CREATE TABLE a (id serial PRIMARY KEY, note text NOT NULL DEFAULT 'x')" \\
+      -c "CREATE TABLE b (a int REFERENCES a); CREATE INDEX ON b (a); INSERT INTO a (note) VALUES (E'two\\nlines')" \\
+      -c 'CREATE DATABASE empty TEMPLATE template0'
+    pg_dump -f dump.sql; psql -q -v ON_ERROR_STOP=1 -f dump.sql empty > /dev/null
+    psql ${look} > before; psql empty ${look} | diff before -; grep -c -e lines -e b_a_idx before`);
+  expect([stdout, code], stderr).toEqual(['2\n', 0]);
+});
+
 it('keeps a misspelling apart from what is not simulated', async () => {
   const run = await shellOn(STORES);
   const kindOf = (script: string) => run(script).complaints[0]?.kind;

@@ -141,7 +141,8 @@ export function selectEntries(
       throw new UserError(`there is no scenario ${id}`, scenarioRemedy(id, ids));
   }
   const usual = entries.filter((entry) => entry.usual === true && (system === null || entry.system === system));
-  if (scenarios.length === 0 && usual.length > 0) return usual;
+  const hasFiles = entries.some((entry) => entry.system === system && entry.file !== undefined);
+  if (scenarios.length === 0 && usual.length > 0 && !hasFiles) return usual;
   // Drawn plans belong to campaigns: they run only when they are asked for by name.
   const named = (entry: ScenarioEntry): boolean =>
     scenarios.length === 0

@@ -110,6 +110,8 @@ export class ScenarioCourse extends ProgramsCourse {
   }
 
   isSpare(host: number): boolean {
+    // A recording asks before the run has a platform.
+    if (this.onCall === undefined) return this.layout.hosts[host]?.isSpare === true;
     const service = this.serviceOn(host);
     return service !== undefined && !this.onCall.platform.instances(service).includes(this.machine(host));
   }

@@ -13,14 +13,14 @@ function matching(column: string, pattern = '*'): string {
   return `${column} ~ ${literal(`^(${plain.replaceAll('*', '.*').replaceAll('?', '.')})$`)}`;
 }
 
-function relationsLike(pattern: string | undefined): string {
+export function relationsLike(pattern: string | undefined): string {
   if (pattern === undefined) return `nspname !~ '^(pg_|information_schema$)' AND pg_table_is_visible(c.oid)`;
   const [name, schema] = pattern.split('.').reverse();
   const where = schema === undefined ? 'pg_table_is_visible(c.oid)' : matching('nspname', schema);
   return `${matching('c.relname', name)} AND ${where}`;
 }
 
-const RELATIONS = 'pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace';
+export const RELATIONS = 'pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace';
 const KINDS: Readonly<Record<string, string>> = { t: 'rp', i: 'iI', v: 'v', m: 'm', s: 'S', '': 'rpvmSf' };
 const KIND_NAME = `CASE c.relkind WHEN 'r' THEN 'table' WHEN 'p' THEN 'partitioned table' WHEN 'v' THEN 'view'
   WHEN 'm' THEN 'materialized view' WHEN 'i' THEN 'index' WHEN 'I' THEN 'partitioned index' WHEN 'S' THEN 'sequence'

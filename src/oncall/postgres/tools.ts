@@ -7,6 +7,7 @@ import { SECOND } from '../../sim/time.ts';
 import type { Fleet } from '../fleet.ts';
 import { PostgresClient } from './client.ts';
 import { addressIn, CONNECTION_OPTIONS, connect } from './connect.ts';
+import { pgDump } from './pg-dump.ts';
 import { Session } from './session.ts';
 
 const PSQL = {
@@ -105,5 +106,6 @@ const pgIsReady = tool<Fleet>(
 
 export const POSTGRES_TOOLS = [
   ['psql', readingInput(tool<Fleet>(PSQL, runPsql), readsInput)],
+  ['pg_dump', pgDump],
   ['pg_isready', pgIsReady],
 ] as const;

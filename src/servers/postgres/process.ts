@@ -29,7 +29,7 @@ const RESERVED = [
   '53300',
   'remaining connection slots are reserved for non-replication superuser connections',
 ] as const;
-const OPERATORS_TOOLS = /^(psql|pg_isready|postgres_exporter)$/;
+const OPERATORS_TOOLS = /^(psql|pg_isready|pg_dump|postgres_exporter)$/;
 const REJECTIONS = [
   [FAULT.crash, ['57P03', 'the database system is in recovery mode']],
   [FAULT.startingUp, STARTING_UP],
