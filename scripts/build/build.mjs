@@ -2,6 +2,7 @@
 // the HTML report is bundled into two strings, which the writer of the report puts into its file.
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { withYoungClosures } from './young-closures.ts';
@@ -16,6 +17,14 @@ execFileSync(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', 
 for (const file of globSync('dist/**/*.js', { cwd: root })) {
   writeFileSync(root + file, withYoungClosures(file, readFileSync(root + file, 'utf8')));
 }
+// Only the exports need types. The other declarations would be a thousand more files in every installation.
+const typed = new Set(['firedrill', 'node', 'probes'].map((name) => join(root, `dist/library/${name}.d.ts`)));
+for (const file of typed) {
+  for (const [, path] of readFileSync(file, 'utf8').matchAll(/(?:from |import\()['"](\.[^'"]+)\.[jt]s['"]/g)) {
+    if (existsSync(join(file, `../${path}.d.ts`))) typed.add(join(file, `../${path}.d.ts`));
+  }
+}
+for (const file of globSync('dist/**/*.d.ts', { cwd: root })) if (!typed.has(join(root, file))) rmSync(root + file);
 // These are compiled or loaded on the user's machine, for the servers that are installed there.
 for (const file of globSync('servers/**/*.{c,h,lua}', { cwd: `${root}src` })) {
   cpSync(`${root}src/${file}`, `${root}dist/${file}`);
