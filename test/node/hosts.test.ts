@@ -45,6 +45,35 @@ describe('TCP', () => {
   });
 });
 
+describe('localhost', () => {
+  const service = `import http from 'node:http';
+    http.createServer(({ socket }, response) => response.end(socket.remoteAddress)).listen(80, 'localhost');`;
+  const client = `for (const url of ['http://localhost', 'http://s', 'http://localhost:81'])
+    console.log(await fetch(url).then((answer) => answer.text(), (error) => error.cause.code));`;
+  const system = (to: string, atEnd = (_: { logs(host: string): string[] }) => {}) =>
+    defineSystem({
+      services: { s: program(service) },
+      clients: { c: { entry: program(client), localhost: { 80: to } } },
+      faults: [],
+      checks: true,
+      atEnd,
+    });
+
+  it('leads one port to a service that listens only on its own loopback', async () => {
+    let lines: string[] = [];
+    const { verdict } = await replay(
+      system('s', ({ logs }) => {
+        lines = logs('c');
+      }),
+      1,
+    );
+    expect([verdict, ...lines]).toEqual(['passed', '10.0.0.2', 'ECONNREFUSED', 'ECONNREFUSED']);
+  });
+
+  it('rejects a name that is no service', () =>
+    expect(replay(system('db'), 1)).rejects.toThrow('localhost of c names db, which is no service'));
+});
+
 describe('files', () => {
   const writing = (flush: boolean) => `import fs from 'node:fs/promises';
     const found = await fs.readFile('f', 'latin1').catch(() => null);

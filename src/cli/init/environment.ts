@@ -129,3 +129,10 @@ export function portOf(own: Package, declared: Variables): number | undefined {
     /\b(?:env\.PORT\W*(?:\|\||\?\?)|(?:const|let|var) (?:port|PORT)\s*=)\s*['"]?(\d{2,5})\b/.exec(texts);
   return Number(given ?? written?.[1]) || undefined;
 }
+
+/** Fastify and hapi listen only on localhost unless they are told otherwise. A wrong yes does no harm. */
+export function mayListenLocally(own: Package): boolean {
+  const texts = [...own.sources().values()].join('\n');
+  if (/\b(listen|serve)\([^)]*['"](localhost|127\.0\.0\.1)['"]/.test(texts)) return true;
+  return own.uses('fastify', '@nestjs/platform-fastify', '@hapi/hapi') !== undefined && !texts.includes('0.0.0.0');
+}

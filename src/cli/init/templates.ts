@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
 import type { Answers } from './answers.ts';
+import { mayListenLocally } from './environment.ts';
 import { near } from './project.ts';
 import type { Request } from './requests.ts';
 import type { Launch } from './scripts.ts';
@@ -18,20 +19,28 @@ const quoted = (text: string): string =>
   `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 const file = (path: string): string => `file(${quoted(`./${path.replace(/[%#?]/g, encodeURIComponent)}`)})`;
 
-function program({ entry, args }: Launch, env = 'env'): string {
+function program({ entry, args }: Launch, env: string): string {
   return `{ entry: ${file(entry)}, ${args.length === 0 ? '' : `args: [${args.map(quoted).join(', ')}], `}${env} }`;
 }
 
-export function configText({ name, service, port, postgres, redis, migrations }: Answers): string {
+export function configText({ own, name, service, port, postgres, redis, migrations }: Answers): string {
+  const forwarded = [...(postgres ? ["5432: 'db'"] : []), ...(redis ? ["6379: 'cache'"] : [])];
+  const settings = forwarded.length === 0 ? 'env' : `env, localhost: { ${forwarded.join(', ')} }`;
+  const reach = mayListenLocally(own)
+    ? `env: { BASE_URL: 'http://localhost:${port}' }, localhost: { ${port}: 'api' }`
+    : `env: { BASE_URL: 'http://api:${port}' }`;
   const schema =
-    migrations && ('sql' in migrations ? `{ setup: ${file(migrations.sql)} }` : `{ migrate: ${program(migrations)} }`);
+    migrations &&
+    ('sql' in migrations
+      ? `{ setup: ${file(migrations.sql)} }`
+      : `{ migrate: ${program(migrations, "env, localhost: { 5432: 'db' }")} }`);
   const variables = Object.entries(service.env).map(
     ([key, value]) => `  ${/^[A-Z_]\w*$/.test(key) ? key : quoted(key)}: ${quoted(value)},`,
   );
   const services = [
     ...(postgres ? [`db: postgres(${schema ?? ''}),`] : []),
     ...(redis ? ["cache: redis({ persist: 'everysec' }),"] : []),
-    `api: ${program(service)},`,
+    `api: ${program(service, settings)},`,
   ];
   return `import { defineSystem${postgres ? ', postgres' : ''}${redis ? ', redis' : ''} } from 'firedrill/node';
 
@@ -44,12 +53,12 @@ ${variables.join('\n')}
 
 export default defineSystem({
   name: ${quoted(name)},
-  // Each key is a host, and the hosts reach each other by these names.
+  // Each key is a host, and the hosts reach each other by these names. \`localhost\` forwards a program's local ports to them.
   services: {
 ${services.map((line) => `    ${line}`).join('\n')}
   },
   clients: {
-    client: { entry: ${file(CLIENT)}, env: { BASE_URL: 'http://api:${port}' } },
+    client: { entry: ${file(CLIENT)}, ${reach} },
   },
   // These checks need no invariant; docs/checks.md of firedrill explains them. Add your own as atEnd.
   checks: true,

@@ -14,6 +14,7 @@ const STATUS_LINE = /HTTP\/1\.[01] ([2-5]\d\d|101)/;
 export class Exchange {
   readonly client: number;
   readonly service: number;
+  readonly address: string;
   readonly port: number;
   readonly connection: number;
   readonly startUs: Us;
@@ -23,9 +24,10 @@ export class Exchange {
   status: number | null = null;
   endUs: Us | null = null;
 
-  constructor(client: number, service: number, { connection, toPort }: Packet, startUs: Us) {
+  constructor(client: number, service: number, { connection, address, toPort }: Packet, startUs: Us) {
     this.client = client;
     this.service = service;
+    this.address = address;
     this.port = toPort;
     this.connection = connection;
     this.startUs = startUs;

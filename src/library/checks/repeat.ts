@@ -1,5 +1,4 @@
 import type { Kernel } from '../../node/kernel/kernel.ts';
-import { addressOf } from '../../node/kernel/packet.ts';
 import type { Closable } from '../../node/syscalls.ts';
 import { type Exchange, latin1, statusIn } from './exchanges.ts';
 
@@ -12,13 +11,13 @@ export class Repetition {
   private readonly kernel: Kernel;
   private connection: Closable | undefined;
 
-  constructor(kernel: Kernel, { service, port, sent }: Exchange) {
+  constructor(kernel: Kernel, { service, address, port, sent }: Exchange) {
     this.kernel = kernel;
     const owner = { isAlive: true, opened: new Set<Closable>(), enter: (action: () => void) => action() };
     this.act(() => {
       const end = kernel.sockets.connect(
         owner,
-        { address: addressOf(service), port },
+        { address, port, host: service },
         {
           onOpen: () => void end.write(Buffer.from(sent, 'latin1')),
           onData: (bytes) => {

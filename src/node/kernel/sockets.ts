@@ -54,17 +54,18 @@ export class Sockets implements Wire {
     return this.listening.numbers.filter((port) => port !== UNIX_PORT);
   }
 
-  /** With `refusal`, the attempt fails with that errno. */
-  connect(owner: Owner, to: Address, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
+  /** With `refusal`, the attempt fails with that errno. With `to.host`, the address is one of that host, be it its loopback. */
+  connect(owner: Owner, to: Address & { host?: number }, events: StreamEvents, localPort = 0, refusal = ''): StreamEnd {
     const { path } = to;
     const address = path ?? destinationOf(to.address);
-    const peer = path === undefined ? this.hostAt(address) : this.host.id;
+    const peer = path === undefined ? (to.host ?? this.hostAt(address)) : this.host.id;
+    const seen = to.host === undefined ? address : addressOf(peer);
     const freePort = this.freePort();
     const fromPort = localPort || freePort;
     const toPort = path === undefined ? to.port : UNIX_PORT;
     const flow = { connection: (this.host.incarnation << 20) + this.count, fromPort, toPort, address };
-    const local = path === undefined ? { address: sourceOf(this.host.id, address), port: fromPort } : unixAddress('');
-    const remote = path === undefined ? { address, port: toPort } : unixAddress(path);
+    const local = path === undefined ? { address: sourceOf(this.host.id, seen), port: fromPort } : unixAddress('');
+    const remote = path === undefined ? { address: seen, port: toPort } : unixAddress(path);
     const connection = new Connection(this, owner, peer, flow, local, remote);
     const isTaken = localPort !== 0 && this.listening.has(localPort);
     const error = refusal || (peer < 0 ? 'ENETUNREACH' : isTaken ? 'EADDRINUSE' : '');
@@ -89,7 +90,8 @@ export class Sockets implements Wire {
       }
       const { address, fromPort, toPort } = packet;
       const local = at.path === undefined ? { address, port: toPort } : unixAddress(at.path);
-      const remote = at.path === undefined ? { address: sourceOf(from, address), port: fromPort } : unixAddress('');
+      const source = from === this.host.id ? sourceOf(from, address) : addressOf(from);
+      const remote = at.path === undefined ? { address: source, port: fromPort } : unixAddress('');
       const connection = new Connection(this, owner, from, reversed(packet), local, remote);
       this.accepted.add(key);
       this.passes(`accepts host ${from}`);
