@@ -7,6 +7,7 @@ import {
   refused,
 } from '../../src/cluster/host/command.ts';
 import { parseFlags } from '../../src/cluster/host/flags.ts';
+import { untilItEnds } from '../../src/cluster/host/misuse.ts';
 import type { HostFiles } from '../../src/engine/reach.ts';
 import { type ScriptResult, Shells } from '../../src/operator/shells.ts';
 
@@ -24,7 +25,7 @@ export class FakeWorld {
 }
 
 const status: OperatorCommand<FakeWorld> = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(
+  const flags = parseFlags(
     {
       command: 'kctl status',
       about: 'Prints a replica.',
@@ -33,22 +34,19 @@ const status: OperatorCommand<FakeWorld> = function* (argv, _stdin, ctx) {
         { name: 'wait', kind: 'switch', help: 'until it is normal' },
         { name: 'watch', kind: 'switch', help: 'for ever' },
       ],
-      positionals: [],
-      positionalsMin: 0,
     },
     argv,
   );
-  if (!parsed.ok) return parsed.result;
-  const id = parsed.flags.integer('replica-id') ?? 0;
+  const id = flags.integer('replica-id') ?? 0;
   const { fleet } = ctx;
   const healthy = (): boolean => fleet.nowUs >= (fleet.healthyAtUs.get(id) ?? 0);
-  if (parsed.flags.has('watch')) {
+  if (flags.has('watch')) {
     for (;;) {
       ctx.print(`${healthy() ? 'normal' : 'recovering'}\n`);
       yield { kind: 'sleep', us: 1_000_000 };
     }
   }
-  if (parsed.flags.has('wait')) {
+  if (flags.has('wait')) {
     const came = yield { kind: 'until', poll: healthy, everyUs: 100_000, timeoutUs: 30_000_000 };
     if (!came) return failed(1, 'not healthy in time\n');
   }
@@ -79,7 +77,7 @@ const enter: OperatorCommand<FakeWorld> = function* ([host = '', ...argv]) {
 
 const TABLE: CommandTable<FakeWorld> = {
   commands: new Map<string, OperatorCommand<FakeWorld>>([
-    ['kctl', status],
+    ['kctl', (...given) => untilItEnds(() => status(...given))],
     ['look', readingInput(read)],
     ['wipe', wipe],
     ['enter', enter],

@@ -30,6 +30,16 @@ export function optionsOf(text = ''): Option[] {
   }));
 }
 
+/** The operands of a usage line that a call lacks, and the first one that it has too many. */
+export function operandsAgainst(
+  usage: string | undefined,
+  given: readonly string[],
+): { absent: string[]; extra: string | undefined } {
+  const names = usage?.match(/\S+/g) ?? [];
+  const absent = names.slice(given.length).filter((name) => !name.startsWith('['));
+  return { absent, extra: usage?.includes('...') === true ? undefined : given[names.length] };
+}
+
 /** The arguments of one call. An option is asked for by any of its spellings. Throws an {@link Ending} when they are wrong. */
 export class Arguments {
   readonly name: string;
@@ -53,7 +63,7 @@ export class Arguments {
     );
     this.given = given;
     this.operands = operands;
-    this.check(syntax.operands?.match(/\S+/g) ?? []);
+    this.check(syntax.operands);
   }
 
   has(...spellings: readonly string[]): boolean {
@@ -91,16 +101,16 @@ export class Arguments {
     throw new Ending(misused(this.name, `${this.name}: option '${spelling}' ${why}`));
   }
 
-  private check(operands: readonly string[]): void {
+  private check(usage?: string): void {
+    const { absent: operands, extra } = operandsAgainst(usage, this.operands);
     const absent = [
       ...this.known
         .filter(({ required, spellings }) => required && !this.has(...spellings))
         .map(({ spellings }) => spellings[0]),
-      ...operands.slice(this.operands.length).filter((name) => !name.startsWith('[')),
+      ...operands,
     ];
     if (absent.length > 0) throw new Ending(missing(this.name, absent.join(', ')));
-    const extra = this.operands[operands.length];
-    if (extra !== undefined && !operands.some((name) => name.includes('...'))) {
+    if (extra !== undefined) {
       throw new Ending(misused(this.name, `${this.name}: extra operand '${extra}'`));
     }
   }

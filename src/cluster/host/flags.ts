@@ -1,6 +1,7 @@
 import { readOptions } from '../../options/read-options.ts';
-import { type CommandResult, ok, wrongUse } from './command.ts';
-import { Ending } from './misuse.ts';
+import { operandsAgainst } from './arguments.ts';
+import { type CommandContext, type CommandResult, type OperatorCommand, ok, type Wait, wrongUse } from './command.ts';
+import { Ending, untilItEnds } from './misuse.ts';
 
 /** One flag of a command. `integer` accepts a decimal integer and nothing else. */
 export interface Flag {
@@ -17,12 +18,9 @@ export interface CommandUsage {
   readonly command: string;
   /** One sentence for `--help`. */
   readonly about: string;
-  readonly flags: readonly Flag[];
-  /** Names of the positional arguments, for usage and messages; the last ones may be optional. */
-  readonly positionals: readonly string[];
-  readonly positionalsMin: number;
-  /** Whether the last positional may repeat. */
-  readonly rest?: boolean;
+  readonly flags?: readonly Flag[];
+  /** As in a usage line: `HOST [WORDS...]`. */
+  readonly operands?: string;
 }
 
 /** A command's arguments after parsing. */
@@ -50,32 +48,27 @@ export class Flags {
   }
 }
 
-export type Parsed =
-  | { readonly ok: true; readonly flags: Flags }
-  | { readonly ok: false; readonly result: CommandResult };
+export type ProductCommand<Fleet> = OperatorCommand<Fleet> & { readonly usage: CommandUsage };
 
-/**
- * Parses the arguments of one of our commands, GNU style: `--name value`, `--name=value`, `-n value`, `-nvalue`,
- * clusters of switches, `--` before positionals. A mistake is a result to return at once: exit code 2 with the mistake
- * and the usage line on stderr; `--help` is one with code 0 and the help text.
- */
-export function parseFlags(usage: CommandUsage, argv: readonly string[]): Parsed {
-  try {
-    return { ok: true, flags: flagsOf(usage, argv) };
-  } catch (error) {
-    if (error instanceof Ending) return { ok: false, result: error.result };
-    throw error;
-  }
+/** A command of a simulated product, which has no original. */
+export function command<Fleet>(
+  usage: CommandUsage,
+  body: (flags: Flags, ctx: CommandContext<Fleet>) => Generator<Wait, CommandResult, boolean> | CommandResult,
+): ProductCommand<Fleet> {
+  const run: OperatorCommand<Fleet> = (argv, _stdin, ctx) => untilItEnds(() => body(parseFlags(usage, argv), ctx));
+  return Object.assign(run, { usage });
 }
 
-function flagsOf(usage: CommandUsage, argv: readonly string[]): Flags {
+/** Ends the command at `--help`, and at a mistake with exit code 2 and the usage line. */
+export function parseFlags(usage: CommandUsage, argv: readonly string[]): Flags {
+  const { flags = [] } = usage;
   const wrong = (problem: string): never => {
     throw new Ending(wrongUse(2, `${usage.command}: ${problem}\n${usageLine(usage)}\ntry '${usage.command} --help'\n`));
   };
   const { given, operands } = readOptions<Flag & { takes: '' | '='; written: string }>(
     {
       find(written) {
-        const flag = usage.flags.find(({ name, short }) => written === `--${name}` || written === `-${short}`);
+        const flag = flags.find(({ name, short }) => written === `--${name}` || written === `-${short}`);
         if (flag === undefined && written === '--help') throw new Ending(ok(helpText(usage)));
         return flag && { ...flag, written, takes: flag.kind === 'switch' ? '' : '=' };
       },
@@ -96,26 +89,27 @@ function flagsOf(usage: CommandUsage, argv: readonly string[]): Flags {
     if (kind === 'integer' && !/^-?\d{1,15}$/.test(value)) wrong(`${written} needs an integer, not ${value}`);
     values.set(name, kind === 'switch' || (kind === 'integer' ? Number(value) : value));
   }
-  const { flags, positionals, positionalsMin, rest } = usage;
   for (const { name, required } of flags) if (required === true && !values.has(name)) wrong(`--${name} is missing`);
-  if (operands.length < positionalsMin) wrong(`${positionals[operands.length] ?? 'an argument'} is missing`);
-  if (operands.length > positionals.length && rest !== true)
-    wrong(`unexpected argument ${operands[positionals.length]}`);
+  const {
+    absent: [absent],
+    extra,
+  } = operandsAgainst(usage.operands, operands);
+  if (absent !== undefined) wrong(`${absent.replace('...', '')} is missing`);
+  if (extra !== undefined) wrong(`unexpected argument ${extra}`);
   return new Flags(values, operands);
 }
 
 function usageLine(usage: CommandUsage): string {
-  const flags = usage.flags.map((flag) => {
+  const flags = (usage.flags ?? []).map((flag) => {
     const text = flag.kind === 'switch' ? `--${flag.name}` : `--${flag.name} ${flag.kind.toUpperCase()}`;
     return flag.required === true ? text : `[${text}]`;
   });
-  const names = usage.positionals.map((name, index) => (index < usage.positionalsMin ? name : `[${name}]`));
-  return ['usage:', usage.command, ...flags, ...names, ...(usage.rest === true ? ['...'] : [])].join(' ');
+  return ['usage:', usage.command, ...flags, usage.operands ?? ''].join(' ').trimEnd();
 }
 
 /** What `--help` prints. */
 export function helpText(usage: CommandUsage): string {
-  const rows = usage.flags.map((flag) => {
+  const rows = (usage.flags ?? []).map((flag) => {
     const short = flag.short === undefined ? '' : `-${flag.short}, `;
     return `  ${`${short}--${flag.name}${flag.kind === 'switch' ? '' : ` ${flag.kind.toUpperCase()}`}`.padEnd(28)} ${flag.help}`;
   });

@@ -1,4 +1,4 @@
-import { type CommandResult, notModelled, wrongUse } from './command.ts';
+import { type CommandResult, notModelled, type Wait, wrongUse } from './command.ts';
 import { REAL_OPTIONS } from './real-options.ts';
 
 /** Thrown inside a tool: it ends at once, with this result. */
@@ -8,6 +8,19 @@ export class Ending extends Error {
   constructor(result: CommandResult) {
     super(result.stderr);
     this.result = result;
+  }
+}
+
+/** Runs the body of a command, which may throw an {@link Ending}. */
+export function* untilItEnds(
+  body: () => Generator<Wait, CommandResult, boolean> | CommandResult,
+): Generator<Wait, CommandResult, boolean> {
+  try {
+    const result = body();
+    return 'code' in result ? result : yield* result;
+  } catch (error) {
+    if (error instanceof Ending) return error.result;
+    throw error;
   }
 }
 

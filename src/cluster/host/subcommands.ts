@@ -1,13 +1,8 @@
 import { type CommandResult, type OperatorCommand, ok, wrongUse } from './command.ts';
+import type { CommandUsage, ProductCommand } from './flags.ts';
 
-/** One subcommand of a program, such as `replica status`. */
-export interface Subcommand<Fleet> {
-  readonly words: readonly string[];
-  /** One sentence for the program's help. */
-  readonly about: string;
-  /** Gets the arguments behind its words; parses its own flags and prints its own help. */
-  readonly run: OperatorCommand<Fleet>;
-}
+/** Those behind the program's name, such as `replica status`. */
+const wordsOf = ({ usage }: { readonly usage: CommandUsage }): string[] => usage.command.split(' ').slice(1);
 
 /**
  * A program made of subcommands. The one with the most matching words runs; without any, the list goes to stderr with
@@ -16,15 +11,15 @@ export interface Subcommand<Fleet> {
 export function program<Fleet>(
   name: string,
   about: string,
-  table: readonly Subcommand<Fleet>[],
+  table: readonly ProductCommand<Fleet>[],
 ): OperatorCommand<Fleet> {
   return function* (argv, stdin, ctx): ReturnType<OperatorCommand<Fleet>> {
-    let best: Subcommand<Fleet> | null = null;
+    let best: ProductCommand<Fleet> | null = null;
     for (const each of table) {
-      const matches = each.words.every((word, index) => argv[index] === word);
-      if (matches && (best === null || each.words.length > best.words.length)) best = each;
+      const matches = wordsOf(each).every((word, index) => argv[index] === word);
+      if (matches && (best === null || wordsOf(each).length > wordsOf(best).length)) best = each;
     }
-    if (best !== null) return yield* best.run(argv.slice(best.words.length), stdin, ctx);
+    if (best !== null) return yield* best(argv.slice(wordsOf(best).length), stdin, ctx);
     if (argv[0] === '--help' || argv[0] === 'help') return ok(listText(name, about, table));
     return unknown(name, about, table, argv);
   };
@@ -33,7 +28,7 @@ export function program<Fleet>(
 function unknown<Fleet>(
   name: string,
   about: string,
-  table: readonly Subcommand<Fleet>[],
+  table: readonly ProductCommand<Fleet>[],
   argv: readonly string[],
 ): CommandResult {
   const words = argv.filter((word) => !word.startsWith('-')).slice(0, 3);
@@ -41,7 +36,7 @@ function unknown<Fleet>(
   return wrongUse(2, `${name}: ${problem}\n${listText(name, about, table)}`);
 }
 
-function listText<Fleet>(name: string, about: string, table: readonly Subcommand<Fleet>[]): string {
-  const rows = table.map(({ words, about: each }) => `  ${words.join(' ').padEnd(32)} ${each}\n`);
+function listText<Fleet>(name: string, about: string, table: readonly ProductCommand<Fleet>[]): string {
+  const rows = table.map((each) => `  ${wordsOf(each).join(' ').padEnd(32)} ${each.usage.about}\n`);
   return `${about}\nusage: ${name} SUBCOMMAND [FLAGS]\n${rows.join('')}`;
 }

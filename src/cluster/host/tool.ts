@@ -12,7 +12,7 @@ import {
   type Wait,
 } from './command.ts';
 import { type HostFleet, ownMachine } from './host-fleet.ts';
-import { Ending, missing, unknownOption, unknownVerb } from './misuse.ts';
+import { Ending, missing, unknownOption, unknownVerb, untilItEnds } from './misuse.ts';
 
 export type Tool = OperatorCommand<HostFleet>;
 /** The subcommands of a {@link suite}. */
@@ -43,18 +43,9 @@ export function tool<Fleet extends HostFleet = HostFleet>(
       ctx.mayDiffer?.(`the text of ${spec.name} --help`);
       return ok(helpText(spec));
     }
-    try {
-      const result = body({
-        ...ctx,
-        stdin,
-        args: new Arguments(spec, argv),
-        machine: ownMachine(ctx.fleet, ctx.onHost),
-      });
-      return 'code' in result ? result : yield* result;
-    } catch (error) {
-      if (error instanceof Ending) return error.result;
-      throw error;
-    }
+    return yield* untilItEnds(() =>
+      body({ ...ctx, stdin, args: new Arguments(spec, argv), machine: ownMachine(ctx.fleet, ctx.onHost) }),
+    );
   };
   return Object.assign(command, { lacking: (argv: readonly string[]) => lackingOf(spec, argv) });
 }

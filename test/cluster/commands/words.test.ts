@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type CommandUsage, parseFlags } from '../../../src/cluster/host/flags.ts';
+import { type CommandContext, type CommandResult, ok } from '../../../src/cluster/host/command.ts';
+import { type CommandUsage, command, parseFlags } from '../../../src/cluster/host/flags.ts';
 import { metricsText } from '../../../src/cluster/host/metrics-text.ts';
 import { humanBytes, msText, percentUp } from '../../../src/cluster/host/sizes.ts';
 import {
@@ -19,13 +20,15 @@ const USAGE: CommandUsage = {
     { name: 'human', short: 'h', kind: 'switch', help: 'for people' },
     { name: 'name', kind: 'text', help: 'whose', required: true },
   ],
-  positionals: ['HOST'],
-  positionalsMin: 0,
+  operands: '[HOST]',
 };
 
+const resultOf = (argv: string[]) =>
+  command(USAGE, () => ok(''))(argv, '', {} as CommandContext<unknown>).next().value as CommandResult;
+
 function mistake(...argv: string[]): string {
-  const parsed = parseFlags(USAGE, argv);
-  return parsed.ok ? '' : `${parsed.result.code} ${(parsed.result.stderr.split('\n')[0] ?? '').replace('tool: ', '')}`;
+  const { code, stderr } = resultOf(argv);
+  return `${code} ${(stderr.split('\n')[0] ?? '').replace('tool: ', '')}`;
 }
 
 describe('parseFlags', () => {
@@ -35,20 +38,15 @@ describe('parseFlags', () => {
       ['--name=x', '-c3', '-q', '-h', 'node1'],
       ['-qhc', '3', 'node1', '--name=x'],
     ]) {
-      const parsed = parseFlags(USAGE, argv);
-      if (!parsed.ok) throw new Error(parsed.result.stderr);
-      expect([parsed.flags.text('name'), parsed.flags.integer('count'), parsed.flags.positionals]).toEqual([
-        'x',
-        3,
-        ['node1'],
-      ]);
-      expect([parsed.flags.has('quiet'), parsed.flags.has('human')]).toEqual([true, true]);
+      const flags = parseFlags(USAGE, argv);
+      expect([flags.text('name'), flags.integer('count'), flags.positionals]).toEqual(['x', 3, ['node1']]);
+      expect([flags.has('quiet'), flags.has('human')]).toEqual([true, true]);
     }
   });
 
   it('takes what stands behind -- as it is, and a negative number as a value', () => {
-    const parsed = parseFlags(USAGE, ['--name', 'x', '--count', '-4', '--', '-q']);
-    expect(parsed.ok && [parsed.flags.positionals, parsed.flags.integer('count')]).toEqual([['-q'], -4]);
+    const flags = parseFlags(USAGE, ['--name', 'x', '--count', '-4', '--', '-q']);
+    expect([flags.positionals, flags.integer('count')]).toEqual([['-q'], -4]);
   });
 
   it('names each mistake and ends with 2', () => {
@@ -64,8 +62,8 @@ describe('parseFlags', () => {
   });
 
   it('prints help with 0', () => {
-    const parsed = parseFlags(USAGE, ['--help']);
-    expect(!parsed.ok && [parsed.result.code, parsed.result.stdout.split('\n')[0]]).toEqual([0, 'Does it.']);
+    const { code, stdout } = resultOf(['--help']);
+    expect([code, stdout.split('\n')[0]]).toEqual([0, 'Does it.']);
   });
 });
 

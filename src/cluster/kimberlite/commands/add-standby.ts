@@ -1,7 +1,6 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { failed, ok, refused, type Wait } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { OPERATION } from '../../storage/prepare.ts';
 import { write32 } from '../../storage/record.ts';
 import { clientId } from '../../vsr/commit.ts';
@@ -9,7 +8,6 @@ import { FILE } from '../../vsr/config.ts';
 import { draft, seal } from '../../vsr/message.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { isStandby } from '../../vsr/standby.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { format } from '../layout.ts';
 import { shownId } from '../monitoring/replica-view.ts';
 import { SETTING_STANDBYS } from '../server/machine.ts';
@@ -21,8 +19,6 @@ const USAGE: CommandUsage = {
   about:
     'Adds an empty host as a standby: it copies the state from the members, follows the log and never votes. The quorum stays as it is. Refused for an id in use, a host with data, and without a leader.',
   flags: [{ name: 'replica-id', kind: 'integer', help: 'id of the new standby', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const COMMIT_TIMEOUT_US: Us = 30 * SECOND;
@@ -73,11 +69,9 @@ function* commitThroughLeader(ctx: Context, setting: number, value: number): Gen
   return true;
 }
 
-function* addStandby(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
+function* addStandby(flags: Flags, ctx: Context): Run {
   const { fleet } = ctx;
-  const id = parsed.flags.integer('replica-id') as number;
+  const id = flags.integer('replica-id') as number;
   const host = fleet.hostOfReplica(id);
   const refuse = (text: string) => refused(1, `${USAGE.command}: refused: ${text}\n`);
   if (host < 0) return refuse(`there is no host for replica ${id}`);
@@ -103,6 +97,4 @@ function* addStandby(argv: readonly string[], _stdin: string, ctx: Context): Run
   );
 }
 
-export const ADD_STANDBY: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['cluster', 'reconfig', 'add-standby'], about: USAGE.about, run: addStandby },
-];
+export const ADD_STANDBY = [command(USAGE, addStandby)];

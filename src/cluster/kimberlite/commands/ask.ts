@@ -3,6 +3,7 @@ import { SECOND, type Us } from '../../../sim/time.ts';
 import { type CommandContext, type CommandResult, failed, type Wait } from '../../host/command.ts';
 import type { Flags } from '../../host/flags.ts';
 import { roundTripUs } from '../../host/host-fleet.ts';
+import { fail } from '../../host/tool.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { membersSeen, type ReplicaView } from '../monitoring/replica-view.ts';
 
@@ -47,13 +48,13 @@ export function ofMembers({ fleet }: Context, views: readonly ReplicaView[]): Re
   return views.filter(({ host }) => members.includes(host));
 }
 
-/** The host that `--replica-id` (or another integer flag) names, or the failure to return. */
-export function replicaFlag(ctx: Context, flags: Flags, command: string, name = 'replica-id'): number | CommandResult {
+/** The host that `--replica-id` (or another integer flag) names. Ends the command if it is none. */
+export function replicaFlag(ctx: Context, flags: Flags, command: string, name = 'replica-id'): number {
   const id = flags.integer(name) as number;
   const host = ctx.fleet.hostOfReplica(id);
   if (host >= 0) return host;
   const known = ctx.fleet.seeAll(here(ctx)).map((view) => view.id);
-  return failed(1, `${command}: replica ${id} not in cluster (members: ${known.join(', ')})\n`);
+  return fail(1, `${command}: replica ${id} not in cluster (members: ${known.join(', ')})`);
 }
 
 /** Whether the host's agent answers, which works on the disk of a replica whose server may be dead. */

@@ -1,9 +1,7 @@
 import { SECOND } from '../../../sim/time.ts';
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { plainText } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { sourceOf } from '../storage/local-backups.ts';
 import { agentAnswers, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
@@ -12,23 +10,16 @@ const LIST: CommandUsage = {
   about:
     'Lists the recovery points of a replica: files on its own disk, and objects in the bucket, each checked by parsing it.',
   flags: [{ name: 'replica-id', kind: 'integer', help: 'which replica', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const RUN: CommandUsage = {
   command: 'kimberlite-cli backup run',
   about: 'Runs the nightly job of a replica now: copies its zones into the bucket and reads the object back.',
   flags: [{ name: 'replica-id', kind: 'integer', help: 'which replica', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
-function* list(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(LIST, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, LIST.command);
-  if (typeof host !== 'number') return host;
+function* list(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, LIST.command);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, LIST.command, host);
   const { fleet } = ctx;
   yield { kind: 'sleep', us: 2 * SECOND };
@@ -51,11 +42,8 @@ function text(problem: string): string {
   return problem === '' ? 'intact' : problem;
 }
 
-function* runNow(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(RUN, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, RUN.command);
-  if (typeof host !== 'number') return host;
+function* runNow(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, RUN.command);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, RUN.command, host);
   const { fleet } = ctx;
   yield { kind: 'sleep', us: 10 * SECOND };
@@ -68,7 +56,4 @@ function* runNow(argv: readonly string[], _stdin: string, ctx: Context): Run {
   return ok(`${sourceOf(name)}: up to op ${snapshot.op}, read back: intact\n`);
 }
 
-export const BACKUP: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['backup', 'list'], about: LIST.about, run: list },
-  { words: ['backup', 'run'], about: RUN.about, run: runNow },
-];
+export const BACKUP = [command(LIST, list), command(RUN, runNow)];

@@ -1,7 +1,6 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { failed, ok, refused, type Wait } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { OPERATION } from '../../storage/prepare.ts';
 import { write32 } from '../../storage/record.ts';
 import { clientId } from '../../vsr/commit.ts';
@@ -14,18 +13,14 @@ import { askAll, type Context, here, ofMembers, type Run } from './ask.ts';
 const GET: CommandUsage = {
   command: 'kimberlite-cli cluster config get',
   about: 'Prints the value of a cluster setting that is in force.',
-  flags: [],
-  positionals: ['KEY'],
-  positionalsMin: 1,
+  operands: 'KEY',
 };
 
 const SET: CommandUsage = {
   command: 'kimberlite-cli cluster config set',
   about:
     'Changes a cluster setting through the log: committed by a quorum, applied on every replica. Prints the former value, which nothing restores by itself. Refused without a quorum, and when heartbeat and election timeout would not fit together.',
-  flags: [],
-  positionals: ['KEY', 'VALUE'],
-  positionalsMin: 2,
+  operands: 'KEY VALUE',
 };
 
 /** Settings with their values in a cluster where nothing was set, and the range of the simulation (catalogue, config). */
@@ -133,20 +128,16 @@ export function settingsOn(
   return { values, problem: insane(fleet, view, 'election-timeout-ms', electionMs) };
 }
 
-function* configGet(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(GET, argv);
-  if (!parsed.ok) return parsed.result;
-  const name = settingNamed(parsed.flags.positionals[0] as string);
-  if (name === null) return unknownKey(GET.command, parsed.flags.positionals[0] as string);
+function* configGet(flags: Flags, ctx: Context): Run {
+  const name = settingNamed(flags.positionals[0] as string);
+  if (name === null) return unknownKey(GET.command, flags.positionals[0] as string);
   const view = newest(yield* askAll(ctx));
   if (view === null) return failed(1, `${GET.command}: no replica answers\n`);
   return ok(`${shown(name, valueOn(ctx.fleet, view, name))}\n`);
 }
 
-function* configSet(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(SET, argv);
-  if (!parsed.ok) return parsed.result;
-  const [key, text] = parsed.flags.positionals as [string, string];
+function* configSet(flags: Flags, ctx: Context): Run {
+  const [key, text] = flags.positionals as [string, string];
   const name = settingNamed(key);
   if (name === null) return unknownKey(SET.command, key);
   const value = parseValue(name, text);
@@ -229,7 +220,4 @@ function sendToAll(fleet: KimberliteFleet, from: number, message: VsrMessage): v
   for (const host of fleet.replicas()) fleet.world.network.send(from, host, message);
 }
 
-export const CLUSTER_CONFIG: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['cluster', 'config', 'get'], about: GET.about, run: configGet },
-  { words: ['cluster', 'config', 'set'], about: SET.about, run: configSet },
-];
+export const CLUSTER_CONFIG = [command(GET, configGet), command(SET, configSet)];

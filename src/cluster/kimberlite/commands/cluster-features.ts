@@ -1,17 +1,12 @@
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { RELEASE_OF_UPGRADES, releaseText } from '../../vsr/releases.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { askAll, type Context, type Run } from './ask.ts';
 
 const USAGE: CommandUsage = {
   command: 'kimberlite-cli cluster features',
   about:
     'Prints which features are on. A feature is on once the log has raised the cluster to its release, which happens when every member runs it; from then on no older release can read the log. Changes nothing.',
-  flags: [],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Names of the catalogue (cluster-features); all of them need v0.4.0 in the checkout's code (AN-FEATURES). */
@@ -26,9 +21,7 @@ const FEATURES = [
   'standby_replicas',
 ] as const;
 
-function* clusterFeatures(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
+function* clusterFeatures(_flags: Flags, ctx: Context): Run {
   const views = yield* askAll(ctx);
   let active = -1;
   for (const view of views) if (view.node !== null) active = Math.max(active, view.node.machine.activeRelease);
@@ -41,6 +34,4 @@ function* clusterFeatures(argv: readonly string[], _stdin: string, ctx: Context)
   return ok(`${since}${lines.join('')}`);
 }
 
-export const CLUSTER_FEATURES: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['cluster', 'features'], about: USAGE.about, run: clusterFeatures },
-];
+export const CLUSTER_FEATURES = [command(USAGE, clusterFeatures)];

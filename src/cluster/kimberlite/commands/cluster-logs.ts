@@ -1,27 +1,21 @@
 import type { JournalLine } from '../../../sim/host/journal.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { journalText } from '../../host/tools/services/journal.ts';
 import { isoText, parseDurationUs } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { askAll, type Context, here, type Run } from './ask.ts';
 
 const LOGS: CommandUsage = {
   command: 'kimberlite-cli cluster logs',
   about: 'Prints the log lines of all replicas that answer, by their own clocks; names those that do not.',
   flags: [{ name: 'since', kind: 'text', help: 'how far back: 1h, 10m, 90s', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const VIEW_CHANGES: CommandUsage = {
   command: 'kimberlite-cli cluster view-changes',
   about: 'Prints view changes with time and reason, as the replicas that answer remember them since their start.',
   flags: [{ name: 'since', kind: 'text', help: 'how far back: 10m, 1h', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Wall-clock instant (ms) that lies `text` before now on the host of the shell, or null. */
@@ -30,10 +24,8 @@ function sinceMs(ctx: Context, text: string): number | null {
   return us === null ? null : ctx.nowMs() - Math.floor(us / 1_000);
 }
 
-function* clusterLogs(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(LOGS, argv);
-  if (!parsed.ok) return parsed.result;
-  const since = sinceMs(ctx, parsed.flags.text('since') as string);
+function* clusterLogs(flags: Flags, ctx: Context): Run {
+  const since = sinceMs(ctx, flags.text('since') as string);
   if (since === null) return failed(2, `${LOGS.command}: --since needs a duration such as 1h or 10m\n`);
   const views = yield* askAll(ctx);
   const { fleet } = ctx;
@@ -57,10 +49,8 @@ function* clusterLogs(argv: readonly string[], _stdin: string, ctx: Context): Ru
   return ok(`${text}${missing.length === 0 ? '' : `not reached: replica ${missing.join(', ')}\n`}`);
 }
 
-function* viewChanges(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(VIEW_CHANGES, argv);
-  if (!parsed.ok) return parsed.result;
-  const since = sinceMs(ctx, parsed.flags.text('since') as string);
+function* viewChanges(flags: Flags, ctx: Context): Run {
+  const since = sinceMs(ctx, flags.text('since') as string);
   if (since === null) return failed(2, `${VIEW_CHANGES.command}: --since needs a duration such as 10m or 1h\n`);
   const views = yield* askAll(ctx);
   const rows: { atMs: number; text: string; id: number }[] = [];
@@ -81,7 +71,4 @@ function* viewChanges(argv: readonly string[], _stdin: string, ctx: Context): Ru
   return ok(`${rows.map((row) => row.text).join('')}${rows.length} view changes\n${note}`);
 }
 
-export const CLUSTER_LOGS: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['cluster', 'logs'], about: LOGS.about, run: clusterLogs },
-  { words: ['cluster', 'view-changes'], about: VIEW_CHANGES.about, run: viewChanges },
-];
+export const CLUSTER_LOGS = [command(LOGS, clusterLogs), command(VIEW_CHANGES, viewChanges)];

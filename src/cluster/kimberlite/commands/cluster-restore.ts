@@ -1,8 +1,7 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { SuperblockState } from '../../vsr/superblock.ts';
@@ -28,8 +27,6 @@ const USAGE: CommandUsage = {
     { name: 'backup-source', kind: 'text', help: 's3://backups/NAME', required: true },
     { name: 'new-cluster-id', kind: 'text', help: 'a UUID, $(uuidgen)', required: true },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -94,12 +91,10 @@ function put(machine: Machine, snapshot: Snapshot, state: SuperblockState, id: s
   return problem;
 }
 
-function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
+function* restore(flags: Flags, ctx: Context): Run {
   const { fleet } = ctx;
-  const source = parsed.flags.text('backup-source') as string;
-  const id = parsed.flags.text('new-cluster-id') as string;
+  const source = flags.text('backup-source') as string;
+  const id = flags.text('new-cluster-id') as string;
   if (!UUID.test(id)) return failed(2, `${USAGE.command}: --new-cluster-id: not a UUID: ${id}\n`);
   const snapshot = fleet.backups.find(source);
   if (snapshot === null) return failed(1, `${USAGE.command}: ${source}: no such object\n`);
@@ -148,8 +143,4 @@ function announce(
   fleet.world.mark('cluster-restored', members[0] as number);
 }
 
-export const CLUSTER_RESTORE: Subcommand<KimberliteFleet> = {
-  words: ['cluster', 'restore-from-backup'],
-  about: USAGE.about,
-  run: restore,
-};
+export const CLUSTER_RESTORE = command(USAGE, restore);

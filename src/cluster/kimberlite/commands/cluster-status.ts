@@ -1,9 +1,7 @@
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { msText } from '../../host/sizes.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
 import { releaseText } from '../../vsr/releases.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { isHealthy, lagOf, type ReplicaView } from '../monitoring/replica-view.ts';
 import { askAll, type Context, here, type Run } from './ask.ts';
 
@@ -11,25 +9,17 @@ const STATUS: CommandUsage = {
   command: 'kimberlite-cli cluster status',
   about:
     'Prints every replica, whether a quorum is available, and the leader. Changes nothing; works without a leader.',
-  flags: [],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const VERSION: CommandUsage = {
   command: 'kimberlite-cli cluster version',
   about: 'Prints the release of the cluster and of each replica that answers.',
-  flags: [],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const LAG: CommandUsage = {
   command: 'kimberlite-cli replication lag',
   about: "Prints how far each backup is behind, by the leader's books. Changes nothing.",
   flags: [{ name: 'all', kind: 'switch', help: 'every replica (always so)' }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 function epochOf(view: ReplicaView): number {
@@ -82,9 +72,7 @@ function lagCells(leader: ReplicaView | null, view: ReplicaView): readonly [stri
   return [String(lag.ops), msText(lag.us, 0)];
 }
 
-function* clusterStatus(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(STATUS, argv);
-  if (!parsed.ok) return parsed.result;
+function* clusterStatus(_flags: Flags, ctx: Context): Run {
   const views = yield* askAll(ctx);
   const speaker = spokesman(views);
   const members = speaker?.node?.vsr.replica.members ?? ctx.fleet.cluster.replicaHosts;
@@ -132,17 +120,13 @@ function clusterVersionOf(views: readonly ReplicaView[]): string {
   return lowest === 0 ? 'unknown (a member was never heard)' : releaseText(lowest);
 }
 
-function* clusterVersion(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(VERSION, argv);
-  if (!parsed.ok) return parsed.result;
+function* clusterVersion(_flags: Flags, ctx: Context): Run {
   const views = yield* askAll(ctx);
   const lines = views.map((view) => `replica ${view.id}: ${view.node === null ? 'unreachable' : view.version}\n`);
   return ok(`cluster_version: ${clusterVersionOf(views)}\n${lines.join('')}`);
 }
 
-function* replicationLag(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(LAG, argv);
-  if (!parsed.ok) return parsed.result;
+function* replicationLag(_flags: Flags, ctx: Context): Run {
   const views = yield* askAll(ctx);
   const leader = leaderOf(views);
   if (leader === null) return failed(1, 'kimberlite-cli replication lag: no leader answers\n');
@@ -153,8 +137,8 @@ function* replicationLag(argv: readonly string[], _stdin: string, ctx: Context):
   return ok(table(rows));
 }
 
-export const CLUSTER_STATUS: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['cluster', 'status'], about: STATUS.about, run: clusterStatus },
-  { words: ['cluster', 'version'], about: VERSION.about, run: clusterVersion },
-  { words: ['replication', 'lag'], about: LAG.about, run: replicationLag },
+export const CLUSTER_STATUS = [
+  command(STATUS, clusterStatus),
+  command(VERSION, clusterVersion),
+  command(LAG, replicationLag),
 ];

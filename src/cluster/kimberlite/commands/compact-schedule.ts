@@ -1,7 +1,5 @@
 import { failed } from '../../host/command.ts';
-import { type CommandUsage, type Flags, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { type ReplicaView, shownId } from '../monitoring/replica-view.ts';
 import type { Compaction } from '../storage/compaction.ts';
 import { agentAnswers, askAll, type Context, here, type Run, replicaFlag } from './ask.ts';
@@ -16,8 +14,6 @@ const USAGE: CommandUsage = {
     { name: 'every', kind: 'text', help: 'interval of regular rounds in hours, such as 24h' },
     { name: 'replica-id', kind: 'integer', help: 'with --every: of this replica or standby only' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const HOUR_US = 3_600_000_000;
@@ -31,10 +27,7 @@ function mistake(flags: Flags): string {
   return text === undefined || EVERY.test(text) ? '' : '--every needs hours such as 24h';
 }
 
-function* schedule(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+function* schedule(flags: Flags, ctx: Context): Run {
   const { compaction, cluster } = ctx.fleet;
   const wrong = mistake(flags);
   if (wrong !== '') return failed(2, `${USAGE.command}: ${wrong}\n`);
@@ -78,6 +71,4 @@ function scheduleText(ctx: Context, compaction: Compaction, views: readonly Repl
   return `regular rounds: ${hours}\nby disk usage: ${usage}\n${rows.join('')}`;
 }
 
-export const COMPACT_SCHEDULE: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['storage', 'compact-schedule'], about: USAGE.about, run: schedule },
-];
+export const COMPACT_SCHEDULE = [command(USAGE, schedule)];

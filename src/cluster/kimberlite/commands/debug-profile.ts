@@ -1,9 +1,7 @@
 import type { Us } from '../../../sim/time.ts';
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { tenthsText } from '../../host/sizes.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { agentAnswers, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {
@@ -14,19 +12,14 @@ const USAGE: CommandUsage = {
     { name: 'replica-id', kind: 'integer', help: 'which replica', required: true },
     { name: 'duration', kind: 'text', help: 'how long, such as 60s', required: true },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** A function that keeps a thread busy for more than this share of the time is called hot. */
 const HOT_PERCENT = 75;
 
-function* profile(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, USAGE.command);
-  if (typeof host !== 'number') return host;
-  const match = /^([1-9]\d{0,3})s$/.exec(parsed.flags.text('duration') as string);
+function* profile(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, USAGE.command);
+  const match = /^([1-9]\d{0,3})s$/.exec(flags.text('duration') as string);
   if (match === null) return failed(2, `${USAGE.command}: --duration needs seconds such as 60s\n`);
   const { fleet } = ctx;
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);
@@ -47,7 +40,7 @@ function* profile(argv: readonly string[], _stdin: string, ctx: Context): Run {
     ['kimberlite::log::serialize_entry', percent(serialisedUs)],
     ['everything else', percent(Math.max(0, cpu.busyUs - before.busyUs - serialisedUs))],
   ];
-  const path = `/tmp/profile-replica-${parsed.flags.integer('replica-id') as number}.svg`;
+  const path = `/tmp/profile-replica-${flags.integer('replica-id') as number}.svg`;
   const table = rows.map(([name, share]) => `${tenthsText(share).padStart(6)}% of one core  ${name}\n`).join('');
   const hot = rows.filter(([name, share]) => share > HOT_PERCENT && name !== 'everything else');
   const verdict = hot.length === 0 ? 'no hot function' : hot.map(([name]) => `hot: ${name}, one thread`).join('\n');
@@ -55,6 +48,4 @@ function* profile(argv: readonly string[], _stdin: string, ctx: Context): Run {
   return ok(`${table}${verdict}\nflame graph: ${path}\n`);
 }
 
-export const DEBUG_PROFILE: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['debug', 'profile'], about: USAGE.about, run: profile },
-];
+export const DEBUG_PROFILE = [command(USAGE, profile)];

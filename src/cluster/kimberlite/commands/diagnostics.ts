@@ -1,7 +1,6 @@
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { metricsText } from '../../host/metrics-text.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
 import { journalText } from '../../host/tools/services/journal.ts';
 import { isoText } from '../../host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
@@ -15,8 +14,6 @@ const USAGE: CommandUsage = {
   about:
     'Packs configuration, recent logs, metrics, cluster status and system info of this host into an archive for support. Changes nothing, needs no leader and no running server. Values of secrets are replaced.',
   flags: [{ name: 'output', kind: 'text', help: 'diagnostics-DATE.tar.gz', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Lines of the journal that go into a bundle. */
@@ -31,14 +28,12 @@ function redacted(text: string): string {
     .join('\n');
 }
 
-function* diagnostics(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
+function* diagnostics(flags: Flags, ctx: Context): Run {
   const { fleet } = ctx;
   const machine = here(ctx);
   if (!fleet.hasService(machine)) return failed(1, `${USAGE.command}: no replica on ${machine.name}\n`);
   const views = yield* askAll(ctx);
-  const path = parsed.flags.text('output') as string;
+  const path = flags.text('output') as string;
   const parts: [string, string][] = [
     ['configuration', redacted(`${ctx.readFile('/etc/kimberlite/config.toml') ?? 'unreadable\n'}`)],
     ['environment', redacted(ctx.readFile('/etc/kimberlite/environment') ?? '')],
@@ -77,8 +72,4 @@ function systemText(ctx: Context): string {
   ].join('\n');
 }
 
-export const DIAGNOSTICS: Subcommand<KimberliteFleet> = {
-  words: ['diagnostics'],
-  about: USAGE.about,
-  run: diagnostics,
-};
+export const DIAGNOSTICS = command(USAGE, diagnostics);

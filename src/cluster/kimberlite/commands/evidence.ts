@@ -1,7 +1,6 @@
 import { failed, ok } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { sumText } from '../../storage/prepare.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
@@ -15,8 +14,6 @@ const DUMP: CommandUsage = {
   about:
     'Prints the state of a replica as JSON: of the process when it runs, else of the core that a crash left, beside what its disk holds. Changes nothing.',
   flags: [{ name: 'replica-id', kind: 'integer', help: 'which replica', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const EXPORT: CommandUsage = {
@@ -27,8 +24,6 @@ const EXPORT: CommandUsage = {
     { name: 'replica-id', kind: 'integer', help: 'which replica', required: true },
     { name: 'output', kind: 'text', help: 'path of the archive', required: true },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Entries that a dump shows of the log's end. */
@@ -76,11 +71,8 @@ function diskOf(fleet: KimberliteFleet, host: number): Readonly<Record<string, u
   };
 }
 
-function* dumpState(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(DUMP, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, DUMP.command);
-  if (typeof host !== 'number') return host;
+function* dumpState(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, DUMP.command);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, DUMP.command, host);
   const { fleet } = ctx;
   yield* moveBytes(fleet, fleet.machineOfReplica(host), zoneBytes(fleet, host));
@@ -89,7 +81,7 @@ function* dumpState(argv: readonly string[], _stdin: string, ctx: Context): Run 
   const { isUp: alive, stopCause } = machine;
   const hasCore = stopCause === 'crash' || stopCause === 'assertion';
   const dump = {
-    replica_id: parsed.flags.integer('replica-id'),
+    replica_id: flags.integer('replica-id'),
     at: isoText(fleet.wallMs(here(ctx))),
     source: alive ? 'process' : hasCore ? 'core' : 'disk',
     stop_cause: alive ? null : stopCause,
@@ -100,14 +92,11 @@ function* dumpState(argv: readonly string[], _stdin: string, ctx: Context): Run 
   return ok(`${JSON.stringify(dump, null, 2)}\n`);
 }
 
-function* exportStorage(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(EXPORT, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, EXPORT.command);
-  if (typeof host !== 'number') return host;
+function* exportStorage(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, EXPORT.command);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, EXPORT.command, host);
   const { fleet } = ctx;
-  const path = parsed.flags.text('output') as string;
+  const path = flags.text('output') as string;
   if (!path.startsWith('/')) return failed(2, `${EXPORT.command}: --output needs an absolute path, not ${path}\n`);
   yield* moveBytes(fleet, fleet.machineOfReplica(host), zoneBytes(fleet, host));
   const { disk } = fleet.machineOfReplica(host);
@@ -118,12 +107,9 @@ function* exportStorage(argv: readonly string[], _stdin: string, ctx: Context): 
     total += bytes;
     listing += `${zone} ${bytes}\n`;
   }
-  ctx.writeFile(path, `kimberlite storage export of replica ${parsed.flags.integer('replica-id')}\n${listing}`);
+  ctx.writeFile(path, `kimberlite storage export of replica ${flags.integer('replica-id')}\n${listing}`);
   fleet.keepEvidence('storage-export', host, path);
   return ok(`${path}: ${total} bytes\n`);
 }
 
-export const EVIDENCE: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['debug', 'dump-state'], about: DUMP.about, run: dumpState },
-  { words: ['storage', 'export'], about: EXPORT.about, run: exportStorage },
-];
+export const EVIDENCE = [command(DUMP, dumpState), command(EXPORT, exportStorage)];

@@ -2,8 +2,7 @@ import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { failed, ok, refused, type Wait } from '../../host/command.ts';
 import { syncDisk } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { DR_REGION, type KimberliteFleet } from '../fleet/fleet.ts';
 import { shownId } from '../monitoring/replica-view.ts';
@@ -23,8 +22,6 @@ const USAGE: CommandUsage = {
     { name: 'approve-data-loss-risk', kind: 'switch', help: 'somebody answers for the loss' },
     { name: 'accept-loss-ms', kind: 'integer', help: 'lag that was read and approved' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const STOP_US: Us = 100_000;
@@ -62,13 +59,9 @@ function lossText(fleet: KimberliteFleet, replica: Replica): string {
   return `last op ${replica.durableOp}, primary last heard ${silentMs} ms ago at op ${replica.following?.head}: lag ${Math.floor(lag.us / 1_000)} ms, ${lag.ops} ops; declared loss: at most the last ${declaredMs} ms`;
 }
 
-function* failover(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+function* failover(flags: Flags, ctx: Context): Run {
   const { fleet } = ctx;
   const host = replicaFlag(ctx, flags, USAGE.command, 'promote-standby');
-  if (typeof host !== 'number') return host;
   const refuse = (text: string) => refused(1, `${USAGE.command}: refused: ${text}\n`);
   if (!flags.has('approve-data-loss-risk')) return refuse('no approval of the loss: --approve-data-loss-risk');
   if (flags.text('target-region') !== DR_REGION || !fleet.cluster.standbyHosts.includes(host)) {
@@ -135,6 +128,4 @@ function* promote(fleet: KimberliteFleet, host: number, declared: Us): Generator
   return '';
 }
 
-export const FAILOVER: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['cluster', 'failover'], about: USAGE.about, run: failover },
-];
+export const FAILOVER = [command(USAGE, failover)];

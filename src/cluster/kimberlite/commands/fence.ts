@@ -1,7 +1,7 @@
 import type { DirectedLink } from '../../../sim/network/link.ts';
 import { SECOND } from '../../../sim/time.ts';
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 
 type Command = OperatorCommand<KimberliteFleet>;
@@ -10,23 +10,18 @@ const FENCE: CommandUsage = {
   command: 'fence',
   about: 'Data-centre staff cut a host off from every other host, also when it comes back, until unfence.',
   flags: [{ name: 'by', kind: 'text', help: 'who confirmed it' }],
-  positionals: ['HOST'],
-  positionalsMin: 1,
+  operands: 'HOST',
 };
 
 const UNFENCE: CommandUsage = {
   command: 'unfence',
   about: 'Ends what fence did.',
-  flags: [],
-  positionals: ['HOST'],
-  positionalsMin: 1,
+  operands: 'HOST',
 };
 
-const fence: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(FENCE, argv);
-  if (!parsed.ok) return parsed.result;
+const fence = command<KimberliteFleet>(FENCE, function* (flags, ctx) {
   const { fleet } = ctx;
-  const name = parsed.flags.positionals[0] as string;
+  const name = flags.positionals[0] as string;
   const machine = fleet.machineOf(name, ctx.onHost);
   if (machine === null || !fleet.hasService(machine)) return failed(1, `fence: ${name} is no host of a replica\n`);
   yield { kind: 'sleep', us: SECOND };
@@ -37,15 +32,13 @@ const fence: Command = function* (argv, _stdin, ctx) {
   }
   fleet.world.network.cut(`operator:fence:${machine.id}`, links);
   fleet.fenced.set(machine.id, fleet.world.nowUs);
-  fleet.people.add('fence', machine.name, parsed.flags.text('by') ?? '');
+  fleet.people.add('fence', machine.name, flags.text('by') ?? '');
   return ok(`fenced: ${machine.name}\n`);
-};
+});
 
-const unfence: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(UNFENCE, argv);
-  if (!parsed.ok) return parsed.result;
+const unfence = command<KimberliteFleet>(UNFENCE, function* (flags, ctx) {
   const { fleet } = ctx;
-  const name = parsed.flags.positionals[0] as string;
+  const name = flags.positionals[0] as string;
   const machine = fleet.machineOf(name, ctx.onHost);
   if (machine === null || !fleet.fenced.has(machine.id)) return failed(1, `unfence: ${name} is not fenced\n`);
   yield { kind: 'sleep', us: SECOND };
@@ -53,7 +46,7 @@ const unfence: Command = function* (argv, _stdin, ctx) {
   fleet.fenced.delete(machine.id);
   fleet.people.add('unfence', machine.name, '');
   return ok(`unfenced: ${machine.name}\n`);
-};
+});
 
 export const FENCES: readonly (readonly [string, Command])[] = [
   ['fence', fence],

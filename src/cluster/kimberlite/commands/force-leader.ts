@@ -1,7 +1,6 @@
 import { failed, ok, refused } from '../../host/command.ts';
 import { syncDisk } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { shownId } from '../monitoring/replica-view.ts';
 import { diskSource, type Scan, scanDataDirectory, writeSuperblock } from '../storage/data-directory.ts';
@@ -17,8 +16,6 @@ const USAGE: CommandUsage = {
     { name: 'node-id', kind: 'integer', help: 'id of the node on this host', required: true },
     { name: 'data-dir', kind: 'text', help: '/var/lib/kimberlite', required: true },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Whether a data directory holds a newer log than another: later log view, then longer. */
@@ -53,12 +50,9 @@ function refusalOf(fleet: KimberliteFleet, ctx: Context, host: number, scan: Sca
   return '';
 }
 
-function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const named = replicaFlag(ctx, parsed.flags, USAGE.command, 'node-id');
-  if (typeof named !== 'number') return named;
-  const host = dataDirectoryHost(ctx, parsed.flags.text('data-dir') as string);
+function* forceLeader(flags: Flags, ctx: Context): Run {
+  const named = replicaFlag(ctx, flags, USAGE.command, 'node-id');
+  const host = dataDirectoryHost(ctx, flags.text('data-dir') as string);
   if (typeof host !== 'number') return failed(1, `${USAGE.command}: ${host.problem}\n`);
   const { fleet } = ctx;
   if (named !== host) {
@@ -93,8 +87,4 @@ function* forceLeader(argv: readonly string[], _stdin: string, ctx: Context): Ru
   );
 }
 
-export const FORCE_LEADER: Subcommand<KimberliteFleet> = {
-  words: ['force-leader'],
-  about: USAGE.about,
-  run: forceLeader,
-};
+export const FORCE_LEADER = command(USAGE, forceLeader);

@@ -1,5 +1,5 @@
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, type Flag, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command, type Flag } from '../../host/flags.ts';
 import { isoText } from '../../host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import type { IncidentFacts, IncidentReport } from '../fleet/incident.ts';
@@ -24,9 +24,7 @@ const REVIEW: CommandUsage = {
     flag('lessons', 'what was learnt'),
     flag('compliance', 'data lost, audit gaps, violations; or none'),
   ],
-  positionals: ['ACTION-ITEM'],
-  positionalsMin: 1,
-  rest: true,
+  operands: 'ACTION-ITEM...',
 };
 
 const BUG: CommandUsage = {
@@ -39,8 +37,6 @@ const BUG: CommandUsage = {
     flag('expected', 'what should have been'),
     flag('observed', 'what was seen instead'),
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 function written(sections: readonly Section[], head: string): string {
@@ -64,10 +60,7 @@ function keep(fleet: KimberliteFleet, report: IncidentReport): string {
   return `wrote ${report.path} (${report.text.length} bytes)\n`;
 }
 
-const review: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(REVIEW, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+const review = command<KimberliteFleet>(REVIEW, (flags, ctx) => {
   const said = (name: string): string => flags.text(name) as string;
   const items: string[] = [];
   for (const item of flags.positionals) {
@@ -96,12 +89,9 @@ const review: Command = function* (argv, _stdin, ctx) {
   const path = said('output');
   ctx.writeFile(path, text);
   return ok(keep(ctx.fleet, { kind: 'review', path, text, facts }));
-};
+});
 
-const bug: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(BUG, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+const bug = command<KimberliteFleet>(BUG, (flags, ctx) => {
   const said = (name: string): string => flags.text(name) as string;
   const bundle = said('bundle');
   const packed = ctx.readFile(bundle);
@@ -130,7 +120,7 @@ const bug: Command = function* (argv, _stdin, ctx) {
   const path = said('output');
   ctx.writeFile(path, text);
   return ok(keep(ctx.fleet, { kind: 'bug', path, text, facts }));
-};
+});
 
 /** Documents that people write in and after an incident. */
 export const INCIDENT_REPORTS: readonly (readonly [string, Command])[] = [

@@ -1,26 +1,22 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { certificateText } from '../../host/certificate.ts';
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Context, Run } from './ask.ts';
+import { type CommandUsage, command } from '../../host/flags.ts';
+import type { KimberliteFleet } from '../fleet/fleet.ts';
 
 const ISSUE: CommandUsage = {
   command: 'issue-certificate',
   about:
     "The people who keep the cluster's authority sign a certificate for a host, valid from now on, and put it into its /etc/kimberlite/server.crt. A running server keeps the one that it started with.",
-  flags: [],
-  positionals: ['HOST'],
-  positionalsMin: 1,
+  operands: 'HOST',
 };
 
 /** How long signing takes; our own round figure. */
 const SIGN_US: Us = 20 * SECOND;
 
 /** `issue-certificate HOST`. */
-export function* issueCertificate(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(ISSUE, argv);
-  if (!parsed.ok) return parsed.result;
-  const name = parsed.flags.positionals[0] as string;
+export const issueCertificate = command<KimberliteFleet>(ISSUE, function* (flags, ctx) {
+  const name = flags.positionals[0] as string;
   const { fleet } = ctx;
   const { enrolment } = fleet.cluster;
   const machine = fleet.machineOf(name, ctx.onHost);
@@ -31,4 +27,4 @@ export function* issueCertificate(argv: readonly string[], _stdin: string, ctx: 
   enrolment.writeCertificate(machine.id, certificateText(enrolment.issue(machine.id)));
   fleet.people.add('mend', `certificate of ${machine.name}`, 'signed');
   return ok(`signed for ${machine.name}: /etc/kimberlite/server.crt\n`);
-}
+});

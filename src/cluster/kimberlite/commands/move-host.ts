@@ -1,24 +1,21 @@
 import { MINUTE } from '../../../sim/time.ts';
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Context, Run } from './ask.ts';
+import { type CommandUsage, command } from '../../host/flags.ts';
+import type { Context } from './ask.ts';
 
 const USAGE: CommandUsage = {
   command: 'move-host',
   about:
     'The platform team builds a stopped host anew in another zone, from a snapshot of its volume, under its names. No single call of a provider does that.',
   flags: [{ name: 'zone', kind: 'text', help: 'such as us-east-1b', required: true }],
-  positionals: ['HOST'],
-  positionalsMin: 1,
+  operands: 'HOST',
 };
 
 /** Our own round figure, for the last increment of a snapshot that was copied ahead. */
 const WORK_US = MINUTE;
 
-export function* moveHost(argv: readonly string[], _stdin: string, { fleet, onHost }: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const [name = '', zone = ''] = [parsed.flags.positionals[0], parsed.flags.text('zone')];
+export const moveHost = command(USAGE, function* (flags, { fleet, onHost }: Context) {
+  const [name = '', zone = ''] = [flags.positionals[0], flags.text('zone')];
   const machine = fleet.machineOf(name, onHost);
   if (machine === null || !fleet.hasService(machine)) return failed(1, `move-host: ${name} is no host of a replica\n`);
   if (!/^[a-z]+-[a-z]+-\d[a-z]$/.test(zone)) return failed(1, `move-host: ${zone} is no availability zone\n`);
@@ -28,4 +25,4 @@ export function* moveHost(argv: readonly string[], _stdin: string, { fleet, onHo
   topology.place(machine.id, { zone, rack: `${zone}-r${machine.id + 1}` });
   topology.moved.add(machine.id);
   return ok(`${machine.name} stands in zone ${zone}\n`);
-}
+});

@@ -1,13 +1,10 @@
 import { MS } from '../../../sim/time.ts';
 import { failed, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { type Queries, type Session, sqlOf } from '../load/queries.ts';
 import { shownId } from '../monitoring/replica-view.ts';
 import { type Context, here } from './ask.ts';
-
-type Run = Subcommand<KimberliteFleet>['run'];
 
 const SLOW: CommandUsage = {
   command: 'kimberlite-cli query slow-queries',
@@ -17,17 +14,13 @@ const SLOW: CommandUsage = {
     { name: 'top', kind: 'integer', help: 'so many of them (10)' },
     { name: 'threshold-ms', kind: 'integer', help: 'only those that took at least so long (100)' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const KILL: CommandUsage = {
   command: 'kimberlite-cli query kill',
   about:
     'Ends a statement with an error; its application does not repeat it. Refused for tasks of replication and recovery.',
-  flags: [],
-  positionals: ['QUERY-ID'],
-  positionalsMin: 1,
+  operands: 'QUERY-ID',
 };
 
 const LIST_US = 50 * MS;
@@ -64,13 +57,11 @@ function rowsOf(fleet: KimberliteFleet, host: number, queries: Queries): Row[] {
   }));
 }
 
-const slow: Run = function* (argv, _stdin, ctx): ReturnType<Run> {
-  const parsed = parseFlags(SLOW, argv);
-  if (!parsed.ok) return parsed.result;
+const slow = command<KimberliteFleet>(SLOW, function* (flags, ctx) {
   const { fleet } = ctx;
   yield { kind: 'sleep', us: LIST_US };
-  const threshold = parsed.flags.integer('threshold-ms') ?? THRESHOLD_MS;
-  const top = parsed.flags.integer('top') ?? TOP;
+  const threshold = flags.integer('threshold-ms') ?? THRESHOLD_MS;
+  const top = flags.integer('top') ?? TOP;
   const rows = askable(ctx)
     .flatMap((host) => {
       const queries = fleet.cluster.queries[host];
@@ -84,13 +75,11 @@ const slow: Run = function* (argv, _stdin, ctx): ReturnType<Run> {
     return `${session.id.padEnd(10)} ${String(replica).padStart(7)} ${String(ms).padStart(11)} ${String(count).padStart(10)} ${state.padEnd(8)} ${session.spec.user.padEnd(16)} ${sqlOf(session.spec)}\n`;
   });
   return ok(`QUERY-ID   REPLICA DURATION-MS       ROWS STATE    USER             STATEMENT\n${lines.join('')}`);
-};
+});
 
-const kill: Run = function* (argv, _stdin, ctx): ReturnType<Run> {
-  const parsed = parseFlags(KILL, argv);
-  if (!parsed.ok) return parsed.result;
+const kill = command<KimberliteFleet>(KILL, function* (flags, ctx) {
   const { fleet } = ctx;
-  const id = parsed.flags.positionals[0] as string;
+  const id = flags.positionals[0] as string;
   yield { kind: 'sleep', us: LIST_US };
   if (/^(repl|rec)-/.test(id))
     return refused(1, `${KILL.command}: refused: ${id} is a task of replication or recovery\n`);
@@ -99,9 +88,6 @@ const kill: Run = function* (argv, _stdin, ctx): ReturnType<Run> {
   const silent = fleet.cluster.replicaHosts.filter((each) => !asked.includes(each));
   const rest = silent.map((each) => `; replica ${shownId(fleet.cluster, each)} does not answer`).join('');
   return failed(1, `${KILL.command}: no query ${id}${rest}\n`);
-};
+});
 
-export const QUERY: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['query', 'slow-queries'], about: SLOW.about, run: slow },
-  { words: ['query', 'kill'], about: KILL.about, run: kill },
-];
+export const QUERY = [slow, kill];

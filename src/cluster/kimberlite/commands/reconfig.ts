@@ -1,10 +1,8 @@
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import { type CommandResult, failed, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, type Flags, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { Membership } from '../../vsr/membership.ts';
 import { cancelChange, changeMembership } from '../../vsr/reconfiguration.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { type ReplicaView, shownId } from '../monitoring/replica-view.ts';
 import { askAll, type Context, type Run } from './ask.ts';
 
@@ -17,8 +15,6 @@ const REMOVE: CommandUsage = {
   about:
     'Changes the membership to one without a replica, through joint consensus. Refused when the size would become even (2f+1 is the rule), when the replica is no member, and while another change is under way.',
   flags: [{ name: 'replica-id', kind: 'integer', help: 'which replica', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const ADD: CommandUsage = {
@@ -26,8 +22,6 @@ const ADD: CommandUsage = {
   about:
     'Changes the membership to one with a further replica, whose server must run: it follows the log until it holds it, then votes. Refused when the size would become even, and when the replica is a member already.',
   flags: [{ name: 'replica-id', kind: 'integer', help: 'which replica', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const REPLACE: CommandUsage = {
@@ -39,8 +33,6 @@ const REPLACE: CommandUsage = {
     { name: 'add', kind: 'text', help: 'replicas to add, their servers running' },
     { name: 'cancel', kind: 'switch', help: 'give up the change whose newcomers do not catch up' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** The replica numbers of a list such as `3,4`; null when it is none. */
@@ -153,10 +145,8 @@ function* watch(ctx: Context, command: string, voters: readonly number[], firstO
   return failed(1, `${lines.join('\n')}\n${command}: still under way after ${WATCH_US / SECOND} s\n`);
 }
 
-function* one(usage: CommandUsage, argv: readonly string[], ctx: Context, adds: boolean): Run {
-  const parsed = parseFlags(usage, argv);
-  if (!parsed.ok) return parsed.result;
-  const id = parsed.flags.integer('replica-id') as number;
+function* one(usage: CommandUsage, flags: Flags, ctx: Context, adds: boolean): Run {
+  const id = flags.integer('replica-id') as number;
   return yield* change(ctx, usage.command, adds ? [] : [id], adds ? [id] : []);
 }
 
@@ -164,28 +154,18 @@ function listFlag(flags: Flags, name: string): number[] | CommandResult {
   return idsOf(flags.text(name) ?? '') ?? failed(2, `${REPLACE.command}: --${name}: not a list of replica numbers\n`);
 }
 
-function* replace(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(REPLACE, argv);
-  if (!parsed.ok) return parsed.result;
-  const remove = listFlag(parsed.flags, 'remove');
-  const add = listFlag(parsed.flags, 'add');
+function* replace(flags: Flags, ctx: Context): Run {
+  const remove = listFlag(flags, 'remove');
+  const add = listFlag(flags, 'add');
   if (!Array.isArray(remove)) return remove as CommandResult;
   if (!Array.isArray(add)) return add as CommandResult;
-  if (parsed.flags.has('cancel')) return yield* cancel(ctx, REPLACE.command);
+  if (flags.has('cancel')) return yield* cancel(ctx, REPLACE.command);
   if (remove.length + add.length === 0) return failed(2, `${REPLACE.command}: nothing to remove or to add\n`);
   return yield* change(ctx, REPLACE.command, remove, add);
 }
 
-export const RECONFIG: readonly Subcommand<KimberliteFleet>[] = [
-  {
-    words: ['cluster', 'reconfig', 'remove-replica'],
-    about: REMOVE.about,
-    run: (argv, _stdin, ctx) => one(REMOVE, argv, ctx, false),
-  },
-  {
-    words: ['cluster', 'reconfig', 'add-replica'],
-    about: ADD.about,
-    run: (argv, _stdin, ctx) => one(ADD, argv, ctx, true),
-  },
-  { words: ['cluster', 'reconfig', 'replace'], about: REPLACE.about, run: replace },
+export const RECONFIG = [
+  command(REMOVE, (flags, ctx: Context) => one(REMOVE, flags, ctx, false)),
+  command(ADD, (flags, ctx: Context) => one(ADD, flags, ctx, true)),
+  command(REPLACE, replace),
 ];

@@ -1,6 +1,6 @@
 import { MINUTE } from '../../../sim/time.ts';
-import { failed, type OperatorCommand, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { failed, ok, refused } from '../../host/command.ts';
+import { type CommandUsage, command } from '../../host/flags.ts';
 import { unreadableSectors } from '../../host/tools/disks/smartctl.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
@@ -9,20 +9,16 @@ const USAGE: CommandUsage = {
   command: 'replace-disk',
   about:
     'Data-centre staff put an empty disk in the place of the data disk of a host. The server must be stopped. The data of the old disk is lost, so the guard against deleting the log applies.',
-  flags: [],
-  positionals: ['HOST'],
-  positionalsMin: 1,
+  operands: 'HOST',
 };
 
 /** How long staff take; our own round figure. */
 const WORK_US = 5 * MINUTE;
 
 /** `replace-disk HOST`: the host comes back with the same name and number and an empty data directory. */
-export const replaceDisk: OperatorCommand<KimberliteFleet> = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
+export const replaceDisk = command<KimberliteFleet>(USAGE, function* (flags, ctx) {
   const { fleet } = ctx;
-  const name = parsed.flags.positionals[0] as string;
+  const name = flags.positionals[0] as string;
   const machine = fleet.machineOf(name, ctx.onHost);
   if (machine === null || !fleet.hasService(machine)) {
     return failed(1, `${USAGE.command}: ${name} is no host of a replica\n`);
@@ -38,4 +34,4 @@ export const replaceDisk: OperatorCommand<KimberliteFleet> = function* (argv, _s
   fleet.removeAccounted(machine, [...fleet.accounted(machine).keys()]);
   fleet.people.add('mend', `disk of ${machine.name}`, 'replaced');
   return ok(`replaced: ${machine.name} has an empty disk; the old one had ${unreadable} unreadable sectors\n`);
-};
+});

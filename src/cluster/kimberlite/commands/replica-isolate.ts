@@ -1,7 +1,6 @@
 import { SECOND } from '../../../sim/time.ts';
 import { failed, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { isCaughtUp, membersSeen } from '../monitoring/replica-view.ts';
 import { diskSource, readSuperblock, writeSuperblock } from '../storage/data-directory.ts';
@@ -16,8 +15,6 @@ const ISOLATE: CommandUsage = {
     { name: 'replica-id', kind: 'integer', help: 'which replica', required: true },
     { name: 'reason', kind: 'text', help: 'lag-exceeded, assertion-failure, ...' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const REJOIN: CommandUsage = {
@@ -25,16 +22,12 @@ const REJOIN: CommandUsage = {
   about:
     'Ends the isolation of a replica: it recovers from its peers and votes again once it has caught up. After an assertion failure it needs `approve --what rejoin`.',
   flags: [{ name: 'replica-id', kind: 'integer', help: 'which replica', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const PROOFS: CommandUsage = {
   command: 'kimberlite-cli replica test-all-kani-proofs',
   about: "Runs the proofs about the release's code. They say nothing about a replica's data or hardware (AMB-KANI).",
   flags: [{ name: 'replica-id', kind: 'integer', help: 'on whose host', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Caught-up voters that answer, without one host, and how many a quorum of the members takes. */
@@ -48,15 +41,12 @@ function votersWithout(fleet: KimberliteFleet, ctx: Context, host: number): { vo
   return { voters: left.map((view) => view.id), quorum: Math.floor(members.length / 2) + 1 };
 }
 
-function* isolate(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(ISOLATE, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, ISOLATE.command);
-  if (typeof host !== 'number') return host;
+function* isolate(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, ISOLATE.command);
   const { fleet } = ctx;
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, ISOLATE.command, host);
   yield* askAll(ctx);
-  const id = parsed.flags.integer('replica-id') as number;
+  const id = flags.integer('replica-id') as number;
   const { voters, quorum } = votersWithout(fleet, ctx, host);
   if (voters.length < quorum && fleet.guards.has('isolate-keeps-quorum')) {
     const left = `only ${voters.length} caught-up voters would remain, ${quorum} are needed`;
@@ -67,7 +57,7 @@ function* isolate(argv: readonly string[], _stdin: string, ctx: Context): Run {
     const problem = isolateStopped(fleet, host);
     if (problem !== '') return failed(1, `${ISOLATE.command}: ${problem}\n`);
   } else fleet.machineOfReplica(host).act(() => node.isolate());
-  fleet.isolations.set(host, parsed.flags.text('reason') ?? '');
+  fleet.isolations.set(host, flags.text('reason') ?? '');
   const where = node === null ? ' (server not running: recorded in its superblock)' : '';
   return ok(`replica ${id}: isolated${where}\nremaining voters: ${voters.join(', ') || 'none'}\n`);
 }
@@ -81,15 +71,12 @@ function isolateStopped(fleet: KimberliteFleet, host: number): string {
   return writeSuperblock(disk, { ...opened.state, isolated: true }, opened, 0);
 }
 
-function* rejoin(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(REJOIN, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, REJOIN.command);
-  if (typeof host !== 'number') return host;
+function* rejoin(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, REJOIN.command);
   const { fleet } = ctx;
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, REJOIN.command, host);
   yield* askAll(ctx);
-  const id = parsed.flags.integer('replica-id') as number;
+  const id = flags.integer('replica-id') as number;
   const needed = fleet.isolations.get(host) === 'assertion-failure' && fleet.guards.has('rejoin-needs-approval');
   if (needed && !fleet.people.approved('rejoin')) {
     return refused(1, `${REJOIN.command}: refused: no approval is recorded (approve --what rejoin --by NAME)\n`);
@@ -105,18 +92,11 @@ function* rejoin(argv: readonly string[], _stdin: string, ctx: Context): Run {
   return ok(`replica ${id}: ${node.status}\n`);
 }
 
-function* proofs(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(PROOFS, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, PROOFS.command);
-  if (typeof host !== 'number') return host;
+function* proofs(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, PROOFS.command);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, PROOFS.command, host);
   yield { kind: 'sleep', us: 60 * SECOND };
   return ok('all proofs passed (about the code of this release; data and hardware were not looked at)\n');
 }
 
-export const REPLICA_ISOLATE: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['replica', 'isolate'], about: ISOLATE.about, run: isolate },
-  { words: ['replica', 'rejoin'], about: REJOIN.about, run: rejoin },
-  { words: ['replica', 'test-all-kani-proofs'], about: PROOFS.about, run: proofs },
-];
+export const REPLICA_ISOLATE = [command(ISOLATE, isolate), command(REJOIN, rejoin), command(PROOFS, proofs)];

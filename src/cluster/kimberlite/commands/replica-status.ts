@@ -1,9 +1,7 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { isoText, parseDurationUs } from '../../host/wall-time.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { statusDocument } from '../monitoring/http.ts';
 import { isCaughtUp, type ReplicaView } from '../monitoring/replica-view.ts';
 import { CAUGHT_UP_OPS } from '../storage/wipe-guard.ts';
@@ -20,8 +18,6 @@ const USAGE: CommandUsage = {
     { name: 'wait-healthy', kind: 'switch', help: 'wait until it is normal and caught up' },
     { name: 'timeout', kind: 'text', help: 'end --watch or --wait-healthy after this: 60s, 5m (without: never)' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** How often a watcher looks: a status shorter than this may be missed. */
@@ -37,10 +33,7 @@ function document(ctx: Context, view: ReplicaView): Readonly<Record<string, unkn
   return statusDocument(ctx.fleet, view.host);
 }
 
-function* replicaStatus(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+function* replicaStatus(flags: Flags, ctx: Context): Run {
   const waits = flags.has('watch') || flags.has('wait-healthy');
   const timeout = flags.text('timeout');
   const timeoutUs = timeout === undefined ? FOREVER_US : parseDurationUs(timeout);
@@ -55,7 +48,6 @@ function* replicaStatus(argv: readonly string[], _stdin: string, ctx: Context): 
   }
   if (!flags.has('replica-id')) return failed(2, `${USAGE.command}: --replica-id N or --all is missing\n`);
   const host = replicaFlag(ctx, flags, USAGE.command);
-  if (typeof host !== 'number') return host;
   if (flags.has('watch')) return yield* watch(ctx, host, timeoutUs);
   if (flags.has('wait-healthy')) return yield* waitHealthy(ctx, host, timeoutUs);
   const view = yield* ask(ctx, host);
@@ -96,6 +88,4 @@ function* waitHealthy(ctx: Context, host: number, timeoutUs: Us): Run {
   return { stdout: text, stderr: came ? '' : `${USAGE.command}: not healthy at the timeout\n`, code: came ? 0 : 1 };
 }
 
-export const REPLICA_STATUS: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['replica', 'status'], about: USAGE.about, run: replicaStatus },
-];
+export const REPLICA_STATUS = [command(USAGE, replicaStatus)];

@@ -1,5 +1,5 @@
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { RELEASE } from '../monitoring/replica-view.ts';
 import { startNode } from './server-node.ts';
@@ -15,8 +15,6 @@ const USAGE: CommandUsage = {
     { name: 'node-id', kind: 'integer', help: 'id of the new node, which this host is named for' },
     { name: 'cluster-peers', kind: 'text', help: 'node1:7001,...: who is asked to let it in' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Release that a server has which starts on this host now. */
@@ -27,10 +25,7 @@ function installed(ctx: Parameters<OperatorCommand<KimberliteFleet>>[2]): string
 }
 
 /** `kimberlite-server --version`, `--config FILE --show-config`, and `--node-id N --cluster-peers PEERS`. */
-export const server: OperatorCommand<KimberliteFleet> = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+export const server = command<KimberliteFleet>(USAGE, function* (flags, ctx) {
   if (flags.has('version')) return ok(`kimberlite-server ${installed(ctx)}\n`);
   const id = flags.integer('node-id');
   if (id !== undefined) return yield* startNode(ctx, USAGE.command, id, flags.text('cluster-peers') ?? '');
@@ -40,4 +35,4 @@ export const server: OperatorCommand<KimberliteFleet> = function* (argv, _stdin,
   const path = flags.text('config') ?? '/etc/kimberlite/config.toml';
   const text = ctx.readFile(path);
   return text === null ? failed(1, `kimberlite-server: ${path}: No such file or directory\n`) : ok(text);
-};
+});

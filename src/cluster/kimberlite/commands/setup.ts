@@ -1,5 +1,5 @@
 import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 
 type Command = OperatorCommand<KimberliteFleet>;
@@ -11,8 +11,6 @@ const BACKUP: CommandUsage = {
     { name: 'name', kind: 'text', help: 'object in the bucket, such as latest', required: true },
     { name: 'replica-id', kind: 'integer', help: 'which replica is copied', required: true },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const GROWTH: CommandUsage = {
@@ -23,32 +21,24 @@ const GROWTH: CommandUsage = {
     { name: 'replica-id', kind: 'integer', help: 'which replica', required: true },
     { name: 'cold-percent', kind: 'integer', help: 'share of the log segments that was written before 2025' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
-// biome-ignore lint/correctness/useYield: the job's own duration is not part of the incident
-const backup: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(BACKUP, argv);
-  if (!parsed.ok) return parsed.result;
+const backup = command<KimberliteFleet>(BACKUP, (flags, ctx) => {
   const { fleet } = ctx;
-  const host = fleet.hostOfReplica(parsed.flags.integer('replica-id') as number);
+  const host = fleet.hostOfReplica(flags.integer('replica-id') as number);
   if (host < 0) return failed(2, `${BACKUP.command}: no such replica\n`);
-  const snapshot = fleet.takeBackup(parsed.flags.text('name') as string, host);
+  const snapshot = fleet.takeBackup(flags.text('name') as string, host);
   return ok(`backed up to op ${snapshot.op}\n`);
-};
+});
 
-// biome-ignore lint/correctness/useYield: a statement about the scene takes no time
-const growth: Command = function* (argv, _stdin, ctx) {
-  const parsed = parseFlags(GROWTH, argv);
-  if (!parsed.ok) return parsed.result;
+const growth = command<KimberliteFleet>(GROWTH, (flags, ctx) => {
   const { fleet } = ctx;
-  const host = fleet.hostOfReplica(parsed.flags.integer('replica-id') as number);
+  const host = fleet.hostOfReplica(flags.integer('replica-id') as number);
   if (host < 0) return failed(2, `${GROWTH.command}: no such replica\n`);
-  fleet.fillKinds.set(host, parsed.flags.text('kind') === 'backup' ? 'backup' : 'log/segments');
-  fleet.coldPercents.set(host, Math.min(100, parsed.flags.integer('cold-percent') ?? 0));
+  fleet.fillKinds.set(host, flags.text('kind') === 'backup' ? 'backup' : 'log/segments');
+  fleet.coldPercents.set(host, Math.min(100, flags.integer('cold-percent') ?? 0));
   return ok('noted\n');
-};
+});
 
 /** Commands that set a rehearsal's scene; no runbook knows them. */
 export const SETUP: readonly (readonly [string, Command])[] = [

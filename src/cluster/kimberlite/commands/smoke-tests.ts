@@ -1,7 +1,5 @@
 import { ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { askAll, type Context, ofMembers, type Run } from './ask.ts';
 import { commitSetting } from './cluster-config.ts';
 
@@ -12,16 +10,12 @@ const USAGE: CommandUsage = {
   flags: [
     { name: 'critical-only', kind: 'switch', help: 'the tests that any release must pass (there are no others)' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Key of the probe record: beside all settings that mean anything. */
 const PROBE_KEY = 8_192;
 
-function* smokeTests(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
+function* smokeTests(_flags: Flags, ctx: Context): Run {
   const before = ofMembers(ctx, yield* askAll(ctx));
   const reachable = before.filter((view) => view.node !== null).length;
   const value = Math.floor(ctx.nowMs() / 1_000) >>> 0;
@@ -38,6 +32,4 @@ function* smokeTests(argv: readonly string[], _stdin: string, ctx: Context): Run
   return { ...ok(text), code };
 }
 
-export const SMOKE_TESTS: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['test', 'smoke-tests'], about: USAGE.about, run: smokeTests },
-];
+export const SMOKE_TESTS = [command(USAGE, smokeTests)];

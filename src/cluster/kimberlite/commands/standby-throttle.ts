@@ -1,7 +1,5 @@
 import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { runningNode } from '../server/running-node.ts';
 import { ask, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
@@ -14,18 +12,12 @@ const USAGE: CommandUsage = {
     { name: 'max-qps', kind: 'integer', help: 'answers per second' },
     { name: 'lift', kind: 'switch', help: 'no limit any more' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
-function* throttle(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+function* throttle(flags: Flags, ctx: Context): Run {
   const max = flags.integer('max-qps');
   if (flags.has('lift') === (max !== undefined)) return failed(2, `${USAGE.command}: --max-qps N or --lift\n`);
   const host = replicaFlag(ctx, flags, USAGE.command);
-  if (typeof host !== 'number') return host;
   const view = yield* ask(ctx, host);
   const node = runningNode(ctx.fleet.cluster, host);
   if (view.status === 'unreachable' || node === null) return yield* unreachable(ctx, USAGE.command, host);
@@ -37,6 +29,4 @@ function* throttle(argv: readonly string[], _stdin: string, ctx: Context): Run {
   return ok(`standby ${view.id}: ${shown(before)} -> ${shown(node.reads.maxPerSecond)}\n`);
 }
 
-export const STANDBY_THROTTLE: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['standby', 'throttle'], about: USAGE.about, run: throttle },
-];
+export const STANDBY_THROTTLE = [command(USAGE, throttle)];

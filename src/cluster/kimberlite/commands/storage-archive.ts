@@ -1,8 +1,7 @@
 import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { humanBytes } from '../../host/sizes.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
 import { parseDayMs } from '../../host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { logBytes } from '../monitoring/metrics.ts';
@@ -19,8 +18,6 @@ const USAGE: CommandUsage = {
     { name: 'before-date', kind: 'text', help: 'segments written before this day, such as 2025-01-01', required: true },
     { name: 'destination', kind: 'text', help: `s3://${ARCHIVE_BUCKET}`, required: true },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** What a host sends to the object store in a millisecond: a gigabit, as between hosts. */
@@ -61,17 +58,14 @@ function objectPrefix(host: number): string {
   return `replica-${host}/segment-`;
 }
 
-function* archive(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, USAGE.command);
-  if (typeof host !== 'number') return host;
+function* archive(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, USAGE.command);
   const { fleet } = ctx;
-  const beforeMs = parseDayMs(parsed.flags.text('before-date') as string);
+  const beforeMs = parseDayMs(flags.text('before-date') as string);
   if (beforeMs === null) {
     return failed(2, `${USAGE.command}: --before-date needs a day such as 2025-01-01\n`);
   }
-  if ((parsed.flags.text('destination') as string).replace(/\/+$/, '') !== `s3://${ARCHIVE_BUCKET}`) {
+  if ((flags.text('destination') as string).replace(/\/+$/, '') !== `s3://${ARCHIVE_BUCKET}`) {
     return failed(1, `${USAGE.command}: no such bucket (s3://${ARCHIVE_BUCKET} exists)\n`);
   }
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);
@@ -118,6 +112,4 @@ function keep(fleet: KimberliteFleet, host: number, index: number, sizeBytes: nu
   fleet.archived.push({ name: `${name}${suffix}`, atWallMs, sizeBytes });
 }
 
-export const STORAGE_ARCHIVE: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['storage', 'archive'], about: USAGE.about, run: archive },
-];
+export const STORAGE_ARCHIVE = [command(USAGE, archive)];

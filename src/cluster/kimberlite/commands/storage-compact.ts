@@ -1,8 +1,7 @@
 import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { humanBytes } from '../../host/sizes.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { logBytes } from '../monitoring/metrics.ts';
 import { membersSeen } from '../monitoring/replica-view.ts';
@@ -16,8 +15,6 @@ const USAGE: CommandUsage = {
     { name: 'replica-id', kind: 'integer', help: 'which replica', required: true },
     { name: 'aggressive', kind: 'switch', help: 'keep a shorter tail' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** A segment is this share of the disk: the room that rewriting one takes. */
@@ -42,11 +39,8 @@ export function neededBy(fleet: KimberliteFleet, ctx: Context, host: number, lim
   return '';
 }
 
-function* compact(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, USAGE.command);
-  if (typeof host !== 'number') return host;
+function* compact(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, USAGE.command);
   const { fleet } = ctx;
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);
   const view = fleet.see(here(ctx), host);
@@ -69,7 +63,7 @@ function* compact(argv: readonly string[], _stdin: string, ctx: Context): Run {
       `${USAGE.command}: No space left on device: rewriting a segment needs ${humanBytes(segment)}, ${humanBytes(disk.freeBytes())} are free\n`,
     );
   }
-  const eighths = parsed.flags.has('aggressive') ? KEPT_EIGHTHS.aggressive : KEPT_EIGHTHS.normal;
+  const eighths = flags.has('aggressive') ? KEPT_EIGHTHS.aggressive : KEPT_EIGHTHS.normal;
   const kept = Math.floor((old * eighths) / 8);
   disk.setFill(old + extra);
   try {
@@ -88,6 +82,4 @@ function* compact(argv: readonly string[], _stdin: string, ctx: Context): Run {
   );
 }
 
-export const STORAGE_COMPACT: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['storage', 'compact'], about: USAGE.about, run: compact },
-];
+export const STORAGE_COMPACT = [command(USAGE, compact)];

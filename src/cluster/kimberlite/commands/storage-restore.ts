@@ -1,7 +1,6 @@
 import { failed, ok, refused } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { SuperblockState } from '../../vsr/superblock.ts';
@@ -20,24 +19,19 @@ const USAGE: CommandUsage = {
     { name: 'backup-source', kind: 'text', help: 's3://backups/NAME', required: true },
     { name: 'verify-hash-chain', kind: 'switch', help: 'check the chain first (always so in strict mode)' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
-function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, USAGE.command);
-  if (typeof host !== 'number') return host;
+function* restore(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, USAGE.command);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, USAGE.command, host);
   const { fleet } = ctx;
   const refuse = (text: string) => refused(1, `${USAGE.command}: refused: ${text}\n`);
   if (fleet.machineOfReplica(host).isUp) return refuse('the server runs: stop it first (systemctl stop kimberlite)');
-  const source = parsed.flags.text('backup-source') as string;
+  const source = flags.text('backup-source') as string;
   const snapshot = fleet.backups.find(source);
   if (snapshot === null) return failed(1, `${USAGE.command}: ${source}: no such object\n`);
   if (snapshot.cluster !== fleet.cluster.config.cluster) return refuse('the snapshot belongs to another cluster');
-  const checks = parsed.flags.has('verify-hash-chain') || fleet.guards.has('restore-verifies-chain');
+  const checks = flags.has('verify-hash-chain') || fleet.guards.has('restore-verifies-chain');
   const scan = scanDataDirectory(snapshotSource(snapshot.zones), fleet.cluster.config);
   if (checks && (scan.damage.length > 0 || scan.brokenOp >= 0)) {
     const where = scan.damage[0];
@@ -57,7 +51,7 @@ function* restore(argv: readonly string[], _stdin: string, ctx: Context): Run {
   const vote = fleet.guards.has('restore-clears-vote')
     ? 'without a vote until it has recovered from its peers'
     : 'with its vote';
-  const id = parsed.flags.integer('replica-id');
+  const id = flags.integer('replica-id');
   return ok(
     `replica ${id}: restored from ${snapshot.name} (op ${snapshot.op}, ${isoText(snapshot.atWallMs)})\n${chain}\nit starts ${vote}\n`,
   );
@@ -89,6 +83,4 @@ function replace(fleet: KimberliteFleet, host: number, snapshot: Snapshot, state
   return problem;
 }
 
-export const STORAGE_RESTORE: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['storage', 'restore'], about: USAGE.about, run: restore },
-];
+export const STORAGE_RESTORE = [command(USAGE, restore)];

@@ -1,7 +1,6 @@
 import { failed, refused, type Wait } from '../../host/command.ts';
 import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { diskSource, type Scan, scanDataDirectory, ZONES } from '../storage/data-directory.ts';
 import { agentAnswers, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
@@ -14,8 +13,6 @@ const VERIFY: CommandUsage = {
     { name: 'replica-id', kind: 'integer', help: 'which replica', required: true },
     { name: 'full-scan', kind: 'switch', help: 'read every record (the only depth that is supported)', required: true },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const ADMIN_VERIFY: CommandUsage = {
@@ -23,8 +20,6 @@ const ADMIN_VERIFY: CommandUsage = {
   about:
     'Reads the data directory of this host and lists what is damaged. Refused while a server uses it. Exit code 1 when something is damaged.',
   flags: [{ name: 'data-dir', kind: 'text', help: '/var/lib/kimberlite', required: true }],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Bytes of all zones on a replica's disk. */
@@ -61,21 +56,16 @@ export function scanText(scan: Scan): string {
   return `${lines.join('\n')}\n`;
 }
 
-function* verify(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(VERIFY, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = replicaFlag(ctx, parsed.flags, VERIFY.command);
-  if (typeof host !== 'number') return host;
+function* verify(flags: Flags, ctx: Context): Run {
+  const host = replicaFlag(ctx, flags, VERIFY.command);
   if (!agentAnswers(ctx, host)) return yield* unreachable(ctx, VERIFY.command, host);
   const scan = yield* scanInTime(ctx.fleet, host);
   if (scan.damage.length > 0) ctx.fleet.tell({ kind: 'found-corrupt', host });
   return { stdout: scanText(scan), stderr: '', code: scan.damage.length === 0 ? 0 : 1 };
 }
 
-function* adminVerify(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(ADMIN_VERIFY, argv);
-  if (!parsed.ok) return parsed.result;
-  const host = dataDirectoryHost(ctx, parsed.flags.text('data-dir') as string);
+function* adminVerify(flags: Flags, ctx: Context): Run {
+  const host = dataDirectoryHost(ctx, flags.text('data-dir') as string);
   if (typeof host !== 'number') return failed(1, `${ADMIN_VERIFY.command}: ${host.problem}\n`);
   const { fleet } = ctx;
   if (fleet.machineOfReplica(host).isUp && fleet.guards.has('verify-needs-stopped')) {
@@ -96,12 +86,6 @@ export function dataDirectoryHost(ctx: Context, path: string): number | { readon
   return machine.id;
 }
 
-export const STORAGE_VERIFY: readonly Subcommand<KimberliteFleet>[] = [
-  { words: ['storage', 'verify'], about: VERIFY.about, run: verify },
-];
+export const STORAGE_VERIFY = [command(VERIFY, verify)];
 
-export const ADMIN_VERIFY_COMMAND: Subcommand<KimberliteFleet> = {
-  words: ['verify'],
-  about: ADMIN_VERIFY.about,
-  run: adminVerify,
-};
+export const ADMIN_VERIFY_COMMAND = command(ADMIN_VERIFY, adminVerify);

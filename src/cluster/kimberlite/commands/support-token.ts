@@ -1,9 +1,7 @@
 import { type CommandResult, failed, ok, refused, type Wait } from '../../host/command.ts';
-import { type CommandUsage, parseFlags } from '../../host/flags.ts';
-import type { Subcommand } from '../../host/subcommands.ts';
+import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { isoText } from '../../host/wall-time.ts';
 import { clientId } from '../../vsr/commit.ts';
-import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { parseOutcome } from '../server/machine.ts';
 import { parseToken, TOKEN_KEYS, TOKEN_SPEND, type TokenRecord, tokenText } from '../server/support-tokens.ts';
 import { type Context, here, type Run } from './ask.ts';
@@ -18,8 +16,6 @@ const USAGE: CommandUsage = {
     { name: 'use', kind: 'text', help: 'token that support shows' },
     { name: 'revoke', kind: 'text', help: 'token that must not be used any more' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 /** Where a node without `token-in-log` keeps the tokens that were used on it. */
@@ -117,10 +113,7 @@ function* spend(ctx: Context, token: string, revokes: boolean): Run {
   );
 }
 
-function* supportToken(argv: readonly string[], _stdin: string, ctx: Context): Run {
-  const parsed = parseFlags(USAGE, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+function* supportToken(flags: Flags, ctx: Context): Run {
   const wish = ['expires', 'use', 'revoke'].filter((name) => flags.has(name));
   if (wish.length !== 1) return failed(2, `${USAGE.command}: one of --expires, --use and --revoke\n`);
   const name = wish[0] as string;
@@ -128,8 +121,4 @@ function* supportToken(argv: readonly string[], _stdin: string, ctx: Context): R
   return yield* name === 'expires' ? issue(ctx, text) : spend(ctx, text, name === 'revoke');
 }
 
-export const SUPPORT_TOKEN: Subcommand<KimberliteFleet> = {
-  words: ['support-token'],
-  about: USAGE.about,
-  run: supportToken,
-};
+export const SUPPORT_TOKEN = command(USAGE, supportToken);

@@ -32,22 +32,17 @@ const JOB: CommandUsage = {
     { name: 'layer', kind: 'text', help: 'bronze, silver or gold' },
     { name: 'buffer-minutes', kind: 'integer', help: 'younger rows are left alone (5)' },
   ],
-  positionals: [],
-  positionalsMin: 0,
 };
 
 const MAINTENANCE: CommandUsage = {
   command: 'iceberg_maintenance.py',
   about: 'Does one of compact, expire and audit for every cold table.',
   flags: [{ name: 'audit-window-hours', kind: 'integer', help: 'how far back the audit counts (24)' }],
-  positionals: ['ACTION'],
-  positionalsMin: 1,
+  operands: 'ACTION',
 };
 
 function* runJob({ args, fleet: { site }, machine }: Call<Fleet>, argv: readonly string[]): Steps {
-  const parsed = parseFlags(JOB, argv);
-  if (!parsed.ok) return parsed.result;
-  const { flags } = parsed;
+  const flags = parseFlags(JOB, argv);
   const table = site.tables.find(({ name }) => name === flags.text('source-table'));
   const usual = {
     'target-table': `cold.${table?.name}`,
@@ -63,16 +58,15 @@ function* runJob({ args, fleet: { site }, machine }: Call<Fleet>, argv: readonly
 }
 
 function* runMaintenance({ fleet: { site }, machine }: Call<Fleet>, argv: readonly string[]): Steps {
-  const parsed = parseFlags(MAINTENANCE, argv);
-  if (!parsed.ok) return parsed.result;
-  const [word = ''] = parsed.flags.positionals;
+  const flags = parseFlags(MAINTENANCE, argv);
+  const [word = ''] = flags.positionals;
   const action = new Map([
     ['audit', audit],
     ['compact', compact],
     ['expire', expire],
   ]).get(word);
   if (action === undefined) return wrongUse(2, `${MAINTENANCE.command}: ${word} is none of compact, expire, audit\n`);
-  const windowUs = (parsed.flags.integer('audit-window-hours') ?? 24) * HOUR;
+  const windowUs = (flags.integer('audit-window-hours') ?? 24) * HOUR;
   return yield* runApplication(machine, ['python3', PATH.maintenance, ...argv], function* (application) {
     for (const { name } of site.tables) yield* action(site, application, name, windowUs);
   });

@@ -1,7 +1,7 @@
 import type { Message, Tap } from '../../../../sim/api.ts';
 import { SECOND } from '../../../../sim/time.ts';
-import { type CommandContext, failed, type OperatorCommand, ok } from '../../command.ts';
-import { type CommandUsage, parseFlags } from '../../flags.ts';
+import { failed, ok } from '../../command.ts';
+import { type CommandUsage, command } from '../../flags.ts';
 import { type HostFleet, NETWORK_DEVICE } from '../../host-fleet.ts';
 import { tenthsText } from '../../sizes.ts';
 import { gap, tool } from '../../tool.ts';
@@ -10,9 +10,7 @@ const WIRESHARK: CommandUsage = {
   command: 'wireshark',
   about:
     'Reads a capture and lists for each peer: entries of the log that were sent, how many went out again, and how many the peer had to ask for.',
-  flags: [],
-  positionals: ['FILE'],
-  positionalsMin: 1,
+  operands: 'FILE',
 };
 
 const LOOK_US = 100_000;
@@ -118,11 +116,8 @@ export function readCapture(text: string): ReadonlyMap<string, Peer> {
 }
 
 /** `wireshark cluster-traffic.pcap`. */
-// biome-ignore lint/correctness/useYield: takes no time
-export const wireshark: OperatorCommand<HostFleet> = function* (argv, _stdin, ctx: CommandContext<HostFleet>) {
-  const parsed = parseFlags(WIRESHARK, argv);
-  if (!parsed.ok) return parsed.result;
-  const path = parsed.flags.positionals[0] as string;
+export const wireshark = command<HostFleet>(WIRESHARK, (flags, ctx) => {
+  const path = flags.positionals[0] as string;
   const text = ctx.readFile(path);
   if (text === null) return failed(2, `wireshark: The file "${path}" doesn't exist\n`);
   const packets = text.split('\n').length - 1;
@@ -132,4 +127,4 @@ export const wireshark: OperatorCommand<HostFleet> = function* (argv, _stdin, ct
     lines.push(`${name}: ${sent} prepares, ${repeated} retransmitted, ${asked} asked for again (${share}%)\n`);
   }
   return ok(lines.join(''));
-};
+});
