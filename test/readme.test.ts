@@ -5,10 +5,11 @@ import { exampleProject } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
 
 const README = join(import.meta.dirname, '../README.md');
+const GUIDE = join(import.meta.dirname, '../docs/explaining-failures.md');
 
 // When the run changes: npx vitest run test/readme.test.ts --update, and read whether the words still fit.
 it.skipIf(!process.version.startsWith('v24.'))(
-  'the README shows the failure that its command prints (skipped on another Node than 24, where a seed is another run)',
+  'the README and a guide show the failure that the command prints (skipped on another Node than 24, where a seed is another run)',
   { timeout: 300_000 },
   async () => {
     const { code, out, err } = firedrillIn(exampleProject('shop'), 'explore', '--config', 'firedrill.config.ts');
@@ -20,5 +21,7 @@ it.skipIf(!process.version.startsWith('v24.'))(
     );
     expect([code, shown]).toEqual([1, expect.stringContaining('charged twice')]);
     await expect(fresh).toMatchFileSnapshot(README);
+    const steps = /^After the [\s\S]*?^10\. .*\n/m;
+    await expect(readFileSync(GUIDE, 'utf8').replace(steps, () => steps.exec(shown!)![0])).toMatchFileSnapshot(GUIDE);
   },
 );

@@ -15,7 +15,7 @@ const read = (path) => readFileSync(join(root, path), 'utf8');
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** These pages also ask the reader to edit files or to install packages, so each has a test of its own. */
-const TESTED_ELSEWHERE = ['docs/your-services.md', 'docs/runbooks.md', 'docs/rehearse-your-system.md'];
+const TESTED_ELSEWHERE = ['docs/your-services.md', 'docs/rehearse-your-system.md'];
 
 export function guides() {
   const [table] = /^\| guides \|[\s\S]*?\n\n/m.exec(read('README.md'));
