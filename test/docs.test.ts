@@ -64,7 +64,7 @@ function missingPaths(text: string): string[] {
 
 /** What is wrong with a line that a reader may type; empty when npm and the command table know it. */
 async function lineMistake(line: string): Promise<string> {
-  const [program, ...words] = (line.match(/"[^"]*"|\S+/g) ?? []) as string[];
+  const [program, ...words] = (line.match(/"[^"]*"|'[^']*'|\S+/g) ?? []) as string[];
   if (program === 'npm') return npmMistake(words);
   if (program === 'node') return existsSync(join(ROOT, words[0] ?? '-')) ? '' : `${line}: there is no such script`;
   const argv = words.slice(1);
