@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
 import type { Answers } from './answers.ts';
 import { mayListenLocally } from './environment.ts';
-import { near } from './project.ts';
+import { near, type Package } from './project.ts';
 import type { Request } from './requests.ts';
 import type { Launch } from './scripts.ts';
 
@@ -19,8 +19,10 @@ const quoted = (text: string): string =>
   `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 const file = (path: string): string => `file(${quoted(`./${path.replace(/[%#?]/g, encodeURIComponent)}`)})`;
 
-function program({ entry, args }: Launch, env: string): string {
-  return `{ entry: ${file(entry)}, ${args.length === 0 ? '' : `args: [${args.map(quoted).join(', ')}], `}${env} }`;
+function program({ entry, args }: Launch, { folder }: Package, env: string): string {
+  // A script runs in its package's folder, even if the tool that it starts is installed above.
+  const root = posix.relative(folder, entry).startsWith('../') ? `root: ${file(`${folder}/`)}, ` : '';
+  return `{ entry: ${file(entry)}, ${root}${args.length === 0 ? '' : `args: [${args.map(quoted).join(', ')}], `}${env} }`;
 }
 
 export function configText({ own, name, service, port, postgres, redis, migrations }: Answers): string {
@@ -33,14 +35,14 @@ export function configText({ own, name, service, port, postgres, redis, migratio
     migrations &&
     ('sql' in migrations
       ? `{ setup: ${file(migrations.sql)} }`
-      : `{ migrate: ${program(migrations, "env, localhost: { 5432: 'db' }")} }`);
+      : `{ migrate: ${program(migrations, own, "env, localhost: { 5432: 'db' }")} }`);
   const variables = Object.entries(service.env).map(
     ([key, value]) => `  ${/^[A-Z_]\w*$/.test(key) ? key : quoted(key)}: ${quoted(value)},`,
   );
   const services = [
     ...(postgres ? [`db: postgres(${schema ?? ''}),`] : []),
     ...(redis ? ["cache: redis({ persist: 'everysec' }),"] : []),
-    `api: ${program(service, settings)},`,
+    `api: ${program(service, own, settings)},`,
   ];
   return `import { defineSystem${postgres ? ', postgres' : ''}${redis ? ', redis' : ''} } from 'firedrill/node';
 
