@@ -47,11 +47,11 @@ export const FOLLOWS =
   /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bmtr\b(?!.* -(?:\w*[rw]|-report))|\bget\b.* -w\b|(?:^|sudo |["'] ?)watch |(?:^|sudo |["'] ?)(?:h?top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|(?:(?:io|mp|vm|pid)stat|sar)(?: \D\S*)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
 /** Their exit code is an answer: nothing matched, the files differ, the service is stopped. */
 const ANSWERS =
-  /(?:^|[\s|;("'])(?:[ez]?grep|rg|pgrep|pidof|pkill|lsof|diff|cmp|test|\[\[?|which|printenv|fuser|command -v|systemctl (?:\S+ )*(?:status|is-\w+))\s/;
+  /(?:^|[\s|;("'])(?:[ez]?grep|rg|pgrep|pidof|pkill|killall|lsof|diff|cmp|test|\[\[?|which|printenv|fuser|command -v|systemctl (?:\S+ )*(?:status|is-\w+))\s/;
 const NO_RESOURCE =
   /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|(?:No files found|file state) for \S+\.service|No such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
 const NO_HOST =
-  /Could not resolve host(?:name)?:? ([\w.-]+(?::\d+)?)|could not translate host name "([^"]+)"|([\w.-]+): Name or service not known/;
+  /Could not resolve host(?:name)?:? ([\w.-]+(?::\d+)?)|could not translate host name "([^"]+)"|([\w.-]+)(?::\d+)?: Name or service not known|can't find ([\w.-]+): NXDOMAIN|getaddrinfo for host "([^"]+)"/;
 const NO_FILE =
   /No such file or directory|the path "[^"]*" does not exist|(?:can't|cannot|could not) (?:open|read)|No such device/i;
 const NO_ANSWER =
@@ -142,7 +142,7 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   if (unmatched !== null) return unmatched;
   if (host !== undefined) {
     const name = NO_HOST.exec(host)?.slice(1).find(Boolean) ?? '';
-    return name.includes('.')
+    return name.includes('.') || (KNOWN_TOOLS.has(name) && !/postgres|redis/.test(name))
       ? judged('not-modelled', 'not-modelled', `the host ${name}, which is outside the simulated system`)
       : judged('wrong', 'unknown-resource', `the system has no host ${name}`);
   }
@@ -158,6 +158,11 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   const isLocal =
     around.isOnOperator && /localhost|127\.0\.0\.1|on socket/.test(text + said) && !/\b(?:ssh|exec)\b/.test(text);
   const isElsewhere = (isSilent && isLocal) || (around.isOnOperator && / on operator /.test(said));
+  const isComputed =
+    /\$\(|`|xargs/.test(text) &&
+    /no name was specified|missing|required|wrong number|empty|out of bounds|usage/i.test(said);
+  if (isComputed)
+    return judged('not-checked', 'fails', `${message} (what computes its arguments may have found nothing)`);
   const needsIncident = NEEDS_PAST.test(said) ? 'the simulated system has only just started' : null;
   const excuse = (isElsewhere ? ON_HOST : isSilent ? around.disturbance : needsIncident) ?? around.excuse;
   return excuse === null ? judged('wrong', 'fails', message) : judged('not-checked', 'fails', `${message} (${excuse})`);
@@ -188,7 +193,11 @@ function ofResource(said: string, text: string, { unit, isOnOperator, excuse, ha
     return judged('not-modelled', 'not-modelled', `the service ${name} on this host`);
   const shared = SHARED_NAMESPACE.exec(text)?.[1];
   if (shared !== undefined) return judged('not-modelled', 'not-modelled', `the namespace ${shared}`);
-  const type = /\(NotFound\): (\w+)/.exec(said)?.[1];
+  const [, type, object = ''] = /\(NotFound\): (\w+)\S* "([a-z]*)/.exec(said) ?? [];
+  if (KNOWN_TOOLS.has(object) && !/^(?:postgres|redis|node)/.test(object))
+    return judged('not-modelled', 'not-modelled', `${object}, which does not run in this system`);
+  if (/(?:role|database) "root"/.test(said))
+    return judged('not-checked', 'unknown-resource', `${said} (give PGUSER and PGDATABASE with --set)`);
   if (type !== undefined && !hasAny(type))
     return judged('not-checked', 'unknown-resource', `${said} (the simulated system has no ${type} at all)`);
   if (/"pg_stat_statements" does not exist/.test(said))

@@ -2,7 +2,7 @@ import { UNOFFERED_COMMANDS } from '../../shell/language/unoffered.ts';
 
 /** Programs and services that runbooks often name. Where a simulated host lacks one, the gap is firedrill's. */
 const TOOLS = `curl df dmesg free iostat journalctl ping ps ss ssh systemctl top uptime
-  alertmanager amtool ansible ansible-playbook apache2 argocd atop aws az bun cargo celery ceph certbot chronyd
+  alertmanager amtool elasticsearch grafana jaeger loki rabbitmq ansible ansible-playbook apache2 argocd atop aws az bun cargo celery ceph certbot chronyd
   clickhouse-client conntrack consul containerd createdb crictl cron ctr dnf docker docker-compose doctl dropdb dstat eksctl
   etcd etcdctl firewall-cmd flux fly gcloud gh go grafana-server grpcurl gsutil haproxy helm heroku http httpd istioctl java
   jcmd jmap jstat systemd-resolve resolvectl jstack k9s kafka kind kubeadm kubectl kubectx kubelet kubens kustomize less lvextend minikube mongo mongosh more

@@ -10,6 +10,10 @@ export type Role = 'postgres' | 'redis' | 'service';
 
 export const PORTS = { postgres: 5432, redis: 6379 } as const;
 
+/** A word in a place where commands name a service. */
+const NAME =
+  /(?:\b(?:deploy(?:ment)?|sts|statefulset|svc|service)[/ ]|(?:-[hu]|ssh|systemctl \S+|docker (?:compose )?\w+) |\/\/|@|(?:app|name)=)([\w-]+)(?![\w-]|\.(?!service))/g;
+
 export function roleOf(text: string): Role | undefined {
   if (/redis|valkey|(?<![a-z_])cache(?![a-z_])/i.test(text)) return 'redis';
   return /postgres|psql|database|(?<![a-z])(?:some|cn)?(?:pg(?!rep)|db(?![a-z])|db(?:host|name|user|pod))/i.test(text)
@@ -82,18 +86,26 @@ export class Layout {
     return this.servers.findLast(({ ports }) => ports.length > 0 && !ports.some(isStore))?.ports[0];
   }
 
-  /** The names of the hosts and of their units. */
-  names(): string[] {
-    return this.servers.flatMap(({ machine }) => [
-      machine.name,
-      machine.name.replace(/-?\d+$/, ''),
-      this.unitOn(machine),
-    ]);
+  /** Whether a command names a host, unit or workload, other than a store that many systems have under that name. */
+  isNamedIn(command: string): boolean {
+    const own = this.servers.flatMap(({ machine }) => [machine.name.replace(/-?\d+$/, ''), this.unitOn(machine)]);
+    const named = [...command.matchAll(NAME)].map(([, name = '']) => name.replace(/-?\d+$/, ''));
+    return named.some((name) => own.includes(name) && !/^(?:postgres|redis|node$)/.test(name));
   }
 
   serverOf(role: Role): Machine | undefined {
     const port = this.portOf(role);
     return port === undefined ? this.servers[0]?.machine : this.hostWithPort(port);
+  }
+
+  /** The name of a container of Docker, or of its service in Compose. */
+  containerOf(role: Role, inCompose: boolean): string | undefined {
+    const unit = this.unitOn(this.serverOf(role) ?? this.visit.engine.world.machines[0]!);
+    return inCompose
+      ? unit
+      : this.ask("docker ps --format '{{.Names}}'")
+          .split('\n')
+          .find((name) => name.includes(unit));
   }
 
   /** Crashes the servers of a role, and waits for their restart. */

@@ -45,8 +45,7 @@ export class Reader {
   readonly standIns: StandIns | null;
   /** The commands that were meant for a server, and ran there. */
   readonly moved: { readonly line: number; readonly host: string }[] = [];
-  /** The words of the commands that worked. */
-  readonly workedWords = new Set<string>();
+  readonly worked: string[] = [];
   readonly visit: Visit;
   private readonly options: ReaderOptions;
   private terminal: Terminal<unknown>;
@@ -97,9 +96,7 @@ export class Reader {
       for (const [, name = ''] of written.matchAll(/^\s*(?:export )?(\w+)=/gm))
         if (judgement === null) this.spoiled.delete(name);
         else this.spoiled.set(name, line);
-      if (judgement === null)
-        for (const word of written.replace(/\s#.*|\s-l\s\S+|\|.*|^\s*echo .*/g, '').split(/[^\w-]+/))
-          this.workedWords.add(word);
+      if (judgement === null) this.worked.push(written);
       if (judgement === null) continue;
       problems.push({ line, command: written, ...judgement });
       if (LOGIN.test(written)) lostLogin = line;

@@ -35,8 +35,8 @@ export interface RunbookOptions extends Place {
 
 interface Result extends Reading {
   readonly steps: readonly SkeletonStep[];
-  /** A command that worked has named a server of the system, other than a store that every system has. */
-  readonly namesItsParts: boolean;
+  /** How many of the commands that worked name a service of the system. */
+  readonly namingItsParts: number;
 }
 
 const KUBECTL = /\bkubectl /;
@@ -108,9 +108,7 @@ function read(plan: RunPlan, blocks: readonly CodeBlock[], options: RunbookOptio
   );
   return {
     plan,
-    namesItsParts: reader.layout
-      .names()
-      .some((name) => !/postgres|redis|^node/.test(name) && reader.workedWords.has(name)),
+    namingItsParts: reader.worked.filter((text) => reader.layout.isNamedIn(text)).length,
     total,
     problems: problems.sort((one, other) => one.line - other.line),
     skippedBlocks,
@@ -152,14 +150,14 @@ function onPlatform(
   );
 }
 
-/** One or two names that the system lacks may be slips. More are not, in a runbook that names nothing of the system. */
-function describesAnotherSystem(text: string, { plan, problems, namesItsParts }: Result): boolean {
+/** One or two names that the system lacks may be slips. More are not, in a runbook that hardly names any of its services. */
+function describesAnotherSystem(text: string, { plan, problems, namingItsParts }: Result): boolean {
   const missed = problems.filter(
     ({ kind, message }) => (kind === 'unknown-resource' && !/column/.test(message)) || / host .* outside/.test(message),
   );
   // A user's system may have a common word for its name.
   const isMentioned = isBuiltIn(plan) && text.toLowerCase().includes(plan.system);
-  return missed.length > 2 && !isMentioned && !namesItsParts;
+  return missed.length > 2 + 5 * namingItsParts && !isMentioned;
 }
 
 function blocksOf(text: string, { file, section }: RunbookOptions): CodeBlock[] {

@@ -114,6 +114,13 @@ export class StandIns {
         ' (?=\\S+=)',
       );
     }
+    const [box] = found(/No such container: (\S+)|no such service: (\S+)/i);
+    if (box !== undefined)
+      return swap(
+        'container',
+        box,
+        layout.containerOf(this.roleIn(text.replace(/.*? exec /, ' -- ')), /compose/.test(text)),
+      );
     const [unit] = found(
       /Unit (?:file )?(\S+?)(?:\.service)? (?:could not be found|not found|not loaded|does not exist)|the unit (\S+?)(?:\.service)? is not|(?:No files found|file state) for (\S+)\.service/,
     );
@@ -122,6 +129,9 @@ export class StandIns {
       return swap('unit', unit, server && layout.unitOn(server));
     }
     const [database] = found(/database "([^"]+)" does not exist/);
+    if (database === 'root') {
+      return text.replace(/\bpsql\b/, `psql -U ${this.note('role', 'root', 'postgres')}`);
+    }
     if (database !== undefined)
       return swap('database', database, 'postgres', '-d ?|--dbname[ =]', '[\\w:]/', ' (?=\\S+ *$)');
     const [role] = found(/FATAL: +role "([^"]+)" does not exist/);

@@ -217,7 +217,7 @@ describe('a server', () => {
 
   it.each([
     ['UPDATE t SET n[1] = 1', 'SET of a part of a column'],
-    ['VACUUM t', 'VACUUM'],
+    ['REINDEX TABLE t', 'REINDEX'],
     ['CREATE VIEW v AS SELECT 1', 'CREATE VIEW'],
     ['SELECT random()', 'the function random()'],
     ['CREATE TABLE u (id int REFERENCES t)', 'a FOREIGN constraint'],

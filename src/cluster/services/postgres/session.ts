@@ -190,8 +190,11 @@ export class Session {
       return { command: 'SHOW', count: 1, columns: [{ name, type: 'text' }], rows: [[this.setting(name)]] };
     }
     // The model has no dead rows and no statistics, and syncs at each commit.
-    if ('VacuumStmt' in tree && tree.VacuumStmt.rels === undefined)
+    if ('VacuumStmt' in tree) {
+      for (const each of tree.VacuumStmt.rels ?? [])
+        this.instance.store.table(inner(each, 'VacuumRelation').relation?.relname ?? '');
       return done(tree.VacuumStmt.is_vacuumcmd ? 'VACUUM' : 'ANALYZE');
+    }
     if ('CheckPointStmt' in tree) return done('CHECKPOINT');
     if ('AlterSystemStmt' in tree) {
       if (!isAlone || this.block !== 'none') refuse('25001', 'ALTER SYSTEM cannot run inside a transaction block');
