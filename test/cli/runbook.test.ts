@@ -125,14 +125,18 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
       'kubectl get ...',
       'cat /proc/interrupts',
       'systemctl status',
+      'kubectl logs coordinator-5d8f7c-x2k9p',
+      'ssh failed-node uptime',
     ];
-    const { found } = await check(lines.map((line) => fenced(line)).join(''));
+    const { found } = await check(`aitbc\n${lines.map((line) => fenced(line)).join('')}`);
     expect(found.map((each) => each.split(' ')[1])).toEqual([
       'not-checked',
       'not-checked',
       'not-checked',
       'not-modelled',
       'not-modelled',
+      'not-checked',
+      'not-checked',
     ]);
   });
 
@@ -141,6 +145,11 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
     const { found } = await check(`aitbc\n${lines.map((line) => fenced(`kubectl ${line}`)).join('')}`);
     expect(found.map((each) => each.split(' ')[1])).toEqual(['wrong', 'wrong', 'not-modelled', 'not-checked']);
     expect((await check(fenced('journalctl -u postgresq | tail'))).found).toEqual(['2 wrong unknown-resource']);
+  });
+
+  it('sees an error that the exit code hides', async () => {
+    const text = fenced('redis-cli get') + fenced('redis-cli -h redis-0 -p 1 ping | cat');
+    expect((await check(text, '--platform', 'systemd')).found).toEqual(['2 wrong fails', '5 wrong fails']);
   });
 
   it('runs a command for a local server on the host that has it, unless --on is given', async () => {
@@ -176,7 +185,9 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
 
   it('takes a missing device for a gap of the simulated host', async () => {
     const file = fileOf(fenced('smartctl -a /dev/sda'));
-    expect((await firedrill('runbook', file, '--system', 'raftkv')).out).toContain(':2: not checked: Smartctl open');
+    expect((await firedrill('runbook', file, '--system', 'raftkv', '--on', 'operator')).out).toContain(
+      ':2: not checked: Smartctl open',
+    );
   });
 
   it('lets a step point at a heading', () => {

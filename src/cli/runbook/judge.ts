@@ -28,6 +28,8 @@ export interface Circumstances {
   /** Whether the system has Kubernetes objects of a type. */
   hasAny(type: string): boolean;
   hasNamespace(name: string): boolean;
+  /** Whether a name is that of one more host or pod of a service that the system has. */
+  isOfKind(name: string): boolean;
   /** The runbook describes another system, so a failure says nothing about it. */
   readonly hasStandIns: boolean;
   /** Stand-ins have filled the command's placeholders, perhaps with values that do not fit. */
@@ -54,8 +56,9 @@ const NO_HOST =
   /Could not resolve host(?:name)?:? ([\w.-]+(?::\d+)?)|could not translate host name "([^"]+)"|([\w.-]+)(?::\d+)?: Name or service not known|can't find ([\w.-]+): NXDOMAIN|getaddrinfo for host "([^"]+)"/;
 const NO_FILE =
   /No such file or directory|the path "[^"]*" does not exist|(?:can't|cannot|could not) (?:open|read)|No such device/i;
+const REDIS_ERROR = /^(?:ERR|WRONGTYPE|NOAUTH|OOM|READONLY|MISCONF|LOADING) .*/m;
 const NO_ANSWER =
-  /refused|timed out|Failed to connect|Could not connect|returned error: 5|unable to upgrade|waiting to start|unreachable/i;
+  /refused|timed out|Failed to connect|Could not connect|returned error: 5|unable to upgrade|waiting to start|unreachable|^(?:OOM|READONLY|MISCONF|LOADING) /i;
 /** Where a cluster keeps what is not the team's own service. */
 const SHARED_NAMESPACE =
   /(?:-n|--namespace)[ =]?(kube-\w+|[\w-]+-system|monitoring|observability|logging|ingress[\w-]*|cert-manager|argocd|velero)\b/;
@@ -65,6 +68,10 @@ const PLUGIN =
 /** What only a system with a past can answer. */
 const NEEDS_PAST =
   /no rollout history|no last revision|specified revision|previous terminated container|no crontab for/;
+/** Names that stand for another one, which the reader knows. */
+const EXAMPLE =
+  /^[A-Z][A-Z_\d-]+$|xxx|^(?:(?:my|your|example|some|new|old|failed|affected|target)(?:[-_.]|$)|my(?:app|db|service)|(?:leader|follower|primary|host(?:name)?|server|name|pod|service)$)|[-_]name$/;
+const NO_KUBERNETES = 'the system does not run on Kubernetes here';
 const ON_HOST = 'if the command is meant for a server, pass --on HOST';
 
 const judged = (verdict: Verdict, kind: Judgement['kind'], message: string): Judgement => ({ verdict, kind, message });
@@ -73,6 +80,15 @@ const firstLine = (text: string): string => (text.trim().split('\n')[0] ?? '').r
 /** Null for a command that worked. */
 export function judge(outcome: Outcome, around: Circumstances): Judgement | null {
   const judgement = ofOutcome(outcome, around);
+  const name = /(?:no host |no namespace |Unit |"|container: )([\w.-]+)/.exec(judgement?.message ?? '')?.[1] ?? '';
+  if (judgement?.verdict === 'wrong' && judgement.kind === 'unknown-resource') {
+    const doubt = EXAMPLE.test(name)
+      ? `if ${name} is a placeholder, write <${name}>`
+      : around.isOfKind(name)
+        ? 'the simulated system has others of its kind'
+        : null;
+    if (doubt !== null) return judged('not-checked', judgement.kind, `${judgement.message} (${doubt})`);
+  }
   if (judgement?.verdict !== 'wrong' || !around.hasStandIns) return judgement;
   const isOfForm =
     !around.hasMadeUpValues &&
@@ -150,7 +166,11 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
   if (kernelFile !== undefined) return judged('not-modelled', 'not-modelled', kernelFile);
   if (file !== undefined)
     return judged('not-checked', 'fails', `${firstLine(file)} (a simulated host has only some of a real one's files)`);
-  const error = saying(/^(?:error|fatal|curl: \(|\w+: error)/i);
+  // redis-cli prints an error of the server as any other reply, and exits with 0.
+  const reply = text.includes('redis-cli') ? REDIS_ERROR.exec(stdout)?.[0] : undefined;
+  if (reply !== undefined && /config file|support disabled|not allowed\./.test(reply))
+    return judged('not-checked', 'fails', `${reply} (the simulated server is set up differently)`);
+  const error = reply ?? saying(/^(?:error|fatal|curl: \(|\w+: error|Could not connect|Failed to)/i);
   if (error === undefined && (code === 0 || (errors.length === 0 && ANSWERS.test(text)))) return null;
   const said = firstLine(error ?? errors[0] ?? stdout.trim().split('\n').at(-1) ?? '');
   const message = `the command fails${code === 0 ? '' : ` with exit code ${code}`}${said === '' ? '' : `: ${said}`}`;
@@ -171,7 +191,8 @@ function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstance
 /** kubectl finds nothing for a wrong namespace or label, and calls that no error. */
 function ofEmptyList(text: string, stderr: string, around: Circumstances): Judgement | null {
   const namespace = /^No resources found in (\S+) namespace/m.exec(stderr)?.[1];
-  if (namespace === undefined || !around.hasAny('pods')) return null;
+  if (namespace === undefined) return null;
+  if (!around.hasAny('pods')) return judged('not-checked', 'unknown-resource', NO_KUBERNETES);
   if (!around.hasNamespace(namespace)) return ofResource(`the system has no namespace ${namespace}`, text, around);
   const [, label, key] =
     /\b(?:logs|pods?|po)\b[^|]* (?:-l|--selector)[ =]["']?(([\w./-]+)=[\w.-]+)["']?(?:\s|$)/.exec(text) ?? [];
@@ -185,12 +206,14 @@ function ofEmptyList(text: string, stderr: string, around: Circumstances): Judge
 
 function ofResource(said: string, text: string, { unit, isOnOperator, excuse, hasAny }: Circumstances): Judgement {
   if (said.includes('(NotFound)') && !hasAny('pods'))
-    return judged('not-checked', 'unknown-resource', `${said} (the system does not run on Kubernetes here)`);
+    return judged('not-checked', 'unknown-resource', `${said} (${NO_KUBERNETES})`);
   const name = /(?:Unit (?:file )?| for )([\w@-]+)\S*service/.exec(said)?.[1];
   if (name !== undefined && name === unit && isOnOperator)
     return judged('not-checked', 'unknown-resource', `${said} (${ON_HOST})`);
   if (name !== undefined && (KNOWN_TOOLS.has(name) || /^(?:systemd-|NetworkManager|networking)/.test(name)))
     return judged('not-modelled', 'not-modelled', `the service ${name} on this host`);
+  if (name !== undefined && hasAny('pods'))
+    return judged('not-checked', 'unknown-resource', `${said} (the system's services run on Kubernetes here)`);
   const shared = SHARED_NAMESPACE.exec(text)?.[1];
   if (shared !== undefined) return judged('not-modelled', 'not-modelled', `the namespace ${shared}`);
   const [, type, object = ''] = /\(NotFound\): (\w+)\S* "([a-z]*)/.exec(said) ?? [];

@@ -2,6 +2,8 @@ import { UNOFFERED_COMMANDS } from '../../shell/language/unoffered.ts';
 
 /** Programs and services that runbooks often name. Where a simulated host lacks one, the gap is firedrill's. */
 const TOOLS = `curl df dmesg free iostat journalctl ping ps ss ssh systemctl top uptime
+  btop dhclient glances growpart ifstat iperf iperf3 ipvsadm ltrace lsmem netcat netplan nethogs nload nmcli nmon nstat
+  numastat pgcli slabtop smem socat tshark vnstat whois xfs_growfs
   alertmanager amtool elasticsearch grafana jaeger loki rabbitmq ansible ansible-playbook apache2 argocd atop aws az bun cargo celery ceph certbot chronyd
   clickhouse-client conntrack consul containerd createdb crictl cron ctr dnf docker docker-compose doctl dropdb dstat eksctl
   etcd etcdctl firewall-cmd flux fly gcloud gh go grafana-server grpcurl gsutil haproxy helm heroku http httpd istioctl java
@@ -19,6 +21,9 @@ export function misspelled(typed: string, commands: readonly string[]): string |
   if (typed.length < 4) return undefined;
   return commands.find((name) => {
     if (name.length < 4 || name === typed) return false;
+    // Families of real tools differ in their first letter or a last digit: strace and ltrace, perf and iperf3.
+    if (name[0] !== typed[0] && name.slice(0, 2) !== `${typed[1]}${typed[0]}`) return false;
+    if (/\d$/.test(typed)) return false;
     let at = 0;
     while (name[at] === typed[at]) at++;
     const [meant, found] = [name.slice(at), typed.slice(at)];

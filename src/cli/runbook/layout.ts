@@ -2,6 +2,7 @@
 import type { HostFleet } from '../../cluster/host/host-fleet.ts';
 import { unitName, unitsOf } from '../../cluster/host/tools/services/units.ts';
 import type { Visit } from '../../scenarios/rehearsal/visit.ts';
+import { singleQuoted } from '../../shell/text/quote.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE } from '../../sim/time.ts';
 
@@ -63,8 +64,27 @@ export class Layout {
     return this.fleet.unitOn?.(machine) ?? this.fleet.unit ?? '';
   }
 
+  /** `node4` beside `node1`, or a pod whose generated name is not the one that this run has generated. */
+  isOfKind(name: string): boolean {
+    const stem = (text: string): string | undefined => /^(.*?)-?\d+$/.exec(text)?.[1];
+    const workloads = this.fleet.kubernetes?.workloads ?? [];
+    return (
+      this.servers.some(({ machine }) => (stem(name) ?? '') === stem(machine.name)) ||
+      workloads.some((each) => name.startsWith(each.name) && /^-(?:\d+|\w+-\w{5})$/.test(name.slice(each.name.length)))
+    );
+  }
+
+  hostWithFile(path: string): Machine | undefined {
+    const firsts = [...Map.groupBy(this.servers, ({ machine }) => this.unitOn(machine)).values()].flatMap((all) =>
+      all.slice(0, 1),
+    );
+    const script = `ls -d ${singleQuoted(path.replace(/\/[^/]*[*?].*/, ''))}`;
+    return firsts.find(({ machine }) => this.visit.shells.run(script, machine.name, MINUTE)?.code === 0)?.machine;
+  }
+
   hostWithUnit(unit: string): Machine | undefined {
-    return this.servers.find(({ machine }) => this.hasUnit(machine.name, unit))?.machine;
+    const nodes = this.fleet.kubernetes?.nodes ?? [];
+    return [...this.servers, ...nodes].find(({ machine }) => this.hasUnit(machine.name, unit))?.machine;
   }
 
   hasUnit(host: string, unit: string): boolean {

@@ -68,10 +68,6 @@ export class Reader {
     this.commands = [...programs.keys(), ...builtins.keys(), ...options.stubs];
   }
 
-  offers(name: string): boolean {
-    return this.commands.includes(name);
-  }
-
   isCommand(name: string): boolean {
     return this.commands.includes(name) || KNOWN_TOOLS.has(name) || /^\.\/\w/.test(name);
   }
@@ -134,6 +130,7 @@ export class Reader {
     return judge(outcome, {
       hasAny: (type) => this.layout.objects(type).length > 0,
       hasNamespace: (name) => this.layout.objects('namespaces').some(({ metadata }) => metadata.name === name),
+      isOfKind: (name) => this.layout.isOfKind(name),
       hasStandIns: standIns !== null,
       hasMadeUpValues:
         standIns !== null &&
@@ -209,6 +206,12 @@ export class Reader {
     const said = stderr + (code === 0 ? '' : stdout);
     const unit = /(?:Unit (?:file )?|No files found for |file state for |the unit )([\w@-]+)/.exec(said)?.[1];
     if (unit !== undefined) return this.layout.hostWithUnit(unit)?.name;
+    const path = /No such (?:file|device)/.test(said)
+      ? /(?<=[\s'‘])\/(?!proc|sys|tmp|root)[^\s'’:]+/.exec(said)?.[0]
+      : undefined;
+    if (path?.startsWith('/dev/') === true) return this.layout.serverOf('service')?.name;
+    // A folder that every host has is no sign of a server.
+    if (path !== undefined && !/^\/var\/\w+\/[^/]*\*/.test(path)) return this.layout.hostWithFile(path)?.name;
     // A network policy may keep the operator's host from a server.
     const closed = /(?:port |:)(\d+)\b.*(?:timed out|Timeout was)|:(\d+) - no response/
       .exec(said)

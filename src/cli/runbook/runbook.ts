@@ -40,7 +40,7 @@ interface Result extends Reading {
 }
 
 const KUBECTL = /\bkubectl /;
-const SYSTEMCTL = /\bsystemctl |(?:^|sudo )service \S+ \w/;
+const SYSTEMCTL = /\bsystemctl (?!.*\b(?:kubelet|containerd)\b)|(?:^|sudo )service \S+ \w/;
 
 /** Runs the shell blocks of a Markdown file on a simulated system, and lists the commands that do not work. */
 export async function runbook(options: RunbookOptions, out: CommandOutput, engine: Engine): Promise<number> {
@@ -75,7 +75,7 @@ function readerOf(plan: RunPlan, options: RunbookOptions, withStandIns: boolean)
 function read(plan: RunPlan, blocks: readonly CodeBlock[], options: RunbookOptions, withStandIns: boolean): Result {
   const reader = readerOf(plan, options, withStandIns);
   // No simulated system has both, and a runbook of another system may use both.
-  const onSystemd = withStandIns && !reader.offers('systemctl') ? deployedOn('systemd', plan) : null;
+  const onSystemd = withStandIns && plan.deployment?.platform === 'kubernetes' ? deployedOn('systemd', plan) : null;
   let second: Reader | undefined;
   const problems: Problem[] = [];
   const steps: SkeletonStep[] = [];
@@ -137,7 +137,10 @@ function onPlatform(
   withStandIns: boolean,
 ): RunPlan {
   const count = (tool: RegExp): number => blocks.flatMap(({ lines }) => lines.filter((line) => tool.test(line))).length;
-  const [kubectl, systemctl] = [count(KUBECTL), count(SYSTEMCTL) + count(/\bjournalctl /)];
+  const [kubectl, systemctl] = [
+    count(KUBECTL) + count(/\bkubelet\b/),
+    count(SYSTEMCTL) + count(/\bjournalctl (?!.*kubelet)/),
+  ];
   if (platform === null && kubectl + systemctl === 0) return plan;
   const deployed = deployedOn(
     platform ?? (kubectl >= systemctl || (kubectl > 0 && withStandIns) ? 'kubernetes' : 'systemd'),
@@ -157,7 +160,9 @@ function describesAnotherSystem(text: string, { plan, problems, namingItsParts }
   );
   // A user's system may have a common word for its name.
   const isMentioned = isBuiltIn(plan) && text.toLowerCase().includes(plan.system);
-  return missed.length > 2 + 5 * namingItsParts && !isMentioned;
+  // A placeholder without a value keeps its command from showing which names are missing.
+  const hidden = missed.length < 2 ? [] : problems.filter(({ kind }) => kind === 'placeholder');
+  return missed.length + hidden.length / 3 > 2 + 5 * namingItsParts && !isMentioned;
 }
 
 function blocksOf(text: string, { file, section }: RunbookOptions): CodeBlock[] {

@@ -66,6 +66,13 @@ const editor = (name: string): Tool =>
     return ok('');
   });
 
+/** A program whose operands are a command. Null from `reword` means that this use is not modelled. */
+const running = (name: string, reword: (words: readonly string[]) => string[] | null): Tool =>
+  tool({ name, about: 'Runs a command.', operands: 'WORD...', stops: true }, ({ args, onHost }) => {
+    const argv = reword(args.operands) ?? gap(args, args.operands[0] ?? '');
+    return { ...ok(''), exec: { host: onHost, argv: argv.length > 0 ? argv : ['sh'] } };
+  });
+
 const tracing = (name: string): Tool =>
   frontEnd(name, '-n -I -T -4 -p= -m= -w=', 'HOST', ({ args }) => ['mtr', '-r', '-c', '3', ...args.operands]);
 
@@ -106,6 +113,8 @@ export const PSQL_FRONT_ENDS: readonly [string, Tool][] = [
 
 export const FRONT_ENDS: Readonly<Record<string, Tool>> = {
   'apt-get': apt,
+  // A debugging pod sees its node's files under /host, and here it runs on the node itself.
+  chroot: running('chroot', ([root, ...command]) => (root === '/host' ? command : null)),
   host: frontEnd('host', '', 'NAME', ({ args }) => ['nslookup', ...args.operands]),
   htop: frontEnd('htop', '-p,--pid= -u,--user=', '', (call) => ['top', ...passed(call, { '-p': '-p', '-u': '-u' })]),
   killall,
@@ -117,6 +126,7 @@ export const FRONT_ENDS: Readonly<Record<string, Tool>> = {
     args.has('--status-all') ? ['systemctl', 'list-units'] : ['systemctl', ...args.operands.toReversed()],
   ),
   su,
+  time: running('time', (command) => ['bash', '-c', 'time "$@"', 'time', ...command]),
   tracepath: tracing('tracepath'),
   traceroute: tracing('traceroute'),
   vi: editor('vi'),

@@ -24,6 +24,9 @@ const FIELDS: Readonly<Record<string, (each: FileSystem) => string>> = {
   NAME: ({ source }) => source.replace('/dev/', ''),
   PATH: ({ source }) => source,
   SOURCE: ({ source }) => source,
+  MODEL: () => '',
+  LABEL: () => '',
+  UUID: () => '',
   SIZE: ({ size }) => humanBytes(size),
   TYPE: () => 'disk',
   FSTYPE: () => 'ext4',
@@ -138,11 +141,21 @@ export const HOST_FACTS: Readonly<Record<string, Tool>> = {
       ? [`reboot   system boot  6.1.0-18-amd64   ${bootText(call)}   still running`]
       : [],
   ),
+  lsb_release: describing('lsb_release', '-a,--all -d,--description', '', () => [
+    'Description:\tDebian GNU/Linux 12 (bookworm)',
+  ]),
   lsblk,
   lscpu: describing('lscpu', '', '', ({ machine }) =>
     labelled(-32, { Architecture: 'x86_64', 'CPU(s)': coresOf(machine), 'Thread(s) per core': 1 }),
   ),
   mount,
+  renice: tool(
+    { name: 'renice', about: 'Changes nothing.', options: '-n,--priority= -p,--pid', operands: '[WORD...]' },
+    ({ mayDiffer }) => {
+      mayDiffer?.('renice, which has no effect on the share of the cores here,');
+      return ok('');
+    },
+  ),
   swapoff: swapping('swapoff'),
   swapon: swapping('swapon'),
   sysctl: tool(
@@ -155,6 +168,9 @@ export const HOST_FACTS: Readonly<Record<string, Tool>> = {
     sysctl,
   ),
   timedatectl,
+  ufw: describing('ufw', '', 'WORD...', ({ args }) =>
+    args.operands[0] === 'status' ? ['Status: inactive'] : gap(args, 'a change of rules'),
+  ),
   w: describing('w', '', '', (call) => [uptimeLine(call), 'USER     TTY', 'root     pts/0']),
   who: describing('who', '-b,--boot', '', (call) => [
     call.args.has('-b') ? `         system boot  ${bootText(call).slice(4)}` : 'root     pts/0',

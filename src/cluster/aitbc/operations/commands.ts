@@ -46,7 +46,7 @@ export function commandsOf(platform: Platform): Map<string, Command> {
     ...REDIS_TOOLS,
     ['python', python],
   ]);
-  commands.delete(kubernetes === null ? 'kubectl' : 'systemctl');
+  if (kubernetes === null) commands.delete('kubectl');
   if (kubernetes === null) return commands.set('git', git).set('pg_basebackup', pgBasebackup);
   for (const [name, purpose, result] of platform.guards.has('pod-tools') ? [] : LACKING) {
     const whole = commands.get(name) as Command;

@@ -7,6 +7,7 @@ import type { Staffed } from '../../host/people.ts';
 import type { PeopleLog } from '../../host/people-log.ts';
 import { PlainFleet } from '../../host/plain-fleet.ts';
 import { clusterIp } from '../../host/tools/containers/kubectl/kinds/network.ts';
+import type { Unit } from '../../host/unit.ts';
 import type { UnitFile } from '../../host/unit-file.ts';
 import { ChainNode } from '../chain/chain-node.ts';
 import { ROOT_BYTES } from '../deployment/root-disk.ts';
@@ -100,6 +101,11 @@ export class PlatformFleet extends PlainFleet implements Staffed {
 
   rootDisk(machine: Machine): { size: number; used: number } {
     return { size: ROOT_BYTES, used: this.platform.rootDisk(machine).usedBytes };
+  }
+
+  /** Only a kubelet starts a pod. */
+  units(_machine: Machine, usual: Unit[]): Unit[] {
+    return this.platform.kubernetes === null ? usual : usual.filter(({ name }) => name === 'chrony');
   }
 
   unitOn(machine: Machine): string {

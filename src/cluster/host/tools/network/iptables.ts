@@ -85,7 +85,7 @@ export const iptables = tool(
   },
   (call) => {
     const { args, fleet, machine } = call;
-    const firewall = fleet.firewall?.(machine) ?? gap(args, 'the firewall of this host');
+    const firewall = fleet.firewall?.(machine) ?? { rules: [], replace: () => gap(args, 'the firewall of this host') };
     if (args.has('-v')) call.mayDiffer?.('iptables -v, which counts no packets here,');
     if (args.operands.includes('!')) gap(args, 'a negated match');
     const chains = CHAINS.filter((chain) => chain === (args.operands[0] ?? chain));

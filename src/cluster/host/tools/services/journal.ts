@@ -12,7 +12,7 @@ import { unitName } from './units.ts';
 
 const PRIORITIES: readonly string[] = ['emerg', 'alert', 'crit', 'err', 'warning', 'notice', 'info', 'debug'];
 const PRIORITY = { error: 3, warn: 4, info: 6, debug: 7 } as const;
-const OTHER_FORMATS = /^(verbose|export|with-unit|json-(sse|seq)|short-(full|monotonic|unix|delta|iso-precise))$/;
+const OTHER_FORMATS = /^(verbose|export|with-unit|json-(sse|seq)|short-(full|monotonic|unix|delta))$/;
 
 export const lineMs = (fleet: HostFleet, line: JournalLine): number =>
   fleet.startWallMs + Math.floor(line.atWallUs / MS);
@@ -55,6 +55,9 @@ function formatOf({ args, fleet, machine }: Call): (line: JournalLine) => string
       return (line) => journalText(fleet, machine, line);
     case 'short-iso':
       return (line) => journalText(fleet, machine, line, `${isoText(lineMs(fleet, line)).slice(0, 19)}+0000`);
+    case 'short-iso-precise':
+      return (line) =>
+        journalText(fleet, machine, line, `${isoText(lineMs(fleet, line)).slice(0, 20)}${unixUs(line).slice(-6)}+0000`);
     case 'short-precise':
       return (line) =>
         journalText(fleet, machine, line, `${journalStamp(lineMs(fleet, line))}.${unixUs(line).slice(-6)}`);
@@ -89,7 +92,7 @@ function priorityOf(word: string): number {
   return priority < 0 ? fail(1, `Unknown log level ${word}`) : priority;
 }
 
-function filterOf({ args, fleet, machine, nowMs }: Call): (line: JournalLine) => boolean {
+function filterOf({ args, fleet, machine, nowMs, mayDiffer }: Call): (line: JournalLine) => boolean {
   const [sinceMs = 0, untilMs = Number.POSITIVE_INFINITY] = [args.text('-S'), args.text('-U')].map((text) =>
     text === undefined
       ? undefined
@@ -107,11 +110,13 @@ function filterOf({ args, fleet, machine, nowMs }: Call): (line: JournalLine) =>
     args,
     `^(?:${units.map((unit) => unit.replace(/[^\w*]/g, '.').replaceAll('*', '.*')).join('|') || '.*'})$`,
   );
-  if (Number(args.text('-b') ?? 0) !== 0) gap(args, 'another boot');
+  const boot = Number(args.text('-b') ?? 0);
+  if (boot !== 0 && boot !== -1) gap(args, 'another boot');
+  if (boot === -1) mayDiffer?.('journalctl -b -1, which shows all earlier boots of this run, if any,');
   return (line) =>
     named.test(unitOf(fleet, machine, line)) &&
     (!args.has('-t') || args.all('-t').includes(identifierOf(fleet, line))) &&
-    (!args.has('-b', '-k') || line.atUs >= machine.boot.atUs) &&
+    (!args.has('-b', '-k') || line.atUs >= machine.boot.atUs === (boot === 0)) &&
     PRIORITY[line.level] >= Math.min(one, other) &&
     PRIORITY[line.level] <= Math.max(one, other) &&
     lineMs(fleet, line) >= sinceMs &&

@@ -2,9 +2,9 @@ import { restarts } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../../../sim/time.ts';
 import { type HostFleet, processOn } from '../../host-fleet.ts';
-import { sleep, until } from '../../tool.ts';
+import { gap, sleep, until } from '../../tool.ts';
 import type { Unit } from '../../unit.ts';
-import { CHRONYD_PID, serverPid } from '../processes/process-table.ts';
+import { CHRONYD_PID, SSHD_PID, serverPid } from '../processes/process-table.ts';
 
 const STOP_US: Us = 100 * MS;
 /** systemd's DefaultTimeoutStopSec. */
@@ -28,7 +28,7 @@ const RESULTS = {
 
 /** A unit's own name for what somebody typed. */
 export function unitName(word: string): string {
-  return word.replace(/\.service$/, '').replace(/^chronyd$/, 'chrony');
+  return word.replace(/\.service$/, '').replace(/^(chrony|ssh)d$/, '$1');
 }
 
 function stateOf(machine: Machine): Unit['state'] {
@@ -95,7 +95,30 @@ function chronyUnit({ clock }: Machine): Unit {
   };
 }
 
+/** A restart of these daemons leaves logins and containers alone. The model cannot do without them. */
+function daemonUnit(name: string): Unit {
+  return {
+    name,
+    description: name,
+    folder: '/lib/systemd/system',
+    state: 'active',
+    result: 'success',
+    enabled: true,
+    restart: 'always',
+    pid: name === 'ssh' ? SSHD_PID : 0,
+    start() {},
+    *stop(command) {
+      if (!command.endsWith('restart')) gap({ name: 'systemctl' }, `a host without ${name}`);
+      yield sleep(STOP_US);
+    },
+  };
+}
+
 export function unitsOf(fleet: HostFleet, machine: Machine): Unit[] {
   const usual = [chronyUnit(machine), ...(fleet.hasService(machine) ? [serviceUnit(fleet, machine)] : [])];
-  return fleet.units?.(machine, usual) ?? usual;
+  const isNode = fleet.kubernetes?.nodes.some((node) => node.machine === machine);
+  return [
+    ...(fleet.units?.(machine, usual) ?? usual),
+    ...['ssh', ...(isNode ? ['containerd', 'kubelet'] : [])].map(daemonUnit),
+  ];
 }
