@@ -42,8 +42,8 @@ export interface IncidentLog {
   commands(): readonly CommandRecord[];
   /** The monitor's rule files, and the metrics that its rules read; '' stands for any. Known from `Reach.attach` on. */
   rules(): { readonly files: readonly { file: string; text: string }[]; readonly metrics: readonly string[] };
-  /** What the monitor answers to PromQL now, or why it cannot. */
-  query(promql: string): readonly MetricSample[] | string;
+  /** What the monitor answers to PromQL, now unless told otherwise, or why it cannot. */
+  query(promql: string, atUs?: Us): readonly MetricSample[] | string;
 }
 
 export interface Act {

@@ -55,6 +55,8 @@ export interface HostTree {
   open(path: string): (bytes: string) => void;
   /** Makes the folders above it, too. */
   write(path: string, bytes: string, mode?: number): void;
+  /** Makes a file that has a size and no bytes. The result gives its size now, wherever it was moved; 0 once it is gone. */
+  writeLarge(path: string, sizeBytes: number, ageMs: number): () => number;
   makeFolder(path: string): void;
   /** Makes `path` a symbolic link, in the place of whatever is there. */
   link(path: string, target: string): void;

@@ -35,3 +35,9 @@ export const REDIS_FAULT = incident(
   'another application writes keys without expiry, until Redis refuses them or all are written',
   [text('prefix', 'filler:'), number('keys', 1, 100_000, 10_000), number('valueBytes', 1, 1_048_576, 65_536)],
 );
+
+export const FILE_FAULT = incident('disk.large-file', 'a file grows until the disk is full', [
+  text('path', '/var/log/app/debug.log.1'),
+  number('percent', 1, 100, 100),
+  number('ageDays', 0, 3_650, 0),
+]);

@@ -14,8 +14,7 @@ import { metricsText } from '../cluster/host/metrics-text.ts';
 import type { Staffed } from '../cluster/host/people.ts';
 import { PeopleLog } from '../cluster/host/people-log.ts';
 import { PlainFleet } from '../cluster/host/plain-fleet.ts';
-import { alertsAnswer, queryAnswer } from '../cluster/host/prometheus-api.ts';
-import { FOREVER_US, gap, type Steps } from '../cluster/host/tool.ts';
+import { FOREVER_US, type Steps } from '../cluster/host/tool.ts';
 import type { Unit } from '../cluster/host/unit.ts';
 import type { UnitFile } from '../cluster/host/unit-file.ts';
 import type { IncidentLog } from '../engine/operations.ts';
@@ -23,7 +22,9 @@ import { addressOf } from '../node/kernel/packet.ts';
 import type { Machine } from '../sim/host/machine.ts';
 import { MS } from '../sim/time.ts';
 import { exchange } from './http.ts';
+import { LargeFiles } from './large-files.ts';
 import { Link } from './link.ts';
+import { Prometheus } from './monitoring/prometheus.ts';
 import type { Scraper } from './monitoring/scraper.ts';
 import { machineAt, type Platform, type Service, type Site, serviceOn } from './site.ts';
 
@@ -34,6 +35,8 @@ const TLS_PORTS: readonly number[] = [443, 8_443];
 export class Fleet extends PlainFleet implements Staffed {
   readonly site: Site;
   readonly people: PeopleLog;
+  readonly largeFiles: LargeFiles;
+  readonly hasOneDisk = true;
   platform!: Platform;
   scraper!: Scraper;
   private readonly log: IncidentLog;
@@ -44,6 +47,7 @@ export class Fleet extends PlainFleet implements Staffed {
     super(world, { startWallMs: plan.startWallMs, unit: plan.system, program: 'node', dataDirectory: '/app', servers });
     this.site = site;
     this.log = log;
+    this.largeFiles = new LargeFiles(site);
     this.people = new PeopleLog(world);
     for (const machine of world.machines) machine.address = addressOf(machine.id);
     this.runtime = {
@@ -86,6 +90,20 @@ export class Fleet extends PlainFleet implements Staffed {
     return this.platform.units?.(machine, usual) ?? usual;
   }
 
+  /** A host that stands for all shows the fullest of their disks. */
+  rootDisk(machine: Machine): { size: number; used: number } {
+    const { largeFiles, site, world } = this;
+    const shown =
+      largeFiles.isShared && machine.id === site.operator
+        ? world.machines.filter((each) => this.hasService(each))
+        : [machine];
+    largeFiles.account();
+    const { disk } = shown.reduce((fullest, each) =>
+      each.disk.freeBytes() < fullest.disk.freeBytes() ? each : fullest,
+    );
+    return { size: disk.capacityBytes, used: disk.capacityBytes - disk.freeBytes() };
+  }
+
   processes(machine: Machine): OtherProcess[] {
     return this.platform.processes?.(machine) ?? [];
   }
@@ -123,7 +141,7 @@ export class Fleet extends PlainFleet implements Staffed {
   override http(host: Machine, port: number, request: HttpRequest, caller?: Caller): HttpReply {
     const machine = this.behind(host, port);
     if (!this.listens(machine, port)) return null;
-    if (this.isPrometheus(machine, port)) return this.prometheus(request);
+    if (this.isPrometheus(machine, port)) return new Prometheus(this.site, this.log, this.scraper).answer(request);
     const exported = this.exporterOn(machine, port);
     if (exported !== undefined) return this.exporter(exported, machine, request);
     return this.ask(
@@ -141,15 +159,6 @@ export class Fleet extends PlainFleet implements Staffed {
   private exporterOn(machine: Machine, port: number): Service | undefined {
     const service = serviceOn(this.site, machine);
     return service?.kind !== 'node' && service?.metrics?.port === port ? service : undefined;
-  }
-
-  private prometheus(request: HttpRequest): HttpAnswer {
-    const { log } = this;
-    const nowMs = this.startWallMs + Math.floor(this.world.nowUs / MS);
-    if (request.path === '/api/v1/query') return queryAnswer(request, nowMs, (promql) => log.query(promql));
-    if (request.path === '/api/v1/alerts') return alertsAnswer(log.alerts());
-    if (/^\/-\/(healthy|ready)$/.test(request.path)) return plainAnswer(200, 'Prometheus Server is Ready.\n');
-    return gap({ name: 'curl' }, `${request.path} of Prometheus`);
   }
 
   private *exporter(service: Service, machine: Machine, { path }: HttpRequest): Steps<HttpAnswer> {

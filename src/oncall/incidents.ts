@@ -3,7 +3,8 @@ import { FOREVER_US, type Steps } from '../cluster/host/tool.ts';
 import { fired, later, type Outcome, type Strike } from '../faults/strike.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Machine } from '../sim/host/machine.ts';
-import { POSTGRES_FAULT, RELEASE_FAULT } from './fault-kinds.ts';
+import { FILE_FAULT, POSTGRES_FAULT, RELEASE_FAULT } from './fault-kinds.ts';
+import type { LargeFiles } from './large-files.ts';
 import { inBackground } from './link.ts';
 import { PostgresClient } from './postgres/client.ts';
 import { RedisClient } from './redis/client.ts';
@@ -15,15 +16,16 @@ export const INCIDENT_MARKS = { idle: 'postgres-session-left-open', full: 'redis
 /** The keys of one round trip hold at most so many bytes. */
 const BATCH_BYTES = 262_144;
 
-export function inject(site: Site, platform: Platform, strike: Strike): Outcome {
+export function inject(site: Site, platform: Platform, files: LargeFiles, strike: Strike): Outcome {
   const { kind, label } = strike.fault;
   const machine = machineAt(site, strike.hosts[0]!);
   const service = serviceOn(site, machine);
-  const wanted = kind === RELEASE_FAULT.kind ? 'node' : kind.split('.')[0];
+  const wanted = kind === RELEASE_FAULT.kind || kind === FILE_FAULT.kind ? 'node' : kind.split('.')[0];
   if (service === undefined || service.kind !== wanted) {
     const fitting = site.services.filter((each) => each.kind === wanted).map(({ host }) => host);
     throw new UserError(`fault ${label}: ${machine.name} cannot suffer ${kind}`, `aim it at ${fitting.join(' or ')}`);
   }
+  if (kind === FILE_FAULT.kind) return files.inject(machine, strike);
   if (kind === RELEASE_FAULT.kind) platform.deploy(service, releaseOf(strike, service));
   else if (!machine.isUp) return later('the server does not run');
   else inBackground(site.engine, (kind === POSTGRES_FAULT.kind ? leaveSessions : fill)(site, service, machine, strike));

@@ -40,8 +40,8 @@ export class OnCall {
     this.site = site;
     this.fleet = new Fleet(site, log);
     this.platform = this.fleet.platform = platformOf(site, this.fleet);
-    this.scraper = this.fleet.scraper = new Scraper(site, this.platform);
-    INJECTORS.set(site.engine.world, (strike) => inject(site, this.platform, strike));
+    this.scraper = this.fleet.scraper = new Scraper(site, this.platform, this.fleet);
+    INJECTORS.set(site.engine.world, (strike) => inject(site, this.platform, this.fleet.largeFiles, strike));
   }
 
   operations(run: Run): Operations {
@@ -122,6 +122,7 @@ export class OnCall {
       if (machine.id !== site.operator && serviceOn(site, machine) === undefined) continue;
       for (const [path, bytes] of site.files) treeOf(machine.name).write(path, bytes, 0o755);
     }
+    this.fleet.largeFiles.treeOf = treeOf;
     this.platform.attach?.(treeOf);
   }
 

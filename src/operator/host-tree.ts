@@ -1,5 +1,5 @@
 import type { HostTree } from '../engine/reach.ts';
-import { LinkNode } from '../shell/kernel/file-nodes.ts';
+import { BulkFile, type FolderNode, LinkNode } from '../shell/kernel/file-nodes.ts';
 import { absolutePath } from '../shell/kernel/file-tree.ts';
 import { Failure } from '../shell/language/leave.ts';
 import type { ShellHost } from '../shell/language/shell.ts';
@@ -33,6 +33,16 @@ export function treeOf(host: ShellHost): HostTree {
     write(path, bytes, mode = 0o644) {
       files.makeFolders(absolutePath(path, '..'));
       files.write(path, bytes).mode = mode;
+    },
+    writeLarge(path, sizeBytes, ageMs) {
+      const file = new BulkFile(host.wallMs() - ageMs, sizeBytes);
+      let place: string | undefined = path;
+      files.makeFolders(absolutePath(path, '..'));
+      files.put(path, file);
+      return () => {
+        if (place !== undefined && files.find(place) !== file) place = (files.get('/') as FolderNode).pathOf(file);
+        return place === undefined ? 0 : file.sizeBytes;
+      };
     },
     makeFolder: (path) => files.makeFolders(path),
     link(path, target) {

@@ -1,6 +1,6 @@
 /** Shows the files of a user's programs among those of their host's shells. Both see what the other changes. */
 import type { ProgramFiles } from '../engine/reach.ts';
-import { type FileNode, FolderNode, type TreeNode } from '../shell/kernel/file-nodes.ts';
+import { BulkFile, type FileNode, FolderNode, type TreeNode } from '../shell/kernel/file-nodes.ts';
 import { FileProblem } from '../shell/kernel/file-problem.ts';
 import { notModelled } from '../shell/language/leave.ts';
 import type { ShellHost } from '../shell/language/shell.ts';
@@ -67,7 +67,8 @@ class ProgramFolder extends FolderNode {
 
   override get(name: string): TreeNode | undefined {
     const { files } = this;
-    if (files === null) return super.get(name);
+    // A file that has only a size stays with the shells.
+    if (files === null || super.get(name) instanceof BulkFile) return super.get(name);
     const path = `${this.path}/${name}`;
     const status = files.status(path);
     if (status === null) super.remove(name);
@@ -76,7 +77,9 @@ class ProgramFolder extends FolderNode {
   }
 
   override names(): string[] {
-    return this.files?.list(this.path).toSorted(compareText) ?? super.names();
+    if (this.files === null) return super.names();
+    const large = super.names().filter((name) => super.get(name) instanceof BulkFile);
+    return [...new Set([...this.files.list(this.path), ...large])].sort(compareText);
   }
 
   override create(name: string, modifiedMs: number): FileNode {
@@ -87,7 +90,7 @@ class ProgramFolder extends FolderNode {
   override put(name: string, node: TreeNode): void {
     const { files } = this;
     const path = `${this.path}/${name}`;
-    if (files === null) super.put(name, node);
+    if (files === null || node instanceof BulkFile) super.put(name, node);
     else if (node.kind === 'file') {
       check(files.write(path, node.read()), path);
       Object.assign(this.get(name)!, { mode: node.mode, modifiedMs: node.modifiedMs });

@@ -97,7 +97,7 @@ signals: {must_fire: [{id: WebDown, within: 1m}]}`;
   });
 
   it('does not blame an alert for an exporter that is not simulated', async () => {
-    await expect(resultOf(await planOn(SHOP, incident('v2', 'DiskFull')))).rejects.toThrow(
+    await expect(resultOf(await planOn(SHOP, incident('v2', 'HighLoad')))).rejects.toThrow(
       /alerts.yml:10: .* does not simulate/,
     );
   });

@@ -140,6 +140,8 @@ export interface HostFleet {
   firewall?(machine: Machine): Firewall | null;
   /** What the name server says where that is not the address of {@link machineOf}: an address, or `down`. */
   lookUp?(name: string, onHost: string): string | null;
+  /** The data directory lies on the root file system. */
+  readonly hasOneDisk?: boolean;
   /** The root file system in bytes, where something fills it. */
   rootDisk?(machine: Machine): { readonly size: number; readonly used: number };
   /** Always the same one for a host, where the room that its journal takes matters. */

@@ -6,7 +6,7 @@ import { extname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { System } from '../../engine/system.ts';
 import { readText } from '../../input/text.ts';
-import { POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../../oncall/fault-kinds.ts';
+import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../../oncall/fault-kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Compiled } from '../programs/course.ts';
@@ -68,6 +68,7 @@ export async function withScenarios(system: System, definition: SystemDefinition
   const has = (kind: string): boolean => made.servers.some(({ definedBy }) => definedBy === kind);
   const incidents = [
     RELEASE_FAULT,
+    FILE_FAULT,
     ...(has('postgres') ? [POSTGRES_FAULT] : []),
     ...(has('redis') ? [REDIS_FAULT] : []),
   ];

@@ -1,3 +1,4 @@
+import type { HostFleet } from '../../cluster/host/host-fleet.ts';
 /** Prometheus's scrapes of a user's system: real requests to its services, and real queries of the servers' exporters. */
 import type { Sample } from '../../cluster/host/metrics-text.ts';
 import type { Steps } from '../../cluster/host/tool.ts';
@@ -8,6 +9,7 @@ import { exchange } from '../http.ts';
 import { inBackground, Link } from '../link.ts';
 import { type Endpoint, machineAt, type Platform, type Service, type Site } from '../site.ts';
 import { type Exposition, readExposition } from './exposition.ts';
+import { NODE_EXPORTER_PORT, nodeSamples } from './node-exporter.ts';
 import { POSTGRES_METRICS, PostgresExporter } from './postgres-exporter.ts';
 import { REDIS_METRICS, redisSamples } from './redis-exporter.ts';
 
@@ -25,11 +27,13 @@ export class Scraper {
   readonly problems = new Map<string, string>();
   private readonly site: Site;
   private readonly platform: Platform;
+  private readonly fleet: HostFleet;
   /** By machine. Null stands for a scrape that failed. */
   private readonly latest = new Map<number, readonly Sample[] | null>();
   private readonly postgres = new Map<number, PostgresExporter>();
 
-  constructor(site: Site, platform: Platform) {
+  constructor(site: Site, platform: Platform, fleet: HostFleet) {
+    this.fleet = fleet;
     this.site = site;
     this.platform = platform;
   }
@@ -57,7 +61,19 @@ export class Scraper {
         labels: this.labelsOf(endpoint, machine),
         scrape: () => this.latest.get(machine.id) ?? null,
       }));
-    return samples.length === 0 ? scraped : [...scraped, own];
+    return [...scraped, ...this.nodeTargets(), ...(samples.length === 0 ? [] : [own])];
+  }
+
+  /** Each host on which a service is meant to run has a node_exporter. */
+  private nodeTargets(): Target[] {
+    return this.site.services.flatMap((service) =>
+      this.platform.instances(service).map((machine) => {
+        const samples = nodeSamples(this.fleet, machine, this.site.platform === 'systemd');
+        for (const { name } of samples) this.names.add(name);
+        const labels = { instance: `${machine.name}:${NODE_EXPORTER_PORT}` };
+        return { host: machine.id, job: 'node', labels, scrape: () => (machine.powered ? samples : null) };
+      }),
+    );
   }
 
   /** What the exporter of a real server finds now. */

@@ -82,9 +82,9 @@ export class Monitor {
   }
 
   /** The answer to PromQL over the last minutes, or what is wrong with it. */
-  query(text: string): readonly MetricSample[] | string {
+  query(text: string, timeUs = this.world.nowUs): readonly MetricSample[] | string {
     try {
-      return compilePromql(text).evaluate({ store: this.store, epochUs: this.epochUs, timeUs: this.world.nowUs });
+      return compilePromql(text).evaluate({ store: this.store, epochUs: this.epochUs, timeUs });
     } catch (error) {
       if (error instanceof PromqlError) return error.message;
       throw error;

@@ -41,7 +41,7 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
     alerts: () => monitor.records(),
     commands,
     rules: () => ({ files, metrics: rules.metrics }),
-    query: (text) => monitor.query(text),
+    query: (text, atUs) => monitor.query(text, atUs),
   });
   if (operations === undefined) {
     throw new UserError(`system ${plan.system} has neither metrics nor commands`, 'leave out signals and steps');

@@ -129,6 +129,15 @@ export class FolderNode implements Attributes {
     return [...this.entries.keys()].sort((one, other) => (one < other ? -1 : one > other ? 1 : 0));
   }
 
+  /** Where a node is below this folder, among those that the shells keep themselves. */
+  pathOf(wanted: TreeNode): string | undefined {
+    for (const [name, node] of this.entries) {
+      const below = node === wanted ? '' : node.kind === 'folder' ? node.pathOf(wanted) : undefined;
+      if (below !== undefined) return `/${name}${below}`;
+    }
+    return undefined;
+  }
+
   /** @throws FileProblem when the host refuses, as the others */
   create(name: string, modifiedMs: number): FileNode {
     const file = new PlainFile(modifiedMs);

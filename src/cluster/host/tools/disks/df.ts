@@ -60,7 +60,7 @@ function columnsOf(args: Arguments): Column[] {
 export function fileSystems({ fleet, machine }: Pick<Call, 'fleet' | 'machine'>): [FileSystem, ...FileSystem[]] {
   const whole = fleet.rootDisk?.(machine) ?? ROOT;
   const root = { ...ROOT, ...whole, avail: whole.size - whole.used };
-  if (!fleet.hasService(machine)) return [root];
+  if (!fleet.hasService(machine) || fleet.hasOneDisk === true) return [root];
   const { disk } = machine;
   const size = disk.capacityBytes;
   const data = {
@@ -96,7 +96,7 @@ export const df = tool(
     const [root = ROOT, data = null] = fileSystems(call).map((each) => (args.has('-i') ? inodesOf(each) : each));
     const holding = (word: string): FileSystem | null => {
       const path = call.resolvePath?.(word) ?? word;
-      if (path === DATA_DEVICE || diskName(fleet, path) !== null) return data;
+      if (fleet.hasOneDisk !== true && (path === DATA_DEVICE || diskName(fleet, path) !== null)) return data;
       return call.exists?.(path) === false ? null : root;
     };
     const found = (args.operands.length === 0 ? [root, data] : args.operands.map(holding)).filter(
