@@ -97,4 +97,4 @@ function* addStandby(flags: Flags, ctx: Context): Run {
   );
 }
 
-export const ADD_STANDBY = [command(USAGE, addStandby)];
+export const ADD_STANDBY = [command(USAGE, addStandby)] as const;

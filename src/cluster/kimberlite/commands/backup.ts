@@ -56,4 +56,4 @@ function* runNow(flags: Flags, ctx: Context): Run {
   return ok(`${sourceOf(name)}: up to op ${snapshot.op}, read back: intact\n`);
 }
 
-export const BACKUP = [command(LIST, list), command(RUN, runNow)];
+export const BACKUP = [command(LIST, list), command(RUN, runNow)] as const;

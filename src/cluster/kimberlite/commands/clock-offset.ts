@@ -43,4 +43,4 @@ function* clockOffset(flags: Flags, ctx: Context): Run {
   return ok(`replica ${flags.integer('replica-id')}: offset ${msText(us, 1)} ms${note}\n`);
 }
 
-export const CLOCK_OFFSET = [command(USAGE, clockOffset)];
+export const CLOCK_OFFSET = [command(USAGE, clockOffset)] as const;

@@ -220,4 +220,4 @@ function sendToAll(fleet: KimberliteFleet, from: number, message: VsrMessage): v
   for (const host of fleet.replicas()) fleet.world.network.send(from, host, message);
 }
 
-export const CLUSTER_CONFIG = [command(GET, configGet), command(SET, configSet)];
+export const CLUSTER_CONFIG = [command(GET, configGet), command(SET, configSet)] as const;

@@ -34,4 +34,4 @@ function* clusterFeatures(_flags: Flags, ctx: Context): Run {
   return ok(`${since}${lines.join('')}`);
 }
 
-export const CLUSTER_FEATURES = [command(USAGE, clusterFeatures)];
+export const CLUSTER_FEATURES = [command(USAGE, clusterFeatures)] as const;

@@ -71,4 +71,4 @@ function* viewChanges(flags: Flags, ctx: Context): Run {
   return ok(`${rows.map((row) => row.text).join('')}${rows.length} view changes\n${note}`);
 }
 
-export const CLUSTER_LOGS = [command(LOGS, clusterLogs), command(VIEW_CHANGES, viewChanges)];
+export const CLUSTER_LOGS = [command(LOGS, clusterLogs), command(VIEW_CHANGES, viewChanges)] as const;

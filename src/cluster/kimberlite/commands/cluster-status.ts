@@ -141,4 +141,4 @@ export const CLUSTER_STATUS = [
   command(STATUS, clusterStatus),
   command(VERSION, clusterVersion),
   command(LAG, replicationLag),
-];
+] as const;

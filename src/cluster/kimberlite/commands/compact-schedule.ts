@@ -71,4 +71,4 @@ function scheduleText(ctx: Context, compaction: Compaction, views: readonly Repl
   return `regular rounds: ${hours}\nby disk usage: ${usage}\n${rows.join('')}`;
 }
 
-export const COMPACT_SCHEDULE = [command(USAGE, schedule)];
+export const COMPACT_SCHEDULE = [command(USAGE, schedule)] as const;

@@ -48,4 +48,4 @@ function* profile(flags: Flags, ctx: Context): Run {
   return ok(`${table}${verdict}\nflame graph: ${path}\n`);
 }
 
-export const DEBUG_PROFILE = [command(USAGE, profile)];
+export const DEBUG_PROFILE = [command(USAGE, profile)] as const;

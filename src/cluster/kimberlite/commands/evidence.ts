@@ -112,4 +112,4 @@ function* exportStorage(flags: Flags, ctx: Context): Run {
   return ok(`${path}: ${total} bytes\n`);
 }
 
-export const EVIDENCE = [command(DUMP, dumpState), command(EXPORT, exportStorage)];
+export const EVIDENCE = [command(DUMP, dumpState), command(EXPORT, exportStorage)] as const;

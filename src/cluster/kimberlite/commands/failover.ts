@@ -128,4 +128,4 @@ function* promote(fleet: KimberliteFleet, host: number, declared: Us): Generator
   return '';
 }
 
-export const FAILOVER = [command(USAGE, failover)];
+export const FAILOVER = [command(USAGE, failover)] as const;

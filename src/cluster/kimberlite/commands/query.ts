@@ -90,4 +90,4 @@ const kill = command<KimberliteFleet>(KILL, function* (flags, ctx) {
   return failed(1, `${KILL.command}: no query ${id}${rest}\n`);
 });
 
-export const QUERY = [slow, kill];
+export const QUERY = [slow, kill] as const;

@@ -168,4 +168,4 @@ export const RECONFIG = [
   command(REMOVE, (flags, ctx: Context) => one(REMOVE, flags, ctx, false)),
   command(ADD, (flags, ctx: Context) => one(ADD, flags, ctx, true)),
   command(REPLACE, replace),
-];
+] as const;

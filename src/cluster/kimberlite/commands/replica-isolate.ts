@@ -99,4 +99,4 @@ function* proofs(flags: Flags, ctx: Context): Run {
   return ok('all proofs passed (about the code of this release; data and hardware were not looked at)\n');
 }
 
-export const REPLICA_ISOLATE = [command(ISOLATE, isolate), command(REJOIN, rejoin), command(PROOFS, proofs)];
+export const REPLICA_ISOLATE = [command(ISOLATE, isolate), command(REJOIN, rejoin), command(PROOFS, proofs)] as const;

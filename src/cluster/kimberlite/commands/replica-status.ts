@@ -88,4 +88,4 @@ function* waitHealthy(ctx: Context, host: number, timeoutUs: Us): Run {
   return { stdout: text, stderr: came ? '' : `${USAGE.command}: not healthy at the timeout\n`, code: came ? 0 : 1 };
 }
 
-export const REPLICA_STATUS = [command(USAGE, replicaStatus)];
+export const REPLICA_STATUS = [command(USAGE, replicaStatus)] as const;

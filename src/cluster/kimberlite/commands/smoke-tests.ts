@@ -32,4 +32,4 @@ function* smokeTests(_flags: Flags, ctx: Context): Run {
   return { ...ok(text), code };
 }
 
-export const SMOKE_TESTS = [command(USAGE, smokeTests)];
+export const SMOKE_TESTS = [command(USAGE, smokeTests)] as const;

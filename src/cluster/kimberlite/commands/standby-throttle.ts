@@ -29,4 +29,4 @@ function* throttle(flags: Flags, ctx: Context): Run {
   return ok(`standby ${view.id}: ${shown(before)} -> ${shown(node.reads.maxPerSecond)}\n`);
 }
 
-export const STANDBY_THROTTLE = [command(USAGE, throttle)];
+export const STANDBY_THROTTLE = [command(USAGE, throttle)] as const;

@@ -112,4 +112,4 @@ function keep(fleet: KimberliteFleet, host: number, index: number, sizeBytes: nu
   fleet.archived.push({ name: `${name}${suffix}`, atWallMs, sizeBytes });
 }
 
-export const STORAGE_ARCHIVE = [command(USAGE, archive)];
+export const STORAGE_ARCHIVE = [command(USAGE, archive)] as const;

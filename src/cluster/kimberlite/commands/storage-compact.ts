@@ -82,4 +82,4 @@ function* compact(flags: Flags, ctx: Context): Run {
   );
 }
 
-export const STORAGE_COMPACT = [command(USAGE, compact)];
+export const STORAGE_COMPACT = [command(USAGE, compact)] as const;

@@ -83,4 +83,4 @@ function replace(fleet: KimberliteFleet, host: number, snapshot: Snapshot, state
   return problem;
 }
 
-export const STORAGE_RESTORE = [command(USAGE, restore)];
+export const STORAGE_RESTORE = [command(USAGE, restore)] as const;

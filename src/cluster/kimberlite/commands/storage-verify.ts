@@ -86,6 +86,6 @@ export function dataDirectoryHost(ctx: Context, path: string): number | { readon
   return machine.id;
 }
 
-export const STORAGE_VERIFY = [command(VERIFY, verify)];
+export const STORAGE_VERIFY = [command(VERIFY, verify)] as const;
 
 export const ADMIN_VERIFY_COMMAND = command(ADMIN_VERIFY, adminVerify);
