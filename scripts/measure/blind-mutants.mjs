@@ -134,7 +134,7 @@ async function huntAll(hunt, state) {
   }
 }
 
-function report({ rows, alarms, cpuSeconds }) {
+function report({ rows, alarms, lessons, cpuSeconds }) {
   const classOf = ({ id, killedBy, differed }) => {
     if (killedBy !== '') return 'killed';
     if (id in harmless) return 'equivalent or harmless';
@@ -150,7 +150,10 @@ function report({ rows, alarms, cpuSeconds }) {
     }
   }
   for (const { failure, plan } of alarms) console.log(`\nseed ${plan.seed} fails without a mutant: ${failure}`);
-  console.log(`\n${cpuSeconds} s of CPU`);
+  const campaignSeconds = Math.round(lessons.reduce((sum, { cpuUs }) => sum + cpuUs, 0) / 1e6);
+  console.log(
+    `\n${cpuSeconds} s of CPU, of which the ${lessons.length} plans without a mutant took ${campaignSeconds} s`,
+  );
   if (alarms.length > 0) process.exitCode = 1;
 }
 

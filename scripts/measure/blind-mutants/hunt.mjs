@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
 
 /** A mutant can make a run endless. Unmutated runs of drawn plans stay far below this. */
 const EVENTS_MAX = 400_000;
@@ -18,6 +19,7 @@ export async function campaignOf(root, id) {
   const branches = existsSync(`${root}/src/campaign/branching.ts`) ? await load('campaign/branching') : null;
   return {
     runPlan,
+    generatorOf: (plan) => system.generators?.find(({ draw }) => isDeepStrictEqual(draw(plan.seed), plan))?.name,
     /** Older checkouts, and a named generator, take every plan from its seed. */
     plans(strategy, seedFrom) {
       const draw = strategyOf(strategy, { system });
@@ -58,9 +60,11 @@ export class Hunt {
     const { rows, lessons, alarms } = this.state;
     const index = lessons.length;
     const plan = this.plans.plan(index);
+    const before = process.cpuUsage();
     const { verdict, reached, failure } = await this.run(plan, []);
+    const { user, system } = process.cpuUsage(before);
     const suspects = open.filter((n) => this.switches.mayDiffer(n));
-    lessons.push({ verdict, reached });
+    lessons.push({ verdict, reached, cpuUs: user + system });
     this.plans.report(index, lessons[index]);
     for (const n of open) rows[n].plans = index + 1;
     if (failure !== '') return void alarms.push({ failure, plan });
@@ -69,14 +73,16 @@ export class Hunt {
       const differed = members.filter((n) => this.switches.hasDiffered(n));
       for (const n of differed) rows[n].differed++;
       if (outcome.failure === '' && [verdict, 'passed'].includes(outcome.verdict)) continue;
-      for (const n of differed) this.blame(rows[n], differed.length === 1 ? outcome : await this.run(plan, [n]), index);
+      for (const n of differed)
+        this.blame(rows[n], differed.length === 1 ? outcome : await this.run(plan, [n]), plan, index);
     }
   }
 
-  blame(row, alone, index) {
+  blame(row, alone, plan, index) {
     if (alone.verdict === 'inconclusive' && this.state.lessons[index].verdict === 'passed') row.inconclusive++;
     row.killedBy = alone.failure || (row.inconclusive >= INCONCLUSIVE_MAX ? 'runs become inconclusive' : '');
-    row.origin = this.plans.isBranch(index) ? 'branch' : 'seed';
+    if (row.killedBy === '') return;
+    row.origin = this.plans.isBranch(index) ? 'branch' : (this.campaign.generatorOf(plan) ?? 'seed');
   }
 
   /** Mutants whose decision seldom differs seldom meet in a run, so up to four of them take the place of one. */

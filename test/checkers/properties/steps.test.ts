@@ -53,6 +53,11 @@ type Stage = ReturnType<typeof stage>;
 
 const header = (s: Stage, changes: object) =>
   (s.backup.journal.headers[2] = { ...s.backup.journal.headers[2]!, ...changes });
+/** The backup syncs another file in the place of this one. */
+function withoutSyncs({ backup: { host } }: Stage, name: string) {
+  const fsync = host.fsync.bind(host);
+  host.fsync = (file, token, tag) => fsync(file === name ? 'log/prepares' : file, token, tag);
+}
 function choose(s: Stage, changes: object, votes = [s.vote(), s.vote()]) {
   for (const [from, vote] of votes.entries()) s.backup.viewChange.votes.set(from * 2, vote);
   checkChoice({ ...s.backup, ...changes } as never, s.fail);
@@ -82,6 +87,9 @@ it.each<[site: string, tamper: (s: Stage) => unknown]>([
     (s) => [(s.backup.superblock.current = { ...s.backup.superblock.current!, tenure: 9 }), s.restart()],
   ],
   ['vote-given-up-needlessly', (s) => [s.run.world.machines[1]!.disk.removeFile('log/headers'), s.restart()]],
+  ['copy-not-synced', (s) => [withoutSyncs(s, 'superblock'), s.pass(4 * SECOND)]],
+  ['promised-without-header', (s) => withoutSyncs(s, 'log/headers')],
+  ['checkpoint-without-quorum', (s) => (s.primary.checkpointQuorumOp = 32)],
   ['prepare-not-taken', (s) => (s.backup.headSum = () => ZERO_SUM)],
   ['request-unanswered', (s) => [(s.primary.send = () => {}), s.restart()]],
   ['lag-understated', (s) => (s.standby.following!.lag = () => ({ ops: -1, us: 0 }))],

@@ -37,11 +37,18 @@ function giveUp(script: Script, warm: Moment): Us {
     ? script.add('operator.restore-cluster', fenced, inLine(0), {})
     : script.add('operator.force-leader', fenced, survivor, { from });
   script.blow(next(draw.pick(BEGINNING), begun, script.soon()), draw.pick([REACHER, EVERYBODY]));
-  if (restores) script.damage(following(begun, draw.int(500, 3_000) * MS), script.anybody());
+  if (restores) damageTwice(script, begun);
   if (restores || draw.chance(1, 3)) return fenceUs + 5 * SECOND;
   script.spares += 2;
   const growth = script.add('operator.change-members', following(begun, 2 * SECOND), inLine(0), { add: 2 });
   script.blow(following(growth, draw.int(0, 1_500) * MS), script.anybody());
-  script.damage(following(growth, draw.int(500, 3_000) * MS), script.anybody());
+  damageTwice(script, growth);
   return fenceUs + 7 * SECOND;
+}
+
+/** A replica that loses its superblock loses the new epoch with it. */
+function damageTwice(script: Script, after: string): void {
+  for (const fromMs of [500, 2_500]) {
+    script.damage(following(after, script.draw.int(fromMs, fromMs + 1_500) * MS), script.anybody());
+  }
 }

@@ -71,11 +71,3 @@ export const midWrite: Episode = (script, start, isLast) => {
     script.blow(next('disk-read', script.damage(moment, REACHER), script.soon()), script.anybody());
   } else script.restart(moment, draw.pick([REACHER, EVERYBODY]));
 };
-
-/** Disks are full for a while: checkpoints wait, and a journal that grows is refused. */
-export const fullDisks: Episode = (script, start) => {
-  const { draw } = script;
-  const target = draw.pick([script.anybody(), EVERYBODY]);
-  const full = script.add('disk.full', start, target, { greedy: 1 }, draw.int(500, 2_000) * MS);
-  script.blow(following(full, draw.int(0, 2_000) * MS), script.anybody());
-};

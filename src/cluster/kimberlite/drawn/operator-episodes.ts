@@ -79,14 +79,3 @@ export const rollingUpgrade: Episode = (script, start) => {
   const mark = draw.pick(['disk-read', 'release-proposed', 'release-activated']);
   script.blow(next(mark, draw.pick(labels), script.soon()), draw.pick([REACHER, script.anybody(), EVERYBODY]));
 };
-
-/** A replica gets an older copy of its own data or of another's, and a blow falls while it catches up. */
-export const restore: Episode = (script, start) => {
-  const { draw } = script;
-  const backup = script.add('operator.backup', start, script.anybody(), {});
-  if (draw.chance(1, 2)) script.restart(following(backup, script.soon()), inLine(0));
-  const params = { downUs: draw.int(20, 300) * MS };
-  const restored = script.add('operator.restore', following(backup, draw.int(0, 1_500) * MS), script.anybody(), params);
-  const mark = draw.pick(['disk-read', 'nonce-protocol-answered', 'vote-regained']);
-  script.blow(next(mark, restored, script.soon()), draw.pick([REACHER, inLine(0)]));
-};

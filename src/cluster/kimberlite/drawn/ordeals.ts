@@ -13,9 +13,9 @@ import {
   roundOfViews,
   youngView,
 } from './ailments.ts';
-import { type Episode, fullDisks, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
+import { type Episode, handingOn, lastWitness, midWrite, outages } from './episodes.ts';
 import { NEW_RELEASE, OLD_RELEASE } from './maintenance.ts';
-import { automation, changeMembers, restore, rollingUpgrade } from './operator-episodes.ts';
+import { automation, changeMembers, rollingUpgrade } from './operator-episodes.ts';
 import { rush } from './rush.ts';
 import { Script } from './script.ts';
 import { swarmPlan } from './swarm.ts';
@@ -26,7 +26,6 @@ const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin:
   [handingOn, 4, 3],
   [outages, 1, 1],
   [midWrite, 2, 1],
-  [fullDisks, 1, 1],
   [deposed, 2, 3],
   [ailingPrimary, 2, 3],
   [badAppends, 1, 3],
@@ -34,7 +33,6 @@ const EPISODES: readonly (readonly [episode: Episode, weight: number, votersMin:
   [changeMembers, 4, 1],
   [automation, 2, 3],
   [rollingUpgrade, 1, 1],
-  [restore, 1, 3],
 ];
 
 /** Short episodes for three voters that may come on top of the others: a later view change would hide what they leave. */

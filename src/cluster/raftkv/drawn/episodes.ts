@@ -75,16 +75,6 @@ export const succession: Episode = (script, atUs) => {
   return 2 * AN_ELECTION;
 };
 
-/** The leader is struck, and then whoever takes a step towards replacing it. */
-export const contest: Episode = (script, atUs) => {
-  const { draw } = script;
-  const first = script.blow(at(atUs), LEADER);
-  for (let count = draw.int(1, 3); count > 0; count--) {
-    script.blow(next(draw.pick(ELECTION_MARKS), first, draw.pick([0, 0, script.soon()])), REACHER);
-  }
-  return 6 * SECOND;
-};
-
 /** All start at once on a slow network: nobody is loyal to a leader, and candidates meet. */
 export const blackout: Episode = (script, atUs) => {
   const { draw } = script;
@@ -162,19 +152,6 @@ export const death: Episode = (script, atUs) => {
   return AN_ELECTION;
 };
 
-/** Leadership is handed over, again and again, between hosts whose clocks and links differ. */
-export const handover: Episode = (script, atUs) => {
-  const { draw } = script;
-  let label = draw.chance(1, 3)
-    ? script.add('clock.skew', at(atUs), script.some(1), { ms: draw.pick([-3_000, 3_000]) }, AN_ELECTION)
-    : script.add('disk.slow', at(atUs), EVERYBODY, { factorPermille: 40_000 }, AN_ELECTION);
-  for (let count = draw.int(2, 6); count > 0; count--) {
-    label = script.add('operator.transfer-lead', following(label, draw.int(100, 700) * MS), script.follower(), {});
-  }
-  if (draw.chance(2, 3)) script.blow(following(label, script.soon()), inLine(draw.int(0, script.voters - 1)));
-  return 4 * SECOND;
-};
-
 /** The leader's wall clock is wrong for moments, while many keys have a time to live. */
 export const wrongTime: Episode = (script, atUs) => {
   const { draw } = script;
@@ -191,22 +168,6 @@ export const sleeper: Episode = (script, atUs) => {
   const lastsUs = draw.int(3 * SECOND, AN_ELECTION);
   const label = script.add('process.pause', at(atUs), LEADER, { jump: 0 }, lastsUs);
   script.cut(following(label), REACHER, lastsUs + SECOND, draw.pick(['both', 'in']));
-  return 5 * SECOND;
-};
-
-/** Servers come and go, and somebody is struck meanwhile. */
-export const reshuffle: Episode = (script, atUs) => {
-  const { draw } = script;
-  const [remove, add] = draw.pick([
-    [0, 1],
-    [1, 0],
-    [1, 1],
-    [0, 2],
-    [script.voters > 3 ? 2 : 1, 0],
-  ] as const);
-  const label = script.change(at(atUs), draw.pick([LEADER, script.follower()]), remove, add);
-  const trigger = draw.chance(2, 3) ? following(label, script.soon()) : next('membership-committed', label);
-  script.blow(trigger, draw.pick([LEADER, LEADER, script.follower()]));
   return 5 * SECOND;
 };
 

@@ -91,7 +91,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
   const linearizable = new Linearizable(committed, options.streams, options.search, report);
   const promotions = new PromoteConsistent(committed, report);
   const { clocks, service, silenceUs } = options;
-  const steps = options.knowsDisks === true ? new Steps(truth, report) : null;
+  const steps = options.knowsDisks === true ? new Steps(truth, options.claimed, report) : null;
   const properties: Property[] = [
     new Agreement(committed, report),
     new MembershipKept(copies, voters, report),

@@ -1,18 +1,22 @@
 import type { DiskOp } from '../../../../sim/api.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { VsrMessage } from '../../message.ts';
+import type { Claimed } from '../durability/durable-copies.ts';
 import { momentOf } from '../log/committed-ops.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
 import { checkAnswer, type Duty, dutyAtTimer, dutyOf, isForeign, isFromPrimary, takesPrepare } from './duties.ts';
 import { type Fail, type Inside, leads, TIMERS } from './inside.ts';
 import { HeardHeads } from './lag.ts';
 import { checkLog, checkOwnChange } from './log-shape.ts';
+import { OnDisk } from './on-disk.ts';
 import { checkWritten, Restarts } from './restarts.ts';
 import { checkChoice, checkTenures, checkVote } from './votes.ts';
 import { isAlone, missingTimer } from './wake-ups.ts';
 
 /** Election timeouts for which a backup that hears its primary lets a peer complain (R7). */
 const PATIENCE = 3;
+/** The disk is read for one acknowledgement in so many. */
+const HEADER_EVERY = 3;
 
 /** One process of a replica, with its state before the present step. */
 class Life {
@@ -20,6 +24,7 @@ class Life {
   readonly fail: Fail;
   isRead = false;
   isOpened = false;
+  superblock: unknown = null;
   status = '';
   view = -1;
   op = 0;
@@ -59,12 +64,14 @@ export class Steps implements Property {
     ...['recoveryResponse', 'repairPrepare', 'repairMissing', 'checkpoint', 'heartbeat'],
   ] as VsrMessage['kind'][];
   private readonly report: Report;
+  private readonly onDisks: OnDisk;
   private readonly restarts: Restarts;
   private readonly lives: (Life | undefined)[] = [];
   /** By replica: the highest op that it has acknowledged in a view, and the tenure with which it did. */
   private promises: ({ moment: number; op: number; tenure: number; isVoid: boolean } | undefined)[] = [];
 
-  constructor(truth: GroundTruth, report: Report) {
+  constructor(truth: GroundTruth, claimed: Claimed, report: Report) {
+    this.onDisks = new OnDisk(truth, claimed);
     this.report = report;
     this.restarts = new Restarts(truth);
   }
@@ -144,6 +151,8 @@ export class Steps implements Property {
       life.isRead = true;
       if (file === 'superblock') this.restarts.onRead(r, fail);
     }
+    if (kind !== 'read' && r.superblock.current !== life.superblock) this.onDisks.checkSuperblock(r, fail);
+    life.superblock = r.superblock.current;
     if (r.opened && !life.isOpened) {
       const promise = this.promises[replica];
       life.isOpened = true;
@@ -176,6 +185,7 @@ export class Steps implements Property {
     const known = (this.promises[r.replica] ??= { moment, op, tenure, isVoid: false });
     const isSameEpoch = known.moment >= momentOf({ epoch: message.epoch, view: 0 });
     if (isSameEpoch && tenure < known.tenure + Number(known.isVoid)) fail('INV-RECOVERY-SAFE', 'tenure-used-again');
+    if (op !== known.op && op % HEADER_EVERY === 0) this.onDisks.checkHeader(r, message, fail);
     known.op = known.moment === moment && !known.isVoid ? Math.max(known.op, op) : op;
     known.moment = moment;
     known.tenure = tenure;
@@ -226,6 +236,7 @@ export class Steps implements Property {
     const { r, fail } = life;
     if (!r.opened) return;
     if (r.membership.op > life.membershipOp && life.status === 'normal' && leads(r)) checkOwnChange(r, fail);
+    this.onDisks.checkSlots(r, life.status === 'normal' && r.status === 'normal' ? life.op : r.op, fail);
     if (r.viewChange.chosen && !life.isChosen) checkChoice(r, fail);
     if (!isRare && r.status === life.status && r.view === life.view) return;
     checkLog(r, fail);
