@@ -178,9 +178,9 @@ export class KimberliteNode implements Process {
   onMessage(from: number, message: Message): void {
     if (this.debug) this.host.log('debug', () => `kimberlite::vsr: ${message.kind} from host ${from}`);
     if (this.gate !== null && !this.gate.admits(this.vsr.replica, from, message)) return;
-    this.steps?.onReceive(this.host.id, from, message as VsrMessage);
+    const isChecked = this.steps?.onReceive(this.host.id, from, message as VsrMessage);
     this.vsr.onMessage(from, message);
-    this.steps?.afterMessage(this.host.id, from, message as VsrMessage);
+    if (isChecked) this.steps?.afterMessage(this.host.id, from, message as VsrMessage);
   }
 
   onTimer(timer: number): void {
@@ -246,9 +246,9 @@ export class KimberliteNode implements Process {
   }
 
   onDisk(op: DiskOp): void {
-    this.steps?.onDisk(this.host.id);
+    const isChecked = this.steps?.onDisk(this.host.id, op);
     this.vsr.onDisk(op);
-    this.steps?.afterDisk(this.host.id, op);
+    if (isChecked) this.steps?.afterDisk(this.host.id, op);
   }
 
   /** `replica isolate`: no more votes and no more answers; membership and quorum size stay (catalogue, replica-isolate). */

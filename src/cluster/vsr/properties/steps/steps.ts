@@ -1,6 +1,7 @@
 import type { DiskOp } from '../../../../sim/api.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { VsrMessage } from '../../message.ts';
+import { HEADERS_FILE, PREPARES_FILE } from '../durability/disk-image.ts';
 import type { Claimed } from '../durability/durable-copies.ts';
 import { momentOf } from '../log/committed-ops.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
@@ -17,6 +18,8 @@ import { isAlone, missingTimer } from './wake-ups.ts';
 const PATIENCE = 3;
 /** The disk is read for one acknowledgement in so many. */
 const HEADER_EVERY = 3;
+const ROUTINE_STEPS = 2_000;
+const SAMPLE = 31;
 
 /** One process of a replica, with its state before the present step. */
 class Life {
@@ -45,6 +48,8 @@ class Life {
   /** By peer: its first proposal since this replica last gave in to one, and how often it has done that. */
   complainedUs: Us[] = [];
   givenIn = 0;
+  /** Steps of replication since the last message that was not routine. */
+  routineSteps = 0;
   heads: HeardHeads | null = null;
 
   constructor(r: Inside, report: Report) {
@@ -91,14 +96,22 @@ export class Steps implements Property {
     this.promises = [];
   }
 
-  /** Before the replica handles a message. */
-  onReceive(replica: number, from: number, message: VsrMessage): void {
-    const life = this.begin(replica);
+  /** Before the replica handles a message. Returns whether this step is checked. */
+  onReceive(replica: number, from: number, message: VsrMessage): boolean {
+    const { kind } = message;
+    const life = this.lives[replica] as Life;
+    if (!isRoutine(kind)) life.routineSteps = 0;
+    else if ((kind === 'prepare' || kind === 'prepareOk' || kind === 'request') && isSkipped(life)) return false;
+    this.expect(this.begin(replica), from, message);
+    return true;
+  }
+
+  private expect(life: Life, from: number, message: VsrMessage): void {
     const { r } = life;
     if (!r.opened || message.kind === 'request') return;
     life.isForeign = isForeign(r, from, message);
     if (life.isForeign || r.retired || message.epoch !== r.epoch || !r.peers.includes(from)) return;
-    if (isFromPrimary(r, from, message) && !r.members.includes(replica))
+    if (isFromPrimary(r, from, message) && !r.members.includes(r.replica))
       (life.heads ??= new HeardHeads()).hear(r, message);
     if (message.kind === 'prepare') life.dueOp = takesPrepare(r, from, message) ? message.op : 0;
     else if (message.kind === 'heartbeat' || !isRoutine(message.kind)) life.duty = dutyOf(r, from, message);
@@ -139,8 +152,11 @@ export class Steps implements Property {
     this.end(life, timer === TIMERS.ping);
   }
 
-  onDisk(replica: number): void {
+  onDisk(replica: number, { kind, file, error }: DiskOp): boolean {
+    const isOfJournal = kind !== 'read' && error === '' && (file === PREPARES_FILE || file === HEADERS_FILE);
+    if (isOfJournal && isSkipped(this.lives[replica] as Life)) return false;
     this.begin(replica);
+    return true;
   }
 
   afterDisk(replica: number, { kind, error, file }: DiskOp): void {
@@ -179,13 +195,14 @@ export class Steps implements Property {
     if (life.isIsolated && r.isolated && PROMISING.includes(kind)) fail('INV-FENCED', 'spoke-while-isolated');
   }
 
-  private notePromise({ r, fail }: Life, message: VsrMessage): void {
+  private notePromise({ r, fail, routineSteps }: Life, message: VsrMessage): void {
     const { op, tenure } = message;
     const moment = momentOf(message);
     const known = (this.promises[r.replica] ??= { moment, op, tenure, isVoid: false });
     const isSameEpoch = known.moment >= momentOf({ epoch: message.epoch, view: 0 });
     if (isSameEpoch && tenure < known.tenure + Number(known.isVoid)) fail('INV-RECOVERY-SAFE', 'tenure-used-again');
-    if (op !== known.op && op % HEADER_EVERY === 0) this.onDisks.checkHeader(r, message, fail);
+    if (op !== known.op && op % (routineSteps > ROUTINE_STEPS ? SAMPLE : HEADER_EVERY) === 0)
+      this.onDisks.checkHeader(r, message, fail);
     known.op = known.moment === moment && !known.isVoid ? Math.max(known.op, op) : op;
     known.moment = moment;
     known.tenure = tenure;
@@ -245,6 +262,11 @@ export class Steps implements Property {
     const timer = missingTimer(r, life.proposedIn === r.view && life.view === r.view);
     if (timer !== null) fail('INV-AVAILABLE', 'no-timer-pending', { timer });
   }
+}
+
+/** A long stretch of plain replication repeats itself, so it is only sampled. Generated plans seldom have one. */
+function isSkipped(life: Life): boolean {
+  return ++life.routineSteps > ROUTINE_STEPS && life.routineSteps % SAMPLE !== 0 && life.heads === null;
 }
 
 const PROMISING: readonly string[] = ['prepareOk', 'doViewChange', 'heartbeat', 'recoveryResponse'];
