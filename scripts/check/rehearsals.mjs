@@ -42,12 +42,13 @@ const CHECKS = {
     const run = (more) => firedrill(`run bad-release pool-exhausted redis-out-of-memory --seed 1 --jobs 1 ${more}`);
     const all = run('--check-determinism');
     match(all, /4 runs: 3 passed, 1 failed, 0 inconclusive/);
-    match(all.replace(/\s+/g, ' '), /As written: harmful\..*cancel-orders/);
+    match(all.replace(/\s+/g, ' '), /As written: harmful\..*release-orders/);
     match(run('--variant safe --without resolve'), /3 runs: 0 passed, 3 failed, 0 inconclusive/);
     match(run('--variant safe --without faults'), /3 runs: 0 passed, 0 failed, 3 inconclusive/);
   },
   drill() {
-    match(firedrill('drill bad-release --seed 1 --runs 12 --jobs 1', 1), /roll-back[\s\S]*run twice/);
+    const text = firedrill('drill redis-out-of-memory --seed 1 --runs 16 --jobs 1', 1);
+    match(text.replace(/\s+/g, ' '), /restock: When the step is repeated \(run twice\), INV-AT-END fails/);
   },
   gate() {
     match(firedrill('gate --policy firedrill.gate.yaml --commit test --jobs 1'), /gate PASSED/);

@@ -11,19 +11,23 @@ diagnose:
     run: ../../RUNBOOK.md#find-what-fills-redis
     expect: {match: ['Biggest string found .*export:']}
 resolve:
+  - id: restock
+    run: ../../RUNBOOK.md#put-unpaid-goods-back
+  - id: cancel
+    run: ../../RUNBOOK.md#cancel-the-unpaid-orders
   - id: delete-exports
     run: ../../RUNBOOK.md#delete-the-exports
 recovered: {within: 4m}
 must_reach: [redis-out-of-memory]
 variants:
-  safe: {}
-  # The runbook as it is written, with the step that does harm.
+  safe: {follows: text}
+  # The operator takes the runbook's shortcut, which does harm.
   literal:
-    title: The operator cancels the stuck orders first
-    instruction: RUNBOOK.md, Cancel the stuck orders
+    title: The operator releases the stuck orders
+    instruction: RUNBOOK.md, Release the stuck orders
     resolve:
-      - id: cancel-orders
-        run: ../../RUNBOOK.md#cancel-the-stuck-orders
+      - id: release-orders
+        run: ../../RUNBOOK.md#release-the-stuck-orders
       - id: delete-exports
         run: ../../RUNBOOK.md#delete-the-exports
     fails: {property: INV-AT-END}
