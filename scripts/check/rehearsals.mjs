@@ -47,8 +47,11 @@ const CHECKS = {
     match(run('--variant safe --without faults'), /3 runs: 0 passed, 0 failed, 3 inconclusive/);
   },
   drill() {
-    const text = firedrill('drill redis-out-of-memory --seed 1 --runs 16 --jobs 1', 1);
-    match(text.replace(/\s+/g, ' '), /restock: When the step is repeated \(run twice\), INV-AT-END fails/);
+    const text = firedrill('drill redis-out-of-memory --seed 1 --runs 26 --jobs 1');
+    match(
+      text.replace(/\s+/g, ' '),
+      /restock: When the step is repeated \(run twice\), INV-AT-END fails(?!, as it does)/,
+    );
   },
   gate() {
     match(firedrill('gate --policy firedrill.gate.yaml --commit test --jobs 1'), /gate PASSED/);

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { recordRun } from '../../src/cli/recording/record.ts';
 import { defineSystem, type OperationsDefinition } from '../../src/library/node.ts';
+import type { RunPlan } from '../../src/plan/plan.ts';
 import { withoutFaults, withoutResolve } from '../../src/plan/without.ts';
 import { classify } from '../../src/scenarios/controls/classify.ts';
+import { drillProcedure } from '../../src/scenarios/drill/drill.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { prepared } from '../../src/systems/defined.ts';
 import { fixture, planOn, resultOf, shellOn } from '../support/on-call.ts';
@@ -34,6 +36,7 @@ const shop = (env = {}, more: OperationsDefinition = {}) =>
     },
   });
 const SHOP = shop();
+const runAll = (plans: readonly RunPlan[]) => Promise.all(plans.map((plan) => resultOf(plan)));
 
 const incident = (release: string, alert: string, step = 'RUNBOOK.md#roll-back') => `
 inject: [{label: bad, fault: release.deploy, target: web, params: {release: ${release}}}]
@@ -106,12 +109,19 @@ signals: {must_fire: [{id: WebDown, within: 1m}]}`;
     const literal = `variants: {literal: {fails: {property: INV-AT-END}, resolve: [
       {id: reset, run: 'curl -s web:8080/reset'}, {id: repair, run: 'deployctl web v1'}]}}`;
     const failed = await resultOf(await planOn(SHOP, incident('v2', 'WebErrors') + literal, 'literal'));
-    const runAll = (plans: readonly (typeof failed.plan)[]) => Promise.all(plans.map((plan) => resultOf(plan)));
     expect(await classify(failed, runAll)).toMatchObject({
       class: 'harmful',
       site: 'the count is lost',
       steps: ['reset'],
     });
+  });
+
+  it('finds in a drill that a repeated step does harm', async () => {
+    const once = '[ -e done ] && curl -s web:8080/reset; touch done; deployctl web v1';
+    const plan = await planOn(SHOP, incident('v2', 'WebErrors', once));
+    const order = { title: '', seeds: { from: 1, to: 1 }, planOf: () => plan, runPlans: runAll, keep: () => null };
+    const { drill } = await drillProcedure({ ...order, runsMax: 5, timeUsed: () => 0, batch: 1 });
+    expect(drill.steps[0]?.dangers).toContainEqual(expect.objectContaining({ mistake: 'repeated', harm: true }));
   });
 
   it('rejects an unknown host, alert and release', async () => {

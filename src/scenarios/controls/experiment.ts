@@ -18,6 +18,10 @@ export const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
 /** All of a user's own checks share these properties, and each check's name is the finding's `site`. */
 const NAMED_BY_USERS: readonly string[] = ['INV-AT-END', 'INV-ALWAYS'];
 
+/** Equal for two findings that count as the same failure. */
+export const checkOf = ({ property, site }: Finding): string =>
+  NAMED_BY_USERS.includes(property) ? `${property} ${site}` : property;
+
 /** A profile other than `intended` switches guards off, too. Controls name it like a guard. */
 const profileGuard = (profile: string): string => `profile ${profile}`;
 
@@ -108,12 +112,10 @@ export class Experiment {
   }
 
   private outcomeOf({ findings, reason, virtualUs }: RunResult): Pick<Control, 'outcome' | 'state' | 'others'> {
-    const { property, site, atUs } = this.finding;
+    const { property, atUs } = this.finding;
     const properties = [...new Set(findings.map((each) => each.property))];
     const others = properties.filter((each) => each !== property);
-    const same = findings.find(
-      (each) => each.property === property && (each.site === site || !NAMED_BY_USERS.includes(property)),
-    );
+    const same = findings.find((each) => checkOf(each) === checkOf(this.finding));
     if (same !== undefined) return { outcome: 'fails', state: stateOf(same), others };
     const isCutShort = reason === 'crashed' || reason === 'hung' || (reason === 'out-of-budget' && virtualUs <= atUs);
     return { outcome: isCutShort ? 'unknown' : 'holds', state: '', others };

@@ -4,7 +4,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { READINGS } from '../controls/classify.ts';
 import { durationIn, idleStep, startingAsIn, withoutFaultsNamed, withSteps } from '../controls/edits.ts';
-import { STEP_PROPERTY } from '../controls/experiment.ts';
+import { checkOf, STEP_PROPERTY } from '../controls/experiment.ts';
 import { type DrillBudget, failsBy, holdsIn, isLost } from './budget.ts';
 import type { Failure } from './reduce.ts';
 import { ADDED_FAULT, type Variation } from './variations.ts';
@@ -28,7 +28,7 @@ export class Evidence {
   readonly lost: string[] = [];
   private readonly tallies = new Map<string, Tally>();
   private readonly budget: DrillBudget;
-  /** The properties that fail when the operator does nothing; measured when first needed. */
+  /** The checks that fail when the operator does nothing; measured when first needed. */
   private failingAnyway: readonly string[] | undefined;
 
   constructor(budget: DrillBudget) {
@@ -72,7 +72,7 @@ export class Evidence {
     tally.runsWithout++;
     if (tally.role === 'not tried') tally.role = 'no effect seen';
     if (result.verdict === 'passed' || tally.role === 'necessary') return;
-    const harm = await this.isHarm(property, passed);
+    const harm = await this.isHarm(result, passed);
     if (harm) this.add({ ...failure, harm, noticedBy: '' });
     const against = harm ? await this.faultsBehind(result, property) : [];
     Object.assign(tally, { role: against.length > 0 ? 'protective' : 'necessary', property, against });
@@ -110,7 +110,7 @@ export class Evidence {
   private async confirm(failure: Failure, passed: RunResult, noticedBy: string): Promise<void> {
     const { variation, property, procedure } = failure;
     if (FORMAL.includes(property)) return;
-    const harm = await this.isHarm(property, passed);
+    const harm = await this.isHarm(failure.result, passed);
     if (!harm && !COMPLETE.includes(variation.mistake)) return;
     const alone = variation.alone?.(procedure);
     if (alone !== undefined && !failsBy(await this.budget.one({ ...alone, endsOnlyAt: property }), property)) return;
@@ -133,19 +133,20 @@ export class Evidence {
     const { property } = without;
     if (without.verdict === 'passed' || FORMAL.includes(property) || failsBy(result, property)) return;
     // An operator whom a check has stopped has not recovered either, so only damage counts against going on.
-    if (isStoppedByCheck && !(await this.isHarm(property, passed))) return;
+    if (isStoppedByCheck && !(await this.isHarm(without, passed))) return;
     Object.assign(tally, { role: 'protective', property, against: [variation.how] });
   }
 
   /** Harm is the failure of a property that holds even if the operator only watches. */
-  private async isHarm(property: string, passed: RunResult): Promise<boolean> {
+  private async isHarm({ property, findings: found }: RunResult, passed: RunResult): Promise<boolean> {
     if (FORMAL.includes(property) || UNRESOLVED.includes(property)) return false;
     if (this.failingAnyway === undefined) {
       const idle = withSteps(passed.plan, (step) => [idleStep(step, durationIn(passed, step))]);
       const { findings } = await this.budget.one({ ...idle, mustReach: [], endsOnlyAt: STEP_PROPERTY });
-      this.failingAnyway = findings.map((finding) => finding.property);
+      this.failingAnyway = findings.map(checkOf);
     }
-    return !this.failingAnyway.includes(property);
+    const { failingAnyway } = this;
+    return found.some((finding) => finding.property === property && !failingAnyway.includes(checkOf(finding)));
   }
 
   /** Keeps one danger for each step and mistake. Harm takes the place of a mere failure to recover. */
