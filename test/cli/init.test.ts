@@ -64,6 +64,24 @@ describe('init', () => {
     expect(JSON.stringify(workflow)).toMatch(/pnpm install.*postgresql redis-server.*"apps\/api\/reports\/gate\/"/);
   });
 
+  it('runs a hoisted migration tool in its package, and asks for the build that the tool needs', () => {
+    const scripts = { start: 'node server.js', migrate: 'typeorm migration:run -d dist/source.js' };
+    const cwd = userProject({
+      'package.json': manifest({ workspaces: ['api'] }),
+      'api/package.json': manifest({ scripts, devDependencies: { typeorm: '1', pg: '8' } }),
+      'api/server.js': SERVER,
+      'node_modules/typeorm/package.json': manifest({ bin: { typeorm: 'cli.js' } }),
+    });
+    const made = init(cwd);
+    expect(made.missing[0]).toBe('The migration needs dist/source.js. Run npm run build.');
+    expect(made.read('firedrill.config.ts')).toContain("typeorm/cli.js'), root: file('./api/')");
+  });
+
+  it('reaches a service that listens only on localhost', () => {
+    const cwd = userProject({ 'package.json': '{}', 'server.js': SERVER.replace('8080)', "8080, 'localhost')") });
+    expect(init(cwd)).toMatchObject({ code: 0, firstRun: 'passed' });
+  });
+
   it('writes nothing where it cannot tell what the service is', () => {
     const cwd = userProject();
     expect(init(cwd)).toMatchObject({ code: 64, err: expect.stringContaining('--entry') });
@@ -77,11 +95,22 @@ it.each([
   ['tsx watch --env-file .env src/main.ts | pino-pretty', 'src/main.ts'],
   ['nodemon --watch src --exec "ts-node src/main.ts"', 'src/main.ts'],
   ['nest start', 'src/main.ts'],
+  ['sh start.sh', 'bin/www'],
 ])('the script %j starts %s', (start, entry) => {
   const scripts = { start, serve: start.startsWith('npm') ? 'node ./bin/www' : '', migrate: 'node migrate.js' };
-  const files = { 'src/main.ts': 'app.listen(1)', 'bin/www': '', 'migrate.js': '' };
+  const files = {
+    'src/main.ts': 'app.listen(1)',
+    'bin/www': '',
+    'migrate.js': '',
+    'start.sh': '#!/bin/sh\nnode migrate.js\nexec node \\\n  bin/www\n# node migrate.js\n',
+  };
   const own = new Package(userProject({ 'package.json': manifest({ scripts }), ...files }));
   expect(serviceOf(own)?.entry).toBe(own.path(entry));
+});
+
+it('finds the service in a Dockerfile', () => {
+  const own = new Package(userProject({ Dockerfile: 'FROM node\nCMD ["node", "run.js"]', 'run.js': '' }));
+  expect(serviceOf(own)?.entry).toBe(own.path('run.js'));
 });
 
 it('finds migrations', () => {

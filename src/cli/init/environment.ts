@@ -63,12 +63,13 @@ export function declaredVariables(own: Package, compose: Compose): Variables {
   return Object.fromEntries(Object.entries({ ...compose.env, ...example }).map(([name, text]) => [name, filled(text)]));
 }
 
-/** The names that the sources read from `process.env`. */
+/** The names that the sources read from `process.env`, or declare in a schema of convict, Joi, zod or envalid. */
 export function usedVariables(own: Package): string[] {
-  const reads = /\b(?:env\.|env\[['"]|\b(?:env|get|getOrThrow)(?:<\w+>)?\(['"])([A-Z][A-Z0-9_]+)/g;
+  const reads = /\b(?:env\.|env\[['"]|env: ['"]|\b(?:env|get|getOrThrow)(?:<\w+>)?\(['"])([A-Z][A-Z0-9_]+)/g;
+  const declared = /\b([A-Z][A-Z0-9_]+): (?:[Jj]oi|z|str|num|port|url|host)[.(]/g;
   const taken = /\{([^{}]+)\}\s*=\s*process\.env\b/g;
   const names = [...own.sources().values()].flatMap((text) => [
-    ...[...text.matchAll(reads)].map(([, name]) => name!),
+    ...[...text.matchAll(reads), ...text.matchAll(declared)].map(([, name]) => name!),
     ...[...text.matchAll(taken)].flatMap(([, list]) => list!.match(/\b[A-Z][A-Z0-9_]+\b/g) ?? []),
   ]);
   return [...new Set(names)].sort();

@@ -1,5 +1,5 @@
-import { existsSync, lstatSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, lstatSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { findConfig } from '../../campaign/config.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
@@ -39,7 +39,7 @@ export async function init(
     ...ciFiles(answers),
   ] as const;
   const written = files.filter(([path, text]) => writeNew(path, text)).map(([path]) => path);
-  const blockers = notInstalled(answers);
+  const blockers = [...notInstalled(answers), ...notGenerated(answers)];
   if (blockers.length === 0 && !options.json) out.stderr('running one seed without faults ...\n');
   const run = blockers.length === 0 ? await firstRun(config) : undefined;
   // The client keeps all guesses until a run has tried them, which may be that of a later init. An edited one is left alone.
@@ -97,6 +97,21 @@ function notInstalled({ own, tooling }: Answers): string[] {
     ...(absent.length > 0
       ? [`These dependencies are not installed: ${some(absent)}. Run ${tooling.manager} install.`]
       : []),
+  ];
+}
+
+/** firedrill runs no script of the project, so what a build or a generator writes must be there already. */
+function notGenerated({ own, migrations, tooling }: Answers): string[] {
+  const args = migrations === undefined || 'sql' in migrations ? [] : migrations.args;
+  const unbuilt = args.find((arg) => /^(\.\/)?(dist|build|out)\//.test(arg) && !existsSync(own.path(arg)));
+  const client = own.installed('@prisma/client');
+  const lacksClient =
+    client !== undefined &&
+    [...own.sources().values()].some((text) => /PrismaClient\b[^;]*['"]@prisma\/client['"]/.test(text)) &&
+    !existsSync(join(realpathSync(client), '../../.prisma/client'));
+  return [
+    ...(unbuilt === undefined ? [] : [`The migration needs ${unbuilt}. Run ${tooling.manager} run build.`]),
+    ...(lacksClient ? ["Prisma's client is not generated. Run prisma generate."] : []),
   ];
 }
 

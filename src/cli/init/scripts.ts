@@ -1,4 +1,5 @@
 /** Works out which file a script of package.json runs. */
+import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { isFile, Package } from './project.ts';
 
@@ -41,7 +42,10 @@ export function binOf(own: Package, command: string): string | undefined {
 /** What the last command of a script runs. `commands` are those of dependencies that count as programs. */
 export function launchOf(own: Package, script: string, commands: RegExp, depth = 0): Launch | undefined {
   if (depth > 5) return undefined;
-  for (const command of script.split(/&&|;/).reverse()) {
+  for (const command of script
+    .replace(/^\s*#.*|\\\r?\n/gm, '')
+    .split(/&&|;|\r?\n/)
+    .reverse()) {
     const words = [...command.split(' | ')[0]!.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"']+)+/g)].map(([word]) =>
       word.replace(/["']/g, ''),
     );
@@ -67,6 +71,8 @@ function launchOfWords(
     const [name = '', ...more] = rest.filter((word) => !/^(run|exec|--|-s|--silent)$/.test(word));
     return launchOf(own, [own.manifest.scripts?.[name] ?? name, ...more].join(' '), commands, depth + 1);
   }
+  const shellScript = /^(ba)?sh$/.test(first) ? (rest[0] ?? '') : first;
+  if (shellScript.endsWith('.sh')) return launchOf(own, textOf(own, shellScript), commands, depth + 1);
   if (commands.test(first)) {
     const entry = binOf(own, first);
     return entry === undefined ? undefined : { entry, args: rest, env: {} };
@@ -82,6 +88,16 @@ function launchOfWords(
   return undefined;
 }
 
+const textOf = (own: Package, name: string): string =>
+  isFile(own.path(name)) ? readFileSync(own.path(name), 'utf8') : '';
+
+/** The service that a Procfile or a Dockerfile starts. */
+function deployedService(own: Package): Launch | undefined {
+  const web = /^web:(.*)/m.exec(textOf(own, 'Procfile'))?.[1];
+  const command = [...textOf(own, 'Dockerfile').matchAll(/^CMD (.*)/gm)].at(-1)?.[1]?.replace(/[[\],]/g, ' ');
+  return launchOf(own, web ?? command ?? '', /^fastify$/);
+}
+
 /** The service that a package's scripts start. */
 export function scriptedService(own: Package): Launch | undefined {
   const { scripts = {} } = own.manifest;
@@ -92,10 +108,12 @@ export function scriptedService(own: Package): Launch | undefined {
   return undefined;
 }
 
-/** The same, or else the first file with a usual name that listens. */
+/** The same, or else the deployed one, or else the first file with a usual name that listens. */
 export function serviceOf(own: Package): Launch | undefined {
   const entry = [own.manifest.main ?? 'index', ...USUAL_ENTRIES]
     .map((name) => sourceOf(own, name))
     .find((path) => path !== undefined && /\blisten\s*\(|\bserve\s*\(/.test(own.sources().get(path) ?? ''));
-  return scriptedService(own) ?? (entry === undefined ? undefined : { entry, args: [], env: {} });
+  return (
+    scriptedService(own) ?? deployedService(own) ?? (entry === undefined ? undefined : { entry, args: [], env: {} })
+  );
 }

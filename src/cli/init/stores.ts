@@ -34,7 +34,10 @@ const REDIS = [
 const NOT_SIMULATED: Readonly<Record<string, readonly string[]>> = {
   MySQL: ['mysql', 'mysql2', 'mariadb'],
   MongoDB: ['mongodb', 'mongoose'],
-  SQLite: ['sqlite3', 'better-sqlite3'],
+  SQLite: ['sqlite3', 'better-sqlite3', '@libsql/client'],
+  'SQL Server': ['mssql', 'tedious'],
+  "Neon's proxy": ['@neondatabase/serverless', '@vercel/postgres'],
+  "Upstash's HTTP API": ['@upstash/redis'],
   Kafka: ['kafkajs'],
   RabbitMQ: ['amqplib'],
   Elasticsearch: ['@elastic/elasticsearch'],
@@ -95,7 +98,9 @@ export function migrationsOf(own: Package, compose: Compose): Migrations | undef
   if (folder !== undefined) return { sql: `${folder}/` };
   for (const [tool, args] of Object.entries(DEFAULT_ARGS)) {
     const entry = own.find('**/migrations/*').length > 0 ? binOf(own, tool) : undefined;
-    if (entry !== undefined) return { entry, args, env: {} };
+    const knexfile = tool === 'knex' ? own.find('*/**/knexfile.*')[0] : undefined;
+    const where = knexfile === undefined ? [] : ['--knexfile', posix.relative(own.folder, knexfile)];
+    if (entry !== undefined) return { entry, args: [...args, ...where], env: {} };
   }
   const mounted = compose.initSql !== undefined && existsSync(compose.initSql) ? compose.initSql : undefined;
   const sql = mounted ?? own.find('**/{schema,init,structure,database,db,tables}.sql')[0];
