@@ -111,6 +111,27 @@ describe('docker on real programs', () => {
     expect(run('docker compose restart nobody')).toBe('no such service: nobody\n');
   });
 
+  it('answers the questions that runbooks ask', async () => {
+    const run = await terminal('docker');
+    expect(run('docker compose ps --format "{{.Name}} {{.Ports}}" | head -1')).toBe(
+      'shop-web 0.0.0.0:8080->8080/tcp\n',
+    );
+    expect(run('docker inspect -f "{{json .Config.Env}} {{.RestartCount}}" $(docker container ls -q)')).toBe(
+      '["MODE=usual"] 0\n'.repeat(2),
+    );
+    expect(run('timeout 3 docker compose logs -f --since 2020-01-01T00:00:00Z; echo $?')).toMatch(
+      /^shop-web .*\nshop-web-2 .*\n124\n$/,
+    );
+    expect(run('timeout 3.5 docker stats | grep -c NAME')).toBe('3\n');
+    expect(run('docker kill shop-web-2; docker system prune -f; docker start shop-web-2')).toContain(
+      'No such container',
+    );
+    const more = 'echo "services: {web: {scale: \\$N}}" > more.yml; echo N=3 > prod.env';
+    expect(run(`${more}; docker compose --env-file prod.env -f compose.yaml -f more.yml config`)).toMatch(
+      /replicas: 3\n.*shop-web:v1/s,
+    );
+  });
+
   it("reads the team's own file, of whose variables only changes count", async () => {
     const text = `services:\n  web:\n    image: reg.io/shop-web:\${TAG:-v1}\n    environment: [MODE=production]\n`;
     const run = await terminal('docker', { replicas: 1 }, { files: { '/opt/shop/docker-compose.yml': text } });

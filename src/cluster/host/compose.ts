@@ -16,7 +16,11 @@ export interface Wanted {
 }
 
 /** The files and variables of whoever runs `docker compose`. */
-export type Surroundings = Pick<CommandContext<unknown>, 'readFile' | 'env' | 'resolvePath'>;
+export interface Surroundings extends Pick<CommandContext<unknown>, 'readFile' | 'env' | 'resolvePath'> {
+  /** As `-f` and `--env-file` name them. */
+  readonly files?: readonly string[];
+  readonly envFile?: string | undefined;
+}
 
 /** A project of Docker Compose: containers on one host, and the bridge network between them. */
 export class Compose {
@@ -25,8 +29,8 @@ export class Compose {
   readonly services: readonly ComposeService[];
   /** The containers that are attached, with the names that they have beside their own. */
   readonly aliases: Map<Machine, readonly string[]>;
-  /** Where the project has a file: reads it, or the one that `-f` names. */
-  read?: (file: string | undefined, around: Surroundings) => ReadonlyMap<string, Wanted>;
+  /** Where the project has a file: reads it. */
+  read?: (around: Surroundings) => ReadonlyMap<string, Wanted>;
   private readonly network: Network;
 
   constructor(network: Network, host: Machine, networkName: string, services: readonly ComposeService[]) {

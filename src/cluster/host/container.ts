@@ -23,6 +23,10 @@ export interface Container {
   /** Its name in a compose file, and so its alias in the project's network. */
   readonly service?: string;
   readonly limits?: Limits;
+  /** Those that it publishes now. */
+  ports?(): readonly number[];
+  /** All variables of its program. */
+  variables?(): (readonly [string, string])[];
   /** Where a unit starts the container: the image that it would take now. */
   nextImage?(): string;
   /** It is made anew, from the files of its image and these: their texts by their paths in the container. */

@@ -27,11 +27,12 @@ function entriesOf(environment: unknown): [string, unknown][] {
 }
 
 /** By service. `path` is absolute. */
-export function readComposeFile(path: string, { readFile, env: shell }: Surroundings): Map<string, Wanted> {
+function readComposeFile(path: string, { readFile, env: shell, envFile }: Surroundings): Map<string, Wanted> {
   const beside = (name: string): Map<string, string> => variablesIn(readFile(besideFile(path, name)) ?? '');
   const text = readFile(path) ?? fail(1, `open ${path}: no such file or directory`);
   const services = valueAt(parseYaml(text) ?? fail(1, `${path} is not valid YAML`), 'services') ?? {};
-  const variables = new Map([...beside('.env'), ...shell]);
+  const given = envFile && variablesIn(readFile(envFile) ?? fail(1, `couldn't find env file: ${envFile}`));
+  const variables = new Map([...(given || beside('.env')), ...shell]);
   const textOf = (value: unknown): string | undefined =>
     value === undefined || value === null ? undefined : interpolated(String(value), variables);
   return new Map(
@@ -53,4 +54,18 @@ export function readComposeFile(path: string, { readFile, env: shell }: Surround
       ];
     }),
   );
+}
+
+/** Later files override earlier ones. */
+export function readComposeFiles(paths: readonly string[], around: Surroundings): Map<string, Wanted> {
+  const all = new Map<string, Wanted>();
+  for (const [name, { image, env, replicas }] of paths.flatMap((path) => [...readComposeFile(path, around)])) {
+    const before = all.get(name);
+    all.set(name, {
+      image: image ?? before?.image,
+      env: new Map([...(before?.env ?? []), ...env]),
+      replicas: replicas ?? before?.replicas,
+    });
+  }
+  return all;
 }

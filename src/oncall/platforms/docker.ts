@@ -14,7 +14,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { inBackground } from '../link.ts';
 import { machineAt, type Platform, type Service, type Site } from '../site.ts';
-import { besideFile, FILE_NAMES, readComposeFile } from './compose-file.ts';
+import { besideFile, FILE_NAMES, readComposeFiles } from './compose-file.ts';
 import { balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
 
 /** The first container has the service's name, and further ones are numbered. */
@@ -25,6 +25,8 @@ function placesOf(site: Site, service: Service): ComposeService[] {
     image: imageOf(service),
     command: service.command,
     machine,
+    ports: () => site.kernel(machine)?.sockets.ports ?? [],
+    variables: () => Object.entries(site.programEnv(machine)),
     isRemoved: at >= service.replicas,
     ...(keepsFiles(service) ? {} : { created: () => site.resetFiles(machine) }),
   }));
@@ -53,7 +55,7 @@ export class OnDocker implements Platform {
       `${site.namespace}_default`,
       containers,
     );
-    this.compose.read = (file, around) => this.read(file, around);
+    this.compose.read = (around) => this.read(around);
     const docker: Docker = { ...daemonOf(containers), compose: this.compose };
     fleet.runtime = withImages(site, fleet.runtime);
     fleet.docker.set(this.compose.host, docker);
@@ -64,7 +66,7 @@ export class OnDocker implements Platform {
     const services = this.site.services.map((each) => [each.host, { image: imageOf(each), scale: each.replicas }]);
     if (tree.read(this.file) === null) tree.write(this.file, yamlText({ services: Object.fromEntries(services) }));
     try {
-      this.shipped = readComposeFile(this.file, {
+      this.shipped = readComposeFiles([this.file], {
         readFile: (path) => tree.read(path),
         env: new Map(Object.entries(this.site.env)),
       });
@@ -143,10 +145,10 @@ export class OnDocker implements Platform {
   }
 
   /** Where the working folder has no compose file, a runbook is taken to mean the project's. */
-  private read(given: string | undefined, around: Surroundings): Map<string, Wanted> {
+  private read(around: Surroundings): Map<string, Wanted> {
     const resolve = (path: string): string => around.resolvePath?.(path) ?? path;
-    const path = resolve(given ?? FILE_NAMES.find((name) => around.readFile(name) !== null) ?? this.file);
-    const file = readComposeFile(path, around);
+    const usual = FILE_NAMES.find((name) => around.readFile(name) !== null) ?? this.file;
+    const file = readComposeFiles((around.files?.length ? around.files : [usual]).map(resolve), around);
     return new Map(
       this.site.services.map((service) => {
         const [now, first] = [file.get(service.host), this.shipped.get(service.host)];

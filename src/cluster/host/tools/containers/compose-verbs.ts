@@ -1,5 +1,4 @@
 import { SECOND, type Us } from '../../../../sim/time.ts';
-import { tabbed } from '../../columns.ts';
 import { type CommandResult, failed, ok } from '../../command.ts';
 import type { ComposeService } from '../../compose.ts';
 import { isRunning } from '../../container.ts';
@@ -15,6 +14,7 @@ import {
   type Tool,
   type ToolSpec,
 } from '../../tool.ts';
+import { yamlText } from '../../yaml-documents.ts';
 import { verb } from './docker-changes.ts';
 import { composeOf } from './docker-compose.ts';
 import {
@@ -30,12 +30,13 @@ import {
   stop,
   tagged,
 } from './docker-containers.ts';
+import { listing } from './docker-format.ts';
 import { execIn } from './exec.ts';
 import { containerLogs } from './logs.ts';
 
 /** Our own round figure. */
 const BUILD_US: Us = 180 * SECOND;
-const SHARED = '--file= -p,--project-name=';
+const SHARED = '--file= --env-file= -p,--project-name=';
 
 /** The places of the named services, or of all. Some of them may be free. */
 function placesOf(call: Call, names: readonly string[] = call.args.operands): ComposeService[] {
@@ -44,12 +45,21 @@ function placesOf(call: Call, names: readonly string[] = call.args.operands): Co
   return services.filter(({ service }) => names.length === 0 || names.includes(service));
 }
 
+const fileOf = (call: Call) =>
+  composeOf(call).read?.({ ...call, files: call.args.all('--file'), envFile: call.args.text('--env-file') });
 const existing = (call: Call, names?: readonly string[]): ComposeService[] =>
   placesOf(call, names).filter((each) => containersOf(call).includes(each));
 const timeoutUsOf = ({ args }: Call): Us => (args.number('--timeout') ?? STOP_TIMEOUT_US / SECOND) * SECOND;
 /** Compose reports its progress on stderr. */
 const progress = (done: readonly (readonly [ComposeService, string])[]): CommandResult =>
   failed(0, lines(done.map(([{ name }, word]) => ` Container ${name}  ${word}`)));
+
+function* build(call: Call): Steps {
+  placesOf(call);
+  call.mayDiffer?.('a build, which takes time and gives the same release here,');
+  yield sleep(BUILD_US);
+  return ok('');
+}
 
 /** Brings each service to the image, the variables and the number of containers that the file and `--scale` ask for. */
 function* up(call: Call): Steps {
@@ -64,7 +74,7 @@ function* up(call: Call): Steps {
     }),
   );
   const places = placesOf(call, isScale ? [...scales.keys()] : args.operands);
-  const file = composeOf(call).read?.(args.text('--file'), call);
+  const file = fileOf(call);
   const plans = places.map((container) => {
     const { service } = container;
     const { image, env, replicas = 1 } = file?.get(service) ?? {};
@@ -74,7 +84,7 @@ function* up(call: Call): Steps {
     if (image !== undefined) demandImage(call, tagged(image), 1, container);
     return { container, changes: { image: image && tagged(image), env }, isWanted: own.indexOf(container) < count };
   });
-  if (args.has('--build')) yield sleep(BUILD_US);
+  if (args.has('--build')) yield* build(call);
   const done: [ComposeService, string][] = [];
   for (const { container, changes, isWanted } of plans) {
     const exists = containersOf(call).includes(container);
@@ -96,17 +106,18 @@ const WORDS: ReadonlyMap<string, string> = new Map([
   ['stop', 'Stopped'],
   ['kill', 'Killed'],
   ['down', 'Removed'],
+  ['rm', 'Removed'],
 ]);
 
 function* control(call: Call): Steps {
   const action = call.args.name.replace(/.* /, '');
   const word = WORDS.get(action) as string;
-  const containers = existing(call);
+  const containers = existing(call).filter((each) => action !== 'rm' || call.args.has('-s') || !isRunning(each));
   for (const container of containers) {
     if (action === 'kill') container.machine.stop('stop');
     if (action !== 'start') yield* stop(call, container, timeoutUsOf(call));
     if (word === 'Started') start(call, container);
-    container.isRemoved = action === 'down';
+    container.isRemoved = word === 'Removed';
   }
   return progress(containers.map((each) => [each, word]));
 }
@@ -114,26 +125,54 @@ function* control(call: Call): Steps {
 function ps(call: Call): CommandResult {
   const { args } = call;
   const shown = existing(call).filter((each) => args.has('-a') || statusOf(call, each).state !== 'exited');
-  if (args.has('-q')) return ok(lines(shown.map(({ machine }) => idOf(machine.name))));
   if (args.has('--services')) return ok(lines([...new Set(shown.map(({ service }) => service))]));
   const rows = shown.map((each) => {
-    const { span, status } = statusOf(call, each);
-    return [each.name, each.image, `"${each.command}"`, each.service, `${span} ago`, status, ''];
+    const { span, status, state, ports } = statusOf(call, each);
+    const { name, image, command, service, machine } = each;
+    return {
+      ID: idOf(machine.name),
+      Name: name,
+      Image: image,
+      Command: `"${command}"`,
+      Service: service,
+      RunningFor: `${span} ago`,
+      State: state,
+      Status: status,
+      Ports: ports,
+    };
   });
-  return ok(tabbed([['NAME', 'IMAGE', 'COMMAND', 'SERVICE', 'CREATED', 'STATUS', 'PORTS'], ...rows], 10));
+  const usual = 'Name Image Command Service RunningFor Status Ports';
+  const titles = `${usual} ID State`
+    .split(' ')
+    .map((field) => [field, field === 'RunningFor' ? 'CREATED' : field.toUpperCase()]);
+  return listing(call, Object.fromEntries(titles), usual, rows);
 }
 
-/** One container after the other, not in the order of time. */
+/** One container after the other, not in the order of time. With `--follow`, they take turns. */
 function* logs(call: Call): Steps {
   const containers = existing(call);
-  if (containers.length > 1 && call.args.has('--follow')) gap(call.args, '--follow for several containers');
   const width = Math.max(...containers.map(({ name }) => name.length));
-  for (const { name, machine, livesBefore = 0 } of containers) {
+  let readers = containers.map(({ name, machine, livesBefore = 0 }) => {
     const prefix = call.args.has('--no-log-prefix') ? '' : `${name.padEnd(width)}  | `;
     const print = (text: string): void => call.print(text.replace(/.*\n/g, (line) => prefix + line));
-    yield* containerLogs({ ...call, print }, machine, (life) => life > livesBefore);
+    return containerLogs({ ...call, print }, machine, (life) => life > livesBefore);
+  });
+  for (;;) {
+    readers = readers.filter((reader) => reader.next(true).done !== true);
+    if (readers.length === 0) return ok('');
+    yield sleep(SECOND);
   }
-  return ok('');
+}
+
+function config(call: Call): CommandResult {
+  const file = fileOf(call) ?? gap(call.args, 'the file of this project');
+  if (call.args.has('-q', '--services')) return ok(call.args.has('-q') ? '' : lines([...file.keys()]));
+  call.mayDiffer?.('docker compose config, which has only images, replicas and changed variables,');
+  const services = [...file].map(([name, { image, env, replicas }]) => [
+    name,
+    { image, environment: Object.fromEntries(env), deploy: { replicas } },
+  ]);
+  return ok(yamlText({ services: Object.fromEntries(services) }));
 }
 
 function exec(call: Call): CommandResult {
@@ -143,7 +182,7 @@ function exec(call: Call): CommandResult {
 }
 
 function* pull(call: Call): Steps {
-  const file = composeOf(call).read?.(call.args.text('--file'), call);
+  const file = fileOf(call);
   for (const container of placesOf(call)) {
     const image = tagged(file?.get(container.service)?.image ?? container.image);
     demandImage(call, image, 1, container);
@@ -166,7 +205,7 @@ const verbs = suite('docker compose', SHARED, [
       name: 'up',
       about: 'Starts services. A container is made anew where its image or its variables have changed.',
       options:
-        '-d,--detach --wait --build --force-recreate --no-recreate --no-deps --remove-orphans --scale= -t,--timeout=',
+        '-d,--detach --wait --build --no-build --force-recreate --no-recreate --no-deps --remove-orphans --scale= -t,--timeout=',
     },
     up,
   ),
@@ -176,11 +215,17 @@ const verbs = suite('docker compose', SHARED, [
   ),
   ...[...WORDS].map(([name, word]) =>
     composeVerb(
-      { name, about: `Containers are ${word.toLowerCase()}.`, options: '-t,--timeout= --no-deps --remove-orphans' },
+      {
+        name,
+        about: `Containers are ${word.toLowerCase()}.`,
+        options: name === 'rm' ? '-f,--force -s,--stop' : '-t,--timeout= --no-deps --remove-orphans',
+      },
       control,
     ),
   ),
-  composeVerb({ name: 'ps', about: 'Lists containers.', options: '-a,--all -q,--quiet --services' }, ps),
+  composeVerb({ name: 'ps', about: 'Lists containers.', options: '-a,--all -q,--quiet --services --format=' }, ps),
+  composeVerb({ name: 'build', about: 'Takes time and changes nothing.', options: '--no-cache --pull' }, build),
+  composeVerb({ name: 'config', about: 'Shows what is read of the file.', options: '-q,--quiet --services' }, config),
   composeVerb({ name: 'pull', about: 'Fetches the images that the file names.', options: '-q,--quiet' }, pull),
   composeVerb(
     {

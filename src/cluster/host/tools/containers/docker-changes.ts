@@ -1,7 +1,8 @@
 import { SECOND, type Us } from '../../../../sim/time.ts';
 import { type CommandResult, ok } from '../../command.ts';
 import { isRunning } from '../../container.ts';
-import { type Call, fail, gap, lines, type Steps, sleep, suite, type Tool, type ToolSpec, tool } from '../../tool.ts';
+import type { Unused } from '../../docker.ts';
+import { type Call, fail, gap, lines, type Steps, sleep, type Tool, type ToolSpec, tool } from '../../tool.ts';
 import { parseDurationUs } from '../../wall-time.ts';
 import {
   containerOf,
@@ -16,13 +17,16 @@ import {
   STOP_TIMEOUT_US,
   shortName,
   start,
+  statusOf,
   stop,
   tagged,
 } from './docker-containers.ts';
 
 const PULL_US: Us = 8 * SECOND;
 
-export function verb(spec: ToolSpec, body: (call: Call) => Steps | CommandResult): readonly [string, Tool] {
+export type Verb = readonly [string, Tool];
+
+export function verb(spec: ToolSpec, body: (call: Call) => Steps | CommandResult): Verb {
   return [spec.name.replace(/.* /, ''), tool({ ...spec, name: `docker ${spec.name}` }, body)];
 }
 
@@ -45,9 +49,10 @@ function* pull(call: Call): Steps {
 function* control(call: Call): Steps {
   const { args } = call;
   for (const container of args.operands.map((word) => containerOf(call, word))) {
+    if (args.name === 'docker kill') container.machine.stop('stop');
     if (args.name !== 'docker start')
       yield* stop(call, container, (args.number('-t') ?? STOP_TIMEOUT_US / SECOND) * SECOND);
-    if (args.name !== 'docker stop') start(call, container);
+    if (args.name.endsWith('start')) start(call, container);
   }
   return ok(lines(args.operands));
 }
@@ -92,14 +97,31 @@ function* run(call: Call): Steps {
   return ok(`${idOf(container.machine.name)}\n`);
 }
 
+/** Where they take no room. A stopped container that goes cannot be started again. */
+function removeUnused(call: Call, { images, containers, untilUs }: Unused): { id: string; bytes: number }[] {
+  const stopped = containersOf(call).filter(
+    (each) => containers && statusOf(call, each).state === 'exited' && each.machine.startedUs < untilUs,
+  );
+  for (const container of stopped) container.isRemoved = true;
+  const unused = [...dockerOf(call).images].filter(
+    (image) => images && containersOf(call).every((each) => each.image !== image),
+  );
+  for (const image of unused) dockerOf(call).images.delete(image);
+  return [...stopped.map(({ machine }) => machine.name), ...unused].map((name) => ({ id: idOf(name), bytes: 0 }));
+}
+
 function prune(call: Call): CommandResult {
   const { args, fleet } = call;
   if (!args.has('-f')) gap(args, 'the question that it asks without -f');
   const filter = args.text('--filter') ?? 'until=0s';
   const untilUs =
     fleet.world.nowUs - (parseDurationUs(filter.replace(/^until=/, '')) ?? gap(args, `the filter ${filter}`));
-  const what = { images: args.has('-a'), containers: args.name === 'docker system prune', untilUs };
-  const gone = (dockerOf(call).prune ?? gap(args, 'the room that images and containers take'))(what);
+  const what = {
+    images: args.has('-a') && /system|image/.test(args.name),
+    containers: /system|container/.test(args.name),
+    untilUs,
+  };
+  const gone = dockerOf(call).prune?.(what) ?? removeUnused(call, what);
   const gigabytes = gone.reduce((sum, { bytes }) => sum + bytes, 0) / 1e9;
   return ok(lines([...gone.map(({ id }) => `deleted: ${id}`), `Total reclaimed space: ${gigabytes.toFixed(2)}GB`]));
 }
@@ -107,7 +129,7 @@ function prune(call: Call): CommandResult {
 const operands = 'CONTAINER...';
 
 /** The subcommands that change containers and images. */
-export const CHANGES: readonly (readonly [string, Tool])[] = [
+export const CHANGES: readonly Verb[] = [
   verb({ name: 'pull', about: 'Fetches an image and changes nothing that runs.', operands: 'IMAGE' }, pull),
   verb({ name: 'start', about: 'Starts containers.', operands }, control),
   verb({ name: 'stop', about: 'Stops containers.', options: '-t,--time=', operands }, control),
@@ -123,8 +145,8 @@ export const CHANGES: readonly (readonly [string, Tool])[] = [
     },
     run,
   ),
-  ...['system', 'image'].map((group) => {
-    const spec = { name: `${group} prune`, about: 'Frees room.', options: '-a,--all -f,--force --filter=' };
-    return [group, suite(`docker ${group}`, '', [verb(spec, prune)])] as const;
-  }),
+  verb({ name: 'kill', about: 'Kills containers.', operands }, control),
 ];
+
+export const pruning = (group: string): Verb =>
+  verb({ name: `${group} prune`, about: 'Removes what is unused.', options: '-a,--all -f,--force --filter=' }, prune);

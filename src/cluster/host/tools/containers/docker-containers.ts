@@ -116,12 +116,13 @@ function spanText(us: Us): string {
 }
 
 /** As `docker ps` words it. */
-export function statusOf({ fleet }: Call, container: Container): { state: string; status: string; span: string } {
+export function statusOf({ fleet }: Call, container: Container): Record<'state' | 'status' | 'span' | 'ports', string> {
   const { machine } = container;
   const span = spanText(fleet.world.nowUs - machine.startedUs);
   const code = EXIT_CODES[machine.stopCause];
-  if (isRunning(container)) return { state: 'running', status: `Up ${span}`, span };
+  const ports = (container.ports?.() ?? []).map((port) => `0.0.0.0:${port}->${port}/tcp`).join(', ');
+  if (isRunning(container)) return { state: 'running', status: `Up ${span}`, span, ports };
   if (serviceUnit(fleet, machine).state === 'activating')
-    return { state: 'restarting', status: `Restarting (${code}) ${span} ago`, span };
-  return { state: 'exited', status: `Exited (${code})`, span };
+    return { state: 'restarting', status: `Restarting (${code}) ${span} ago`, span, ports };
+  return { state: 'exited', status: `Exited (${code})`, span, ports };
 }

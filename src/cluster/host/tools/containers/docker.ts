@@ -2,14 +2,14 @@ import { MS, SECOND } from '../../../../sim/time.ts';
 import { tabbed } from '../../columns.ts';
 import { type CommandResult, failed, ok } from '../../command.ts';
 import { type Container, isRunning } from '../../container.ts';
-import { type Document, documentText, valueAt } from '../../documents.ts';
+import { type Document, documentText } from '../../documents.ts';
 import { ownMachine } from '../../host-fleet.ts';
 import type { Amounts } from '../../runtime.ts';
 import { type Call, gap, lines, rewording, type Steps, sleep, suite, type Tool } from '../../tool.ts';
 import { isoText } from '../../wall-time.ts';
 import { MIB, memoryOf, serverPid, usageFromNow } from '../processes/process-table.ts';
 import { compose } from './compose-verbs.ts';
-import { CHANGES, verb } from './docker-changes.ts';
+import { CHANGES, pruning, type Verb, verb } from './docker-changes.ts';
 import { COMPOSE_VERBS } from './docker-compose.ts';
 import {
   containerOf,
@@ -21,37 +21,13 @@ import {
   repositoryOf,
   statusOf,
 } from './docker-containers.ts';
+import { fill, listing } from './docker-format.ts';
 import { execIn } from './exec.ts';
 import { containerLogs } from './logs.ts';
 
-/** A Go template, as far as it names fields: `{{.State.Status}}`, `{{json .State}}`. */
-function fill({ args }: Call, template: string, document: Document): string {
-  return template.replace(/\{\{ *(.*?) *\}\}/g, (all, action: string) => {
-    const [, json, path = ''] = /^(json )?\.([\w.]*)$/.exec(action) ?? gap(args, all);
-    const value = valueAt(document, ...path.split('.').filter((name) => name !== '')) ?? gap(args, all);
-    if (json !== undefined) return JSON.stringify(value);
-    return typeof value === 'object' ? gap(args, all) : String(value);
-  });
-}
-
-/** Rows by `--format`, or as a table of the `usual` fields. */
-function listing(call: Call, titles: Document, usual: string, rows: readonly Document[]): CommandResult {
-  const { args } = call;
-  const format = args.has('-q')
-    ? '{{.ID}}'
-    : (args.text('--format')?.replaceAll('\\t', '\t') ?? `table {{.${usual.replaceAll(' ', '}}\t{{.')}}}`);
-  if (!format.startsWith('table ')) return ok(lines(rows.map((row) => fill(call, format, row))));
-  return ok(
-    tabbed(
-      [titles, ...rows].map((row) => fill(call, format.slice('table '.length), row).split('\t')),
-      10,
-    ),
-  );
-}
-
 function psRow(call: Call, container: Container): Document {
   const { machine } = container;
-  const { span, state, status } = statusOf(call, container);
+  const { span, state, status, ports } = statusOf(call, container);
   return {
     ID: idOf(machine.name),
     Image: container.image,
@@ -59,7 +35,7 @@ function psRow(call: Call, container: Container): Document {
     RunningFor: `${span} ago`,
     Status: status,
     State: state,
-    Ports: '',
+    Ports: ports,
     Names: container.name,
   };
 }
@@ -68,7 +44,7 @@ function ps(call: Call): CommandResult {
   const { args } = call;
   const filters = args
     .all('-f')
-    .map((filter) => /^(name|status)=([\w-]+)$/.exec(filter) ?? gap(args, `the filter ${filter}`));
+    .map((filter) => /^(name|status)=([\w.-]+)$/.exec(filter) ?? gap(args, `the filter ${filter}`));
   const showsAll = args.has('-a') || args.all('-f').includes('status=exited');
   const shown = containersOf(call).filter(
     (each) =>
@@ -117,27 +93,56 @@ function images(call: Call): CommandResult {
   );
 }
 
-function inspect(call: Call): CommandResult {
-  const { args, fleet } = call;
-  const container = containerOf(call);
-  const { machine, name, image } = container;
+function room(call: Call): CommandResult {
+  const containers = containersOf(call);
+  const counts = [
+    ['Images', dockerOf(call).images.size, new Set(containers.map(({ image }) => image)).size],
+    ['Containers', containers.length, containers.filter(isRunning).length],
+  ];
+  call.mayDiffer?.('docker system df, for which images and containers take no room here,');
+  return ok(
+    tabbed(
+      [['TYPE', 'TOTAL', 'ACTIVE', 'SIZE', 'RECLAIMABLE'], ...counts.map((row) => [...row.map(String), '0B', '0B'])],
+      10,
+    ),
+  );
+}
+
+function documentOf(call: Call, container: Container): Document {
+  const { fleet } = call;
+  const { machine, name, image, limits } = container;
   const state = {
     Status: statusOf(call, container).state,
     Running: isRunning(container),
+    Restarting: statusOf(call, container).state === 'restarting',
+    Error: '',
     OOMKilled: machine.stopCause === 'oom-kill',
     Pid: machine.isUp ? serverPid(machine) : 0,
     ExitCode: EXIT_CODES[machine.stopCause],
     StartedAt: isoText(fleet.startWallMs + machine.startedWallUs / MS),
   };
-  const document = {
+  return {
     Id: idOf(machine.name),
     State: state,
     Name: `/${name}`,
     RestartCount: Math.max(0, machine.incarnation - (container.livesAtStart ?? 1)),
-    Config: { Image: image },
+    Config: { Image: image, Env: container.variables?.().map((pair) => pair.join('=')) },
+    HostConfig: {
+      Memory: limits?.memoryBytes ?? 0,
+      NanoCpus: (limits?.cpus ?? 0) * 1e9,
+      CpuPeriod: 0,
+      CpuQuota: 0,
+      RestartPolicy: { Name: machine.supervisor.policy },
+    },
   };
-  const format = args.text('-f');
-  return ok(format === undefined ? documentText([document]) : `${fill(call, format, document)}\n`);
+}
+
+function inspect(call: Call): CommandResult {
+  const documents = call.args.operands.map((word) => documentOf(call, containerOf(call, word)));
+  const format = call.args.text('-f');
+  if (format !== undefined) return ok(lines(documents.map((each) => fill(call, format, each))));
+  call.mayDiffer?.('docker inspect, which has only the fields that are modelled,');
+  return ok(documentText(documents));
 }
 
 /** Traffic and threads are not accounted by container. */
@@ -161,9 +166,13 @@ function statsRow({ name, machine, limits }: Container, { bytes, milliCpu }: Amo
 }
 
 function* stats(call: Call): Steps {
+  while (!call.args.has('--no-stream')) call.print((yield* statsOnce(call)).stdout);
+  return yield* statsOnce(call);
+}
+
+function* statsOnce(call: Call): Steps {
   const { args, fleet } = call;
   const named = args.operands.map((word) => containerOf(call, word));
-  if (!args.has('--no-stream')) gap(args, 'a screen without --no-stream');
   const shown = named.length > 0 ? named : containersOf(call).filter(isRunning);
   const measured = shown.map((each) => [each, usageFromNow(fleet, each.machine)] as const);
   yield sleep(SECOND);
@@ -195,7 +204,7 @@ function exec(call: Call): CommandResult {
     : { ...result, exec: { ...result.exec, withoutInput: !call.args.has('-i') } };
 }
 
-const client = suite('docker', '', [
+const VERBS: readonly Verb[] = [
   verb(
     { name: 'ps', about: 'The containers of this host.', options: '-a,--all -q,--quiet -f,--filter= --format=' },
     ps,
@@ -205,7 +214,7 @@ const client = suite('docker', '', [
     images,
   ),
   verb(
-    { name: 'inspect', about: 'State and image of the container.', options: '-f,--format=', operands: 'CONTAINER' },
+    { name: 'inspect', about: 'State and image of the container.', options: '-f,--format=', operands: 'CONTAINER...' },
     inspect,
   ),
   verb(
@@ -239,6 +248,22 @@ const client = suite('docker', '', [
   ...CHANGES,
   ...COMPOSE_VERBS,
   ['compose', compose],
+];
+
+/** Subcommands under their group's name, such as `docker container ls` for `docker ps`. */
+function group(name: string, same: string, own: readonly Verb[]): Verb {
+  const others = [...same.matchAll(/(\w+)(?:=(\w+))?/g)].map(
+    ([, word = '', usual = word]): Verb => [word, new Map(VERBS).get(usual) as Tool],
+  );
+  return [name, suite(`docker ${name}`, '', [...others, ...own])];
+}
+
+const client = suite('docker', '', [
+  ...VERBS,
+  group('container', 'ls=ps ps inspect stats exec logs start stop restart kill rm run update', [pruning('container')]),
+  group('image', 'ls=images pull', [pruning('image')]),
+  group('builder', '', [pruning('builder')]),
+  group('system', '', [pruning('system'), verb({ name: 'system df', about: 'Counts images and containers.' }, room)]),
 ]);
 
 /** Installed where the plan lets Docker run the servers. */

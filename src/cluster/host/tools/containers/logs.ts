@@ -1,9 +1,10 @@
 import type { JournalLine } from '../../../../sim/host/journal.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
+import { MS, type Us } from '../../../../sim/time.ts';
 import { ok } from '../../command.ts';
 import { isOutput } from '../../host-fleet.ts';
 import { type Call, gap, type Steps } from '../../tool.ts';
-import { isoText, parseDurationUs } from '../../wall-time.ts';
+import { isoText, parseDurationUs, parseSinceMs } from '../../wall-time.ts';
 import { follow, lineMs, messageOf } from '../services/journal.ts';
 
 /** `kubectl logs` and `docker logs`: what the server wrote in the lives that `isShown` chooses. */
@@ -14,8 +15,11 @@ export function* containerLogs(
   usualTail = 'all',
 ): Steps {
   const since = args.text('--since');
-  const sinceUs =
-    since === undefined ? 0 : fleet.world.nowUs - (parseDurationUs(since) ?? gap(args, `--since ${since}`));
+  const nowMs = fleet.startWallMs + fleet.world.nowUs / MS;
+  const agoUs = (text: string): Us =>
+    parseDurationUs(text) ??
+    (nowMs - (parseSinceMs(text.replace(/T(.*?)Z?$/, ' $1'), nowMs) ?? gap(args, `--since ${text}`))) * MS;
+  const sinceUs = since === undefined ? 0 : fleet.world.nowUs - agoUs(since);
   const wanted = (line: JournalLine): boolean =>
     isOutput(fleet, line) && line.atUs >= sinceUs && isShown(line.incarnation);
   const text = (line: JournalLine): string =>
