@@ -25,7 +25,7 @@ export function readSeeds(
 function readRange(text: string, countMax: number): Seeds {
   const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
   if (first === undefined || last === undefined) {
-    throw new UserError(`--seeds ${text} is no range`, 'write the first and the last seed, such as --seeds 1..200');
+    throw new UserError(`--seeds ${text} is not a range`, 'write the first and the last seed, such as --seeds 1..200');
   }
   const from = readInteger('--seeds', first, 0, SEED_MAX);
   const to = readInteger('--seeds', last, 0, SEED_MAX);
@@ -54,7 +54,7 @@ export function readInteger(option: string, text: string, min: number, max: numb
   const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN;
   if (value >= min && value <= max) return value;
   throw new UserError(
-    `${option} ${JSON.stringify(text)} is no whole number from ${min} to ${max}`,
+    `${option} ${JSON.stringify(text)} is not a whole number from ${min} to ${max}`,
     `write ${option} N`,
   );
 }
@@ -72,7 +72,10 @@ export function readTimeUs(option: string, text: string | undefined): number | n
   if (text === undefined) return null;
   const [, number, unit] = /^(\d{1,9}(?:\.\d{1,6})?)(us|ms|s|m|h)?$/.exec(text) ?? [];
   if (number === undefined) {
-    throw new UserError(`${option} ${JSON.stringify(text)} is no time`, `write such as ${option} 12.5s, 300ms or 2m`);
+    throw new UserError(
+      `${option} ${JSON.stringify(text)} is not a time`,
+      `write a time such as ${option} 12.5s, 300ms or 2m`,
+    );
   }
   return Math.round(Number(number) * UNIT_US.get(unit ?? 's')!);
 }
@@ -82,7 +85,7 @@ export function readSeconds(option: string, text: string): number {
   const value = /^\d{1,9}(\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
   if (value > 0) return value;
   throw new UserError(
-    `${option} ${JSON.stringify(text)} is no number of seconds above 0`,
-    `write such as ${option} 10`,
+    `${option} ${JSON.stringify(text)} is not a number of seconds above 0`,
+    `write a time such as ${option} 10`,
   );
 }

@@ -154,7 +154,7 @@ function mistakeText(error: Error, argv: readonly string[]): string {
   const meant = suggestion(error.message, row, name);
   const unknownCommand = row === undefined && name !== undefined;
   const message = unknownCommand ? `there is no command ${name}` : error.message.trim().replaceAll(/\s*\n\s*/g, ' ');
-  return `${message}\n  remedy: ${meant === undefined ? '' : `did you mean ${meant}? `}${help} shows what there is`;
+  return `${message}\n  remedy: ${meant === undefined ? '' : `did you mean ${meant}? `}${help} lists the options`;
 }
 
 /** What an unknown command or option was probably meant to be. */

@@ -88,7 +88,7 @@ function decode(bytes: Buffer, encoding: string, stream: boolean): { text: strin
   if (zero !== -1) {
     return {
       text: text.slice(0, zero),
-      problem: 'a zero byte: this is no text, or UTF-16 without a byte order mark, or UTF-32',
+      problem: 'a zero byte: this is not text, or UTF-16 without a byte order mark, or UTF-32',
     };
   }
   if (whole !== undefined) return { text };

@@ -27,7 +27,7 @@ export function keyValueModel(): SequentialModel<string, KeyValueInput, unknown>
       if (input?.op === 'get') return { ok: output === undefined || json(output) === state, state };
       if (input?.op !== 'cas')
         throw new UserError(
-          `${json(input)} is no operation of a key-value store`,
+          `${json(input)} is not an operation of a key-value store`,
           "give it op: 'get', 'put' or 'cas', or give check a model",
         );
       const fits = json(input.from) === state;

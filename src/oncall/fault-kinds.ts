@@ -9,7 +9,8 @@ export const INJECTORS = new WeakMap<object, (strike: Strike) => Outcome>();
 const text = (name: string, byDefault: string): ParamSpec => ({ kind: 'text', name, default: byDefault });
 
 function incident(kind: string, words: string, params: readonly ParamSpec[]): FaultKind {
-  const strike = (given: Strike): Outcome => INJECTORS.get(given.world)?.(given) ?? refused('the plan is no scenario');
+  const strike = (given: Strike): Outcome =>
+    INJECTORS.get(given.world)?.(given) ?? refused('the plan is not a scenario');
   // Nothing ends these but the operator's commands.
   return ownKind({ kind, words, params, lasts: 'instant', strike });
 }

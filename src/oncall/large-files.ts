@@ -30,7 +30,7 @@ export class LargeFiles {
     const tree = this.treeOf?.((this.isShared ? machineAt(site, site.operator) : machine).name);
     if (!/^(\/[^/]+)+$/.test(path) || (tree?.walk(path).length ?? 0) > 0)
       throw new UserError(
-        `fault ${strike.fault.label}: ${path} is no absolute path of a new file`,
+        `fault ${strike.fault.label}: ${path} is not an absolute path of a new file`,
         'give a path such as /var/log/app/debug.log.1',
       );
     const bytes = Math.max(0, Math.floor((disk.capacityBytes * strike.number('percent')) / 100) - disk.usedBytes());

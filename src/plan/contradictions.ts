@@ -12,7 +12,7 @@ export interface PlanMistake {
 /** Values that are each in range and cannot hold together, whatever the system is. */
 export function contradictions(plan: RunPlan): PlanMistake[] {
   const { network, disk, workload, cluster } = plan;
-  const sector = { path: 'disk.sectorBytes', problem: 'is no multiple of 512', remedy: 'give 512 or 4096' };
+  const sector = { path: 'disk.sectorBytes', problem: 'is not a multiple of 512', remedy: 'give 512 or 4096' };
   const unfair = plan.scheduling === undefined ? null : schedulingMistake(plan, plan.scheduling);
   const spares = {
     path: 'cluster.spares',
@@ -56,7 +56,7 @@ function brokenPatterns({ operator }: RunPlan): PlanMistake[] {
       .filter((pattern) => !isPattern(pattern))
       .map((bad) => ({
         path: `operator.steps[${index}]`,
-        problem: `step ${id} has the pattern ${bad}, which is no regular expression`,
+        problem: `step ${id} has the pattern ${bad}, which is not a regular expression`,
         remedy: 'correct the pattern',
       })),
   );

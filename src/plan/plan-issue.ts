@@ -22,7 +22,7 @@ export function issueWords(issue: z.core.$ZodIssue): IssueWords {
     case 'invalid_type':
       if (issue.input === undefined) return { problem: 'is missing', remedy: COMPLETE };
       return {
-        problem: `is no ${kindWord(issue.expected)}`,
+        problem: `is not ${articled(kindWord(issue.expected))}`,
         remedy: `write ${articled(kindWord(issue.expected))} here`,
       };
     case 'invalid_value': {

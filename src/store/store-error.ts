@@ -50,7 +50,7 @@ export function storeError(path: string, error: unknown): unknown {
 export function corruptError(path: string, detail: string): UserError {
   return new UserError(
     `the database ${path} is damaged: ${detail}`,
-    `keep a copy, save what can be read with: sqlite3 ${path} .recover | sqlite3 recovered.db; or start anew with --db FILE`,
+    `keep a copy, save what can be read with: sqlite3 ${path} .recover | sqlite3 recovered.db; or start over with --db FILE`,
   );
 }
 

@@ -32,7 +32,7 @@ export function readFilter(recording: Recording, text: string): Reading {
       if (host < 0) return refuse(`no host "${value}"`);
       judges.push((chunk, row) => chunk.hostAt(row) === host || chunk.peerAt(row) === host);
     } else if (name === 'op') {
-      if (!/^\d+$/.test(value)) return refuse(`"${value}" is no op number`);
+      if (!/^\d+$/.test(value)) return refuse(`"${value}" is not an op number`);
       judges.push((chunk, row) => chunk.opAt(row) === Number(value));
     } else {
       const wanted = word.toLowerCase();

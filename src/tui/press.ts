@@ -229,7 +229,7 @@ function answered(session: Session, view: View, asking: Asking, text: string): V
   switch (asking) {
     case 'time': {
       const atUs = readInstant(text);
-      if (atUs === null) return { ...view, message: `"${text}" is no time: 12.5s, 300ms, 2m, or seconds` };
+      if (atUs === null) return { ...view, message: `"${text}" is not a time: 12.5s, 300ms, 2m, or seconds` };
       return goes(view, run.eventOf(run.rowAtTime(atUs)), '');
     }
     case 'host': {
@@ -238,7 +238,7 @@ function answered(session: Session, view: View, asking: Asking, text: string): V
       return goes(view, mentionOfHost(run, -1, host), `nothing mentions ${text}`);
     }
     case 'op':
-      if (!/^\d+$/.test(text)) return { ...view, message: `"${text}" is no op number` };
+      if (!/^\d+$/.test(text)) return { ...view, message: `"${text}" is not an op number` };
       return goes(view, mentionOfOp(run, -1, Number(text)), `nothing mentions op ${text}`);
     case 'filter': {
       const readings = session.runs.map((each) => readFilter(each, text));

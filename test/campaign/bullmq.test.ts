@@ -92,7 +92,9 @@ describe('what lies in the queue', () => {
     const redis = `redis://127.0.0.1:${await listening(createServer((socket) => socket.destroy()))}`;
     await expect(bullmqEngine({ redis, version: '1', report })).rejects.toThrow(`no Redis at ${redis}: `);
     await expect(bullmqEngine({ redis: 'http://127.0.0.1', version: '1', report })).rejects.toThrow('address of http:');
-    await expect(bullmqEngine({ redis: 'here', version: '1', report })).rejects.toThrow('--redis here is no address');
+    await expect(bullmqEngine({ redis: 'here', version: '1', report })).rejects.toThrow(
+      '--redis here is not an address',
+    );
   });
 
   it('sends the server name over TLS', async () => {

@@ -344,12 +344,12 @@ describe('firedrill fuzz', () => {
   it.each([
     [['--for', '30m', '--seeds', '1..2'], '--for and --seeds exclude each other'],
     [['--for', '20ms'], 'too short'],
-    [['--for', 'soon'], 'is no time'],
+    [['--for', 'soon'], 'is not a time'],
     [['--seeds', '9..2'], 'is empty'],
     [['--engine', 'bullmq'], '--engine bullmq needs --redis'],
     [['--redis', 'redis://localhost'], '--redis is for --engine bullmq'],
     [['--strategy', 'guidd'], 'strategy'],
-    [['--keep', 'a/b'], 'is no name'],
+    [['--keep', 'a/b'], 'is not a name'],
   ])('does not understand %j', async (words, text) => {
     const line = await readCommandLine(['fuzz', ...words], '9.9.9');
     expect(line).toMatchObject({ kind: 'usage', message: expect.stringContaining(text) });

@@ -33,7 +33,7 @@ describe('the command', () => {
 
   it.each([
     [['rnu'], /there is no command rnu\n {2}remedy: did you mean run\?/],
-    [['run', '--seed', 'x'], /--seed "x" is no whole number/],
+    [['run', '--seed', 'x'], /--seed "x" is not a whole number/],
     [['check-history', 'absent.log', '--model', 'register'], /there is no such file/],
     [['replay', 'absent.json'], /cannot read the bundle absent.json: there is no such file/],
     [['run', '--plan', 'absent.json'], /cannot read the plan absent.json/],

@@ -12,7 +12,7 @@ afterAll(() => rmSync(reports, { recursive: true }));
 const command = (line: string) => firedrill(...line.split(' '), '--reports', reports, '--jobs', '1');
 
 test.each([
-  ['run swarm --profile as_built_seekfix', 'is no profile of kimberlite'],
+  ['run swarm --profile as_built_seekfix', 'is not a profile of kimberlite'],
   ['fuzz --system offload --profile as_built', 'use one of intended, as_written'],
   ['fuzz --system raftkv --variant literal', 'have one form only'],
   ['fuzz --system offload --variant literal --strategy swarm', 'leave out --strategy'],

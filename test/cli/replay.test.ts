@@ -46,7 +46,7 @@ describe('a bundle with parts missing', () => {
   it.each([
     ['no expected', undefined, 'expected: is missing'],
     ['an empty one', {}, 'expected.hash: is missing'],
-    ['no list of checkpoints', { checkpoints: 'x' }, 'expected.checkpoints: is no list'],
+    ['no list of checkpoints', { checkpoints: 'x' }, 'expected.checkpoints: is not a list'],
     ['a verdict that there is not', { verdict: 'maybe' }, 'expected.verdict: is none of passed'],
     ['more than there is', { more: 1 }, 'expected: has the unknown key more'],
   ])('%s is refused', async (name, change, text) => {
@@ -173,7 +173,7 @@ describe('a bundle', () => {
 
   it('of another version, or that is something else, is refused as such', async () => {
     const newer = await bundleFile('newer.json', broken, (text) => text.replace('"version": 1', '"version": 2'));
-    expect(() => readBundle(newer)).toThrow(/no bundle of version 1 \(version: 2\)/);
+    expect(() => readBundle(newer)).toThrow(/not a bundle of version 1 \(version: 2\)/);
     const other = join(folder, 'other.json');
     writeFileSync(other, '[1]');
     expect(() => readBundle(other)).toThrow(/\(version: none\)/);

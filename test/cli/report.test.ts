@@ -121,7 +121,7 @@ describe('firedrill report', () => {
     await refused({ runs: [{ ...documentRun(), verdict: 'maybe' }], totals: {} }, 'runs[0].verdict is none of passed');
     await refused(
       { runs: [{ ...documentRun(), findings: [null] }], totals: {} },
-      'runs[0].findings[0] is no group of fields',
+      'runs[0].findings[0] is not a group of fields',
     );
     writeFileSync(path, JSON.stringify({ mutants: [{ killed: true }] }));
     await expect(shown(path, { mutants: path })).rejects.toThrow('mutants[0].id is missing');
@@ -137,9 +137,9 @@ describe('firedrill report', () => {
     await expect(refused('[]')).rejects.toThrow('none of the documents that can be reported');
     await expect(refused('{')).rejects.toThrow('is not JSON');
     await expect(refused('{"runs": [{}], "totals": {}}')).rejects.toThrow('runs[0].scenario is missing');
-    await expect(refused('{"format": "firedrill-report", "version": 2}')).rejects.toThrow('no report of version 1');
+    await expect(refused('{"format": "firedrill-report", "version": 2}')).rejects.toThrow('not a report of version 1');
     await expect(refused('{"runs": [], "totals": {}}', { format: 'perfetto' })).rejects.toThrow('draws a single run');
-    await expect(refused('{"runs": [], "totals": {}}', { campaign: 1 })).rejects.toThrow('is no database');
+    await expect(refused('{"runs": [], "totals": {}}', { campaign: 1 })).rejects.toThrow('is not a database');
   });
 
   it('of the newest bundle, to a file where nobody could read it off the screen', async () => {

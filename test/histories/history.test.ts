@@ -128,10 +128,10 @@ describe('our own form', () => {
   });
 
   it.each([
-    [`${HEADER}\n{"client":0}`, 2, '"call" is no whole number'],
+    [`${HEADER}\n{"client":0}`, 2, '"call" is not a whole number'],
     [`${HEADER}\n${put.replace('"return":3,', '')}`, 2, '"return" is neither'],
     [`${HEADER}\n${put.replace('"return":3', '"return":0')}`, 2, 'returns at 0, before its call at 1'],
-    [`${HEADER}\n${put.replace('"client":0', '"client":"a"')}`, 2, '"client" is no whole number'],
+    [`${HEADER}\n${put.replace('"client":0', '"client":"a"')}`, 2, '"client" is not a whole number'],
     [`${HEADER}\n${put.replace('"v"', '7')}`, 2, '"value" is "7"'],
     [`${HEADER}\n${put.replace(',"key":"k"', '')}`, 2, '"key" is missing'],
     [`${HEADER}\n${put.replace('put', 'inc')}`, 2, 'unknown operation'],
@@ -142,9 +142,9 @@ describe('our own form', () => {
     [HEADER.replace('1', '2'), 1, 'version "2"'],
     ['{"a":1}', 1, 'the "format" is not'],
     [HEADER, 0, 'no operation to check'],
-    [HEADER.replace('}', ',"operations":[{"client":0}]}'), 0, 'operations[0]: "call" is no whole number'],
-    ['\n{\n"format":\n"x",\n,\n}', 5, 'no JSON from here on'],
-    ['{\n"format":', 2, 'no JSON from here on'],
+    [HEADER.replace('}', ',"operations":[{"client":0}]}'), 0, 'operations[0]: "call" is not a whole number'],
+    ['\n{\n"format":\n"x",\n,\n}', 5, 'not JSON from here on'],
+    ['{\n"format":', 2, 'not JSON from here on'],
   ])('says what is wrong with %j', (text, at, problem) => {
     const read = firstMistake(text);
     expect(read).toMatchObject({ line: at, problem: expect.stringContaining(problem) });

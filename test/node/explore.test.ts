@@ -112,10 +112,10 @@ it('nor are runs in which no fault strikes', async () => {
 it.each<[object, RegExp]>([
   [{ client: {} }, /Unrecognized key: "client"/],
   [{ services: {} }, /there is no service/],
-  [{ services: { c: 'a.ts', My_Bank: 'a.ts' } }, /My_Bank is no host name.*two hosts are called c/s],
+  [{ services: { c: 'a.ts', My_Bank: 'a.ts' } }, /My_Bank is not a host name.*two hosts are called c/s],
   [{ services: { s: { entry: 'a.ts', env: { PORT: 1 } } } }, /services.s.0.env.PORT/],
   [{ services: { s: 'missing.ts' } }, /missing.ts: there is no such file/],
-  [{ strikes: [{ fault: 'host.down', host: 'c', atMs: 1 }] }, /c is no service/],
+  [{ strikes: [{ fault: 'host.down', host: 'c', atMs: 1 }] }, /c is not a service/],
   [
     { services: { s: { entry: 'a.ts', files: { a: new URL('absent', import.meta.url) } } } },
     /cannot copy .*absent to a/,

@@ -71,7 +71,7 @@ describe('localhost', () => {
   });
 
   it('rejects a name that is no service', () =>
-    expect(replay(system('db'), 1)).rejects.toThrow('localhost of c names db, which is no service'));
+    expect(replay(system('db'), 1)).rejects.toThrow('localhost of c names db, which is not a service'));
 });
 
 describe('files', () => {

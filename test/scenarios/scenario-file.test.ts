@@ -156,7 +156,7 @@ describe('a scenario file', () => {
       'broken expression',
       `['"status": "unreachable"']`,
       `['(']`,
-      ['a.yaml:30:22: diagnose[0].expect.match[0]: is no regular expression; correct the value'],
+      ['a.yaml:30:22: diagnose[0].expect.match[0]: is not a regular expression; correct the value'],
     ],
     [
       'alert outside the rules',

@@ -37,7 +37,7 @@ describe('a real server behind a simulated host', () => {
   it('rejects a fault that no server has, and a query to another host', async () => {
     await expect(replay(system('+', { faults: ['redis.melt'] }), 1)).rejects.toThrow('use one of redis.reset-after');
     const atEnd: SystemDefinition['atEnd'] = ({ sql }) => void sql('counter', 'SELECT 1');
-    await expect(replay(system('+', { atEnd }), 1)).rejects.toThrow('counter is no postgres() host');
+    await expect(replay(system('+', { atEnd }), 1)).rejects.toThrow('counter is not a postgres() host');
   });
 
   it('is stopped when it never answers, and starts again for the next run', async () => {

@@ -164,7 +164,7 @@ it('runs BullMQ while replies are lost, with equal hashes for equal seeds', asyn
 describe('errors around Redis', () => {
   it.each([
     [{ persist: 'often' }, /redis\(\) of cache: persist: .*"always"/],
-    [{ replicaOf: 'cache' }, /replicaOf names cache, which is no primary/],
+    [{ replicaOf: 'cache' }, /replicaOf names cache, which is not a primary/],
     [{ config: { dir: '/' } }, /config.dir: this setting cannot be changed/],
     [{ config: { hz: '1\ndir /' } }, /config.hz: expected one line/],
     [{ config: { maxmemory: 'much' } }, /redis\(\) of cache does not start: .*maxmemory/s],

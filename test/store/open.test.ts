@@ -33,7 +33,7 @@ function refusal(path: string): string {
   throw new Error(`${path} was opened`);
 }
 
-describe('a file that is no database of ours', () => {
+describe('a file that is not a database of ours', () => {
   it('is refused when it is text, a folder, or half a header, and stays as it was', () => {
     const folder = testFolder();
     const text = join(folder, 'notes.txt');

@@ -48,8 +48,8 @@ describe('moving', () => {
   });
 
   it.each([
-    ['t', 'noon', '"noon" is no time'],
-    ['n', 'x', '"x" is no op number'],
+    ['t', 'noon', '"noon" is not a time'],
+    ['n', 'x', '"x" is not an op number'],
     ['n', '4711', 'nothing mentions op 4711'],
     ['r', 'r7', 'there is no host "r7"'],
     ['b', 'never', '"never": property, or one of'],

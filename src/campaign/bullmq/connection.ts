@@ -28,7 +28,8 @@ export interface RedisAddress {
  */
 export function readRedisUrl(text: string): RedisAddress {
   const remedy = 'write --redis redis://host:6379 (or rediss:// for TLS)';
-  if (!URL.canParse(text)) throw new UserError(`--redis ${text.replace(/\/\/.*@/s, '//...@')} is no address`, remedy);
+  if (!URL.canParse(text))
+    throw new UserError(`--redis ${text.replace(/\/\/.*@/s, '//...@')} is not an address`, remedy);
   const url = new URL(text);
   if (url.protocol !== 'redis:' && url.protocol !== 'rediss:') {
     throw new UserError(`--redis ${withoutPassword(url)} is an address of ${url.protocol}`, remedy);

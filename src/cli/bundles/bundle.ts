@@ -77,7 +77,7 @@ export function readBundle(path: string): BundleContent {
   const { checksum, ...content } = isRecord(value) ? value : {};
   const alone = 'save the plan alone and use firedrill run --plan FILE';
   if (content['version'] !== BUNDLE_VERSION) {
-    const problem = `this is no bundle of version ${BUNDLE_VERSION} (version: ${JSON.stringify(content['version']) ?? 'none'})`;
+    const problem = `this is not a bundle of version ${BUNDLE_VERSION} (version: ${JSON.stringify(content['version']) ?? 'none'})`;
     throw wrong('', problem, 'name a file that `firedrill run` wrote, or replay it with the firedrill that wrote it');
   }
   if (checksum !== checksumOf(content)) {

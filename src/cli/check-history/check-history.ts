@@ -86,7 +86,7 @@ function initialOf({ initial }: CheckHistoryOptions, history: RecordedHistory): 
   const forms = ednForms(initial);
   const value = forms.length === 1 ? registerValue(forms[0]!) : undefined;
   if (value === undefined)
-    throw new UserError(`--initial ${initial} is no value of a register`, `write 0, nil or '"text"'`);
+    throw new UserError(`--initial ${initial} is not a value of a register`, `write 0, nil or '"text"'`);
   return value;
 }
 

@@ -119,5 +119,8 @@ function readFor(given: string): number {
 
 function readKeep(name: string | undefined): string | null {
   if (name === undefined || /^[\w.-]{1,80}$/.test(name)) return name ?? null;
-  throw new UserError(`--keep ${JSON.stringify(name)} is no name`, 'use letters, digits, dots, dashes and underscores');
+  throw new UserError(
+    `--keep ${JSON.stringify(name)} is not a name`,
+    'use letters, digits, dots, dashes and underscores',
+  );
 }

@@ -107,7 +107,7 @@ export function readAttestation(path: string): Attestation {
   };
   if (rest.format !== 'firedrill-attestation' || rest.version !== ATTESTATION_VERSION) {
     throw new UserError(
-      `${path} is no attestation of version ${ATTESTATION_VERSION}`,
+      `${path} is not an attestation of version ${ATTESTATION_VERSION}`,
       'name an attestation.json that firedrill gate wrote',
     );
   }

@@ -47,7 +47,7 @@ function readOptions(values: Record<string, unknown>): GateOptions {
   const commit = text(values, 'commit') ?? null;
   if (commit !== null && !/^[0-9a-zA-Z._/-]{1,128}$/.test(commit)) {
     throw new UserError(
-      `--commit ${JSON.stringify(commit)} is no name of a commit`,
+      `--commit ${JSON.stringify(commit)} is not a name of a commit`,
       'write such as --commit $GITHUB_SHA',
     );
   }

@@ -57,7 +57,7 @@ export function runOfBundle(path: string, { result }: TracedRun): ReportRun {
 /** Throws the `UserError` of formats that draw one run. */
 export function onlyBundles(what: string, format: string): never {
   throw new UserError(
-    `--format ${format} draws a single run, and ${what} is no bundle`,
+    `--format ${format} draws a single run, and ${what} is not a bundle`,
     'name a bundle; firedrill run --bundle writes one for every failure',
   );
 }

@@ -14,7 +14,7 @@ export async function reportModel(options: ReportOptions, context: ReportContext
   const mutants = options.mutants === null ? [] : readMutants(options.mutants);
   if (isDatabase(what)) return campaignModel({ db: what, campaign, mutants }, context);
   const source = readReportSource(what);
-  if (campaign !== null) throw new UserError(`${what} is no database`, 'leave out --campaign');
+  if (campaign !== null) throw new UserError(`${what} is not a database`, 'leave out --campaign');
   switch (source.kind) {
     case 'report':
       return source.model;

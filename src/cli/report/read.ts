@@ -60,7 +60,7 @@ function readModel(path: string, value: Record<string, unknown>): ReportModel {
 function checkVersion(path: string, version: unknown, known: number, what: string): void {
   if (version === known) return;
   throw new UserError(
-    `${path}: this is no ${what} of version ${known} (version: ${JSON.stringify(version) ?? 'none'})`,
+    `${path}: this is not a ${what} of version ${known} (version: ${JSON.stringify(version) ?? 'none'})`,
     'show it with the firedrill that wrote it',
   );
 }
@@ -75,7 +75,7 @@ export function readMutants(path: string): readonly MutantFate[] {
   const value = readJson(path, 'kill table');
   const rows = isRecord(value) ? value['mutants'] : null;
   const remedy = 'name what firedrill mutants --json printed';
-  if (!Array.isArray(rows)) throw new UserError(`${path} is no kill table`, remedy);
+  if (!Array.isArray(rows)) throw new UserError(`${path} is not a kill table`, remedy);
   const { mutant } = schemaForms();
   for (const [index, row] of rows.entries()) checkForm(mutant, row, path, `mutants[${index}]`, remedy);
   return rows as unknown as readonly MutantFate[];

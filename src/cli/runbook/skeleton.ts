@@ -43,7 +43,7 @@ export function skeleton(id: string, file: string, plan: RunPlan, steps: readonl
     ...heading,
     'severity: P2',
     `covers: [${slug(id)}]`,
-    'why: Say here what this rehearsal shows.',
+    'why: Say here what this scenario shows.',
     `cluster: {replicas: ${plan.cluster.replicaCount}}`,
     ...(plan.deployment === undefined ? [] : [`deployment: {platform: ${plan.deployment.platform}}`]),
     'load: {think_min: 3s, think_max: 7s}',

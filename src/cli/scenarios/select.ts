@@ -99,7 +99,7 @@ export function checkProfile(profile: string, systems: readonly string[]): void 
   const known = [...new Set(systems.flatMap(profilesOf))];
   if (known.includes(profile)) return;
   const whose = [...new Set(systems)].join(', ');
-  throw new UserError(`--profile ${profile} is no profile of ${whose}`, `use one of ${known.join(', ')}`);
+  throw new UserError(`--profile ${profile} is not a profile of ${whose}`, `use one of ${known.join(', ')}`);
 }
 
 /** For whoever asks for all scenarios: without some of them the answer must not be green. */

@@ -28,7 +28,7 @@ function readWorkerOptions(values: Record<string, unknown>): WorkerCommandOption
   }
   const queue = text(values, 'queue') ?? null;
   if (queue !== null && !/^[\w.-]+$/.test(queue)) {
-    throw new UserError(`--queue ${JSON.stringify(queue)} is no name of a queue`, 'use letters, digits, - _ and .');
+    throw new UserError(`--queue ${JSON.stringify(queue)} is not a name of a queue`, 'use letters, digits, - _ and .');
   }
   return { redis, queue, jobs: readJobs(text(values, 'jobs')) };
 }

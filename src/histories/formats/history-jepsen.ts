@@ -82,7 +82,7 @@ export function jepsenEdnReader(reading: Reading, report: Report): HistoryReader
 
 function eventOfMap(form: Edn, { line, column }: Place, calls: Calls): HistoryFault | undefined {
   const remedy = 'write {:process 0, :type :invoke, :f :write, :value 1}';
-  if (!(form instanceof Map)) return fault(`${quote(ednText(form))} is no event`, remedy);
+  if (!(form instanceof Map)) return fault(`${quote(ednText(form))} is not an event`, remedy);
   const [process, type, f] = [form.get(':process'), form.get(':type'), form.get(':f')];
   if (process === undefined || type === undefined || f === undefined)
     return fault('an event needs :process, :type and :f', remedy);

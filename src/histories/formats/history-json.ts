@@ -125,7 +125,8 @@ class JsonHistory {
     this.model = model;
     const { operations } = value;
     if (operations === undefined) return undefined;
-    if (!Array.isArray(operations)) return fault('"operations" is no array', 'give an array, or an operation a line');
+    if (!Array.isArray(operations))
+      return fault('"operations" is not an array', 'give an array, or an operation a line');
     for (let at = 0; at < operations.length; at += 1) {
       const found = this.operation(operations[at]);
       if (found !== undefined) return { ...found, problem: `operations[${at}]: ${found.problem}`, line: 0 };
@@ -173,8 +174,8 @@ type Times =
 function readTimes(value: JsonRecord): Times {
   const { client, call } = value;
   const returned = value['return'];
-  if (!isPosition(client)) return fault('"client" is no whole number', 'number clients from 0');
-  if (!isPosition(call)) return fault('"call" is no whole number', 'give the position of the call, from 0 on');
+  if (!isPosition(client)) return fault('"client" is not a whole number', 'number clients from 0');
+  if (!isPosition(call)) return fault('"call" is not a whole number', 'give the position of the call, from 0 on');
   if (returned === null) return { kind: 'times', process: client, callSeq: call, returnSeq: NEVER_RETURNED };
   if (!isPosition(returned)) {
     return fault('"return" is neither a whole number nor null', 'give null when nobody knows the outcome');
@@ -207,5 +208,5 @@ function brokenDocument(text: string): HistoryFault {
     else line = text.split('\n').length;
   }
   const remedy = 'complete the document, or write lines: the header in the first one, then an operation a line';
-  return { ...fault('the document is no JSON from here on', remedy), line };
+  return { ...fault('the document is not JSON from here on', remedy), line };
 }

@@ -19,7 +19,7 @@ const withoutStack = (line: string): string => line.replace(/^\s+at .*|\\n\s+at 
 
 /**
  * The user says that the packages under `keep` have no state, and firedrill cannot prove it. So each run that fails, and
- * a sample of the others, is replayed with every package loaded anew, and must go the same way.
+ * a sample of the others, is replayed with every package loaded again, and must go the same way.
  */
 export function withColdReplays(system: System, keep: readonly string[], images: readonly Image[]): System {
   const unused = keep.find((name) => !images.some(({ code }) => code.hasLoaded(name)));
@@ -36,7 +36,7 @@ export function withColdReplays(system: System, keep: readonly string[], images:
       if (options.recording || (++runs > FIRST_RUNS && runs % INTERVAL !== 0 && engine.findings.length === 0)) return;
       if (evidenceOf(engine, course) === coldEvidence(system, engine)) return;
       throw new UserError(
-        `keep: seed ${engine.plan.seed} goes differently when its packages are loaded anew, so one of ${keep.join(', ')} or a package that it loads has state or side effects`,
+        `keep: seed ${engine.plan.seed} goes differently when its packages are loaded again, so one of ${keep.join(', ')} or a package that it loads has state or side effects`,
         'take packages out of `keep` until this error is gone',
       );
     });

@@ -33,7 +33,7 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
       for (const { fault, host } of strikes) {
         const isClient = 'clientFaults' in more && Object.hasOwn(clients ?? {}, host);
         if (Object.hasOwn(services, host) || (isClient && CLIENT_FAULTS.some((each) => each === fault))) continue;
-        context.addIssue(`strikes: ${host} is no service${isClient ? `, and a client cannot suffer ${fault}` : ''}`);
+        context.addIssue(`strikes: ${host} is not a service${isClient ? `, and a client cannot suffer ${fault}` : ''}`);
       }
       const names = [services, clients, auditors].flatMap((each) => Object.keys(each ?? {}));
       if (Object.keys(services).length === 0) context.addIssue('there is no service');
@@ -41,7 +41,7 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
       for (const [at, name] of names.entries()) {
         if (names.indexOf(name) < at) context.addIssue(`two hosts are called ${name}`);
         if (!/^(?!localhost$)[a-z][a-z0-9.-]*$/.test(name))
-          context.addIssue(`${name} is no host name of lower-case letters, digits, dots and dashes`);
+          context.addIssue(`${name} is not a host name of lower-case letters, digits, dots and dashes`);
       }
     });
 }

@@ -37,7 +37,7 @@ export function requestsTo(name: string, outside: ReadonlyMap<number, OutsideRun
   const found = runs.find(({ machine }) => machine.name === name);
   if (found !== undefined) return found.requests;
   throw new UserError(
-    `requests(): ${name} is no outside host`,
+    `requests(): ${name} is not an outside host`,
     runs.length === 0 ? 'add it under `outside`' : `name one of ${runs.map(({ machine }) => machine.name).join(', ')}`,
   );
 }

@@ -93,7 +93,7 @@ export class RunningServers {
     const found = fitting.find((each) => each.name === name);
     if (found === undefined)
       throw new UserError(
-        `${method}(): ${name} is no ${definedBy}() host`,
+        `${method}(): ${name} is not a ${definedBy}() host`,
         fitting.length === 0
           ? `add a service such as db: ${definedBy}()`
           : `name one of ${fitting.map((each) => each.name).join(', ')}`,

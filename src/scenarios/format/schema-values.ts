@@ -42,7 +42,7 @@ export type ParamValue = Range | Words | string;
  */
 export const params = z
   .record(
-    z.string().regex(/^[a-z][A-Za-z0-9]*$/, 'is no name of a parameter: write it as lossPer65536'),
+    z.string().regex(/^[a-z][A-Za-z0-9]*$/, 'is not a name of a parameter: write it as lossPer65536'),
     z.union([z.number(), z.string()], { error: 'is neither a number nor text' }),
   )
   .describe('parameters of the fault; the unit stands last in a name: delayUs: 150ms')
@@ -66,7 +66,7 @@ export const params = z
   });
 
 /** A JavaScript regular expression. */
-export const pattern = z.string().refine(isPattern, { error: 'is no regular expression' });
+export const pattern = z.string().refine(isPattern, { error: 'is not a regular expression' });
 
 const ROLES = ['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'reacher'] as const;
 

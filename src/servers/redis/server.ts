@@ -87,7 +87,7 @@ function primaryPortOf(host: string, { replicaOf }: Settings, peers: Peers): num
   const primaries = [...peers.keys()].filter((name) => peers.get(name)?.replicaOf === undefined);
   if (primaries.includes(replicaOf)) return settingsOf(replicaOf, peers.get(replicaOf)!).port;
   throw new UserError(
-    `redis() of ${host}: replicaOf names ${replicaOf}, which is no primary`,
+    `redis() of ${host}: replicaOf names ${replicaOf}, which is not a primary`,
     primaries.length === 0 ? 'add a service redis() without replicaOf' : `name one of ${primaries.join(', ')}`,
   );
 }

@@ -40,7 +40,7 @@ function getaddrinfo(request: Resource, name: string, family: number, hints: num
       return 0;
     }
   }
-  if (isUnknown(name)) unsupportedError(`a lookup of ${name}, which is no host of the system,`);
+  if (isUnknown(name)) unsupportedError(`a lookup of ${name}, which is not a host of the system,`);
   lookUp(request, name, (answer) => {
     if (answer === 'EAI_AGAIN') complete(request, errno(answer), null);
     else if (answer.startsWith('E')) complete(request, errno('EAI_NONAME'), null);
@@ -111,7 +111,7 @@ class ChannelWrap {
     this.#pending.add(request);
     // Drivers ask for records such as `_grpc_config.host`, which a real server does not have either.
     if (isUnknown(name) && !name.startsWith('_'))
-      unsupportedError(`a lookup of ${name}, which is no host of the system,`);
+      unsupportedError(`a lookup of ${name}, which is not a host of the system,`);
     lookUp(request, name, (answer) => {
       if (!this.#pending.delete(request)) return;
       if (answer.startsWith('E')) complete(request, answer === 'EAI_AGAIN' ? 'ETIMEOUT' : answer);
