@@ -10,6 +10,14 @@ const WINDOW_MIN = 8192;
 /** Views of one epoch fit below this. */
 const VIEWS_MAX = 0x1_0000_0000;
 
+/** The ops above the one, up to the other. */
+interface Loss {
+  readonly above: number;
+  readonly head: number;
+  /** Who holds none of them: those who went along, and who has joined them with an emptied disk since. */
+  readonly judged: Set<number>;
+}
+
 /** Number of an epoch and a view, in order of time. */
 export function momentOf({ epoch, view }: { readonly epoch: number; readonly view: number }): number {
   return epoch * VIEWS_MAX + view;
@@ -44,11 +52,8 @@ export class CommittedOps {
   /** 1 once a reply for the op has been sent. */
   readonly acked: Uint8Array;
   private readonly mask: number;
-  /** The ops of the last declared loss: above the one, up to the other. */
-  private lostAbove: number;
-  private lostHead: number;
-  /** Who holds none of the lost ops: those who went along, and who has joined them with an emptied disk since. */
-  private readonly judged: Set<number>;
+  /** Every declared loss. A replica that was away may still hold the ops of an early one after a later one. */
+  private readonly losses: Loss[] = [];
   private readonly sessions: SessionModel;
   private readonly records: (Uint8Array | null)[];
   private readonly anchors: Map<number, number>;
@@ -58,9 +63,6 @@ export class CommittedOps {
     while (windowOps < journalSlots * 4) windowOps *= 2;
     this.windowOps = windowOps;
     this.mask = windowOps - 1;
-    this.lostAbove = 0;
-    this.lostHead = 0;
-    this.judged = new Set();
     this.head = 0;
     this.ops = new Float64Array(windowOps).fill(-1);
     this.a = new Int32Array(windowOps);
@@ -118,10 +120,8 @@ export class CommittedOps {
    * from the client table's model.
    */
   truncate(op: number, keepers: readonly number[]): void {
-    this.lostAbove = op;
-    this.lostHead = this.head;
-    this.judged.clear();
-    for (const keeper of keepers) this.judged.add(keeper);
+    this.losses.push({ above: op, head: this.head, judged: new Set() });
+    for (const keeper of keepers) this.rejoined(keeper);
     while (this.head > op) {
       const lost = this.head;
       const slot = lost & this.mask;
@@ -138,12 +138,14 @@ export class CommittedOps {
    * it commits beyond them is judged: nobody has approved that.
    */
   isLost(replica: number, op: number): boolean {
-    return op <= this.lostHead && op > this.lostAbove && !this.judged.has(replica);
+    for (const { above, head, judged } of this.losses)
+      if (op <= head && op > above && !judged.has(replica)) return true;
+    return false;
   }
 
   /** A host that lost its disk after the loss was declared acts among those who went along: it holds no lost op either. */
   rejoined(replica: number): void {
-    this.judged.add(replica);
+    for (const { judged } of this.losses) judged.add(replica);
   }
 
   /** 1: `sum` is the committed one; 0: another is; -1: not known (above the head, or below the window). */
