@@ -184,3 +184,15 @@ recovered: {within: 4m}`,
     expect((await resultOf(withoutFaults(plan))).verdict).toBe('inconclusive');
   },
 );
+
+it('a deployment replaces the pod of a node that stays down', async () => {
+  const yaml = `inject: [{label: lost, fault: host.down, target: any web, for: 1h}]
+operator: {start: 8m}
+diagnose: [{id: look, run: 'kubectl get pods --no-headers | awk "{print \\$2, \\$3}" | sort'}]`;
+  const { verdict, findings, commands } = await resultOf(await planOn(shop('kubernetes'), yaml));
+  expect([verdict, findings, commands[0]?.stdout]).toEqual([
+    'passed',
+    [],
+    '0/1 Terminating\n1/1 Running\n1/1 Running\n',
+  ]);
+});

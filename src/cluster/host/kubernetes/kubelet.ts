@@ -7,6 +7,8 @@ import type { Pod, Probes } from './objects.ts';
 const BACKOFF_US: Us = 10 * SECOND;
 const BACKOFF_US_MAX: Us = 300 * SECOND;
 const BACKOFF_FORGET_US: Us = 600 * SECOND;
+/** The control plane gives a silent node 50 s, and its pods tolerate that for 300 s more. */
+const NODE_LOST_US: Us = 350 * SECOND;
 /** Readiness: first after 5 s, lost after three failures 5 s apart. Liveness: three failures 10 s apart. */
 const USUAL_PROBES: Probes = { firstUs: 5 * SECOND, periodUs: 0, unreadyUs: 15 * SECOND, deadUs: 30 * SECOND };
 
@@ -19,6 +21,8 @@ export function tend(cluster: Kubernetes, pod: Pod): void {
   if (machine !== null && !machine.powered) {
     // A host that is gone confirms nothing, not even a deletion.
     pod.ready &&= nowUs - pod.readyUs < probesOf(pod).unreadyUs;
+    const isNodeLost = pod.node?.machine === machine && nowUs - pod.readyUs >= NODE_LOST_US;
+    if (isNodeLost && pod.workload.kind === 'Deployment') cluster.deletePod(pod);
   } else if (phase === 'Terminating') {
     if (machine?.isUp === true && nowUs < pod.dueUs) return;
     machine?.stop('stop');

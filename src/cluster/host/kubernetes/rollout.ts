@@ -4,10 +4,12 @@ import type { Pod, Workload } from './objects.ts';
 export const isActive = ({ phase }: Pod): boolean => phase !== 'Terminating' && phase !== 'Evicted';
 
 /** As many pods as are wanted, all of the newest template and ready, and no others but evicted ones. */
-export function isRolledOut({ pods, replicas, template }: Workload): boolean {
+export function isRolledOut({ kind, pods, replicas, template }: Workload): boolean {
   let count = 0;
   for (const pod of pods) {
     if (pod.phase === 'Evicted' || pod.isForgotten) continue;
+    // A deployment does not wait for a lost node to confirm a deletion.
+    if (kind === 'Deployment' && pod.phase === 'Terminating' && pod.node?.machine.powered === false) continue;
     if (!pod.ready || pod.template !== template) return false;
     count++;
   }
