@@ -12,7 +12,7 @@ import { toBytes, toText } from '../shell/text/bytes.ts';
 import type { Us } from '../sim/time.ts';
 import { crontab } from './crontab.ts';
 import { ACTIVITY } from './linux/activity.ts';
-import { FRONT_ENDS, PSQL_FRONT_ENDS } from './linux/front-ends.ts';
+import { FRONT_ENDS, PSQL_FRONT_ENDS, pgRestore } from './linux/front-ends.ts';
 import { HOST_FACTS } from './linux/host-facts.ts';
 import { logrotate } from './linux/logrotate.ts';
 import { rsync, scp } from './remote-copy.ts';
@@ -39,6 +39,7 @@ export function fleetPrograms<Fleet>(reach: Reach<Fleet>, hostOf: HostOf): Map<s
   ]);
   const general = hostFleetOf(reach) === null ? [] : Object.entries({ ...ACTIVITY, ...FRONT_ENDS, ...HOST_FACTS });
   if (reach.table.commands.has('psql')) general.push(...PSQL_FRONT_ENDS);
+  if (reach.table.commands.has('pg_dump')) general.push(['pg_restore', pgRestore]);
   for (const [name, command] of [...(general as [string, OperatorCommand<unknown>][]), ...reach.table.commands]) {
     // A system may have an rsync for its data disk, whose files are not text.
     const ordinary = name === 'rsync' ? programs.get(name) : undefined;

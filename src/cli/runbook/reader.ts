@@ -148,11 +148,12 @@ export class Reader {
 
   /** Types a command, and again as long as another host or a stand-in may help. */
   private attempt(given: string, shell: Shell): { outcome: Outcome; host: string } {
-    // With -s alone, curl would not say why it fails.
+    // Told to be quiet, curl and wget would not say why they fail.
     let text = (this.standIns?.before(given) ?? given).replace(
       /\bcurl(?= [^|;]*(?<= )(?:-[a-zA-Z]*s|--silent))/g,
       'curl -S',
     );
+    text = text.replace(/\bwget -q(?=O|\s)/g, 'wget -S');
     // Its reader leaves a port-forward running in a second terminal.
     text = text.replace(/^(\s*kubectl [^#&|;]*port-forward [^#&|;]*?) *&? *(?:#.*)?$/, '$1 & sleep 1');
     let terminal = this.terminal;
@@ -201,7 +202,11 @@ export class Reader {
   /** Runbooks rarely say on which host they are typed. This is the one whose unit or local port a command has missed. */
   private serverFor({ text, code, stdout, stderr }: Outcome, shell: Shell): string | undefined {
     const isAtHome = shell.host.name === this.options.host;
-    if (!this.options.mayMove || !(isAtHome || this.standIns !== null) || /\b(?:ssh|exec)\b/.test(text))
+    if (
+      !this.options.mayMove ||
+      !(isAtHome || this.standIns !== null) ||
+      /\b(?:ssh|exec)\b(?!.*\| *xargs .*(?:redis-cli|psql))/s.test(text)
+    )
       return undefined;
     const said = stderr + (code === 0 ? '' : stdout);
     const unit = /(?:Unit (?:file )?|No files found for |file state for |the unit )([\w@-]+)/.exec(said)?.[1];

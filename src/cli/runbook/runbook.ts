@@ -40,7 +40,7 @@ interface Result extends Reading {
 }
 
 const KUBECTL = /\bkubectl /;
-const SYSTEMCTL = /\bsystemctl (?!.*\b(?:kubelet|containerd)\b)|(?:^|sudo )service \S+ \w/;
+const SYSTEMCTL = /\b(?:systemctl|journalctl) (?!.*\b(?:kubelet|containerd)\b)|(?:^|sudo )service \S+ \w/;
 
 /** Runs the shell blocks of a Markdown file on a simulated system, and lists the commands that do not work. */
 export async function runbook(options: RunbookOptions, out: CommandOutput, engine: Engine): Promise<number> {
@@ -137,10 +137,7 @@ function onPlatform(
   withStandIns: boolean,
 ): RunPlan {
   const count = (tool: RegExp): number => blocks.flatMap(({ lines }) => lines.filter((line) => tool.test(line))).length;
-  const [kubectl, systemctl] = [
-    count(KUBECTL) + count(/\bkubelet\b/),
-    count(SYSTEMCTL) + count(/\bjournalctl (?!.*kubelet)/),
-  ];
+  const [kubectl, systemctl] = [count(KUBECTL) + count(/\bkubelet\b/), count(SYSTEMCTL)];
   if (platform === null && kubectl + systemctl === 0) return plan;
   const deployed = deployedOn(
     platform ?? (kubectl >= systemctl || (kubectl > 0 && withStandIns) ? 'kubernetes' : 'systemd'),

@@ -191,6 +191,9 @@ export class StandIns {
       return this.swap(text, shell, { kind: 'host', name: host, by: (monitor ?? server).name }, [
         '-h ?|--host[ =]|://|@',
       ]);
+    const probed = /nc: connect to \S+ .*port (\d+)|^[\w.-]+:(\d+) - no response/m.exec(errors)?.slice(1).find(Boolean);
+    if (probed !== undefined && port !== undefined && probed !== String(port))
+      return this.swap(text, shell, { kind: 'port', name: probed, by: String(port) }, []);
     const [, name, refused] = /Failed to connect to (\S+) port (\d+)/.exec(errors) ?? [];
     if (name === undefined || port === undefined) return this.forPath(text, errors);
     const address = new RegExp(`(?:https?://)?(?<![\\w.-])${escaped(name)}(?::${refused})?(?=[/\\s"'$]|$)`);
@@ -241,7 +244,8 @@ export class StandIns {
 
   /** Only for programs that look at files or write them. An empty manifest, script or dump would show nothing. */
   private forFile(text: string, errors: string): string | null {
-    const [, program = '', read, written] = MISSING_FILE.exec(errors) ?? [];
+    const [, program = '', read, written] =
+      MISSING_FILE.exec(errors) ?? /(curl): Failed to open (\S+)/.exec(errors) ?? [];
     const isWritten = written !== undefined || /cannot create/.test(errors);
     const path = (read ?? written)?.replace(/[*?]/g, 'x');
     if (path === undefined || /^\/(?:proc|sys|dev)\//.test(path) || (isWritten && !path.includes('/'))) return null;

@@ -111,6 +111,18 @@ export const PSQL_FRONT_ENDS: readonly [string, Tool][] = [
   ),
 ];
 
+/** For a system whose pg_dump writes a plain script in every format. */
+export const pgRestore = frontEnd(
+  'pg_restore',
+  '-h,--host= -p,--port= -U,--username= -d,--dbname= -l,--list -v,--verbose -j,--jobs= -F,--format= -O,--no-owner -x,--no-privileges,--no-acl',
+  '[FILE]',
+  (call) => {
+    const [file = '-'] = call.args.operands;
+    if (call.args.has('-l')) return ['sed', '-n', 's/^CREATE \\(TABLE [^ (]*\\).*/\\1/p', file];
+    return ['psql', '-q', ...passed(call, { ...CONNECTION, '-d': '-d' }), '-f', file];
+  },
+);
+
 export const FRONT_ENDS: Readonly<Record<string, Tool>> = {
   'apt-get': apt,
   // A debugging pod sees its node's files under /host, and here it runs on the node itself.

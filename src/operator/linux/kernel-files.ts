@@ -1,4 +1,4 @@
-/** The files of /proc and /etc that describe a host. Their figures are those that `free`, `ps` and `uptime` show. */
+/** The files of /proc, /sys and /etc that describe a host, and its syslog. Their figures are those that `free`, `ps` and `uptime` show. */
 import { addressOf, NETWORK_DEVICE } from '../../cluster/host/host-fleet.ts';
 import { lines } from '../../cluster/host/tool.ts';
 import { fileSystems } from '../../cluster/host/tools/disks/df.ts';
@@ -13,9 +13,11 @@ import {
   shortName,
 } from '../../cluster/host/tools/processes/process-table.ts';
 import { loadsOf } from '../../cluster/host/tools/processes/top.ts';
+import { journalText } from '../../cluster/host/tools/services/journal.ts';
 import { FolderNode, PlainFile, type TreeNode } from '../../shell/kernel/file-nodes.ts';
-import { FileProblem } from '../../shell/kernel/file-problem.ts';
+import { notModelled } from '../../shell/language/leave.ts';
 import type { ShellHost } from '../../shell/language/shell.ts';
+import { toBytes } from '../../shell/text/bytes.ts';
 import { SECOND } from '../../sim/time.ts';
 
 /** The defaults of Debian 12 for the parameters that runbooks ask about. They have no effect on a simulated host. */
@@ -101,12 +103,16 @@ class ComputedFile extends PlainFile {
     this.text = text;
   }
 
+  override get sizeBytes(): number {
+    return this.read().length;
+  }
+
   override read(): string {
-    return this.text();
+    return toBytes(this.text());
   }
 
   override replace(): void {
-    throw new FileProblem('Input/output error', 'write error');
+    throw notModelled('writing to a file that shows the state of the host');
   }
 }
 
@@ -171,6 +177,12 @@ export function mountKernelFiles({ files, name, wallMs }: ShellHost, view: HostV
     add(path, new ComputedFile(wallMs(), () => lines(compute(view))));
   for (const [key = '', value = ''] of PARAMETERS.split(/\s+/).map((pair) => pair.split('=')))
     add(`/proc/sys/${key.replaceAll('.', '/')}`, new PlainFile(wallMs(), `${value.replace(',', '\t')}\n`));
+  const { fleet, machine } = view;
+  if (!files.makeFolders('/var/log').isMounted)
+    files.put(
+      '/var/log/syslog',
+      new ComputedFile(wallMs(), () => machine.journal.map((line) => journalText(fleet, machine, line)).join('')),
+    );
   files.write('/etc/hosts', `127.0.0.1\tlocalhost\n${addressOf(view.machine)}\t${name}\n`);
   files.write('/etc/resolv.conf', `nameserver ${NAME_SERVER}\n`);
   files.write('/etc/fstab', lines(mountLines(view, 'defaults')));

@@ -125,6 +125,10 @@ const VIEWS: ReadonlyMap<string, View> = new Map([
   ],
   ['pg_catalog.pg_replication_slots', ['slot_name text, slot_type text, active boolean, restart_lsn pg_lsn', () => []]],
   ['pg_catalog.pg_tables', TABLES],
+  [
+    'information_schema.tables',
+    ['table_schema text, table_name text', (internals) => TABLES[1](internals).map((row) => row.slice(0, 2))],
+  ],
   ['information_schema.columns', COLUMNS],
 ]);
 

@@ -49,6 +49,8 @@ export function* administer(server: Administered, words: readonly string[], call
   if (/^slowlog (?:get|len|reset)/.test(line)) return slowLog(server, args);
   if (line === 'memory stats') return ['total.allocated', keyspace.usedBytes, 'keys.count', keyspace.items.size];
   if (line === 'role') return server.replication.master < 0 ? 'master' : 'slave';
+  // The latency monitor is off unless it is configured.
+  if (/^latency (?:latest|history \S+)$/.test(line)) return [];
   // The model has no fragmentation to purge.
   if (line === 'memory purge') return 'OK';
   if (line.startsWith('memory usage ')) {
@@ -71,6 +73,7 @@ function slowLog({ slowCommands }: Administered, [verb, count = '10']: readonly 
 }
 
 function setting({ maxMemoryBytes, policy, clients, persistence }: Administered, name: string): string | number {
+  if (name === 'appendfsync') return persistence.mode === 'aof-always' ? 'always' : 'everysec';
   if (name === 'dbfilename') return 'dump.rdb';
   if (name === 'slowlog-log-slower-than') return SLOW_US;
   if (name === 'maxmemory') return maxMemoryBytes;

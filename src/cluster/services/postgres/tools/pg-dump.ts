@@ -17,10 +17,11 @@ export const pgDump = tool(
     name: 'pg_dump',
     about: 'writes tables as a script that psql restores',
     options: `${CONNECTION_OPTIONS} -t,--table= -f,--file= -a,--data-only -s,--schema-only -c,--clean --if-exists
-      --inserts,--column-inserts -O,--no-owner`,
+      --inserts,--column-inserts -O,--no-owner -x,--no-privileges,--no-acl -v,--verbose -F,--format= -Z,--compress=`,
     operands: '[DBNAME]',
   },
   function* (call) {
+    if (call.args.has('-F', '-Z')) call.mayDiffer?.('the format of pg_dump, which always writes a plain script here,');
     const body = yield* inSession(call, 1, (connection, service) => dump(connection, service, call.args));
     const text = lines([
       '--\n-- PostgreSQL database dump\n--\n',

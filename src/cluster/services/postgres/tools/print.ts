@@ -6,6 +6,8 @@ export interface Layout {
   readonly tuplesOnly: boolean;
   /** null: aligned. */
   readonly separator: string | null;
+  /** A line for each column, as with `-x`. */
+  readonly isExpanded?: boolean;
   readonly isQuiet: boolean;
   readonly nullText: string;
 }
@@ -19,9 +21,19 @@ export function printed(result: Result, layout: Layout, title = ''): string {
   return lines([...rows, ['UPDATE', 'DELETE', 'COPY'].includes(command) ? `${command} ${count}` : command]);
 }
 
-function tableLines({ columns, rows }: Result, { tuplesOnly, separator, nullText }: Layout, title: string): string[] {
+function tableLines(
+  { columns, rows }: Result,
+  { tuplesOnly, separator, nullText, isExpanded }: Layout,
+  title: string,
+): string[] {
   const cells = rows.map((row) => columns.map(({ type }, at) => textOf(row[at] ?? nullText, type)));
   const names = columns.map(({ name }) => name);
+  const width = Math.max(...names.map(({ length }) => length));
+  if (isExpanded && rows.length > 0)
+    return cells.flatMap((row, nth) => [
+      `-[ RECORD ${nth + 1} ]`,
+      ...row.map((cell, at) => `${names[at]?.padEnd(width)} | ${cell}`),
+    ]);
   const framed = (caption: string, head: string[], body: string[]): string[] =>
     tuplesOnly
       ? body

@@ -12,7 +12,7 @@ const SPEC = {
   name: 'psql',
   about: 'runs SQL in a session of its own',
   options: `${CONNECTION_OPTIONS} -c,--command= -f,--file= -t,--tuples-only -A,--no-align -F,--field-separator=
-    -P,--pset= -q,--quiet -X,--no-psqlrc -v,--set,--variable= -1,--single-transaction -l,--list`,
+    -P,--pset= -q,--quiet -X,--no-psqlrc -v,--set,--variable= -1,--single-transaction -l,--list -x,--expanded`,
   operands: '[DBNAME] [USERNAME]',
 } as const;
 
@@ -46,6 +46,7 @@ function* runAll(pieces: readonly Piece[], connection: Connection, { args, print
   const layout = {
     tuplesOnly: args.has('-t'),
     separator,
+    isExpanded: args.has('-x'),
     isQuiet: args.has('-q'),
     nullText: args.text('-P')?.slice('null='.length) ?? '',
   };
