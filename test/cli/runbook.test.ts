@@ -147,6 +147,16 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
     expect((await check(fenced('journalctl -u postgresq | tail'))).found).toEqual(['2 wrong unknown-resource']);
   });
 
+  it('types the next lines into a shell that exec has opened', async () => {
+    const lines = [
+      'kubectl exec -it deploy/redis -- sh',
+      'test $(hostname) = redis-0',
+      'exit',
+      'test $(hostname) = operator',
+    ];
+    expect((await check(fenced(...lines))).code).toBe(0);
+  });
+
   it('sees an error that the exit code hides', async () => {
     const text = fenced('redis-cli get') + fenced('redis-cli -h redis-0 -p 1 ping | cat');
     expect((await check(text, '--platform', 'systemd')).found).toEqual(['2 wrong fails', '5 wrong fails']);

@@ -85,7 +85,7 @@ export function judge(outcome: Outcome, around: Circumstances): Judgement | null
     const doubt = EXAMPLE.test(name)
       ? `if ${name} is a placeholder, write <${name}>`
       : around.isOfKind(name)
-        ? 'the simulated system has others of its kind'
+        ? 'the simulated system has this service under other names or types'
         : null;
     if (doubt !== null) return judged('not-checked', judgement.kind, `${judgement.message} (${doubt})`);
   }

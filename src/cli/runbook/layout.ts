@@ -64,13 +64,15 @@ export class Layout {
     return this.fleet.unitOn?.(machine) ?? this.fleet.unit ?? '';
   }
 
-  /** `node4` beside `node1`, or a pod whose generated name is not the one that this run has generated. */
+  /** `node4` beside `node1`, a pod with another generated name, or a workload that is of another type here. */
   isOfKind(name: string): boolean {
     const stem = (text: string): string | undefined => /^(.*?)-?\d+$/.exec(text)?.[1];
     const workloads = this.fleet.kubernetes?.workloads ?? [];
     return (
       this.servers.some(({ machine }) => (stem(name) ?? '') === stem(machine.name)) ||
-      workloads.some((each) => name.startsWith(each.name) && /^-(?:\d+|\w+-\w{5})$/.test(name.slice(each.name.length)))
+      workloads.some(
+        (each) => name.startsWith(each.name) && /^(?:|-\d+|-\w+-\w{5})$/.test(name.slice(each.name.length)),
+      )
     );
   }
 

@@ -36,6 +36,8 @@ const FOLLOW_US: Us = 10 * SECOND;
 const TRIES_MAX = 8;
 /** `ssh` without a command. Its options choose a key or a route, which a simulated login does not need. */
 const LOGIN = /^\s*ssh +(?:-[iJlop] +\S+ +|-[Atv]+ +)*((?:<[^>]*>|[^\s-])(?:<[^>]*>|\S)*) *(?:#.*)?$/;
+/** A shell in a container, into which the next lines are typed. */
+const CONTAINER_LOGIN = /^(\s*(?:sudo )?(?:kubectl|docker)\b[^|;]*\bexec [^|;]* )(?:\/bin\/)?(?:ba)?sh *(?:#.*)?$/;
 /** After such a command a server may rightly not answer. */
 const DISTURBS =
   /\b(?:stop|restart|p?kill|delete|scale|drain|reboot|shutdown|iptables|undo|set (?:image|env)|rm|mv|edit|vim?|nano|patch|apply)\b/i;
@@ -88,14 +90,18 @@ export class Reader {
           ? this.read(command, excuse)
           : { verdict: 'not-checked', kind: 'not-run', message: `it is meant for the login of line ${lostLogin}` };
       if (/^\s*(?:exit|logout)\b/.test(written)) lostLogin = null;
-      if (judgement === null && DISTURBS.test(written)) this.disturbance = `line ${line} may be the reason`;
+      if (judgement === null && DISTURBS.test(written)) {
+        this.disturbance = `line ${line} may be the reason`;
+        // What has been restarted may also stand in for the next name, so it gets time to come back.
+        if (this.standIns !== null && /restart|delete|undo|set |patch|scale/.test(written)) this.layout.ask('sleep 30');
+      }
       for (const [, name = ''] of written.matchAll(/^\s*(?:export )?(\w+)=/gm))
         if (judgement === null) this.spoiled.delete(name);
         else this.spoiled.set(name, line);
       if (judgement === null) this.worked.push(written);
       if (judgement === null) continue;
       problems.push({ line, command: written, ...judgement });
-      if (LOGIN.test(written)) lostLogin = line;
+      if (LOGIN.test(written) || CONTAINER_LOGIN.test(written)) lostLogin = line;
       if (!FOLLOWS.test(written)) excuse = `line ${line} did not work: ${written.trim().split(/\s+/, 2).join(' ')}`;
     }
     // The `set -e` of one block is not meant for the next.
@@ -126,6 +132,7 @@ export class Reader {
       return null;
     const { outcome, host } = this.attempt(text, shell);
     if (this.isOver) return this.read(command, excuse);
+    if (CONTAINER_LOGIN.test(text) && outcome.code === 0) this.type(`ssh ${outcome.stdout.trim()}`);
     if (host !== shell.host.name) this.moved.push({ line: command.line, host });
     return judge(outcome, {
       hasAny: (type) => this.layout.objects(type).length > 0,
@@ -148,14 +155,7 @@ export class Reader {
 
   /** Types a command, and again as long as another host or a stand-in may help. */
   private attempt(given: string, shell: Shell): { outcome: Outcome; host: string } {
-    // Told to be quiet, curl and wget would not say why they fail.
-    let text = (this.standIns?.before(given) ?? given).replace(
-      /\bcurl(?= [^|;]*(?<= )(?:-[a-zA-Z]*s|--silent))/g,
-      'curl -S',
-    );
-    text = text.replace(/\bwget -q(?=O|\s)/g, 'wget -S');
-    // Its reader leaves a port-forward running in a second terminal.
-    text = text.replace(/^(\s*kubectl [^#&|;]*port-forward [^#&|;]*?) *&? *(?:#.*)?$/, '$1 & sleep 1');
+    let text = asTyped(this.standIns?.before(given) ?? given);
     let terminal = this.terminal;
     for (let tries = 1; ; tries++) {
       const there = terminal.shell ?? shell;
@@ -291,4 +291,17 @@ function copyVariables(from: Shell, to: Shell): void {
     if (variable !== undefined && variable.readonly !== true && !/^(?:HOSTNAME|(?:OLD)?PWD|BASH\w*|_)$/.test(name))
       to.variables.replace(name, { ...variable });
   }
+}
+
+/** The command with the changes that let a run without a human see what it does. */
+function asTyped(text: string): string {
+  return (
+    text
+      // Told to be quiet, curl and wget would not say why they fail.
+      .replace(/(?<![\w/=-])curl(?= [^|;]*(?<= )(?:-[a-zA-Z]*s|--silent))/g, 'curl -S')
+      .replace(/(?<![\w/=-])wget -q(?=O|\s)/g, 'wget -S')
+      // A reader leaves a port-forward running in a second terminal.
+      .replace(/^(\s*kubectl [^#&|;]*port-forward [^#&|;]*?) *&? *(?:#.*)?$/, '$1 & sleep 1')
+      .replace(CONTAINER_LOGIN, '$1hostname')
+  );
 }

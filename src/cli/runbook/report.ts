@@ -59,6 +59,8 @@ export function printReport(reading: Reading, options: ReportOptions, out: Comma
     out.stdout(
       `The commands ran with stand-ins for what ${plan.system} lacks, so those names are not checked. --stand-ins never runs them as written.\n`,
     );
+  else if (problems.some(({ kind }) => kind === 'placeholder'))
+    out.stdout('--stand-ins always runs the commands that have placeholders with values of its own.\n');
   for (const [host, lines] of Map.groupBy(moved, (each) => each.host))
     out.stdout(
       `Commands for a local server that ran on ${host}, by line: ${lines.map(({ line }) => line).join(', ')}.\n`,

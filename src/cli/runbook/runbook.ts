@@ -99,7 +99,12 @@ function read(plan: RunPlan, blocks: readonly CodeBlock[], options: RunbookOptio
     steps.push({
       heading: block.headings.at(-1) ?? '',
       line: block.line,
-      script: exportsFor(script, options) + script,
+      script:
+        exportsFor(
+          script,
+          options.values,
+          reader.visit.shells.reach.environment?.(hostOf(reader.visit, options.on)) ?? {},
+        ) + script,
       on: options.on ?? hosts[0] ?? null,
     });
   }
@@ -153,7 +158,8 @@ function onPlatform(
 /** One or two names that the system lacks may be slips. More are not, in a runbook that hardly names any of its services. */
 function describesAnotherSystem(text: string, { plan, problems, namingItsParts }: Result): boolean {
   const missed = problems.filter(
-    ({ kind, message }) => (kind === 'unknown-resource' && !/column/.test(message)) || / host .* outside/.test(message),
+    ({ kind, message }) =>
+      (kind === 'unknown-resource' && !/column/.test(message)) || / host .* outside|^the namespace /.test(message),
   );
   // A user's system may have a common word for its name.
   const isMentioned = isBuiltIn(plan) && text.toLowerCase().includes(plan.system);
@@ -174,8 +180,10 @@ function blocksOf(text: string, { file, section }: RunbookOptions): CodeBlock[] 
 }
 
 /** Each step of a scenario is a fresh login, so it has to set the given variables itself. */
-function exportsFor(script: string, { values }: RunbookOptions): string {
-  const pairs = variablesNeeded(script).map((name) => [name, givenValue(values, name)]);
+function exportsFor(script: string, values: Values, ofLogin: Readonly<Record<string, string>>): string {
+  const pairs = variablesNeeded(script)
+    .map((name) => [name, givenValue(values, name)] as const)
+    .filter(([name, value]) => ofLogin[name] !== value);
   return pairs.map(([name, value]) => (value === undefined ? '' : `export ${name}=${singleQuoted(value)}\n`)).join('');
 }
 

@@ -68,6 +68,14 @@ function dataOf(call: Call): string {
   ].join('&');
 }
 
+/** `-b` takes cookies, or a file that `-c` has written. Their domains and paths are not looked at. */
+function cookiesOf({ args, readFile }: Call): string[] {
+  const inJar = (path: string): string[] =>
+    [...(readFile(path) ?? '').matchAll(/\t(\S+)\t(\S*)$/gm)].map(([, name, value]) => `${name}=${value}`);
+  const cookies = args.all('-b').flatMap((word) => (word.includes('=') ? word : inJar(word)));
+  return cookies.length === 0 ? [] : [`Cookie: ${cookies.join('; ')}`];
+}
+
 /** Where an answer sends its client, or ''. */
 function locationOf(url: string, answer: HttpAnswer | null): string {
   if (answer === null || answer.code < 300 || answer.code >= 400) return '';
@@ -79,10 +87,7 @@ function* attempt(call: Call, first: string): Steps<Attempt> {
   const { args, fleet } = call;
   const data = dataOf(call);
   const headers = [...args.all('-H'), ...(args.has('--json') ? ['Content-Type: application/json'] : [])];
-  headers.push(
-    ...args.all('-A').map((each) => `User-Agent: ${each}`),
-    ...args.all('-b').map((each) => `Cookie: ${each}`),
-  );
+  headers.push(...args.all('-A').map((each) => `User-Agent: ${each}`), ...cookiesOf(call));
   for (const user of args.all('-u'))
     headers.push(`Authorization: Basic ${btoa(/^[ -~]*:[ -~]*$/.test(user) ? user : gap(args, `the user ${user}`))}`);
   let request = { method: methodOf(args), headers, body: args.has('-G') ? '' : data };
@@ -154,6 +159,10 @@ function* download(call: Call, url: string, file: string): Steps<Transfer[]> {
     const done = yield* attempt(call, url);
     attempts.push(done);
     const heads = [...done.redirects, ...(done.answer === null ? [] : [done.answer])].map(headText).join('');
+    const jar = [...heads.matchAll(/^set-cookie: *([^=]+)=([^;\r]*)/gim)].map(
+      ([, name, value]) => `.\tTRUE\t/\tFALSE\t0\t${name}\t${value}\n`,
+    );
+    for (const path of args.all('-c')) call.writeFile(path, `# Netscape HTTP Cookie File\n${jar.join('')}`);
     const dump = args.text('-D');
     if (dump === '-' || dump === '/dev/stdout') call.print(heads);
     else if (dump !== undefined) call.writeFile(dump, heads);
@@ -181,7 +190,7 @@ export const curl = readingInput(
         --connect-timeout= -o,--output= -w,--write-out= -I,--head -i,--include -X,--request= -H,--header= -d,--data=
         --data-raw= --data-binary= --retry= --retry-delay= --retry-connrefused --retry-all-errors --no-progress-meter
         -G,--get --data-urlencode= --json= -g,--globoff -D,--dump-header= --max-redirs= --cacert= -u,--user=
-        -v,--verbose -A,--user-agent= -b,--cookie= -N,--no-buffer --compressed --http1.1 -O,--remote-name`,
+        -v,--verbose -A,--user-agent= -b,--cookie= -c,--cookie-jar= -N,--no-buffer --compressed --http1.1 -O,--remote-name`,
       operands: 'URL...',
     },
     function* (call) {

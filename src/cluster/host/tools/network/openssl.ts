@@ -1,6 +1,7 @@
-import { type Certificate, parseCertificate } from '../../certificate.ts';
+import { type Certificate, certificateText, parseCertificate } from '../../certificate.ts';
 import { failed, ok, readingInput } from '../../command.ts';
-import { gap, lines, suite, tool } from '../../tool.ts';
+import { reachesPort } from '../../host-fleet.ts';
+import { fail, gap, lines, suite, tool } from '../../tool.ts';
 import { ctimeText } from '../../wall-time.ts';
 
 const dateText = (unixMs: number): string => `${ctimeText(unixMs).slice(4)} GMT`;
@@ -72,10 +73,29 @@ const rand = tool(
   },
 );
 
+const client = tool(
+  {
+    name: 'openssl s_client',
+    about: "Prints a server's certificate, and closes.",
+    options: '-connect=! -servername= -showcerts',
+  },
+  ({ args, fleet, machine, onHost, mayDiffer }) => {
+    const [name = '', port = '4433'] = (args.text('-connect') ?? '').split(':');
+    const to = fleet.machineOf(name, onHost) ?? fail(1, `${name}: Name or service not known`);
+    if (!reachesPort(fleet, machine, to, Number(port)) || !fleet.listens(to, Number(port)))
+      fail(1, 'connect: Connection refused');
+    const certificate =
+      fleet.certificate?.(to, Number(port)) ?? fail(1, 'error:0A00010B:SSL routines::wrong version number');
+    mayDiffer?.('openssl s_client, which prints only the certificate here,');
+    return ok(certificateText(certificate));
+  },
+);
+
 export const openssl = readingInput(
   suite('openssl', '', [
     ['x509', x509],
     ['rand', rand],
+    ['s_client', client],
   ]),
   (argv) => argv[0] === 'x509' && !argv.includes('-in') && !argv.includes('--help'),
 );
