@@ -90,6 +90,7 @@ it.each<[site: string, tamper: (s: Stage) => unknown]>([
   ['copy-not-synced', (s) => [withoutSyncs(s, 'superblock'), s.pass(4 * SECOND)]],
   ['promised-without-header', (s) => withoutSyncs(s, 'log/headers')],
   ['checkpoint-without-quorum', (s) => (s.primary.checkpointQuorumOp = 32)],
+  ['waits-for-dropped-op', (s) => (s.backup.repair.primaryOp = 900)],
   ['prepare-not-taken', (s) => (s.backup.headSum = () => ZERO_SUM)],
   ['request-unanswered', (s) => [(s.primary.send = () => {}), s.restart()]],
   ['lag-understated', (s) => (s.standby.following!.lag = () => ({ ops: -1, us: 0 }))],

@@ -104,6 +104,7 @@ it.each<Case>([
   ['handed-over-to-no-successor', (s) => s.rules.onHandOver(s.server, 1)],
   ['successor-is-behind', (s) => s.step(answer, {}, [message('timeoutNow', 2)])],
   ['', (s) => [s.step(answer), s.rules.onHandOver(s.server, 0), s.step(ack, {}, [message('timeoutNow', 2)])]],
+  ['hand-over-not-made', (s) => [s.step(answer), s.step(ack), s.rules.onHandOver(s.server, 0)]],
   ['hand-over-not-made', (s) => [s.step(answer), s.rules.onHandOver(s.server, 0), s.step(ack)]],
   [
     'appends-during-hand-over',

@@ -37,7 +37,7 @@ export class Reign {
   private successor = NO_ONE;
   private handedUs: Us = 0;
   private handedAtIndex = 0;
-  private isUrged = false;
+  private urgedUs: Us = -1;
   /** How far its own disk has come, and since when the others have been committing beyond that. */
   private syncedIndex: number;
   private stalledUs: Us = Infinity;
@@ -65,6 +65,8 @@ export class Reign {
     this.successor = to;
     this.handedUs = host.monotonicUs();
     this.handedAtIndex = lastIndexOf(log);
+    const heard = this.heard[to];
+    if (heard !== undefined) this.checkUrged(heard.diskId, heard.index);
   }
 
   onSynced(index: number): void {
@@ -80,7 +82,7 @@ export class Reign {
       if (heard?.membership === this.server.log.membership && index < heard.index) this.fail('sent-what-is-held');
       if (index >= lastIndexOf(this.server.log)) this.fail('sent-what-is-held');
     } else if (kind === 'timeout-now') {
-      this.isUrged = true;
+      this.urgedUs = this.server.host.monotonicUs();
       // A successor that lacks an entry deposes this leader, and cannot win.
       if ((heard?.index ?? 0) < lastIndexOf(this.server.log)) this.fail('successor-is-behind');
     }
@@ -135,7 +137,7 @@ export class Reign {
     const { log } = this.server;
     const isReady = index === lastIndexOf(log) && votesIn(log.membership, this.successor, diskId);
     const isNoted = this.heard[this.successor]?.membership === log.membership;
-    if (isReady && isNoted && this.isHandingOver() && !this.isUrged) this.fail('hand-over-not-made');
+    if (isReady && isNoted && this.isHandingOver() && this.urgedUs < this.handedUs) this.fail('hand-over-not-made');
   }
 
   private isHandingOver(): boolean {

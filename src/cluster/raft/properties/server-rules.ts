@@ -192,6 +192,8 @@ export class ServerRules implements StepObserver {
     if (kind === 'timeout-now') {
       if (server.term === term && votesIn(log.membership, host.id, server.diskId))
         this.fail('hand-over-ignored', host.id, term);
+      if (server.term > term && !mayRun(server))
+        this.report('INV-MEMBERS', 'ran-without-being-voter', { replica: host.id });
       return;
     }
     if (role !== 'follower' || leader !== life.from) this.fail('leader-not-followed', host.id, term);

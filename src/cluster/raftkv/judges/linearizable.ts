@@ -66,6 +66,8 @@ export class Linearizable {
   isUndecided = false;
   private readonly report: Report;
   private readonly calls = new Map<number, Recorded>();
+  /** The values of the writes that have reached the log or the store. */
+  private readonly written = new Set<string>();
   private seq = 0;
 
   constructor(report: Report) {
@@ -91,6 +93,10 @@ export class Linearizable {
     if (result.code === 503) this.calls.delete(number);
     call.output = result;
     call.returnSeq = ++this.seq;
+  }
+
+  onWritten(value: string): void {
+    this.written.add(value);
   }
 
   /** Judges the history so far, and begins another with these items. */
@@ -120,7 +126,13 @@ export class Linearizable {
 
   judge(): void {
     const history = this.history();
-    const result = checkLinearizability(MODEL, history, { stepsMax: STEPS_MAX + 10 * history.length });
+    const limits = { stepsMax: STEPS_MAX + 10 * history.length };
+    // A write without an answer need never take effect, so an order without some of them is an order of the whole history.
+    // Dozens of them make the search explode. This shortcut may accept a history, but never rejects one (R14).
+    const likely = history.filter(({ input, output }) => output || input.value === '' || this.written.has(input.value));
+    if (likely.length < history.length && checkLinearizability(MODEL, likely, limits).verdict === 'linearizable')
+      return;
+    const result = checkLinearizability(MODEL, history, limits);
     this.isUndecided ||= result.verdict === 'unknown';
     if (result.verdict !== 'illegal') return;
     const { input, output } = history[result.blocked]!;

@@ -55,7 +55,9 @@ export class StoreJudge implements StoreObserver {
   onCommitted(index: number, write: Write | null): void {
     if (index <= this.truth.lastIndex) return;
     this.truth.lastIndex = index;
-    if (write !== null) this.truth.write(write);
+    if (write === null) return;
+    this.truth.write(write);
+    this.linearizable.onWritten(write.value);
   }
 
   onOpened(host: number, origin: Origin, store: StoreView): void {
@@ -82,7 +84,10 @@ export class StoreJudge implements StoreObserver {
     const { truth } = this;
     const { key } = write;
     this.applied = write;
-    if (store.index === 0) truth.write(write);
+    if (store.index === 0) {
+      truth.write(write);
+      this.linearizable.onWritten(write.value);
+    }
     if (store.index > truth.lastIndex) this.report('INV-SM', 'applied-uncommitted', { replica: host, key });
     if (truth.knows(store.index) && !isSameItem(truth.at(key, store.index), store.items.get(key))) {
       this.report('INV-SM', 'other-state', this.about(host, key, store.index, store.items.get(key)));

@@ -1,5 +1,5 @@
 import { equalSums } from '../durability/disk-image.ts';
-import { entryOf, type Fail, headerOf, type Inside, isAtWork } from './inside.ts';
+import { entryOf, type Fail, headerOf, type Inside, isAtWork, leads } from './inside.ts';
 
 /** The state of a slot whose record and header are both synced, and the operation that changes the membership. */
 const [DURABLE, RECONFIGURE] = [3, 4] as const;
@@ -43,6 +43,13 @@ function checkViewHeaders(r: Inside, fail: Fail): void {
       fail('INV-SUPERBLOCK', 'names-other-log', { op });
     before = op;
   }
+}
+
+/** A backup that waits for an op which its primary does not have never ends its repair. */
+export function checkAwaited(r: Inside, primary: Inside | undefined, fail: Fail): void {
+  if (primary === undefined || primary === r || r.status !== 'normal' || !leads(primary)) return;
+  if (primary.epoch === r.epoch && primary.view === r.view && r.repair.primaryOp > primary.op)
+    fail('INV-AVAILABLE', 'waits-for-dropped-op');
 }
 
 /** A primary has just appended an entry of membership: one step at a time (R16). */

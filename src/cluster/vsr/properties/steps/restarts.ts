@@ -102,12 +102,15 @@ export function checkWritten(r: Inside, fail: Fail): void {
   if (next !== null && next.checkpointOp > r.checkpointOp && !r.nextCheckpoint.synced)
     fail(ID, 'names-unsynced-checkpoint', { op: next.checkpointOp });
   if (next !== null || current === null || r.mustRecover) return;
+  const hasEndedChange =
+    r.former.phase === 'joint' && r.change.settledOp === r.membership.op && r.commitMax >= r.membership.op;
   const isKept = [
     current.view === r.view,
     current.logView === r.logView || r.status !== 'normal',
     current.checkpointOp === r.checkpointOp,
     !current.mustRecover && current.tenure === r.recovery.tenure,
     (current.retired === true) === r.retired && current.isolated === r.isolated,
+    !hasEndedChange || (current.memberships?.[1].op === r.membership.op && current.commit >= r.membership.op),
   ];
   if (isKept.includes(false)) fail(ID, 'state-not-written', { field: isKept.indexOf(false) });
 }

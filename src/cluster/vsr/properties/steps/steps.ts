@@ -8,7 +8,7 @@ import type { GroundTruth, Property, Report } from '../property.ts';
 import { checkAnswer, type Duty, dutyAtTimer, dutyOf, isForeign, isFromPrimary, takesPrepare } from './duties.ts';
 import { type Fail, type Inside, leads, TIMERS } from './inside.ts';
 import { HeardHeads } from './lag.ts';
-import { checkLog, checkOwnChange } from './log-shape.ts';
+import { checkAwaited, checkLog, checkOwnChange } from './log-shape.ts';
 import { OnDisk } from './on-disk.ts';
 import { checkWritten, Restarts } from './restarts.ts';
 import { checkChoice, checkTenures, checkVote } from './votes.ts';
@@ -257,6 +257,7 @@ export class Steps implements Property {
     if (r.viewChange.chosen && !life.isChosen) checkChoice(r, fail);
     if (!isRare && r.status === life.status && r.view === life.view) return;
     checkLog(r, fail);
+    checkAwaited(r, this.lives[r.view % r.seats]?.r, fail);
     checkWritten(r, fail);
     if (r.viewChange.votes.size > 1) checkTenures(r, fail);
     const timer = missingTimer(r, life.proposedIn === r.view && life.view === r.view);
