@@ -79,6 +79,11 @@ it('restores a dump into an empty database', async () => {
   expect([stdout, code], stderr).toEqual(['2\n', 0]);
 });
 
+it('hides the count of bytes that Redis has sent, which depends on the real allocator', async () => {
+  const run = await shellOn(STORES);
+  expect(run('redis-cli -h cache INFO stats').stdout).toMatch(/^total_net_output_bytes:0\r$/m);
+});
+
 it('keeps a misspelling apart from what is not simulated', async () => {
   const run = await shellOn(STORES);
   const kindOf = (script: string) => run(script).complaints[0]?.kind;

@@ -17,7 +17,7 @@ const FIELDS: ReadonlyMap<string, string> = new Map(
   total_connections_received=connections_received_total total_commands_processed=commands_processed_total
   rejected_connections=rejected_connections_total expired_keys=expired_keys_total evicted_keys=evicted_keys_total
   keyspace_hits=keyspace_hits_total keyspace_misses=keyspace_misses_total total_net_input_bytes=net_input_bytes_total
-  total_net_output_bytes=net_output_bytes_total pubsub_channels pubsub_patterns total_error_replies
+  pubsub_channels pubsub_patterns total_error_replies
   master_link_status=master_link_up master_last_io_seconds_ago`
     .split(/\s+/)
     .map((entry) => [entry.split('=')[0]!, `redis_${entry.split('=').at(-1)}`]),

@@ -100,9 +100,14 @@ function unsupportedInScript(source: string): string {
   return `${found[1] ? 'INFO memory' : `MEMORY ${upper(found[3])}`} inside a script`;
 }
 
-/** The allocator's own figures depend on the machine, for example on its number of processors. They are shown as 0. */
+const MACHINE_FIGURES = /^((?:allocator|rss_overhead)_\w+|total_net_output_bytes|instantaneous_output_kbps):.*/gm;
+const WITH_MACHINE_FIGURES = /# Memory\r\nused_memory:|# Stats\r\ntotal_connections_received:/;
+
+/**
+ * The allocator's own figures depend on the machine, for example on its number of processors. They are shown as 0. So are
+ * the counts of bytes sent, because the server has counted the real digits of those figures.
+ */
 export function withoutAllocatorFigures({ name }: Command, reply: string): string {
-  if ((name !== 'INFO' && name !== 'EXEC') || !reply.includes('\r\nallocator_allocated:')) return reply;
-  const zeroed = (text: string): string => text.replace(/^((?:allocator|rss_overhead)_\w+):.*/gm, '$1:0');
-  return withStrings(reply, (text) => (text.includes('# Memory\r\nused_memory:') ? zeroed(text) : text));
+  if ((name !== 'INFO' && name !== 'EXEC') || !WITH_MACHINE_FIGURES.test(reply)) return reply;
+  return withStrings(reply, (text) => (WITH_MACHINE_FIGURES.test(text) ? text.replace(MACHINE_FIGURES, '$1:0') : text));
 }
