@@ -116,6 +116,18 @@ signals: {must_fire: [{id: WebDown, within: 1m}]}`;
     });
   });
 
+  it('classifies a step that spoils the repair as harmful, and one that only fails to repair as ineffective', async () => {
+    const classOf = async (steps: string) => {
+      const literal = `variants: {literal: {fails: {property: INV-RECOVERS}, resolve: [${steps}]}}`;
+      return classify(await resultOf(await planOn(SHOP, incident('v2', 'WebErrors') + literal, 'literal')), runAll);
+    };
+    const spoiled = "{id: close, on: web, run: 'touch /app/maintenance'}, {id: repair, run: 'deployctl web v1'}";
+    expect(await classOf(spoiled)).toMatchObject({ class: 'harmful', steps: ['close'] });
+    expect(await classOf("{id: restart, on: web, run: 'systemctl restart shop-web'}")).toMatchObject({
+      class: 'ineffective',
+    });
+  });
+
   it('finds in a drill that a repeated step does harm', async () => {
     const once = '[ -e done ] && curl -s web:8080/reset; touch done; deployctl web v1';
     const plan = await planOn(SHOP, incident('v2', 'WebErrors', once));

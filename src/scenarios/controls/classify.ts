@@ -11,6 +11,9 @@ export const READINGS: readonly string[] = ['INV-VERIFY', 'INV-OBS', 'INV-ALERT-
 /** An alert that never clears is either right, because the incident goes on, or wrong. One more control tells which. */
 const STILL_FIRING = 'INV-ALERT-CLEARS';
 
+const passes = ({ change, outcome, others }: Control): boolean =>
+  change === 'without steps' && outcome === 'holds' && others.length === 0;
+
 /** Runs the controls of a run that failed as declared. `corrected` is the plan of the safe variant, if there is one. */
 export async function classify(failed: RunResult, run: RunPlans, corrected?: RunPlan): Promise<Classified> {
   const { plan, findings } = failed;
@@ -18,10 +21,15 @@ export async function classify(failed: RunResult, run: RunPlans, corrected?: Run
   if (finding === undefined) throw new Error(`${plan.scenario} did not fail, so there is nothing to classify`);
   const { property, site, args } = finding;
   const experiment = new Experiment(failed, finding, run);
-  const steps = await decisive(experiment, 'without steps', experiment.steps(), [
+  let steps = await decisive(experiment, 'without steps', experiment.steps(), [
     experiment.steps('resolve'),
     experiment.steps('diagnose'),
   ]);
+  // A user's check often fails in an incident that nobody repairs, too. That must not hide a step which spoils the repair.
+  if (steps.length === 0 && plan.cluster.operated) {
+    const singles = experiment.steps('resolve').map((id) => [id]);
+    steps = (await experiment.try('without steps', singles)).filter(passes).flatMap(({ names }) => names);
+  }
   const faults = await decisive(experiment, 'without faults', await experiment.additionalFaults());
   const guards = await decisive(experiment, 'with guards', experiment.guards());
   const rules = corrected?.alerts?.mustFire.map(({ id }) => id) ?? [];
@@ -73,7 +81,7 @@ export function classOf(property: string, controls: readonly Control[]): Finding
   if (guards === 'holds') return 'product defect';
   if (READINGS.includes(property) || outcome('with corrected alerts') === 'holds') return 'misleading';
   if (steps === 'unknown' || outcome('with corrected alerts') === 'unknown') return 'unclassified';
-  if (steps === 'fails') return 'ineffective';
+  if (steps === 'fails' && !controls.some(passes)) return 'ineffective';
   if (faults === 'unknown') return 'unclassified';
   return faults === 'holds' ? 'harmful with a second fault' : 'harmful';
 }
