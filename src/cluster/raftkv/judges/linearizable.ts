@@ -66,8 +66,8 @@ export class Linearizable {
   isUndecided = false;
   private readonly report: Report;
   private readonly calls = new Map<number, Recorded>();
-  /** The values of the writes that have reached the log or the store. */
-  private readonly written = new Set<string>();
+  /** By value: the sequence number at which a write was committed, or reached the store of a single node. */
+  private readonly written = new Map<string, number>();
   private seq = 0;
 
   constructor(report: Report) {
@@ -96,7 +96,7 @@ export class Linearizable {
   }
 
   onWritten(value: string): void {
-    this.written.add(value);
+    this.written.set(value, this.seq);
   }
 
   /** Judges the history so far, and begins another with these items. */
@@ -127,11 +127,7 @@ export class Linearizable {
   judge(): void {
     const history = this.history();
     const limits = { stepsMax: STEPS_MAX + 10 * history.length };
-    // A write without an answer need never take effect, so an order without some of them is an order of the whole history.
-    // Dozens of them make the search explode. This shortcut may accept a history, but never rejects one (R14).
-    const likely = history.filter(({ input, output }) => output || input.value === '' || this.written.has(input.value));
-    if (likely.length < history.length && checkLinearizability(MODEL, likely, limits).verdict === 'linearizable')
-      return;
+    if (checkLinearizability(MODEL, this.likely(history), limits).verdict === 'linearizable') return;
     const result = checkLinearizability(MODEL, history, limits);
     this.isUndecided ||= result.verdict === 'unknown';
     if (result.verdict !== 'illegal') return;
@@ -143,6 +139,22 @@ export class Linearizable {
       held: shown(result.state ?? undefined),
     };
     this.report('INV-LIN', 'no-order', args);
+  }
+
+  /**
+   * Dozens of writes without an answer make the search explode. Each may take effect at any time or never, so here it does
+   * when it was committed. An order of this history is one of the real history. It may accept, but never rejects (R14).
+   */
+  private likely(history: readonly Recorded[]): Recorded[] {
+    return history.flatMap((call) => {
+      const { input, output } = call;
+      const callSeq = 4 * call.callSeq;
+      if (output !== undefined) return { ...call, callSeq, returnSeq: 4 * call.returnSeq };
+      const seq = input.value === '' ? 0 : this.written.get(input.value);
+      if (seq === undefined) return [];
+      if (input.op === 'expire' || seq < call.callSeq) return { ...call, callSeq };
+      return { ...call, callSeq: 4 * seq + 1, returnSeq: 4 * seq + 2 };
+    });
   }
 
   private begin(client: number, input: Input): number {
