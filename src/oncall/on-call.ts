@@ -28,6 +28,15 @@ export interface Run {
   programFiles(host: number): ProgramFiles;
 }
 
+/** The values of placeholders as a runbook's variables, so that `$POD_NAME` has that of `pod-name`. The shell keeps its own. */
+function variablesOf(values: Site['values']): Record<string, string> {
+  const names = (key: string): string[] => [key, key.toUpperCase()].map((name) => name.replace(/[ -]/g, '_'));
+  const pairs = Object.entries(values).flatMap(([key, value]) => names(key).map((name) => [name, value] as const));
+  return Object.fromEntries(
+    pairs.filter(([name]) => /^(?!(PATH|HOME|USER|SHELL|PWD|LANG|IFS|HOSTNAME)$)[A-Za-z_]\w*$/.test(name)),
+  );
+}
+
 export class OnCall {
   readonly platform: Platform;
   private readonly log: IncidentLog;
@@ -131,9 +140,10 @@ export class OnCall {
     const { site } = this;
     const machine = site.engine.world.machine(host);
     const service = machine === null ? undefined : serviceOn(site, machine);
-    if (service === undefined) return site.env;
+    const usual = { ...variablesOf(site.values), ...site.env };
+    if (service === undefined) return usual;
     return site.platform === 'systemd'
-      ? { ...site.env, ...service.shellEnv }
+      ? { ...usual, ...service.shellEnv }
       : { ...site.programEnv(machine!), ...service.shellEnv };
   }
 }

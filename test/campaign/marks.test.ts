@@ -26,6 +26,8 @@ const COMPUTED_KNOWN = [
   // biome-ignore lint/suspicious/noTemplateCurlyInString: as written in the source
   '`token-${act}`',
   'MUTANT_FIRED',
+  // What Guards passes on, which for Kimberlite is MUTANT_FIRED.
+  'mark',
 ];
 
 function sources(): { path: string; text: string }[] {

@@ -60,7 +60,12 @@ describe('kubectl on real programs', () => {
   });
 
   it('keeps the old pods while a release crashes, shows its log, and goes back', async () => {
-    const run = await terminal('kubernetes');
+    const run = await terminal(
+      'kubernetes',
+      {},
+      { namespace: 'default', values: { 'app-name': 'shop-web', path: 'x' } },
+    );
+    expect(run('echo $NAMESPACE $APP_NAME $PATH')).toMatch(/^default shop-web \/usr/);
     run('kubectl set image deploy/shop-web shop-web=example.com/shop-web:v3; sleep 45');
     expect(run('kubectl get pods')).toMatch(/0\/1 +CrashLoopBackOff +[34]/);
     expect(run('curl -s web:8080; kubectl logs -l app=shop-web')).toMatch(/^usual\n.*no such setting/s);

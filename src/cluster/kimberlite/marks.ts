@@ -12,6 +12,10 @@ const elsewhere = (mark: string, onlyElsewhere: string): KnownMark => ({ mark, o
 export const MARKS: readonly KnownMark[] = [
   drawn('ack'),
   drawn('assertion-failed'),
+  ...['pod-backs-off', 'pod-evicted', 'pod-oom-killed', 'pod-ready'].map((mark) =>
+    elsewhere(mark, 'needs Kubernetes, which only scenarios have'),
+  ),
+  elsewhere('start-limit-hit', "needs a unit file, which Kimberlite's unit does not have"),
   elsewhere('batch-refused-no-space', 'needs background load, which generated plans never have'),
   elsewhere('batch-sent', 'needs background load, which generated plans never have'),
   elsewhere('blank-restart', 'needs the guard durable-restart off, as literal variants have it'),
