@@ -164,7 +164,9 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
 
   it('runs a command for a local server on the host that has it, unless --on is given', async () => {
     const text = `${fenced('N=$(redis-cli dbsize)', 'test $N -ge 0', 'systemctl status postgresql')}\`\`\`sql\nSELECT 1;\n\`\`\``;
-    const { code, report } = await check(text, '--sql', 'psql');
+    const yaml = join(scratch({}), 'first.yaml');
+    const { code, report } = await check(text, '--sql', 'psql', '--write', yaml);
+    expect(readFileSync(yaml, 'utf8')).toMatch(/on: "redis-0"\n.*\n +N=.*on: "postgresql-0"\n.*\n +systemctl/s);
     expect([code, report.moved.map(({ line, host }) => `${line} ${host}`)]).toEqual([
       0,
       ['2 redis-0', '4 postgresql-0', '7 postgresql-0'],

@@ -46,12 +46,12 @@ export interface Circumstances {
 
 /** Commands that go on until their reader presses Ctrl-C. */
 export const FOLLOWS =
-  /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bmtr\b(?!.* -(?:\w*[rw]|-report))|\bget\b.* -w\b|(?:^|sudo |["'] ?)watch |(?:^|sudo |["'] ?)(?:h?top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|(?:(?:io|mp|vm|pid)stat|sar)(?: \D\S*)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
+  /\b(?:tail|journalctl|logs)\b[^|;\n]* (?:-[a-zA-Z]*[fF][a-zA-Z]*|--follow)\b|--watch\b|\bdocker stats\b(?!.*--no-stream)|\bmtr\b(?!.* -(?:\w*[rw]|-report))|\bget\b.* -w\b|(?:^|sudo |["'] ?)watch |(?:^|sudo |["'] ?)(?:h?top|iotop|iftop|tcpdump)\b(?![^|]* -\w*[nc] ?\d+ *(?:$|\|))|\bping\b(?!.* -\w*c)|(?:(?:io|mp|vm|pid)stat|sar)(?: \D\S*)* \d+ *(?:$|[|#])|\bredis-cli\b.*(?:monitor|MONITOR|--latency|--stat)/;
 /** Their exit code is an answer: nothing matched, the files differ, the service is stopped. */
 const ANSWERS =
   /(?:^|[\s|;("'])(?:[ez]?grep|rg|pgrep|pidof|pkill|killall|lsof|diff|cmp|test|\[\[?|which|printenv|fuser|command -v|systemctl (?:\S+ )*(?:status|is-\w+))\s/;
 const NO_RESOURCE =
-  /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|(?:No files found|file state) for \S+\.service|No such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
+  /\(NotFound\)|Unit \S+ (?:could not be found|not found|not loaded)|Unit file \S+ does not exist|(?:No files found|file state) for \S+\.service|no such (?:container|service)|(?:relation|database|role|column) "[^"]*" does not exist|is not valid for pod/i;
 const NO_HOST =
   /Could not resolve host(?:name)?:? ([\w.-]+(?::\d+)?)|could not translate host name "([^"]+)"|([\w.-]+)(?::\d+)?: Name or service not known|can't find ([\w.-]+): NXDOMAIN|getaddrinfo for host "([^"]+)"/;
 const NO_FILE =
@@ -67,7 +67,7 @@ const PLUGIN =
   /unknown command "(argo|cert-manager|cnpg|ctx|df-pv|ingress-nginx|krew|neat|node-shell|ns|stern|tree|view-\w+)" for "kubectl"/;
 /** What only a system with a past can answer. */
 const NEEDS_PAST =
-  /no rollout history|no last revision|specified revision|previous terminated container|no crontab for/;
+  /no rollout history|no last revision|specified revision|previous terminated container|no crontab for|no such key|key to exist/;
 /** Names that stand for another one, which the reader knows. */
 const EXAMPLE =
   /^[A-Z][A-Z_\d-]+$|xxx|^(?:(?:my|your|example|some|new|old|failed|affected|target)(?:[-_.]|$)|my(?:app|db|service)|(?:leader|follower|primary|host(?:name)?|server|name|pod|service)$)|[-_]name$/;
@@ -115,6 +115,8 @@ function ofOutcome(outcome: Outcome, around: Circumstances): Judgement | null {
 
 function ofComplaint({ kind, command, printed }: Complaint, text: string, around: Circumstances): Judgement {
   const { commands, disturbance, excuse } = around;
+  if (kind === 'not-modelled' && /^kubectl.*resource type/.test(printed) && !around.hasAny('pods'))
+    return judged('not-checked', 'unknown-resource', NO_KUBERNETES);
   if (kind === 'not-modelled') return judged(kind, kind, firstLine(printed).replace(/ is not modelled$/, ''));
   const plugin = PLUGIN.exec(printed)?.[1];
   if (plugin !== undefined) return judged('not-modelled', 'not-modelled', `the plugin kubectl ${plugin}`);

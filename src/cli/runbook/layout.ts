@@ -122,12 +122,10 @@ export class Layout {
 
   /** The name of a container of Docker, or of its service in Compose. */
   containerOf(role: Role, inCompose: boolean): string | undefined {
-    const unit = this.unitOn(this.serverOf(role) ?? this.visit.engine.world.machines[0]!);
-    return inCompose
-      ? unit
-      : this.ask("docker ps --format '{{.Names}}'")
-          .split('\n')
-          .find((name) => name.includes(unit));
+    const server = this.serverOf(role) ?? this.serverOf('service');
+    if (server === undefined) return undefined;
+    const names = this.ask(inCompose ? 'docker compose ps --services' : "docker ps --format '{{.Names}}'").split('\n');
+    return names.find((name) => name.includes(this.unitOn(server))) ?? names.find((name) => name.includes(server.name));
   }
 
   /** Crashes the servers of a role, and waits for their restart. */

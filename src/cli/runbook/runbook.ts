@@ -12,7 +12,7 @@ import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { hostOf, type Place, planOf } from '../shell/place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { commandsOf, sqlOf } from './commands.ts';
+import { commandsOf, type RunbookCommand, sqlOf } from './commands.ts';
 import { givenValue, type Values, variablesNeeded } from './placeholders.ts';
 import { type Problem, Reader } from './reader.ts';
 import { printReport, type Reading } from './report.ts';
@@ -94,19 +94,7 @@ function read(plan: RunPlan, blocks: readonly CodeBlock[], options: RunbookOptio
     problems.push(...reader.readBlock(commands.filter((each) => !apart.includes(each))));
     if (onSystemd !== null && apart.length > 0) second ??= readerOf(onSystemd, options, true);
     problems.push(...(second?.readBlock(apart) ?? []));
-    const script = commands.map(({ text, written, unfilled }) => (unfilled.length > 0 ? written : text)).join('\n');
-    const hosts = reader.moved.filter(({ line }) => line >= block.line).map((each) => each.host);
-    steps.push({
-      heading: block.headings.at(-1) ?? '',
-      line: block.line,
-      script:
-        exportsFor(
-          script,
-          options.values,
-          reader.visit.shells.reach.environment?.(hostOf(reader.visit, options.on)) ?? {},
-        ) + script,
-      on: options.on ?? hosts[0] ?? null,
-    });
+    steps.push(...stepsOf(block, commands, reader, options));
   }
   const findings = [...new Map(reader.visit.engine.findings.map((each) => [each.property, each])).values()].map(
     (each) => findingText(each, hostNames(plan)),
@@ -122,6 +110,31 @@ function read(plan: RunPlan, blocks: readonly CodeBlock[], options: RunbookOptio
     moved: reader.moved,
     standIns: [reader, second].flatMap((each) => each?.standIns?.used ?? []),
   };
+}
+
+/** A step runs on one host, so a block has a step for each run of commands on the same host. */
+function stepsOf(
+  block: CodeBlock,
+  commands: readonly RunbookCommand[],
+  { moved, visit: visited }: Reader,
+  options: RunbookOptions,
+): SkeletonStep[] {
+  const runs: { line: number; on: string | null; texts: string[] }[] = [];
+  for (const { line, text, written, unfilled } of commands) {
+    const on = options.on ?? moved.find((each) => each.line === line)?.host ?? null;
+    if (runs.at(-1)?.on !== on) runs.push({ line: runs.length === 0 ? block.line : line, on, texts: [] });
+    runs.at(-1)?.texts.push(unfilled.length > 0 ? written : text);
+  }
+  return runs.map(({ line, on, texts }) => {
+    const script = texts.join('\n');
+    const ofLogin = visited.shells.reach.environment?.(hostOf(visited, on)) ?? {};
+    return {
+      heading: block.headings.at(-1) ?? '',
+      line,
+      on,
+      script: exportsFor(script, options.values, ofLogin) + script,
+    };
+  });
 }
 
 const isBuiltIn = ({ system }: RunPlan): boolean => !addedSystems().some(({ id }) => id === system);

@@ -60,6 +60,20 @@ describe('what runbooks ask of kubectl', { timeout: 120_000 }, () => {
     expect(run(script)).toMatchObject({ stdout: expect.stringMatching(printed), complaints: [] });
   });
 
+  it('has every fact of a table in its JSON', () => {
+    run('kubectl autoscale deploy/reporting --max=2; kubectl set image deploy/coordinator *=none; sleep 20');
+    // Ages, counts and abbreviations are computed from other fields.
+    const computed = /^(\(?\d+[smhd](\d+[sm])?|ago\)|\d+|<\w+>|RWO|False|cpu:|SchedulingDisabled|Terminating)$/;
+    const types = run('kubectl api-resources').stdout.split('\n').slice(1, -1);
+    const lacking = types.flatMap((type) => {
+      const { stdout } = run(`kubectl get ${type} -o wide --no-headers; echo '#'; kubectl get ${type} -o json`);
+      const [table, json] = stdout.split(/^#$/m);
+      const cells = table.split(/[\s,/="]+|:(?=\d)/).filter((cell) => cell !== '' && !computed.test(cell));
+      return cells.filter((cell) => !json.toLowerCase().includes(cell.toLowerCase())).map((cell) => `${type}: ${cell}`);
+    });
+    expect([types.length > 20, lacking]).toEqual([true, []]);
+  });
+
   it.each([
     ['kubectl get pods -o json', 'only the fields that are modelled'],
     ["kubectl get pods -o jsonpath='{.items[*].spec.tolerations}'", 'no field that is modelled'],
