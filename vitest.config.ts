@@ -18,13 +18,23 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
   process.env['FIREDRILL_PREBUILT'] = prebuilt;
 }
 
+/** Each of these takes about ten seconds or more. `npm test` leaves them to `npm run test:long`, and `.ci/run` runs both. */
+const LONG = [
+  'test/campaign/bullmq.test.ts',
+  'test/cli/{config,examples-ci}.test.ts',
+  'test/examples/*.test.ts',
+  'test/node/{checks,examples,explore-loop,like-node}.test.ts',
+  'test/oncall/{containers,scenarios,servers}.test.ts',
+  'test/scenarios/drill.test.ts',
+  'test/servers/{outside,redis-differential}.test.ts',
+  'test/tutorial.test.ts',
+];
+
 /** These mostly start programs. That costs much more from a process that has grown by all the other tests. */
 const STARTERS = [
-  'test/campaign/{bisect,bullmq,coordinator,fuzz,isolation,pool}.test.ts',
-  'test/cli/{code-coverage,commit,config,examples-ci,init,main}.test.ts',
-  'test/examples/*.test.ts',
-  'test/node/{examples,like-node}.test.ts',
-  'test/{readme,tutorial}.test.ts',
+  'test/campaign/{bisect,coordinator,fuzz,isolation,pool}.test.ts',
+  'test/cli/{code-coverage,commit,init,main}.test.ts',
+  'test/readme.test.ts',
   'test/store/{crash,race}.test.ts',
   'test/tui/tmux.test.ts',
 ];
@@ -38,9 +48,10 @@ export default defineConfig({
       { extends: true, test: { name: 'programs', include: STARTERS } },
       {
         extends: true,
-        test: { name: 'sources', include: ['test/**/*.test.{ts,tsx}'], exclude: [...STARTERS, ...TIDY] },
+        test: { name: 'sources', include: ['test/**/*.test.{ts,tsx}'], exclude: [...LONG, ...STARTERS, ...TIDY] },
       },
       { extends: true, test: { name: 'tidy', include: TIDY } },
+      { extends: true, test: { name: 'long', include: LONG } },
     ],
     // These end a test that hangs. They are no measure of speed, so they leave room for a slow and busy machine.
     testTimeout: 180_000,

@@ -1,5 +1,5 @@
 // A fast answer to "did my change break something": types and lint, then the tidy and golden tests and those tests that stand
-// nearest to the changed files. `npm test` runs everything.
+// nearest to the changed files. `npm test` and `npm run test:long` run everything.
 //
 //   npm run check [-- --base REF]
 //

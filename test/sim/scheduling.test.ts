@@ -88,7 +88,7 @@ describe('plans with unfair scheduling', () => {
       /^scheduling.changes\[0\].host does not exist/,
     );
     expect(mistaken({ changes: [{ host: 1, afterEvents: 0 }] })).toMatch(/^scheduling.changes\[0\].afterEvents/);
-    expect(mistaken({}, { variant: 'safe' })).toMatch(/^scheduling stands in a safe plan: leave it out/);
+    expect(mistaken({}, { variant: 'safe' })).toMatch(/^scheduling is not allowed in a safe plan: leave it out/);
     const odd = readPlan({ ...swarmPlan(1), budget: 'none' });
     expect(odd.kind === 'mistake' && odd.mistake.path).toBe('budget');
   });
