@@ -55,7 +55,8 @@ ${variables.join('\n')}
 
 export default defineSystem({
   name: ${quoted(name)},
-  // Each key is a host, and the hosts reach each other by these names. \`localhost\` forwards a program's local ports to them.
+  // Each key is a host, and the hosts reach each other by these names.
+  // A program's option \`localhost\` redirects its connections to localhost, in case an address is fixed in its code.
   services: {
 ${services.map((line) => `    ${line}`).join('\n')}
   },
