@@ -18,7 +18,7 @@ export const RAFT_MEANINGS = {
   'INV-QUORUM':
     'an entry was committed that no majority of the voters has synced, or a read confirmed that none has answered',
   'INV-PROMISE':
-    'a server forgot something that it had promised to the others: its term, an entry, or the removal of an entry',
+    'a server forgot something that it had promised to the others: its term, an entry, or the removal of an entry, or it broke the rules for terms and votes',
   'INV-MEMBERS': 'the voters changed by more than one server at a time, or are not the ones that they should be',
 } as const;
 
