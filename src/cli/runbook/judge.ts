@@ -141,6 +141,8 @@ function ofComplaint({ kind, command, printed }: Complaint, text: string, around
 }
 
 function ofFailure({ text, code, stdout, stderr }: Outcome, around: Circumstances): Judgement | null {
+  // A bare exit only passes on the exit code of the command before it.
+  if (/^\s*(?:exit|logout) *(?:#.*)?$/.test(text)) return null;
   // The author has thought of a failure here.
   if (code === 0 && /\|\||^\s*(?:if|while|until)\b/.test(text)) return null;
   // In a pipeline only the message shows that an earlier command has failed.
