@@ -3,7 +3,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-AGREEMENT': 'two replicas committed different entries at one op number',
   'INV-PREFIX':
     'the committed log of one replica is not a prefix of the log of another, or a replica misstated its log',
-  'INV-DURABLE-ACK': 'an acknowledged operation does not survive, or a replica counts on a copy that is not durable',
+  'INV-DURABLE-ACK': 'an acknowledged operation does not survive',
   'INV-QUORUM-REFUSE': 'a write was acknowledged without a quorum behind it',
   'INV-ONE-LEADER': 'two primaries acted in one view',
   'INV-NO-SPLIT-BRAIN': 'two lineages of the cluster acknowledged writes at the same time',
@@ -28,7 +28,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-PROJECTION': 'the applied position of a projection went back or passed the commit number',
   'INV-SINGLE-INSTANCE': 'two server processes used one data directory',
   'INV-SUPERBLOCK':
-    'the durable view, op or commit number of a voting replica was reset, or an entry that it had dropped came back, or its disk and its memory disagree',
+    'the durable view, op or commit number of a voting replica was reset, or an entry that it had dropped came back, or it counts on something that is not on the disks',
   'INV-QUORUM-KEPT': "an operator's step took the caught-up voters below a quorum",
   'INV-LOSS-APPROVED': 'a command lost acknowledged data without a recorded approval',
   'INV-FENCED':

@@ -15,7 +15,7 @@ export function checkLog(r: Inside, fail: Fail): void {
     if (entry !== null && (header === null || !equalSums(header.sum, entry.sum)))
       fail('INV-HASH-CHAIN', 'entry-differs-from-header', { op });
     if (op <= r.durableOp && isAtWork(r) && (entry === null || journal.states[op % journal.slotCount] !== DURABLE))
-      fail('INV-DURABLE-ACK', 'counts-unsynced-entry', { op });
+      fail('INV-SUPERBLOCK', 'counts-unsynced-entry', { op });
     if (entry?.operation === RECONFIGURE && entry.epoch === r.epoch && op > membership.op && isAtWork(r))
       fail('INV-MEMBERSHIP', 'entry-not-in-force', { op });
     parent = header?.sum ?? null;

@@ -28,7 +28,7 @@ export class OnDisk {
   checkHeader(r: Inside, { op, sum }: VsrMessage, fail: Fail): void {
     const at = (op % r.journal.slotCount) * HEADER_SLOT_BYTES;
     if (op > r.checkpointOp && this.lacks(r.replica, HEADERS_FILE, at, (word) => word === sum.a))
-      fail('INV-DURABLE-ACK', 'promised-without-header', { op });
+      fail('INV-SUPERBLOCK', 'promised-without-header', { op });
   }
 
   /** An update of the superblock has just been reported as complete (R5). */
@@ -46,12 +46,12 @@ export class OnDisk {
     const { checkpointOp, checkpointQuorumOp: claimedOp } = r;
     if (checkpointOp > (checkpoints[r.replica] ?? 0)) checkpoints[r.replica] = checkpointOp;
     if (r.op > before && r.op - r.journal.slotCount > Math.min(checkpointOp, claimedOp) && !r.repair.dirty)
-      fail('INV-DURABLE-ACK', 'slot-used-too-early', { op: r.op });
+      fail('INV-SUPERBLOCK', 'slot-used-too-early', { op: r.op });
     if (claimedOp <= this.coveredOp) return;
     this.coveredOp = claimedOp;
     const voters = Math.min(...r.electorates.map((each) => each.voters.length), r.former.voters.length);
     if (checkpoints.filter((op) => op >= claimedOp).length * 2 <= voters)
-      fail('INV-DURABLE-ACK', 'checkpoint-without-quorum', { op: claimedOp });
+      fail('INV-SUPERBLOCK', 'checkpoint-without-quorum', { op: claimedOp });
   }
 
   /** False also where a fault may have taken the word, or an fsync has lied about it. */

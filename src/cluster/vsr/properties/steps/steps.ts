@@ -162,7 +162,7 @@ export class Steps implements Property {
   afterDisk(replica: number, { kind, error, file }: DiskOp): void {
     const life = this.lives[replica] as Life;
     const { r, fail } = life;
-    if (error === 'EIO' && kind !== 'read') fail('INV-DURABLE-ACK', 'goes-on-after-disk-error');
+    if (error === 'EIO' && kind !== 'read') fail('INV-SUPERBLOCK', 'goes-on-after-disk-error');
     if (!life.isRead && kind === 'read' && r.superblock.current !== null) {
       life.isRead = true;
       if (file === 'superblock') this.restarts.onRead(r, fail);
