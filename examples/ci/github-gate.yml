@@ -22,6 +22,8 @@ jobs:
       - run: npm ci
       - name: gate
         run: npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$GITHUB_SHA" --out reports/gate ${ACCEPTED:+--accepted "$ACCEPTED"}
+      - name: failures that were kept
+        run: test ! -d corpus || npx firedrill corpus run --config firedrill.config.ts
       - name: summary
         if: always()
         run: |

@@ -42,6 +42,7 @@ firedrill-gate:
     POLICY: firedrill.gate.yaml
   script:
     - npx firedrill gate --config firedrill.config.ts --policy "$POLICY" --commit "$CI_COMMIT_SHA" --out reports/gate
+    - test ! -d corpus || npx firedrill corpus run --config firedrill.config.ts
   artifacts:
     when: always
     paths:

@@ -152,7 +152,7 @@ function headlineOf(sentence: string, moments: readonly Moment[], chosen: readon
   const [defect] = best('defect');
   const [wait] = best('wait');
   const repair = repairText(moments);
-  const causes = defect === undefined ? faultPhrases(chosen) : [defect.cause ?? ''];
+  const causes = defect === undefined ? faultPhrases(chosen, moments) : [defect.cause ?? ''];
   const phrases = [...new Set([...causes, repair])].filter((phrase) => phrase !== '');
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
   if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;
@@ -165,7 +165,9 @@ function headlineOf(sentence: string, moments: readonly Moment[], chosen: readon
 const LEAD_MIN = 1.15;
 
 /** One run does not show which fault matters, so one is named only where it is clearly the nearest to the failure. */
-function faultPhrases(chosen: readonly Chosen[]): string[] {
+function faultPhrases(chosen: readonly Chosen[], moments: readonly Moment[]): string[] {
+  const all = moments.filter(({ kind }) => kind === 'fault');
+  if (all.length === 1) return [all[0]?.cause ?? ''];
   const faults = chosen.filter(({ moment, score }) => moment.kind === 'fault' && score >= NAMED_SCORE_MIN);
   const top = Math.max(...faults.map(({ score }) => score));
   const leading = faults.filter(({ score }) => score * LEAD_MIN > top);

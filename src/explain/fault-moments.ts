@@ -5,7 +5,7 @@ import { labelKey } from '../faults/strike.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { durationText } from '../report/duration.ts';
 import { secondsText } from '../report/explanation.ts';
-import { MS } from '../sim/time.ts';
+import { MS, SECOND } from '../sim/time.ts';
 import { RECORD } from '../sim/trace.ts';
 import { shownLines } from './commands.ts';
 import { countText, cut, listText } from './words.ts';
@@ -64,7 +64,20 @@ export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []
   });
 }
 
+function holdWords({
+  kind = 'any',
+  until = 'delay',
+  delayUs = SECOND,
+  direction = 'both',
+}: FaultPlan['params']): string {
+  const what = kind === 'any' ? 'some kinds of packet' : `the ${kind} packets`;
+  const way = direction === 'both' ? 'sends or receives' : direction === 'in' ? 'receives' : 'sends';
+  const late = until === 'timer' ? 'arrive just when a timer is due' : `arrive ${durationText(Number(delayUs))} late`;
+  return `${what} that it ${way} ${until === 'lost' ? 'are lost' : late}`;
+}
+
 function wordsOf({ kind, params }: FaultPlan, known: FaultKind | null, names: string): string {
+  if (kind === 'net.hold') return holdWords(params);
   const shape = params['shape'] ?? 'symmetric';
   if (kind !== 'net.partition' || names === '') return known?.words ?? kind;
   if (shape === 'symmetric' || shape === 'region') return 'cut off from the other servers';

@@ -107,7 +107,12 @@ function whatHappened(run: FailedRun, suspects: readonly Moment[], from: OddsPoi
     return weightiest === undefined ? 'the last event before the failure' : said(weightiest);
   if (weightiest !== undefined) return `one of ${within.length} moments, such as ${said(weightiest)}`;
   const following = suspects.find((moment) => timeOf(run, moment) > to.atUs);
-  return `the timing of what leads up to ${following === undefined ? 'the failure' : `"${said(following)}"`}`;
+  return `no single event, but the timing of the events before ${following === undefined ? 'the failure' : `"${said(following)}"`}`;
+}
+
+function spanText({ from, to }: OddsJump): string {
+  const [fromText, toText] = [secondsText(from.atUs), secondsText(to.atUs)];
+  return fromText === toText ? `at ${toText}` : `between ${fromText} and ${toText}`;
 }
 
 function summaryOf({ points, isDone }: Searched, jumps: readonly OddsJump[]): [isClear: boolean, text: string] {
@@ -117,8 +122,11 @@ function summaryOf({ points, isDone }: Searched, jumps: readonly OddsJump[]): [i
     const so =
       first === undefined
         ? ''
-        : ` So far, the odds first rise between ${secondsText(first.from.atUs)} and ${secondsText(first.to.atUs)}.`;
-    return [false, `The result is unclear, because the budget ended before the search did.${so}`];
+        : ` So far, the odds first rise ${spanText(first)}, but an earlier rise is not ruled out.`;
+    return [
+      false,
+      `The result is unclear, because the budget ended before the search did.${so} Allow more with --for or --runs.`,
+    ];
   }
   if (first !== undefined) {
     const certain = points.find((_, index) => points.slice(index).every(({ runs, failures }) => runs === failures));

@@ -58,7 +58,7 @@ export const DETAIL_EVENTS_MAX = 2_000;
 export interface ReportOrigin {
   readonly firedrill: string;
   readonly node: string;
-  /** Commit of firedrill's own checkout; `unknown` for an installed package. */
+  /** Commit of firedrill's own checkout; `unknown` for an installed package. For a gate, that of its attestation. */
   readonly commit: string;
   readonly dirty: boolean;
   /** File or database that was read. */

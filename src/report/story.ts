@@ -91,7 +91,9 @@ function countsTable({ original, minimal }: Story): string {
     colAligns: ['left', 'right', 'right'],
     style: { head: [], border: [], compact: true },
   });
-  for (const [name, text] of ROWS) table.push([text, original[name], minimal[name]]);
+  // Only some systems count operations or have an operator.
+  const rows = ROWS.filter(([name]) => name === 'faults' || original[name] + minimal[name] > 0);
+  for (const [name, text] of rows) table.push([text, original[name], minimal[name]]);
   return table.toString();
 }
 

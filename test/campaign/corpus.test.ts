@@ -203,7 +203,7 @@ describe('firedrill corpus', () => {
     const bundle = await bundleFile(join(folder, 'b'), samplePlan({ scenario: 'fake-broken' }));
     await expect(start(folder, { action: 'add', bundle })).rejects.toThrow('say what went wrong with --note TEXT');
     const added = await start(folder, { action: 'add', bundle, note: ' lost a vote ' });
-    expect(added.out).toMatch(/^kept: .*\.json \(passes: INV-DURABLE-ACK @ .*\)\nit still fails: /);
+    expect(added.out).toMatch(/^kept: .*\.json \(must not fail by INV-DURABLE-ACK @ .*\)\nit still fails: /);
     expect((await start(folder, { action: 'add', bundle, note: 'again' })).out).toContain('already kept, unchanged: ');
     expect((await start(folder, { action: 'list' })).out).toMatch(/\n {2}lost a vote\n1 entry in /);
     const listed = JSON.parse((await start(folder, { action: 'list', json: true })).out);
@@ -211,7 +211,7 @@ describe('firedrill corpus', () => {
     const { code, out } = await start(folder, {});
     expect(code).toBe(1);
     expect(out).toContain('must pass (INV-DURABLE-ACK @ ');
-    expect(out).toContain('\n  lost a vote\n0 of 1 entries end as they say\n');
+    expect(out).toContain('\n  lost a vote\n0 of 1 entries end as expected\n');
   });
 
   it('marks the signature as known in a campaign database that is there', async () => {
@@ -240,8 +240,10 @@ describe('firedrill corpus', () => {
     const folder = testFolder();
     const plan = samplePlan({ scenario: 'fake-fine' });
     const bundle = await bundleFile(join(folder, 'b'), plan, { verdict: 'failed', property: 'INV-RECOVERS' });
-    expect((await start(folder, { action: 'add', bundle, note: 'mended' })).out).toContain('(passes: INV-RECOVERS @ )');
-    expect(await start(folder, {})).toEqual({ code: 0, out: '1 of 1 entries end as they say\n' });
+    expect((await start(folder, { action: 'add', bundle, note: 'mended' })).out).toContain(
+      '(must not fail by INV-RECOVERS @ )',
+    );
+    expect(await start(folder, {})).toEqual({ code: 0, out: '1 of 1 entries end as expected\n' });
   });
 
   it('keeps a literal variant as one that must fail', async () => {

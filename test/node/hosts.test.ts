@@ -1,3 +1,5 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, type Fault, replay } from '../../src/library/node.ts';
 import { program, runAlone } from './programs.ts';
@@ -150,4 +152,15 @@ describe('programs', () => {
     expect(again).toEqual(first);
     expect(other).not.toEqual(first);
   });
+});
+
+it('names the line that has awaited a lazy query of a package', async () => {
+  const entry = program(`import { query } from 'lazy';\nawait 0;\nawait query('hello');`);
+  const folder = join(dirname(entry), 'node_modules/lazy');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(
+    join(folder, 'index.js'),
+    `exports.query = (text) => ({ async then(done) { await 1; await 2; console.log(text); done(); } });`,
+  );
+  expect((await runAlone(entry)).story).toMatch(/main\.mjs:3 via lazy\/index\.js:1 +prints hello/);
 });

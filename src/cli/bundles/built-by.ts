@@ -38,5 +38,7 @@ export function serverChanges({ firedrill, plan }: Written, own: Versions): stri
 
 /** What to say of a bundle that does not reproduce. */
 export function changedSince({ firedrill, node, plan }: Written & Versions, own: Versions): string {
+  const isOwnCode = firedrill.startsWith(`${own.firedrill}+${buildWith(own.firedrill, undefined).build}.`);
+  if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;
   return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;
 }

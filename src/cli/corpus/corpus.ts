@@ -66,7 +66,9 @@ async function add(options: CorpusOptions, out: CommandOutput, engine: Workers):
     out.stdout(`${JSON.stringify(document, null, 2)}\n`);
     return EXIT.expected;
   }
-  out.stdout(`${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (${expect}: ${entrySignature(entry)})\n`);
+  out.stdout(
+    `${isNew ? 'kept' : 'already kept, unchanged'}: ${path} (must ${expect === 'passes' ? 'not ' : ''}fail by ${entrySignature(entry)})\n`,
+  );
   if (expect === 'passes' && result!.verdict === 'failed') {
     out.stdout('it still fails: firedrill corpus run exits with 1 until the bug is fixed\n');
   } else if (expect === 'passes' && result!.verdict === 'inconclusive') {
@@ -126,7 +128,9 @@ function list({ folder, json }: CorpusOptions, out: CommandOutput): number {
   }
   for (const { name, entry } of kept) {
     const needs = entry.needs.length === 0 ? '' : ` with ${entry.needs.join(', ')}`;
-    out.stdout(`${name}\n  ${entry.expect}${needs}: ${entrySignature(entry)}\n  ${entry.note}\n`);
+    out.stdout(
+      `${name}\n  must ${entry.expect === 'passes' ? 'pass' : 'fail'}${needs}: ${entrySignature(entry)}\n  ${entry.note}\n`,
+    );
   }
   out.stdout(`${kept.length} ${kept.length === 1 ? 'entry' : 'entries'} in ${folder}\n`);
   return EXIT.expected;
@@ -153,13 +157,17 @@ async function replayAll(options: CorpusOptions, out: CommandOutput, engine: Wor
   );
 }
 
+const NO_LONGER_APPLIES =
+  'Its faults no longer find what they waited for, so it tests nothing. If your fix has removed that step, delete the file.';
+
 function verdictLines(verdicts: readonly CorpusVerdict[], kept: readonly KeptEntry[]): string[] {
   const off = verdicts.filter(({ outcome }) => outcome !== 'kept');
   const lines = off.flatMap(({ name, expect, signature, outcome, instead }) => [
     `${name}: ${outcome === 'lost' ? 'lost' : `must ${expect === 'passes' ? 'pass' : 'fail'}`} (${signature}), ${instead}`,
     `  ${kept.find((each) => each.name === name)?.entry.note ?? ''}`,
+    ...(instead.endsWith('vacuous') ? [`  ${NO_LONGER_APPLIES}`] : []),
   ]);
-  return [...lines, `${verdicts.length - off.length} of ${verdicts.length} entries end as they say`];
+  return [...lines, `${verdicts.length - off.length} of ${verdicts.length} entries end as expected`];
 }
 
 function execute({ jobs }: CorpusOptions, { worker, watchdogMs }: Workers) {

@@ -10,7 +10,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
   options: [
     value('system', 'only this system of the config'),
     value('seed', 'one seed'),
-    value('seeds', 'a range of seeds, both included (default: 1..100)'),
+    value('seeds', 'how many seeds, or a range with both ends included (default: 100)'),
     value('for', 'run for this long, such as 30s or 10m'),
     value('reports', 'folder for reports; the bundle of a failure goes into its subfolder runs (default: reports)'),
     JSON_FLAG,
@@ -27,7 +27,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     name: 'explore',
     options: {
       system: text(values, 'system'),
-      seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')),
+      seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')?.replace(/^[1-9]\d*$/, '1..$&')),
       forUs: readTimeUs('--for', text(values, 'for')),
       reports: text(values, 'reports'),
       json: isSet(values, 'json'),

@@ -113,7 +113,8 @@ export async function gate(
     wallSeconds: Math.round((performance.now() - startedMs) / 100) / 10,
   };
   const model = await gateModel({ inputs, ledger, canaries: ran.canaries, verdict, reasons }, context);
-  return tell(attestation, model, options, out);
+  const made = { ...model.made, commit: attestation.commit, dirty: attestation.dirty };
+  return tell(attestation, { ...model, made }, options, out);
 }
 
 /** Without a config, `--commit` names the commit of a product that a built-in system models. */
@@ -230,7 +231,9 @@ function gateText(attestation: Attested, written: readonly string[]): string {
             : `configuration ${config.file}: the product itself would reject it (switched off here): ${config.refusals.join('; ')}`,
         ]),
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
-      `${killed} of ${canaries.length} canaries found; seeds from ${seeds.from}, of commit ${seeds.commit}`,
+      (canaries.length === 0 ? '' : `${killed} of ${canaries.length} canaries found; `) +
+      `seeds from ${seeds.from}, of commit ${seeds.commit}`,
+    ...(attestation.dirty ? ['the code that ran has changes that are not committed'] : []),
     ...(attestation.code ?? []).map(({ system, digest }) => `the code of ${system} has the digest ${digest}`),
     `run by firedrill ${versions.firedrill}, build ${versions.build}`,
     ...(seeds.commit === UNKNOWN_COMMIT

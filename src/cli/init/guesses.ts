@@ -34,3 +34,17 @@ export function worthKeeping(
     .slice(0, REQUESTS_MAX);
   return known.filter((each) => best.includes(each));
 }
+
+/** The routes with a parameter that were dropped. A service answers 404 to an unknown id too, so they may well exist. */
+export function lackingIds(requests: readonly Request[], kept: readonly Request[]): string[] {
+  const nameOf = ({ method, path }: Request): string => `${method} ${path.replace(/#\d+$/, '')}`;
+  const dropped = [...new Set(requests.map(nameOf))].filter((name) => /\/1(\/|$)/.test(name));
+  // One route is guessed under several prefixes, and its shortest form stands for them all.
+  const isUnder = (name: string, shorter: string): boolean =>
+    name.split(' ')[0] === shorter.split(' ')[0] && name.endsWith(shorter.split(' ')[1]!);
+  return dropped.filter(
+    (name) =>
+      !dropped.some((other) => other !== name && isUnder(name, other)) &&
+      !kept.some((each) => isUnder(nameOf(each), name)),
+  );
+}

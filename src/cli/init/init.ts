@@ -8,7 +8,7 @@ import type { CommandOutput } from '../terminal/output.ts';
 import { makeFolder, writeWhole } from '../write-file.ts';
 import { type Answers, type Ask, answersOf, type InitOptions } from './answers.ts';
 import { type FirstRun, firstRun } from './first-run.ts';
-import { worthKeeping } from './guesses.ts';
+import { lackingIds, worthKeeping } from './guesses.ts';
 import { isFile, Package } from './project.ts';
 import { unsupportedStores } from './stores.ts';
 import { CLIENT, CONFIG, ciFiles, clientText, commandOf, configText, example, POLICY, testFile } from './templates.ts';
@@ -127,7 +127,13 @@ function keepWorkingRequests({ requests, openapi }: Answers, run: FirstRun): str
     .filter(({ status }) => status >= 400)
     .map(({ method, path, status }) => `${method} ${path} (${status})`);
   const what = `Of the ${kept.length} requests in ${CLIENT}, these never succeed and so test little`;
-  return failing.length === 0 ? [] : [`${what}: ${some(failing)}. Give them a login or a body, or remove them.`];
+  const needIds = lackingIds(requests, kept);
+  return [
+    ...(failing.length === 0 ? [] : [`${what}: ${some(failing)}. Give them a login or a body, or remove them.`]),
+    ...(needIds.length === 0
+      ? []
+      : [`These routes did not work with the id 1, and are not in ${CLIENT}: ${some(needIds)}.`]),
+  ];
 }
 
 function otherGaps(answers: Answers, written: readonly string[], run: FirstRun | undefined): string[] {

@@ -51,6 +51,9 @@ export async function exploreSeeds(
     const { againLines } = await import('./again.ts');
     const origin = { config, test, reports: reports && pathOf(reports) };
     return (await import('./failure.ts')).failureOf(system, result, seed, shrinkRuns, (minimal) => [
+      ...(kept === undefined && config === undefined
+        ? [`To get the whole trace in code: (await replay(system, ${seed})).story`]
+        : []),
       ...(kept === undefined ? [] : [`This failure is kept in ${kept}.`]),
       ...new UnsupportedUses().addMarked(result.reached).warning(),
       ...againLines(system, minimal, kept === undefined ? seed : undefined, origin),
@@ -59,6 +62,8 @@ export async function exploreSeeds(
   for (const path of budget.isReplay ? [] : keptFiles(system, corpus, config)) {
     const result = await runKept(system, path);
     if (result?.verdict === 'failed') throw await failure(result, result.plan.seed, path);
+    if (result?.verdict === 'inconclusive')
+      process.stderr.write(`firedrill: ${path} proves nothing any more: ${explanation(result)}\n`);
   }
   const tally = new Tally(system.id, budget, options.mustReach ?? []);
   for (let seed = budget.firstSeed; tally.goesOn(); seed++) {

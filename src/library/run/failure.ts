@@ -42,8 +42,9 @@ export async function failureOf(
     `seed ${seed} fails: ${headline(finding)}`,
     ...explanationLines(explain(system, recorded, finding)),
     '',
-    `Shrunk from ${countText(plan.faults.length, 'fault')} to ${counts.faults}.`,
-    `To get the whole trace in code: (await replay(system, ${seed})).story`,
+    ...(counts.faults < plan.faults.length
+      ? [`Shrunk from ${countText(plan.faults.length, 'fault')} to ${counts.faults}.`]
+      : []),
     ...ending(recorded.result),
   ];
   return new RunFailure(lines.join('\n'), seed, finding.site);

@@ -11,7 +11,11 @@ export const callable = z.custom((value) => typeof value === 'function', 'expect
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   const hosts = z.record(z.string(), part);
-  const fault = z.enum([...USUAL_FAULTS, ...DISK_ERRORS]);
+  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS];
+  const fault = z.enum(
+    kinds,
+    `expected a fault of one of the system's servers or outside APIs, or one of ${kinds.join(', ')}`,
+  );
   const optional = z.object({
     ...more,
     name: z.string().regex(/^[a-z][a-z0-9-]*$/, 'expected lower-case letters, digits and dashes'),

@@ -39,8 +39,10 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
-  const clues = cluesOf(run.finding, lines);
-  const isClue = (text: string): boolean => wordsOf(text).some((word) => clues.has(word));
+  const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
+  const clues = cluesOf(run.finding, lines, numbers.length > 0);
+  const isClue = (text: string): boolean =>
+    wordsOf(text).some((word) => clues.has(word)) || numbers.some((pattern) => pattern.test(text));
   const waits = waitMoments(run, all, source);
   const suspects = waits.length > 0 ? new Set() : suspectStatements(run.records, isClue);
   const phases = run.records.flatMap(({ kind, text }, place): Moment[] =>
@@ -74,8 +76,15 @@ function wordsOf(text: string): string[] {
   return text.replace(/\\[nrt]/g, ' ').match(/[\w-]{3,}/g) ?? [];
 }
 
+/** A small number is a clue only beside its name: `seat: 2` leads to `/seats/2` and to `seat_id = 2`. */
+function numberClues({ args }: Finding): RegExp[] {
+  return Object.entries(args)
+    .filter(([name, value]) => /^[a-z]{3,}$/i.test(name) && /^\d{1,2}$/.test(`${value}`))
+    .map(([name, value]) => new RegExp(`${name}(s|_?id)?\\W{1,4}${value}\\b`, 'i'));
+}
+
 /** Words of the finding that few lines have, such as the id of an order. */
-function cluesOf({ site, args }: Finding, lines: readonly ProgramLine[]): Set<string> {
+function cluesOf({ site, args }: Finding, lines: readonly ProgramLine[], hasNumber: boolean): Set<string> {
   const { on: _on, at: _at, pending: _pending, assumes: _assumes, waitedUs: _waitedUs, ...own } = args;
   const values = Object.values(own)
     .join(' ')
@@ -83,7 +92,7 @@ function cluesOf({ site, args }: Finding, lines: readonly ProgramLine[]): Set<st
   const all = [...wordsOf(site).filter((word) => /\d/.test(word)), ...wordsOf(values)];
   // An id has a digit in it. Where there is one, the prose around it would only lead astray.
   const ids = all.filter((word) => /\d/.test(word) && lines.some(({ text }) => text.includes(word)));
-  const words = ids.length > 0 ? ids : all;
+  const words = ids.length > 0 || hasNumber ? ids : all;
   const counts = new Map(words.map((word) => [word, 0]));
   for (const { text } of lines) {
     for (const word of new Set(wordsOf(text))) if (counts.has(word)) counts.set(word, (counts.get(word) ?? 0) + 1);

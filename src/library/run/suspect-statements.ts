@@ -17,7 +17,7 @@ const REDIS =
   /^(?:(get|hget|hgetall|exists|sismember|zscore)|(set|hset|del|incr|incrby|decr|decrby|[lr]push|sadd|zadd))\s+"?([^\s"]+)/i;
 
 /**
- * The positions of statements that show one of two common patterns: two sessions read the same thing and then both write,
+ * The positions of statements that show one of two common patterns: two requests read the same thing and then both write,
  * or the same write succeeds twice. Either may be harmless, so this only decides which statements are shown.
  */
 export function suspectStatements(records: readonly TraceRecord[], isClue: (text: string) => boolean): Set<number> {
@@ -27,7 +27,8 @@ export function suspectStatements(records: readonly TraceRecord[], isClue: (text
     const [, , redisWrite, key] = REDIS.exec(data.text) ?? [];
     const table = sqlTable ?? key;
     const writes = (sqlWrite ?? redisWrite) !== undefined;
-    if (table === undefined || (writes && / 0$/.test(data.outcome) && sqlWrite !== undefined)) return [];
+    if (table === undefined || (/(^| )0$/.test(data.outcome) && /^(ins|upd|del)/i.test(sqlWrite ?? redisWrite ?? '')))
+      return [];
     return [{ place, session: `${host} ${data.session}`, data, table, writes }];
   });
   const rolledBack = new Set(
@@ -36,7 +37,7 @@ export function suspectStatements(records: readonly TraceRecord[], isClue: (text
     ),
   );
   const lasting = all.filter(({ data }) => data.transaction === undefined || !rolledBack.has(data.transaction));
-  const cases = [...races(lasting), ...repeats(lasting)];
+  const cases = [...races(lasting), ...racesInOneSession(lasting), ...repeats(lasting)];
   const chosen = cases.find((each) => each.some(({ data }) => isClue(data.text))) ?? cases[0] ?? [];
   const transactions = new Set(chosen.flatMap(({ data }) => data.transaction ?? []));
   const commits = records.flatMap(({ data }, place) =>
@@ -61,6 +62,19 @@ function races(all: readonly Answered[]): Answered[][] {
     );
     const [one, other] = [writeAfter(first), second && writeAfter(second)];
     return second === undefined || one === undefined || other?.table !== one.table ? [] : [[first, second, one, other]];
+  });
+}
+
+/** All requests of a service share its one connection to Redis, so there a race is two equal reads and then two writes. */
+function racesInOneSession(all: readonly Answered[]): Answered[][] {
+  return all.flatMap((first, at) => {
+    if (first.writes || !REDIS.test(first.data.text)) return [];
+    const following = all.slice(at + 1, at + APART_MAX).filter(({ session }) => session === first.session);
+    const second = following.find(({ table }) => table === first.table);
+    if (second?.data.text !== first.data.text || second.data.outcome !== first.data.outcome) return [];
+    const [one, ...later] = following.filter(({ place, writes }) => writes && place > second.place);
+    const other = later.find(({ table }) => table === one?.table);
+    return one === undefined || other === undefined ? [] : [[first, second, one, other]];
   });
 }
 

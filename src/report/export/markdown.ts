@@ -56,7 +56,7 @@ function headPart({ subject, title, made, totals, gate }: ReportModel): string {
     safe(subject),
     '',
     `${runs} runs: **${passed} passed, ${failed} failed, ${inconclusive} inconclusive**${reasons === '' ? '' : ` (${safe(reasons)})`}` +
-      `${gate === null || unexpected === 0 ? '' : `, ${unexpected} not as expected`}; ` +
+      `${gate === null || unexpected === 0 ? '' : `, ${unexpected} not as expected${gate.verdict === 'passed' ? ' but allowed by the policy' : ''}`}; ` +
       `commit ${code(made.commit)}${made.dirty ? ' with changed files' : ''}, firedrill ${safe(made.firedrill)}, Node ${safe(made.node)}`,
   ].join('\n');
 }

@@ -61,6 +61,7 @@ export class Statements {
   last: Statement | null = null;
   private readonly isRecording: boolean;
   private readonly prepared = new Map<string, Prepared>();
+  private readonly unexecuted = new WeakMap<Prepared, string>();
   private readonly portals = new Map<string, { prepared: Prepared; bind: Buffer }>();
   /** What awaits an answer. Null stands for a Sync. */
   private readonly pending: ({ statement: Statement; prepared: Prepared } | null)[] = [];
@@ -82,6 +83,7 @@ export class Statements {
     if (type === 'P') {
       const prepared = { sql: fields.text(), columns: [] };
       this.prepared.set(first, prepared);
+      this.unexecuted.set(prepared, site);
       this.parsed = { prepared, statement: { sql: prepared.sql, bind: null, site, sentUs } };
       return null;
     }
@@ -96,7 +98,10 @@ export class Statements {
     const { prepared, bind = null } = (type === 'E' ? this.portals.get(first) : undefined) ?? {
       prepared: { sql: type === 'Q' ? first : `FETCH ${first}`, columns: [] },
     };
-    this.last = { sql: prepared.sql, bind, site, sentUs };
+    // Some clients execute a new statement only when its description has come, far from the line that asked for it.
+    const asked = this.unexecuted.get(prepared) ?? site;
+    this.unexecuted.delete(prepared);
+    this.last = { sql: prepared.sql, bind, site: asked, sentUs };
     this.pending.push({ statement: this.last, prepared });
     if (type === 'Q') this.pending.push(null);
     return this.last;

@@ -8,6 +8,14 @@ export interface Opened {
   readonly description: { readonly type: string; readonly site: string; readonly peer: string };
 }
 
+/** Where a promise was made, and in the job of which other promise. */
+export interface Job {
+  /** V8 captures the frames at once, and makes objects of them only when the stack is read. */
+  readonly stack?: unknown;
+  readonly cause: Job | undefined;
+  readonly depth: number;
+}
+
 /** Code under `guest` is bundled and runs inside a realm. Whatever it remembers of a program hangs from its life. */
 export class Life {
   readonly host: Syscalls;
@@ -21,6 +29,8 @@ export class Life {
   umask = 0o022;
   /** While a run is recorded: the program's line that led to the callback that is running. */
   origin = '';
+  /** While a run is recorded: the promise whose job is running. */
+  job: Job | undefined;
   /** What it holds of the real process, to be let go at its end. */
   readonly borrowed: Closable[] = [];
   readonly values = new Map<unknown, unknown>();

@@ -139,8 +139,24 @@ export function siteOf(frames: readonly Frame[]): string {
 /** The program's line that is running, or else the one that led to this callback. */
 export function here(): string {
   const site = siteOf(framesHere());
-  const isInPackage = site === '' || /^\S*node_modules\//.test(site);
-  return isInPackage && life.origin !== '' ? life.origin : site;
+  if (isOwn(site)) return site;
+  const cause = causeOfJob();
+  if (cause !== '') return site === '' ? cause : `${cause} via ${site}`;
+  return life.origin || site;
+}
+
+const isOwn = (site: string): boolean => site !== '' && !/^\S*node_modules\//.test(site);
+
+/** A line that lies more promises back says little about what a library does now. */
+const JOBS_MAX = 6;
+
+/** The queries of postgres.js and of query builders start when they are awaited, and then no frame leads to their caller. */
+function causeOfJob(): string {
+  for (let job = life.job, count = 0; job !== undefined && count < JOBS_MAX; job = job.cause, count++) {
+    const site = siteOf(framesOf(job));
+    if (isOwn(site)) return site.split(' via ')[0]!;
+  }
+  return '';
 }
 
 /** {@link here}, if anybody will read it. */

@@ -1,13 +1,11 @@
 import { outside } from '../outside.ts';
-import { life, perLife } from '../runtime/life.ts';
+import { type Job, life, perLife } from '../runtime/life.ts';
 import { framesOf, siteOf } from '../runtime/sites.ts';
 import { unanswered } from './streams.ts';
 
 /** What a program that hangs is waiting for. Nothing here runs unless the run is recorded. */
 
-interface Pending {
-  /** V8 captures the frames at once, and makes objects of them only when the stack is read. */
-  readonly stack?: unknown;
+interface Pending extends Job {
   readonly beganUs: number;
   /** It was made by `await` or `then`, so something waits here for another promise. */
   readonly isDerived: boolean;
@@ -16,6 +14,8 @@ interface Pending {
 /** A program that leaks promises must not make its recording grow without end. The oldest are forgotten. */
 const PENDING_MAX = 20_000;
 const SHOWN = 3;
+/** An endless loop of promises must not keep all its stacks. */
+const DEPTH_MAX = 256;
 
 const pending = perLife(() => new Map<object, Pending>());
 const capture = Error.captureStackTrace;
@@ -24,10 +24,18 @@ const HOOKS = {
   init(promise: object, parent: object | undefined): void {
     if (life === undefined) return;
     const all = pending();
-    const entry = { beganUs: life.host.loopUs(), isDerived: parent !== undefined };
+    const cause = (life.job?.depth ?? 0) < DEPTH_MAX ? life.job : undefined;
+    const depth = (cause?.depth ?? 0) + 1;
+    const entry = { beganUs: life.host.loopUs(), isDerived: parent !== undefined, cause, depth };
     capture(entry);
     all.set(promise, entry);
     if (all.size > PENDING_MAX) all.delete(all.keys().next().value as object);
+  },
+  before(promise: object): void {
+    if (life !== undefined) life.job = pending().get(promise);
+  },
+  after(): void {
+    if (life !== undefined) life.job = undefined;
   },
   settled(promise: object): void {
     if (life !== undefined) pending().delete(promise);

@@ -154,7 +154,7 @@ export class Connection extends Stream {
     const isHeard = this.#writes.length > 0 || (this.#isReading && !this.#hasPeerEnded);
     // Whether the error of a socket gets as far as the program's own code is up to its libraries, so only the fact is noted.
     const lost = () =>
-      `loses its connection to ${this.peer}: ${code === 'ETIMEDOUT' ? 'no packet gets through' : 'the other end has reset it'}`;
+      `loses its connection to ${this.peer}: ${code === 'ETIMEDOUT' ? 'no packet gets through' : 'it is reset'}`;
     if (this.#connecting !== null) note(() => `connect ${code} ${this.peer}`, Resource.siteOf(this));
     else if (isHeard) note(lost, Resource.siteOf(this));
     this.#failure = errno(code);
