@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { defineSystem, explore, type Fault } from '../../src/library/node.ts';
 import { runSeed, systemOf } from '../../src/library/run/seeds.ts';
+import { stream } from '../../src/sim/random.ts';
 import { program, runAlone } from './programs.ts';
 
 const GREETER = `import net from 'node:net'; net.createServer((socket) => socket.on('error', () => {}).end('hello')).listen(7);`;
@@ -68,4 +69,13 @@ it('branches at a point that only faults reach, and the seed alone replays that'
   expect(runs[at]!.plan.seed).toBe(64 + at - 3);
   expect((await runSeed(second, 64 + at, false)).result.traceHash).toBe(runs[at]!.traceHash);
   expect(runs[at]!.traceHash).not.toBe(runs[at - 3]!.traceHash);
+});
+
+it('gives the faults of a branch labels that its plan does not have yet', async () => {
+  const system = await systemOf(defineSystem({ services: { s: program(GREETER) }, clients: { c: program(CLIENT) } }));
+  const drawn = system.draw(1);
+  const plan = { ...drawn, faults: [{ ...drawn.faults[0]!, label: 'a2' }] };
+  const labels = system.branch!(plan, { mark: 'any', nth: 1 }, stream(1, 'test'))!.faults.map(({ label }) => label);
+  expect(labels.length).toBeGreaterThan(1);
+  expect(new Set(labels).size).toBe(labels.length);
 });

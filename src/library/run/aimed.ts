@@ -62,7 +62,10 @@ export class Aimed {
       if (fault === undefined) return undefined;
       const isOfClient = fault.target.kind === 'hosts' && fault.target.hosts[0]! >= services;
       const target = !isOfClient && draw.chance(3, 4) ? { kind: 'hosts' as const, hosts: [host] } : fault.target;
-      faults.push({ ...fault, label: `a${faults.length + 1}`, trigger, target });
+      // The plan may have lost faults since its own aimed ones were numbered.
+      let number = faults.length + 1;
+      while (faults.some(({ label }) => label === `a${number}`)) number++;
+      faults.push({ ...fault, label: `a${number}`, trigger, target });
       return faults.at(-1);
     };
     const holds = this.hasBadLinks && draw.chance(1, 2);
