@@ -1,6 +1,6 @@
 // Rewrites the table of recovery times in docs/aitbc.md.
 //
-//   npx firedrill run --system aitbc --seeds 1..50 --json | node scripts/generate/platform-times.mjs
+//   npx firedrill run --system aitbc --variant safe --seeds 1..5 --json | npx node scripts/generate/platform-times.mjs
 //
 // A safe run that has not passed counts as never recovered.
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -48,7 +48,7 @@ export interface ContainerSettings {
   readonly image?: string;
   /** Its files outlive its containers. Those of a real server always do. */
   readonly volume?: boolean;
-  /** The container's name in a pod; the service's `name` unless given. */
+  /** The container's name in a pod. The default is the service's `name`. */
   readonly name?: string;
   /** A stateful set where it has a volume, and else a deployment, unless given. */
   readonly workload?: 'Deployment' | 'StatefulSet';

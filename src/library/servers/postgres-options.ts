@@ -13,7 +13,7 @@ export interface PostgresOptions {
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
   /** The default is 5432. */
   readonly port?: number;
-  /** The `postgres` program or its folder. Unless given, it is looked for in `FIREDRILL_POSTGRES`, `PATH` and the usual folders. */
+  /** The `postgres` program or its folder. By default it is looked for in `FIREDRILL_POSTGRES`, `PATH` and the usual folders. */
   readonly bin?: string;
   /** The default is `server`. `pglite` needs no server and no compiler, and tests no races between transactions. */
   readonly engine?: 'server' | 'pglite';
