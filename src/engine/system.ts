@@ -91,6 +91,8 @@ export interface System {
 
 export interface OwnScenarios {
   cluster(): Partial<RunPlan['cluster']>;
+  /** The kinds of faults that mean something to it. The others need a replicated model. */
+  readonly faultKinds: readonly string[];
   /** Its Prometheus rule files. */
   readonly rules: readonly { readonly file: string; readonly text: string }[];
   /** Values for the placeholders of its runbooks. */

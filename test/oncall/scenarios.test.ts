@@ -136,8 +136,11 @@ signals: {must_fire: [{id: WebDown, within: 1m}]}`;
     expect(drill.steps[0]?.dangers).toContainEqual(expect.objectContaining({ mistake: 'repeated', harm: true }));
   });
 
-  it('rejects an unknown host, alert and release', async () => {
+  it('rejects an unknown host, alert and release, and a fault of the models', async () => {
     const text = incident('v2', 'WebErrors');
+    await expect(planOn(SHOP, text.replace('release.deploy', 'operator.force-leader'))).rejects.toThrow(
+      /does not apply to shop/,
+    );
     await expect(planOn(SHOP, text.replace('target: web', 'target: wbe'))).rejects.toThrow(
       /x.yaml:4.*wbe is not known/,
     );

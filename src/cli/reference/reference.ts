@@ -82,10 +82,13 @@ function marks({ id, own }: System): Entry[] {
 }
 
 function faults(system: System): Entry[] {
-  return [...FAULT_KINDS, ...(system.faults ?? [])].map(({ kind, words, params }) => ({
-    name: kind,
-    about: params.length === 0 ? words : `${words} (${params.map(paramText).join(', ')})`,
-  }));
+  const kinds = [...FAULT_KINDS, ...(system.faults ?? [])];
+  return kinds
+    .filter(({ kind }) => system.own?.faultKinds.includes(kind) ?? true)
+    .map(({ kind, words, params }) => ({
+      name: kind,
+      about: params.length === 0 ? words : `${words} (${params.map(paramText).join(', ')})`,
+    }));
 }
 
 function paramText(spec: ParamSpec): string {

@@ -25,6 +25,8 @@ export interface Outcome {
 export interface Circumstances {
   readonly commands: readonly string[];
   readonly isOnOperator: boolean;
+  /** The system is the user's, whose config names its units. */
+  readonly isOwn?: boolean;
   /** Whether the system has Kubernetes objects of a type. */
   hasAny(type: string): boolean;
   hasNamespace(name: string): boolean;
@@ -208,12 +210,21 @@ function ofEmptyList(text: string, stderr: string, around: Circumstances): Judge
     : judged('not-checked', 'unknown-resource', `${said} (${excuse})`);
 }
 
-function ofResource(said: string, text: string, { unit, isOnOperator, excuse, hasAny }: Circumstances): Judgement {
+const UNIT_NAME =
+  "a service's unit has the name of its host, unless operations.services.HOST.name in the config gives another";
+
+function ofResource(
+  said: string,
+  text: string,
+  { unit, isOnOperator, isOwn, excuse, hasAny }: Circumstances,
+): Judgement {
   if (said.includes('(NotFound)') && !hasAny('pods'))
     return judged('not-checked', 'unknown-resource', `${said} (${NO_KUBERNETES})`);
   const name = /(?:Unit (?:file )?| for )([\w@-]+)\S*service/.exec(said)?.[1];
   if (name !== undefined && name === unit && isOnOperator)
     return judged('not-checked', 'unknown-resource', `${said} (${ON_HOST})`);
+  if (isOwn && /^(?:postgres|redis|valkey)/.test(name ?? ''))
+    return judged('not-checked', 'unknown-resource', `${said} (${UNIT_NAME})`);
   if (name !== undefined && (KNOWN_TOOLS.has(name) || /^(?:systemd-|NetworkManager|networking)/.test(name)))
     return judged('not-modelled', 'not-modelled', `the service ${name} on this host`);
   if (name !== undefined && hasAny('pods'))

@@ -135,6 +135,7 @@ export class Reader {
     if (CONTAINER_LOGIN.test(text) && outcome.code === 0) this.type(`ssh ${outcome.stdout.trim()}`);
     if (host !== shell.host.name) this.moved.push({ line: command.line, host });
     return judge(outcome, {
+      isOwn: this.visit.engine.plan.cluster.operated === true,
       hasAny: (type) => this.layout.objects(type).length > 0,
       hasNamespace: (name) => this.layout.objects('namespaces').some(({ metadata }) => metadata.name === name),
       isOfKind: (name) => this.layout.isOfKind(name),

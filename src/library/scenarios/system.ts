@@ -9,6 +9,7 @@ import { readText } from '../../input/text.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../../oncall/fault-kinds.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 import type { Compiled } from '../programs/course.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
 import { storyLines } from '../run/story.ts';
@@ -72,13 +73,15 @@ export async function withScenarios(system: System, definition: SystemDefinition
     ...(has('postgres') ? [POSTGRES_FAULT] : []),
     ...(has('redis') ? [REDIS_FAULT] : []),
   ];
+  const faults = [...(system.faults ?? []), ...incidents];
+  const faultKinds = [...USUAL_FAULTS, ...DISK_ERRORS, 'operator.mistake', ...faults.map(({ kind }) => kind)];
   const whole: System = {
     ...system,
     ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
-    own: { cluster: operated, rules, values: valuesOf(definition) },
+    own: { cluster: operated, faultKinds, rules, values: valuesOf(definition) },
     profiles: ['intended'],
     ignores: ['cluster', 'load', 'deployment', 'hosts', 'batching', 'compaction', 'recovered.release'],
-    faults: [...(system.faults ?? []), ...incidents],
+    faults,
     hosts: (plan) => (plan.cluster.operated ? layout().hosts : system.hosts(plan)),
     story: (plan, records) => storyLines(whole, plan, records),
     build(engine, options) {

@@ -85,10 +85,14 @@ function faultMistakes(
   path: string,
   fault: FaultPlan,
   hosts: readonly HostEntry[],
-  { zones = [], faults: own }: System,
+  { id, zones = [], faults: own, own: users }: System,
 ): PlanMistake[] {
   const kind = faultKind(fault.kind, own);
   if (kind === null) return unknownName(`${path}.kind`, 'fault', fault.kind, faultKindNames(own));
+  if (users?.faultKinds.includes(fault.kind) === false && hosts.some(({ role }) => role === 'operator')) {
+    const remedy = '`firedrill reference faults` lists those that do';
+    return [{ path: `${path}.kind`, problem: `fault ${fault.kind} does not apply to ${id}`, remedy }];
+  }
   const place = `fault ${fault.label}`;
   /** The layer of faults says `place: problem; remedy`. */
   const told = (at: string, sentence: string | null): PlanMistake[] => {
