@@ -101,6 +101,8 @@ export class DrawnOperator implements Maintenance {
   /** As after a disk has failed: a voter comes back empty, and the leader has to notice that by itself. */
   wipeVoter(host: number): string {
     const { members, membership } = this.servers;
+    // Raft itself promises nothing once a voter has lost its log. Only the ids of data directories make that safe.
+    if (!this.cluster.guards.has('vote-belongs-to-disk')) return 'a voter has to be removed before it is emptied';
     if (!this.isSettled()) return 'the change is not through';
     if (!members.includes(host) || membership === null) return 'it has no vote';
     const obstacle = this.obstacle(members.length - 1);
