@@ -166,6 +166,15 @@ describe('the hosts of a system of programs', () => {
     );
   });
 
+  it("have a Prometheus that evaluates all of the team's rules", async () => {
+    const run = await shellOn(SHOP);
+    const ask = (path: string, filter: string) =>
+      run(`curl -s 'prometheus:9090/api/v1/${path}' | jq -r '${filter}'`).stdout;
+    run('release web v2; sleep 60');
+    expect(ask('alerts', '.data.alerts[].labels.alertname')).toBe('WebErrors\n');
+    expect(ask('query?query=web:errors:rate1m', '.data.result | length')).toBe('1\n');
+  });
+
   it('show the files of a program, which sees what the operator changes', async () => {
     const run = await shellOn(SHOP);
     expect(

@@ -51,8 +51,8 @@ export class Monitor {
     this.names = names;
   }
 
-  /** One scrape of these targets and one evaluation of all rules. */
-  tick(targets: readonly Target[]): void {
+  /** One scrape of these targets and one evaluation of all rules. Returns the alerts that have begun to fire. */
+  tick(targets: readonly Target[]): string[] {
     const { world } = this;
     const present = new Map<string, ScrapeTarget>();
     for (const target of targets) {
@@ -63,9 +63,7 @@ export class Monitor {
     }
     for (const [key, series] of this.targets) if (!present.has(key)) series.removed(world.nowUs);
     this.targets = present;
-    for (const step of this.engine.evaluate(world.nowUs)) {
-      if (step.to === 'firing') world.mark(`alert:${step.id}`, -1);
-    }
+    return this.engine.evaluate(world.nowUs).flatMap(({ id, to }) => (to === 'firing' ? [id] : []));
   }
 
   private discover({ host, job, labels }: Target): ScrapeTarget {

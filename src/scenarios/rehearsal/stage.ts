@@ -38,10 +38,10 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const { plan, subject } = engine;
   const commands = (): readonly CommandRecord[] => operator?.records ?? [];
   const operations = subject.operate?.({
-    alerts: () => monitor.records(),
+    alerts: () => shown.records(),
     commands,
     rules: () => ({ files, metrics: rules.metrics }),
-    query: (text, atUs) => monitor.query(text, atUs),
+    query: (text, atUs) => shown.query(text, atUs),
   });
   if (operations === undefined) {
     throw new UserError(`system ${plan.system} has neither metrics nor commands`, 'leave out signals and steps');
@@ -50,10 +50,16 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const monitorHost = hosts.findIndex(({ role }) => role === 'monitor');
   const files: RuleFileText[] = ruleFiles(plan.system, plan.alerts?.files, operations.rulesFolder);
   const rules: RuleSet = loadRuleSet(files, new Set(plan.alerts?.rules));
-  const monitor: Monitor = new Monitor(engine, monitorHost, rules, operations.offered && QUERIED_US);
+  const monitor: Monitor = new Monitor(engine, monitorHost, rules);
+  // The operator of a user's system sees all of the team's rules at work. Only those that the scenario lists are judged.
+  const shown: Monitor = operations.offered
+    ? new Monitor(engine, monitorHost, loadRuleSet(files), QUERIED_US)
+    : monitor;
   const sources = operations.offered && new RuleSources(rules, operations.offered);
   engine.repeat(SCRAPE_INTERVAL_US, () => {
-    monitor.tick(operations.targets());
+    const targets = operations.targets();
+    if (shown !== monitor) shown.tick(targets);
+    for (const id of monitor.tick(targets)) engine.world.mark(`alert:${id}`, -1);
     engine.tell({ kind: 'scraped' });
     return SCRAPE_INTERVAL_US;
   });
