@@ -39,6 +39,8 @@ export interface Operations {
 /** What has been seen of the incident so far. */
 export interface IncidentLog {
   alerts(): readonly AlertRecord[];
+  /** The ids of the alerts whose expression holds, and which wait for their `for`. */
+  pending(): readonly string[];
   commands(): readonly CommandRecord[];
   /** The monitor's rule files, and the metrics that its rules read; '' stands for any. Known from `Reach.attach` on. */
   rules(): { readonly files: readonly { file: string; text: string }[]; readonly metrics: readonly string[] };

@@ -5,7 +5,7 @@ import { HOST_TOOLS } from '../cluster/host/tools/table.ts';
 import { type IncidentLog, type Operations, reachOf } from '../engine/operations.ts';
 import type { HostTree, ProgramFiles } from '../engine/reach.ts';
 import { ASKED, HELD } from '../node/kernel/unit.ts';
-import { MINUTE } from '../sim/time.ts';
+import { MINUTE, type Us } from '../sim/time.ts';
 import { INJECTORS } from './fault-kinds.ts';
 import { Fleet } from './fleet.ts';
 import { INCIDENT_MARKS, inject } from './incidents.ts';
@@ -17,8 +17,7 @@ import { redisCli } from './redis/redis-cli.ts';
 import { releaseCommand } from './release-command.ts';
 import { type Platform, type Site, serviceOn } from './site.ts';
 
-/** How long a system that has recovered is watched for a relapse. */
-const WATCH_US = MINUTE;
+const WATCH_US_MIN = MINUTE;
 
 /** What only the run itself can do. */
 export interface Run {
@@ -64,6 +63,7 @@ export class OnCall {
     ] as const;
     const commands = new Map<string, OperatorCommand<Fleet>>(tools);
     for (const name of ['systemctl', 'journalctl']) commands.set(name, onServiceHosts(commands.get(name)!));
+    const watchUs = (): Us => this.watchUs();
     return {
       reach: reachOf<Fleet>({
         table: { commands },
@@ -76,7 +76,9 @@ export class OnCall {
         canReach: (from, to) => fleet.canReach(from, to),
       }),
       acts: fleet.people.records,
-      watchUs: WATCH_US,
+      get watchUs() {
+        return watchUs();
+      },
       placeholders: site.values,
       offered: scraper,
       marks: () => this.marks(),
@@ -118,11 +120,25 @@ export class OnCall {
     ];
   }
 
-  /** An incident is not over while its alert fires. */
+  private get paging(): string[] {
+    return this.site.engine.plan.alerts?.mustFire.map(({ id }) => id) ?? [];
+  }
+
+  /** A restart resets counters and labels, and so silences an alert. If the cause is still there, it takes as long again to show. */
+  private watchUs(): Us {
+    const { firstFiredUs } = this.site.engine.nemesis;
+    const records = this.log.alerts();
+    const shownUs = this.paging.map((id) => records.find((each) => each.id === id)?.pendingUs ?? 0);
+    return WATCH_US_MIN + Math.max(0, ...shownUs.map((atUs) => atUs - firstFiredUs));
+  }
+
+  /** An incident is not over while its alert fires, or is on its way to fire again. */
   private firing(): string {
-    const paging = this.site.engine.plan.alerts?.mustFire.map(({ id }) => id) ?? [];
+    const { paging } = this;
     const alert = this.log.alerts().find(({ id, resolvedUs }) => resolvedUs < 0 && paging.includes(id));
-    return alert === undefined ? '' : `the alert ${alert.name} still fires`;
+    if (alert !== undefined) return `the alert ${alert.name} still fires`;
+    const pending = this.log.pending().find((id) => paging.includes(id));
+    return pending === undefined ? '' : `the alert ${pending} is pending`;
   }
 
   private attach(treeOf: (host: string) => HostTree): void {

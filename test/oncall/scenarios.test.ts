@@ -69,6 +69,13 @@ describe('a scenario of a system of programs', () => {
     expect(facts.result.traceHash).toBe((await resultOf(plan)).traceHash);
   });
 
+  it('is not repaired by a restart that only resets the counter behind its alert', async () => {
+    // The client has never seen the service work, so only the alert can tell.
+    const text = incident('v2', 'ManyErrors', 'ssh web systemctl restart shop-web').replace('2m', '15m');
+    const { findings } = await resultOf(await planOn(SHOP, text.replace('target: web', 'target: web, at: 10ms')));
+    expect(findings[0]?.args['pending']).toBe('the alert ManyErrors is pending');
+  });
+
   it('takes a crash loop for the incident, and not for a failure of its own', async () => {
     const plan = await planOn(SHOP, incident('v3', 'WebDown'));
     const { verdict, commands } = await resultOf(plan);

@@ -39,6 +39,7 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const commands = (): readonly CommandRecord[] => operator?.records ?? [];
   const operations = subject.operate?.({
     alerts: () => shown.records(),
+    pending: () => shown.engine.states().flatMap(({ id, phase }) => (phase === 'pending' ? [id] : [])),
     commands,
     rules: () => ({ files, metrics: rules.metrics }),
     query: (text, atUs) => shown.query(text, atUs),
