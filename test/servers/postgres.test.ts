@@ -38,6 +38,10 @@ skipWithout(POSTGRES);
 afterEach(() => vi.unstubAllEnvs());
 
 describe('a real PostgreSQL', () => {
+  it('gives the slots of ended sessions to new ones', async () => {
+    expect(await logsOf(fixture('reconnecting.mjs'), {}, { settings: { max_connections: 5 } })).toEqual(['done']);
+  });
+
   it('has its timeouts, locks, signals and randomness in virtual time', async () => {
     const features = system(fixture('features.mjs'));
     const seenIn = async (seed: number) => JSON.parse((await replay(features, seed)).logs('app').at(-1)!);

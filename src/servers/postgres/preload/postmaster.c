@@ -26,6 +26,7 @@ static struct region {
   char *shared, *copy;
   size_t length;
 } regions[REGIONS_MAX];
+pid_t frozen_pid;
 static int region_count;
 static int listener = -1, accepted = -1, own_forks;
 // The commander's socket, while a fresh postmaster still owes the answer to START.
@@ -100,6 +101,7 @@ static void restore_snapshot(void) {
 static void freeze(int commander) {
   struct order unused;
   read_all(commander, &unused, sizeof unused);
+  frozen_pid = getpid();
   save_files();
   save_shared_memory();
   answer(commander);
@@ -131,6 +133,7 @@ pid_t fork(void) {
   if (socket < 0 && ++own_forks != RECOVERY_FORK) return PID_ABOVE_ALL + own_forks;
   pid_t pid = fork_mortal();
   if (pid != 0) return pid;
+  frozen_pid = 0;
   *POSTGRES(bool *, "IsPostmasterEnvironment") = false;
   POSTGRES(void (*)(void), "InitSync")();
   if (socket >= 0) become_backend(socket);

@@ -55,6 +55,7 @@ extern struct order order;
 extern int client;        // The socket of a backend; -1 in every other process.
 extern int64_t alarm_us;  // When SIGALRM is due.
 extern uint64_t random_state;
+extern pid_t frozen_pid;  // In a frozen postmaster and its copies, the pid that PostgreSQL takes for its own; else 0.
 
 void *postgres_symbol(const char *name);
 void read_all(int fd, void *to, size_t length);

@@ -117,10 +117,12 @@ void uuid_generate_time(unsigned char *to) {
 
 // ---- Processes ----
 
-pid_t getpid(void) { return client < 0 ? REAL(getpid)() : (pid_t)order.pid; }
+// A copy of the frozen postmaster keeps that one's pid. From version 17 on, PostgreSQL drops the handler of a signal that
+// arrives under another pid, and would then never collect its ended backends.
+pid_t getpid(void) { return client >= 0 ? (pid_t)order.pid : frozen_pid != 0 ? frozen_pid : REAL(getpid)(); }
 
 int kill(pid_t pid, int signal) {
-  if (client < 0) return REAL(kill)(pid, signal);
+  if (client < 0) return REAL(kill)(pid == getpid() ? REAL(getpid)() : pid, signal);
   if (abs(pid) == getpid()) return raise(signal);
   send_virtual_signal(abs(pid), signal);
   return 0;
