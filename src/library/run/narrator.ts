@@ -19,7 +19,8 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
 };
 
 /** What Prometheus and the exporters do every 15 s in a scenario explains nothing. */
-const SCRAPING = /^(session \d+ of |sees that )?prometheus\b|^answers 200 # (HELP|TYPE)/;
+const SCRAPING =
+  /^(session \d+ of |sees that )?prometheus\b|^answers 200 # (HELP|TYPE)|\/proc\/self\/(status|fd|limits)\b/;
 
 /** A word of the finding that more lines than this contain leads nowhere. */
 const CLUE_LINES_MAX = 40;
@@ -43,7 +44,8 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const clues = cluesOf(run.finding, lines, numbers.length > 0);
   const isClue = (text: string): boolean =>
     wordsOf(text).some((word) => clues.has(word)) || numbers.some((pattern) => pattern.test(text));
-  const waits = waitMoments(run, all, source);
+  // A scenario ends under load, so what a program waits for at that moment says nothing about the failure.
+  const waits = run.plan.cluster.operated ? [] : waitMoments(run, all, source);
   const suspects = waits.length > 0 ? new Set() : suspectStatements(run.records, isClue);
   const phases = run.records.flatMap(({ kind, text }, place): Moment[] =>
     kind === RECORD.operator ? [{ place, host: -1, kind: 'check', text, weight: 5 }] : [],
