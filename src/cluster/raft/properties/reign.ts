@@ -129,8 +129,9 @@ export class Reign {
     if (nowUs - this.stalledUs > STALLED_MAX * options.electionTimeoutUs) this.fail('leads-without-disk');
     if (!this.isSettled() || this.sinceUs > dueUs) return;
     if (!this.isMajority(({ atUs }) => atUs > dueUs)) this.fail('leads-without-majority');
+    if (log.membership.voters.includes(host.id)) return;
     const isChanging = log.entries.some(({ index, membership }) => membership !== null && index > commitIndex);
-    if (!log.membership.voters.includes(host.id) && !isChanging) this.fail('leads-without-vote');
+    if (!isChanging) this.fail('leads-without-vote');
   }
 
   private checkUrged(diskId: number, index: number): void {

@@ -66,8 +66,9 @@ export class Linearizable {
   isUndecided = false;
   private readonly report: Report;
   private readonly calls = new Map<number, Recorded>();
-  /** By value: the sequence number at which a write was committed, or reached the store of a single node. */
-  private readonly written = new Map<string, number>();
+  /** The values of the writes that were committed, or reached the store of a single node, and the sequence number of each. */
+  private readonly written: string[] = [];
+  private readonly writtenSeqs: number[] = [];
   private seq = 0;
 
   constructor(report: Report) {
@@ -96,7 +97,8 @@ export class Linearizable {
   }
 
   onWritten(value: string): void {
-    this.written.set(value, this.seq);
+    this.written.push(value);
+    this.writtenSeqs.push(this.seq);
   }
 
   /** Judges the history so far, and begins another with these items. */
@@ -127,7 +129,8 @@ export class Linearizable {
   judge(): void {
     const history = this.history();
     const limits = { stepsMax: STEPS_MAX + 10 * history.length };
-    if (checkLinearizability(MODEL, this.likely(history), limits).verdict === 'linearizable') return;
+    const isOpen = history.some(({ output }) => output === undefined);
+    if (isOpen && checkLinearizability(MODEL, this.likely(history), limits).verdict === 'linearizable') return;
     const result = checkLinearizability(MODEL, history, limits);
     this.isUndecided ||= result.verdict === 'unknown';
     if (result.verdict !== 'illegal') return;
@@ -146,11 +149,12 @@ export class Linearizable {
    * when it was committed. An order of this history is one of the real history. It may accept, but never rejects (R14).
    */
   private likely(history: readonly Recorded[]): Recorded[] {
+    const seqs = new Map(this.written.map((value, at) => [value, this.writtenSeqs[at]!]));
     return history.flatMap((call) => {
       const { input, output } = call;
       const callSeq = 4 * call.callSeq;
       if (output !== undefined) return { ...call, callSeq, returnSeq: 4 * call.returnSeq };
-      const seq = input.value === '' ? 0 : this.written.get(input.value);
+      const seq = input.value === '' ? 0 : seqs.get(input.value);
       if (seq === undefined) return [];
       if (input.op === 'expire' || seq < call.callSeq) return { ...call, callSeq };
       return { ...call, callSeq: 4 * seq + 1, returnSeq: 4 * seq + 2 };
