@@ -69,6 +69,8 @@ export class Linearizable {
   /** The values of the writes that were committed, or reached the store of a single node, and the sequence number of each. */
   private readonly written: string[] = [];
   private readonly writtenSeqs: number[] = [];
+  /** By value: the place in `written` of the write that found it expired. */
+  private readonly expired = new Map<string, number>();
   private seq = 0;
 
   constructor(report: Report) {
@@ -99,6 +101,10 @@ export class Linearizable {
   onWritten(value: string): void {
     this.written.push(value);
     this.writtenSeqs.push(this.seq);
+  }
+
+  onExpired(value: string): void {
+    this.expired.set(value, this.written.length);
   }
 
   /** Judges the history so far, and begins another with these items. */
@@ -145,19 +151,18 @@ export class Linearizable {
   }
 
   /**
-   * Dozens of writes without an answer make the search explode. Each may take effect at any time or never, so here it does
-   * when it was committed. An order of this history is one of the real history. It may accept, but never rejects (R14).
+   * Dozens of concurrent writes make the search explode. Here each takes effect when it was committed, and one without an
+   * answer otherwise never. An order of this history is one of the real history. It may accept, but never rejects (R14).
    */
   private likely(history: readonly Recorded[]): Recorded[] {
-    const seqs = new Map(this.written.map((value, at) => [value, this.writtenSeqs[at]!]));
+    const places = new Map(this.written.map((value, at) => [value, at]));
     return history.flatMap((call) => {
-      const { input, output } = call;
-      const callSeq = 4 * call.callSeq;
-      if (output !== undefined) return { ...call, callSeq, returnSeq: 4 * call.returnSeq };
-      const seq = input.value === '' ? 0 : seqs.get(input.value);
-      if (seq === undefined) return [];
-      if (input.op === 'expire' || seq < call.callSeq) return { ...call, callSeq };
-      return { ...call, callSeq: 4 * seq + 1, returnSeq: 4 * seq + 2 };
+      const { input, output, callSeq, returnSeq } = call;
+      if (input.value === '' || input.op === 'restore') return call;
+      const at = (input.op === 'expire' ? this.expired : places).get(input.value);
+      if (at === undefined) return output === undefined ? [] : call;
+      const seq = this.writtenSeqs[at]! + (at + 1) / (this.written.length + 1);
+      return seq > callSeq && seq < returnSeq ? { ...call, callSeq: seq, returnSeq: seq } : call;
     });
   }
 

@@ -40,6 +40,7 @@ export class StoreJudge implements StoreObserver {
   private restoresFrom = -1;
   /** The write that has just taken effect, and has not been answered. */
   private applied: Write | null = null;
+  private hasLeases = false;
 
   constructor(world: World, report: Report) {
     this.world = world;
@@ -56,6 +57,10 @@ export class StoreJudge implements StoreObserver {
     if (index <= this.truth.lastIndex) return;
     this.truth.lastIndex = index;
     if (write === null) return;
+    this.hasLeases ||= write.ttlUs > 0;
+    const held = this.hasLeases ? this.truth.at(write.key, index) : undefined;
+    if (held !== undefined && held.expiresUs > 0 && held.expiresUs <= write.atUs)
+      this.linearizable.onExpired(held.value);
     this.truth.write(write);
     this.linearizable.onWritten(write.value);
   }
