@@ -151,7 +151,9 @@ signals: {must_fire: [{id: WebDown, within: 1m}]}`;
     await expect(planOn(SHOP, text.replace('target: web', 'target: wbe'))).rejects.toThrow(
       /x.yaml:4.*wbe is not known/,
     );
-    await expect(planOn(SHOP, incident('v2', 'WebError'))).rejects.toThrow(/did you mean WebErrors/);
+    await expect(planOn(SHOP, incident('v2', 'WebError'))).rejects.toThrow(
+      /must_fire\[0\].id: .*did you mean WebErrors/,
+    );
     await expect(planOn(SHOP, incident('v9', 'WebErrors')).then(resultOf)).rejects.toThrow(/has no release "v9"/);
   });
 });

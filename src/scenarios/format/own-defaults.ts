@@ -24,7 +24,8 @@ export function fillOwnDefaults(scenario: unknown): void {
   if (isMapping(fails)) fill(fails, { adversary: mappingsIn(inject).map(({ label }) => label), seeds: 'every' });
 }
 
-const isUsers = (system: string): boolean => addedSystems().some(({ id, own }) => id === system && own !== undefined);
+export const isUsers = (system: string): boolean =>
+  addedSystems().some(({ id, own }) => id === system && own !== undefined);
 
 function fillPart(part: Mapping): void {
   const faults = mappingsIn(part['inject']);

@@ -2,6 +2,7 @@ import type { RefusedRule } from '../../alerts/rule.ts';
 import type { Mistake, Path } from '../../input/diagnostics.ts';
 import { suggestion } from '../../input/issues.ts';
 import { nearest } from '../../plan/nearest.ts';
+import { isUsers } from './own-defaults.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 
 /** The script of a step with the place in a runbook of each of its lines, or why it has none. */
@@ -59,7 +60,7 @@ export function relationMistakes(scenario: Scenario, known: Known): Mistake[] {
     }
     for (const [index, name] of (part.signals?.rules ?? []).entries()) {
       if (known.systems.includes(scenario.system))
-        judgeRule([...base, 'signals', 'rules', index], name, scenario.system, known, say);
+        judgeRule(placeOfRule(scenario, base, part.signals!, index), name, scenario.system, known, say);
     }
   }
   for (const [kind, variant] of [
@@ -113,6 +114,14 @@ function judgeFaults(base: Path, faults: readonly ScenarioFault[], known: Known,
       );
     }
   }
+}
+
+/** A user's scenario may leave `rules` out, so its error is reported where the alert has been named. */
+function placeOfRule({ system }: Scenario, base: Path, signals: NonNullable<Scenario['signals']>, index: number): Path {
+  const name = signals.rules[index]!;
+  const [must, may] = [signals.must_fire.findIndex(({ id }) => id === name), signals.may_fire?.indexOf(name) ?? -1];
+  if (!isUsers(system) || (must < 0 && may < 0)) return [...base, 'signals', 'rules', index];
+  return [...base, 'signals', ...(must < 0 ? ['may_fire', may] : ['must_fire', must, 'id'])];
 }
 
 function judgeRule(path: Path, id: string, system: string, known: Known, say: Say): void {
