@@ -88,7 +88,7 @@ export interface Site extends Setup {
   /** Undefined while the machine is not up. */
   kernel(machine: Machine): Kernel | undefined;
   /** From now on a start of the machine runs this release, with these variables on top of its own. */
-  install(machine: Machine, release: string, env: ReadonlyMap<string, string>): void;
+  install(machine: Machine, release: string, env: ReadonlyMap<string, string>, unset?: readonly string[]): void;
   /** The variables that the program of a machine has now. */
   programEnv(machine: Machine): Readonly<Record<string, string>>;
   /** Gives a machine that is down the files with which it began, as a new container has those of its image. */

@@ -82,6 +82,9 @@ describe('kubectl on real programs', () => {
       /^usual\n.*\nmapped\n$/s,
     );
     expect(run(`kubectl set env deploy/shop-web MODE=set; ${ROLLED}; curl -s web:8080`)).toMatch(/\nset\n$/);
+    const variables = `${ROLLED}; sleep 40; kubectl exec deploy/shop-web -- env`;
+    expect(run(`kubectl set env deploy/shop-web MODE-; ${variables}`)).toMatch(/env updated(?!.*MODE=).*rolled out/s);
+    expect(run(`kubectl rollout undo deploy/shop-web; ${variables}`)).toContain('MODE=set');
   });
 
   it('sends real probes', async () => {

@@ -12,6 +12,8 @@ export interface Release {
   readonly image: string;
   /** Variables that its supervisor adds to its own. */
   readonly env: ReadonlyMap<string, string>;
+  /** Variables of its own that an operator has removed. */
+  readonly unset?: readonly string[] | undefined;
 }
 
 /**
@@ -22,6 +24,8 @@ export interface Release {
 export interface Runtime {
   /** Whether the registry has an image, and one that the machine can run. Without this, it has all. */
   exists?(image: string, machine?: Machine): boolean;
+  /** The names of all variables that the machine's program has. */
+  variablesOf?(machine: Machine): readonly string[];
   /** From now on, a start of the machine runs this release. */
   install?(machine: Machine, release: Release): void;
   /** Sends SIGTERM, and says whether the program will end by itself. It is killed if it outlasts the grace period. */

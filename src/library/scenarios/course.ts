@@ -74,7 +74,7 @@ export class ScenarioCourse extends ProgramsCourse {
       ...this.layout.setup,
       engine: this.engine,
       kernel: (machine) => (machine.isUp ? this.kernels[machine.id] : undefined),
-      install: (machine, release, env) => this.installRelease(machine, release, env),
+      install: (machine, release, env, unset = []) => this.installRelease(machine, release, env, unset),
       programEnv: ({ id }) => this.installations[id]!.units[0]?.env ?? {},
       resetFiles: (machine) => this.resetFiles(machine),
       terminate: (machine) => this.terminate(machine),
@@ -188,14 +188,19 @@ export class ScenarioCourse extends ProgramsCourse {
     if (service !== undefined) this.machine(host).keepLine(service.name, 'info', line);
   }
 
-  private installRelease(machine: Machine, tag: string, added: ReadonlyMap<string, string>): void {
+  private installRelease(
+    machine: Machine,
+    tag: string,
+    added: ReadonlyMap<string, string>,
+    unset: readonly string[],
+  ): void {
     const release: Compiled | undefined = this.prepared.releases.get(this.serviceOn(machine.id)!.host)?.get(tag);
     if (release === undefined) return;
     const { image, args = [], env } = release;
     Object.assign(this.installations[machine.id]!.units[0]!, {
       image,
       args,
-      env: { ...env, ...Object.fromEntries(added) },
+      env: Object.fromEntries([...Object.entries(env ?? {}), ...added].filter(([name]) => !unset.includes(name))),
     });
   }
 

@@ -30,9 +30,10 @@ export function withImages(site: Site, runtime: Runtime): Runtime {
       site.services.some(
         (service) => service.pool.includes(machine?.id ?? service.pool[0]!) && releaseIn(service, image) !== undefined,
       ),
-    install(machine, { image, env }) {
+    variablesOf: (machine) => Object.keys(site.programEnv(machine)),
+    install(machine, { image, env, unset }) {
       const service = serviceOn(site, machine)!;
-      site.install(machine, releaseIn(service, image) ?? service.release, env);
+      site.install(machine, releaseIn(service, image) ?? service.release, env, unset);
     },
   };
 }

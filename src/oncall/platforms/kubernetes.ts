@@ -62,8 +62,8 @@ export class OnKubernetes implements Platform {
     fleet.runtime = withImages(site, fleet.runtime);
     const containers = {
       ...fleet.runtime,
-      install: (machine: Machine, { image, env }: Release) =>
-        fleet.runtime.install?.(machine, { image, env: new Map([...this.configured(machine), ...env]) }),
+      install: (machine: Machine, { image, env, unset }: Release) =>
+        fleet.runtime.install?.(machine, { image, env: new Map([...this.configured(machine), ...env]), unset }),
       isReady: (machine: Machine) => prober.isReady(machine),
       isAlive: (machine: Machine) => prober.isAlive(machine),
       onPlaced(machine: Machine) {

@@ -18,7 +18,7 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
   const revise = (changes: Partial<Template>): boolean => {
     const next = { ...template, ...changes };
     const text = (each: Template): string =>
-      JSON.stringify([containerDocument(container, each, workload), each.restartedUs]);
+      JSON.stringify([containerDocument(container, each, workload), each.restartedUs, each.unset ?? []]);
     // Pods that were made of an equal template are up to date again.
     const known = workload.revisions.findLast((each) => text(each.template) === text(next))?.template;
     if (known !== template) cluster.revise(workload, known ?? next);
@@ -49,7 +49,8 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
     scale: (count) => scale(call, workload, count),
     isReady: () => workload.pods.filter((pod) => pod.ready).length >= workload.replicas,
     patch: (patch) => patchWorkload(call, workload, patch, revise),
-    setEnv: (variables) => revise({ env: withVariables(template, variables) }),
+    setEnv: (variables) =>
+      revise({ env: withVariables(template, variables), unset: unsetAfter(call, workload, variables) }),
     setImage: (wanted, image) =>
       wanted === container || wanted === '*'
         ? revise({ image })
@@ -73,6 +74,19 @@ function noRevision({ kind, name }: Workload, revision: number): string {
   return kind === 'StatefulSet'
     ? 'no last revision to roll back to'
     : `no rollout history found for deployment "${name}"`;
+}
+
+/** A user's program also has the variables of its definition, which the template does not list. */
+function unsetAfter(
+  { fleet }: Call,
+  { pods, template }: Workload,
+  variables: ReadonlyMap<string, string | null>,
+): string[] {
+  const own = pods.flatMap(({ machine }) => (machine === null ? [] : (fleet.runtime.variablesOf?.(machine) ?? [])));
+  const removed = own.filter((name) => variables.get(name) === null);
+  return [...new Set([...(template.unset ?? []), ...removed])].filter(
+    (name) => typeof variables.get(name) !== 'string',
+  );
 }
 
 function withVariables({ env }: Template, variables: Iterable<readonly [string, string | null]>): Template['env'] {
