@@ -16,7 +16,7 @@ const COMPUTED_KNOWN = [
   // biome-ignore lint/suspicious/noTemplateCurlyInString: as written in the source
   '`fault:${fault.kind}`',
   // biome-ignore lint/suspicious/noTemplateCurlyInString: as written in the source
-  '`alert:${step.id}`',
+  '`alert:${id}`',
   // biome-ignore lint/suspicious/noTemplateCurlyInString: as written in the source
   '`operator:${step.id}`',
   // biome-ignore lint/suspicious/noTemplateCurlyInString: as written in the source
