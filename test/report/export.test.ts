@@ -92,7 +92,7 @@ describe('markdown', () => {
     const unexpected = failedRun(1, 'INV-A', false);
     const written = markdownReport(modelOf([documentRun(), unexpected], { title: 'gate passed: a test', gate }));
     expect(written).toMatch(/^# gate passed: a test\n/);
-    expect(written).toContain(', 1 not as expected; ');
+    expect(written).toContain(', 1 not as expected but allowed by the policy; ');
     expect(markdownReport(modelOf([unexpected]))).toMatch(/^# 1 runs did not end as expected: /);
   });
 
