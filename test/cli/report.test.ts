@@ -59,12 +59,12 @@ describe('firedrill report', () => {
   it('of a bundle: what led to the failure, with messages, states and logs', async () => {
     const path = join(folder(), 'b.json');
     const { result } = await runPlan(failingPlan(), { recording: false });
-    expect(result.property).toBe('INV-DURABLE-ACK');
+    expect(result.property).toBe('INV-SUPERBLOCK');
     writeBundle(path, bundleOf(result, VERSIONS));
     const model = JSON.parse(await shown(path)) as ReportModel;
     const detail = model.signatures[0]!.detail!;
     expect(model.problems).toEqual([]);
-    expect(detail.run).toMatchObject({ property: 'INV-DURABLE-ACK', traceHash: result.traceHash, bundle: path });
+    expect(detail.run).toMatchObject({ property: 'INV-SUPERBLOCK', traceHash: result.traceHash, bundle: path });
     expect(detail.chain.length).toBeGreaterThan(2);
     expect(detail.trace.messages.some(({ kind }) => kind === 'prepareOk')).toBe(true);
     expect(detail.trace.records.length).toBeLessThanOrEqual(2_000);
@@ -161,7 +161,7 @@ describe('firedrill report', () => {
     expect(await report(options, out, fakeEngine({ runPlan }), PAGES)).toBe(0);
     const written = join(reports, 'new.md');
     expect(told).toEqual([`the newest bundle: ${join(reports, 'runs', 'new.json')}\n`, `report: ${written}\n`]);
-    expect(readFileSync(written, 'utf8')).toContain('INV-DURABLE-ACK');
+    expect(readFileSync(written, 'utf8')).toContain('INV-SUPERBLOCK');
     await expect(shown('', { reports: join(reports, 'none') })).rejects.toThrow('no bundle is named');
   });
 });

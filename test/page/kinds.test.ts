@@ -68,7 +68,7 @@ describe.skipIf(CHROMIUM === undefined)('what the commands write opens in Chromi
     store.setState(id, 'finished');
     store.close();
     const { page, heard } = await opened(await written(path));
-    await page.locator('main a', { hasText: 'INV-DURABLE-ACK' }).click();
+    await page.locator('main a', { hasText: 'INV-SUPERBLOCK' }).click();
     await soon(() => page.locator('.spacetime .message.chain').count()).toBeGreaterThan(0);
     expect(heard).toEqual([]);
   });
