@@ -46,6 +46,8 @@ export class DiskQueue {
   slowFactorPermille: number;
   /** Nothing starts or ends before this time. */
   stallUntilUs: Us;
+  /** Until then a request waits, even if its stall has been ended before its time. */
+  heldBackUs: Us = 0;
   /** Requests that may start per second; 0 is no limit. */
   iopsMax: number;
   /** Sum over all requests of the time in service, as `iostat` needs it. */
@@ -104,7 +106,9 @@ export class DiskQueue {
 
   /** The end of a stall. A long one may be mended before its time, so what waits looks again at each full second. */
   heldUntilUs(nowUs: Us): Us {
-    return this.stallUntilUs - nowUs > LONG_STALL_US ? nowUs - (nowUs % SECOND) + SECOND : this.stallUntilUs;
+    const untilUs = this.stallUntilUs - nowUs > LONG_STALL_US ? nowUs - (nowUs % SECOND) + SECOND : this.stallUntilUs;
+    if (untilUs > this.heldBackUs) this.heldBackUs = untilUs;
+    return untilUs;
   }
 
   /** Requests in service at one time. */

@@ -74,12 +74,12 @@ function versionGate(report: Report, simulation: Simulation): readonly VersionGa
 }
 
 /** A release with a defect at its start, one older than what the cluster has come to write, or another cluster's data. */
-function isUnfit({ cluster: { nodes, releases }, truth }: Simulation, replica: number): boolean {
+function isUnfit({ cluster: { nodes, releases }, truth, stoppedRelease }: Simulation, replica: number): boolean {
   const node = nodes[replica] ?? null;
   if (node === null) return false;
   if (node.defects.some(({ kind }) => kind === 'crash-on-start')) return true;
   const own = releases.of(replica);
-  if (own > 0 && nodes.some((each) => (each?.machine.activeRelease ?? 0) > own)) return true;
+  if (own > 0 && (stoppedRelease > own || nodes.some((each) => (each?.machine.activeRelease ?? 0) > own))) return true;
   const superblock = superblockOn(truth, replica);
   return superblock !== null && superblock.cluster !== node.vsr.replica.config.cluster;
 }

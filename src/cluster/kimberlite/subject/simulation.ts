@@ -68,6 +68,8 @@ export abstract class Simulation {
   fleet: KimberliteFleet | null;
   /** The operator of a drawn plan; null in rehearsals. */
   readonly maintenance: KimberliteMaintenance | null;
+  /** The newest release that was active on a replica when it stopped. Logs hold its entries after all have restarted. */
+  stoppedRelease = 0;
   private readonly samples: Float64Array;
 
   constructor(engine: Engine, options: SimulationOptions) {
@@ -133,6 +135,8 @@ export abstract class Simulation {
 
   onStop(machine: Machine, cause: StopCause, isOwn: boolean): void {
     if (machine.id >= this.cluster.serverHosts.length) return;
+    const release = this.cluster.nodes[machine.id]?.machine.activeRelease ?? 0;
+    this.stoppedRelease = Math.max(this.stoppedRelease, release);
     this.heard.onStop(machine.id, machine.incarnation, isOwn ? 'own-exit' : cause);
     this.injectedViolations.delete(machine.id);
     this.assertionsDue.delete(machine.id);

@@ -70,7 +70,7 @@ export class Available {
     return (this.cluster.world.nowUs - Math.max(us, this.excusedUs, this.engine.disturbedUs)) / this.timeoutUs;
   }
 
-  /** It runs, has room, and knows the voters as they are. */
+  /** It runs, its disk has room and answers, and it knows the voters as they are. */
   private isMember(host: number): boolean {
     const { members, world } = this.cluster;
     const { paused, disk } = world.machines[host]!;
@@ -79,6 +79,7 @@ export class Available {
       !this.cluster.isEmptied(host) &&
       !paused &&
       disk.freeBytes() > 0 &&
+      disk.queue.heldBackUs <= world.nowUs &&
       raft?.state !== 'shutdown' &&
       raft?.voters.join() === members.join()
     );
