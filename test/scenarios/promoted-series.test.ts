@@ -32,10 +32,11 @@ it('a promoted standby leaves nothing of its former job behind', async () => {
     monitored: (monitor: Monitor) => {
       const tick = monitor.tick.bind(monitor);
       monitor.tick = (targets) => {
-        tick(targets);
+        const fired = tick(targets);
         const { fleet, cluster } = simulation as unknown as Simulation;
         const promoted = (fleet?.promoted.size ?? 0) > 0;
         looks.push({ promoted, series: found(monitor, 'kimberlite-standby', cluster.world.nowUs) });
+        return fired;
       };
     },
     hired: () => {},
