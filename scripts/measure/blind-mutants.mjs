@@ -20,6 +20,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, renameSync, writeF
 import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { FatalRuns } from './blind-mutants/fatal-runs.mjs';
 import { campaignOf, Hunt } from './blind-mutants/hunt.mjs';
 import { mutationsOf, Switches, withEdits } from './blind-mutants/mutations.mjs';
 
@@ -126,7 +127,6 @@ async function huntAll(hunt, state) {
   const isOver = () => lessons.length >= options.plans || alarms.length > ALARMS_MAX;
   while (!isOver()) {
     await hunt.next([...rows.keys()].filter((n) => isOpen(rows[n])));
-    if (lessons.length % 20 !== 0 && !isOver()) continue;
     const { user, system } = process.cpuUsage();
     state.cpuSeconds = spentBefore + Math.round((user + system) / 1e6);
     writeFileSync(`${options.state}.new`, JSON.stringify(state));
@@ -157,6 +157,8 @@ function report({ rows, alarms, lessons, cpuSeconds }) {
   if (alarms.length > 0) process.exitCode = 1;
 }
 
+const fatalRuns = new FatalRuns(`${options.state}.runs`);
+fatalRuns.supervise();
 const sampled = options['same-as'] === undefined ? drawSample() : sampleOf(options['same-as']);
 const mutants = sampled.filter(({ id }) => options.only?.some((text) => id.includes(text)) ?? true);
 const switches = buildIn(mutants);
@@ -165,6 +167,7 @@ const hunt = new Hunt(await campaignOf(options.root, options.system), switches, 
   strategy: options.strategy,
   seedFrom: 1 + ((options.sample * 1_000_003) % 2_000_000_000),
   pool: options.pool,
+  fatalRuns,
 });
 await huntAll(hunt, state);
 report(state);

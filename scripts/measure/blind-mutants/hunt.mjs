@@ -36,14 +36,18 @@ export async function campaignOf(root, id) {
  */
 export class Hunt {
   /** `state.rows` by number of the switch: what is known of each mutant. The state is changed in place. */
-  constructor(campaign, switches, state, { strategy, seedFrom, pool }) {
-    Object.assign(this, { campaign, switches, state, pool });
+  constructor(campaign, switches, state, { strategy, seedFrom, pool, fatalRuns }) {
+    Object.assign(this, { campaign, switches, state, pool, fatalRuns });
     this.plans = campaign.plans(strategy, seedFrom);
     for (const [index, lesson] of state.lessons.entries()) this.plans.report(index, lesson);
   }
 
   async run(plan, numbers) {
     this.switches.begin(numbers);
+    if (!this.fatalRuns.begin(`${this.state.lessons.length}: ${numbers}`)) {
+      for (const n of numbers) this.switches.skips(n, true);
+      return { verdict: 'inconclusive', reached: [], failure: 'crash: the process ran out of memory' };
+    }
     const untilEvent = Math.min(EVENTS_MAX, plan.limits.eventsMax);
     try {
       const { verdict, reached, findings } = (await this.campaign.runPlan(plan, { recording: false, untilEvent }))

@@ -5,11 +5,21 @@ import { parseSync, Visitor } from 'oxc-parser';
 const TELLS = /(\.(log|reached|describe)|assert\w*|observer\.\w+|hooks\.\w+)$/;
 /** Where the protocol asks whether a known mutant or a rare behaviour is switched on. */
 const SWITCHES = /\b(waives|may)\(|\brules\./;
-const SHIFTED = { '<': '<=', '<=': '<', '>': '>=', '>=': '>' };
+/** Each is off by one, or leaves out one side of an inequality. `<>` stands for `!==` and `==` for `===`. */
+const OTHER_RELATIONS = {
+  '<': ['<=', '<>'],
+  '<=': ['<', '=='],
+  '>': ['>=', '<>'],
+  '>=': ['>', '=='],
+  '===': ['<=', '>='],
+  '!==': ['<', '>'],
+};
 const EXITS = ['ReturnStatement', 'ContinueStatement', 'BreakStatement'];
 
 const statementsOf = (node) => (node.type === 'BlockStatement' ? node.body : [node]);
 const around = ({ start, end }, before, after) => ({ start, end, before, after });
+const forced = (test, to) => (n) => [around(test, `MUTANTS.condition(${n}, ${to}, `, ')')];
+const isNoNumber = ({ type, value, name }) => (type === 'Literal' ? typeof value !== 'number' : name === 'undefined');
 
 function operandsOf(node, operator) {
   const isLink = node.type === 'LogicalExpression' && node.operator === operator;
@@ -29,6 +39,14 @@ export function mutationsOf(file, text) {
   new Visitor({
     CallExpression(node) {
       if (tells(node)) skipped.push(node);
+      const isExtreme = /^Math\.(min|max)$/.test(source(node.callee)) && node.arguments.length === 2;
+      if (!isExtreme || node.arguments.some(({ type }) => type === 'SpreadElement')) return;
+      for (const [at, kept] of node.arguments.entries()) {
+        add(node, `argument ${2 - at} dropped`, (n) => [
+          around(node, `MUTANTS.extreme(${n}, `, ')'),
+          around(kept, `MUTANTS.left(${n}, `, ')'),
+        ]);
+      }
     },
     MethodDefinition(node) {
       if (/^(constructor|describe|assert)/.test(source(node.key))) skipped.push(node);
@@ -38,7 +56,7 @@ export function mutationsOf(file, text) {
       if (onlyTells(consequent) && onlyTells(alternate)) skipped.push(node);
       if (test.type === 'LogicalExpression') return;
       const to = !EXITS.includes(statementsOf(consequent).at(-1)?.type);
-      add(test, `condition is ${to}`, (n) => [around(test, `MUTANTS.condition(${n}, ${to}, `, ')')]);
+      add(test, `condition is ${to}`, forced(test, to));
     },
     LogicalExpression(node) {
       if (node.operator === '??' || links.has(node)) return;
@@ -52,14 +70,19 @@ export function mutationsOf(file, text) {
         ]);
       }
     },
+    ConditionalExpression({ test }) {
+      for (const to of [true, false]) add(test, `choice is ${to}`, forced(test, to));
+    },
     BinaryExpression(node) {
       const { left, right, operator } = node;
-      if (operator in SHIFTED) {
-        const between = { start: left.end, end: right.start, replacement: ', ' };
-        // The operands become two arguments, so nothing else may be wrapped around them inside the call.
-        const call = (n) => ({ ...around(node, `MUTANTS.compare(${n}, '${operator}', `, ')'), isInnermost: true });
-        add(node, `${operator} becomes ${SHIFTED[operator]}`, (n) => [call(n), between]);
-      } else if ((operator === '+' || operator === '-') && right.value === 1) {
+      for (const other of [left, right].some(isNoNumber) ? [] : (OTHER_RELATIONS[operator] ?? [])) {
+        add(node, `${operator} becomes ${other}`, (n) => [
+          around(node, `MUTANTS.relation(${n}, '${other}', `, ')'),
+          around(left, `MUTANTS.left(${n}, `, ')'),
+          around(right, `MUTANTS.right(${n}, `, ')'),
+        ]);
+      }
+      if ((operator === '+' || operator === '-') && right.value === 1) {
         add(node, `${operator} 1 dropped`, (n) => [around(right, `(MUTANTS.skips(${n}, true) ? 0 : `, ')')]);
       }
     },
@@ -97,19 +120,15 @@ export function withEdits(file, text, edits) {
     loops.push(around(loop, '{ let $turns = 0; ', ' }'), around(loop.body, '{ MUTANTS.turn(++$turns); ', ' }'));
   new Visitor({ WhileStatement: count, ForStatement: count }).visit(parseSync(file, text).program);
   // At one place, what ends is closed first, the innermost first; then what begins is opened, the outermost first.
-  const ordered = [...loops, ...edits].sort((a, b) => Number(a.isInnermost ?? 0) - Number(b.isInnermost ?? 0));
-  const pieces = ordered.flatMap(({ start, end, before, after, replacement }, order) => {
-    if (replacement !== undefined) return [{ at: start, to: end, text: replacement, rank: [1, 0, 0] }];
-    return [
-      { at: start, to: start, text: before, rank: [2, -end, order] },
-      { at: end, to: end, text: after, rank: [0, -start, -order] },
-    ];
-  });
+  const pieces = [...loops, ...edits].flatMap(({ start, end, before, after }, order) => [
+    { at: start, text: before, rank: [1, -end, order] },
+    { at: end, text: after, rank: [0, -start, -order] },
+  ]);
   pieces.sort((a, b) => a.at - b.at || a.rank[0] - b.rank[0] || a.rank[1] - b.rank[1] || a.rank[2] - b.rank[2]);
   let [result, from] = ['', 0];
   for (const piece of pieces) {
     result += text.slice(from, piece.at) + piece.text;
-    from = piece.to;
+    from = piece.at;
   }
   return result + text.slice(from);
 }
@@ -124,6 +143,8 @@ export class Switches {
     this.differed = new Uint8Array(count);
     this.flipped = new Uint8Array(count);
     this.tempted = new Uint8Array(count);
+    this.lefts = new Array(count).fill(null);
+    this.rights = new Array(count).fill(null);
   }
 
   begin(numbers) {
@@ -167,8 +188,25 @@ export class Switches {
     return value;
   }
 
-  compare(n, operator, left, right) {
-    if (left === right) return (operator.length === 2) !== this.skips(n, true);
-    return operator[0] === '<' ? left < right : left > right;
+  left(n, value) {
+    this.lefts[n] = value;
+    return value;
+  }
+
+  right(n, value) {
+    this.rights[n] = value;
+    return value;
+  }
+
+  /** Only numbers are compared otherwise. The syntax does not tell where they are. */
+  relation(n, other, value) {
+    const [left, right] = [this.lefts[n], this.rights[n]];
+    if (typeof left !== 'number' || typeof right !== 'number') return value;
+    return this.condition(n, other.includes(left < right ? '<' : left > right ? '>' : '='), value);
+  }
+
+  /** The minimum or maximum is replaced by the argument that {@link left} has seen. */
+  extreme(n, value) {
+    return this.skips(n, value !== this.lefts[n]) ? this.lefts[n] : value;
   }
 }
