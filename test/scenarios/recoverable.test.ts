@@ -172,6 +172,15 @@ describe('the excuse of a core that is stuck', () => {
     expect(certificatesOf(simulation, [0, 1, 2]).map(({ label }) => label)).toEqual(['lost-1', 'lost-2']);
   });
 
+  it('is the loss of a disk that a backup has replaced, until that replica votes again', () => {
+    const simulation = running();
+    const maintenance = simulation.maintenance!;
+    expect(maintenance.backUp(0)).toBe('');
+    for (const host of [1, 2]) expect(maintenance.restore(host, 100_000, () => loseDisk(simulation, host))).toBe('');
+    simulation.advance(simulation.cluster.world.nowUs + 2_000_000);
+    expect(certificatesOf(simulation, [0, 1, 2]).map(({ label }) => label)).toEqual(['lost-1', 'lost-2']);
+  });
+
   it('asks for a quorum of those who vote now', () => {
     const simulation = running({ replicaCount: 5 });
     simulation.members = [0, 1, 2];

@@ -186,11 +186,14 @@ function certificate(op: number, host: number, entry: LedgerEntry): Certificate 
  */
 function voteEntry(simulation: Simulation, host: number): LedgerEntry | null {
   const sinceUs = simulation.voteLostUs.get(host) ?? -1;
+  const votedUs = simulation.votedUs[host] ?? 0;
   const took = ({ file, sector, sinceUs: struckUs, clearedUs, faultClass, tookUs }: LedgerEntry): boolean => {
     if (faultClass === 'A' && tookUs < 0) return false;
     if (!VOTE_FILES.includes(file)) return false;
     if (sector >= 0 && clearedUs < 0) return true;
     if (sinceUs < 0) return false;
+    // A backup that replaces a lost disk mends the files at once, while the server is stopped, and leaves it without a vote.
+    if (clearedUs === tookUs && tookUs >= votedUs && tookUs <= sinceUs) return true;
     return sector < 0 ? struckUs >= sinceUs : struckUs <= sinceUs && clearedUs >= sinceUs;
   };
   return simulation.truth.ledger.entries.find((entry) => entry.host === host && took(entry)) ?? null;

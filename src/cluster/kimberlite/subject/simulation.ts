@@ -62,6 +62,8 @@ export abstract class Simulation {
   members: readonly number[];
   /** Hosts without a vote (`mustRecover`): when the life began in which each lost it. */
   readonly voteLostUs: Map<number, Us>;
+  /** By host: the last change of its state while it had its vote. */
+  readonly votedUs: Us[] = [];
   /** Replicas whose present life the run has made to stop by its own assertion. */
   readonly assertionsDue: Set<number>;
   /** The fleet as operators meet it, for faults of what stands around the servers; null in drawn runs. */
@@ -235,8 +237,11 @@ export abstract class Simulation {
       if (this.coverage !== null) this.cover(host, false);
       return;
     }
-    if (!now.mustRecover) this.voteLostUs.delete(host);
-    else if (!this.voteLostUs.has(host)) this.voteLostUs.set(host, this.cluster.world.machines[host]?.startedUs ?? -1);
+    if (!now.mustRecover) {
+      this.voteLostUs.delete(host);
+      this.votedUs[host] = this.world.nowUs;
+    } else if (!this.voteLostUs.has(host))
+      this.voteLostUs.set(host, this.cluster.world.machines[host]?.startedUs ?? -1);
     samples[at] = now.view;
     samples[at + 1] = now.logView;
     samples[at + 2] = now.op;

@@ -59,7 +59,7 @@ export class StoreJudge implements StoreObserver {
     if (write === null) return;
     this.hasLeases ||= write.ttlUs > 0;
     const held = this.hasLeases ? this.truth.at(write.key, index) : undefined;
-    if (held !== undefined && held.expiresUs > 0 && held.expiresUs <= write.atUs)
+    if (held !== undefined && held.expiresUs !== 0 && held.expiresUs <= write.atUs)
       this.linearizable.onExpired(held.value);
     this.truth.write(write);
     this.linearizable.onWritten(write.value);

@@ -90,7 +90,9 @@ export class DrawnOperator implements Maintenance {
     if (!this.isSettled()) return 'the change is not through';
     const raft = cluster.status(servers.leader())?.raft;
     if (!raft) return 'no leader answers';
-    const isOut = (each: number): boolean => !raft.voters.includes(each) && !raft.nonVoters.includes(each);
+    // A leader that was deposed and has not noticed it knows nothing of those who have joined since.
+    const lists = [raft.voters, raft.nonVoters, servers.members, servers.membership?.nonVoters ?? []];
+    const isOut = (each: number): boolean => lists.every((list) => !list.includes(each));
     const removed = servers.hosts.filter((each) => isOut(each) && !this.wiped.has(each) && this.answers(each));
     const host = removed.includes(target) ? target : removed[0];
     if (host === undefined || !this.hasChanged) return 'no server that was removed answers';

@@ -24,6 +24,8 @@ export class OwnLog implements Property {
   /** By replica: the highest op that it has acknowledged in a view, and that view as {@link momentOf} numbers it. */
   private readonly acknowledgedOps: Float64Array;
   private readonly acknowledgedIn: Float64Array;
+  /** By replica: the checkpoint that its superblock named at its start. It never announces one that it cannot read. */
+  private readonly startedWith: number[] = [];
   /** By view: the first StartView that its primary has sent. */
   private readonly starts = new Map<number, VsrMessage>();
 
@@ -53,7 +55,8 @@ export class OwnLog implements Property {
     }
   }
 
-  onState({ replica, op, epoch, logView, status, mustRecover }: ReplicaObservation): void {
+  onState({ replica, op, epoch, logView, status, mustRecover, checkpointOp }: ReplicaObservation): void {
+    if (status === 'recovering') this.startedWith[replica] = checkpointOp;
     const acknowledged = this.acknowledgedOps[replica] as number;
     if (op >= acknowledged || (status === 'recovering' && !mustRecover)) return;
     if (!mustRecover && momentOf({ epoch, view: logView }) !== this.acknowledgedIn[replica]) return;
@@ -69,6 +72,7 @@ export class OwnLog implements Property {
 
   private judgeSlot(replica: number, by: number): void {
     const op = by - this.truth.journalSlots;
+    if (op <= (this.startedWith[replica] ?? 0)) return;
     if (this.copies.isCheckpointed(replica, op) || !this.committed.contains(op) || this.copies.holds(replica, op))
       return;
     this.report('INV-DURABLE-ACK', 'own-copy-overwritten', { replica, op, by });

@@ -36,7 +36,8 @@ export function dutyOf(r: Inside, to: number, message: VsrMessage): Duty | null 
   if (kind === 'heartbeat') {
     // A change waits for the newcomer, and in an idle cluster no prepare asks for its acknowledgement.
     const isNewcomer = r.membership.phase === 'catching-up' && !r.membership.voters.includes(r.replica);
-    return isNewcomer && r.members.includes(r.replica) && isFromPrimary(r, to, message)
+    const isStored = r.superblock.current?.mustRecover !== true;
+    return isNewcomer && isStored && r.members.includes(r.replica) && isFromPrimary(r, to, message)
       ? { to, kinds: ['prepareOk'] }
       : null;
   }

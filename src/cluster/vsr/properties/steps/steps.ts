@@ -198,6 +198,7 @@ export class Steps implements Property {
   private notePromise({ r, fail, routineSteps }: Life, message: VsrMessage): void {
     const { op, tenure } = message;
     const moment = momentOf(message);
+    if (r.superblock.current?.mustRecover === true) fail('INV-RECOVERY-SAFE', 'acknowledged-before-recovery-stored');
     const known = (this.promises[r.replica] ??= { moment, op, tenure, isVoid: false });
     const isSameEpoch = known.moment >= momentOf({ epoch: message.epoch, view: 0 });
     if (isSameEpoch && tenure < known.tenure + Number(known.isVoid)) fail('INV-RECOVERY-SAFE', 'tenure-used-again');
