@@ -298,7 +298,8 @@ export class VsrProcess implements Process {
       r.recovery.durableTenures[member] = state.peerTenures[index] ?? 0;
     }
     if (r.recovery.journalLost) {
-      onLossPersisted(r);
+      // The update that has ended may be an earlier one, which repaired a copy and does not tell of the loss.
+      if (state.mustRecover === r.mustRecover) onLossPersisted(r);
       return;
     }
     if (!r.opened) return;

@@ -14,6 +14,13 @@ export class Outbox {
     this.messages[at] = message;
   }
 
+  list(): { readonly to: number; readonly message: Message }[] {
+    const sent = [];
+    for (let at = 0; at < this.count; at++)
+      sent.push({ to: this.to[at] as number, message: this.messages[at] as Message });
+    return sent;
+  }
+
   flush(network: Network, from: number): void {
     for (let at = 0; at < this.count; at++) network.send(from, this.to[at] as number, this.messages[at] as Message);
     this.count = 0;

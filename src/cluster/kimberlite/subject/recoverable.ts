@@ -149,9 +149,9 @@ export function certificatesOf(simulation: Simulation, core: readonly number[]):
   if (surveys.filter(votes).length < quorum) {
     for (const found of surveys) {
       if (votes(found)) continue;
-      const entry = voteEntry(simulation, found.host);
-      if (entry === null) return [];
-      certificates.push(certificate(0, found.host, entry));
+      const entries = voteEntries(simulation, found.host);
+      if (entries.length === 0) return [];
+      certificates.push(...entries.map((entry) => certificate(0, found.host, entry)));
     }
     return certificates;
   }
@@ -181,10 +181,10 @@ function certificate(op: number, host: number, entry: LedgerEntry): Certificate 
 
 /**
  * What took the vote of a host: damage to a file without which it cannot know what it promised, open now or when the life
- * began that lost the vote, or a read of such a file that the device refused to that life. What was mended before, and
- * damage to other files, takes no vote (R11).
+ * began that lost the vote, or a read of such a file that the device has refused since the host last had a vote. What was
+ * mended before, and damage to other files, takes no vote (R11). The ledger does not tell which of several faults it was.
  */
-function voteEntry(simulation: Simulation, host: number): LedgerEntry | null {
+function voteEntries(simulation: Simulation, host: number): LedgerEntry[] {
   const sinceUs = simulation.voteLostUs.get(host) ?? -1;
   const votedUs = simulation.votedUs[host] ?? 0;
   const took = ({ file, sector, sinceUs: struckUs, clearedUs, faultClass, tookUs }: LedgerEntry): boolean => {
@@ -194,9 +194,10 @@ function voteEntry(simulation: Simulation, host: number): LedgerEntry | null {
     if (sinceUs < 0) return false;
     // A backup that replaces a lost disk mends the files at once, while the server is stopped, and leaves it without a vote.
     if (clearedUs === tookUs && tookUs >= votedUs && tookUs <= sinceUs) return true;
-    return sector < 0 ? struckUs >= sinceUs : struckUs <= sinceUs && clearedUs >= sinceUs;
+    return sector < 0 ? struckUs >= Math.min(sinceUs, votedUs || sinceUs) : struckUs <= sinceUs && clearedUs >= sinceUs;
   };
-  return simulation.truth.ledger.entries.find((entry) => entry.host === host && took(entry)) ?? null;
+  const entries = simulation.truth.ledger.entries.filter((entry) => entry.host === host && took(entry));
+  return entries.filter(({ label }, at) => entries.findIndex((other) => other.label === label) === at);
 }
 
 /** The damage to a checkpoint that would cover `op`. */

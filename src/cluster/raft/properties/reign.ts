@@ -41,6 +41,8 @@ export class Reign {
   /** How far its own disk has come, and since when the others have been committing beyond that. */
   private syncedIndex: number;
   private stalledUs: Us = Infinity;
+  /** The same, by syncs of this term only. An earlier one may be of entries that were cut since. */
+  private ownIndex = 0;
 
   constructor(server: ServerView, syncedIndex: number, report: Report) {
     this.syncedIndex = syncedIndex;
@@ -71,6 +73,7 @@ export class Reign {
 
   onSynced(index: number): void {
     this.syncedIndex = index;
+    this.ownIndex = index;
     this.stalledUs = Infinity;
   }
 
@@ -91,6 +94,9 @@ export class Reign {
   /** Before the leader handles a reply of its term. */
   onReply(from: number, { kind, ok, index, round, diskId }: Received): void {
     const { host, log } = this.server;
+    // A leader forgets a server that it has removed, also its data directory.
+    for (const other of this.heard.keys()) if (!isMember(log.membership, other)) this.heard[other] = undefined;
+    if (!isMember(log.membership, from)) return;
     const known = this.heard[from];
     if (known !== undefined && diskId < known.diskId) return;
     const heard = known?.diskId === diskId ? known : { diskId, atUs: 0, round: 0, index: 0, membership: null };
@@ -102,12 +108,13 @@ export class Reign {
       if (!ok) heard.membership = null;
     } else if (kind === 'append-reply' && ok && index >= heard.index) {
       heard.index = index;
-      heard.membership = heard === known && isMember(log.membership, from) ? log.membership : null;
+      heard.membership = heard === known ? log.membership : null;
     }
   }
 
   afterReply(from: number, { kind, ok, index, diskId }: Received): void {
     if (kind === 'append-reply' && ok && from === this.successor) this.checkUrged(diskId, index);
+    if (kind === 'append-reply' && ok && index > this.server.commitIndex) this.checkCommitted(from, index);
     if (kind !== 'heartbeat-reply' || !this.isSettled()) return;
     const [oldest] = this.reads;
     const { log, commitIndex } = this.server;
@@ -134,6 +141,15 @@ export class Reign {
     if (!isChanging) this.fail('leads-without-vote');
   }
 
+  /** An entry of its own term that a majority holds is committed at once (paper §5.3). */
+  private checkCommitted(from: number, index: number): void {
+    const { log } = this.server;
+    if (this.heard[from]?.membership !== log.membership || termAt(log, index) !== this.term || !this.isSettled())
+      return;
+    const holds = (heard: Heard): boolean => heard.membership === log.membership && heard.index >= index;
+    if (this.isMajority(holds, this.ownIndex >= index)) this.fail('commit-withheld');
+  }
+
   private checkUrged(diskId: number, index: number): void {
     const { log } = this.server;
     const isReady = index === lastIndexOf(log) && votesIn(log.membership, this.successor, diskId);
@@ -156,12 +172,13 @@ export class Reign {
     return false;
   }
 
-  private isMajority(agrees: (heard: Heard) => boolean): boolean {
+  private isMajority(agrees: (heard: Heard) => boolean, agreesItself = true): boolean {
     const { membership, server } = this;
     let count = 0;
     for (const voter of membership.voters) {
       const heard = this.heard[voter];
-      if (voter === server.host.id || (heard && votesIn(membership, voter, heard.diskId) && agrees(heard))) count++;
+      if (voter === server.host.id ? agreesItself : heard && votesIn(membership, voter, heard.diskId) && agrees(heard))
+        count++;
     }
     return count * 2 > membership.voters.length;
   }

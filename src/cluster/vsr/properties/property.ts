@@ -5,6 +5,12 @@ import type { Prepare } from '../../storage/prepare.ts';
 import type { VsrMessage } from '../message.ts';
 import type { ReplicaObservation } from '../observe.ts';
 
+/** A message that a handler has sent. It leaves the host when the handler has ended. */
+export interface Unsent {
+  readonly to: number;
+  readonly message: VsrMessage;
+}
+
 /**
  * What a property may look at besides what it is told: durable bytes (never the memory of a process), the ledger of
  * injected damage, true time, and which replicas exist.
@@ -37,6 +43,8 @@ export interface GroundTruth {
   durableVersion(replica: number, file: string, offsetBytes: number): number;
   /** Whether the host's process runs at this moment. */
   isUp(replica: number): boolean;
+  /** What the running handler of a replica has sent; not given: the rules for replicas are not checked. */
+  unsentBy?(replica: number): readonly Unsent[];
   /** Whether the disk has refused a request to this life of the replica; not given: nobody can say. */
   diskRefused?(replica: number, incarnation: number): boolean;
 }

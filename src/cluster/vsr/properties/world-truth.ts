@@ -1,6 +1,6 @@
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { World } from '../../../sim/world.ts';
-import type { GroundTruth } from './property.ts';
+import type { GroundTruth, Unsent } from './property.ts';
 
 export type Sizes = Pick<GroundTruth, 'replicaCount' | 'journalSlots' | 'slotBytes'> & { readonly sectorBytes: number };
 
@@ -16,6 +16,7 @@ export function worldTruth(world: World, { sectorBytes, ...sizes }: Sizes): Grou
     durableVersion: (replica, file, offsetBytes) =>
       disk(replica).durableVersion(file, Math.floor(offsetBytes / sectorBytes)),
     diskRefused: (replica, incarnation) => disk(replica).refusedTo === incarnation,
+    unsentBy: (replica) => (world.machines[replica] as Machine).outbox.list() as Unsent[],
     isUp: (replica) => (world.machines[replica] as Machine).process !== null,
   };
 }

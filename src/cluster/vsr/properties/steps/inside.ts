@@ -16,6 +16,9 @@ export const TIMERS: Omit<typeof TIMER, 'scrub' | 'checkpointRetry'> = {
   ping: 7,
 };
 
+/** The state of a slot whose record and header are both synced. */
+export const DURABLE = 3;
+
 /** Reports a violation by the replica at hand. */
 export type Fail = (property: string, site: string, args?: Record<string, number | string>) => void;
 

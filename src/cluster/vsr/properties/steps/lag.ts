@@ -33,7 +33,7 @@ export class HeardHeads {
     const { ops, us } = r.following?.lag(r) ?? { ops: -1, us: 0 };
     this.heads = this.heads.filter(({ op }) => op > r.durableOp);
     const silentUs = nowUs - this.heardUs > 3 * r.config.heartbeatUs ? nowUs - this.heardUs : 0;
-    const leastUs = Math.max(silentUs, nowUs - (this.heads[0]?.atUs ?? nowUs));
+    const leastUs = this.transitUs + Math.max(silentUs, nowUs - (this.heads[0]?.atUs ?? nowUs));
     const leastOps = (this.heads.at(-1)?.op ?? r.durableOp) - r.durableOp;
     if (ops < leastOps || us < leastUs)
       fail('INV-PROMOTE-CONSISTENT', 'lag-understated', { ops, us, leastOps, leastUs });

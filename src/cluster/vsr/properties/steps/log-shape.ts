@@ -1,8 +1,8 @@
 import { equalSums } from '../durability/disk-image.ts';
-import { entryOf, type Fail, headerOf, type Inside, isAtWork, leads } from './inside.ts';
+import { DURABLE, entryOf, type Fail, headerOf, type Inside, isAtWork, leads } from './inside.ts';
 
-/** The state of a slot whose record and header are both synced, and the operation that changes the membership. */
-const [DURABLE, RECONFIGURE] = [3, 4] as const;
+/** The operation that changes the membership. */
+const RECONFIGURE = 4;
 
 /** What must hold of a replica's log between any two steps, whether or not a view change or a restart comes to need it. */
 export function checkLog(r: Inside, fail: Fail): void {

@@ -110,7 +110,7 @@ export function checkWritten(r: Inside, fail: Fail): void {
     current.checkpointOp === r.checkpointOp,
     !current.mustRecover && current.tenure === r.recovery.tenure,
     (current.retired === true) === r.retired && current.isolated === r.isolated,
-    !hasEndedChange || (current.memberships?.[1].op === r.membership.op && current.commit >= r.membership.op),
+    !hasEndedChange || ((current.memberships?.[1].op ?? 0) >= r.membership.op && current.commit >= r.membership.op),
   ];
   if (isKept.includes(false)) fail(ID, 'state-not-written', { field: isKept.indexOf(false) });
 }

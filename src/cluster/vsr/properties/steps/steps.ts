@@ -5,6 +5,8 @@ import { HEADERS_FILE, PREPARES_FILE } from '../durability/disk-image.ts';
 import type { Claimed } from '../durability/durable-copies.ts';
 import { momentOf } from '../log/committed-ops.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
+import type { Acknowledged } from '../replica-rules/primary.ts';
+import { ReplicaRules } from '../replica-rules/replica-rules.ts';
 import { checkAnswer, type Duty, dutyAtTimer, dutyOf, isForeign, isFromPrimary, takesPrepare } from './duties.ts';
 import { type Fail, type Inside, leads, TIMERS } from './inside.ts';
 import { HeardHeads } from './lag.ts';
@@ -25,6 +27,7 @@ const SAMPLE = 31;
 class Life {
   readonly r: Inside;
   readonly fail: Fail;
+  readonly rules: ReplicaRules;
   isRead = false;
   isOpened = false;
   superblock: unknown = null;
@@ -52,9 +55,10 @@ class Life {
   routineSteps = 0;
   heads: HeardHeads | null = null;
 
-  constructor(r: Inside, report: Report) {
+  constructor(r: Inside, acknowledged: Acknowledged, report: Report) {
     this.r = r;
     this.fail = (property, site, args) => report(property, site, { replica: r.replica, view: r.view, ...args });
+    this.rules = new ReplicaRules(r, acknowledged, this.fail);
   }
 }
 
@@ -68,21 +72,26 @@ export class Steps implements Property {
     ...['prepareOk', 'startViewChange', 'doViewChange', 'startView', 'getView'],
     ...['recoveryResponse', 'repairPrepare', 'repairMissing', 'checkpoint', 'heartbeat'],
   ] as VsrMessage['kind'][];
+  private readonly truth: GroundTruth;
   private readonly report: Report;
   private readonly onDisks: OnDisk;
   private readonly restarts: Restarts;
   private readonly lives: (Life | undefined)[] = [];
   /** By replica: the highest op that it has acknowledged in a view, and the tenure with which it did. */
-  private promises: ({ moment: number; op: number; tenure: number; isVoid: boolean } | undefined)[] = [];
+  private readonly promises: (
+    | { moment: number; op: number; highestOp: number; tenure: number; isVoid: boolean }
+    | undefined
+  )[] = [];
 
   constructor(truth: GroundTruth, claimed: Claimed, report: Report) {
     this.onDisks = new OnDisk(truth, claimed);
+    this.truth = truth;
     this.report = report;
     this.restarts = new Restarts(truth);
   }
 
   onBoot(r: Inside): void {
-    this.lives[r.replica] = new Life(r, this.report);
+    this.lives[r.replica] = new Life(r, this.promises, this.report);
   }
 
   onStop(replica: number): void {
@@ -93,7 +102,7 @@ export class Steps implements Property {
 
   onDeclaredLoss(): void {
     this.restarts.forget();
-    this.promises = [];
+    this.promises.length = 0;
   }
 
   /** Before the replica handles a message. Returns whether this step is checked. */
@@ -103,6 +112,7 @@ export class Steps implements Property {
     if (!isRoutine(kind)) life.routineSteps = 0;
     else if ((kind === 'prepare' || kind === 'prepareOk' || kind === 'request') && isSkipped(life)) return false;
     this.expect(this.begin(replica), from, message);
+    life.rules.onMessage(from, message);
     return true;
   }
 
@@ -125,11 +135,13 @@ export class Steps implements Property {
       fail('INV-MEMBERSHIP', 'foreign-message-obeyed', { from });
     if (message.kind === 'startViewChange') this.checkPatience(life, from);
     this.end(life, !isRoutine(message.kind));
+    this.checkRules(life, isRoutine(message.kind));
   }
 
   onTimer(replica: number, timer: number): void {
     const life = this.begin(replica);
     life.duty = dutyAtTimer(life.r, timer);
+    life.rules.onTimer(timer);
   }
 
   afterTimer(replica: number, timer: number): void {
@@ -150,12 +162,13 @@ export class Steps implements Property {
       if (!life.r.members.includes(replica)) life.heads?.check(life.r, life.fail);
     }
     this.end(life, timer === TIMERS.ping);
+    this.checkRules(life, timer === TIMERS.heartbeat || timer === TIMERS.prepareRetry);
   }
 
   onDisk(replica: number, { kind, file, error }: DiskOp): boolean {
     const isOfJournal = kind !== 'read' && error === '' && (file === PREPARES_FILE || file === HEADERS_FILE);
     if (isOfJournal && isSkipped(this.lives[replica] as Life)) return false;
-    this.begin(replica);
+    this.begin(replica).rules.onDisk();
     return true;
   }
 
@@ -177,6 +190,12 @@ export class Steps implements Property {
       this.restarts.onOpened(r, isOfLog ? promise.op : 0, fail);
     }
     this.end(life, false);
+    this.checkRules(life, true);
+  }
+
+  private checkRules({ r, rules }: Life, isRoutine: boolean): void {
+    const sent = this.truth.unsentBy?.(r.replica);
+    if (sent !== undefined) rules.afterStep(sent, isRoutine);
   }
 
   /** Messages leave when the step is over. */
@@ -199,12 +218,13 @@ export class Steps implements Property {
     const { op, tenure } = message;
     const moment = momentOf(message);
     if (r.superblock.current?.mustRecover === true) fail('INV-RECOVERY-SAFE', 'acknowledged-before-recovery-stored');
-    const known = (this.promises[r.replica] ??= { moment, op, tenure, isVoid: false });
+    const known = (this.promises[r.replica] ??= { moment, op, highestOp: op, tenure, isVoid: false });
     const isSameEpoch = known.moment >= momentOf({ epoch: message.epoch, view: 0 });
     if (isSameEpoch && tenure < known.tenure + Number(known.isVoid)) fail('INV-RECOVERY-SAFE', 'tenure-used-again');
     if (op !== known.op && op % (routineSteps > ROUTINE_STEPS ? SAMPLE : HEADER_EVERY) === 0)
       this.onDisks.checkHeader(r, message, fail);
     known.op = known.moment === moment && !known.isVoid ? Math.max(known.op, op) : op;
+    known.highestOp = known.moment === moment ? Math.max(known.highestOp, op) : op;
     known.moment = moment;
     known.tenure = tenure;
     known.isVoid = false;

@@ -1,0 +1,116 @@
+import type { Prepare } from '../../../storage/prepare.ts';
+import type { VsrKind, VsrMessage } from '../../message.ts';
+import type { Unsent } from '../property.ts';
+import { DURABLE, type Fail, type Inside, TIMERS } from '../steps/inside.ts';
+import { backupRules } from './backup.ts';
+import { checkpointRules } from './checkpoints.ts';
+import { clockRules } from './clock.ts';
+import { givingWayRules } from './giving-way.ts';
+import { expectHeard, isSettled, memberRules } from './members.ts';
+import { messageRules } from './messages.ts';
+import { newViewRules } from './new-view.ts';
+import { type Acknowledged, primaryRules } from './primary.ts';
+import { proposalRules } from './proposals.ts';
+import { recoveryRules } from './recovery.ts';
+import { repairRules } from './repair.ts';
+import { requestRules } from './requests.ts';
+import { startRules } from './start.ts';
+import { type RuleSet, Step } from './step.ts';
+import { hasPartIn, standbysOf } from './terms.ts';
+
+/** What a standby may say to a member, and what a replica may say before it knows its tenure again. */
+const FROM_STANDBY: readonly VsrKind[] = ['heartbeatAck', 'getView', 'getPrepare', 'getCheckpoint', 'recovery'];
+const WITHOUT_TENURE: readonly VsrKind[] = ['recovery', 'ping', 'pong'];
+const TIMER_NAMES = Object.keys(TIMERS) as (keyof typeof TIMERS)[];
+
+/**
+ * The rules of the protocol for one process of a replica: for each input, what it must send and change, and what it must
+ * not. They state the protocol a second time, so they find where the code differs from it, and not where it is wrong itself.
+ */
+export class ReplicaRules {
+  private readonly r: Inside;
+  private readonly fail: Fail;
+  private readonly sets: readonly RuleSet[];
+  private step: Step | null = null;
+
+  constructor(r: Inside, acknowledged: Acknowledged, fail: Fail) {
+    this.r = r;
+    this.fail = fail;
+    this.sets = [
+      ...[startRules(), requestRules(), backupRules(), primaryRules(acknowledged), givingWayRules()],
+      ...[proposalRules(), newViewRules(), recoveryRules(), repairRules(), checkpointRules()],
+      ...[memberRules(), clockRules(), messageRules()],
+    ];
+  }
+
+  onMessage(from: number, message: VsrMessage): void {
+    const s = this.begin(message.kind === 'startView');
+    s.from = from;
+    s.message = message;
+    s.isAdmitted = this.r.opened && (message.kind === 'request' || admit(s, message));
+    if (s.isAdmitted) for (const { onMessage } of this.sets) onMessage?.[message.kind]?.(s, message);
+  }
+
+  onTimer(timer: number): void {
+    const s = this.begin(false);
+    const name = TIMER_NAMES[timer];
+    s.timer = timer;
+    if (name === undefined || !s.r.opened || (s.r.retired && name !== 'ping')) return;
+    for (const { onTimer } of this.sets) onTimer?.[name]?.(s);
+  }
+
+  onDisk(): void {
+    this.begin(false);
+  }
+
+  afterStep(sent: readonly Unsent[], isRoutine: boolean): void {
+    const { r } = this;
+    const s = this.step as Step;
+    const { before } = s;
+    if (!r.opened) return;
+    s.sent = sent;
+    s.checkExpected();
+    for (const set of this.sets) set.afterStep?.(s);
+    const isUnchanged = r.status === before.status && r.view === before.view && r.superblock.current === before.stored;
+    if (isRoutine && isUnchanged && r.status === 'normal') return;
+    for (const set of this.sets) set.afterRareStep?.(s);
+  }
+
+  private begin(mayReplaceLog: boolean): Step {
+    const { r } = this;
+    this.step = new Step(r, this.fail);
+    if (!r.opened || (!mayReplaceLog && r.status === 'normal')) return this.step;
+    const { entries, states } = r.journal;
+    this.step.entries = [...entries];
+    this.step.synced = entries.filter((entry, slot): entry is Prepare => entry !== null && states[slot] === DURABLE);
+    return this.step;
+  }
+}
+
+/** Whether the replica must listen to a message of another replica. Where it must not, that is expected. */
+function admit(s: Step, message: VsrMessage): boolean {
+  const { r, from, before } = s;
+  const { kind, epoch, tenure, memberships } = message;
+  if (epoch !== r.epoch) {
+    // Only a replica that holds nothing may recover in another epoch: a log may be one that the operator gave up.
+    const isBlank = before.nonce !== 0 && r.op === 0 && r.commitMax === 0;
+    const learns = epoch > r.epoch && isBlank && kind === 'heartbeat' && memberships !== null;
+    s.expect('epoch-misjudged', () =>
+      learns ? r.epoch === epoch && !r.retired : r.epoch === before.epoch && s.isIgnored(),
+    );
+    return false;
+  }
+  expectHeard(s, message);
+  const isListed = r.peers.includes(from) || (FROM_STANDBY.includes(kind) && standbysOf(r).includes(from));
+  if (!isListed || r.retired) {
+    const isKnown = (): boolean =>
+      !r.retired && [r.change.heard, memberships?.[1]].some((each) => each && hasPartIn(each, from));
+    const isTold = kind !== 'farewell' && isSettled(r) && (r.retired || !hasPartIn(r.membership, from));
+    const isRefused = (): boolean => (isTold ? s.hasSent('farewell', from) && r.op === before.op : s.isIgnored());
+    s.expect('stranger-misjudged', () => (before.heard !== null && !before.retired) || isKnown() || isRefused());
+    return false;
+  }
+  if (tenure >= (r.recovery.peerTenures[from] as number) || WITHOUT_TENURE.includes(kind)) return true;
+  s.expect('former-life-obeyed', () => s.isIgnored());
+  return false;
+}

@@ -1,0 +1,143 @@
+import type { Us } from '../../../../sim/time.ts';
+import type { Prepare } from '../../../storage/prepare.ts';
+import type { Membership } from '../../membership.ts';
+import type { VsrKind, VsrMessage } from '../../message.ts';
+import type { SuperblockState } from '../../superblock.ts';
+import type { Unsent } from '../property.ts';
+import { type Fail, type Inside, leads, type TIMERS } from '../steps/inside.ts';
+
+export const ANYBODY = -1;
+
+/** What a replica was before a step. */
+export interface Before
+  extends Pick<
+    Inside,
+    | ('status' | 'epoch' | 'view' | 'logView' | 'op' | 'commit' | 'commitMax' | 'durableOp' | 'catchUpTo')
+    | (
+        | 'checkpointOp'
+        | 'checkpointQuorumOp'
+        | 'mustRecover'
+        | 'retired'
+        | 'opened'
+        | 'former'
+        | 'membership'
+        | 'members'
+      )
+  > {
+  readonly leads: boolean;
+  readonly proposed: number;
+  readonly chosen: boolean;
+  readonly installing: boolean;
+  readonly transferring: boolean;
+  readonly nonce: number;
+  readonly heard: Membership | null;
+  readonly stored: SuperblockState | null;
+  readonly passedOn: ReadonlyMap<number, number> | null;
+}
+
+function stateOf(r: Inside): Before {
+  return {
+    status: r.status,
+    epoch: r.epoch,
+    view: r.view,
+    logView: r.logView,
+    op: r.op,
+    commit: r.commit,
+    commitMax: r.commitMax,
+    durableOp: r.durableOp,
+    catchUpTo: r.catchUpTo,
+    checkpointOp: r.checkpointOp,
+    checkpointQuorumOp: r.checkpointQuorumOp,
+    mustRecover: r.mustRecover,
+    retired: r.retired,
+    opened: r.opened,
+    former: r.former,
+    membership: r.membership,
+    members: r.members,
+    leads: leads(r),
+    proposed: r.viewChange.proposed,
+    chosen: r.viewChange.chosen,
+    installing: r.viewChange.installing,
+    transferring: r.repair.transferring,
+    nonce: r.recovery.nonce,
+    heard: r.change.heard,
+    stored: r.superblock.current,
+    passedOn: r.passedOn.size === 0 ? null : new Map(r.passedOn),
+  };
+}
+
+/** One input of one replica. Rules look at the replica before it, and say what must hold after it. */
+export class Step {
+  readonly r: Inside;
+  readonly before: Before;
+  readonly nowUs: Us;
+  /** The input, where it is a message or a timer. */
+  message: VsrMessage | null = null;
+  from: number = ANYBODY;
+  timer: number = -1;
+  /** Whether the message is one that the replica must listen to. */
+  isAdmitted: boolean = false;
+  /** The entries by slot before the step, and those that were synced, where it may replace the log. */
+  entries: readonly (Prepare | null)[] = [];
+  synced: readonly Prepare[] = [];
+  /** Known when the step is over. */
+  sent: readonly Unsent[] = [];
+  private readonly fail: Fail;
+  private readonly expected: (readonly [site: string, holds: () => boolean])[] = [];
+
+  constructor(r: Inside, fail: Fail) {
+    this.r = r;
+    this.fail = fail;
+    this.before = stateOf(r);
+    this.nowUs = r.host.monotonicUs();
+  }
+
+  /** Before the step: this must hold after it. */
+  expect(site: string, holds: () => boolean): void {
+    this.expected.push([site, holds]);
+  }
+
+  /** After the step: this must hold now. */
+  demand(site: string, holds: boolean): void {
+    if (!holds) this.fail('INV-REPLICA-RULES', site, { op: this.r.op });
+  }
+
+  checkExpected(): void {
+    for (const [site, holds] of this.expected) this.demand(site, holds());
+  }
+
+  hasSent(kind: VsrKind, to: number = ANYBODY, fits?: (message: VsrMessage) => boolean): boolean {
+    return this.sent.some(
+      (each) => each.message.kind === kind && (to === ANYBODY || each.to === to) && (fits?.(each.message) ?? true),
+    );
+  }
+
+  hasSentToAll(kind: VsrKind, hosts: readonly number[], fits?: (message: VsrMessage) => boolean): boolean {
+    return hosts.every((host) => host === this.r.replica || this.hasSent(kind, host, fits));
+  }
+
+  /** The step has sent nothing, and has changed neither the view nor the log. */
+  isIgnored(): boolean {
+    const { r, before } = this;
+    const hasSameView =
+      r.view === before.view && r.status === before.status && r.viewChange.proposed === before.proposed;
+    const hasSameLog = r.op === before.op && r.commitMax === before.commitMax && r.logView === before.logView;
+    const waitsAlike = r.viewChange.installing === before.installing && r.repair.transferring === before.transferring;
+    return this.sent.length === 0 && hasSameView && hasSameLog && waitsAlike && r.recovery.nonce === before.nonce;
+  }
+
+  isArmed(timer: number): boolean {
+    return this.r.host.isArmed(timer);
+  }
+}
+
+/** The rules of one part of the protocol, for one process of a replica. */
+export interface RuleSet {
+  /** Before the replica handles a message that it must listen to. */
+  readonly onMessage?: Partial<Record<VsrKind, (s: Step, message: VsrMessage) => void>>;
+  readonly onTimer?: Partial<Record<keyof typeof TIMERS, (s: Step) => void>>;
+  /** After each checked step of a replica that has read its disk. */
+  afterStep?(s: Step): void;
+  /** In addition after a rare input or a change of status, so these may look at the whole log. */
+  afterRareStep?(s: Step): void;
+}
