@@ -1,7 +1,7 @@
 // Measures this checkout against another one, turn by turn, so that a machine whose speed drifts slows both alike. Both
 // must be built. Prints a row for each figure: both medians, and median, least and greatest ratio of the pairs.
 //
-//   node scripts/measure/paired.mjs OTHER [--pairs 7] [healthy] [swarm] [clients] [replicas] [fuzz] [start]
+//   node scripts/measure/paired.mjs OTHER [--pairs 7] [healthy] [raft] [swarm] [clients] [replicas] [fuzz] [start]
 import { fork, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -57,7 +57,8 @@ async function figuresOf(here, other) {
   const { campaignCost } = await import('../../src/cli/bench/campaign.ts');
   const { WORKLOADS } = await import('../../src/cluster/kimberlite/workloads.ts');
   const { goldenPlans } = await import('../../test/support/pinned-plans.ts');
-  const plans = (name) => WORKLOADS.find((each) => each.name === name).plans();
+  const { systemOf } = await import('../../src/systems/registry.ts');
+  const plans = (name) => [...WORKLOADS, ...systemOf('raftkv').workloads].find((each) => each.name === name).plans();
   // Seeds expand differently from build to build; the golden plans are the same for both.
   const golden = goldenPlans();
   const fuzzSeconds = async (root) =>
@@ -65,6 +66,7 @@ async function figuresOf(here, other) {
   const both = (side) => () => [side(here), side(other)];
   return {
     healthy: both((root) => warm(root, plans('vsr-healthy'))),
+    raft: both((root) => warm(root, plans('raft-healthy'))),
     swarm: both((root) => warm(root, golden)),
     clients: () => [warm(here, plans('vsr-healthy')), warm(here, plans('vsr-512-clients'))],
     replicas: () => [warm(here, plans('vsr-healthy')), warm(here, plans('vsr-7-replicas'))],

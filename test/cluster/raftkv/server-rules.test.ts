@@ -99,6 +99,8 @@ it.each<Case>([
   ['leads-without-majority', (s) => [s.later(25), s.step(null)]],
   ['leads-without-disk', (s) => [s.later(35), s.step(answer), s.step(null)]],
   ['sent-what-is-held', (s) => [s.step(ack), s.step(ack, {}, [message('append', 2, 1, 2)])]],
+  ['commit-withheld', (s) => [s.step(answer), s.rules.onSynced(1, 2), s.step(ack)]],
+  ['', (s) => [s.step(answer), s.rules.onSynced(1, 2), s.step(ack, { commitIndex: 2 })]],
   ['read-not-begun', (s) => [s.rules.onRead(s.server), s.step(null)]],
   ['read-left-waiting', (s) => [s.rules.onRead(s.server), s.step(answer, {}, [round(1)]), s.step(echo(1))]],
   ['handed-over-to-no-successor', (s) => s.rules.onHandOver(s.server, 1)],

@@ -135,8 +135,8 @@ export class DurableAck implements Property {
   }
 
   /** A backup promises what lies on its own disk: quorums are made of such promises. */
-  private promise(from: number, { op, view }: VsrMessage): void {
-    const missing = this.copies.acknowledged(from, op);
+  private promise(from: number, { op, view, checkpointOp }: VsrMessage): void {
+    const missing = this.copies.acknowledged(from, op, checkpointOp);
     if (missing >= 0) this.report(this.id, 'promised-without-copy', { replica: from, op: missing, view });
   }
 

@@ -73,12 +73,12 @@ export class DurableCopies {
   /**
    * The present life of a replica has said that it holds all ops up to this one. Returns the first of them of which its
    * disk has no copy, -1 for none. Only places with open damage are looked at: what was never written at all shows when
-   * the op is acknowledged to a client.
+   * the op is acknowledged to a client. A crash may have kept it from announcing the checkpoint that its message names.
    */
-  acknowledged(replica: number, op: number): number {
+  acknowledged(replica: number, op: number, checkpointOp = 0): number {
     const life = (this.lives[replica] as Life[]).at(-1) as Life;
     const { ledger, journalSlots, slotBytes } = this.truth;
-    const known = Math.max(life.op, this.checkpoints[replica] as number, op - journalSlots);
+    const known = Math.max(life.op, this.checkpoints[replica] as number, checkpointOp, op - journalSlots);
     if (op > life.op) life.op = op;
     for (let next = known + 1; next <= op; next++) {
       const sector = Math.floor(((next % journalSlots) * slotBytes) / this.sectorBytes);

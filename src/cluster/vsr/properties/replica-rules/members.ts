@@ -81,9 +81,12 @@ function onFarewell(s: Step, { memberships, commit }: VsrMessage): void {
 /** Before any message of its epoch: a replica remembers the newest membership that it is told of. */
 export function expectHeard(s: Step, { memberships, logView }: VsrMessage): void {
   const { r, before } = s;
-  if (memberships === null) return;
+  // A peer whose log is of a later view and shows no change proves that the own first one was cut.
+  const provesCut = r.former.op === 0 && r.membership.op > 0;
+  if (memberships === null && provesCut && !r.peers.includes(s.from)) return;
+  const told = memberships?.[1] ?? (provesCut ? r.former : null);
   const [knownView, known] = before.heard === null ? [r.logView, r.membership] : [r.change.heardView, before.heard];
-  const heard = isNewer(logView, memberships[1], knownView, known) ? memberships[1] : before.heard;
+  const heard = told !== null && isNewer(logView, told, knownView, known) ? told : before.heard;
   const isReplaced = (): boolean =>
     r.change.heard === null && (r.viewChange.chosen || r.viewChange.installing || r.repair.transferring);
   s.expect(

@@ -79,10 +79,8 @@ function afterStep(s: Step): void {
     if (kind === 'request' || kind === 'rejected' || message === last) continue;
     last = message;
     s.demand('sender-misstated', tellsOfSender(s, message));
-    s.demand(
-      `wrong-${kind.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`,
-      IS_RIGHT[kind]?.(s, message, to) ?? true,
-    );
+    if (IS_RIGHT[kind]?.(s, message, to) === false)
+      s.demand(`wrong-${kind.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`, false);
     s.demand('spoke-without-log', !(before.mustRecover && r.mustRecover) || WITHOUT_LOG.includes(kind));
     s.demand('spoke-after-retiring', !(before.retired && r.retired) || kind === 'farewell');
   }

@@ -100,6 +100,9 @@ export function primaryRules(acknowledged: Acknowledged): RuleSet {
       const isCounted = (op: number): boolean => ((okMasks[op % r.journal.slotCount] as number) & (1 << host)) !== 0;
       const isMadeUp = next <= r.op && [next, r.op].some((op) => isCounted(op) && !mayHold(r, host, op));
       s.demand('acknowledgement-made-up', !isMadeUp);
+      // A backup does not acknowledge again what the primary has noted, so what is noted must count.
+      if (votersOf(r.membership).some((voters) => voters.includes(host)) && next <= r.op)
+        s.demand('acknowledgement-lost', (ackedOps[host] as number) < next || isCounted(next));
     }
     if (r.checkpointOp > before.checkpointOp || !before.leads) s.demand('checkpoint-quorum-missed', hasCounted(s));
     const hasCheckpoint = (host: number): boolean =>

@@ -66,6 +66,22 @@ function onTimer(s: Step): void {
   s.expect('peers-not-asked', () => s.hasSentToAll(kind, everybodyOf(r), (each) => each.nonce === echoed));
 }
 
+/** Only a replica that holds nothing may recover in another epoch, because a log may be one that the operator gave up. */
+export function expectOfOtherEpoch(s: Step, { kind, epoch, memberships }: VsrMessage): void {
+  const { r, from, before } = s;
+  const isBlank = before.nonce !== 0 && r.op === 0 && r.commitMax === 0;
+  if (epoch < r.epoch || !isBlank || kind !== 'heartbeat' || memberships === null) {
+    s.expect('other-epoch-obeyed', () => r.epoch === before.epoch && r.change.heard === before.heard && s.isIgnored());
+    return;
+  }
+  s.expect('epoch-not-learnt', () => {
+    const hasVoters = `${r.membership.voters}` === `${memberships[0].voters}`;
+    const hasForgotten = r.recovery.peerTenures.every((tenure, host) => tenure === 0 || host === from);
+    const hasNoOldNews = r.change.heard === null || r.change.heard === memberships[1];
+    return r.epoch === epoch && !r.retired && hasVoters && hasForgotten && hasNoOldNews && r.recovery.tenure === 0;
+  });
+}
+
 export function recoveryRules(): RuleSet {
   const tenures: number[] = [];
 

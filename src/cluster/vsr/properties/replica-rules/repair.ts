@@ -70,6 +70,13 @@ function checkRound(s: Step): void {
       'entry-not-asked-for',
       s.hasSent('getPrepare', ANYBODY, ({ op }) => op === r.op + 1),
     );
+  // The only checkpoint in reach may be damaged, so a new leader also follows the chain back into the gap.
+  const named = ops.find((op) => op > gap && headerOf(r, op) !== null) ?? 0;
+  if (before.chosen && named - 1 > Math.max(0, r.op - r.journal.slotCount) && othersOf(r).length > 0)
+    s.demand(
+      'entry-not-asked-for',
+      s.hasSent('getPrepare', ANYBODY, ({ op }) => op === named - 1),
+    );
   const hasSource = isBackup || (before.chosen && r.repair.transferFrom >= 0);
   if ((gap <= r.op || lacksState) && hasSource && r.nextCheckpoint.cause === '')
     s.demand('checkpoint-not-asked-for', s.hasSent('getCheckpoint'));

@@ -11,7 +11,7 @@ import { messageRules } from './messages.ts';
 import { newViewRules } from './new-view.ts';
 import { type Acknowledged, primaryRules } from './primary.ts';
 import { proposalRules } from './proposals.ts';
-import { recoveryRules } from './recovery.ts';
+import { expectOfOtherEpoch, recoveryRules } from './recovery.ts';
 import { repairRules } from './repair.ts';
 import { requestRules } from './requests.ts';
 import { startRules } from './start.ts';
@@ -31,6 +31,9 @@ export class ReplicaRules {
   private readonly r: Inside;
   private readonly fail: Fail;
   private readonly sets: readonly RuleSet[];
+  /** The rules for each kind of message, and those after each step, looked up once. */
+  private readonly byKind = new Map<VsrKind, ((s: Step, message: VsrMessage) => void)[]>();
+  private readonly always: readonly ((s: Step) => void)[];
   private step: Step | null = null;
 
   constructor(r: Inside, acknowledged: Acknowledged, fail: Fail) {
@@ -41,6 +44,9 @@ export class ReplicaRules {
       ...[proposalRules(), newViewRules(), recoveryRules(), repairRules(), checkpointRules()],
       ...[memberRules(), clockRules(), messageRules()],
     ];
+    this.always = this.sets.flatMap((set) => set.afterStep ?? []);
+    for (const [kind, rule] of this.sets.flatMap(({ onMessage = {} }) => Object.entries(onMessage)))
+      this.byKind.set(kind as VsrKind, [...(this.byKind.get(kind as VsrKind) ?? []), rule]);
   }
 
   onMessage(from: number, message: VsrMessage): void {
@@ -48,7 +54,7 @@ export class ReplicaRules {
     s.from = from;
     s.message = message;
     s.isAdmitted = this.r.opened && (message.kind === 'request' || admit(s, message));
-    if (s.isAdmitted) for (const { onMessage } of this.sets) onMessage?.[message.kind]?.(s, message);
+    if (s.isAdmitted) for (const rule of this.byKind.get(message.kind) ?? []) rule(s, message);
   }
 
   onTimer(timer: number): void {
@@ -63,14 +69,19 @@ export class ReplicaRules {
     this.begin(false);
   }
 
+  get isInStep(): boolean {
+    return this.step !== null;
+  }
+
   afterStep(sent: readonly Unsent[], isRoutine: boolean): void {
     const { r } = this;
     const s = this.step as Step;
     const { before } = s;
+    this.step = null;
     if (!r.opened) return;
     s.sent = sent;
     s.checkExpected();
-    for (const set of this.sets) set.afterStep?.(s);
+    for (const rule of this.always) rule(s);
     const isUnchanged = r.status === before.status && r.view === before.view && r.superblock.current === before.stored;
     if (isRoutine && isUnchanged && r.status === 'normal') return;
     for (const set of this.sets) set.afterRareStep?.(s);
@@ -92,12 +103,7 @@ function admit(s: Step, message: VsrMessage): boolean {
   const { r, from, before } = s;
   const { kind, epoch, tenure, memberships } = message;
   if (epoch !== r.epoch) {
-    // Only a replica that holds nothing may recover in another epoch: a log may be one that the operator gave up.
-    const isBlank = before.nonce !== 0 && r.op === 0 && r.commitMax === 0;
-    const learns = epoch > r.epoch && isBlank && kind === 'heartbeat' && memberships !== null;
-    s.expect('epoch-misjudged', () =>
-      learns ? r.epoch === epoch && !r.retired : r.epoch === before.epoch && s.isIgnored(),
-    );
+    expectOfOtherEpoch(s, message);
     return false;
   }
   expectHeard(s, message);

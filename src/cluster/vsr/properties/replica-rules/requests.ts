@@ -93,7 +93,7 @@ function afterRareStep(s: Step): void {
   const { r } = s;
   const { queue, inPipeline, draining } = r.primary;
   s.demand('client-table-too-large', r.sessions.table.size <= r.config.sessionsMax);
-  s.demand('requests-wait-at-backup', leads(r) || (queue.length === 0 && !draining));
+  s.demand('requests-wait-at-backup', leads(r) || r.retired || (queue.length === 0 && !draining));
   for (const { client, op, request, timestampUs } of r.sessions.table.values()) {
     const entry = entryOf(r, op);
     const isOfEntry = entry?.client === client && entry.request === request && entry.timestampUs === timestampUs;

@@ -42,6 +42,8 @@ function afterStep(s: Step): void {
   s.demand('state-not-restored', r.commit === (r.checkpointBlob?.op ?? 0));
   if (r.mustRecover) {
     const asks = r.recovery.nonce !== 0 && r.recovery.tenure === 0 && r.status === 'recovering';
+    const hasNewJournal = r.superblock.current !== before.stored;
+    s.demand('lost-log-claimed', !hasNewJournal || (r.view === 0 && r.logView === 0 && r.viewHeaders.length === 0));
     s.demand('recovery-not-begun', asks && r.superblock.current?.mustRecover === true);
     return;
   }

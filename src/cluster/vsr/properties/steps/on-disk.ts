@@ -40,11 +40,14 @@ export class OnDisk {
     }
   }
 
+  noteCheckpoint({ replica, checkpointOp }: Inside): void {
+    if (checkpointOp > (this.checkpoints[replica] ?? 0)) this.checkpoints[replica] = checkpointOp;
+  }
+
   /** A slot is used again only when checkpoints cover its op, here and on a quorum (R7). `before`: the head before the step. */
   checkSlots(r: Inside, before: number, fail: Fail): void {
     const { checkpoints } = this;
     const { checkpointOp, checkpointQuorumOp: claimedOp } = r;
-    if (checkpointOp > (checkpoints[r.replica] ?? 0)) checkpoints[r.replica] = checkpointOp;
     if (r.op > before && r.op - r.journal.slotCount > Math.min(checkpointOp, claimedOp) && !r.repair.dirty)
       fail('INV-SUPERBLOCK', 'slot-used-too-early', { op: r.op });
     if (claimedOp <= this.coveredOp) return;

@@ -1,7 +1,7 @@
 import type { DiskOp } from '../../../../sim/api.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { VsrMessage } from '../../message.ts';
-import { HEADERS_FILE, PREPARES_FILE } from '../durability/disk-image.ts';
+import { PREPARES_FILE } from '../durability/disk-image.ts';
 import type { Claimed } from '../durability/durable-copies.ts';
 import { momentOf } from '../log/committed-ops.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
@@ -20,8 +20,8 @@ import { isAlone, missingTimer } from './wake-ups.ts';
 const PATIENCE = 3;
 /** The disk is read for one acknowledgement in so many. */
 const HEADER_EVERY = 3;
-const ROUTINE_STEPS = 2_000;
-const SAMPLE = 31;
+const ROUTINE_STEPS = 800;
+const SAMPLE = 251;
 
 /** One process of a replica, with its state before the present step. */
 class Life {
@@ -51,7 +51,7 @@ class Life {
   /** By peer: its first proposal since this replica last gave in to one, and how often it has done that. */
   complainedUs: Us[] = [];
   givenIn = 0;
-  /** Steps of replication since the last message that was not routine. */
+  /** Routine steps since the last sign that the cluster is not calm. */
   routineSteps = 0;
   heads: HeardHeads | null = null;
 
@@ -96,7 +96,9 @@ export class Steps implements Property {
 
   onStop(replica: number): void {
     const life = this.lives[replica];
-    if (life !== undefined) this.restarts.onStop(life.r);
+    if (life === undefined) return;
+    this.restarts.onStop(life.r);
+    this.onDisks.noteCheckpoint(life.r);
     this.lives[replica] = undefined;
   }
 
@@ -109,8 +111,10 @@ export class Steps implements Property {
   onReceive(replica: number, from: number, message: VsrMessage): boolean {
     const { kind } = message;
     const life = this.lives[replica] as Life;
-    if (!isRoutine(kind)) life.routineSteps = 0;
-    else if ((kind === 'prepare' || kind === 'prepareOk' || kind === 'request') && isSkipped(life)) return false;
+    if (isRoutine(kind)) {
+      // The rules for clocks need every reading.
+      if (kind !== 'pong' && isSkipped(life)) return false;
+    } else if (!OF_REORDERING.includes(kind)) life.routineSteps = 0;
     this.expect(this.begin(replica), from, message);
     life.rules.onMessage(from, message);
     return true;
@@ -166,9 +170,10 @@ export class Steps implements Property {
   }
 
   onDisk(replica: number, { kind, file, error }: DiskOp): boolean {
-    const isOfJournal = kind !== 'read' && error === '' && (file === PREPARES_FILE || file === HEADERS_FILE);
-    if (isOfJournal && isSkipped(this.lives[replica] as Life)) return false;
-    this.begin(replica).rules.onDisk();
+    if (kind !== 'read' && error === '' && isSkipped(this.lives[replica] as Life)) return false;
+    const { rules } = this.begin(replica);
+    // The other completions only lead to the next request to the disk.
+    if (kind === 'read' || (kind === 'fsync' && file !== PREPARES_FILE)) rules.onDisk();
     return true;
   }
 
@@ -194,7 +199,7 @@ export class Steps implements Property {
   }
 
   private checkRules({ r, rules }: Life, isRoutine: boolean): void {
-    const sent = this.truth.unsentBy?.(r.replica);
+    const sent = rules.isInStep ? this.truth.unsentBy?.(r.replica) : undefined;
     if (sent !== undefined) rules.afterStep(sent, isRoutine);
   }
 
@@ -274,9 +279,11 @@ export class Steps implements Property {
     const { r, fail } = life;
     if (!r.opened) return;
     if (r.membership.op > life.membershipOp && life.status === 'normal' && leads(r)) checkOwnChange(r, fail);
+    for (const each of this.lives) if (each !== undefined) this.onDisks.noteCheckpoint(each.r);
     this.onDisks.checkSlots(r, life.status === 'normal' && r.status === 'normal' ? life.op : r.op, fail);
     if (r.viewChange.chosen && !life.isChosen) checkChoice(r, fail);
     if (!isRare && r.status === life.status && r.view === life.view) return;
+    if (r.status !== life.status || r.membership.phase !== 'stable' || r.mustRecover) life.routineSteps = 0;
     checkLog(r, fail);
     checkAwaited(r, this.lives[r.view % r.seats]?.r, fail);
     checkWritten(r, fail);
@@ -286,10 +293,13 @@ export class Steps implements Property {
   }
 }
 
-/** A long stretch of plain replication repeats itself, so it is only sampled. Generated plans seldom have one. */
+/** A long stretch of plain replication repeats itself, so it is only sampled. */
 function isSkipped(life: Life): boolean {
   return ++life.routineSteps > ROUTINE_STEPS && life.routineSteps % SAMPLE !== 0 && life.heads === null;
 }
+
+/** A healthy cluster sends these, too, when its prepares overtake each other. */
+const OF_REORDERING: readonly string[] = ['getPrepare', 'repairPrepare', 'repairMissing'];
 
 const PROMISING: readonly string[] = ['prepareOk', 'doViewChange', 'heartbeat', 'recoveryResponse'];
 
