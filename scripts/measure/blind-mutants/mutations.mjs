@@ -26,6 +26,20 @@ function operandsOf(node, operator) {
   return isLink ? [...operandsOf(node.left, operator), ...operandsOf(node.right, operator)] : [node];
 }
 
+function mutateBinary(add, node) {
+  const { left, right, operator } = node;
+  for (const other of [left, right].some(isNoNumber) ? [] : (OTHER_RELATIONS[operator] ?? [])) {
+    add(node, `${operator} becomes ${other}`, (n) => [
+      around(node, `MUTANTS.relation(${n}, '${other}', `, ')'),
+      around(left, `MUTANTS.left(${n}, `, ')'),
+      around(right, `MUTANTS.right(${n}, `, ')'),
+    ]);
+  }
+  if ((operator === '+' || operator === '-') && right.value === 1) {
+    add(node, `${operator} 1 dropped`, (n) => [around(right, `(MUTANTS.skips(${n}, true) ? 0 : `, ')')]);
+  }
+}
+
 /** Each mutation has an `id` that does not depend on line numbers, and `edits(n)`, which build it in as switch `n`. */
 export function mutationsOf(file, text) {
   const found = [];
@@ -73,19 +87,7 @@ export function mutationsOf(file, text) {
     ConditionalExpression({ test }) {
       for (const to of [true, false]) add(test, `choice is ${to}`, forced(test, to));
     },
-    BinaryExpression(node) {
-      const { left, right, operator } = node;
-      for (const other of [left, right].some(isNoNumber) ? [] : (OTHER_RELATIONS[operator] ?? [])) {
-        add(node, `${operator} becomes ${other}`, (n) => [
-          around(node, `MUTANTS.relation(${n}, '${other}', `, ')'),
-          around(left, `MUTANTS.left(${n}, `, ')'),
-          around(right, `MUTANTS.right(${n}, `, ')'),
-        ]);
-      }
-      if ((operator === '+' || operator === '-') && right.value === 1) {
-        add(node, `${operator} 1 dropped`, (n) => [around(right, `(MUTANTS.skips(${n}, true) ? 0 : `, ')')]);
-      }
-    },
+    BinaryExpression: mutateBinary.bind(null, add),
     ExpressionStatement(node) {
       const { expression } = node;
       const { type, left, right, argument, operator } = expression;

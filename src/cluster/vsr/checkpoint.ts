@@ -71,7 +71,7 @@ export function onCheckpointDisk(r: Replica, op: DiskOp): boolean {
     return true;
   }
   r.nextCheckpoint.synced = true;
-  if (r.nextCheckpoint.cause === 'transfer') installHeaders(r);
+  if (r.nextCheckpoint.cause === 'transfer') r.viewHeaders = installHeaders(r) ?? r.viewHeaders;
   r.viewHeaders = r.viewHeaders.filter((header) => header.op > blob.op);
   r.persist();
   return true;
@@ -82,6 +82,8 @@ export function onCheckpointPersisted(r: Replica, checkpointOp: number): boolean
   const blob = r.nextCheckpoint.blob;
   if (blob === null || blob.op !== checkpointOp || !r.nextCheckpoint.synced) return false;
   const transferred = r.nextCheckpoint.cause === 'transfer';
+  // While the superblock was written, an entry of the old log may have taken the slot of one of these headers.
+  if (transferred) installHeaders(r);
   r.checkpointFile = r.checkpointFile === 0 ? 1 : 0;
   r.checkpointOp = blob.op;
   r.checkpointOpSum = blob.opSum;
@@ -115,13 +117,13 @@ export function onCheckpointPersisted(r: Replica, checkpointOp: number): boolean
   return true;
 }
 
-/** Takes over the head and the headers that came with a transferred checkpoint. */
-function installHeaders(r: Replica): void {
-  if (r.logView !== r.nextCheckpoint.logView) return;
+/** Takes over the headers that came with a transferred checkpoint, and returns them; null where they are of a former view. */
+function installHeaders(r: Replica): Header[] | null {
+  if (r.logView !== r.nextCheckpoint.logView) return null;
   const blob = r.nextCheckpoint.blob as CheckpointBlob;
   const headers = r.nextCheckpoint.suffix.filter((header): header is Header => header !== null && header.op > blob.op);
-  for (const header of headers) r.journal.expect(header);
-  r.viewHeaders = headers;
+  for (const header of headers) if (header.op > r.op - r.journal.slotCount) r.journal.expect(header);
+  return headers;
 }
 
 /** Asks `from` for its newest checkpoint, because the own log no longer reaches what is needed. */

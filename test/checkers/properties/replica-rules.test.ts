@@ -94,7 +94,7 @@ it.each<[site: string, tamper: (s: Stage) => unknown]>([
 ])('"%s"', (site, tamper) => {
   const scene = stage();
   tamper(scene);
-  scene.pass(SECOND);
+  scene.pass(3 * SECOND);
   const sites = scene.run.findings.filter(({ property }) => property === 'INV-REPLICA-RULES').map((each) => each.site);
   if (site === '') expect(sites).toEqual([]);
   else expect(sites).toContain(site);

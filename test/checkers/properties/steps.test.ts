@@ -45,6 +45,14 @@ it.each<[site: string, tamper: (s: Stage) => unknown]>([
     (s) => [(s.backup.superblock.current = { ...s.backup.superblock.current!, tenure: 9 }), s.restart()],
   ],
   ['vote-given-up-needlessly', (s) => [s.run.world.machines[1]!.disk.removeFile('log/headers'), s.restart()]],
+  [
+    'synced-entry-written-again',
+    (s) => [
+      s.run.world.machines[1]!.stop('crash'),
+      s.run.world.machines[1]!.disk.poke('log/headers', 2 * 4_096, new Uint8Array(128), true),
+      s.pass(2 * SECOND),
+    ],
+  ],
   ['copy-not-synced', (s) => [withoutSyncs(s, 'superblock'), s.pass(4 * SECOND)]],
   ['promised-without-header', (s) => withoutSyncs(s, 'log/headers')],
   ['checkpoint-without-quorum', (s) => (s.primary.checkpointQuorumOp = 32)],

@@ -15,10 +15,34 @@ function onGetCheckpoint(s: Step, { op, view }: VsrMessage): void {
   if (gives) s.expect('sent-checkpoint-used-again', () => r.nextCheckpoint.unshared === null);
 }
 
+/** The log that came with the checkpoint that is being installed. */
+interface Coming {
+  readonly logView: number;
+  readonly head: number;
+  readonly headers: readonly (Header | null)[];
+}
+
+function checkInstalled(s: Step, coming: Coming | null): void {
+  const { r, before } = s;
+  const stands = r.commit >= r.checkpointOp && r.commitMax >= r.checkpointOp && r.durableOp >= r.checkpointOp;
+  s.demand('transfer-not-installed', stands && r.repair.dirty && s.isArmed(TIMERS.repair));
+  if (coming === null || coming.logView !== r.logView) {
+    s.demand('log-of-other-view-installed', r.op === Math.max(before.op, r.checkpointOp));
+    return;
+  }
+  const isKnown = (header: Header | null): boolean =>
+    header === null ||
+    header.op <= Math.max(r.checkpointOp, r.op - r.journal.slotCount) ||
+    hasSum(r, header.op, header.sum);
+  s.demand('transferred-log-not-installed', r.op >= coming.head && coming.headers.every(isKnown));
+  const named = new Set(r.viewHeaders.map(({ op }) => op));
+  const isNamed = (header: Header | null): boolean =>
+    header === null || header.op <= r.checkpointOp || header.view === r.logView || named.has(header.op);
+  s.demand('header-not-named', coming.headers.every(isNamed));
+}
+
 export function checkpointRules(): RuleSet {
-  /** The log that came with the checkpoint that is being installed. */
-  let coming: { readonly logView: number; readonly head: number; readonly headers: readonly (Header | null)[] } | null =
-    null;
+  let coming: Coming | null = null;
 
   function onCheckpoint(s: Step, message: VsrMessage): void {
     const { r, from, before } = s;
@@ -41,21 +65,6 @@ export function checkpointRules(): RuleSet {
     s.expect('checkpoint-not-taken', () => r.checksumFailures > checksumFailures || isTaken());
   }
 
-  function checkInstalled(s: Step): void {
-    const { r, before } = s;
-    const stands = r.commit >= r.checkpointOp && r.commitMax >= r.checkpointOp && r.durableOp >= r.checkpointOp;
-    s.demand('transfer-not-installed', stands && r.repair.dirty && s.isArmed(TIMERS.repair));
-    if (coming === null || coming.logView !== r.logView) {
-      s.demand('log-of-other-view-installed', r.op === Math.max(before.op, r.checkpointOp));
-      return;
-    }
-    const isKnown = (header: Header | null): boolean =>
-      header === null ||
-      header.op <= Math.max(r.checkpointOp, r.op - r.journal.slotCount) ||
-      hasSum(r, header.op, header.sum);
-    s.demand('transferred-log-not-installed', r.op >= coming.head && coming.headers.every(isKnown));
-  }
-
   function afterStep(s: Step): void {
     const { r, before } = s;
     const { blob, synced, cause } = r.nextCheckpoint;
@@ -66,7 +75,7 @@ export function checkpointRules(): RuleSet {
       r.repair.transferring === (cause === 'transfer') && (blob === null) === (cause === ''),
     );
     if (blob !== null && synced) s.demand('synced-checkpoint-not-stored', newestState(r)?.checkpointOp === blob.op);
-    if (before.transferring && !r.repair.transferring) checkInstalled(s);
+    if (before.transferring && !r.repair.transferring) checkInstalled(s, coming);
     if (r.checkpointOp === before.checkpointOp || !before.opened) return;
     const stored = r.superblock.current;
     const isSame = stored?.checkpointOp === r.checkpointOp && stored.checkpointFile === r.checkpointFile;

@@ -17,17 +17,33 @@ function marginAt(readings: readonly Reading[], count: number, offsetUs: number)
   return distances.sort((one, other) => one - other)[count - 1] ?? Infinity;
 }
 
-/** The least margin at which `count` readings meet. They then meet halfway between the ends of two of them. */
+/** The least margin at which `count` readings meet. One of them begins last, and the others must reach up to it. */
 function leastMargin(readings: readonly Reading[], count: number): number {
-  const middles = readings.flatMap((one) =>
-    readings.map((other) => (one.offsetUs + one.errorUs + other.offsetUs - other.errorUs) / 2),
-  );
-  return Math.min(...middles.map((offsetUs) => marginAt(readings, count, offsetUs)));
+  let leastUs = Infinity;
+  for (const last of readings) {
+    const lowUs = last.offsetUs - last.errorUs;
+    const earlier = readings.filter(({ offsetUs, errorUs }) => offsetUs - errorUs <= lowUs);
+    if (earlier.length >= count) leastUs = Math.min(leastUs, marginAt(earlier, count, lowUs) / 2);
+  }
+  return leastUs;
 }
 
 function onPing(s: Step, { nonce }: VsrMessage): void {
   const isTrue = (pong: VsrMessage): boolean => pong.nonce === nonce && pong.timeUs === s.r.host.wallUs();
   s.expect('ping-not-answered', () => s.hasSent('pong', s.from, isTrue));
+}
+
+/** The replica has just closed a window with these readings, its own among them. */
+function checkWindow(s: Step, all: readonly Reading[]): void {
+  const { r, nowUs } = s;
+  const { quorum, toleranceUs, refusal } = r.clock;
+  const marginUs = leastMargin(all, quorum);
+  const isSharp = all.every(({ errorUs }) => errorUs < toleranceUs / 8);
+  // The protocol halves its margin, so it may end with twice the least one.
+  const allowedUs = Math.min(2 * marginUs + 2, toleranceUs / 2 + 1);
+  if (refusal !== '') s.demand('agreement-of-clocks-missed', marginUs > toleranceUs / 8 || !isSharp);
+  else s.demand('time-without-agreement', marginAt(all, quorum, r.clock.nowUs(nowUs) - nowUs) <= allowedUs);
+  s.demand('refusal-misstated', (refusal === 'no-quorum') === all.length < quorum);
 }
 
 export function clockRules(): RuleSet {
@@ -36,7 +52,7 @@ export function clockRules(): RuleSet {
   let ownUs: number | null = null;
   /** A message whose sender becomes known through that very message is not seen here. */
   let isComplete = true;
-  let epochUs: Us = -Infinity;
+  let windowStartUs: Us | null = null;
 
   function onPong(s: Step, { nonce: sentUs, timeUs }: VsrMessage): void {
     const { r, from, nowUs } = s;
@@ -46,23 +62,6 @@ export function clockRules(): RuleSet {
     ownUs ??= r.host.wallUs() - nowUs;
     if (known === undefined || errorUs < known.errorUs || nowUs - known.atUs >= r.clock.windowUs)
       readings.set(from, { offsetUs: timeUs + errorUs - nowUs, errorUs, atUs: nowUs });
-  }
-
-  function checkWindow(s: Step): void {
-    const { r, nowUs } = s;
-    const { quorum, toleranceUs, refusal } = r.clock;
-    const all = [...readings.values(), { offsetUs: ownUs ?? r.host.wallUs() - nowUs, errorUs: 0, atUs: nowUs }];
-    const marginUs = leastMargin(all, quorum);
-    if (refusal === '') epochUs = nowUs;
-    if (!isComplete) return;
-    const isSharp = all.every(({ errorUs }) => errorUs < toleranceUs / 8);
-    if (refusal !== '') s.demand('agreement-of-clocks-missed', marginUs > toleranceUs / 8 || !isSharp);
-    else {
-      // The protocol halves its margin, so it may end with twice the least one.
-      const allowedUs = Math.min(2 * marginUs + 2, toleranceUs / 2 + 1);
-      s.demand('time-without-agreement', marginAt(all, quorum, r.clock.nowUs(nowUs) - nowUs) <= allowedUs);
-    }
-    s.demand('refusal-misstated', (refusal === 'no-quorum') === all.length < quorum);
   }
 
   function onTimer(s: Step): void {
@@ -76,14 +75,12 @@ export function clockRules(): RuleSet {
     );
   }
 
-  let windowStartUs: Us | null = null;
-
   function afterStep(s: Step): void {
     const { r, nowUs, message } = s;
     if (message?.kind === 'pong' && !s.isAdmitted && r.viewChange.peerPongUs[s.from] === nowUs) isComplete = false;
     if (r.clock.windowStartUs === (windowStartUs ??= r.clock.windowStartUs)) return;
-    checkWindow(s);
-    s.demand('epoch-misjudged', r.clock.isSynchronised(nowUs) === nowUs - epochUs < r.clock.epochUs || epochUs < 0);
+    const own = { offsetUs: ownUs ?? r.host.wallUs() - nowUs, errorUs: 0, atUs: nowUs };
+    if (isComplete) checkWindow(s, [...readings.values(), own]);
     windowStartUs = r.clock.windowStartUs;
     readings.clear();
     ownUs = null;

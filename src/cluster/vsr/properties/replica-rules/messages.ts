@@ -27,14 +27,20 @@ const IS_RIGHT: Partial<Record<VsrKind, (s: Step, message: VsrMessage, to: numbe
     (before.leads || leads(r)) && hasSum(r, op, sum) && isWithin(commit, before.commitMax, r.commitMax),
   heartbeat: ({ r, before, nowUs }, { op, sum, commit, nonce }) =>
     hasSum(r, op, sum) && isWithin(commit, before.commitMax, r.commitMax) && nonce === nowUs,
-  prepareOk: ({ r, before }, { op, sum, commit }, to) =>
-    to === primaryOf(r) && op <= r.durableOp && hasSum(r, op, sum) && isWithin(commit, before.commit, r.commit),
+  prepareOk: ({ r, before }, { op, sum, commit }, to) => {
+    // The headers that come with a checkpoint may have taken the slots of committed entries.
+    const isOfLog = hasSum(r, op, sum) || (r.repair.transferring && op <= r.commitMax);
+    return to === primaryOf(r) && op <= r.durableOp && isOfLog && isWithin(commit, before.commit, r.commit);
+  },
   startView: ({ r, before }, { op, sum, commit, suffix }) => {
     // Those who join may have to name the head in the next view.
     const tellsHead = op === 0 || r.checkpointBlob?.op !== r.checkpointOp || suffix?.headers.at(-1)?.op === op;
     return op >= before.op && hasSum(r, op, sum) && isWithin(commit, before.commitMax, r.commitMax) && tellsHead;
   },
-  startViewChange: (s, { request }) => request === 0 || s.r.members !== s.before.members || request === connectedOf(s),
+  startViewChange: (s, { request, nonce }, to) => {
+    const helpsAsker = request === 0 && to === s.from && nonce === s.before.view;
+    return helpsAsker || s.r.members !== s.before.members || request === connectedOf(s);
+  },
   doViewChange: ({ r }, { op, sum, commit, tenures }, to) => {
     const tellsTenure = (host: number): boolean =>
       tenures?.[host] === (host === r.replica ? r.recovery.tenure : r.recovery.peerTenures[host]);

@@ -3,7 +3,7 @@ import type { Us } from '../../../../sim/time.ts';
 import type { Prepare } from '../../../storage/prepare.ts';
 import type { LogSuffix, VsrMessage } from '../../message.ts';
 import { equalSums } from '../durability/disk-image.ts';
-import { DURABLE, entryOf, headerOf, type Inside, leads, TIMERS } from '../steps/inside.ts';
+import { DURABLE, entryOf, headerOf, type Inside, isFaulty, leads, TIMERS } from '../steps/inside.ts';
 import { checkBallot } from './choice.ts';
 import type { RuleSet, Step } from './step.ts';
 import { hasSum, isToLead, newestState, opsOf, primaryOf, sumAt } from './terms.ts';
@@ -42,6 +42,7 @@ function checkReplaced(s: Step): void {
     const [header, next] = [headerOf(r, op), op < r.op ? headerOf(r, op + 1) : null];
     const former = s.entries[op % r.journal.slotCount];
     s.demand('header-not-named', named.has(op) === (header !== null));
+    s.demand('faulty-slot-cleared', !s.faultyOps.includes(op) || isFaulty(r, op));
     if (former?.op !== op) continue;
     const wanted = header?.sum ?? next?.parent;
     const isVouchedFor = (wanted !== undefined && equalSums(wanted, former.sum)) || op <= r.commit;
@@ -83,7 +84,7 @@ function checkBegun(s: Step): void {
   );
   for (const op of opsOf(r.commitMax + 1, r.op)) {
     const { client = 0, request = 0 } = entryOf(r, op) ?? {};
-    const isExecuted = (r.sessions.table.get(client)?.request ?? -1) >= request;
+    const isExecuted = request === 0 || (r.sessions.table.get(client)?.request ?? -1) >= request;
     s.demand('pipeline-not-rebuilt', client === 0 || isExecuted || primary.inPipeline.has(client));
   }
 }

@@ -51,7 +51,7 @@ function onComplaint(s: Step, { request: reached, view }: VsrMessage): void {
   const isConnected = isIn(reached, r.replica) && isMajority(proposersOf(r), (host) => isIn(reached, host));
   const isValid = isConnected && !(view === r.view && isIn(reached, primaryOf(r)));
   const sinceUs = complaintUs[from] || nowUs;
-  const isDue = isValid && nowUs - sinceUs >= PATIENCE * r.electionTimeoutUs() * 2 ** Math.min(complaintRound, 6);
+  const isDue = isValid && nowUs - sinceUs >= PATIENCE * r.electionTimeoutUs() * (1 << Math.min(complaintRound, 6));
   expectOfVoter(s, 'complaint-misjudged', () => {
     if (isDue) return aimOf(r) > before.view && r.viewChange.complaintRound > complaintRound;
     return r.viewChange.proposed === 0 && complaintUs[from] === (isValid ? sinceUs : 0);
@@ -60,9 +60,11 @@ function onComplaint(s: Step, { request: reached, view }: VsrMessage): void {
 
 function onVote(s: Step, message: VsrMessage): void {
   const { r, from, before } = s;
+  const known = r.viewChange.votes.get(from);
   const isCounted = (): boolean => r.viewChange.votes.get(from) === message;
   const collects = message.view === r.view && r.status === 'view-change' && isToLead(r);
-  if (!mayVote(r)) expectOfVoter(s, 'voted-without-vote', () => s.isIgnored() && !isCounted());
+  if (!mayVote(r))
+    expectOfVoter(s, 'voted-without-vote', () => s.isIgnored() && r.viewChange.votes.get(from) === known);
   else if (message.view > r.view) expectCounted(s, message.view);
   else if (collects) expectOfVoter(s, 'vote-not-counted', () => isCounted() || r.status !== before.status);
 }

@@ -1,10 +1,12 @@
 /** How a replica gets the entries that it lacks, and gives them to others. */
-import { type Prepare, ZERO_SUM } from '../../../storage/prepare.ts';
+import type { Prepare, Sum } from '../../../storage/prepare.ts';
 import type { VsrMessage } from '../../message.ts';
 import { equalSums } from '../durability/disk-image.ts';
 import { entryOf, headerOf, type Inside, isFaulty, leads, TIMERS } from '../steps/inside.ts';
 import { ANYBODY, type RuleSet, type Step } from './step.ts';
 import { hasSlotFor, hasSum, isToLead, opsOf } from './terms.ts';
+
+const NO_SUM: Sum = { a: 0, b: 0, c: 0, d: 0 };
 
 const othersOf = (r: Inside): readonly number[] => r.members.filter((host) => host !== r.replica);
 
@@ -14,7 +16,7 @@ function onGetPrepare(s: Step, { op, sum, view }: VsrMessage): void {
   const entry = entryOf(r, op) ?? r.journal.covered.get(op);
   // Without a sum the asker trusts the answer, and only the primary knows what follows the commit number.
   const vouches = r.status === 'normal' && view === r.view && op <= Math.min(r.op, leads(r) ? r.op : r.commitMax);
-  const gives = entry !== undefined && (equalSums(sum, ZERO_SUM) ? vouches : equalSums(sum, entry.sum));
+  const gives = entry !== undefined && (equalSums(sum, NO_SUM) ? vouches : equalSums(sum, entry.sum));
   s.expect('repair-answer-wrong', () =>
     s.hasSent(gives ? 'repairPrepare' : 'repairMissing', from, (each) => each.op === op),
   );

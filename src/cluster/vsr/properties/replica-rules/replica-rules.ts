@@ -1,7 +1,7 @@
 import type { Prepare } from '../../../storage/prepare.ts';
 import type { VsrKind, VsrMessage } from '../../message.ts';
 import type { Unsent } from '../property.ts';
-import { DURABLE, type Fail, type Inside, TIMERS } from '../steps/inside.ts';
+import { DURABLE, type Fail, type Inside } from '../steps/inside.ts';
 import { backupRules } from './backup.ts';
 import { checkpointRules } from './checkpoints.ts';
 import { clockRules } from './clock.ts';
@@ -15,13 +15,23 @@ import { expectOfOtherEpoch, recoveryRules } from './recovery.ts';
 import { repairRules } from './repair.ts';
 import { requestRules } from './requests.ts';
 import { startRules } from './start.ts';
-import { type RuleSet, Step } from './step.ts';
+import { type MessageRule, type RuleSet, Step } from './step.ts';
 import { hasPartIn, standbysOf } from './terms.ts';
 
 /** What a standby may say to a member, and what a replica may say before it knows its tenure again. */
 const FROM_STANDBY: readonly VsrKind[] = ['heartbeatAck', 'getView', 'getPrepare', 'getCheckpoint', 'recovery'];
 const WITHOUT_TENURE: readonly VsrKind[] = ['recovery', 'ping', 'pong'];
-const TIMER_NAMES = Object.keys(TIMERS) as (keyof typeof TIMERS)[];
+/** In the order of their numbers. */
+const TIMER_NAMES = [
+  'election',
+  'heartbeat',
+  'prepareRetry',
+  'abdicate',
+  'viewChange',
+  'repair',
+  'recovery',
+  'ping',
+] as const;
 
 /**
  * The rules of the protocol for one process of a replica: for each input, what it must send and change, and what it must
@@ -32,7 +42,7 @@ export class ReplicaRules {
   private readonly fail: Fail;
   private readonly sets: readonly RuleSet[];
   /** The rules for each kind of message, and those after each step, looked up once. */
-  private readonly byKind = new Map<VsrKind, ((s: Step, message: VsrMessage) => void)[]>();
+  private readonly byKind = new Map<VsrKind, readonly MessageRule[]>();
   private readonly always: readonly ((s: Step) => void)[];
   private step: Step | null = null;
 
@@ -45,8 +55,6 @@ export class ReplicaRules {
       ...[memberRules(), clockRules(), messageRules()],
     ];
     this.always = this.sets.flatMap((set) => set.afterStep ?? []);
-    for (const [kind, rule] of this.sets.flatMap(({ onMessage = {} }) => Object.entries(onMessage)))
-      this.byKind.set(kind as VsrKind, [...(this.byKind.get(kind as VsrKind) ?? []), rule]);
   }
 
   onMessage(from: number, message: VsrMessage): void {
@@ -54,7 +62,7 @@ export class ReplicaRules {
     s.from = from;
     s.message = message;
     s.isAdmitted = this.r.opened && (message.kind === 'request' || admit(s, message));
-    if (s.isAdmitted) for (const rule of this.byKind.get(message.kind) ?? []) rule(s, message);
+    if (s.isAdmitted) for (const rule of this.rulesFor(message.kind)) rule(s, message);
   }
 
   onTimer(timer: number): void {
@@ -87,11 +95,20 @@ export class ReplicaRules {
     for (const set of this.sets) set.afterRareStep?.(s);
   }
 
+  private rulesFor(kind: VsrKind): readonly MessageRule[] {
+    const known = this.byKind.get(kind);
+    if (known !== undefined) return known;
+    const rules = this.sets.flatMap(({ onMessage }) => onMessage?.[kind] ?? []);
+    this.byKind.set(kind, rules);
+    return rules;
+  }
+
   private begin(mayReplaceLog: boolean): Step {
     const { r } = this;
     this.step = new Step(r, this.fail);
     if (!r.opened || (!mayReplaceLog && r.status === 'normal')) return this.step;
-    const { entries, states } = r.journal;
+    const { entries, states, faulty, faultyOps } = r.journal;
+    if (faulty.includes(1)) this.step.faultyOps = [...faultyOps].filter((_op, slot) => faulty[slot] === 1);
     this.step.entries = [...entries];
     this.step.synced = entries.filter((entry, slot): entry is Prepare => entry !== null && states[slot] === DURABLE);
     return this.step;

@@ -1,7 +1,7 @@
 /** What a replica does with the requests of clients (R13). */
-import { OPERATION, type Prepare } from '../../../storage/prepare.ts';
+import type { Prepare } from '../../../storage/prepare.ts';
 import type { VsrMessage } from '../../message.ts';
-import { entryOf, type Inside, leads } from '../steps/inside.ts';
+import { entryOf, type Inside, leads, REGISTER } from '../steps/inside.ts';
 import { ANYBODY, type RuleSet, type Step } from './step.ts';
 import { hasRoom, hasTime, isToLead, opsOf, primaryOf } from './terms.ts';
 
@@ -28,7 +28,7 @@ function atBackup(s: Step, message: VsrMessage): void {
   const { client, request, nonce, operation } = message;
   const session = r.sessions.table.get(client);
   if (session?.request === request) {
-    const isOfSession = operation === OPERATION.register || session.session === nonce;
+    const isOfSession = operation === REGISTER || session.session === nonce;
     s.expect('retry-misjudged', () => isAnswered(s, message) === isOfSession);
     return;
   }
@@ -50,7 +50,7 @@ function atPrimary(s: Step, message: VsrMessage): void {
     s.expect('request-prepared-twice', () => r.op === before.op);
   } else if (pending?.request === request) {
     s.expect('request-prepared-twice', () => r.op === before.op);
-  } else if (message.operation !== OPERATION.register && session?.session !== nonce) {
+  } else if (message.operation !== REGISTER && session?.session !== nonce) {
     // A deposed primary lacks the sessions of later views, and these are alive.
     const isGivenUp = nonce > r.op && (epoch === r.epoch ? view <= r.view : epoch < r.epoch);
     const isGone = (nonce <= r.commit || isGivenUp) && r.commit === r.commitMax;
@@ -75,11 +75,20 @@ function expectTaken(s: Step, message: VsrMessage): void {
 const isFirstOf = ({ r, before }: Step, { op, client }: Prepare): boolean =>
   opsOf(before.commit + 1, op - 1).every((earlier) => entryOf(r, earlier)?.client !== client);
 
+function checkDequeued(s: Step, { client, request, nonce }: VsrMessage): void {
+  const { r } = s;
+  const session = r.sessions.table.get(client);
+  const isOpen = session?.session === nonce && session.request < request && hasTime(r) && !r.isolated;
+  if (isOpen && r.hooks.intake === undefined) s.demand('queued-request-dropped', pendingEntryOf(r, client) !== null);
+}
+
 function afterStep(s: Step): void {
   const { r, before } = s;
   const isPrimary = before.leads && leads(r);
   const hasMoved = r.commitMax > before.commitMax || r.checkpointQuorumOp > before.checkpointQuorumOp;
   if (isPrimary && hasMoved) s.demand('queue-not-served', r.primary.queue.length === 0 || !hasRoom(r));
+  if (isPrimary && before.firstQueued !== undefined && before.firstQueued !== r.primary.queue[0])
+    checkDequeued(s, before.firstQueued);
   if (r.isolated || before.transferring || !before.opened || (!isPrimary && before.passedOn === null)) return;
   for (const op of opsOf(before.commit + 1, r.commit)) {
     const entry = entryOf(r, op);

@@ -1,6 +1,5 @@
 /** What a replica makes of its disk at a start (R5, R7). */
-import { OPERATION } from '../../../storage/prepare.ts';
-import { entryOf, headerOf, isFaulty, TIMERS } from '../steps/inside.ts';
+import { entryOf, headerOf, isFaulty, RECONFIGURE, TIMERS } from '../steps/inside.ts';
 import type { RuleSet, Step } from './step.ts';
 import { hasSum, isToLead, opsOf } from './terms.ts';
 
@@ -29,7 +28,7 @@ function checkLogFound(s: Step): void {
   s.demand('log-goes-on-after-gap', !hasGap && (r.op === namedHead || headerOf(r, r.op) !== null));
   const isInForce = (op: number): boolean => {
     const entry = entryOf(r, op);
-    return entry?.operation !== OPERATION.reconfigure || entry.epoch < r.epoch || op <= r.membership.op;
+    return entry?.operation !== RECONFIGURE || entry.epoch < r.epoch || op <= r.membership.op;
   };
   s.demand('entry-not-in-force', opsOf(checkpointOp + 1, r.op).every(isInForce));
   s.demand('log-not-checked', r.repair.dirty);
@@ -40,6 +39,7 @@ function afterStep(s: Step): void {
   if (before.opened) return;
   const { installing, proposed } = r.viewChange;
   s.demand('state-not-restored', r.commit === (r.checkpointBlob?.op ?? 0));
+  s.demand('damaged-copy-not-repaired', r.durableView >= 0 || r.superblock.writing !== null);
   if (r.mustRecover) {
     const asks = r.recovery.nonce !== 0 && r.recovery.tenure === 0 && r.status === 'recovering';
     const hasNewJournal = r.superblock.current !== before.stored;

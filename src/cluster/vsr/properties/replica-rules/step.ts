@@ -33,6 +33,7 @@ export interface Before
   readonly heard: Membership | null;
   readonly stored: SuperblockState | null;
   readonly passedOn: ReadonlyMap<number, number> | null;
+  readonly firstQueued: VsrMessage | undefined;
 }
 
 function stateOf(r: Inside): Before {
@@ -62,6 +63,7 @@ function stateOf(r: Inside): Before {
     nonce: r.recovery.nonce,
     heard: r.change.heard,
     stored: r.superblock.current,
+    firstQueued: r.primary.queue[0],
     passedOn: r.passedOn.size === 0 ? null : new Map(r.passedOn),
   };
 }
@@ -77,9 +79,10 @@ export class Step {
   timer: number = -1;
   /** Whether the message is one that the replica must listen to. */
   isAdmitted: boolean = false;
-  /** The entries by slot before the step, and those that were synced, where it may replace the log. */
+  /** Where the step may replace the log: the entries by slot before it, those that were synced, and the ops of faulty slots. */
   entries: readonly (Prepare | null)[] = [];
   synced: readonly Prepare[] = [];
+  faultyOps: readonly number[] = [];
   /** Known when the step is over. */
   sent: readonly Unsent[] = [];
   private readonly fail: Fail;
@@ -131,10 +134,12 @@ export class Step {
   }
 }
 
+export type MessageRule = (s: Step, message: VsrMessage) => void;
+
 /** The rules of one part of the protocol, for one process of a replica. */
 export interface RuleSet {
   /** Before the replica handles a message that it must listen to. */
-  readonly onMessage?: Partial<Record<VsrKind, (s: Step, message: VsrMessage) => void>>;
+  readonly onMessage?: Partial<Record<VsrKind, MessageRule>>;
   readonly onTimer?: Partial<Record<keyof typeof TIMERS, (s: Step) => void>>;
   /** After each checked step of a replica that has read its disk. */
   afterStep?(s: Step): void;

@@ -18,6 +18,9 @@ export const TIMERS: Omit<typeof TIMER, 'scrub' | 'checkpointRetry'> = {
 
 /** The state of a slot whose record and header are both synced. */
 export const DURABLE = 3;
+/** The operations that open a session, and that change the membership. */
+export const REGISTER = 1;
+export const RECONFIGURE = 4;
 
 /** Reports a violation by the replica at hand. */
 export type Fail = (property: string, site: string, args?: Record<string, number | string>) => void;

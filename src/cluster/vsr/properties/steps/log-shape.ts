@@ -1,8 +1,5 @@
 import { equalSums } from '../durability/disk-image.ts';
-import { DURABLE, entryOf, type Fail, headerOf, type Inside, isAtWork, leads } from './inside.ts';
-
-/** The operation that changes the membership. */
-const RECONFIGURE = 4;
+import { DURABLE, entryOf, type Fail, headerOf, type Inside, isAtWork, leads, RECONFIGURE } from './inside.ts';
 
 /** What must hold of a replica's log between any two steps, whether or not a view change or a restart comes to need it. */
 export function checkLog(r: Inside, fail: Fail): void {

@@ -1,7 +1,8 @@
+import type { Prepare } from '../../../storage/prepare.ts';
 import type { SuperblockState } from '../../superblock.ts';
-import { sumDigits, VOTE_FILES } from '../durability/disk-image.ts';
+import { equalSums, PREPARES_FILE, sumDigits, VOTE_FILES } from '../durability/disk-image.ts';
 import type { GroundTruth } from '../property.ts';
-import { entryOf, type Fail, type Inside, isFaulty } from './inside.ts';
+import { DURABLE, entryOf, type Fail, headerOf, type Inside, isFaulty } from './inside.ts';
 
 const ID = 'INV-SUPERBLOCK';
 /** States that a replica may find at a start. Repeated crashes within one update leave a few to choose from. */
@@ -26,6 +27,8 @@ export class Restarts {
   private readonly truth: GroundTruth;
   /** By replica: the states that its earlier processes have written last. */
   private written: SuperblockState[][] = [];
+  /** By replica: the entries that its last process had synced, and the view of that log. */
+  private synced: ({ readonly logView: number; readonly entries: readonly Prepare[] } | undefined)[] = [];
 
   constructor(truth: GroundTruth) {
     this.truth = truth;
@@ -34,9 +37,14 @@ export class Restarts {
   /** An operator has written superblocks. */
   forget(): void {
     this.written = [];
+    this.synced = [];
   }
 
-  onStop({ replica, superblock: { current, writing } }: Inside): void {
+  onStop({ replica, logView, journal, superblock: { current, writing } }: Inside): void {
+    const entries = journal.entries.filter(
+      (entry, slot): entry is Prepare => entry !== null && journal.states[slot] === DURABLE,
+    );
+    this.synced[replica] = { logView, entries };
     const states = [...(this.written[replica] ?? []), ...[current, writing].filter((state) => state !== null)];
     this.written[replica] = states.slice(-STATES_MAX);
   }
@@ -61,6 +69,21 @@ export class Restarts {
     }
     for (let op = r.checkpointOp + 1; op <= acknowledged; op++) {
       if (op > r.commitMax && entryOf(r, op) === null && !isFaulty(r, op)) fail(ID, 'promise-not-found', { op });
+    }
+    this.checkSynced(r, fail);
+  }
+
+  /** Its header tells what to ask for where a record is damaged, and writing an intact one again could tear it. */
+  private checkSynced(r: Inside, fail: Fail): void {
+    const { logView, entries = [] } = this.synced[r.replica] ?? {};
+    const damage = this.truth.ledger.entries.filter(({ host }) => host === r.replica);
+    if (logView !== r.logView || damage.some(({ file }) => file !== PREPARES_FILE)) return;
+    for (const { op, view, sum } of entries) {
+      if (op <= r.checkpointOp || view !== logView) continue;
+      const found = entryOf(r, op);
+      if (isFaulty(r, op) && headerOf(r, op) === null) fail(ID, 'header-not-found', { op });
+      if (found !== null && equalSums(found.sum, sum) && r.journal.states[op % r.journal.slotCount] !== DURABLE)
+        fail(ID, 'synced-entry-written-again', { op });
     }
   }
 

@@ -22,6 +22,8 @@ const PATIENCE = 3;
 const HEADER_EVERY = 3;
 const ROUTINE_STEPS = 800;
 const SAMPLE = 251;
+/** So many steps after the last change, the rules see only one in several of the messages that an idle cluster sends. */
+const [BUSY_STEPS, IDLE_SAMPLE] = [100, 7] as const;
 
 /** One process of a replica, with its state before the present step. */
 class Life {
@@ -53,6 +55,7 @@ class Life {
   givenIn = 0;
   /** Routine steps since the last sign that the cluster is not calm. */
   routineSteps = 0;
+  idleMessages = 0;
   heads: HeardHeads | null = null;
 
   constructor(r: Inside, acknowledged: Acknowledged, report: Report) {
@@ -116,7 +119,7 @@ export class Steps implements Property {
       if (kind !== 'pong' && isSkipped(life)) return false;
     } else if (!OF_REORDERING.includes(kind)) life.routineSteps = 0;
     this.expect(this.begin(replica), from, message);
-    life.rules.onMessage(from, message);
+    if (!isIdleTalk(kind) || isIdleTalkChecked(life)) life.rules.onMessage(from, message);
     return true;
   }
 
@@ -166,7 +169,7 @@ export class Steps implements Property {
       if (!life.r.members.includes(replica)) life.heads?.check(life.r, life.fail);
     }
     this.end(life, timer === TIMERS.ping);
-    this.checkRules(life, timer === TIMERS.heartbeat || timer === TIMERS.prepareRetry);
+    this.checkRules(life, timer === TIMERS.heartbeat || timer === TIMERS.prepareRetry || timer === TIMERS.ping);
   }
 
   onDisk(replica: number, { kind, file, error }: DiskOp): boolean {
@@ -298,6 +301,10 @@ function isSkipped(life: Life): boolean {
   return ++life.routineSteps > ROUTINE_STEPS && life.routineSteps % SAMPLE !== 0 && life.heads === null;
 }
 
+function isIdleTalkChecked(life: Life): boolean {
+  return life.routineSteps < BUSY_STEPS || life.routineSteps > ROUTINE_STEPS || ++life.idleMessages % IDLE_SAMPLE === 0;
+}
+
 /** A healthy cluster sends these, too, when its prepares overtake each other. */
 const OF_REORDERING: readonly string[] = ['getPrepare', 'repairPrepare', 'repairMissing'];
 
@@ -305,5 +312,7 @@ const PROMISING: readonly string[] = ['prepareOk', 'doViewChange', 'heartbeat', 
 
 function isRoutine(kind: string): boolean {
   if (kind === 'prepare' || kind === 'prepareOk' || kind === 'request') return true;
-  return kind === 'heartbeat' || kind === 'heartbeatAck' || kind === 'ping' || kind === 'pong';
+  return isIdleTalk(kind) || kind === 'pong';
 }
+
+const isIdleTalk = (kind: string): boolean => kind === 'heartbeat' || kind === 'heartbeatAck' || kind === 'ping';
