@@ -9,6 +9,7 @@
 //   --plans N        plans that a mutant must survive (1000)
 //   --pool N         mutants that share a run (4); 1 is exact and slow
 //   --without FILE   leaves out the mutants of another state, such as the sample that was tuned on
+//   --fresh          leaves out the mutants that the search and the checks were tuned on (blind-mutants/used.txt)
 //   --same-as FILE   takes the mutants of another state, to measure them on another checkout
 //   --root DIR       the checkout to measure (this one)
 //   --shared DIR     samples only mutants that this other checkout has too, so that the two can be compared
@@ -50,6 +51,7 @@ function readOptions() {
     system: text(),
     strategy: text('portfolio'),
     only: { type: 'string', multiple: true },
+    fresh: { type: 'boolean' },
     'skip-harmless': { type: 'boolean' },
   };
   let values;
@@ -84,10 +86,14 @@ function sampleOf(file) {
 }
 
 function drawSample() {
-  const { root, shared, without, sample, count } = options;
+  const { root, shared, without, fresh, sample, count } = options;
+  const tuned = new Set(
+    fresh ? readFileSync(`${import.meta.dirname}/blind-mutants/used.txt`, 'utf8').split(/\s+/) : [],
+  );
+  const isFresh = (id) => !tuned.has(createHash('sha256').update(id).digest('hex').slice(0, 6));
   const elsewhere = shared === undefined ? null : new Set(mutationsIn(shared).map(({ id }) => id));
   const used = new Set(without === undefined ? [] : readJson(without).rows.map(({ id }) => id));
-  const all = mutationsIn(root).filter(({ id }) => !used.has(id) && (elsewhere?.has(id) ?? true));
+  const all = mutationsIn(root).filter(({ id }) => !used.has(id) && isFresh(id) && (elsewhere?.has(id) ?? true));
   const lots = all.map((each) => ({ ...each, lot: createHash('sha256').update(`${sample} ${each.id}`).digest('hex') }));
   console.log(`${options.system}: sample ${sample}, ${Math.min(count, all.length)} of ${all.length} mutations`);
   return lots.sort((one, other) => (one.lot < other.lot ? -1 : 1)).slice(0, count);

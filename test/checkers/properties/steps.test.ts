@@ -49,7 +49,7 @@ it.each<[site: string, tamper: (s: Stage) => unknown]>([
     'synced-entry-written-again',
     (s) => [
       s.run.world.machines[1]!.stop('crash'),
-      s.run.world.machines[1]!.disk.poke('log/headers', 2 * 4_096, new Uint8Array(128), true),
+      s.run.world.machines[1]!.disk.poke('log/headers', 2 * 4_096, new Uint8Array(8), true),
       s.pass(2 * SECOND),
     ],
   ],

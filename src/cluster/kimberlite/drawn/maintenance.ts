@@ -175,6 +175,10 @@ export class KimberliteMaintenance implements Maintenance, LastResort {
     const scan = scanDataDirectory(source, this.cluster.config);
     const { superblock, damage, brokenOp } = scan;
     if (superblock === null || damage.length > 0 || brokenOp >= 0) return 'the copy does not verify';
+    // The scan passes over slots that hold nothing of the log. Restored, their damage would be outside the fault budget.
+    const isOfJournal = ({ file }: { readonly file: string }): boolean =>
+      file === FILE.headers || file === FILE.prepares;
+    if (this.cluster.world.ledger.openOf(host).some(isOfJournal)) return 'the journal is damaged';
     const files = new Map<string, Uint8Array>();
     for (const file of ZONES) {
       if (file === FILE.superblock || source.sizeBytes(file) < 0) continue;

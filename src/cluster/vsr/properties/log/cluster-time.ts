@@ -82,6 +82,8 @@ export class ClusterTime implements Property {
     } else if (prepare?.view === view && (view !== stamper.view || prepare.op > stamper.op)) {
       stamper.view = view;
       stamper.op = prepare.op;
+      // A single voter sends no pings, so the entry that invites others is the first sign that its own clock was enough.
+      stamper.present.quorum = Math.min(stamper.present.quorum, this.clocks.quorumOf(from));
       // Entries of the protocol's own are made without cluster time, too.
       if (prepare.client !== 0) this.judge(from, stamper, prepare);
     }
@@ -126,7 +128,6 @@ export class ClusterTime implements Property {
     const leadUs = timestampUs - this.clocks.monotonicUs(replica);
     if (leadUs === stamper.leadUs) return;
     const { present, former } = stamper;
-    present.quorum = Math.min(present.quorum, this.clocks.quorumOf(replica));
     const quorum = Math.min(present.quorum, former.quorum);
     // A single voter has nobody to agree with.
     if (quorum === 1) return;

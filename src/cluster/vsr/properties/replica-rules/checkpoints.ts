@@ -26,6 +26,7 @@ function checkInstalled(s: Step, coming: Coming | null): void {
   const { r, before } = s;
   const stands = r.commit >= r.checkpointOp && r.commitMax >= r.checkpointOp && r.durableOp >= r.checkpointOp;
   s.demand('transfer-not-installed', stands && r.repair.dirty && s.isArmed(TIMERS.repair));
+  if (r.logView !== before.logView) return;
   if (coming === null || coming.logView !== r.logView) {
     s.demand('log-of-other-view-installed', r.op === Math.max(before.op, r.checkpointOp));
     return;

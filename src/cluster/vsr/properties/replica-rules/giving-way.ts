@@ -6,7 +6,7 @@ import { isMajority, votersOf } from './terms.ts';
 
 function expectToYield(s: Step, site: string, isDue: boolean): void {
   const { r, before } = s;
-  const hasYielded = (): boolean => !leads(r) && Math.max(r.viewChange.proposed, r.view) > before.view;
+  const hasYielded = (): boolean => !leads(r) && (r.isolated || Math.max(r.viewChange.proposed, r.view) > before.view);
   s.expect(site, () => (isDue ? hasYielded() : leads(r)));
 }
 

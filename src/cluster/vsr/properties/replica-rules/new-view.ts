@@ -83,9 +83,8 @@ function checkBegun(s: Step): void {
     timesUs.every(({ timestampUs }) => timestampUs <= primary.lastTimestampUs),
   );
   for (const op of opsOf(r.commitMax + 1, r.op)) {
-    const { client = 0, request = 0 } = entryOf(r, op) ?? {};
-    const isExecuted = request === 0 || (r.sessions.table.get(client)?.request ?? -1) >= request;
-    s.demand('pipeline-not-rebuilt', client === 0 || isExecuted || primary.inPipeline.has(client));
+    const client = entryOf(r, op)?.client ?? 0;
+    s.demand('pipeline-not-rebuilt', client === 0 || primary.inPipeline.has(client));
   }
 }
 

@@ -1,6 +1,13 @@
 import type { Prepare } from '../../../storage/prepare.ts';
 import type { SuperblockState } from '../../superblock.ts';
-import { equalSums, PREPARES_FILE, sumDigits, VOTE_FILES } from '../durability/disk-image.ts';
+import {
+  equalSums,
+  HEADER_SLOT_BYTES,
+  HEADERS_FILE,
+  PREPARES_FILE,
+  sumDigits,
+  VOTE_FILES,
+} from '../durability/disk-image.ts';
 import type { GroundTruth } from '../property.ts';
 import { DURABLE, entryOf, type Fail, headerOf, type Inside, isFaulty } from './inside.ts';
 
@@ -8,6 +15,8 @@ const ID = 'INV-SUPERBLOCK';
 /** States that a replica may find at a start. Repeated crashes within one update leave a few to choose from. */
 const STATES_MAX = 16;
 const COPY_SECTORS = 4;
+/** Where a header has the first word of its sum. */
+const SUM_AT = 16;
 
 function textOf(state: SuperblockState): string {
   const { members, peerTenures, checkpointOpSum, checkpointSum, viewHeaders, memberships } = state;
@@ -80,6 +89,10 @@ export class Restarts {
     if (logView !== r.logView || damage.some(({ file }) => file !== PREPARES_FILE)) return;
     for (const { op, view, sum } of entries) {
       if (op <= r.checkpointOp || view !== logView) continue;
+      // An fsync may have lied about the header.
+      const at = (op % r.journal.slotCount) * HEADER_SLOT_BYTES + SUM_AT;
+      const word = this.truth.peekDurable(r.replica, HEADERS_FILE, at, 4);
+      if (word === null || new DataView(word.buffer, word.byteOffset).getInt32(0, true) !== sum.a) continue;
       const found = entryOf(r, op);
       if (isFaulty(r, op) && headerOf(r, op) === null) fail(ID, 'header-not-found', { op });
       if (found !== null && equalSums(found.sum, sum) && r.journal.states[op % r.journal.slotCount] !== DURABLE)
