@@ -41,6 +41,7 @@ export function checksOf(truth: GroundTruth, report: Report, simulation: Simulat
     assertionDue: (replica) => simulation.assertionsDue.has(replica),
     isUnfit: (replica) => isUnfit(simulation, replica),
     knowsDisks: plan.operator === null,
+    isIntended: plan.mutant === null && plan.guardsOff.length === 0 && plan.profile === 'intended',
     isStable: () => isStable(simulation),
     pendingUsMax,
     silenceUs: (replica) => silenceUsOf(simulation.cluster, replica),

@@ -60,6 +60,8 @@ export interface CheckOptions {
   readonly silenceUs?: (replica: number) => number;
   /** No operator's shell changes files, so the ledger knows of all damage. */
   readonly knowsDisks?: boolean;
+  /** No guard is off and no mutant is planted. The rules for replicas state only that protocol. */
+  readonly isIntended?: boolean;
   /** Not given: links lose nothing. */
   readonly links?: LossyLinks;
   /** Cluster time and availability are judged where the world tells of these. */
@@ -91,7 +93,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
   const linearizable = new Linearizable(committed, options.streams, options.search, report);
   const promotions = new PromoteConsistent(committed, report);
   const { clocks, service, silenceUs } = options;
-  const steps = options.knowsDisks === true ? new Steps(truth, options.claimed, report) : null;
+  const steps = options.knowsDisks === true ? new Steps(truth, options, report) : null;
   const properties: Property[] = [
     new Agreement(committed, report),
     new MembershipKept(copies, voters, report),

@@ -3,6 +3,7 @@ import type { LogSuffix, VsrMessage } from '../../message.ts';
 import type { ReplicaObservation } from '../../observe.ts';
 import { type CommittedOps, momentOf } from '../log/committed-ops.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
+import { PREPARES_FILE, parseRecord } from './disk-image.ts';
 import type { DurableCopies } from './durable-copies.ts';
 
 /** Views whose first log is remembered. A replica that is further behind is not checked. */
@@ -61,7 +62,7 @@ export class OwnLog implements Property {
     if (op >= acknowledged || (status === 'recovering' && !mustRecover)) return;
     if (!mustRecover && momentOf({ epoch, view: logView }) !== this.acknowledgedIn[replica]) return;
     this.acknowledgedOps[replica] = 0;
-    if (mustRecover || this.wasDamaged(replica)) return;
+    if (mustRecover || this.wasDamaged(replica) || this.isOvertaken(replica, op + 1)) return;
     this.report(this.id, 'head-below-acknowledged', { replica, op, acknowledged, logView });
   }
 
@@ -88,6 +89,14 @@ export class OwnLog implements Property {
       this.report(this.id, 'removed-entry-returned', { replica, op, view, logView });
       return;
     }
+  }
+
+  /** A leader that is more than a ring behind repairs its chosen log into the slots of committed ops, before it stores that log. */
+  private isOvertaken(replica: number, op: number): boolean {
+    const { journalSlots, slotBytes } = this.truth;
+    const bytes = this.truth.peekDurable(replica, PREPARES_FILE, (op % journalSlots) * slotBytes, slotBytes);
+    const found = bytes === null ? null : parseRecord(bytes, 0);
+    return found !== null && found.op > op && op <= this.committed.head;
   }
 
   private wasDamaged(replica: number): boolean {

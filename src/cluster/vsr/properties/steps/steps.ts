@@ -29,7 +29,7 @@ const [BUSY_STEPS, IDLE_SAMPLE] = [100, 7] as const;
 class Life {
   readonly r: Inside;
   readonly fail: Fail;
-  readonly rules: ReplicaRules;
+  readonly rules: ReplicaRules | null;
   isRead = false;
   isOpened = false;
   superblock: unknown = null;
@@ -58,10 +58,10 @@ class Life {
   idleMessages = 0;
   heads: HeardHeads | null = null;
 
-  constructor(r: Inside, acknowledged: Acknowledged, report: Report) {
+  constructor(r: Inside, acknowledged: Acknowledged | null, report: Report) {
     this.r = r;
     this.fail = (property, site, args) => report(property, site, { replica: r.replica, view: r.view, ...args });
-    this.rules = new ReplicaRules(r, acknowledged, this.fail);
+    this.rules = acknowledged === null ? null : new ReplicaRules(r, acknowledged, this.fail);
   }
 }
 
@@ -76,6 +76,7 @@ export class Steps implements Property {
     ...['recoveryResponse', 'repairPrepare', 'repairMissing', 'checkpoint', 'heartbeat'],
   ] as VsrMessage['kind'][];
   private readonly truth: GroundTruth;
+  private readonly isIntended: boolean;
   private readonly report: Report;
   private readonly onDisks: OnDisk;
   private readonly restarts: Restarts;
@@ -86,7 +87,12 @@ export class Steps implements Property {
     | undefined
   )[] = [];
 
-  constructor(truth: GroundTruth, claimed: Claimed, report: Report) {
+  constructor(
+    truth: GroundTruth,
+    { claimed, isIntended = false }: { readonly claimed: Claimed; readonly isIntended?: boolean },
+    report: Report,
+  ) {
+    this.isIntended = isIntended;
     this.onDisks = new OnDisk(truth, claimed);
     this.truth = truth;
     this.report = report;
@@ -94,7 +100,7 @@ export class Steps implements Property {
   }
 
   onBoot(r: Inside): void {
-    this.lives[r.replica] = new Life(r, this.promises, this.report);
+    this.lives[r.replica] = new Life(r, this.isIntended ? this.promises : null, this.report);
   }
 
   onStop(replica: number): void {
@@ -119,7 +125,7 @@ export class Steps implements Property {
       if (kind !== 'pong' && isSkipped(life)) return false;
     } else if (!OF_REORDERING.includes(kind)) life.routineSteps = 0;
     this.expect(this.begin(replica), from, message);
-    if (!isIdleTalk(kind) || isIdleTalkChecked(life)) life.rules.onMessage(from, message);
+    if (!isIdleTalk(kind) || isIdleTalkChecked(life)) life.rules?.onMessage(from, message);
     return true;
   }
 
@@ -148,7 +154,7 @@ export class Steps implements Property {
   onTimer(replica: number, timer: number): void {
     const life = this.begin(replica);
     life.duty = dutyAtTimer(life.r, timer);
-    life.rules.onTimer(timer);
+    life.rules?.onTimer(timer);
   }
 
   afterTimer(replica: number, timer: number): void {
@@ -176,7 +182,7 @@ export class Steps implements Property {
     if (kind !== 'read' && error === '' && isSkipped(this.lives[replica] as Life)) return false;
     const { rules } = this.begin(replica);
     // The other completions only lead to the next request to the disk.
-    if (kind === 'read' || (kind === 'fsync' && file !== PREPARES_FILE)) rules.onDisk();
+    if (kind === 'read' || (kind === 'fsync' && file !== PREPARES_FILE)) rules?.onDisk();
     return true;
   }
 
@@ -202,8 +208,8 @@ export class Steps implements Property {
   }
 
   private checkRules({ r, rules }: Life, isRoutine: boolean): void {
-    const sent = rules.isInStep ? this.truth.unsentBy?.(r.replica) : undefined;
-    if (sent !== undefined) rules.afterStep(sent, isRoutine);
+    const sent = rules?.isInStep === true ? this.truth.unsentBy?.(r.replica) : undefined;
+    if (sent !== undefined) rules?.afterStep(sent, isRoutine);
   }
 
   /** Messages leave when the step is over. */
