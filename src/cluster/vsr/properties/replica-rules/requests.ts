@@ -48,7 +48,7 @@ function atPrimary(s: Step, message: VsrMessage): void {
   if (session !== undefined && request <= session.request) {
     s.expect('retry-misjudged', () => (session.request === request ? isAnswered(s, message) : s.isIgnored()));
     s.expect('request-prepared-twice', () => r.op === before.op);
-  } else if (pending?.request === request) {
+  } else if (pending !== null && pending.request >= request) {
     s.expect('request-prepared-twice', () => r.op === before.op);
   } else if (message.operation !== REGISTER && session?.session !== nonce) {
     // A deposed primary lacks the sessions of later views, and these are alive.
