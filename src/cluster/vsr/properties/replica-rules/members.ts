@@ -104,7 +104,8 @@ function afterStep(s: Step): void {
     const isIdle = r.status === 'recovering' && !r.viewChange.installing && !r.viewChange.chosen;
     s.demand('not-retired', isIdle && newestState(r)?.retired === true);
   }
-  if (!before.leads || r.view !== before.view || !isSettled(r) || before.commitMax >= membership.op) return;
+  const hasCommitted = before.leads && r.view === before.view && s.message?.kind !== 'farewell';
+  if (!hasCommitted || !isSettled(r) || before.commitMax >= membership.op) return;
   const leaving = [...allVotersOf(former), ...former.standbys].filter(
     (host) => r.retired || !hasPartIn(membership, host),
   );
