@@ -184,7 +184,9 @@ export function faultSurface(simulation: Simulation): FaultSurface {
     load: clientLoad(cluster),
     isHealthy: (host) => {
       const seen = cluster.observation(host);
-      return seen !== null && seen.status === 'normal' && !seen.mustRecover && seen.settled;
+      // Until the superblock says that it has recovered, a restart takes the vote again.
+      const isStored = cluster.nodes[host]?.vsr.replica.superblock.current?.mustRecover !== true;
+      return seen !== null && seen.status === 'normal' && !seen.mustRecover && seen.settled && isStored;
     },
   };
 }

@@ -61,7 +61,8 @@ export function checkpointRules(): RuleSet {
     const [head, headers] = follows ? [message.op, message.suffix?.headers ?? []] : [r.op, r.viewHeaders];
     coming = { logView: r.logView, head, headers };
     const told = follows ? message : { commit: 0, memberships: null };
-    const hasLearnt = (): boolean => r.commitMax >= told.commit && r.membership.op >= (told.memberships?.[1].op ?? 0);
+    const membershipOp = Math.max(r.membership.op, told.memberships?.[1].op ?? 0);
+    const hasLearnt = (): boolean => r.commitMax >= told.commit && r.membership.op === membershipOp;
     const isTaken = (): boolean => nextCheckpoint.blob === blob && r.repair.transferring && hasLearnt();
     s.expect('checkpoint-not-taken', () => r.checksumFailures > checksumFailures || isTaken());
   }
@@ -77,6 +78,10 @@ export function checkpointRules(): RuleSet {
     );
     if (blob !== null && synced) s.demand('synced-checkpoint-not-stored', newestState(r)?.checkpointOp === blob.op);
     if (before.transferring && !r.repair.transferring) checkInstalled(s, coming);
+    s.demand(
+      'superblock-written-again',
+      r.superblock.waiting === null || r.superblock.waiting !== r.superblock.writing,
+    );
     if (r.checkpointOp === before.checkpointOp || !before.opened) return;
     const stored = r.superblock.current;
     const isSame = stored?.checkpointOp === r.checkpointOp && stored.checkpointFile === r.checkpointFile;

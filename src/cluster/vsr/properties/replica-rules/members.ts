@@ -4,7 +4,7 @@ import type { VsrMessage } from '../../message.ts';
 import { equalSums } from '../durability/disk-image.ts';
 import { type Inside, leads, TIMERS } from '../steps/inside.ts';
 import type { RuleSet, Step } from './step.ts';
-import { hasPartIn, hasSlotFor, hasTime, isNewer, newestState, votersOf } from './terms.ts';
+import { hasPartIn, hasSlotFor, hasTime, isNewer, newestState, primaryOf, votersOf } from './terms.ts';
 
 /** Ops that a newcomer may lack when it becomes a voter. */
 const LAG_MAX = 8;
@@ -74,6 +74,9 @@ function onFarewell(s: Step, { memberships, commit }: VsrMessage): void {
     const isInvitedAgain = ({ heard }: Inside['change']): boolean =>
       heard !== null && heard.op > told.op && hasPartIn(heard, replica);
     const hadPart = hasPartIn(membership, replica) || hasPartIn(former, replica);
+    // It must be able to tell those who still ask it that the change is through.
+    if (told.op === membership.op && equalSums(told.sum, membership.sum))
+      s.expect('farewell-misread', () => !r.retired || r.commitMax >= Math.min(told.op, r.op));
     s.expect('farewell-misread', () => r.retired === (hadPart && !isInvitedAgain(r.change)));
   }
 }
@@ -102,6 +105,7 @@ function afterStep(s: Step): void {
   const { former, membership } = r;
   if (r.retired && !before.retired) {
     const isIdle = r.status === 'recovering' && !r.viewChange.installing && !r.viewChange.chosen;
+    s.demand('retired-unasked', s.message?.kind === 'farewell' || primaryOf(r) === r.replica);
     s.demand('not-retired', isIdle && newestState(r)?.retired === true);
   }
   const hasCommitted = before.leads && r.view === before.view && s.message?.kind !== 'farewell';

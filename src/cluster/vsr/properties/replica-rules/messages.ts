@@ -73,7 +73,8 @@ function tellsOfSender({ r, before }: Step, message: VsrMessage): boolean {
     isWithin(checkpointOp, before.checkpointOp, r.checkpointOp) &&
     isWithin(checkpointQuorumOp, before.checkpointQuorumOp, r.checkpointQuorumOp);
   const isOfMembers =
-    r.membership !== before.membership || (told === r.membership.op && (r.epoch === 0 || memberships !== null));
+    r.membership !== before.membership ||
+    (told === r.membership.op && (r.epoch === 0 && told === 0) === (memberships === null));
   return isOfLog && hasCheckpoints && isOfMembers && message.tenure === r.recovery.tenure && message.hello === r.hello;
 }
 

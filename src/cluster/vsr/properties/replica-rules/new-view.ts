@@ -107,6 +107,7 @@ function checkWaiting(s: Step): void {
 }
 
 export function newViewRules(): RuleSet {
+  /** A nonce is made of the clocks, so two of the same instant are equal. */
   let adoptedUs: Us = -1;
 
   function onStartView(s: Step, message: VsrMessage): void {
@@ -122,7 +123,6 @@ export function newViewRules(): RuleSet {
     }
     s.expect('start-view-not-adopted', () => hasAdopted(s, message));
     if (nowUs > adoptedUs) s.expect('nonce-used-again', () => r.recovery.viewNonce !== viewNonce);
-    adoptedUs = nowUs;
   }
 
   function onGetView(s: Step, { nonce }: VsrMessage): void {
@@ -138,6 +138,7 @@ export function newViewRules(): RuleSet {
     const hasCounted = message !== null && votes.get(s.from) === message && !before.chosen && votes.has(r.replica);
     if (hasChosen || (hasCounted && s.isAdmitted && r.status === 'view-change' && r.logView < r.view)) checkBallot(s);
     const isAdopted = installing && !chosen && (!before.installing || r.view > before.view);
+    if (isAdopted) adoptedUs = s.nowUs;
     if (hasChosen || isAdopted) checkReplaced(s);
     if (r.status !== 'normal') checkWaiting(s);
     else if (before.status !== 'normal') checkBegun(s);

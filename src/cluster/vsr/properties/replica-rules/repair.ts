@@ -49,8 +49,9 @@ function onRepairMissing(s: Step, { op, checkpointOp }: VsrMessage): void {
   const isCovered = op <= checkpointOp && op > Math.max(r.commit, r.checkpointOp);
   const asks = isCovered && before.nonce === 0 && r.nextCheckpoint.cause === '';
   if (!asks) s.expect('checkpoint-asked-needlessly', () => s.isIgnored());
-  else if (r.view % r.seats !== r.replica || (r.status === 'view-change' && isToLead(r)))
-    s.expect('checkpoint-not-asked-for', () => s.hasSent('getCheckpoint'));
+  else if (r.view % r.seats !== r.replica) s.expect('checkpoint-not-asked-for', () => s.hasSent('getCheckpoint'));
+  else if (r.status === 'view-change' && isToLead(r))
+    s.expect('checkpoint-not-asked-for', () => s.hasSent('getCheckpoint', s.from) && r.repair.transferFrom === s.from);
 }
 
 /** After a round of repair. */
