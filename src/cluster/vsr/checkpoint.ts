@@ -163,8 +163,9 @@ export function onCheckpoint(r: Replica, from: number, message: VsrMessage): voi
   // The log of a replica that is in normal operation in the view is a prefix of its primary's.
   const sameLog = r.view === message.view && r.logView === r.view && message.logView === message.view;
   const asFollower = sameLog && !r.isLeader();
-  const asCandidate =
-    r.status === 'view-change' && r.isLeader() && r.viewChange.chosen && from === r.repair.transferFrom;
+  // Once its log is whole, the view begins, and a primary must apply each entry itself to answer its client.
+  const lags = r.viewChange.chosen && !r.viewChange.installing;
+  const asCandidate = r.status === 'view-change' && r.isLeader() && lags && from === r.repair.transferFrom;
   if (!asFollower && !asCandidate) return;
   if (!sameSum(hash128(blob.bytes, 0, blob.bytes.length, ZERO_SUM), blob.sum)) {
     r.checksumFailures++;

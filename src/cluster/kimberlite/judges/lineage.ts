@@ -30,6 +30,7 @@ export function takeForcedLeader(simulation: Judged, forced: ForcedLeader): void
   if (isLoss) simulation.world.mark('data-loss-declared', forced.host);
   // A backup that holds every op may still have an older checkpoint than the disks that it replaces.
   if (isLoss || forced.members !== undefined) heard.onDeclaredLoss(position, simulation.members);
+  if (forced.members !== undefined) checks.quorums?.onRestored(forced.head, members);
 }
 
 /** The last op up to which the forced node's log is the committed one. */

@@ -77,6 +77,7 @@ export interface Checks {
   readonly linearizable: Linearizable;
   readonly voters: VoterTable;
   readonly promotions: PromoteConsistent;
+  readonly quorums?: QuorumRefuse;
   /** Wants to hear of each step of each replica; null where an operator's shell changes their files and settings. */
   readonly steps?: Steps | null;
 }
@@ -92,6 +93,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
   const durableAck = new DurableAck(truth, committed, copies, voters, report);
   const linearizable = new Linearizable(committed, options.streams, options.search, report);
   const promotions = new PromoteConsistent(committed, report);
+  const quorums = new QuorumRefuse(truth, committed, voters, report);
   const { clocks, service, silenceUs } = options;
   const steps = options.knowsDisks === true ? new Steps(truth, options, report) : null;
   const properties: Property[] = [
@@ -103,7 +105,7 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
     new CommitMonotonic(truth, report),
     new OneLeader(voters, report),
     new NoSplitBrain(truth, voters, report),
-    new QuorumRefuse(truth, committed, voters, report),
+    quorums,
     durableAck,
     new RecoverySafe(truth, report),
     new SuperblockKept(truth, options.sectorBytes, report),
@@ -128,5 +130,5 @@ export function alwaysOn(truth: GroundTruth, report: Report, options: CheckOptio
       : [new StandbyNoVote(truth, voters, report), promotions]),
     ...(steps === null ? [] : [steps]),
   ];
-  return { steps, properties, committed, durableAck, linearizable, voters, promotions };
+  return { steps, properties, committed, durableAck, linearizable, voters, promotions, quorums };
 }

@@ -52,7 +52,12 @@ export function checkpointRules(): RuleSet {
     const isAhead =
       blob.op > r.commit && blob.op >= r.checkpointOp && nextCheckpoint.cause === '' && before.nonce === 0;
     const follows = !isToLead(r) && [message.view, message.logView, r.logView].every((view) => view === r.view);
-    const hasAsked = isToLead(r) && r.status === 'view-change' && before.chosen && from === r.repair.transferFrom;
+    const hasAsked =
+      isToLead(r) &&
+      r.status === 'view-change' &&
+      before.chosen &&
+      !before.installing &&
+      from === r.repair.transferFrom;
     const pending = nextCheckpoint.blob;
     if (!isAhead || !(follows || hasAsked)) {
       s.expect('checkpoint-taken-wrongly', () => s.isIgnored() && nextCheckpoint.blob === pending);

@@ -48,6 +48,11 @@ export class QuorumRefuse implements Property {
     for (const voices of this.spoken) for (const voice of voices) voice.op = Math.min(voice.op, op);
   }
 
+  /** An operator has given these voters a log up to `op`, also the entries of it that no quorum had acknowledged. */
+  onRestored(op: number, voters: readonly number[]): void {
+    for (const voter of voters) speak(this.spoken[voter] ?? [], Number.MAX_SAFE_INTEGER, op);
+  }
+
   private judge(from: number, message: VsrMessage): void {
     const { op, epoch } = message;
     if (!this.committed.contains(op)) return;
