@@ -56,8 +56,10 @@ export class ViewMonotonic implements Property {
     if (kept[base + AT.incarnation] === now.incarnation) this.judgeSample(now, base);
     kept[base + AT.incarnation] = now.incarnation;
     kept[base + AT.epoch] = now.epoch;
-    kept[base + AT.view] = now.view;
-    kept[base + AT.logView] = now.logView;
+    // A backup may name a view that never began. Its replica has not acted in it, and takes the view of those who answer.
+    const isFromBackup = now.mustRecover && now.status === 'recovering';
+    kept[base + AT.view] = isFromBackup ? 0 : now.view;
+    kept[base + AT.logView] = isFromBackup ? 0 : now.logView;
     if (now.mustRecover) kept[base + AT.voteView] = 0;
     else if (now.status !== 'recovering') this.compare(now.replica, now.epoch, now.view, 'resumes-below-promise');
   }
