@@ -94,7 +94,8 @@ export function primaryRules(acknowledged: Acknowledged): RuleSet {
     const { r, before } = s;
     if (!leads(r)) return;
     const { ackedOps, okMasks } = r.primary;
-    s.demand('own-copy-not-counted', ackedOps[r.replica] === r.durableOp || r.durableOp <= r.commitMax);
+    const holders = okMasks[r.durableOp % r.journal.slotCount] as number;
+    s.demand('own-copy-not-counted', (holders & (1 << r.replica)) !== 0 || r.durableOp <= r.commitMax);
     const next = r.commitMax + 1;
     for (const host of r.members) {
       const isCounted = (op: number): boolean => ((okMasks[op % r.journal.slotCount] as number) & (1 << host)) !== 0;
