@@ -109,8 +109,7 @@ export class ServerRules implements StepObserver {
     const { host, role, term, leader } = server;
     const life = this.lives[host.id]!;
     const replica = host.id;
-    if (role !== 'leader') life.reign = null;
-    else if (life.reign?.term !== term) life.reign = new Reign(server, life.syncedIndex, this.report);
+    this.noteReign(server, life);
     if (life.input === null) this.afterTimeout(server, life);
     else this.afterMessage(server, life, life.input);
     if (leader !== NO_ONE && this.leaderOf(term) !== leader) this.fail('follows-wrong-leader', replica, term);
@@ -128,8 +127,9 @@ export class ServerRules implements StepObserver {
     synced.baseIndex = server.log.base.index;
   }
 
-  onRead({ host }: ServerView): void {
-    this.lives[host.id]?.reign?.onRead();
+  onRead(server: ServerView): void {
+    const life = this.lives[server.host.id];
+    if (life !== undefined) this.noteReign(server, life)?.onRead();
   }
 
   onReadEnd({ host }: ServerView): void {
@@ -148,8 +148,17 @@ export class ServerRules implements StepObserver {
       this.fail('log-not-compacted', host.id, term);
   }
 
-  private begin({ host, term, role, votedFor }: ServerView, input: Received | null): Life {
+  /** A single voter becomes leader when its vote is synced, which is none of the steps that are checked. */
+  private noteReign(server: ServerView, life: Life): Reign | null {
+    if (server.role !== 'leader') life.reign = null;
+    else if (life.reign?.term !== server.term) life.reign = new Reign(server, life.syncedIndex, this.report);
+    return life.reign;
+  }
+
+  private begin(server: ServerView, input: Received | null): Life {
+    const { host, term, role, votedFor } = server;
     const life = this.lives[host.id]!;
+    this.noteReign(server, life);
     life.input = input;
     life.hasAnswered = false;
     life.term = term;
