@@ -7,7 +7,7 @@ import type { Fail, Inside } from './inside.ts';
 const COPIES = 4;
 const COPY_BYTES = 16_384;
 /** Where a header has the first word of its sum, and a copy of the superblock its sequence number. */
-const WORD_AT = 16;
+export const WORD_AT = 16;
 
 /** What a replica counts as synced is among the bytes that a loss of power at this moment would leave. */
 export class OnDisk {

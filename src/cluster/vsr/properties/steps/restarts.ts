@@ -10,13 +10,12 @@ import {
 } from '../durability/disk-image.ts';
 import type { GroundTruth } from '../property.ts';
 import { DURABLE, entryOf, type Fail, headerOf, type Inside, isFaulty } from './inside.ts';
+import { WORD_AT } from './on-disk.ts';
 
 const ID = 'INV-SUPERBLOCK';
 /** States that a replica may find at a start. Repeated crashes within one update leave a few to choose from. */
 const STATES_MAX = 16;
 const COPY_SECTORS = 4;
-/** Where a header has the first word of its sum. */
-const SUM_AT = 16;
 
 function textOf(state: SuperblockState): string {
   const { members, peerTenures, checkpointOpSum, checkpointSum, viewHeaders, memberships } = state;
@@ -90,7 +89,7 @@ export class Restarts {
     for (const { op, view, sum } of entries) {
       if (op <= r.checkpointOp || view !== logView) continue;
       // An fsync may have lied about the header.
-      const at = (op % r.journal.slotCount) * HEADER_SLOT_BYTES + SUM_AT;
+      const at = (op % r.journal.slotCount) * HEADER_SLOT_BYTES + WORD_AT;
       const word = this.truth.peekDurable(r.replica, HEADERS_FILE, at, 4);
       if (word === null || new DataView(word.buffer, word.byteOffset).getInt32(0, true) !== sum.a) continue;
       const found = entryOf(r, op);
