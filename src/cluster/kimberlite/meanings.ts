@@ -48,6 +48,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
     'a promoted standby holds another log, or lacks more than was declared, or a standby misstates its lag',
   'INV-VERSION-GATE':
     'entries or a server came into use that an installed release cannot read, or a finished upgrade was never activated',
-  'INV-REPLICA-RULES': 'a replica handled a message, a timer or a start otherwise than the rules of the protocol say',
+  'INV-REPLICA-RULES':
+    'a replica broke a rule of the protocol while it started, or handled a message, a timer or a disk event',
   'INV-NO-NEEDLESS-VIEW-CHANGE': 'a healthy primary lost its view, or its oldest operation waited too long',
 };
