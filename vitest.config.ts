@@ -11,7 +11,7 @@ process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.c
 process.env['FIREDRILL_REPORTS'] ??= join(import.meta.dirname, 'node_modules/.cache/reports');
 
 // Checking all scenario files costs a command seconds. The build's check holds while no source is newer than it.
-const prebuilt = join(import.meta.dirname, 'dist/cli/scenarios/prebuilt.json');
+const prebuilt = join(import.meta.dirname, 'dist/scenarios/selection/prebuilt.json');
 const builtMs = statSync(prebuilt, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 const sources = readdirSync(join(import.meta.dirname, 'src'), { recursive: true, withFileTypes: true });
 if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mtimeMs < builtMs)) {
@@ -23,8 +23,9 @@ const LONG = [
   'test/campaign/bullmq.test.ts',
   'test/cli/{config,examples-ci}.test.ts',
   'test/examples/*.test.ts',
-  'test/node/{checks,examples,explore-loop,like-node}.test.ts',
-  'test/oncall/{containers,scenarios,servers}.test.ts',
+  'test/node/like-node.test.ts',
+  'test/services/{checks,examples,explore-loop}.test.ts',
+  'test/services/oncall/{containers,scenarios,servers}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{outside,redis-differential}.test.ts',
   'test/tutorial.test.ts',
@@ -32,11 +33,11 @@ const LONG = [
 
 /** These mostly start programs. That costs much more from a process that has grown by all the other tests. */
 const STARTERS = [
-  'test/campaign/{bisect,coordinator,fuzz,isolation,pool}.test.ts',
-  'test/cli/{code-coverage,commit,init,main}.test.ts',
+  'test/campaign/{bisect,commit,coordinator,fuzz,isolation,pool}.test.ts',
+  'test/cli/{code-coverage,init,main}.test.ts',
   'test/readme.test.ts',
-  'test/store/{crash,race}.test.ts',
-  'test/tui/tmux.test.ts',
+  'test/campaign/store/{crash,race}.test.ts',
+  'test/report/tui/tmux.test.ts',
 ];
 
 /** The syntax trees of all sources would stay in the process, for every later collection to go through. */
@@ -60,7 +61,7 @@ export default defineConfig({
     isolate: false,
     // Node loads the sources itself. Vite turns each use of an import into the call of a getter, which slows every run.
     server: {
-      deps: { external: [new RegExp(`^${join(import.meta.dirname, 'src').replace(/\W/g, '\\$&')}/(?!page/)`)] },
+      deps: { external: [new RegExp(`^${join(import.meta.dirname, 'src').replace(/\W/g, '\\$&')}/(?!report/page/)`)] },
     },
     setupFiles: ['test/support/own-systems.ts'],
     pool: 'forks',

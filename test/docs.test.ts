@@ -4,21 +4,21 @@ import { describe, expect, it } from 'vitest';
 import { guides } from '../scripts/check/guides.mjs';
 import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
 import { type CommandLine, readCommandLine } from '../src/cli/command-line.ts';
-import { knownNames } from '../src/cli/scenarios/known-names.ts';
-import { checkPlanNames } from '../src/cli/scenarios/plan-files.ts';
 import { OWN_FAULTS } from '../src/cluster/kimberlite/subject/fault-kinds.ts';
 import type { FaultKind } from '../src/faults/kind.ts';
 import { FAULT_KINDS } from '../src/faults/kind-table.ts';
 import { faultKindIndex } from '../src/faults/kinds.ts';
-import { diagnosticText } from '../src/input/diagnostics.ts';
+import { diagnosticText } from '../src/plan/input/diagnostics.ts';
 import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
+import { knownNames } from '../src/scenarios/selection/known-names.ts';
+import { checkPlanNames } from '../src/scenarios/selection/plan-files.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
 const PAGES = [...FRONT, 'examples/counter/README.md', ...filesUnder('docs').filter((path) => path.endsWith('.md'))];
-const FOLDER_PAGES = ['examples/orders/README.md', 'hunt/README.md', 'reports/README.md', 'scripts/README.md'];
+const FOLDER_PAGES = ['examples/orders/README.md', 'scripts/hunt/README.md', 'reports/README.md', 'scripts/README.md'];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 

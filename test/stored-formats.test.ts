@@ -2,11 +2,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readBundle } from '../src/campaign/bundles/bundle.ts';
 import { readCorpus } from '../src/campaign/corpus.ts';
-import { readBundle } from '../src/cli/bundles/bundle.ts';
+import { CampaignStore } from '../src/campaign/store/campaign-store.ts';
 import { readAttestation } from '../src/cli/gate/attestation.ts';
-import { readPlanFile, readPlanScenario } from '../src/cli/scenarios/plan-files.ts';
-import { CampaignStore } from '../src/store/campaign-store.ts';
+import { readPlanFile, readPlanScenario } from '../src/scenarios/selection/plan-files.ts';
 import { firedrill } from './support/firedrill.ts';
 import { scratch } from './support/scratch.ts';
 

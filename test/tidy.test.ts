@@ -1,7 +1,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { DETERMINISTIC_FOLDERS, GLOBAL_BANS, MEMBER_ALLOW, MEMBER_BANS, METHOD_BANS } from './tidy/ban-table.ts';
+import {
+  BEFORE_A_RUN,
+  DETERMINISTIC_FOLDERS,
+  GLOBAL_BANS,
+  MEMBER_ALLOW,
+  MEMBER_BANS,
+  METHOD_BANS,
+} from './tidy/ban-table.ts';
 import { banFindings } from './tidy/bans.ts';
 import { glossaryFindings } from './tidy/glossary.ts';
 import { cycles, deadFiles, eagerImports, fileCycles, layerCycles } from './tidy/graph.ts';
@@ -17,6 +24,7 @@ const all = sourcesUnder('src', 'test', 'bench', 'scripts');
 const ours = all.filter(({ path }) => path.startsWith('src/'));
 const imports = all.flatMap(importsOf);
 const srcImports = imports.filter(({ from }) => from.startsWith('src/'));
+const isIn = (folders: readonly string[], path: string): boolean => folders.some((folder) => path.startsWith(folder));
 
 describe('layers', () => {
   it('the table itself has no cycle and names only its own rows', () => {
@@ -43,18 +51,20 @@ describe('layers', () => {
 
   it('only its own folder and the registry name Kimberlite', () => {
     const naming = ours.filter(({ path, text }) => !path.includes('/kimberlite/') && /kimberlite/i.test(text));
-    expect(naming.map(({ path }) => path)).toEqual(['src/systems/registry.ts']);
+    expect(naming.map(({ path }) => path)).toEqual(['src/cluster/registry/registry.ts']);
   });
 
   it('the library loads no model, shell or alerts, not through other files either', () => {
     const loaded = new Map(
-      ours.filter(({ path }) => /^src\/(library|node)\//.test(path)).map(({ path }) => [path, '']),
+      ours
+        .filter(({ path }) => /^src\/(library|node|services(?!\/(oncall|init)\/))\//.test(path))
+        .map(({ path }) => [path, '']),
     );
     for (const [path] of loaded) {
       for (const { from, own, kind, target } of srcImports)
         if (from === path && own && kind !== 'type' && !loaded.has(target)) loaded.set(target, path);
     }
-    const heavy = /^src\/(systems\/registry|(shell|alerts|operator)\/|cluster\/(?!host|storage))/;
+    const heavy = /^src\/(platform\/(shell|alerts)\/|scenarios\/operator\/|cluster\/(?!storage))/;
     expect([...loaded].filter(([path]) => heavy.test(path)).map(([path, by]) => `${by} loads ${path}`)).toEqual([]);
   });
 
@@ -78,18 +88,20 @@ describe('layers', () => {
 
 describe('determinism', () => {
   it('the deterministic layers use nothing that differs between two runs', () => {
-    const judged = ours.filter(({ path }) => DETERMINISTIC_FOLDERS.some((folder) => path.startsWith(folder)));
+    const judged = ours.filter(({ path }) => isIn(DETERMINISTIC_FOLDERS, path) && !isIn(BEFORE_A_RUN, path));
     // The SQL parser is loaded at its first use, and its frozen trees are kept; a digest takes any record: docs/determinism.md.
     const isExcepted = ({ path, rule }: Finding): boolean =>
-      (path === 'src/cluster/services/sql/grammar.ts' && /^(node-module|module-state|object-keys)$/.test(rule)) ||
-      (path === 'src/cluster/services/runtime/digest.ts' && rule === 'for-in');
+      (path === 'src/cluster/infrastructure/sql/grammar.ts' && /^(node-module|module-state|object-keys)$/.test(rule)) ||
+      (path === 'src/cluster/infrastructure/runtime/digest.ts' && rule === 'for-in');
     expect(show(judged.flatMap(banFindings).filter((finding) => !isExcepted(finding)))).toEqual([]);
   });
 
   it('a rehearsal and its shells need no promise, and no ambient time', () => {
     // bash counts with 64 bits and awk has logarithms, so the rules about numbers and style do not hold there.
     const rules = /^(async|promise|dynamic-import|timer|date|performance|process|crypto|intl|locale|io|weak)$/;
-    const judged = ours.filter(({ path }) => /^src\/(options|shell|operator|scenarios\/rehearsal)\//.test(path));
+    const judged = ours.filter(({ path }) =>
+      /^src\/(platform\/(options|shell)|scenarios\/(operator|rehearsal))\//.test(path),
+    );
     const found = judged
       .flatMap(banFindings)
       .filter(({ rule, message }) => rules.test(rule) || message.startsWith('Math.random'));
@@ -98,7 +110,10 @@ describe('determinism', () => {
 
   it('Biome repeats the names and replacements of the ban table', () => {
     const { overrides } = JSON.parse(readFileSync(join(ROOT, 'biome.json'), 'utf8'));
-    expect(overrides[0].includes).toEqual(DETERMINISTIC_FOLDERS.map((folder) => `${folder}**`));
+    expect(overrides[0].includes).toEqual([
+      ...DETERMINISTIC_FOLDERS.map((folder) => `${folder}**`),
+      ...BEFORE_A_RUN.map((folder) => `!${folder}**`),
+    ]);
     const rows = GLOBAL_BANS.flatMap(({ names, use }) => names.map((name) => [name, `Use ${use}.`] as const));
     expect(overrides[0].linter.rules.style.noRestrictedGlobals.options.deniedGlobals).toEqual(Object.fromEntries(rows));
   });
@@ -242,8 +257,16 @@ describe('the layer test refuses', () => {
       `const b = await import('../scenarios/b.ts')`,
       'report may not import scenarios; see ARCHITECTURE.md',
     ],
-    ['src/alerts/a.ts', `import b = require('../store/b.ts')`, 'alerts may not import store; see ARCHITECTURE.md'],
-    ['src/tui/a.ts', `new URL('../cli/b.ts', import.meta.url)`, 'tui may not import cli; see ARCHITECTURE.md'],
+    [
+      'src/platform/alerts/a.ts',
+      `import b = require('../../campaign/store/b.ts')`,
+      'platform/alerts may not import campaign/store; see ARCHITECTURE.md',
+    ],
+    [
+      'src/report/tui/a.ts',
+      `new URL('../../cli/b.ts', import.meta.url)`,
+      'report/tui may not import cli; see ARCHITECTURE.md',
+    ],
     ['src/cli/a.ts', `import '../../test/b.ts'`, 'cli may not import test/b.ts; see ARCHITECTURE.md'],
     ['src/sim/a.ts', `import 'node:fs'`, 'sim may not import node:fs; see ARCHITECTURE.md'],
     ['src/scenarios/plan.ts', `import 'fs/promises'`, 'scenarios may not import node:fs; see ARCHITECTURE.md'],
@@ -267,8 +290,8 @@ describe('the layer test refuses', () => {
       'src/cluster/kimberlite/a.ts',
       `import '../vsr/b.ts'; import '../storage/b.ts'; import './c.ts'; import '../../engine/system.ts'`,
     ],
-    ['src/scenarios/a.ts', `import 're2js'; import '../alerts/b.ts'`],
-    ['src/cli/a.ts', `import 'node:fs'; const b = await import('../tui/b.ts')`],
+    ['src/scenarios/a.ts', `import 're2js'; import '../platform/alerts/b.ts'`],
+    ['src/cli/a.ts', `import 'node:fs'; const b = await import('../report/tui/b.ts')`],
   ])('but not %s: %s', (path, text) => {
     expect(judge(path, text)).toEqual([]);
   });
@@ -302,7 +325,7 @@ describe('the graph tests refuse', () => {
 
   it('dead files, and a command that loads a layer before it looks at its arguments', () => {
     const graph = files({
-      'src/cli/main.ts': `import './run.ts'; const t = await import('../tui/a.ts')`,
+      'src/cli/main.ts': `import './run.ts'; const t = await import('../report/tui/a.ts')`,
       'src/cli/run.ts': `import '../scenarios/a.ts'; import type { Us } from '../sim/time.ts'`,
       'src/sim/dead.ts': `import './time.ts'`,
       'test/x.test.ts': `import '../src/sim/tested.ts'`,
@@ -311,7 +334,7 @@ describe('the graph tests refuse', () => {
       'src/cli/main.ts',
       'src/cli/run.ts',
       'src/scenarios/a.ts',
-      'src/tui/a.ts',
+      'src/report/tui/a.ts',
       'src/sim/time.ts',
       'src/sim/dead.ts',
       'src/sim/tested.ts',

@@ -31,13 +31,13 @@ for (const file of globSync('servers/**/*.{c,h,lua}', { cwd: `${root}src` })) {
 }
 const main = `${root}dist/cli/main.js`;
 if (existsSync(main)) chmodSync(main, 0o755);
-(await import(`${new URL('../../dist/', import.meta.url)}cli/scenarios/prebuilt.js`)).prebuild();
+(await import(`${new URL('../../dist/', import.meta.url)}scenarios/selection/prebuilt.js`)).prebuild();
 await (await import(`${new URL('../../dist/', import.meta.url)}node/realm/guest-script.js`)).prebuildGuest();
 
 const page = await build({
   absWorkingDir: root,
-  entryPoints: { page: 'src/page/main.tsx', style: 'src/page/page.css' },
-  outdir: `${root}dist/page`,
+  entryPoints: { page: 'src/report/page/main.tsx', style: 'src/report/page/page.css' },
+  outdir: `${root}dist/report/page`,
   bundle: true,
   minify: true,
   write: false,
@@ -60,5 +60,5 @@ const parts = {
   style: built('style.css'),
   chartStyle: chart.replaceAll(/\$\{className\}/g, 'plot-d6a7b5'),
 };
-mkdirSync(`${root}dist/page`, { recursive: true });
-writeFileSync(`${root}dist/page/parts.json`, JSON.stringify(parts));
+mkdirSync(`${root}dist/report/page`, { recursive: true });
+writeFileSync(`${root}dist/report/page/parts.json`, JSON.stringify(parts));

@@ -3,8 +3,8 @@
 import { RE2JS } from 're2js';
 
 const built = new URL('../../dist/', import.meta.url);
-const { labelsOf } = await import(`${built}alerts/labels.js`);
-const { parsePromql } = await import(`${built}alerts/promql/parse.js`);
+const { labelsOf } = await import(`${built}platform/alerts/labels.js`);
+const { parsePromql } = await import(`${built}platform/alerts/promql/parse.js`);
 const { mix2 } = await import(`${built}sim/mix.js`);
 
 const COPIES = 3;

@@ -7,10 +7,10 @@ import { parse, stringify } from 'yaml';
 import { madeUpSeries, partsOf } from './made-up-series.mjs';
 
 const built = new URL('../../dist/', import.meta.url);
-const { loadRuleSet } = await import(`${built}alerts/rule-file.js`);
-const { RuleEngine } = await import(`${built}alerts/rules.js`);
-const { SeriesStore } = await import(`${built}alerts/series.js`);
-const { parseDuration } = await import(`${built}alerts/promql/literals.js`);
+const { loadRuleSet } = await import(`${built}platform/alerts/rule-file.js`);
+const { RuleEngine } = await import(`${built}platform/alerts/rules.js`);
+const { SeriesStore } = await import(`${built}platform/alerts/series.js`);
+const { parseDuration } = await import(`${built}platform/alerts/promql/literals.js`);
 
 const DRAWS = 60;
 const STEPS_MAX = 1_500;

@@ -18,10 +18,10 @@ import { parse, stringify } from 'yaml';
 import { compareRuleFiles } from './promtool-rules.mjs';
 
 const built = new URL('../../dist/', import.meta.url);
-const { loadRuleSet } = await import(`${built}alerts/rule-file.js`);
-const { RuleEngine } = await import(`${built}alerts/rules.js`);
-const { SeriesStore } = await import(`${built}alerts/series.js`);
-const { knownNames } = await import(`${built}cli/scenarios/known-names.js`);
+const { loadRuleSet } = await import(`${built}platform/alerts/rule-file.js`);
+const { RuleEngine } = await import(`${built}platform/alerts/rules.js`);
+const { SeriesStore } = await import(`${built}platform/alerts/series.js`);
+const { knownNames } = await import(`${built}scenarios/selection/known-names.js`);
 const { toPlan } = await import(`${built}scenarios/format/expand.js`);
 const { readAlertRules, SCENARIO_ROOT } = await import(`${built}scenarios/format/files.js`);
 const { loadScenarios } = await import(`${built}scenarios/format/load.js`);

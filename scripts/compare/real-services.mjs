@@ -6,8 +6,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { differences, RECORDED } from '../../test/cluster/services/real/answers.ts';
-import { randomStatements } from '../../test/cluster/services/real/random-sql.ts';
+import { differences, RECORDED } from '../../test/cluster/infrastructure/real/answers.ts';
+import { randomStatements } from '../../test/cluster/infrastructure/real/random-sql.ts';
 
 const seeds = process.argv.slice(2).map(Number);
 const cwd = mkdtempSync(join(tmpdir(), 'real-services-'));

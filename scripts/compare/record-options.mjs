@@ -1,11 +1,11 @@
-// Writes src/shell/programs/real-options.ts from the --help of this machine's tools. Run it on Debian 12, with Node 24.
+// Writes src/platform/shell/programs/real-options.ts from the --help of this machine's tools. Run it on Debian 12, with Node 24.
 // A tool that is not installed keeps its row.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
-import { REAL_OPTIONS } from '../../src/shell/programs/real-options.ts';
-import { PROGRAMS } from '../../src/shell/programs/table.ts';
+import { REAL_OPTIONS } from '../../src/platform/shell/programs/real-options.ts';
+import { PROGRAMS } from '../../src/platform/shell/programs/table.ts';
 
-/** They read their options as the others do, behind a wrapper or in src/operator. */
+/** They read their options as the others do, behind a wrapper or in src/scenarios/operator. */
 const FURTHER = ['crontab', 'env', 'rsync', 'scp', 'seq', 'ssh', 'tail', 'tar'];
 const names = [...PROGRAMS].filter(([, program]) => program.lacking !== undefined).map(([name]) => name);
 const rows = new Map(REAL_OPTIONS);
@@ -19,7 +19,7 @@ for (const name of [...names, ...FURTHER].filter((each) => !['less', 'more', 'zg
 }
 const lines = [...rows].filter(([, text]) => text !== '').map(([name, text]) => `  ['${name}', '${text}'],\n`);
 writeFileSync(
-  new URL('../../src/shell/programs/real-options.ts', import.meta.url),
+  new URL('../../src/platform/shell/programs/real-options.ts', import.meta.url),
   `/** The options of Debian 12's tools: a word of letters, then long names. Written by scripts/compare/record-options.mjs. */
 // biome-ignore format: one row for each tool
 export const REAL_OPTIONS: ReadonlyMap<string, string> = new Map([

@@ -1,14 +1,14 @@
-// Runs the scripts of test/shell/recorded with the bash and the tools of this machine and writes down what they print and
+// Runs the scripts of test/platform/shell/recorded with the bash and the tools of this machine and writes down what they print and
 // their exit codes. The recordings are Debian 12's: bash 5.2, coreutils 9.1, mawk 1.3.4, jq 1.6, ripgrep 13.
 // Run it there, as root.
 //   node scripts/compare/record-shell.mjs [FILE...]
 import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { drawScripts } from '../../test/shell/grammar.ts';
-import { DRAWN, digestsOfBash } from '../../test/shell/real-bash.ts';
+import { drawScripts } from '../../test/platform/shell/grammar.ts';
+import { DRAWN, digestsOfBash } from '../../test/platform/shell/real-bash.ts';
 
-const folder = fileURLToPath(new URL('../../test/shell/recorded/', import.meta.url));
+const folder = fileURLToPath(new URL('../../test/platform/shell/recorded/', import.meta.url));
 const directory = '/tmp/recorded';
 const out = '/tmp/recorded.out';
 const input = openSync('/dev/null', 'r');

@@ -11,9 +11,9 @@ import { parseArgs } from 'node:util';
 
 const built = new URL('../../dist/', import.meta.url);
 const { Pool, workerEntry } = await import(`${built}campaign/pool.js`);
-const { ownScenarios } = await import(`${built}cli/scenarios/own-scenarios.js`);
+const { ownScenarios } = await import(`${built}scenarios/selection/own-scenarios.js`);
 const { controlsPath, digestOf, readControls, storedClasses } = await import(
-  `${built}cli/scenarios/stored-controls.js`
+  `${built}scenarios/selection/stored-controls.js`
 );
 const { failsAsDeclared } = await import(`${built}plan/expected.js`);
 const { classText } = await import(`${built}report/class-words.js`);

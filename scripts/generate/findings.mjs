@@ -13,8 +13,8 @@ import { parseArgs } from 'node:util';
 
 const built = new URL('../../dist/', import.meta.url);
 const { Pool, workerEntry } = await import(`${built}campaign/pool.js`);
-const { ownScenarios } = await import(`${built}cli/scenarios/own-scenarios.js`);
-const { storedClasses } = await import(`${built}cli/scenarios/stored-controls.js`);
+const { ownScenarios } = await import(`${built}scenarios/selection/own-scenarios.js`);
+const { storedClasses } = await import(`${built}scenarios/selection/stored-controls.js`);
 const { CLASSES } = await import(`${built}plan/classified.js`);
 const { classText } = await import(`${built}report/class-words.js`);
 const { propertyMeaning } = await import(`${built}report/findings.js`);

@@ -1,4 +1,4 @@
-// Keeps test/selfcheck/kills.jsonl true: a plan that still kills its mutant stays, the others are replaced.
+// Keeps test/campaign/selfcheck/kills.jsonl true: a plan that still kills its mutant stays, the others are replaced.
 //
 //   node scripts/generate/kills.mjs [--seeds 2000] [id ..]
 //
@@ -6,10 +6,10 @@
 // drawn. Exits 1 when a mutant is left without a plan that kills it.
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { failsAsNamed } from '../../src/campaign/selfcheck/hunt.ts';
 import { DEFAULT_STRATEGY, strategyOf } from '../../src/campaign/strategy.ts';
 import { MUTANTS } from '../../src/cluster/kimberlite/mutants/table.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import { failsAsNamed } from '../../src/selfcheck/hunt.ts';
 import { KILLS_FILE, killingPlans } from '../../test/support/pinned-plans.ts';
 
 const RESEEDS = 30;

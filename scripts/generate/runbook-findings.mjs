@@ -20,7 +20,7 @@ import { parseArgs } from 'node:util';
 
 const built = new URL('../../dist/', import.meta.url);
 const { Pool, workerEntry } = await import(`${built}campaign/pool.js`);
-const { knownNames } = await import(`${built}cli/scenarios/known-names.js`);
+const { knownNames } = await import(`${built}scenarios/selection/known-names.js`);
 const { failsAsDeclared } = await import(`${built}plan/expected.js`);
 const { toPlan } = await import(`${built}scenarios/format/expand.js`);
 const { AS_BUILT } = await import(`${built}cluster/kimberlite/subject/profiles.js`);

@@ -12,7 +12,7 @@ if (!['raftkv', 'kimberlite'].includes(id) || !/^[1-9]\d*$/.test(plans)) {
   process.exit(64);
 }
 const load = (file) => import(pathToFileURL(resolve(root, `src/${file}.ts`)).href);
-const system = (await load('systems/registry')).systemOf(id);
+const system = (await load('cluster/registry/registry')).systemOf(id);
 const draw = (await load('campaign/strategy')).strategyOf('portfolio', { system });
 const { runPlan } = await load('scenarios/run');
 

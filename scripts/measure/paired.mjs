@@ -57,7 +57,7 @@ async function figuresOf(here, other) {
   const { campaignCost } = await import('../../src/cli/bench/campaign.ts');
   const { WORKLOADS } = await import('../../src/cluster/kimberlite/workloads.ts');
   const { goldenPlans } = await import('../../test/support/pinned-plans.ts');
-  const { systemOf } = await import('../../src/systems/registry.ts');
+  const { systemOf } = await import('../../src/cluster/registry/registry.ts');
   const plans = (name) => [...WORKLOADS, ...systemOf('raftkv').workloads].find((each) => each.name === name).plans();
   // Seeds expand differently from build to build; the golden plans are the same for both.
   const golden = goldenPlans();

@@ -3,9 +3,9 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { type Defined, isDefined, prepared, setConfigOf } from '../engine/systems/defined.ts';
+import { addedSystems, findSystem, register } from '../engine/systems/known.ts';
 import { systemReason, UserError } from '../plan/user-error.ts';
-import { type Defined, isDefined, prepared, setConfigOf } from '../systems/defined.ts';
-import { addedSystems, findSystem, register } from '../systems/known.ts';
 
 const REMEDY = 'give --config a module that ends with: export default defineSystem({ ... })';
 const NAMES = ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((extension) => `firedrill.config.${extension}`);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import { systemDrawnAs } from '../cluster/registry/drawn.ts';
 import type { RunPlan } from '../plan/plan.ts';
-import { systemDrawnAs } from '../systems/drawn.ts';
 import type { RangeSource } from './engine.ts';
 import { strategyOf } from './strategy.ts';
 

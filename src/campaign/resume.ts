@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { UserError } from '../plan/user-error.ts';
-import type { CampaignStore } from '../store/campaign-store.ts';
-import type { CampaignRecord, CampaignSpec } from '../store/rows.ts';
+import type { CampaignStore } from './store/campaign-store.ts';
+import type { CampaignRecord, CampaignSpec } from './store/rows.ts';
 
 /** The campaign's name on a queue: the same after a restart of its coordinator, another for every campaign. */
 export function campaignName({ spec, startedMs }: CampaignRecord): string {

@@ -1,11 +1,11 @@
 import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';
-import type { RunRow } from '../store/rows.ts';
 import { planHash } from './expand.ts';
 import type { Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
 import { sameOutcome } from './second-run.ts';
 import { signatureOf, siteOf } from './signature.ts';
+import type { RunRow } from './store/rows.ts';
 import { GENERATION } from './strategy.ts';
 
 /** Stored as the reason of a run whose repetition ended otherwise: no verdict about the system (R28). */

@@ -1,6 +1,6 @@
-import type { CampaignStore } from '../store/campaign-store.ts';
-import type { RunRow } from '../store/rows.ts';
 import { isLost, NONDETERMINISM } from './run-row.ts';
+import type { CampaignStore } from './store/campaign-store.ts';
+import type { RunRow } from './store/rows.ts';
 
 /** Shares of inconclusive runs above which a campaign proves too little (R19). A reason without a bar allows none. */
 export const BARS: readonly { readonly reason: string; readonly share: number }[] = [

@@ -1,6 +1,6 @@
-import type { CampaignStore } from '../store/campaign-store.ts';
-import type { SignatureRow } from '../store/rows.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
+import type { CampaignStore } from './store/campaign-store.ts';
+import type { SignatureRow } from './store/rows.ts';
 
 /** Whether failures that look like these had been met before, and where. */
 export type Seen =

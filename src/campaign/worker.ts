@@ -1,7 +1,7 @@
 /** The entry of a worker process: see `pool.ts`. */
 import { flushCompileCache } from 'node:module';
 import './quick-load.ts';
-import { systemOf } from '../systems/known.ts';
+import { systemOf } from '../engine/systems/known.ts';
 import { serveRuns } from './worker-protocol.ts';
 
 serveRuns(async () => {

@@ -1,5 +1,5 @@
 import { UserError } from '../plan/user-error.ts';
-import { SEED_MAX, type Seeds } from './scenarios/select.ts';
+import { SEED_MAX, type Seeds } from '../scenarios/selection/select.ts';
 
 /** Seeds that one `firedrill run` may ask for; more is a campaign. */
 const SEED_COUNT_MAX = 100_000;

@@ -1,9 +1,9 @@
 import yargs, { type Argv } from 'yargs';
 import { nearest } from '../plan/nearest.ts';
 import { isUserError } from '../plan/user-error.ts';
+import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 import { COMMANDS, type Command, type CommandRow } from './command-table.ts';
 import { isSet, list, SCENARIOS_OPTION, text } from './row.ts';
-import type { ScenarioPlaces } from './scenarios/scenario-source.ts';
 
 /** What an argument list asks for. */
 export type CommandLine =

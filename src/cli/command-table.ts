@@ -1,6 +1,8 @@
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
+import { DEFAULT_SEED } from '../scenarios/selection/select.ts';
+import type { InitOptions } from '../services/init/answers.ts';
 import { readInteger, readJobs, readNode, readSeeds, readTimeUs } from './argument-values.ts';
 import type { BenchOptions } from './bench/bench.ts';
 import type { BisectCommandOptions } from './bisect/bisect.ts';
@@ -19,7 +21,6 @@ import type { FuzzOptions } from './fuzz/options.ts';
 import { FUZZ } from './fuzz/row.ts';
 import type { GateOptions } from './gate/gate.ts';
 import { GATE } from './gate/row.ts';
-import type { InitOptions } from './init/answers.ts';
 import { INIT } from './init/row.ts';
 import type { LintOptions } from './lint/lint.ts';
 import { LINT } from './lint/row.ts';
@@ -34,7 +35,6 @@ import { flag, isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value }
 import type { RunCommandOptions } from './run/run.ts';
 import { RUNBOOK } from './runbook/row.ts';
 import type { RunbookOptions } from './runbook/runbook.ts';
-import { DEFAULT_SEED } from './scenarios/select.ts';
 import { SHELL } from './shell/row.ts';
 import type { ShellOptions } from './shell/shell.ts';
 import { SHRINK } from './shrink/row.ts';

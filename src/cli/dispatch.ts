@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
+import type { Versions } from '../campaign/bundles/versions.ts';
 import { isUserError } from '../plan/user-error.ts';
-import type { Versions } from './bundles/versions.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
 import { EXIT } from './exit-codes.ts';

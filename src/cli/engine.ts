@@ -1,7 +1,7 @@
+import type { Versions } from '../campaign/bundles/versions.ts';
 import type { RunPlanFunction } from '../campaign/worker-protocol.ts';
-import type { Versions } from './bundles/versions.ts';
+import type { ScenarioSource } from '../scenarios/selection/scenario-source.ts';
 import type { ScenarioPages } from './explain/scenario-pages.ts';
-import type { ScenarioSource } from './scenarios/scenario-source.ts';
 
 /** Everything that a command needs from the layers below; loaded when a command first asks for it. */
 export interface Engine {

@@ -1,11 +1,11 @@
 /** Decides which systems of the user's config a command gets. */
 import { existsSync } from 'node:fs';
+import { type ActiveConfig, setActiveConfig } from '../campaign/active-config.ts';
 import { addSystems, findConfig, readConfig } from '../campaign/config.ts';
+import { drawnId } from '../cluster/registry/drawn.ts';
+import { register, systemIds } from '../cluster/registry/registry.ts';
 import { isUserError } from '../plan/user-error.ts';
-import { drawnId } from '../systems/drawn.ts';
-import { register, systemIds } from '../systems/registry.ts';
-import { type ActiveConfig, setActiveConfig } from './active-config.ts';
-import type { ScenarioPlaces } from './scenarios/scenario-source.ts';
+import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
 
 /** Without the user's system these would run a built-in one in its place. Other commands can do without a broken config. */
 const NEEDING: readonly string[] = ['run', 'fuzz', 'explore'];

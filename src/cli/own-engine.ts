@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto';
+import type { Versions } from '../campaign/bundles/versions.ts';
 import { workerEntry } from '../campaign/pool.ts';
-import type { Versions } from './bundles/versions.ts';
+import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
+import { SEED_MAX } from '../scenarios/selection/select.ts';
+import type { Shelf } from '../scenarios/selection/shelf.ts';
 import type { Engine } from './engine.ts';
 import type { ScenarioPages } from './explain/scenario-pages.ts';
-import type { ScenarioPlaces } from './scenarios/scenario-source.ts';
-import { SEED_MAX } from './scenarios/select.ts';
-import type { Shelf } from './scenarios/shelf.ts';
 
 /** A run that takes longer is killed and repeated alone (R21). No honest run of ours takes a tenth of it. */
 const WATCHDOG_MS = 120_000;
@@ -17,13 +17,17 @@ export function ownEngine(
   tell: (text: string) => void = () => {},
 ): Engine & { pages(): Promise<ScenarioPages> } {
   let read: Promise<Shelf> | undefined;
-  const shelf = () => (read ??= import('./scenarios/shelf.ts').then(({ readShelf }) => readShelf(places, tell)));
+  const shelf = () =>
+    (read ??= import('../scenarios/selection/shelf.ts').then(({ readShelf }) => readShelf(places, tell)));
   return {
     versions,
     worker: workerEntry(),
     watchdogMs: WATCHDOG_MS,
     source: async () =>
-      (await import('./scenarios/own-scenarios.ts')).ownScenarios(await shelf(), places.folder !== undefined),
+      (await import('../scenarios/selection/own-scenarios.ts')).ownScenarios(
+        await shelf(),
+        places.folder !== undefined,
+      ),
     pages: async () => (await import('./explain/scenario-pages.ts')).ownPages(await shelf()),
     runPlan: async () => (await import('../scenarios/run.ts')).runPlan,
     entropy: () => randomInt(SEED_MAX + 1),

@@ -3,7 +3,7 @@ import type { Finding } from '../plan/result.ts';
 import { RECORD, type TraceRecord } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
 
-/** A system's own words for the explanation of a failure. `src/explain` adds faults, commands and alerts, and chooses. */
+/** A system's own words for the explanation of a failure. `src/report/explain` adds faults, commands and alerts, and chooses. */
 export interface Narrator {
   /** Whatever may belong into the explanation. It may be far more than fits. */
   moments(run: FailedRun): readonly Moment[];

@@ -7,7 +7,7 @@ const ROOTS = [ROOT_URL, decodeURIComponent(ROOT_URL.replace(/^file:\/\//, ''))]
 /** Where a host calls the handlers of its process. */
 const ENTRY = /^sim\/host\/machine\./;
 /** What runs inside a handler and is not the system under test: the world, and whatever judges or watches. */
-const HARNESS = /^(?!cluster\/)|\/(properties|judges|subject)[/.]/;
+const HARNESS = /^(?!cluster\/|platform\/host\/)|\/(properties|judges|subject)[/.]/;
 
 /**
  * No process ends by an exception. Handlers call into the world and into properties, and a crash of those is no verdict:

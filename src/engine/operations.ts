@@ -1,5 +1,5 @@
-import type { Sample } from '../cluster/host/metrics-text.ts';
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
+import type { Sample } from '../platform/host/metrics-text.ts';
 import type { Us } from '../sim/time.ts';
 import type { Lack, Property } from './property.ts';
 import type { Reach } from './reach.ts';

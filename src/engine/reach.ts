@@ -1,4 +1,4 @@
-import type { CommandTable, Wait } from '../cluster/host/command.ts';
+import type { CommandTable, Wait } from '../platform/host/command.ts';
 import type { Disk } from '../sim/disk/disk.ts';
 
 /**

@@ -27,7 +27,7 @@ export interface HostEntry {
 
 /**
  * What a system is to firedrill: faults, alerts, the operator's shell, campaigns, shrinking, screens and reports ask here
- * and know no system by name. `src/systems/registry.ts` lists all.
+ * and know no system by name. `src/cluster/registry/registry.ts` lists all.
  */
 export interface System {
   readonly id: string;

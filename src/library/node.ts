@@ -1,11 +1,11 @@
-import { defined } from '../systems/defined.ts';
-import type { DefinedSystem } from './definition.ts';
-import type { SystemDefinition } from './programs/definition.ts';
+import { defined } from '../engine/systems/defined.ts';
+import type { DefinedSystem } from '../services/definition.ts';
+import type { SystemDefinition } from '../services/programs/definition.ts';
 
-export type { Operation, SequentialModel } from '../histories/sequential-model.ts';
+export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { OutsideRequest } from '../servers/outside/protocol.ts';
-export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from './check.ts';
-export type { Checks, ClientRequest } from './checks/definition.ts';
+export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../services/check.ts';
+export type { Checks, ClientRequest } from '../services/checks/definition.ts';
 export {
   CLIENT_FAULTS,
   type DefinedSystem,
@@ -18,9 +18,8 @@ export {
   type Strike,
   USUAL_FAULTS,
   type World,
-} from './definition.ts';
-export { explore, replay } from './explore.ts';
-export { always, operation, sometimes } from './probes.ts';
+} from '../services/definition.ts';
+export { explore, replay } from '../services/explore.ts';
 export type {
   Entry,
   MetricsEndpoint,
@@ -31,14 +30,15 @@ export type {
   Release,
   SystemDefinition,
   SystemOutcome,
-} from './programs/definition.ts';
-export { type Explored, type ExploreOptions, type Replayed, RunFailure } from './results.ts';
-export { postgres } from './servers/postgres.ts';
-export type { PostgresOptions, SqlSource } from './servers/postgres-options.ts';
-export { type RedisOptions, redis } from './servers/redis.ts';
+} from '../services/programs/definition.ts';
+export { type Explored, type ExploreOptions, type Replayed, RunFailure } from '../services/results.ts';
+export { postgres } from '../services/servers/postgres.ts';
+export type { PostgresOptions, SqlSource } from '../services/servers/postgres-options.ts';
+export { type RedisOptions, redis } from '../services/servers/redis.ts';
+export { always, operation, sometimes } from './probes.ts';
 
 /** A system of ordinary Node programs. The files are read and validated on the first run. */
 export function defineSystem(definition: SystemDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
-  return defined(name, async () => (await import('./programs/prepare.ts')).preparePrograms(name, definition));
+  return defined(name, async () => (await import('../services/programs/prepare.ts')).preparePrograms(name, definition));
 }

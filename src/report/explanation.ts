@@ -1,7 +1,7 @@
 import { type Painter, painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
 
-/** Why a run failed, as every view shows it first. Plain data, made by `src/explain`. */
+/** Why a run failed, as every view shows it first. Plain data, made by `src/report/explain`. */
 export interface Explanation {
   /** One sentence. */
   readonly headline: string;

@@ -1,6 +1,6 @@
 import { MEANINGS } from '../engine/meanings.ts';
+import { askSystems, findSystem, systemOf } from '../engine/systems/known.ts';
 import type { Finding, InconclusiveReason, RunResult } from '../plan/result.ts';
-import { askSystems, findSystem, systemOf } from '../systems/known.ts';
 import { durationText, instantText } from './duration.ts';
 
 /** Two systems can use one id for different properties, so the system of the run is asked first. */

@@ -1,4 +1,4 @@
-import { FIRST_SYSTEM_ID, findSystem } from '../systems/registry.ts';
+import { FIRST_SYSTEM_ID, findSystem } from '../cluster/registry/registry.ts';
 
 /** What ran. A document that names no system is of the first. */
 export interface Simulated {

@@ -1,6 +1,6 @@
-import { type CommandTable, type OperatorCommand, readingInput } from '../cluster/host/command.ts';
 import type { Engine } from '../engine/engine.ts';
 import type { CommandRecord } from '../plan/result.ts';
+import { type CommandTable, type OperatorCommand, readingInput } from '../platform/host/command.ts';
 import type { Monitor } from './rehearsal/monitor.ts';
 
 /**

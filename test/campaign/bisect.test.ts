@@ -7,8 +7,8 @@ import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { type BisectOutcome, bisect, repositoryAround } from '../../src/campaign/bisect.ts';
 import { stepCommand } from '../../src/campaign/bisect-entry.ts';
 import { judge, replayCommit } from '../../src/campaign/bisect-replay.ts';
+import { bundleOf, bundleText } from '../../src/campaign/bundles/bundle.ts';
 import { bisect as command } from '../../src/cli/bisect/bisect.ts';
-import { bundleOf, bundleText } from '../../src/cli/bundles/bundle.ts';
 import { listen } from '../cli/kit.ts';
 import { failedResult } from '../support/sample-plan.ts';
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { branchingOf } from '../../src/campaign/branching.ts';
+import { systemOf } from '../../src/cluster/registry/registry.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { stream } from '../../src/sim/random.ts';
-import { systemOf } from '../../src/systems/registry.ts';
 import { scratch } from '../support/scratch.ts';
 import { campaignIn, comparable, PretendedEngine, SPEC } from './coordinator-kit.ts';
 

@@ -3,10 +3,10 @@ import type { CampaignEngine, RangeJob } from '../../src/campaign/engine.ts';
 import { plansOf } from '../../src/campaign/expand.ts';
 import { CampaignOrder } from '../../src/campaign/order.ts';
 import type { PoolRun } from '../../src/campaign/pool.ts';
+import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
+import type { CampaignSpec, RunRow } from '../../src/campaign/store/rows.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
-import { CampaignStore } from '../../src/store/campaign-store.ts';
-import type { CampaignSpec, RunRow } from '../../src/store/rows.ts';
 import { sampleResult } from '../support/sample-plan.ts';
 
 export const SPEC: CampaignSpec = {

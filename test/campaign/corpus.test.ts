@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { bundleOf, bundleText } from '../../src/campaign/bundles/bundle.ts';
 import {
   type CorpusEntry,
   entryName,
@@ -13,18 +14,17 @@ import {
   readEntry,
 } from '../../src/campaign/corpus.ts';
 import { replayCorpus } from '../../src/campaign/corpus-replay.ts';
+import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
 import { explained, Triage } from '../../src/campaign/triage.ts';
-import { bundleOf, bundleText } from '../../src/cli/bundles/bundle.ts';
 import { type CorpusOptions, corpus } from '../../src/cli/corpus/corpus.ts';
-import { checkPlanNames } from '../../src/cli/scenarios/plan-files.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import { CampaignStore } from '../../src/store/campaign-store.ts';
+import { checkPlanNames } from '../../src/scenarios/selection/plan-files.ts';
 import { fakeEngine, listen } from '../cli/kit.ts';
-import { failedRow, SPEC } from '../store/rows.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
 import { fakeRunPlan } from './fake-run.ts';
+import { failedRow, SPEC } from './store/rows.ts';
 
 const CORPUS = fileURLToPath(new URL('../../corpus', import.meta.url));
 

@@ -32,7 +32,9 @@ const COMPUTED_KNOWN = [
 
 function sources(): { path: string; text: string }[] {
   return readdirSync(SOURCE, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /^(sim|cluster\/(host|storage|vsr|kimberlite)|engine|scenarios|faults)\/.*\.ts$/.test(path))
+    .filter((path) =>
+      /^(sim|platform\/host|cluster\/(storage|vsr|kimberlite)|engine|scenarios|faults)\/.*\.ts$/.test(path),
+    )
     .map((path) => ({ path, text: readFileSync(SOURCE + path, 'utf8') }));
 }
 

@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { appendFileSync, copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { CampaignStore } from '../../src/store/campaign-store.ts';
-import { testFolder } from '../store/kit.ts';
-import { passedRow, SPEC } from '../store/rows.ts';
+import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
 import { userProject } from '../support/user-project.ts';
 import { HAS_REDIS, PrivateRedis } from './redis-kit.ts';
+import { testFolder } from './store/kit.ts';
+import { passedRow, SPEC } from './store/rows.ts';
 
 const MAIN = join(import.meta.dirname, '../../src/cli/main.ts');
 

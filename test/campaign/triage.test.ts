@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type CorpusEntry, entryName, type KeptEntry } from '../../src/campaign/corpus.ts';
+import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
 import { explained, Triage } from '../../src/campaign/triage.ts';
-import { CampaignStore } from '../../src/store/campaign-store.ts';
-import { testFolder } from '../store/kit.ts';
-import { failedRow, passedRow, SPEC } from '../store/rows.ts';
 import { samplePlan } from '../support/sample-plan.ts';
+import { testFolder } from './store/kit.ts';
+import { failedRow, passedRow, SPEC } from './store/rows.ts';
 
 function kept(property: string, changes: Partial<CorpusEntry> = {}): KeptEntry {
   const entry: CorpusEntry = {

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type CheckHistoryOptions, checkHistory } from '../../src/cli/check-history/check-history.ts';
-import { runAndWriteHistory } from '../../src/cli/recording/write-history.ts';
-import { readHistory } from '../../src/histories/formats/history-file.ts';
-import { NEVER_RETURNED } from '../../src/histories/sequential-model.ts';
+import { readHistory } from '../../src/engine/histories/formats/history-file.ts';
+import { NEVER_RETURNED } from '../../src/engine/histories/sequential-model.ts';
+import { runAndWriteHistory } from '../../src/report/recording/write-history.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 

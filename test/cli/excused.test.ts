@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { workerEntry } from '../../src/campaign/pool.ts';
 import { readCommandLine } from '../../src/cli/command-line.ts';
-import { recordRun } from '../../src/cli/recording/record.ts';
 import { replay } from '../../src/cli/replay/replay.ts';
 import { run } from '../../src/cli/run/run.ts';
 import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import type { FaultPlan, RunPlan } from '../../src/plan/plan.ts';
+import { recordRun } from '../../src/report/recording/record.ts';
+import { headerLines } from '../../src/report/tui/panes/header.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import { headerLines } from '../../src/tui/panes/header.ts';
-import { plainText } from '../tui/kit.ts';
+import { plainText } from '../report/tui/kit.ts';
 import { fakeEngine, listen } from './kit.ts';
 
 /** One slot of the journal is zeroed on every replica, and the cold restart finds no copy of its entry. */

@@ -2,13 +2,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { readBundle } from '../../src/campaign/bundles/bundle.ts';
 import { GATE_RULES } from '../../src/campaign/gate/rules.ts';
-import { readBundle } from '../../src/cli/bundles/bundle.ts';
 import { readAttestation } from '../../src/cli/gate/attestation.ts';
 import { type GateOptions, gate } from '../../src/cli/gate/gate.ts';
-import type { ScenarioSource } from '../../src/cli/scenarios/scenario-source.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
 import { fakeEngine, fakeSource, listen } from './kit.ts';
 
 // Each policy goes through the whole command: read, run by worker processes (gate-worker.ts), judged, attested.

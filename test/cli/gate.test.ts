@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parse } from 'junit2json';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ownCommit } from '../../src/cli/commit.ts';
+import { ownCommit } from '../../src/campaign/commit.ts';
 import { type Attestation, attestationText, readAttestation } from '../../src/cli/gate/attestation.ts';
 import { readGateConfig } from '../../src/cli/gate/config.ts';
 import { type GateOptions, type GateSurroundings, gate } from '../../src/cli/gate/gate.ts';
 import { gateSeed } from '../../src/cli/gate/runs.ts';
-import type { ScenarioSource } from '../../src/cli/scenarios/scenario-source.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import type { ScenarioSource } from '../../src/scenarios/selection/scenario-source.ts';
 import { fakeEngine, fakeSource, listen } from './kit.ts';
 
 const PAGES = { ids: [], page: () => null };

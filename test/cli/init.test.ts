@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { serviceVariables } from '../../src/cli/init/environment.ts';
-import { Package } from '../../src/cli/init/project.ts';
-import { documentedRequests } from '../../src/cli/init/requests.ts';
-import { serviceOf } from '../../src/cli/init/scripts.ts';
-import { migrationsOf } from '../../src/cli/init/stores.ts';
-import { example } from '../../src/cli/init/templates.ts';
+import { serviceVariables } from '../../src/services/init/environment.ts';
+import { Package } from '../../src/services/init/project.ts';
+import { documentedRequests } from '../../src/services/init/requests.ts';
+import { serviceOf } from '../../src/services/init/scripts.ts';
+import { migrationsOf } from '../../src/services/init/stores.ts';
+import { example } from '../../src/services/init/templates.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type Diagnostic, diagnosticText } from '../../src/input/diagnostics.ts';
+import { type Diagnostic, diagnosticText } from '../../src/plan/input/diagnostics.ts';
 import { firedrill, firedrillIn } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 

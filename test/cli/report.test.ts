@@ -2,14 +2,14 @@ import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { bundleOf, writeBundle } from '../../src/campaign/bundles/bundle.ts';
 import { rowOf } from '../../src/campaign/run-row.ts';
-import { bundleOf, writeBundle } from '../../src/cli/bundles/bundle.ts';
+import { CampaignStore } from '../../src/campaign/store/campaign-store.ts';
 import type { ReportOptions } from '../../src/cli/report/options.ts';
 import { report } from '../../src/cli/report/report.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
-import { CampaignStore } from '../../src/store/campaign-store.ts';
 import { documentRun, failedRun, modelOf } from '../report/export-model.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { fakeEngine, listen } from './kit.ts';

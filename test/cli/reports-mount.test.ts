@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { bundleOf, bundlePath, readBundle, writeBundle } from '../../src/cli/bundles/bundle.ts';
+import { bundleOf, bundlePath, readBundle, writeBundle } from '../../src/campaign/bundles/bundle.ts';
 import { UserError } from '../../src/plan/user-error.ts';
 import { failedResult } from '../support/sample-plan.ts';
 

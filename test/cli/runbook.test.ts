@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { commandsOf } from '../../src/cli/runbook/commands.ts';
-import { fill, variablesNeeded } from '../../src/cli/runbook/placeholders.ts';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
-import { codeBlocks } from '../../src/input/markdown.ts';
+import { codeBlocks } from '../../src/plan/input/markdown.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
+import { commandsOf } from '../../src/scenarios/runbook/commands.ts';
+import { fill, variablesNeeded } from '../../src/scenarios/runbook/placeholders.ts';
+import { knownNames } from '../../src/scenarios/selection/known-names.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { Prompt } from '../../src/cli/shell/prompt.ts';
-import { complete } from '../../src/operator/completion.ts';
+import { complete } from '../../src/scenarios/operator/completion.ts';
 import { healthyPlan, visit } from '../../src/scenarios/rehearsal/visit.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';

@@ -2,12 +2,12 @@ import { lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundleOf, readBundle, writeBundle } from '../../src/cli/bundles/bundle.ts';
+import { bundleOf, readBundle, writeBundle } from '../../src/campaign/bundles/bundle.ts';
 import { EXIT } from '../../src/cli/exit-codes.ts';
-import { readPlanScenario, scenarioPathPlans } from '../../src/cli/scenarios/plan-files.ts';
 import { type ShrinkCommandOptions, shrinkBundle } from '../../src/cli/shrink/shrink.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { readPlanScenario, scenarioPathPlans } from '../../src/scenarios/selection/plan-files.ts';
 import { goldenPlan } from '../support/pinned-plans.ts';
 import { scratch } from '../support/scratch.ts';
 import { fakeEngine, listen } from './kit.ts';

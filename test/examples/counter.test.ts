@@ -40,7 +40,7 @@ beforeAll(() => {
   for (const path of ['node_modules', 'docs']) symlinkSync(join(ROOT, path), join(cwd, path));
   cpSync(EXAMPLE, cwd, { recursive: true });
   const line = /```ts\n(.*)\n```/.exec(readFileSync(join(EXAMPLE, 'README.md'), 'utf8'))?.[1];
-  edit('src/systems/registry.ts', '\n];', `\n${line}\n];`);
+  edit('src/cluster/registry/registry.ts', '\n];', `\n${line}\n];`);
 });
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 

@@ -1,7 +1,7 @@
-import { traceHostName } from '../../src/cli/recording/host-names.ts';
-import { traceLine } from '../../src/cli/recording/trace-lines.ts';
 import { healthyPlan } from '../../src/cluster/kimberlite/drawn/swarm.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
+import { traceHostName } from '../../src/report/recording/host-names.ts';
+import { traceLine } from '../../src/report/recording/trace-lines.ts';
 import { traceTable } from '../../src/report/trace-table.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { RECORD, type TraceRecord } from '../../src/sim/trace.ts';

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { ownScenarios } from '../../src/cli/scenarios/own-scenarios.ts';
-import { storedClasses } from '../../src/cli/scenarios/stored-controls.ts';
 import { classText } from '../../src/report/class-words.ts';
 import { classify, classOf } from '../../src/scenarios/controls/classify.ts';
 import { withoutFaultsNamed } from '../../src/scenarios/controls/edits.ts';
 import { procedureOf } from '../../src/scenarios/controls/procedure.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
+import { ownScenarios } from '../../src/scenarios/selection/own-scenarios.ts';
+import { storedClasses } from '../../src/scenarios/selection/stored-controls.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { crash, runPlans, smallScenario, smallText } from './small-scenario.ts';

@@ -1,7 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { Drill } from '../../src/plan/drilled.ts';
 import { drillProcedure } from '../../src/scenarios/drill/drill.ts';
 import { isWait, piecesOf, withHost, withoutPieces } from '../../src/scenarios/drill/script-edits.ts';
@@ -9,6 +8,7 @@ import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
 import { loadScenarioFile } from '../../src/scenarios/format/load.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
+import { knownNames } from '../../src/scenarios/selection/known-names.ts';
 import { firedrill } from '../support/firedrill.ts';
 import { scratch } from '../support/scratch.ts';
 import { runPlans, smallScenario, smallText } from './small-scenario.ts';

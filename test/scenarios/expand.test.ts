@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { InputError } from '../../src/input/diagnostics.ts';
+import { InputError } from '../../src/plan/input/diagnostics.ts';
 import { readPlan } from '../../src/plan/plan-file.ts';
 import { planText } from '../../src/plan/read.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { PeopleRecord } from '../../src/cluster/host/people-log.ts';
 import type { GatePlan } from '../../src/plan/plan.ts';
+import type { PeopleRecord } from '../../src/platform/host/people-log.ts';
 import { Gates } from '../../src/scenarios/rehearsal/gates.ts';
 import { MINUTE, SECOND } from '../../src/sim/time.ts';
 

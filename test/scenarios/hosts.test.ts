@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { systemOf } from '../../src/cluster/registry/registry.ts';
 import { Engine } from '../../src/engine/engine.ts';
-import { InputError } from '../../src/input/diagnostics.ts';
+import { InputError } from '../../src/plan/input/diagnostics.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { expandedMistakes } from '../../src/scenarios/format/expanded-mistakes.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
-import { systemOf } from '../../src/systems/registry.ts';
 
 function scenario(target: string, more: object = {}) {
   const example = parse(readFileSync(new URL('./example.yaml.txt', import.meta.url), 'utf8'));

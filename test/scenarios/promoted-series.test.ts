@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
-import type { SeriesStore } from '../../src/alerts/series.ts';
 import type { Simulation } from '../../src/cluster/kimberlite/subject/simulation.ts';
 import type { KimberliteSubject } from '../../src/cluster/kimberlite/subject/subject.ts';
 import type { Engine } from '../../src/engine/engine.ts';
+import type { SeriesStore } from '../../src/platform/alerts/series.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import type { Monitor } from '../../src/scenarios/rehearsal/monitor.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
 import { SECOND } from '../../src/sim/time.ts';
-import { query } from '../alerts/kit.ts';
+import { query } from '../platform/alerts/kit.ts';
 import { kimberliteScenarios } from '../support/kimberlite-scenarios.ts';
 
 /** Series of a job that an instant query finds at this moment, by metric. */

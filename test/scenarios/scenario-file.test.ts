@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { diagnosticText, InputError } from '../../src/input/diagnostics.ts';
+import { diagnosticText, InputError } from '../../src/plan/input/diagnostics.ts';
 import { loadScenarioFile, loadScenarios } from '../../src/scenarios/format/load.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../../src/scenarios/format/schema.ts';

@@ -1,10 +1,10 @@
 import { stringify } from 'yaml';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
-import { InputError } from '../../src/input/diagnostics.ts';
+import { InputError } from '../../src/plan/input/diagnostics.ts';
 import type { RunPlans } from '../../src/scenarios/controls/edits.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { knownNames } from '../../src/scenarios/selection/known-names.ts';
 
 export const crash = { label: 'crash', fault: 'process.crash', on: { mark: 'ack', nth: 3 }, target: [2] };
 

@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
 import type { RunPlan } from '../../src/plan/plan.ts';
 import type { RunResult } from '../../src/plan/result.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { loadScenarioFile } from '../../src/scenarios/format/load.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { knownNames } from '../../src/scenarios/selection/known-names.ts';
 
 const FILE = fileURLToPath(new URL('stalled-primary.yaml', import.meta.url));
 const PLAN = toPlan(loadScenarioFile(FILE, knownNames()), 'safe', 1);

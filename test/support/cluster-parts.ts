@@ -7,7 +7,7 @@ import { replyDigest } from '../../src/cluster/vsr/commit.ts';
 import { alwaysOn, type Checks } from '../../src/cluster/vsr/properties/always-on.ts';
 import type { Report } from '../../src/cluster/vsr/properties/property.ts';
 import type { PropertySet } from '../../src/cluster/vsr/properties/set.ts';
-import { chainStep } from '../../src/histories/models/append-log.ts';
+import { chainStep } from '../../src/engine/histories/models/append-log.ts';
 import { PLAN_VERSION, type RunPlan, START_WALL_MS } from '../../src/plan/plan.ts';
 
 /** Election timeout of scenario tests: short, so that a view change costs few events. */

@@ -1,7 +1,7 @@
-import { shippedLoader } from '../../src/cli/scenarios/prebuilt.ts';
 import { SCENARIO_ROOT } from '../../src/scenarios/format/files.ts';
 import { scenarioFiles } from '../../src/scenarios/format/load.ts';
 import type { Scenario } from '../../src/scenarios/format/schema.ts';
+import { shippedLoader } from '../../src/scenarios/selection/prebuilt.ts';
 
 let read: Scenario[] | undefined;
 

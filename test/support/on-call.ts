@@ -1,15 +1,15 @@
 import { fileURLToPath } from 'node:url';
-import { knownNames } from '../../src/cli/scenarios/known-names.ts';
-import { InputError } from '../../src/input/diagnostics.ts';
+import { register } from '../../src/cluster/registry/registry.ts';
+import { prepared } from '../../src/engine/systems/defined.ts';
 import type { DefinedSystem } from '../../src/library/node.ts';
+import { InputError } from '../../src/plan/input/diagnostics.ts';
 import type { RunPlan, Variant } from '../../src/plan/plan.ts';
 import { toPlan } from '../../src/scenarios/format/expand.ts';
 import { readScenario } from '../../src/scenarios/format/read.ts';
 import { healthyPlan, visit } from '../../src/scenarios/rehearsal/visit.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
+import { knownNames } from '../../src/scenarios/selection/known-names.ts';
 import { MINUTE } from '../../src/sim/time.ts';
-import { prepared } from '../../src/systems/defined.ts';
-import { register } from '../../src/systems/registry.ts';
 
 /** Opens a healthy system, and gives a function that runs a script in it. */
 export async function shellOn(defined: DefinedSystem) {

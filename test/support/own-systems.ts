@@ -1,6 +1,6 @@
 import { flushCompileCache } from 'node:module';
 import { afterAll } from 'vitest';
-import { register } from '../../src/systems/registry.ts';
+import { register } from '../../src/cluster/registry/registry.ts';
 
 // Test files share a process, and the registry is the one module with state: what a file has added goes with it.
 afterAll(() => {

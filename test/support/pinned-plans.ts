@@ -8,7 +8,7 @@ import { readPlan } from '../../src/plan/plan-file.ts';
  */
 
 /** Written by `node scripts/generate/kills.mjs`. */
-export const KILLS_FILE = new URL('../selfcheck/kills.jsonl', import.meta.url);
+export const KILLS_FILE = new URL('../campaign/selfcheck/kills.jsonl', import.meta.url);
 const GOLDEN_FILE = new URL('../golden/plans.jsonl', import.meta.url);
 
 function plansIn(file: URL): RunPlan[] {

@@ -13,9 +13,12 @@ export const DETERMINISTIC_FOLDERS = [
   'src/sim/',
   'src/cluster/',
   'src/faults/',
-  'src/histories/',
+  'src/platform/host/',
   'src/engine/',
 ] as const;
+
+/** Subfolders of those that find and load a system. They take no part in a run. */
+export const BEFORE_A_RUN = ['src/engine/systems/', 'src/cluster/registry/'] as const;
 
 /** Names that may not be referred to at all, as values or as types. */
 export const GLOBAL_BANS: readonly Ban[] = [

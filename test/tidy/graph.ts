@@ -68,13 +68,13 @@ export function reachable(
 /** Where our code begins: the command, and the page that scripts/build/build.mjs bundles. */
 const BEGINS = [
   'src/cli/main.ts',
-  'src/page/main.tsx',
+  'src/report/page/main.tsx',
   'src/node/guest/guest.ts',
-  'src/library/bench/server.ts',
-  'src/library/bench/client.ts',
-  'src/library/bench/teller.ts',
-  'src/library/bench/service.ts',
-  'src/library/bench/buyer.ts',
+  'src/services/bench/server.ts',
+  'src/services/bench/client.ts',
+  'src/services/bench/teller.ts',
+  'src/services/bench/service.ts',
+  'src/services/bench/buyer.ts',
   'src/servers/outside/serve.ts',
 ];
 
@@ -86,7 +86,7 @@ export function deadFiles(paths: readonly string[], imports: readonly Import[]):
 }
 
 const LAZY_ONLY =
-  /^(src\/(sim|cluster|faults|histories|engine|systems|alerts|shell|operator|scenarios|campaign|store|tui|selfcheck)\/|ink$|react$|better-sqlite3$|bullmq$)/;
+  /^(src\/(sim|cluster|faults|engine|platform|scenarios|campaign|report\/(tui|recording))\/|ink$|react$|better-sqlite3$|bullmq$)/;
 
 /** What the command loads before it has looked at its arguments: `cli` imports every layer lazily. */
 export function eagerImports(imports: readonly Import[]): Finding[] {

@@ -35,22 +35,27 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|campaign|store|tui|node|servers|library)\//,
+      /^src\/(cli|node|servers|campaign(?!\/selfcheck\/)|services(?!\/oncall\/))\//,
+      /^src\/report\/(tui\/|recording\/saved-odds)/,
+      /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,
-      /^src\/input\/text/,
+      /^src\/plan\/input\/(text|write-file)/,
     ],
   },
   // Checksums and gzip are pure functions of their bytes.
-  { name: /^node:(crypto|zlib)$/, from: [/^src\/shell\/programs\/(digests|archives\/gzip)/] },
-  { name: /^(fast-xml-parser|ini|pako|papaparse|smol-toml|yaml)$/, from: [/^src\/shell\/programs\/libraries/] },
-  { name: /^node:module$/, from: [/^src\/shell\/programs\/libraries/] },
-  { name: /^node:(module|url)$/, from: [/^src\/systems\/registry/] },
+  { name: /^node:(crypto|zlib)$/, from: [/^src\/platform\/shell\/programs\/(digests|archives\/gzip)/] },
+  {
+    name: /^(fast-xml-parser|ini|pako|papaparse|smol-toml|yaml)$/,
+    from: [/^src\/platform\/shell\/programs\/libraries/],
+  },
+  { name: /^node:module$/, from: [/^src\/platform\/shell\/programs\/libraries/] },
+  { name: /^node:(module|url)$/, from: [/^src\/cluster\/registry\/registry/] },
   // Nothing else can interrupt a regular expression.
   { name: /^node:vm$/, from: [/^src\/plan\/pattern/] },
-  { name: /^libpg-query$/, from: [/^src\/cluster\/services\//] },
-  { name: /^node:(fs|module)$/, from: [/^src\/cluster\/services\/sql\/grammar/] },
-  { name: /^yaml$/, from: [/^src\/cluster\/host\/yaml-documents/] },
-  { name: /^jmespath$/, from: [/^src\/cluster\/host\//] },
+  { name: /^libpg-query$/, from: [/^src\/cluster\/infrastructure\//] },
+  { name: /^node:(fs|module)$/, from: [/^src\/cluster\/infrastructure\/sql\/grammar/] },
+  { name: /^yaml$/, from: [/^src\/platform\/host\/yaml-documents/] },
+  { name: /^jmespath$/, from: [/^src\/platform\/host\//] },
   { name: /^(esbuild)$/, from: [/^src\/node\//] },
   {
     name: /^(acorn|bcryptjs|cjs-module-lexer|@noble\/hashes|oxc-(resolver|transform))$/,
@@ -58,18 +63,29 @@ export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly
   },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
-  { name: /^fast-check$/, from: [/^src\/(faults|campaign)\//] },
-  { name: /^zod$/, from: [/^src\/(plan|input|scenarios|alerts|campaign|servers|library)\//] },
-  { name: /^markdown-it$/, from: [/^src\/input\//] },
-  { name: /^jsonc-parser$/, from: [/^src\/(input|node)\//] },
-  { name: /^yaml$/, from: [/^src\/(input|scenarios|alerts|campaign)\//, /^src\/cluster\/raftkv\//] },
-  { name: /^re2js$/, from: [/^src\/(plan|scenarios|alerts)\//] },
-  { name: /^(ink|react)$/, from: [/^src\/(tui|cli)\//] },
-  { name: /^(preact|@observablehq\/plot)$/, from: [/^src\/page\//] },
-  { name: /^cli-table3$/, from: [/^src\/(report|cli)\//] },
+  { name: /^fast-check$/, from: [/^src\/(faults|campaign(?!\/(store|selfcheck)\/))\//] },
+  {
+    name: /^zod$/,
+    from: [
+      /^src\/(plan|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/)|servers|services(?!\/oncall\/))\//,
+    ],
+  },
+  { name: /^markdown-it$/, from: [/^src\/plan\/input\//] },
+  { name: /^jsonc-parser$/, from: [/^src\/(plan\/input|node)\//] },
+  {
+    name: /^yaml$/,
+    from: [
+      /^src\/(plan\/input|scenarios(?!\/operator\/)|platform\/alerts|campaign(?!\/(store|selfcheck)\/))\//,
+      /^src\/cluster\/raftkv\//,
+    ],
+  },
+  { name: /^re2js$/, from: [/^src\/(plan(?!\/input\/)|scenarios(?!\/operator\/)|platform\/alerts)\//] },
+  { name: /^(ink|react)$/, from: [/^src\/(report\/tui|cli)\//] },
+  { name: /^(preact|@observablehq\/plot)$/, from: [/^src\/report\/page\//] },
+  { name: /^cli-table3$/, from: [/^src\/(report\/[^/]+$|cli\/)/] },
   { name: /^yargs$/, from: [/^src\/cli\//] },
-  { name: /^better-sqlite3$/, from: [/^src\/store\//] },
-  { name: /^(bullmq|ioredis)$/, from: [/^src\/campaign\//] },
+  { name: /^better-sqlite3$/, from: [/^src\/campaign\/store\//] },
+  { name: /^(bullmq|ioredis)$/, from: [/^src\/campaign\/bullmq\//] },
 ];
 
 const rows = new Map(LAYERS.map((row) => [row.layer, row]));
@@ -77,6 +93,7 @@ const rows = new Map(LAYERS.map((row) => [row.layer, row]));
 /** The layer of a file under src (`cluster/kimberlite` for that system); undefined for an unknown folder. */
 export function layerOf(path: string): string | undefined {
   const [, first, second, third] = path.split('/');
+  if (third !== undefined && rows.has(`${first}/${second}`)) return `${first}/${second}`;
   if (first !== 'cluster') return second !== undefined && rows.has(first ?? '') ? first : undefined;
   if (third === undefined) return undefined;
   if (third === 'properties' && PROTOCOLS.includes(`cluster/${second}`)) return 'cluster/<protocol>/properties';

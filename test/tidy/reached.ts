@@ -16,7 +16,8 @@ export function reachedFindings(source: Source): Finding[] {
     if (defines(node)) refuse(node, 'a definition of reached()');
     if (node.type !== 'CallExpression') return;
     if (node.callee.type === 'Identifier' && node.callee.name === 'reached') refuse(node, 'a bare call of reached()');
-    if (node.callee.type !== 'MemberExpression' || /^src\/(cluster|node\/kernel)\//.test(source.path)) return;
+    if (node.callee.type !== 'MemberExpression' || /^src\/(cluster|platform\/host|node\/kernel)\//.test(source.path))
+      return;
     if (literalName(node.callee.property, node.callee.computed) === 'reached') {
       refuse(node, 'a call of reached() outside src/cluster');
     }

@@ -1,4 +1,4 @@
-// Writes src/cluster/host/real-options.ts: the options and subcommands that the real tools name in their help. Started by
+// Writes src/platform/host/real-options.ts: the options and subcommands that the real tools name in their help. Started by
 // `record.sh options`.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -60,7 +60,7 @@ const rows = [...table].sort().map(([name, found]) => {
   return `  ['${name}', '${[...new Set(found)].sort().join(' ')}'],\n`;
 });
 writeFileSync(
-  new URL('../../../src/cluster/host/real-options.ts', import.meta.url),
+  new URL('../../../src/platform/host/real-options.ts', import.meta.url),
   `/** Options and subcommands of the real tools, from their help. Written by \`scripts/compare/real-tools/record.sh options\`. */
 // biome-ignore format: one row a command
 export const REAL_OPTIONS: ReadonlyMap<string, string> = new Map([\n${rows.join('')}]);\n`,

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Runs the commands of test/cluster/host/recorded/NAME.txt with the real tools and writes what they print back into it;
-# `options` writes src/cluster/host/real-options.ts from their help. What must be installed: docs/host-tools.md.
+# Runs the commands of test/platform/host/recorded/NAME.txt with the real tools and writes what they print back into it;
+# `options` writes src/platform/host/real-options.ts from their help. What must be installed: docs/host-tools.md.
 #
 #   sudo scripts/compare/real-tools/record.sh host|services|kubernetes|docker|aws|options
 #
@@ -23,7 +23,7 @@ if [ "$1" = options ]; then exec node "$here/options.mjs"; fi
 source "$here/scenes.sh"
 "scene_$1" >&2
 set +eu
-transcript=$here/../../../test/cluster/host/recorded/$1.txt
+transcript=$here/../../../test/platform/host/recorded/$1.txt
 grep -E '^\$[=|~] ' "$transcript" | while IFS= read -r line; do
   printf '%s\n' "$line"
   (eval "${line:3}") </dev/null 2>&1

@@ -1,5 +1,5 @@
 # What record.sh sets up before the commands of each transcript, so that the real tools see what the simulated ones see in
-# test/cluster/host/recorded.test.ts.
+# test/platform/host/recorded.test.ts.
 
 scene_host() {
   printf 'root:x:0:0::/:\nkimberlite:x:999:999::/:\n' >passwd

@@ -13,7 +13,9 @@ const PLANS_ALONE = 4;
 
 export async function campaignOf(root, id) {
   const load = (file) => import(pathToFileURL(`${root}/src/${file}.ts`).href);
-  const system = (await load('systems/registry')).systemOf(id);
+  // The root may be an older checkout, in which the registry has another place.
+  const registry = existsSync(`${root}/src/systems`) ? 'systems/registry' : 'cluster/registry/registry';
+  const system = (await load(registry)).systemOf(id);
   const { runPlan } = await load('scenarios/run');
   const { strategyOf } = await load('campaign/strategy');
   const branches = existsSync(`${root}/src/campaign/branching.ts`) ? await load('campaign/branching') : null;

@@ -1,8 +1,8 @@
 import { type Job, Queue, QueueEvents } from 'bullmq';
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { systemDrawnAs } from '../../systems/drawn.ts';
-import { systemOf } from '../../systems/registry.ts';
 import type { CampaignEngine, RangeJob } from '../engine.ts';
 import type { Expand } from '../engine-local.ts';
 import { plansOf } from '../expand.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { collecting, type Diagnostic, InputError } from '../../input/diagnostics.ts';
-import { readForm } from '../../input/yaml.ts';
+import { collecting, type Diagnostic, InputError } from '../../plan/input/diagnostics.ts';
+import { readForm } from '../../plan/input/yaml.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
 const milliseconds = (least: number, most: number) =>

@@ -1,8 +1,8 @@
-import type { Mistake, Path } from '../../input/diagnostics.ts';
-import { suggestion } from '../../input/issues.ts';
-import { readForm } from '../../input/yaml.ts';
+import { profilesOf } from '../../cluster/registry/profiles.ts';
+import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
+import { suggestion } from '../../plan/input/issues.ts';
+import { readForm } from '../../plan/input/yaml.ts';
 import { nearest } from '../../plan/nearest.ts';
-import { profilesOf } from '../../systems/profiles.ts';
 import { type GatePolicy, policySchema } from './policy.ts';
 
 /** Every name that a policy may use and that stands elsewhere. */

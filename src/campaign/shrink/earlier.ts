@@ -1,6 +1,6 @@
+import { systemOf } from '../../engine/systems/known.ts';
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
-import { systemOf } from '../../systems/known.ts';
 import type { Search } from './search.ts';
 import { momentsOf } from './times.ts';
 

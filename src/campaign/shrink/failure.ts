@@ -1,6 +1,6 @@
+import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, RunResult } from '../../plan/result.ts';
-import { systemOf } from '../../systems/known.ts';
 
 /** What a smaller plan must show again: the property, and the place in our source that found it violated. */
 export interface Failure {

@@ -1,6 +1,6 @@
+import { systemOf } from '../../engine/systems/known.ts';
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, RunPlan, SchedulingPlan, Trigger } from '../../plan/plan.ts';
-import { systemOf } from '../../systems/known.ts';
 
 /** New number of a host, or -1 when it is gone. */
 type Renumber = (host: number) => number;

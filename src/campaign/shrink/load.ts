@@ -1,5 +1,5 @@
+import { systemOf } from '../../engine/systems/known.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { systemOf } from '../../systems/known.ts';
 import { withClients, withReplicas } from './hosts.ts';
 import type { Search } from './search.ts';
 

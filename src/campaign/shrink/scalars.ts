@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
+import { systemOf } from '../../engine/systems/known.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { PlanDecision } from '../../plan/decision.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
-import { systemOf } from '../../systems/known.ts';
 import type { Search } from './search.ts';
 
 /** One number of a plan: where it stands, what it may become, and how to put another in its place. */

@@ -2,13 +2,13 @@ import { performance } from 'node:perf_hooks';
 import { cpuUsage, memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import { runDrawn } from '../../engine/drawn-run.ts';
 import { Engine } from '../../engine/engine.ts';
 import type { Workload } from '../../engine/workload.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
 import { HOUR } from '../../sim/time.ts';
-import { systemOf } from '../../systems/registry.ts';
 
 /** One line of the benchmark. Rates are those of a warm process: the median of its measured passes. */
 export interface BenchResult {

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type BisectOutcome, repositoryAround, bisect as search } from '../../campaign/bisect.ts';
 import { stepCommand } from '../../campaign/bisect-entry.ts';
+import { readBundle } from '../../campaign/bundles/bundle.ts';
 import { planText } from '../../plan/read.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { readBundle } from '../bundles/bundle.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 

@@ -1,25 +1,32 @@
 /** `firedrill check-history`: judges a recorded history file by the linearizability search. */
 import { performance } from 'node:perf_hooks';
-import { ednForms } from '../../histories/formats/edn.ts';
-import type { Reading, RecordedHistory, RecordedOperation } from '../../histories/formats/history-record.ts';
-import { registerValue } from '../../histories/formats/jepsen-dialects.ts';
-import { appendLogModel, chainStep } from '../../histories/models/append-log.ts';
-import { kvModel } from '../../histories/models/kv.ts';
-import { multiRegisterModel } from '../../histories/models/multi-register.ts';
-import { mutexModel } from '../../histories/models/mutex.ts';
-import { type RegisterValue, registerModel } from '../../histories/models/register.ts';
-import { shortestIllegalPrefix } from '../../histories/search/illegal-prefix.ts';
+import { ednForms } from '../../engine/histories/formats/edn.ts';
+import type { Reading, RecordedHistory, RecordedOperation } from '../../engine/histories/formats/history-record.ts';
+import { registerValue } from '../../engine/histories/formats/jepsen-dialects.ts';
+import { appendLogModel, chainStep } from '../../engine/histories/models/append-log.ts';
+import { kvModel } from '../../engine/histories/models/kv.ts';
+import { multiRegisterModel } from '../../engine/histories/models/multi-register.ts';
+import { mutexModel } from '../../engine/histories/models/mutex.ts';
+import { type RegisterValue, registerModel } from '../../engine/histories/models/register.ts';
+import { shortestIllegalPrefix } from '../../engine/histories/search/illegal-prefix.ts';
 import {
   checkLinearizability,
   type LinearizabilityResult,
   type SearchBudget,
-} from '../../histories/search/linearizability.ts';
-import type { SequentialModel } from '../../histories/sequential-model.ts';
+} from '../../engine/histories/search/linearizability.ts';
+import type { SequentialModel } from '../../engine/histories/sequential-model.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
+import { type Judged, jsonReport, textReport } from '../../report/histories/report.ts';
+import {
+  KV_WORDS,
+  LOG_WORDS,
+  MULTI_REGISTER_WORDS,
+  MUTEX_WORDS,
+  REGISTER_WORDS,
+  type Words,
+} from '../../report/histories/words.ts';
 import type { TextOutput } from '../terminal/output.ts';
 import { readHistoryFile } from './read.ts';
-import { type Judged, jsonReport, textReport } from './report.ts';
-import { KV_WORDS, LOG_WORDS, MULTI_REGISTER_WORDS, MUTEX_WORDS, REGISTER_WORDS, type Words } from './words.ts';
 
 export interface CheckHistoryOptions extends Partial<Reading> {
   readonly file: string;

@@ -1,7 +1,7 @@
-import { readHistory } from '../../histories/formats/history-file.ts';
-import type { Reading, RecordedHistory } from '../../histories/formats/history-record.ts';
-import { InputError } from '../../input/diagnostics.ts';
-import { readLines } from '../../input/text.ts';
+import { readHistory } from '../../engine/histories/formats/history-file.ts';
+import type { Reading, RecordedHistory } from '../../engine/histories/formats/history-record.ts';
+import { InputError } from '../../plan/input/diagnostics.ts';
+import { readLines } from '../../plan/input/text.ts';
 
 /** Reads a history file of any format and size. Throws errors of the user with the place of each mistake. */
 export function readHistoryFile(file: string, reading?: Reading): RecordedHistory {

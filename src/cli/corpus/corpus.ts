@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
 import {
   CORPUS_VERSION,
   type CorpusEntry,
@@ -13,15 +14,14 @@ import {
 import { type CorpusVerdict, replayCorpus } from '../../campaign/corpus-replay.ts';
 import { runPool } from '../../campaign/pool.ts';
 import { siteOf } from '../../campaign/signature.ts';
+import { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { CampaignStore } from '../../store/campaign-store.ts';
-import { plantedBugs } from '../../systems/registry.ts';
-import { type BundleContent, readBundle } from '../bundles/bundle.ts';
+import { checkPlanNames } from '../../scenarios/selection/plan-files.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
-import { checkPlanNames } from '../scenarios/plan-files.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface CorpusOptions {

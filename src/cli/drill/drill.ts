@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
+import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool } from '../../campaign/pool.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import type { RunResult } from '../../plan/result.ts';
@@ -10,13 +11,12 @@ import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/
 import { incidentSteps } from '../../scenarios/controls/edits.ts';
 import { isLost } from '../../scenarios/drill/budget.ts';
 import { drillProcedure } from '../../scenarios/drill/drill.ts';
-import { bundleOf, bundlePath, writeBundle } from '../bundles/bundle.ts';
+import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
+import { refuseBroken, selectEntries } from '../../scenarios/selection/select.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import { againOf } from '../report/context.ts';
 import { viewOf, writeOwnReport } from '../report/of-runs.ts';
-import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
-import { refuseBroken, selectEntries } from '../scenarios/select.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 
 export interface DrillOptions {

@@ -1,7 +1,7 @@
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { scenarioPageText } from '../../report/scenario-page.ts';
-import { systemDrawnAs } from '../../systems/drawn.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { isPropertyId, propertyPage, propertyPageText } from './property-page.ts';

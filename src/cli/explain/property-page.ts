@@ -1,8 +1,8 @@
+import { allSystems } from '../../cluster/registry/registry.ts';
 import { MEANINGS } from '../../engine/meanings.ts';
 import type { System } from '../../engine/system.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { allSystems } from '../../systems/registry.ts';
 
 /** What `firedrill explain INV-...` says of a property. */
 export interface PropertyPage {

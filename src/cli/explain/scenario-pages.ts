@@ -1,10 +1,12 @@
-import type { AlertRule } from '../../alerts/rule.ts';
-import { loadRuleSet, type RuleFileText } from '../../alerts/rule-file.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { Classified } from '../../plan/classified.ts';
+import type { AlertRule } from '../../platform/alerts/rule.ts';
+import { loadRuleSet, type RuleFileText } from '../../platform/alerts/rule-file.ts';
 import { classText, controlText, procedureText } from '../../report/class-words.ts';
 import { durationText } from '../../report/duration.ts';
 import { propertyMeaning } from '../../report/findings.ts';
+import { traceHostName } from '../../report/recording/host-names.ts';
 import type { PageAlert, PageFault, PageLiteral, PageStep, ScenarioPage } from '../../report/scenario-page.ts';
 import { subjectOf } from '../../report/subject.ts';
 import { instructionOf, procedureOf } from '../../scenarios/controls/procedure.ts';
@@ -12,10 +14,8 @@ import { clusterOf, toPlan } from '../../scenarios/format/expand.ts';
 import { type CatalogueSection, readSections, ruleFiles } from '../../scenarios/format/files.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from '../../scenarios/format/schema.ts';
 import { type Range, unitOfName, type Words } from '../../scenarios/format/units.ts';
-import { systemOf } from '../../systems/registry.ts';
-import { traceHostName } from '../recording/host-names.ts';
-import { readShelf, type Shelf, type Shelved } from '../scenarios/shelf.ts';
-import { storedClasses } from '../scenarios/stored-controls.ts';
+import { readShelf, type Shelf, type Shelved } from '../../scenarios/selection/shelf.ts';
+import { storedClasses } from '../../scenarios/selection/stored-controls.ts';
 
 /** The pages of `firedrill explain`. */
 export interface ScenarioPages {

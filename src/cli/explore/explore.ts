@@ -1,11 +1,11 @@
+import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
-import type { Explored } from '../../library/results.ts';
-import type { Variables } from '../../library/run/budget.ts';
-import { exploreSeeds } from '../../library/run/exploration.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
-import { activeConfig } from '../active-config.ts';
+import type { Seeds } from '../../scenarios/selection/select.ts';
+import type { Explored } from '../../services/results.ts';
+import type { Variables } from '../../services/run/budget.ts';
+import { exploreSeeds } from '../../services/run/exploration.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
-import type { Seeds } from '../scenarios/select.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface ExploreCommandOptions {

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
+import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../../campaign/bundles/bundle.ts';
+import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import type { PoolRun } from '../../campaign/pool.ts';
+import type { RunRow } from '../../campaign/store/rows.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { isUserError } from '../../plan/user-error.ts';
-import type { RunRow } from '../../store/rows.ts';
-import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../bundles/bundle.ts';
-import type { Versions } from '../bundles/versions.ts';
 
 /**
  * A bundle for the first failure of each signature, written as soon as one is seen, so that an interrupted campaign has

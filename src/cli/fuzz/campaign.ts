@@ -1,17 +1,17 @@
+import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { REHEARSED } from '../../campaign/expand.ts';
 import { type CampaignCase, CampaignOrder } from '../../campaign/order.ts';
 import { type Asked, resumable } from '../../campaign/resume.ts';
+import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import type { CampaignRecord, CampaignSpec } from '../../campaign/store/rows.ts';
 import { DEFAULT_STRATEGY, LITERAL } from '../../campaign/strategy.ts';
+import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { usualSystemId } from '../../cluster/registry/registry.ts';
+import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
-import type { CampaignStore } from '../../store/campaign-store.ts';
-import type { CampaignRecord, CampaignSpec } from '../../store/rows.ts';
-import { drawnId, systemDrawnAs } from '../../systems/drawn.ts';
-import { isBuiltIn } from '../../systems/known.ts';
-import { usualSystemId } from '../../systems/registry.ts';
-import { builtBy } from '../bundles/built-by.ts';
+import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../../scenarios/selection/select.ts';
 import type { Engine } from '../engine.ts';
-import { checkProfile, SEED_MAX, selectEntries, variantsOf } from '../scenarios/select.ts';
 import type { FuzzOptions } from './options.ts';
 
 /** Seeds of a campaign that was given neither a range nor a time: half a minute on two cores. */

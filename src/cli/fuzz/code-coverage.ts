@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { Counts } from '../../campaign/code-coverage/collector.ts';
+import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { makeFolder, writeWhole } from '../write-file.ts';
 
 export interface CodeCoverage {
   readonly lcov: string;

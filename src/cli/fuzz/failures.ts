@@ -1,7 +1,7 @@
 import type { CampaignEngine } from '../../campaign/engine.ts';
+import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { Triage } from '../../campaign/triage.ts';
-import type { CampaignStore } from '../../store/campaign-store.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import type { FuzzBundles } from './bundles.ts';
 import type { ReportedOdd, ReportedSignature } from './report.ts';

@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
+import type { Commit } from '../../campaign/commit.ts';
+import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { painter } from '../../report/paint.ts';
-import type { Commit } from '../commit.ts';
-import { makeFolder, writeWhole } from '../write-file.ts';
 import type { FuzzReport } from './report.ts';
 import { fuzzText, percent } from './text.ts';
 

@@ -1,6 +1,6 @@
+import type { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import type { RunRow, SignatureRow } from '../../campaign/store/rows.ts';
 import type { Triage } from '../../campaign/triage.ts';
-import type { CampaignStore } from '../../store/campaign-store.ts';
-import type { RunRow, SignatureRow } from '../../store/rows.ts';
 
 /** Where a campaign stands, for whoever watches it. */
 export interface FuzzProgressState {

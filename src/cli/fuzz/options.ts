@@ -1,5 +1,5 @@
 import type { Variant } from '../../plan/plan.ts';
-import type { Seeds } from '../scenarios/select.ts';
+import type { Seeds } from '../../scenarios/selection/select.ts';
 
 export interface FuzzOptions {
   readonly system: string | null;

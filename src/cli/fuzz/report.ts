@@ -1,12 +1,12 @@
 import { type RareMark, rareMarks } from '../../campaign/rare-marks.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
+import type { CampaignRecord } from '../../campaign/store/rows.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { TriagedSignature } from '../../campaign/triage.ts';
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { subjectOf } from '../../report/subject.ts';
-import type { CampaignRecord } from '../../store/rows.ts';
-import { systemDrawnAs } from '../../systems/drawn.ts';
+import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
-import type { ScenarioEntry } from '../scenarios/scenario-source.ts';
 import type { SessionFigures } from './meter.ts';
 
 /** A signature with what is needed to look at its first failure. */

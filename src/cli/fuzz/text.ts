@@ -1,9 +1,9 @@
 import { seenText } from '../../campaign/triage.ts';
+import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
-import { FIRST_SYSTEM_ID } from '../../systems/registry.ts';
 import { countText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 

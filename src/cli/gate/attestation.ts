@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
+import type { Versions } from '../../campaign/bundles/versions.ts';
 import type { GateBaseline } from '../../campaign/gate/evidence.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
-import { readText } from '../../input/text.ts';
+import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportTotals } from '../../report/model.ts';
-import type { Versions } from '../bundles/versions.ts';
 
 /** Version of the attestation's form. */
 export const ATTESTATION_VERSION = 1;

@@ -1,12 +1,12 @@
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import type { Pool } from '../../campaign/pool.ts';
+import { HARNESS_MUTANTS, runHarnessMutants } from '../../campaign/selfcheck/harness-mutants.ts';
+import { type MutantRow, runMutants } from '../../campaign/selfcheck/mutants.ts';
 import { DEFAULT_STRATEGY } from '../../campaign/strategy.ts';
+import { plantedBugs } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { HARNESS_MUTANTS, runHarnessMutants } from '../../selfcheck/harness-mutants.ts';
-import { type MutantRow, runMutants } from '../../selfcheck/mutants.ts';
-import { plantedBugs } from '../../systems/registry.ts';
+import type { ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import { planOfSeed } from '../mutants/mutants.ts';
-import type { ScenarioSource } from '../scenarios/scenario-source.ts';
 
 /** Seeds that are tried at a time. */
 const BATCH = 8;

@@ -1,11 +1,11 @@
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../../campaign/gate/read-policy.ts';
-import { readText } from '../../input/text.ts';
+import { allSystems, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
+import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { allSystems, FIRST_SYSTEM_ID } from '../../systems/registry.ts';
+import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
+import { refuseBroken } from '../../scenarios/selection/select.ts';
 import type { ReportContext } from '../report/context.ts';
-import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
-import { refuseBroken } from '../scenarios/select.ts';
 import { type Attestation, sha256 } from './attestation.ts';
 import { canaryNames } from './canaries.ts';
 import type { GateConfig } from './config.ts';

@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
+import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../../campaign/bundles/bundle.ts';
 import { planHash } from '../../campaign/expand.ts';
 import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import type { GateWaiver } from '../../campaign/gate/policy.ts';
 import { baselineOf } from '../../campaign/gate/rules.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { covers } from '../../campaign/signature.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import type { ReportDetail, ReportRun, ReportTotals } from '../../report/model.ts';
-import { systemOf } from '../../systems/registry.ts';
-import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../bundles/bundle.ts';
 import { ReportAssembly } from '../report/assemble.ts';
 import { againOf, type ReportContext } from '../report/context.ts';
 import { detailOfPlan } from '../report/detail.ts';

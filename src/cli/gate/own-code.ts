@@ -1,7 +1,8 @@
 /** What a gate says about the systems of the user's config. */
+
+import { activeConfig } from '../../campaign/active-config.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
-import { addedSystems } from '../../systems/registry.ts';
-import { activeConfig } from '../active-config.ts';
+import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { Attestation } from './attestation.ts';
 
 export interface OwnCode {

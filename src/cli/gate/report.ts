@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { GateReason } from '../../campaign/gate/rules.ts';
 import { covers } from '../../campaign/signature.ts';
+import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
 import { githubReport } from '../../report/export/github.ts';
 import { junitReport } from '../../report/export/junit.ts';
@@ -9,7 +10,6 @@ import type { ReportModel } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import type { ReportContext } from '../report/context.ts';
 import { htmlReport } from '../report/html.ts';
-import { makeFolder, writeWhole } from '../write-file.ts';
 import type { GateInputs } from './inputs.ts';
 import type { GateLedger } from './ledger.ts';
 

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
+import { activeConfig } from '../../campaign/active-config.ts';
 import type { GateRun, RequiredGroup } from '../../campaign/gate/evidence.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import type { Pool, PoolRun } from '../../campaign/pool.ts';
@@ -7,15 +8,14 @@ import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { runsTwice, sameOutcome, serialisedPlan } from '../../campaign/second-run.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { GENERATION, strategyOf } from '../../campaign/strategy.ts';
+import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import { isExpected } from '../../plan/expected.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
-import { addedSystems, FIRST_SYSTEM_ID, systemOf } from '../../systems/registry.ts';
-import { activeConfig } from '../active-config.ts';
+import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
+import { SEED_MAX } from '../../scenarios/selection/select.ts';
 import { againOf } from '../report/context.ts';
-import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
-import { SEED_MAX } from '../scenarios/select.ts';
 
 /** One run of a gate with what is judged of it. */
 export interface GatedRun {

@@ -2,16 +2,26 @@ import { existsSync, lstatSync, readFileSync, realpathSync, writeFileSync } from
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { findConfig } from '../../campaign/config.ts';
+import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { type Answers, type Ask, answersOf, type InitOptions } from '../../services/init/answers.ts';
+import { type FirstRun, firstRun } from '../../services/init/first-run.ts';
+import { lackingIds, worthKeeping } from '../../services/init/guesses.ts';
+import { isFile, Package } from '../../services/init/project.ts';
+import { unsupportedStores } from '../../services/init/stores.ts';
+import {
+  CLIENT,
+  CONFIG,
+  ciFiles,
+  clientText,
+  commandOf,
+  configText,
+  example,
+  POLICY,
+  testFile,
+} from '../../services/init/templates.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { makeFolder, writeWhole } from '../write-file.ts';
-import { type Answers, type Ask, answersOf, type InitOptions } from './answers.ts';
-import { type FirstRun, firstRun } from './first-run.ts';
-import { lackingIds, worthKeeping } from './guesses.ts';
-import { isFile, Package } from './project.ts';
-import { unsupportedStores } from './stores.ts';
-import { CLIENT, CONFIG, ciFiles, clientText, commandOf, configText, example, POLICY, testFile } from './templates.ts';
 
 interface Report {
   readonly found: Readonly<Record<string, string>>;

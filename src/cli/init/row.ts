@@ -1,6 +1,6 @@
+import type { InitOptions } from '../../services/init/answers.ts';
 import { readInteger } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
-import type { InitOptions } from './answers.ts';
 
 const YES_OR_NO = ['yes', 'no'];
 

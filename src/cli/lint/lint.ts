@@ -1,19 +1,20 @@
 /** `firedrill lint`: reads files with the readers of the commands that use them, and tells what those would refuse. */
-import { loadRuleSet } from '../../alerts/rule-file.ts';
+
+import { readBundle } from '../../campaign/bundles/bundle.ts';
 import { readConfig } from '../../campaign/gate/config.ts';
 import { readPolicy } from '../../campaign/gate/read-policy.ts';
-import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../input/diagnostics.ts';
-import { FILE_KINDS, type FileKind, kindOfText } from '../../input/file-kind.ts';
-import { readLines, readText } from '../../input/text.ts';
+import { type Diagnostic, diagnosticText, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
+import { FILE_KINDS, type FileKind, kindOfText } from '../../plan/input/file-kind.ts';
+import { readLines, readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { loadRuleSet } from '../../platform/alerts/rule-file.ts';
 import { ignoredKeys } from '../../scenarios/format/ignored-keys.ts';
-import { readBundle } from '../bundles/bundle.ts';
+import { holdsPlan, readPlanFile, readPlanScenario } from '../../scenarios/selection/plan-files.ts';
+import { OwnReader } from '../../scenarios/selection/shelf.ts';
 import { readHistoryFile } from '../check-history/read.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { policyNames } from '../gate/inputs.ts';
-import { holdsPlan, readPlanFile, readPlanScenario } from '../scenarios/plan-files.ts';
-import { OwnReader } from '../scenarios/shelf.ts';
 import type { TextOutput } from '../terminal/output.ts';
 
 export interface LintOptions {

@@ -1,4 +1,4 @@
-import { FILE_KINDS } from '../../input/file-kind.ts';
+import { FILE_KINDS } from '../../plan/input/file-kind.ts';
 import { isSet, JSON_FLAG, list, type Row, SCENARIOS_OPTION, text, value } from '../row.ts';
 import type { LintOptions } from './lint.ts';
 

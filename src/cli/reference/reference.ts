@@ -1,11 +1,11 @@
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { System } from '../../engine/system.ts';
 import type { ParamSpec } from '../../faults/kind.ts';
 import { FAULT_KINDS } from '../../faults/kind-table.ts';
 import { healthyPlan, visit } from '../../scenarios/rehearsal/visit.ts';
-import { systemOf } from '../../systems/registry.ts';
+import { knownMarks } from '../../scenarios/selection/known-names.ts';
+import { DEFAULT_SEED } from '../../scenarios/selection/select.ts';
 import { EXIT } from '../exit-codes.ts';
-import { knownMarks } from '../scenarios/known-names.ts';
-import { DEFAULT_SEED } from '../scenarios/select.ts';
 import { chosenSystem, hostOf } from '../shell/place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 

@@ -1,11 +1,11 @@
+import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
+import { type BundleContent, readBundle } from '../../campaign/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
-import { changedSince, isOtherBuild } from '../bundles/built-by.ts';
-import { type BundleContent, readBundle } from '../bundles/bundle.ts';
-import { differences, fingerprint } from '../bundles/divergence.ts';
-import { type TracedRun, traceRun } from '../recording/trace-of-run.ts';
+import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';

@@ -1,14 +1,14 @@
+import { builtBy } from '../../campaign/bundles/built-by.ts';
+import { ownCommit } from '../../campaign/commit.ts';
 import type { Classified } from '../../plan/classified.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ALL_CLASSES } from '../../report/class-sums.ts';
 import { classText } from '../../report/class-words.ts';
 import type { ReportOrigin, ReportRun, ReportScenario, RunbookFinding } from '../../report/model.ts';
 import { timingOf } from '../../report/report-sums.ts';
-import { builtBy } from '../bundles/built-by.ts';
-import { ownCommit } from '../commit.ts';
+import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import type { Engine } from '../engine.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
-import type { ScenarioEntry, ScenarioSource } from '../scenarios/scenario-source.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 
 /** What every report needs beside its runs. */

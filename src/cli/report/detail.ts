@@ -1,13 +1,13 @@
-import { explainRun, mainFinding } from '../../explain/explain.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
+import { explainRun, mainFinding } from '../../report/explain/explain.ts';
 import { findingText } from '../../report/findings.ts';
 import { DETAIL_EVENTS_MAX, type ReportDetail, type ReportRun } from '../../report/model.ts';
+import { traceHostName } from '../../report/recording/host-names.ts';
+import { savedOdds } from '../../report/recording/saved-odds.ts';
+import { serverHosts, type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts';
 import { causalChain, windowWithSteps } from '../../report/trace-window.ts';
-import { systemOf } from '../../systems/registry.ts';
-import { traceHostName } from '../recording/host-names.ts';
-import { serverHosts, type TracedRun, traceRun } from '../recording/trace-of-run.ts';
-import { savedOdds } from '../why/saved-odds.ts';
 import { excerptsOf, statementsOf } from './around-steps.ts';
 import type { ReportContext } from './context.ts';
 

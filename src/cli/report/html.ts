@@ -8,7 +8,7 @@ import type { ReportModel } from '../../report/model.ts';
 /** Longer pages are slow to open and refused by what mails and stores them. */
 const PAGE_BYTES_MAX = 3_000_000;
 
-/** What scripts/build/build.mjs made of src/page. */
+/** What scripts/build/build.mjs made of src/report/page. */
 interface PageParts {
   readonly script: string;
   readonly style: string;
@@ -34,7 +34,9 @@ export function htmlReport(model: ReportModel): string {
 
 function pageParts(): PageParts {
   try {
-    return JSON.parse(readFileSync(join(import.meta.dirname, '../../../dist/page/parts.json'), 'utf8')) as PageParts;
+    return JSON.parse(
+      readFileSync(join(import.meta.dirname, '../../../dist/report/page/parts.json'), 'utf8'),
+    ) as PageParts;
   } catch (error) {
     throw new UserError(
       `the page is not built: ${systemReason(error)}`,

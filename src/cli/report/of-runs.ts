@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { Drill } from '../../plan/drilled.ts';
+import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { isUserError, systemReason } from '../../plan/user-error.ts';
 import { drillView } from '../../report/drill-view.ts';
 import type { DrillView, ReportModel } from '../../report/model.ts';
 import type { RunReport } from '../../report/run-report.ts';
 import type { Engine } from '../engine.ts';
 import { targetWords } from '../terminal/shell-word.ts';
-import { makeFolder, writeWhole } from '../write-file.ts';
 import { ReportAssembly } from './assemble.ts';
 import { type ReportContext, reportContext } from './context.ts';
 import { htmlReport } from './html.ts';

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isRecord, parseJson } from '../../input/json.ts';
-import { readText } from '../../input/text.ts';
 import { drillsForm, type Form, formOfSchema, runDocumentForm } from '../../plan/document-form.ts';
 import type { Drill } from '../../plan/drilled.ts';
+import { isRecord, parseJson } from '../../plan/input/json.ts';
+import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ReportModel } from '../../report/model.ts';
 import { REPORT_VERSION } from '../../report/model.ts';

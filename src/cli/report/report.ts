@@ -1,4 +1,5 @@
 import { basename, extname, join } from 'node:path';
+import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { DETAIL_EVENTS_MAX } from '../../report/model.ts';
 import { subjectOf } from '../../report/subject.ts';
@@ -8,7 +9,6 @@ import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { refuseOwnInput, writeWhole } from '../write-file.ts';
 import { onlyBundles, tracedBundle } from './bundle.ts';
 import { type ReportContext, reportContext } from './context.ts';
 import { isDatabase, reportModel } from './model.ts';

@@ -1,8 +1,13 @@
+import {
+  differences,
+  divergenceWindow,
+  fingerprint,
+  firstDivergentRecords,
+} from '../../campaign/bundles/divergence.ts';
 import type { PoolRun } from '../../campaign/pool.ts';
 import type { Divergence } from '../../report/determinism.ts';
-import { differences, divergenceWindow, fingerprint, firstDivergentRecords } from '../bundles/divergence.ts';
+import { traceLine } from '../../report/recording/trace-lines.ts';
 import type { Engine } from '../engine.ts';
-import { traceLine } from '../recording/trace-lines.ts';
 
 /** Plans whose traces are compared record by record; each costs two more runs. */
 const TRACED_MAX = 3;

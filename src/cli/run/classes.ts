@@ -5,8 +5,8 @@ import type { RunResult } from '../../plan/result.ts';
 import type { JudgedRun } from '../../report/run-report.ts';
 import { classify } from '../../scenarios/controls/classify.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
-import type { ScenarioSource } from '../scenarios/scenario-source.ts';
-import { storedClasses } from '../scenarios/stored-controls.ts';
+import type { ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
+import { storedClasses } from '../../scenarios/selection/stored-controls.ts';
 
 export type Described = Pick<JudgedRun, 'finding' | 'procedure'>;
 

@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
+import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
 import { isExpected } from '../../plan/expected.ts';
+import { refuseOwnInput } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
@@ -10,10 +12,7 @@ import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/
 import { runSummary } from '../../report/run-summary.ts';
 import { runTable } from '../../report/run-table.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
-import { bundleOf, bundlePath, writeBundle } from '../bundles/bundle.ts';
-import type { Engine } from '../engine.ts';
-import { EXIT, worstExit } from '../exit-codes.ts';
-import { holdsPlan, readPlanFile, scenarioPathPlans } from '../scenarios/plan-files.ts';
+import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import {
   checkSelection,
   expectationOf,
@@ -21,11 +20,12 @@ import {
   resolveSeeds,
   type Selection,
   selectJobs,
-} from '../scenarios/select.ts';
+} from '../../scenarios/selection/select.ts';
+import type { Engine } from '../engine.ts';
+import { EXIT, worstExit } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
-import { refuseOwnInput } from '../write-file.ts';
 import { findDivergences } from './check-determinism.ts';
 import { type Described, describeRuns } from './classes.ts';
 
@@ -111,7 +111,7 @@ async function writeHistory(jobs: readonly Job[], { history }: RunCommandOptions
       'name one scenario, --variant and --seed',
     );
   }
-  const { runAndWriteHistory } = await import('../recording/write-history.ts');
+  const { runAndWriteHistory } = await import('../../report/recording/write-history.ts');
   await runAndWriteHistory(history, job.plan, await engine.runPlan(), { recording: false });
 }
 

@@ -1,10 +1,10 @@
 /** Prints what a runbook's commands did: as lines, as JSON, and as annotations of GitHub Actions. */
 import type { RunPlan } from '../../plan/plan.ts';
 import { plainText } from '../../report/plain-text.ts';
+import type { Verdict } from '../../scenarios/runbook/judge.ts';
+import type { Problem } from '../../scenarios/runbook/reader.ts';
+import type { StandIn } from '../../scenarios/runbook/stand-ins.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import type { Verdict } from './judge.ts';
-import type { Problem } from './reader.ts';
-import type { StandIn } from './stand-ins.ts';
 
 export interface Reading {
   readonly plan: RunPlan;

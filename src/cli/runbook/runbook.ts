@@ -1,20 +1,20 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, extname } from 'node:path';
-import { type CodeBlock, codeBlocks, isUnder } from '../../input/markdown.ts';
-import { readText } from '../../input/text.ts';
+import { addedSystems, systemOf } from '../../cluster/registry/registry.ts';
+import { type CodeBlock, codeBlocks, isUnder } from '../../plan/input/markdown.ts';
+import { readText } from '../../plan/input/text.ts';
 import type { DeploymentPlan, RunPlan } from '../../plan/plan.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { singleQuoted } from '../../platform/shell/text/quote.ts';
 import { findingText, hostNames } from '../../report/findings.ts';
 import { visit } from '../../scenarios/rehearsal/visit.ts';
-import { singleQuoted } from '../../shell/text/quote.ts';
-import { addedSystems, systemOf } from '../../systems/registry.ts';
+import { commandsOf, type RunbookCommand, sqlOf } from '../../scenarios/runbook/commands.ts';
+import { givenValue, type Values, variablesNeeded } from '../../scenarios/runbook/placeholders.ts';
+import { type Problem, Reader } from '../../scenarios/runbook/reader.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { hostOf, type Place, planOf } from '../shell/place.ts';
 import type { CommandOutput } from '../terminal/output.ts';
-import { commandsOf, type RunbookCommand, sqlOf } from './commands.ts';
-import { givenValue, type Values, variablesNeeded } from './placeholders.ts';
-import { type Problem, Reader } from './reader.ts';
 import { printReport, type Reading } from './report.ts';
 import { type SkeletonStep, skeleton } from './skeleton.ts';
 

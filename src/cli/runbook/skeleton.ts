@@ -1,7 +1,7 @@
-import { anchorOf } from '../../input/markdown.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { anchorOf } from '../../plan/input/markdown.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { systemOf } from '../../systems/registry.ts';
-import { knownNames } from '../scenarios/known-names.ts';
+import { knownNames } from '../../scenarios/selection/known-names.ts';
 
 export interface SkeletonStep {
   readonly heading: string;

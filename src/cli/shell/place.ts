@@ -1,10 +1,11 @@
 /** Where `shell`, `runbook` and `reference` work: in a healthy system or within a scenario, and on which host. */
+
+import { systemIds, systemOf, usualSystemId } from '../../cluster/registry/registry.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { healthyPlan, type Visit } from '../../scenarios/rehearsal/visit.ts';
-import { systemIds, systemOf, usualSystemId } from '../../systems/registry.ts';
+import { DEFAULT_SEED, type Seeds, selectEntries } from '../../scenarios/selection/select.ts';
 import type { Engine } from '../engine.ts';
-import { DEFAULT_SEED, type Seeds, selectEntries } from '../scenarios/select.ts';
 
 export interface Place {
   readonly system: string | null;

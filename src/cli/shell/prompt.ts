@@ -1,9 +1,9 @@
 import { createInterface, type Interface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
-import { complete } from '../../operator/completion.ts';
-import { isIncomplete, Terminal } from '../../operator/terminal.ts';
+import { formatTime } from '../../platform/shell/text/dates.ts';
+import { complete } from '../../scenarios/operator/completion.ts';
+import { isIncomplete, Terminal } from '../../scenarios/operator/terminal.ts';
 import type { Visit } from '../../scenarios/rehearsal/visit.ts';
-import { formatTime } from '../../shell/text/dates.ts';
 import { SECOND } from '../../sim/time.ts';
 import { printable, type TextOutput } from '../terminal/output.ts';
 import { News } from './news.ts';

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { text as readStream } from 'node:stream/consumers';
-import { readText } from '../../input/text.ts';
-import { lineOf } from '../../operator/judge-step.ts';
+import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { lineOf } from '../../scenarios/operator/judge-step.ts';
 import { type Visit, visit } from '../../scenarios/rehearsal/visit.ts';
+import { isScenarioPath } from '../../scenarios/selection/select.ts';
 import type { Engine } from '../engine.ts';
-import { isScenarioPath } from '../scenarios/select.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { News } from './news.ts';
 import { hostOf, loginHosts, type Place, planOf } from './place.ts';

@@ -1,16 +1,6 @@
 import { resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
-import { explain } from '../../explain/explain.ts';
-import type { RunPlan } from '../../plan/plan.ts';
-import type { RunResult } from '../../plan/result.ts';
-import { systemReason, UserError } from '../../plan/user-error.ts';
-import { type Story, type StoryEvent, storyText } from '../../report/story.ts';
-import { planScenarioText } from '../../scenarios/format/plan-scenario.ts';
-import { faultMoments, markMoments, processMoments } from '../../scenarios/rehearsal/moments.ts';
-import type { RunOutcome } from '../../scenarios/run.ts';
-import { systemOf } from '../../systems/registry.ts';
-import { changedSince, isOtherBuild } from '../bundles/built-by.ts';
+import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
 import {
   type BundleContent,
   bundleOf,
@@ -18,16 +8,26 @@ import {
   checkBundlePlace,
   readBundle,
   writeBundle,
-} from '../bundles/bundle.ts';
-import { differences, fingerprint } from '../bundles/divergence.ts';
+} from '../../campaign/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
+import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import { refuseOwnInput, writeWhole } from '../../plan/input/write-file.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { explain } from '../../report/explain/explain.ts';
+import { traceHostName } from '../../report/recording/host-names.ts';
+import { type Story, type StoryEvent, storyText } from '../../report/story.ts';
+import { planScenarioText } from '../../scenarios/format/plan-scenario.ts';
+import { faultMoments, markMoments, processMoments } from '../../scenarios/rehearsal/moments.ts';
+import type { RunOutcome } from '../../scenarios/run.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
-import { traceHostName } from '../recording/host-names.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
-import { refuseOwnInput, writeWhole } from '../write-file.ts';
 
 export interface ShrinkCommandOptions {
   readonly bundle: string;

@@ -1,5 +1,5 @@
+import { activeConfig } from '../../campaign/active-config.ts';
 import { shellWord } from '../../plan/shell-word.ts';
-import { activeConfig } from '../active-config.ts';
 
 export { shellWord };
 

@@ -1,16 +1,16 @@
+import { readBundle } from '../../campaign/bundles/bundle.ts';
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
-import { kindOfText } from '../../input/file-kind.ts';
-import { readText } from '../../input/text.ts';
+import { kindOfText } from '../../plan/input/file-kind.ts';
+import { readText } from '../../plan/input/text.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Recording } from '../../tui/recording/recording.ts';
-import type { Session } from '../../tui/view.ts';
-import { readBundle } from '../bundles/bundle.ts';
+import type { Recording } from '../../report/tui/recording/recording.ts';
+import type { Session } from '../../report/tui/view.ts';
+import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
+import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../../scenarios/selection/select.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
-import { holdsPlan, readPlanFile, scenarioPathPlans } from '../scenarios/plan-files.ts';
-import { DEFAULT_SEED, isScenarioPath, type Seeds, selectEntries } from '../scenarios/select.ts';
 import { type CommandOutput, canDraw, wantsColour } from '../terminal/output.ts';
 
 export interface TuiOptions {
@@ -63,7 +63,7 @@ export async function tui(
   }
   const session = await sessionOf(options, out, engine);
   for (const name of HIDES_FRAMES) delete process.env[name];
-  const { openView } = await import('../../tui/open.ts');
+  const { openView } = await import('../../report/tui/open.ts');
   await openView(session, { stdin, stdout, colour: wantsColour(variables, true) });
   return EXIT.expected;
 }
@@ -77,14 +77,14 @@ export async function sessionOf(given: TuiOptions, out: CommandOutput, engine: E
   const run = await record(wanted, '');
   const other = await otherRun(options, wanted, run, engine, record, out);
   if (other === null) return { runs: [run], comparison: null };
-  const { compareRuns } = await import('../../tui/compare.ts');
+  const { compareRuns } = await import('../../report/tui/compare.ts');
   return { runs: [run, other], comparison: compareRuns(run, other) };
 }
 
 type Record = (wanted: Wanted, change: string) => Promise<Recording>;
 
 async function recorder(runPlan: RunPlanFunction, out: CommandOutput): Promise<Record> {
-  const { recordRun, titleOf } = await import('../recording/record.ts');
+  const { recordRun, titleOf } = await import('../../report/recording/record.ts');
   return ({ plan, expectedHash, bundle = null }, change) => {
     const title = `${titleOf(plan)}${change === '' ? '' : ` ${change}`}`;
     out.stderr(`firedrill tui: recording ${title} ...\n`);
@@ -105,7 +105,7 @@ async function otherRun(
   if (run.facts.result.verdict !== 'failed') {
     throw new UserError('this run does not fail, so it has no passing neighbour', 'leave out --compare, or use --with');
   }
-  const { nearestPassing } = await import('../recording/neighbour.ts');
+  const { nearestPassing } = await import('../../report/recording/neighbour.ts');
   out.stderr('firedrill tui: looking for the nearest run that passes ...\n');
   const found = await nearestPassing(plan, run.facts.result, await engine.runPlan(), await engine.source());
   if (found === null) {

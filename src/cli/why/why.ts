@@ -1,25 +1,25 @@
 import { performance } from 'node:perf_hooks';
 import { setImmediate } from 'node:timers/promises';
+import { changedSince, isOtherBuild } from '../../campaign/bundles/built-by.ts';
+import { readBundle } from '../../campaign/bundles/bundle.ts';
+import { differences, fingerprint } from '../../campaign/bundles/divergence.ts';
 import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
-import { explain, mainFinding, type Recorded } from '../../explain/explain.ts';
-import { shareOf } from '../../explain/odds.ts';
-import { findOdds } from '../../explain/why.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Finding } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { explain, mainFinding, type Recorded } from '../../report/explain/explain.ts';
+import { shareOf } from '../../report/explain/odds.ts';
+import { findOdds } from '../../report/explain/why.ts';
 import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
 import { painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
-import { systemOf } from '../../systems/registry.ts';
-import { changedSince, isOtherBuild } from '../bundles/built-by.ts';
-import { readBundle } from '../bundles/bundle.ts';
-import { differences, fingerprint } from '../bundles/divergence.ts';
+import { oddsPath, saveOdds } from '../../report/recording/saved-odds.ts';
 import { bundleOrNewest } from '../bundles/newest-bundle.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { progressOn } from '../terminal/progress.ts';
 import { targetWords } from '../terminal/shell-word.ts';
-import { oddsPath, saveOdds } from './saved-odds.ts';
 
 export interface WhyOptions {
   readonly bundle: string;

@@ -1,6 +1,6 @@
 import type { Us } from '../../sim/time.ts';
-import type { PostgresEvent } from '../services/postgres/options.ts';
-import type { RedisEvent } from '../services/redis/options.ts';
+import type { PostgresEvent } from '../infrastructure/postgres/options.ts';
+import type { RedisEvent } from '../infrastructure/redis/options.ts';
 import type { Block } from './chain/block.ts';
 
 export const AREAS = ['api', 'chain', 'database', 'replication', 'redis', 'resources', 'storage'] as const;

@@ -1,7 +1,7 @@
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import { Postgres } from '../services/postgres/server.ts';
-import { Redis } from '../services/redis/server.ts';
+import { Postgres } from '../infrastructure/postgres/server.ts';
+import { Redis } from '../infrastructure/redis/server.ts';
 import { ChainNode } from './chain/chain-node.ts';
 import { ROOT_BYTES } from './deployment/root-disk.ts';
 import { AREAS, type Area } from './events.ts';

@@ -8,7 +8,7 @@ import type { FaultSurface } from '../../faults/surface.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import { Postgres } from '../services/postgres/server.ts';
+import { Postgres } from '../infrastructure/postgres/server.ts';
 import { ChainNode } from './chain/chain-node.ts';
 import { FinalBlocks, oneProposer } from './judges/chain.ts';
 import { AckedRows, onePrimary } from './judges/database.ts';

@@ -1,10 +1,10 @@
+import type { ComposeService } from '../../platform/host/compose.ts';
+import type { Limits } from '../../platform/host/container.ts';
+import type { Amounts } from '../../platform/host/runtime.ts';
+import { MIB } from '../../platform/host/tools/processes/process-table.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import type { ComposeService } from '../host/compose.ts';
-import type { Limits } from '../host/container.ts';
-import type { Amounts } from '../host/runtime.ts';
-import { MIB } from '../host/tools/processes/process-table.ts';
-import { ClickHouse } from '../services/clickhouse/server.ts';
-import { Spark } from '../services/spark/container.ts';
+import { ClickHouse } from '../infrastructure/clickhouse/server.ts';
+import { Spark } from '../infrastructure/spark/container.ts';
 import { HOST } from './layout.ts';
 
 /** The project's compose file: host, service, image, command, MiB, cores. */

@@ -1,6 +1,6 @@
 import type { Us } from '../../sim/time.ts';
-import type { ClickHouseEvent } from '../services/clickhouse/server.ts';
-import type { ObjectStoreEvent } from '../services/object-store/server.ts';
+import type { ClickHouseEvent } from '../infrastructure/clickhouse/server.ts';
+import type { ObjectStoreEvent } from '../infrastructure/object-store/server.ts';
 
 export interface WatermarkRow {
   readonly table: string;

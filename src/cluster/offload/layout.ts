@@ -1,6 +1,6 @@
 import type { HostEntry } from '../../engine/system.ts';
 import { HOUR, MINUTE, type Us } from '../../sim/time.ts';
-import type { TableOptions } from '../services/clickhouse/merge-tree.ts';
+import type { TableOptions } from '../infrastructure/clickhouse/merge-tree.ts';
 
 /** Each container is a host of the world. `terminal` runs the scheduler that somebody starts by hand. */
 export const HOST = {

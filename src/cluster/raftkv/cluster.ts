@@ -1,7 +1,7 @@
 import type { Guards } from '../../engine/guards.ts';
 import type { Subject } from '../../engine/subject.ts';
+import type { HttpAnswer, HttpRequest } from '../../platform/host/host-fleet.ts';
 import type { Us } from '../../sim/time.ts';
-import type { HttpAnswer, HttpRequest } from '../host/host-fleet.ts';
 import type { Config } from './config.ts';
 import type { Guard } from './guards.ts';
 

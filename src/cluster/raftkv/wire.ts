@@ -1,6 +1,6 @@
+import type { HttpRequest } from '../../platform/host/host-fleet.ts';
 import type { Host, Message } from '../../sim/api.ts';
 import type { World } from '../../sim/world.ts';
-import type { HttpRequest } from '../host/host-fleet.ts';
 import { NOBODY } from '../raft/entry.ts';
 import { RAFT_TAGS_END } from '../raft/messages.ts';
 import type { Call } from './observe.ts';

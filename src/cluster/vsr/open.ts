@@ -1,4 +1,4 @@
-import type { ChunkReader } from '../host/chunk-reader.ts';
+import type { ChunkReader } from '../../platform/host/chunk-reader.ts';
 import { hash128 } from '../storage/checksum.ts';
 import { type Header, sameSum, ZERO_SUM } from '../storage/prepare.ts';
 import { decodeHeader } from '../storage/record.ts';

@@ -1,5 +1,5 @@
+import { ChunkReader } from '../../platform/host/chunk-reader.ts';
 import { type DiskOp, type Host, type Message, type Process, ProcessAssertion } from '../../sim/api.ts';
-import { ChunkReader } from '../host/chunk-reader.ts';
 import { verifyPrepare } from '../storage/record.ts';
 import {
   onCheckpoint,

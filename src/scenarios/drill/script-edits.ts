@@ -1,6 +1,6 @@
 /** Small slips within the script of one step. */
-import { parseScript } from '../../shell/syntax/parse.ts';
-import type { Command, Statement } from '../../shell/syntax/tree.ts';
+import { parseScript } from '../../platform/shell/syntax/parse.ts';
+import type { Command, Statement } from '../../platform/shell/syntax/tree.ts';
 
 /** A command of a script, by its place in the text. */
 export interface Piece {

@@ -1,11 +1,12 @@
 /** The mistakes that a drill makes with one step. None knows a system or a scenario. */
+
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { HostEntry } from '../../engine/system.ts';
 import { faultKind } from '../../faults/kinds.ts';
 import type { Mistake } from '../../plan/drilled.ts';
 import type { FaultPlan, OperatorStep, RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { MINUTE, SECOND, type Us } from '../../sim/time.ts';
-import { systemOf } from '../../systems/registry.ts';
 import { durationIn, idleStep, incidentSteps, withSteps } from '../controls/edits.ts';
 import { isWait, namesHost, piecesOf, withHost, withoutPieces } from './script-edits.ts';
 

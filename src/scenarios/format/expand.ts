@@ -1,3 +1,4 @@
+import { addedSystems, findSystem } from '../../cluster/registry/registry.ts';
 import { CLUSTER_DEFAULT, FAULT_PHASE_US, LIMITS_DEFAULT, WORKLOAD_DEFAULT } from '../../engine/blank-plan.ts';
 import type {
   AlertPlan,
@@ -17,7 +18,6 @@ import type {
 } from '../../plan/plan.ts';
 import { PLAN_VERSION, START_WALL_MS } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
-import { addedSystems, findSystem } from '../../systems/registry.ts';
 import {
   BATCHING_DEFAULT,
   COMPACTION_DEFAULT,

@@ -2,13 +2,14 @@
  * Mistakes that show only in the plans of a scenario, where defaults are filled in and ranges are drawn. They are found
  * by the reader of plans, and told in the scenario's own keys.
  */
+
+import { findSystem } from '../../cluster/registry/registry.ts';
 import { faultKindNames } from '../../faults/kinds.ts';
-import { type Mistake, type Path, pathOf } from '../../input/diagnostics.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
 import { DISK_OPTIONS, LINK_OPTIONS } from '../../plan/form/hardware.ts';
+import { type Mistake, type Path, pathOf } from '../../plan/input/diagnostics.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { readPlan } from '../../plan/plan-file.ts';
-import { findSystem } from '../../systems/registry.ts';
 import { groupsOf, toPlan } from './expand.ts';
 import { marksOf, nameMistakes, unknownHost, unknownName } from './plan-names.ts';
 import type { Scenario, ScenarioFault } from './schema.ts';

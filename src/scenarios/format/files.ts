@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
-import type { RuleFileText } from '../../alerts/rule-file.ts';
-import { readText } from '../../input/text.ts';
-import { addedSystems } from '../../systems/known.ts';
+import { addedSystems } from '../../engine/systems/known.ts';
+import { readText } from '../../plan/input/text.ts';
+import type { RuleFileText } from '../../platform/alerts/rule-file.ts';
 
 /** Folder of the scenario files, beside `src/` and `dist/`. */
 export const SCENARIO_ROOT = fileURLToPath(new URL('../../../scenarios/', import.meta.url));

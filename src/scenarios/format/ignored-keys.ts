@@ -1,6 +1,6 @@
-import type { Diagnostic } from '../../input/diagnostics.ts';
-import { parseYaml } from '../../input/yaml.ts';
-import { findSystem } from '../../systems/registry.ts';
+import { findSystem } from '../../cluster/registry/registry.ts';
+import type { Diagnostic } from '../../plan/input/diagnostics.ts';
+import { parseYaml } from '../../plan/input/yaml.ts';
 
 /** A warning for each key of a valid scenario file that its system never reads. */
 export function ignoredKeys(text: string, file: string, system: string): readonly Diagnostic[] {

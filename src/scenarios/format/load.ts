@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { collecting, type Diagnostic, InputError, wholeFile } from '../../input/diagnostics.ts';
-import { readText } from '../../input/text.ts';
+import { collecting, type Diagnostic, InputError, wholeFile } from '../../plan/input/diagnostics.ts';
+import { readText } from '../../plan/input/text.ts';
 import { isRuleFileName } from './files.ts';
 import { readScenario } from './read.ts';
 import type { Known } from './relations.ts';

@@ -1,5 +1,5 @@
 /** What a scenario of a user's system may leave out. This works on the file's YAML, before its form is checked. */
-import { addedSystems } from '../../systems/known.ts';
+import { addedSystems } from '../../engine/systems/known.ts';
 
 type Mapping = Record<string, unknown>;
 

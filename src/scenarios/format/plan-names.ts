@@ -1,12 +1,13 @@
 /** What a well-formed plan names that there is not. A run would either ignore such a name or break on it. */
+
+import { profilesOf } from '../../cluster/registry/profiles.ts';
+import { findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import type { HostEntry, System } from '../../engine/system.ts';
 import { faultKind, faultKindNames, validateFault, validateParam, validateZone } from '../../faults/kinds.ts';
-import { suggestion } from '../../input/issues.ts';
 import type { PlanMistake } from '../../plan/contradictions.ts';
+import { suggestion } from '../../plan/input/issues.ts';
 import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { profilesOf } from '../../systems/profiles.ts';
-import { findSystem, systemIds } from '../../systems/registry.ts';
 
 export function unknownName(path: string, what: string, name: string, names: readonly string[]): PlanMistake[] {
   return names.includes(name)

@@ -1,6 +1,6 @@
-import { collecting, type Diagnostic, type Mistake } from '../../input/diagnostics.ts';
-import { readForm } from '../../input/yaml.ts';
-import { addedSystems } from '../../systems/known.ts';
+import { addedSystems } from '../../engine/systems/known.ts';
+import { collecting, type Diagnostic, type Mistake } from '../../plan/input/diagnostics.ts';
+import { readForm } from '../../plan/input/yaml.ts';
 import { fillOwnDefaults } from './own-defaults.ts';
 import { type Known, relationMistakes } from './relations.ts';
 import { type Scenario, scenarioSchema } from './schema.ts';

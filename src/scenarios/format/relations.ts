@@ -1,7 +1,7 @@
-import type { RefusedRule } from '../../alerts/rule.ts';
-import type { Mistake, Path } from '../../input/diagnostics.ts';
-import { suggestion } from '../../input/issues.ts';
+import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
+import { suggestion } from '../../plan/input/issues.ts';
 import { nearest } from '../../plan/nearest.ts';
+import type { RefusedRule } from '../../platform/alerts/rule.ts';
 import { isUsers } from './own-defaults.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 

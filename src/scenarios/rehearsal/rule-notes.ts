@@ -1,7 +1,7 @@
-import type { RuleSet } from '../../alerts/rule.ts';
 import type { Engine } from '../../engine/engine.ts';
 import { leaveNote, NOTE } from '../../engine/narrator.ts';
 import type { Property } from '../../engine/property.ts';
+import type { RuleSet } from '../../platform/alerts/rule.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { Monitor } from './monitor.ts';
 

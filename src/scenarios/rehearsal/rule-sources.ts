@@ -1,10 +1,11 @@
 /** For a user's system: where an alert's rule is written, and whether anything exports the metrics that it reads. */
-import type { AlertRule, Rule, RuleSet } from '../../alerts/rule.ts';
+
 import type { Engine } from '../../engine/engine.ts';
 import type { Operations } from '../../engine/operations.ts';
 import type { Property } from '../../engine/property.ts';
 import type { Finding } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { AlertRule, Rule, RuleSet } from '../../platform/alerts/rule.ts';
 
 type Offered = NonNullable<Operations['offered']>;
 

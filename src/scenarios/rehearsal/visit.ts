@@ -1,13 +1,13 @@
+import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Engine } from '../../engine/engine.ts';
 import type { Operations } from '../../engine/operations.ts';
 import { begin } from '../../engine/run.ts';
-import type { Operator } from '../../operator/operator.ts';
-import type { Shells } from '../../operator/shells.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
-import { systemOf } from '../../systems/registry.ts';
 import { toPlan } from '../format/expand.ts';
+import type { Operator } from '../operator/operator.ts';
+import type { Shells } from '../operator/shells.ts';
 import { awaitPage, prepare } from './scenario-run.ts';
 import { stage } from './stage.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { knownNames } from '../../../src/cli/scenarios/known-names.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
+import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
 import { HOUR, SECOND } from '../../../src/sim/time.ts';
 
 /** The operator's shell on a platform where nothing is broken. `run` gives all that a script prints. */

@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest';
-import { recordRun } from '../../../src/cli/recording/record.ts';
-import { knownNames } from '../../../src/cli/scenarios/known-names.ts';
+import { Ground, Hunt } from '../../../src/campaign/selfcheck/hunt.ts';
 import { drawLiteralPlan, drawPlan } from '../../../src/cluster/aitbc/drawn/plans.ts';
 import { AITBC } from '../../../src/cluster/aitbc/system.ts';
-import { explainRun } from '../../../src/explain/explain.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { withoutResolve } from '../../../src/plan/without.ts';
+import { explainRun } from '../../../src/report/explain/explain.ts';
+import { recordRun } from '../../../src/report/recording/record.ts';
+import { replicaLines } from '../../../src/report/tui/panes/replicas.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import { SCENARIO_ROOT } from '../../../src/scenarios/format/files.ts';
 import { loadScenarioFile } from '../../../src/scenarios/format/load.ts';
 import { nameMistakes } from '../../../src/scenarios/format/plan-names.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
-import { Ground, Hunt } from '../../../src/selfcheck/hunt.ts';
+import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
 import { MINUTE } from '../../../src/sim/time.ts';
-import { replicaLines } from '../../../src/tui/panes/replicas.ts';
-import { plainText } from '../../tui/kit.ts';
+import { plainText } from '../../report/tui/kit.ts';
 
 const run = async (plan: RunPlan) => (await runPlan(plan, { recording: false })).result;
 const execute = (plans: readonly RunPlan[]) => Promise.all(plans.map(run));

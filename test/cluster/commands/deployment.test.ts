@@ -6,7 +6,7 @@ import { draft, seal } from '../../../src/cluster/vsr/message.ts';
 import { VersionGate } from '../../../src/cluster/vsr/properties/membership/version-gate.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { SECOND } from '../../../src/sim/time.ts';
-import { APPEND } from '../../checkers/properties/stage.ts';
+import { APPEND } from '../vsr/properties/stage.ts';
 import { Rig } from './kit.ts';
 
 const OLD = ['v0.3.0', 'v0.3.0', 'v0.3.0'];

@@ -1,11 +1,11 @@
-import type { CommandResult, Wait } from '../../../src/cluster/host/command.ts';
-import { launch } from '../../../src/cluster/host/kubernetes/controllers.ts';
 import { KimberliteCluster } from '../../../src/cluster/kimberlite/cluster.ts';
 import { kimberliteCommands } from '../../../src/cluster/kimberlite/commands/table.ts';
 import { KimberliteFleet } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
 import { guardsOf } from '../../../src/cluster/kimberlite/mutants/table.ts';
 import { HONEST_RULES } from '../../../src/cluster/vsr/rules.ts';
 import { type HostsPlan, PLAN_VERSION, type RunPlan, START_WALL_MS } from '../../../src/plan/plan.ts';
+import type { CommandResult, Wait } from '../../../src/platform/host/command.ts';
+import { launch } from '../../../src/platform/host/kubernetes/controllers.ts';
 import { DISK_DEFAULT } from '../../../src/sim/disk/options.ts';
 import type { Machine } from '../../../src/sim/host/machine.ts';
 import { MS, SECOND } from '../../../src/sim/time.ts';

@@ -1,7 +1,7 @@
 import { kimberliteCommands } from '../../../src/cluster/kimberlite/commands/table.ts';
 import { FleetFiles } from '../../../src/cluster/kimberlite/fleet/files.ts';
 import type { KimberliteFleet } from '../../../src/cluster/kimberlite/fleet/fleet.ts';
-import { type ScriptResult, Shells } from '../../../src/operator/shells.ts';
+import { type ScriptResult, Shells } from '../../../src/scenarios/operator/shells.ts';
 import type { Machine } from '../../../src/sim/host/machine.ts';
 
 interface Rig {

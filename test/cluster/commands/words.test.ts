@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { type CommandContext, type CommandResult, ok } from '../../../src/cluster/host/command.ts';
-import { type CommandUsage, command, parseFlags } from '../../../src/cluster/host/flags.ts';
-import { metricsText } from '../../../src/cluster/host/metrics-text.ts';
-import { humanBytes, msText, percentUp } from '../../../src/cluster/host/sizes.ts';
+import { type CommandContext, type CommandResult, ok } from '../../../src/platform/host/command.ts';
+import { type CommandUsage, command, parseFlags } from '../../../src/platform/host/flags.ts';
+import { metricsText } from '../../../src/platform/host/metrics-text.ts';
+import { humanBytes, msText, percentUp } from '../../../src/platform/host/sizes.ts';
 import {
   isoText,
   journalStamp,
   parseDayMs,
   parseDurationUs,
   parseSinceMs,
-} from '../../../src/cluster/host/wall-time.ts';
+} from '../../../src/platform/host/wall-time.ts';
 
 const USAGE: CommandUsage = {
   command: 'tool',

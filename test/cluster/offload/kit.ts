@@ -1,4 +1,3 @@
-import { knownNames } from '../../../src/cli/scenarios/known-names.ts';
 import { drawPlan } from '../../../src/cluster/offload/drawn.ts';
 import { GUARDS } from '../../../src/cluster/offload/rules.ts';
 import type { FaultPlan, RunPlan, Variant } from '../../../src/plan/plan.ts';
@@ -8,6 +7,7 @@ import { SCENARIO_ROOT } from '../../../src/scenarios/format/files.ts';
 import { loadScenarioFile } from '../../../src/scenarios/format/load.ts';
 import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
+import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
 import { HOUR } from '../../../src/sim/time.ts';
 
 export async function run(plan: RunPlan): Promise<RunResult> {

@@ -2,12 +2,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { DEFECTS, PROFILES } from '../../../src/cluster/raftkv/guards.ts';
+import { systemOf } from '../../../src/cluster/registry/registry.ts';
 import { begin } from '../../../src/engine/run.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import type { Scenario } from '../../../src/scenarios/format/schema.ts';
 import { runScenario } from '../../../src/scenarios/rehearsal/scenario-run.ts';
-import { systemOf } from '../../../src/systems/registry.ts';
 import { type Edits, scenarioOf, unpaged } from './rehearsals.ts';
 
 /** Explained in conditions.yml. */

@@ -1,12 +1,12 @@
 import type { Answer, Cluster } from '../../../src/cluster/raftkv/cluster.ts';
 import type { SETTINGS } from '../../../src/cluster/raftkv/settings.ts';
+import { systemOf } from '../../../src/cluster/registry/registry.ts';
 import { blankPlan } from '../../../src/engine/blank-plan.ts';
 import type { Engine } from '../../../src/engine/engine.ts';
 import { begin } from '../../../src/engine/run.ts';
 import type { Machine } from '../../../src/sim/host/machine.ts';
 import { isolateOne } from '../../../src/sim/network/partition.ts';
 import { MS, SECOND } from '../../../src/sim/time.ts';
-import { systemOf } from '../../../src/systems/registry.ts';
 
 export interface Setup {
   readonly servers?: number;

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { ownPages } from '../../../src/cli/explain/scenario-pages.ts';
 import { rehearsalPlans } from '../../../src/cli/gate/runs.ts';
-import { ownScenarios } from '../../../src/cli/scenarios/own-scenarios.ts';
-import { selectJobs } from '../../../src/cli/scenarios/select.ts';
 import { PROCEDURE_MEANINGS, PROCEDURE_MUTANTS } from '../../../src/cluster/raftkv/operations/judges/table.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import { scenarioPageText } from '../../../src/report/scenario-page.ts';
 import { toPlan } from '../../../src/scenarios/format/expand.ts';
 import { healthyPlan, visit } from '../../../src/scenarios/rehearsal/visit.ts';
+import { ownScenarios } from '../../../src/scenarios/selection/own-scenarios.ts';
+import { selectJobs } from '../../../src/scenarios/selection/select.ts';
 import { MINUTE, SECOND } from '../../../src/sim/time.ts';
 import { run, scenarioOf, unpaged } from './rehearsals.ts';
 

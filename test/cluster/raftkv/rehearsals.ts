@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { knownNames } from '../../../src/cli/scenarios/known-names.ts';
-import { InputError } from '../../../src/input/diagnostics.ts';
+import { InputError } from '../../../src/plan/input/diagnostics.ts';
 import type { RunPlan } from '../../../src/plan/plan.ts';
 import type { RunResult } from '../../../src/plan/result.ts';
 import { withoutAlerts } from '../../../src/plan/without.ts';
@@ -9,6 +8,7 @@ import { SCENARIO_ROOT } from '../../../src/scenarios/format/files.ts';
 import { readScenario } from '../../../src/scenarios/format/read.ts';
 import type { Scenario } from '../../../src/scenarios/format/schema.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
+import { knownNames } from '../../../src/scenarios/selection/known-names.ts';
 
 const KNOWN = knownNames();
 const PREDICTED: Readonly<Record<string, string>> = parse(

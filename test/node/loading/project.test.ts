@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { defineSystem } from '../../../src/library/node.ts';
-import { systemOf } from '../../../src/library/run/seeds.ts';
+import { systemOf } from '../../../src/services/run/seeds.ts';
 import { runAlone } from '../programs.ts';
 import { expectLikeNode, plant, printedBy, runTree } from './trees.ts';
 

@@ -1,4 +1,4 @@
-import type { Task } from '../../services/runtime/tasks.ts';
+import type { Task } from '../../infrastructure/runtime/tasks.ts';
 import { descendsFrom } from './block.ts';
 import { ChainNode } from './chain-node.ts';
 import type { News } from './peers.ts';

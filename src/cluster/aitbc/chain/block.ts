@@ -1,5 +1,5 @@
 import { mixString } from '../../../sim/mix.ts';
-import { method } from '../../services/runtime/packet.ts';
+import { method } from '../../infrastructure/runtime/packet.ts';
 
 export const ACCOUNTS = 3;
 /** What each account begins with. */

@@ -1,7 +1,7 @@
 import type { Host, Message } from '../../../sim/api.ts';
-import { DurableLog } from '../../services/runtime/durable-log.ts';
-import { Service } from '../../services/runtime/service.ts';
-import { sleep, type Task } from '../../services/runtime/tasks.ts';
+import { DurableLog } from '../../infrastructure/runtime/durable-log.ts';
+import { Service } from '../../infrastructure/runtime/service.ts';
+import { sleep, type Task } from '../../infrastructure/runtime/tasks.ts';
 import type { Surroundings } from '../surroundings.ts';
 import { ancestorAt, type Block, type Body, blocksBeyond, childOf, GENESIS, TRANSFER, type Transfer } from './block.ts';
 import { type Gossip, type News, Peers } from './peers.ts';

@@ -1,9 +1,9 @@
 import type { Guards } from '../../../engine/guards.ts';
+import type { Policy, Template, WorkloadSpec } from '../../../platform/host/kubernetes/objects.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import type { Policy, Template, WorkloadSpec } from '../../host/kubernetes/objects.ts';
-import { POSTGRES_PORT } from '../../services/postgres/protocol.ts';
-import { REDIS_PORT } from '../../services/redis/protocol.ts';
+import { POSTGRES_PORT } from '../../infrastructure/postgres/protocol.ts';
+import { REDIS_PORT } from '../../infrastructure/redis/protocol.ts';
 import type { App } from '../layout.ts';
 import type { Rule } from '../rules.ts';
 import type { Settings } from '../settings.ts';

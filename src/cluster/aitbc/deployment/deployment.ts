@@ -1,10 +1,10 @@
 import type { Engine } from '../../../engine/engine.ts';
+import { launch } from '../../../platform/host/kubernetes/controllers.ts';
+import type { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
+import type { Template, Workload } from '../../../platform/host/kubernetes/objects.ts';
+import { isRolledOut } from '../../../platform/host/kubernetes/rollout.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { launch } from '../../host/kubernetes/controllers.ts';
-import type { Kubernetes } from '../../host/kubernetes/kubernetes.ts';
-import type { Template, Workload } from '../../host/kubernetes/objects.ts';
-import { isRolledOut } from '../../host/kubernetes/rollout.ts';
 import type { App } from '../layout.ts';
 
 /** What keeps the platform's processes running, and says where they are. */

@@ -1,8 +1,8 @@
+import { type Firewall, type FirewallRule, isDropped } from '../../../platform/host/firewall.ts';
+import { addressOf } from '../../../platform/host/host-fleet.ts';
+import type { WorkloadSpec } from '../../../platform/host/kubernetes/objects.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { World } from '../../../sim/world.ts';
-import { type Firewall, type FirewallRule, isDropped } from '../../host/firewall.ts';
-import { addressOf } from '../../host/host-fleet.ts';
-import type { WorkloadSpec } from '../../host/kubernetes/objects.ts';
 
 /** What a chain node's packet filter has from the start: its administrative port is closed. */
 export const HARDENING: FirewallRule = { chain: 'INPUT', source: '', destination: '', port: 8545, target: 'DROP' };

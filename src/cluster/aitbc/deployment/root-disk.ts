@@ -1,5 +1,5 @@
+import type { Unused } from '../../../platform/host/docker.ts';
 import { HOUR, type Us } from '../../../sim/time.ts';
-import type { Unused } from '../../host/docker.ts';
 import { GIB } from './charts.ts';
 
 export const DAY_US: Us = 24 * HOUR;

@@ -1,9 +1,9 @@
+import type {} from '../../../platform/host/kubernetes/objects.ts';
+import type { Amounts } from '../../../platform/host/runtime.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { MINUTE, MS, SECOND, type Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
-import type {} from '../../host/kubernetes/objects.ts';
-import type { Amounts } from '../../host/runtime.ts';
-import { NEVER } from '../../services/runtime/tasks.ts';
+import { NEVER } from '../../infrastructure/runtime/tasks.ts';
 import { MIB, NEXT_IMAGE } from './charts.ts';
 import type { Deployment } from './deployment.ts';
 

@@ -1,10 +1,10 @@
 import type { Engine } from '../../../engine/engine.ts';
 import type { RunPlan } from '../../../plan/plan.ts';
+import type { Template, WorkloadSpec } from '../../../platform/host/kubernetes/objects.ts';
+import type { Amounts } from '../../../platform/host/runtime.ts';
+import { restartLines, UnitFile } from '../../../platform/host/unit-file.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import type { Template, WorkloadSpec } from '../../host/kubernetes/objects.ts';
-import type { Amounts } from '../../host/runtime.ts';
-import { restartLines, UnitFile } from '../../host/unit-file.ts';
 import type { App } from '../layout.ts';
 import type { Deployment } from './deployment.ts';
 

@@ -1,9 +1,9 @@
 import { choice, type FaultKind, number } from '../../../faults/kind.ts';
 import { type OwnKind, ownKind } from '../../../faults/own-kind.ts';
 import { fired, later, type Outcome, refused, type Strike } from '../../../faults/strike.ts';
+import type { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import type { Kubernetes } from '../../host/kubernetes/kubernetes.ts';
-import { NEVER } from '../../services/runtime/tasks.ts';
+import { NEVER } from '../../infrastructure/runtime/tasks.ts';
 import { GIB, MIB, NEXT_IMAGE } from '../deployment/charts.ts';
 import type { Platform } from '../platform.ts';
 

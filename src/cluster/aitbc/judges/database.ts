@@ -1,9 +1,9 @@
 import type { Property, RunEvent } from '../../../engine/property.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
-import { WAL_FILE } from '../../services/postgres/instance.ts';
-import type { PostgresEvent } from '../../services/postgres/options.ts';
-import { Postgres } from '../../services/postgres/server.ts';
+import { WAL_FILE } from '../../infrastructure/postgres/instance.ts';
+import type { PostgresEvent } from '../../infrastructure/postgres/options.ts';
+import { Postgres } from '../../infrastructure/postgres/server.ts';
 import type { PlatformEvent } from '../events.ts';
 import { type JobRow, jobsOn } from '../market/job-table.ts';
 import type { Platform } from '../platform.ts';

@@ -1,5 +1,5 @@
 import type { Property } from '../../../engine/property.ts';
-import { isDropped } from '../../host/firewall.ts';
+import { isDropped } from '../../../platform/host/firewall.ts';
 import { DEFAULT_DENY } from '../deployment/charts.ts';
 import { HARDENING } from '../deployment/firewalls.ts';
 import type { PlatformEvent } from '../events.ts';

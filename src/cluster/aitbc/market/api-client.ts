@@ -3,10 +3,10 @@ import type { WorkloadPlan } from '../../../plan/plan.ts';
 import type { Host } from '../../../sim/api.ts';
 import { DOMAIN, mix3, scale } from '../../../sim/mix.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import type { Method } from '../../services/runtime/packet.ts';
-import { Service } from '../../services/runtime/service.ts';
-import { attempt, retry, type Task } from '../../services/runtime/tasks.ts';
+import { Failure } from '../../infrastructure/runtime/failure.ts';
+import type { Method } from '../../infrastructure/runtime/packet.ts';
+import { Service } from '../../infrastructure/runtime/service.ts';
+import { attempt, retry, type Task } from '../../infrastructure/runtime/tasks.ts';
 import type { Surroundings } from '../surroundings.ts';
 
 /** What the run asks of clients, and hears of them. */

@@ -1,11 +1,11 @@
 import type { Guards } from '../../../engine/guards.ts';
 import type { Host } from '../../../sim/api.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import type { Pool } from '../../services/postgres/client.ts';
-import type { Postgres } from '../../services/postgres/server.ts';
-import { Failure, failureOf } from '../../services/runtime/failure.ts';
-import type { Task } from '../../services/runtime/tasks.ts';
-import type { Row } from '../../services/sql/relation.ts';
+import type { Pool } from '../../infrastructure/postgres/client.ts';
+import type { Postgres } from '../../infrastructure/postgres/server.ts';
+import { Failure, failureOf } from '../../infrastructure/runtime/failure.ts';
+import type { Task } from '../../infrastructure/runtime/tasks.ts';
+import type { Row } from '../../infrastructure/sql/relation.ts';
 import type { Rule } from '../rules.ts';
 import type { Claim, JobState } from './protocol.ts';
 

@@ -1,6 +1,6 @@
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import { attempt, sleep, type Task } from '../../services/runtime/tasks.ts';
+import { Failure } from '../../infrastructure/runtime/failure.ts';
+import { attempt, sleep, type Task } from '../../infrastructure/runtime/tasks.ts';
 import { ApiClient } from './api-client.ts';
 import { type Claim, DELIVER, POLL } from './protocol.ts';
 

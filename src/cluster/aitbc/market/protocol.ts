@@ -1,5 +1,5 @@
 import { HOUR, SECOND, type Us } from '../../../sim/time.ts';
-import { method } from '../../services/runtime/packet.ts';
+import { method } from '../../infrastructure/runtime/packet.ts';
 
 // The coordinator's routes. A failure's code is the HTTP status.
 

@@ -1,7 +1,7 @@
 import type { Us } from '../../../sim/time.ts';
-import { failureOf } from '../../services/runtime/failure.ts';
-import type { Method } from '../../services/runtime/packet.ts';
-import { sleep, type Task } from '../../services/runtime/tasks.ts';
+import { failureOf } from '../../infrastructure/runtime/failure.ts';
+import type { Method } from '../../infrastructure/runtime/packet.ts';
+import { sleep, type Task } from '../../infrastructure/runtime/tasks.ts';
 import { ACCOUNTS, FUNDS, TRANSFER } from '../chain/block.ts';
 import { ApiClient, REQUEST_TIMEOUT_US } from './api-client.ts';
 import { CANCEL, LOG_IN, OFFERS, RESERVE, SESSION_US, SUBMIT } from './protocol.ts';

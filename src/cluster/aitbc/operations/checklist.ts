@@ -1,7 +1,7 @@
 import type { IncidentLog } from '../../../engine/operations.ts';
+import { type OperatorCommand, ok } from '../../../platform/host/command.ts';
+import { lines, tool } from '../../../platform/host/tool.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { type OperatorCommand, ok } from '../../host/command.ts';
-import { lines, tool } from '../../host/tool.ts';
 import type { AckedRows } from '../judges/database.ts';
 import { anyOutage } from '../outages.ts';
 import type { PlatformFleet } from './fleet.ts';

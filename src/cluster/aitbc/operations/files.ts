@@ -1,10 +1,10 @@
 import type { HostFiles } from '../../../engine/reach.ts';
+import { ascending } from '../../../platform/host/columns.ts';
+import { documentText } from '../../../platform/host/documents.ts';
+import { USUAL_NAMING } from '../../../platform/host/kubernetes/kubernetes.ts';
+import { policyManifest } from '../../../platform/host/tools/containers/kubectl/kinds/network.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { MS } from '../../../sim/time.ts';
-import { ascending } from '../../host/columns.ts';
-import { documentText } from '../../host/documents.ts';
-import { USUAL_NAMING } from '../../host/kubernetes/kubernetes.ts';
-import { policyManifest } from '../../host/tools/containers/kubectl/kinds/network.ts';
 import { NETWORK_POLICIES } from '../deployment/charts.ts';
 import type { LargeFile } from '../deployment/root-disk.ts';
 import type { Platform } from '../platform.ts';

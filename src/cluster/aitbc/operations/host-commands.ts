@@ -1,10 +1,10 @@
-import { failed, ok } from '../../host/command.ts';
-import { CONNECT_TIMEOUT_US } from '../../host/host-fleet.ts';
-import { fail, gap, lines, tool } from '../../host/tool.ts';
-import { WAL_FILE } from '../../services/postgres/instance.ts';
-import { IS_READY } from '../../services/postgres/protocol.ts';
-import { markForRewind } from '../../services/postgres/rejoin.ts';
-import { runTask } from '../../services/runtime/sockets.ts';
+import { failed, ok } from '../../../platform/host/command.ts';
+import { CONNECT_TIMEOUT_US } from '../../../platform/host/host-fleet.ts';
+import { fail, gap, lines, tool } from '../../../platform/host/tool.ts';
+import { WAL_FILE } from '../../infrastructure/postgres/instance.ts';
+import { IS_READY } from '../../infrastructure/postgres/protocol.ts';
+import { markForRewind } from '../../infrastructure/postgres/rejoin.ts';
+import { runTask } from '../../infrastructure/runtime/sockets.ts';
 import { GOOD_IMAGE, NEXT_IMAGE } from '../deployment/charts.ts';
 import type { PlatformFleet } from './fleet.ts';
 

@@ -1,11 +1,11 @@
+import type { HttpAnswer, HttpReply, HttpRequest } from '../../../platform/host/host-fleet.ts';
+import { jsonAnswer } from '../../../platform/host/prometheus-api.ts';
+import type { Steps } from '../../../platform/host/tool.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import type { HttpAnswer, HttpReply, HttpRequest } from '../../host/host-fleet.ts';
-import { jsonAnswer } from '../../host/prometheus-api.ts';
-import type { Steps } from '../../host/tool.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import type { Method } from '../../services/runtime/packet.ts';
-import { runTask } from '../../services/runtime/sockets.ts';
+import { Failure } from '../../infrastructure/runtime/failure.ts';
+import type { Method } from '../../infrastructure/runtime/packet.ts';
+import { runTask } from '../../infrastructure/runtime/sockets.ts';
 import type { ChainNode } from '../chain/chain-node.ts';
 import { HEALTH, LOG_IN, OFFERS, READ_JOB, SUBMIT } from '../market/protocol.ts';
 import type { Platform } from '../platform.ts';

@@ -1,10 +1,10 @@
 import type { MetricSample, Target } from '../../../engine/operations.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { postgresMetrics } from '../../services/postgres/metrics.ts';
-import { Postgres } from '../../services/postgres/server.ts';
-import { redisMetrics } from '../../services/redis/metrics.ts';
-import { sample } from '../../services/runtime/metrics.ts';
+import { postgresMetrics } from '../../infrastructure/postgres/metrics.ts';
+import { Postgres } from '../../infrastructure/postgres/server.ts';
+import { redisMetrics } from '../../infrastructure/redis/metrics.ts';
+import { sample } from '../../infrastructure/runtime/metrics.ts';
 import { ChainNode } from '../chain/chain-node.ts';
 import { ROOT_BYTES } from '../deployment/root-disk.ts';
 import type { App } from '../layout.ts';

@@ -1,6 +1,6 @@
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command } from '../../../platform/host/flags.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { tableOf } from '../load/queries.ts';
 

@@ -1,9 +1,9 @@
+import { type CommandContext, type CommandResult, failed, type Wait } from '../../../platform/host/command.ts';
+import type { Flags } from '../../../platform/host/flags.ts';
+import { roundTripUs } from '../../../platform/host/host-fleet.ts';
+import { fail } from '../../../platform/host/tool.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { type CommandContext, type CommandResult, failed, type Wait } from '../../host/command.ts';
-import type { Flags } from '../../host/flags.ts';
-import { roundTripUs } from '../../host/host-fleet.ts';
-import { fail } from '../../host/tool.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { membersSeen, type ReplicaView } from '../monitoring/replica-view.ts';
 

@@ -1,7 +1,7 @@
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { plainText } from '../../../platform/host/wall-time.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { plainText } from '../../host/wall-time.ts';
 import { sourceOf } from '../storage/local-backups.ts';
 import { agentAnswers, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 

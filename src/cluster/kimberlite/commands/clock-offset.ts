@@ -1,8 +1,8 @@
+import { ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { roundTripUs } from '../../../platform/host/host-fleet.ts';
+import { msText } from '../../../platform/host/sizes.ts';
 import type { Us } from '../../../sim/time.ts';
-import { ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { roundTripUs } from '../../host/host-fleet.ts';
-import { msText } from '../../host/sizes.ts';
 import { marzullo, type OffsetInterval } from '../../vsr/clock-sync.ts';
 import { agentAnswers, askAll, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';
 

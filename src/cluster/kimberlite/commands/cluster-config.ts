@@ -1,6 +1,6 @@
+import { failed, ok, refused, type Wait } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { failed, ok, refused, type Wait } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import { OPERATION } from '../../storage/prepare.ts';
 import { write32 } from '../../storage/record.ts';
 import { clientId } from '../../vsr/commit.ts';

@@ -1,5 +1,5 @@
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import { RELEASE_OF_UPGRADES, releaseText } from '../../vsr/releases.ts';
 import { askAll, type Context, type Run } from './ask.ts';
 

@@ -1,9 +1,9 @@
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { journalText } from '../../../platform/host/tools/services/journal.ts';
+import { isoText, parseDurationUs } from '../../../platform/host/wall-time.ts';
 import type { JournalLine } from '../../../sim/host/journal.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { journalText } from '../../host/tools/services/journal.ts';
-import { isoText, parseDurationUs } from '../../host/wall-time.ts';
 import { askAll, type Context, here, type Run } from './ask.ts';
 
 const LOGS: CommandUsage = {

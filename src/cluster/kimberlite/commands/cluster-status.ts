@@ -1,6 +1,6 @@
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { msText } from '../../host/sizes.ts';
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { msText } from '../../../platform/host/sizes.ts';
 import { releaseText } from '../../vsr/releases.ts';
 import { isHealthy, lagOf, type ReplicaView } from '../monitoring/replica-view.ts';
 import { askAll, type Context, here, type Run } from './ask.ts';

@@ -1,5 +1,5 @@
-import { failed } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
+import { failed } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import { type ReplicaView, shownId } from '../monitoring/replica-view.ts';
 import type { Compaction } from '../storage/compaction.ts';
 import { agentAnswers, askAll, type Context, here, type Run, replicaFlag } from './ask.ts';

@@ -1,7 +1,7 @@
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { tenthsText } from '../../../platform/host/sizes.ts';
 import type { Us } from '../../../sim/time.ts';
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { tenthsText } from '../../host/sizes.ts';
 import { agentAnswers, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 
 const USAGE: CommandUsage = {

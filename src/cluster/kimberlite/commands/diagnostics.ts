@@ -1,8 +1,8 @@
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { metricsText } from '../../host/metrics-text.ts';
-import { journalText } from '../../host/tools/services/journal.ts';
-import { isoText } from '../../host/wall-time.ts';
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { metricsText } from '../../../platform/host/metrics-text.ts';
+import { journalText } from '../../../platform/host/tools/services/journal.ts';
+import { isoText } from '../../../platform/host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { statusDocument } from '../monitoring/http.ts';
 import { releaseOn } from '../monitoring/replica-view.ts';

@@ -1,7 +1,7 @@
-import { failed, ok } from '../../host/command.ts';
-import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { isoText } from '../../host/wall-time.ts';
+import { failed, ok } from '../../../platform/host/command.ts';
+import { moveBytes } from '../../../platform/host/device-work.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { isoText } from '../../../platform/host/wall-time.ts';
 import { sumText } from '../../storage/prepare.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { shownId } from '../monitoring/replica-view.ts';

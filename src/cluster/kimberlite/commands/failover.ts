@@ -1,8 +1,8 @@
+import { failed, ok, refused, type Wait } from '../../../platform/host/command.ts';
+import { syncDisk } from '../../../platform/host/device-work.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { failed, ok, refused, type Wait } from '../../host/command.ts';
-import { syncDisk } from '../../host/device-work.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { DR_REGION, type KimberliteFleet } from '../fleet/fleet.ts';
 import { shownId } from '../monitoring/replica-view.ts';

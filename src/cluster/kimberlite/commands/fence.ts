@@ -1,7 +1,7 @@
+import { failed, type OperatorCommand, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command } from '../../../platform/host/flags.ts';
 import type { DirectedLink } from '../../../sim/network/link.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 
 type Command = OperatorCommand<KimberliteFleet>;

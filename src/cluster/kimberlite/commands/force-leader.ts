@@ -1,6 +1,6 @@
-import { failed, ok, refused } from '../../host/command.ts';
-import { syncDisk } from '../../host/device-work.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
+import { failed, ok, refused } from '../../../platform/host/command.ts';
+import { syncDisk } from '../../../platform/host/device-work.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { shownId } from '../monitoring/replica-view.ts';
 import { diskSource, type Scan, scanDataDirectory, writeSuperblock } from '../storage/data-directory.ts';

@@ -1,7 +1,7 @@
+import { type CommandResult, failed, type OperatorCommand, ok, refused } from '../../../platform/host/command.ts';
+import { serverPid } from '../../../platform/host/tools/processes/process-table.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { type CommandResult, failed, type OperatorCommand, ok, refused } from '../../host/command.ts';
-import { serverPid } from '../../host/tools/processes/process-table.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { diskSource, readSuperblock, writeSuperblock } from '../storage/data-directory.ts';
 import { here } from './ask.ts';

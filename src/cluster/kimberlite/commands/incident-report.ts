@@ -1,6 +1,6 @@
-import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flag } from '../../host/flags.ts';
-import { isoText } from '../../host/wall-time.ts';
+import { failed, type OperatorCommand, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flag } from '../../../platform/host/flags.ts';
+import { isoText } from '../../../platform/host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import type { IncidentFacts, IncidentReport } from '../fleet/incident.ts';
 

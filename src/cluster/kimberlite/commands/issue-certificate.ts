@@ -1,7 +1,7 @@
+import { certificateText } from '../../../platform/host/certificate.ts';
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command } from '../../../platform/host/flags.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { certificateText } from '../../host/certificate.ts';
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 
 const ISSUE: CommandUsage = {

@@ -1,6 +1,6 @@
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command } from '../../../platform/host/flags.ts';
 import { MINUTE } from '../../../sim/time.ts';
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command } from '../../host/flags.ts';
 import type { Context } from './ask.ts';
 
 const USAGE: CommandUsage = {

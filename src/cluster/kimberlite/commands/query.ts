@@ -1,6 +1,6 @@
+import { failed, ok, refused } from '../../../platform/host/command.ts';
+import { type CommandUsage, command } from '../../../platform/host/flags.ts';
 import { MS } from '../../../sim/time.ts';
-import { failed, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, command } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { type Queries, type Session, sqlOf } from '../load/queries.ts';
 import { shownId } from '../monitoring/replica-view.ts';

@@ -1,6 +1,6 @@
+import { type CommandResult, failed, ok, refused } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { type CommandResult, failed, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { Membership } from '../../vsr/membership.ts';
 import { cancelChange, changeMembership } from '../../vsr/reconfiguration.ts';
 import { type ReplicaView, shownId } from '../monitoring/replica-view.ts';

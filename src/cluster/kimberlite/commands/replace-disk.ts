@@ -1,7 +1,7 @@
+import { failed, ok, refused } from '../../../platform/host/command.ts';
+import { type CommandUsage, command } from '../../../platform/host/flags.ts';
+import { unreadableSectors } from '../../../platform/host/tools/disks/smartctl.ts';
 import { MINUTE } from '../../../sim/time.ts';
-import { failed, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, command } from '../../host/flags.ts';
-import { unreadableSectors } from '../../host/tools/disks/smartctl.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
 

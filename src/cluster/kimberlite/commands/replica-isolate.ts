@@ -1,6 +1,6 @@
+import { failed, ok, refused } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { failed, ok, refused } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { isCaughtUp, membersSeen } from '../monitoring/replica-view.ts';
 import { diskSource, readSuperblock, writeSuperblock } from '../storage/data-directory.ts';

@@ -1,7 +1,7 @@
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { isoText, parseDurationUs } from '../../../platform/host/wall-time.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { isoText, parseDurationUs } from '../../host/wall-time.ts';
 import { statusDocument } from '../monitoring/http.ts';
 import { isCaughtUp, type ReplicaView } from '../monitoring/replica-view.ts';
 import { CAUGHT_UP_OPS } from '../storage/wipe-guard.ts';

@@ -1,7 +1,7 @@
+import { failed, ok, refused } from '../../../platform/host/command.ts';
+import { moveBytes } from '../../../platform/host/device-work.ts';
+import { gap, type ToolSpec, tool } from '../../../platform/host/tool.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import { failed, ok, refused } from '../../host/command.ts';
-import { moveBytes } from '../../host/device-work.ts';
-import { gap, type ToolSpec, tool } from '../../host/tool.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { type Snapshot, snapshotSource } from '../storage/backups.ts';
 import { diskSource, scanDataDirectory, ZONES } from '../storage/data-directory.ts';

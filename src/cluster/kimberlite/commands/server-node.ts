@@ -1,4 +1,4 @@
-import { failed, ok, refused, type Wait } from '../../host/command.ts';
+import { failed, ok, refused, type Wait } from '../../../platform/host/command.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';

@@ -1,5 +1,5 @@
-import { failed, type OperatorCommand, ok } from '../../host/command.ts';
-import { type CommandUsage, command } from '../../host/flags.ts';
+import { failed, type OperatorCommand, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command } from '../../../platform/host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 
 type Command = OperatorCommand<KimberliteFleet>;

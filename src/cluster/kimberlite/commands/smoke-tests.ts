@@ -1,5 +1,5 @@
-import { ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
+import { ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import { askAll, type Context, ofMembers, type Run } from './ask.ts';
 import { commitSetting } from './cluster-config.ts';
 

@@ -1,5 +1,5 @@
-import { failed, ok } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
+import { failed, ok } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import { runningNode } from '../server/running-node.ts';
 import { ask, type Context, type Run, replicaFlag, unreachable } from './ask.ts';
 

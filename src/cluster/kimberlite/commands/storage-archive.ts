@@ -1,8 +1,8 @@
-import { failed, ok, refused } from '../../host/command.ts';
-import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { humanBytes } from '../../host/sizes.ts';
-import { parseDayMs } from '../../host/wall-time.ts';
+import { failed, ok, refused } from '../../../platform/host/command.ts';
+import { moveBytes } from '../../../platform/host/device-work.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { humanBytes } from '../../../platform/host/sizes.ts';
+import { parseDayMs } from '../../../platform/host/wall-time.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { logBytes } from '../monitoring/metrics.ts';
 import { ARCHIVE_BUCKET } from '../storage/backups.ts';

@@ -1,7 +1,7 @@
-import { failed, ok, refused } from '../../host/command.ts';
-import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { isoText } from '../../host/wall-time.ts';
+import { failed, ok, refused } from '../../../platform/host/command.ts';
+import { moveBytes } from '../../../platform/host/device-work.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { isoText } from '../../../platform/host/wall-time.ts';
 import { FILE } from '../../vsr/config.ts';
 import type { SuperblockState } from '../../vsr/superblock.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';

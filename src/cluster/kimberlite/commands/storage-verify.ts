@@ -1,6 +1,6 @@
-import { failed, refused, type Wait } from '../../host/command.ts';
-import { moveBytes } from '../../host/device-work.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
+import { failed, refused, type Wait } from '../../../platform/host/command.ts';
+import { moveBytes } from '../../../platform/host/device-work.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { diskSource, type Scan, scanDataDirectory, ZONES } from '../storage/data-directory.ts';
 import { agentAnswers, type Context, here, type Run, replicaFlag, unreachable } from './ask.ts';

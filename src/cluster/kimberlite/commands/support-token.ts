@@ -1,6 +1,6 @@
-import { type CommandResult, failed, ok, refused, type Wait } from '../../host/command.ts';
-import { type CommandUsage, command, type Flags } from '../../host/flags.ts';
-import { isoText } from '../../host/wall-time.ts';
+import { type CommandResult, failed, ok, refused, type Wait } from '../../../platform/host/command.ts';
+import { type CommandUsage, command, type Flags } from '../../../platform/host/flags.ts';
+import { isoText } from '../../../platform/host/wall-time.ts';
 import { clientId } from '../../vsr/commit.ts';
 import { parseOutcome } from '../server/machine.ts';
 import { parseToken, TOKEN_KEYS, TOKEN_SPEND, type TokenRecord, tokenText } from '../server/support-tokens.ts';

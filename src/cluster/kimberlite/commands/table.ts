@@ -1,7 +1,7 @@
-import type { CommandTable, OperatorCommand } from '../../host/command.ts';
-import { PEOPLE } from '../../host/people.ts';
-import { program } from '../../host/subcommands.ts';
-import { HOST_TOOLS } from '../../host/tools/table.ts';
+import type { CommandTable, OperatorCommand } from '../../../platform/host/command.ts';
+import { PEOPLE } from '../../../platform/host/people.ts';
+import { program } from '../../../platform/host/subcommands.ts';
+import { HOST_TOOLS } from '../../../platform/host/tools/table.ts';
 import type { KimberliteFleet } from '../fleet/fleet.ts';
 import { addIndex } from './add-index.ts';
 import { ADD_STANDBY } from './add-standby.ts';

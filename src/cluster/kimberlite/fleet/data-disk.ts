@@ -1,8 +1,8 @@
 import type { DataDisk } from '../../../engine/reach.ts';
-import { moveBytes } from '../../host/device-work.ts';
-import { ownMachine } from '../../host/host-fleet.ts';
-import { sleep } from '../../host/tool.ts';
-import { diskName, filesBelow } from '../../host/tools/disks/data-files.ts';
+import { moveBytes } from '../../../platform/host/device-work.ts';
+import { ownMachine } from '../../../platform/host/host-fleet.ts';
+import { sleep } from '../../../platform/host/tool.ts';
+import { diskName, filesBelow } from '../../../platform/host/tools/disks/data-files.ts';
 import { refuseWipe } from '../storage/wipe-guard.ts';
 import type { KimberliteFleet } from './fleet.ts';
 

@@ -1,5 +1,5 @@
 import type { RunPlan } from '../../../plan/plan.ts';
-import { type Certificate, certificateText, parseCertificate } from '../../host/certificate.ts';
+import { type Certificate, certificateText, parseCertificate } from '../../../platform/host/certificate.ts';
 import type { VsrConfig } from '../../vsr/config.ts';
 import { type Identity, TRUSTED_ISSUER } from '../server/identity.ts';
 import { CLUSTER_NAME } from './config-text.ts';

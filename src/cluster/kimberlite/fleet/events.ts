@@ -1,5 +1,5 @@
+import type { Evidence } from '../../../platform/host/host-fleet.ts';
 import type { Us } from '../../../sim/time.ts';
-import type { Evidence } from '../../host/host-fleet.ts';
 import type { Sum } from '../../storage/prepare.ts';
 
 /** What operators' commands do to a host of the fleet; properties hear it in the stream of the run's events. */

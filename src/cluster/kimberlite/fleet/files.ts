@@ -1,6 +1,6 @@
 import type { DataDisk } from '../../../engine/reach.ts';
+import { journalStamp } from '../../../platform/host/wall-time.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
-import { journalStamp } from '../../host/wall-time.ts';
 import type { LocalBackup } from '../storage/local-backups.ts';
 import { configText } from './config-text.ts';
 import { dataDiskOf } from './data-disk.ts';

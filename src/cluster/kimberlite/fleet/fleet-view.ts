@@ -1,8 +1,8 @@
 import type { Guards } from '../../../engine/guards.ts';
 import type { MetricSample } from '../../../engine/operations.ts';
+import type { Evidence, HostFleet } from '../../../platform/host/host-fleet.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import type { Us } from '../../../sim/time.ts';
-import type { Evidence, HostFleet } from '../../host/host-fleet.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import type { KimberliteCluster } from '../cluster.ts';
 import type { CommandGuard } from '../guards.ts';

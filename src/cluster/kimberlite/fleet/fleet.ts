@@ -1,7 +1,5 @@
 import type { Guards } from '../../../engine/guards.ts';
-import type { Machine } from '../../../sim/host/machine.ts';
-import type { Us } from '../../../sim/time.ts';
-import { daemonOf } from '../../host/docker.ts';
+import { daemonOf } from '../../../platform/host/docker.ts';
 import {
   type BucketObject,
   type Cloud,
@@ -9,12 +7,14 @@ import {
   type HttpAnswer,
   type HttpRequest,
   wallMsOf,
-} from '../../host/host-fleet.ts';
-import type { Kubernetes } from '../../host/kubernetes/kubernetes.ts';
-import { PeopleLog } from '../../host/people-log.ts';
-import { PlainFleet } from '../../host/plain-fleet.ts';
-import { variablesIn } from '../../host/unit-file.ts';
-import { Volumes } from '../../host/volumes.ts';
+} from '../../../platform/host/host-fleet.ts';
+import type { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
+import { PeopleLog } from '../../../platform/host/people-log.ts';
+import { PlainFleet } from '../../../platform/host/plain-fleet.ts';
+import { variablesIn } from '../../../platform/host/unit-file.ts';
+import { Volumes } from '../../../platform/host/volumes.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
+import type { Us } from '../../../sim/time.ts';
 import { releaseText } from '../../vsr/releases.ts';
 import type { Replica } from '../../vsr/replica.ts';
 import { isStandby } from '../../vsr/standby.ts';

@@ -1,10 +1,15 @@
 import type { RunPlan } from '../../../plan/plan.ts';
+import type { HostFleet } from '../../../platform/host/host-fleet.ts';
+import { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
+import {
+  type Containers,
+  NO_LIMITS,
+  type Template,
+  type WorkloadSpec,
+} from '../../../platform/host/kubernetes/objects.ts';
+import { coresOf } from '../../../platform/host/tools/processes/cpu-reading.ts';
+import { memoryOf } from '../../../platform/host/tools/processes/process-table.ts';
 import { SECOND } from '../../../sim/time.ts';
-import type { HostFleet } from '../../host/host-fleet.ts';
-import { Kubernetes } from '../../host/kubernetes/kubernetes.ts';
-import { type Containers, NO_LIMITS, type Template, type WorkloadSpec } from '../../host/kubernetes/objects.ts';
-import { coresOf } from '../../host/tools/processes/cpu-reading.ts';
-import { memoryOf } from '../../host/tools/processes/process-table.ts';
 
 /** The replicas as the runbook deploys them: one stateful set, with a node for each pod and no liveness probe. */
 export function statefulSet(

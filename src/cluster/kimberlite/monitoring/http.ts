@@ -1,5 +1,5 @@
-import type { HttpAnswer } from '../../host/host-fleet.ts';
-import { metricsText } from '../../host/metrics-text.ts';
+import type { HttpAnswer } from '../../../platform/host/host-fleet.ts';
+import { metricsText } from '../../../platform/host/metrics-text.ts';
 import type { FleetView } from '../fleet/fleet-view.ts';
 import { eligibilityProblem } from '../server/eligibility.ts';
 import type { KimberliteNode } from '../server/node.ts';

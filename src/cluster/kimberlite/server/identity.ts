@@ -1,4 +1,4 @@
-import { type Certificate, certificateText, parseCertificate } from '../../host/certificate.ts';
+import { type Certificate, certificateText, parseCertificate } from '../../../platform/host/certificate.ts';
 import { CLUSTER_NAME } from '../fleet/config-text.ts';
 
 /** Who a server says it is when it connects to another one: what its configuration and its certificate tell. */

@@ -1,4 +1,4 @@
-import { chainStep } from '../../../histories/models/append-log.ts';
+import { chainStep } from '../../../engine/histories/models/append-log.ts';
 import { ByteSlab } from '../../../sim/slab.ts';
 import { wordAt } from '../../../sim/words.ts';
 import { OPERATION, type Prepare } from '../../storage/prepare.ts';

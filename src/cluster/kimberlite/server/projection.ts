@@ -1,4 +1,4 @@
-import { chainStep } from '../../../histories/models/append-log.ts';
+import { chainStep } from '../../../engine/histories/models/append-log.ts';
 import type { KimberliteMachine, StreamState } from './machine.ts';
 
 /** An op that waits to be projected; `key` is -1 where it changes no stream. */

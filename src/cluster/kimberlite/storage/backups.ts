@@ -1,5 +1,5 @@
+import type { BucketObject } from '../../../platform/host/host-fleet.ts';
 import type { Disk } from '../../../sim/disk/disk.ts';
-import type { BucketObject } from '../../host/host-fleet.ts';
 import { HEADER_BYTES } from '../../storage/record.ts';
 import { FILE, type VsrConfig } from '../../vsr/config.ts';
 import { type DataSource, scanDataDirectory, ZONES } from './data-directory.ts';

@@ -1,7 +1,7 @@
 import type { CompactionPlan } from '../../../plan/plan.ts';
+import { countRequest } from '../../../platform/host/device-work.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { HOUR, type Us } from '../../../sim/time.ts';
-import { countRequest } from '../../host/device-work.ts';
 import type { FleetView } from '../fleet/fleet-view.ts';
 import { logBytes } from '../monitoring/metrics.ts';
 

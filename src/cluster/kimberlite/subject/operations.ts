@@ -1,8 +1,8 @@
 import type { Engine } from '../../../engine/engine.ts';
 import { type IncidentLog, type Operations, reachOf, type Target } from '../../../engine/operations.ts';
 import type { Lack } from '../../../engine/property.ts';
+import { launch } from '../../../platform/host/kubernetes/controllers.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { launch } from '../../host/kubernetes/controllers.ts';
 import { parseRelease, releaseText } from '../../vsr/releases.ts';
 import { kimberliteCommands } from '../commands/table.ts';
 import type { FleetEvent } from '../fleet/events.ts';

@@ -1,4 +1,4 @@
-import { chainStep } from '../../../histories/models/append-log.ts';
+import { chainStep } from '../../../engine/histories/models/append-log.ts';
 import { slowestOf } from '../../../plan/hardware.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { DOMAIN, mix2 } from '../../../sim/mix.ts';

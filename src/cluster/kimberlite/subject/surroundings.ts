@@ -1,4 +1,4 @@
-import type { Health } from '../../../checkers/healthy-majorities.ts';
+import type { Health } from '../../../engine/checkers/healthy-majorities.ts';
 import { slowestOf } from '../../../plan/hardware.ts';
 import type { LinkPlan } from '../../../plan/plan.ts';
 import type { Machine } from '../../../sim/host/machine.ts';

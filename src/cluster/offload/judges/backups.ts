@@ -1,6 +1,6 @@
 import type { Property, Report } from '../../../engine/property.ts';
-import { restored } from '../../services/postgres/tools/restored.ts';
-import type { Row } from '../../services/sql/relation.ts';
+import { restored } from '../../infrastructure/postgres/tools/restored.ts';
+import type { Row } from '../../infrastructure/sql/relation.ts';
 import type { PipelineEvent, WatermarkRow } from '../events.ts';
 import { HOST } from '../layout.ts';
 import type { Site } from '../pipeline/site.ts';

@@ -1,5 +1,5 @@
 import type { Us } from '../../../sim/time.ts';
-import type { SampledRow } from '../../services/sql/sampled-rows.ts';
+import type { SampledRow } from '../../infrastructure/sql/sampled-rows.ts';
 
 /** Ground truth about one table. Rows are known by their sequence. */
 export class TableLedger {

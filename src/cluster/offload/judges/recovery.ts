@@ -1,8 +1,8 @@
 import type { Engine } from '../../../engine/engine.ts';
 import type { Lack, Property } from '../../../engine/property.ts';
 import { MS, SECOND } from '../../../sim/time.ts';
-import { Postgres } from '../../services/postgres/server.ts';
-import { Spark } from '../../services/spark/container.ts';
+import { Postgres } from '../../infrastructure/postgres/server.ts';
+import { Spark } from '../../infrastructure/spark/container.ts';
 import type { Installation } from '../installation.ts';
 import { BUFFER_US, HOST, INTERVAL_US } from '../layout.ts';
 import { Scheduler } from '../pipeline/scheduler.ts';

@@ -1,9 +1,9 @@
 import type { Property, Report, RunEvent } from '../../../engine/property.ts';
+import { plainText } from '../../../platform/host/wall-time.ts';
 import { MS } from '../../../sim/time.ts';
-import { plainText } from '../../host/wall-time.ts';
-import type { Metadata } from '../../services/iceberg/table.ts';
-import type { StoredObject } from '../../services/object-store/protocol.ts';
-import { countOf, maximaOf, type SampledRow } from '../../services/sql/sampled-rows.ts';
+import type { Metadata } from '../../infrastructure/iceberg/table.ts';
+import type { StoredObject } from '../../infrastructure/object-store/protocol.ts';
+import { countOf, maximaOf, type SampledRow } from '../../infrastructure/sql/sampled-rows.ts';
 import type { PipelineEvent } from '../events.ts';
 import type { Ledger, TableLedger } from './ledger.ts';
 

@@ -1,6 +1,6 @@
 import type { Property, Report } from '../../../engine/property.ts';
+import { plainText } from '../../../platform/host/wall-time.ts';
 import { MS, type Us } from '../../../sim/time.ts';
-import { plainText } from '../../host/wall-time.ts';
 import type { PipelineEvent, Writer } from '../events.ts';
 import type { Ledger, TableLedger } from './ledger.ts';
 import { reportRows } from './rows.ts';

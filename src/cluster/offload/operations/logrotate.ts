@@ -1,5 +1,5 @@
-import { ok } from '../../host/command.ts';
-import { type Call, fail, gap, tool } from '../../host/tool.ts';
+import { ok } from '../../../platform/host/command.ts';
+import { type Call, fail, gap, tool } from '../../../platform/host/tool.ts';
 
 /** Those that say when to rotate mean nothing under --force. */
 const DIRECTIVE =

@@ -1,7 +1,7 @@
+import { ok } from '../../../platform/host/command.ts';
+import { NETWORK_DEVICE } from '../../../platform/host/host-fleet.ts';
+import { fail, gap, lines, sleep, tool } from '../../../platform/host/tool.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { ok } from '../../host/command.ts';
-import { NETWORK_DEVICE } from '../../host/host-fleet.ts';
-import { fail, gap, lines, sleep, tool } from '../../host/tool.ts';
 import type { Fleet } from './fleet.ts';
 
 /** What fills a link of a gigabit. */

@@ -1,7 +1,7 @@
 import { MS, SECOND } from '../../../sim/time.ts';
-import { ClickHouse } from '../../services/clickhouse/server.ts';
-import { Postgres } from '../../services/postgres/server.ts';
-import { type Sample, sample } from '../../services/runtime/metrics.ts';
+import { ClickHouse } from '../../infrastructure/clickhouse/server.ts';
+import { Postgres } from '../../infrastructure/postgres/server.ts';
+import { type Sample, sample } from '../../infrastructure/runtime/metrics.ts';
 import type { Installation } from '../installation.ts';
 import { HOST } from '../layout.ts';
 

@@ -1,5 +1,5 @@
 import { MINUTE, SECOND, type Us } from '../../../sim/time.ts';
-import { Failure } from '../../services/runtime/failure.ts';
+import { Failure } from '../../infrastructure/runtime/failure.ts';
 import { HOST, PATH } from '../layout.ts';
 import type { Site } from './site.ts';
 

@@ -1,7 +1,7 @@
+import { parseSinceMs } from '../../../platform/host/wall-time.ts';
 import type { Host } from '../../../sim/api.ts';
 import { MINUTE, SECOND, type Us } from '../../../sim/time.ts';
-import { parseSinceMs } from '../../host/wall-time.ts';
-import { type Sample, sample } from '../../services/runtime/metrics.ts';
+import { type Sample, sample } from '../../infrastructure/runtime/metrics.ts';
 import type { Table } from '../layout.ts';
 import { type Site, unixUs } from './site.ts';
 

@@ -1,10 +1,10 @@
 import type { Host } from '../../../sim/api.ts';
 import { DOMAIN, mix2, scale } from '../../../sim/mix.ts';
 import { HOUR, MS, SECOND, type Us } from '../../../sim/time.ts';
-import { type Block, INSERT } from '../../services/clickhouse/protocol.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import { Service } from '../../services/runtime/service.ts';
-import { attempt, Signal, sleep, type Task } from '../../services/runtime/tasks.ts';
+import { type Block, INSERT } from '../../infrastructure/clickhouse/protocol.ts';
+import { Failure } from '../../infrastructure/runtime/failure.ts';
+import { Service } from '../../infrastructure/runtime/service.ts';
+import { attempt, Signal, sleep, type Task } from '../../infrastructure/runtime/tasks.ts';
 import { HOST } from '../layout.ts';
 import { type Site, unixUs } from './site.ts';
 

@@ -1,9 +1,9 @@
+import { plainText } from '../../../platform/host/wall-time.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { plainText } from '../../host/wall-time.ts';
-import { IcebergTable } from '../../services/iceberg/table.ts';
-import type { Task } from '../../services/runtime/tasks.ts';
-import type { Application } from '../../services/spark/application.ts';
-import { countOf, maximaOf } from '../../services/sql/sampled-rows.ts';
+import { IcebergTable } from '../../infrastructure/iceberg/table.ts';
+import type { Task } from '../../infrastructure/runtime/tasks.ts';
+import type { Application } from '../../infrastructure/spark/application.ts';
+import { countOf, maximaOf } from '../../infrastructure/sql/sampled-rows.ts';
 import { DAY, HOST } from '../layout.ts';
 import { lockTable, readWarm } from './job.ts';
 import { type Site, unixUs } from './site.ts';

@@ -1,11 +1,11 @@
+import { plainText } from '../../../platform/host/wall-time.ts';
 import type { Host } from '../../../sim/api.ts';
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
-import { plainText } from '../../host/wall-time.ts';
-import { work } from '../../services/prefect/worker.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import { Service } from '../../services/runtime/service.ts';
-import { attempt, NEVER, retry, sleep, type Task } from '../../services/runtime/tasks.ts';
-import { EXEC } from '../../services/spark/container.ts';
+import { work } from '../../infrastructure/prefect/worker.ts';
+import { Failure } from '../../infrastructure/runtime/failure.ts';
+import { Service } from '../../infrastructure/runtime/service.ts';
+import { attempt, NEVER, retry, sleep, type Task } from '../../infrastructure/runtime/tasks.ts';
+import { EXEC } from '../../infrastructure/spark/container.ts';
 import { HOST, LAYERS, PATH, type Table } from '../layout.ts';
 import { type Config, readConfig } from './config.ts';
 import { Exporter } from './exporter.ts';

@@ -1,7 +1,7 @@
 import type { Guards } from '../../../engine/guards.ts';
 import type { Host } from '../../../sim/api.ts';
 import { MINUTE, MS, type Us } from '../../../sim/time.ts';
-import type { ClientOptions } from '../../services/postgres/client.ts';
+import type { ClientOptions } from '../../infrastructure/postgres/client.ts';
 import type { PipelineEvent } from '../events.ts';
 import type { Table } from '../layout.ts';
 import type { Rule } from '../rules.ts';

@@ -1,8 +1,8 @@
 import type { Us } from '../../../sim/time.ts';
-import { Connection } from '../../services/postgres/client.ts';
-import { Failure } from '../../services/runtime/failure.ts';
-import { attempt, type Task } from '../../services/runtime/tasks.ts';
-import type { Application } from '../../services/spark/application.ts';
+import { Connection } from '../../infrastructure/postgres/client.ts';
+import { Failure } from '../../infrastructure/runtime/failure.ts';
+import { attempt, type Task } from '../../infrastructure/runtime/tasks.ts';
+import type { Application } from '../../infrastructure/spark/application.ts';
 import { loginOf, type Site } from './site.ts';
 
 export const JOB_USER = 'offload';

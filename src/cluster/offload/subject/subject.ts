@@ -8,7 +8,7 @@ import type { FaultSurface } from '../../../faults/surface.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
 import type { World } from '../../../sim/world.ts';
-import { Spark } from '../../services/spark/container.ts';
+import { Spark } from '../../infrastructure/spark/container.ts';
 import { Installation } from '../installation.ts';
 import { oneJob, oneScheduler } from '../judges/census.ts';
 import { type Ledger, TableLedger } from '../judges/ledger.ts';

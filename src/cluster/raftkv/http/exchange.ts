@@ -1,4 +1,4 @@
-import type { HttpRequest } from '../../host/host-fleet.ts';
+import type { HttpRequest } from '../../../platform/host/host-fleet.ts';
 import { NOBODY } from '../../raft/entry.ts';
 import type { Answer } from '../cluster.ts';
 import { HTTP_PORT, nodeName, RAFT_PORT } from '../config.ts';

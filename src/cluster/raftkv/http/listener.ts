@@ -1,5 +1,5 @@
+import type { HttpRequest } from '../../../platform/host/host-fleet.ts';
 import type { Us } from '../../../sim/time.ts';
-import type { HttpRequest } from '../../host/host-fleet.ts';
 import { NOBODY } from '../../raft/entry.ts';
 import type { Answer, Served } from '../cluster.ts';
 import type { Call, Result } from '../observe.ts';

@@ -1,6 +1,6 @@
+import { NEVER_RETURNED } from '../../../engine/histories/sequential-model.ts';
 import type { Property } from '../../../engine/property.ts';
 import type { History } from '../../../engine/system.ts';
-import { NEVER_RETURNED } from '../../../histories/sequential-model.ts';
 import type { Linearizable, Recorded } from './linearizable.ts';
 
 /** Tells an observer, before anything runs, where the calls are taken down. */

@@ -1,4 +1,4 @@
-import { checkOwnExit } from '../../../checkers/needless-exit.ts';
+import { checkOwnExit } from '../../../engine/checkers/needless-exit.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { Property } from '../../../engine/property.ts';
 import type { Observer } from '../../../engine/system.ts';

@@ -1,6 +1,6 @@
+import { checkLinearizability } from '../../../engine/histories/search/linearizability.ts';
+import { NEVER_RETURNED, type SequentialModel } from '../../../engine/histories/sequential-model.ts';
 import type { Report } from '../../../engine/property.ts';
-import { checkLinearizability } from '../../../histories/search/linearizability.ts';
-import { NEVER_RETURNED, type SequentialModel } from '../../../histories/sequential-model.ts';
 import type { Item } from '../cluster.ts';
 import type { Call, Result } from '../observe.ts';
 

@@ -1,4 +1,4 @@
-import { HealthyMajorities } from '../../../checkers/healthy-majorities.ts';
+import { HealthyMajorities } from '../../../engine/checkers/healthy-majorities.ts';
 import type { Engine } from '../../../engine/engine.ts';
 import type { Us } from '../../../sim/time.ts';
 import type { Cluster } from '../cluster.ts';

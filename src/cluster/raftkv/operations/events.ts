@@ -1,4 +1,4 @@
-import type { HttpRequest } from '../../host/host-fleet.ts';
+import type { HttpRequest } from '../../../platform/host/host-fleet.ts';
 
 /** What the judges of procedures hear beside the events of every rehearsal. */
 export type FleetEvent =

@@ -1,6 +1,6 @@
+import type { HttpRequest } from '../../../platform/host/host-fleet.ts';
 import { mixString } from '../../../sim/mix.ts';
 import { SECOND, type Us } from '../../../sim/time.ts';
-import type { HttpRequest } from '../../host/host-fleet.ts';
 import type { Context } from '../store/context.ts';
 
 /** Stands for a JWT: it expires by the wall clock and is void under another secret. Nobody forges one here. */

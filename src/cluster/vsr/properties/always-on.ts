@@ -1,4 +1,4 @@
-import type { Health } from '../../../checkers/healthy-majorities.ts';
+import type { Health } from '../../../engine/checkers/healthy-majorities.ts';
 import { Available } from './availability/available.ts';
 import type { Timing } from './availability/bounds.ts';
 import { ExactlyOnce } from './clients/exactly-once.ts';

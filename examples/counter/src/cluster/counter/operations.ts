@@ -1,7 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import { type MetricSample, type Operations, reachOf } from '../../engine/operations.ts';
-import { PlainFleet } from '../host/plain-fleet.ts';
-import { HOST_TOOLS } from '../host/tools/table.ts';
+import { PlainFleet } from '../../platform/host/plain-fleet.ts';
+import { HOST_TOOLS } from '../../platform/host/tools/table.ts';
 
 /** For rehearsals: one metric, the tools of any host, and what counts as recovered. */
 export function operationsOf({ plan, world, subject }: Engine): Operations {

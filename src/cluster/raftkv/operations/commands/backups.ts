@@ -1,7 +1,7 @@
+import { ok } from '../../../../platform/host/command.ts';
+import { type Call, fail, tool } from '../../../../platform/host/tool.ts';
 import { ByteSlab } from '../../../../sim/slab.ts';
 import type { Us } from '../../../../sim/time.ts';
-import { ok } from '../../../host/command.ts';
-import { type Call, fail, tool } from '../../../host/tool.ts';
 import type { Cluster } from '../../cluster.ts';
 import { durationUs } from '../../config.ts';
 import { isSegment, numberOf, segmentFile } from '../../layout.ts';

@@ -1,7 +1,7 @@
+import { ok } from '../../../../platform/host/command.ts';
+import { reachesPort, roundTripUs } from '../../../../platform/host/host-fleet.ts';
+import { fail, tool, until } from '../../../../platform/host/tool.ts';
 import { MINUTE, MS, SECOND, type Us } from '../../../../sim/time.ts';
-import { ok } from '../../../host/command.ts';
-import { reachesPort, roundTripUs } from '../../../host/host-fleet.ts';
-import { fail, tool, until } from '../../../host/tool.ts';
 import { HTTP_PORT } from '../../config.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { p99Us } from '../request-log.ts';

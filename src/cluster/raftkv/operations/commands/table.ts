@@ -1,7 +1,7 @@
-import { type CommandTable, failed, type OperatorCommand, ok } from '../../../host/command.ts';
-import { PEOPLE } from '../../../host/people.ts';
-import { fail, gap, tool } from '../../../host/tool.ts';
-import { HOST_TOOLS } from '../../../host/tools/table.ts';
+import { type CommandTable, failed, type OperatorCommand, ok } from '../../../../platform/host/command.ts';
+import { PEOPLE } from '../../../../platform/host/people.ts';
+import { fail, gap, tool } from '../../../../platform/host/tool.ts';
+import { HOST_TOOLS } from '../../../../platform/host/tools/table.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { FIGURES } from '../judges/figures.ts';
 import { declareRestore, testBackup } from './backups.ts';

@@ -1,6 +1,6 @@
+import { type Firewall, type FirewallRule, isDropped } from '../../../../platform/host/firewall.ts';
+import { addressOf } from '../../../../platform/host/host-fleet.ts';
 import type { World } from '../../../../sim/world.ts';
-import { type Firewall, type FirewallRule, isDropped } from '../../../host/firewall.ts';
-import { addressOf } from '../../../host/host-fleet.ts';
 import { HTTP_PORT, RAFT_PORT } from '../../config.ts';
 import { HTTP_TAG } from '../../wire.ts';
 

@@ -1,23 +1,23 @@
 import type { Engine } from '../../../../engine/engine.ts';
 import type { IncidentLog } from '../../../../engine/operations.ts';
 import type { HostTree } from '../../../../engine/reach.ts';
-import type { Machine } from '../../../../sim/host/machine.ts';
-import { MS, SECOND } from '../../../../sim/time.ts';
-import { daemonOf } from '../../../host/docker.ts';
-import type { Firewall } from '../../../host/firewall.ts';
+import { daemonOf } from '../../../../platform/host/docker.ts';
+import type { Firewall } from '../../../../platform/host/firewall.ts';
 import {
   type HttpAnswer,
   type HttpReply,
   type HttpRequest,
   type OtherProcess,
   wallMsOf,
-} from '../../../host/host-fleet.ts';
-import { Journald } from '../../../host/journald.ts';
-import { PeopleLog } from '../../../host/people-log.ts';
-import { PlainFleet } from '../../../host/plain-fleet.ts';
-import { type Steps, until } from '../../../host/tool.ts';
-import type { Unit } from '../../../host/unit.ts';
-import type { UnitFile } from '../../../host/unit-file.ts';
+} from '../../../../platform/host/host-fleet.ts';
+import { Journald } from '../../../../platform/host/journald.ts';
+import { PeopleLog } from '../../../../platform/host/people-log.ts';
+import { PlainFleet } from '../../../../platform/host/plain-fleet.ts';
+import { type Steps, until } from '../../../../platform/host/tool.ts';
+import type { Unit } from '../../../../platform/host/unit.ts';
+import type { UnitFile } from '../../../../platform/host/unit-file.ts';
+import type { Machine } from '../../../../sim/host/machine.ts';
+import { MS, SECOND } from '../../../../sim/time.ts';
 import type { Cluster } from '../../cluster.ts';
 import { HTTP_PORT, RAFT_PORT } from '../../config.ts';
 import { DATA_DIRECTORY, RAFT_LOG } from '../../layout.ts';

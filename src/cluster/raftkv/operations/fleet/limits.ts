@@ -1,5 +1,5 @@
+import type { UnitSettings } from '../../../../platform/host/unit-file.ts';
 import { SECOND, type Us } from '../../../../sim/time.ts';
-import type { UnitSettings } from '../../../host/unit-file.ts';
 
 /** What a server needs for itself: our own figures. */
 export const NEEDS = { files: 16, threads: 8 } as const;

@@ -1,7 +1,7 @@
+import type { OtherProcess } from '../../../../platform/host/host-fleet.ts';
+import { sleep } from '../../../../platform/host/tool.ts';
+import type { Unit } from '../../../../platform/host/unit.ts';
 import { MS } from '../../../../sim/time.ts';
-import type { OtherProcess } from '../../../host/host-fleet.ts';
-import { sleep } from '../../../host/tool.ts';
-import type { Unit } from '../../../host/unit.ts';
 import { HTTP_PORT } from '../../config.ts';
 
 const PID = 777;

@@ -1,7 +1,7 @@
 import type { HostTree } from '../../../../engine/reach.ts';
 import type { RunPlan } from '../../../../plan/plan.ts';
+import { restartLines, UnitFile } from '../../../../platform/host/unit-file.ts';
 import type { Machine } from '../../../../sim/host/machine.ts';
-import { restartLines, UnitFile } from '../../../host/unit-file.ts';
 import type { Cluster, Installation } from '../../cluster.ts';
 import type { Config } from '../../config.ts';
 import { configText, readConfig } from '../../config-file.ts';

@@ -1,6 +1,6 @@
 import type { Property, Report } from '../../../../engine/property.ts';
+import type { HttpRequest } from '../../../../platform/host/host-fleet.ts';
 import type { Us } from '../../../../sim/time.ts';
-import type { HttpRequest } from '../../../host/host-fleet.ts';
 import type { FleetEvent } from '../events.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 

@@ -1,6 +1,6 @@
+import type { Sample } from '../../../../platform/host/metrics-text.ts';
+import { REASONS } from '../../../../platform/host/tools/network/curl.ts';
 import { SECOND } from '../../../../sim/time.ts';
-import type { Sample } from '../../../host/metrics-text.ts';
-import { REASONS } from '../../../host/tools/network/curl.ts';
 import type { Cluster, Counters, Served, Status } from '../../cluster.ts';
 import { RAFT_LOG } from '../../layout.ts';
 import { raftEntriesOf, walOf } from '../truth.ts';

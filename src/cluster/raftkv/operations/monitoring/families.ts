@@ -1,4 +1,4 @@
-import type { Sample } from '../../../host/metrics-text.ts';
+import type { Sample } from '../../../../platform/host/metrics-text.ts';
 
 type Labels = Sample['labels'];
 

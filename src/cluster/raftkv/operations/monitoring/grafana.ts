@@ -1,6 +1,6 @@
 import { parseDocument } from 'yaml';
-import type { HttpAnswer, HttpRequest } from '../../../host/host-fleet.ts';
-import { jsonAnswer } from '../../../host/prometheus-api.ts';
+import type { HttpAnswer, HttpRequest } from '../../../../platform/host/host-fleet.ts';
+import { jsonAnswer } from '../../../../platform/host/prometheus-api.ts';
 import { PROMETHEUS_PORT, type Prometheus } from './prometheus.ts';
 
 export const GRAFANA_PORT = 3000;

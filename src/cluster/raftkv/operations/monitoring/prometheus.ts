@@ -1,7 +1,7 @@
 import { isSeq, parseDocument } from 'yaml';
 import type { IncidentLog } from '../../../../engine/operations.ts';
-import type { HttpAnswer, HttpRequest } from '../../../host/host-fleet.ts';
-import { jsonAnswer, queryAnswer } from '../../../host/prometheus-api.ts';
+import type { HttpAnswer, HttpRequest } from '../../../../platform/host/host-fleet.ts';
+import { jsonAnswer, queryAnswer } from '../../../../platform/host/prometheus-api.ts';
 
 export const PROMETHEUS_PORT = 9090;
 const FOLDER = '/etc/prometheus/';

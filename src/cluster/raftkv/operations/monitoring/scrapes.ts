@@ -1,6 +1,6 @@
 import type { Target } from '../../../../engine/operations.ts';
-import { reachesPort } from '../../../host/host-fleet.ts';
-import { metricsText, type Sample } from '../../../host/metrics-text.ts';
+import { reachesPort } from '../../../../platform/host/host-fleet.ts';
+import { metricsText, type Sample } from '../../../../platform/host/metrics-text.ts';
 import { HTTP_PORT, nodeName } from '../../config.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import { Exporter } from './exporter.ts';

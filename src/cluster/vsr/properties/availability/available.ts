@@ -1,4 +1,4 @@
-import { type Health, HealthyMajorities, type Majority } from '../../../../checkers/healthy-majorities.ts';
+import { type Health, HealthyMajorities, type Majority } from '../../../../engine/checkers/healthy-majorities.ts';
 import type { Us } from '../../../../sim/time.ts';
 import type { VsrMessage } from '../../message.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';

@@ -1,4 +1,4 @@
-import type { ChainStep } from '../../../../histories/models/append-log.ts';
+import type { ChainStep } from '../../../../engine/histories/models/append-log.ts';
 import { SimulatorBug } from '../../../../sim/api.ts';
 import type { Prepare } from '../../../storage/prepare.ts';
 import type { CommittedOps } from '../log/committed-ops.ts';

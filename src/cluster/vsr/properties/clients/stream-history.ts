@@ -3,9 +3,12 @@ import {
   appendLogModel,
   type ChainStep,
   type LogHead,
-} from '../../../../histories/models/append-log.ts';
-import { checkLinearizability, type LinearizabilityResult } from '../../../../histories/search/linearizability.ts';
-import { NEVER_RETURNED, type Operation } from '../../../../histories/sequential-model.ts';
+} from '../../../../engine/histories/models/append-log.ts';
+import {
+  checkLinearizability,
+  type LinearizabilityResult,
+} from '../../../../engine/histories/search/linearizability.ts';
+import { NEVER_RETURNED, type Operation } from '../../../../engine/histories/sequential-model.ts';
 
 /** One operation of the history of a stream. */
 export interface StreamOperation {

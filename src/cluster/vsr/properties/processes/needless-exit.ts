@@ -1,4 +1,4 @@
-import { checkOwnExit, type ExitReasons } from '../../../../checkers/needless-exit.ts';
+import { checkOwnExit, type ExitReasons } from '../../../../engine/checkers/needless-exit.ts';
 import type { GroundTruth, Property, Report } from '../property.ts';
 
 /** Passes the replicas' own exits to {@link checkOwnExit}. */

@@ -1,0 +1,44 @@
+import { addedSystems, usualSystemId } from '../../cluster/registry/registry.ts';
+import { buildWith } from '../bullmq/build.ts';
+import type { Versions } from './versions.ts';
+
+type Written = Pick<Versions, 'firedrill'> & { readonly plan?: { readonly system: string } };
+
+/**
+ * Who ran something, as bundles and campaigns name it: the version and, as its build, a digest of the sources. Two
+ * checkouts of one version may be two models. For a system of the user's, the digest of its code follows.
+ */
+export function builtBy({ firedrill }: Pick<Versions, 'firedrill'>, system = usualSystemId()): string {
+  return `${firedrill}+${buildWith(firedrill, addedSystems().find(({ id }) => id === system)?.digest).build}`;
+}
+
+/**
+ * Whether a bundle comes from other sources than ours: then a run that ends otherwise is a change of the model, and says
+ * nothing about determinism. Bundles without a build were written before there was one.
+ */
+export function isOtherBuild(bundle: Written, versions: Versions): boolean {
+  return bundle.firedrill !== builtBy(versions, bundle.plan?.system);
+}
+
+/** A sentence for each real server whose version or schema differs from the bundle's. They stand at the end of a build. */
+export function serverChanges({ firedrill, plan }: Written, own: Versions): string[] {
+  const serversOf = (build: string) => [...build.matchAll(/\.([a-z]+)-([\d.]+)-([0-9a-f]{8})/g)];
+  const now = serversOf(builtBy(own, plan?.system));
+  return serversOf(firedrill).flatMap(([, product, version, digest], at) => {
+    const [, productNow = 'no server', versionNow = '', digestNow] = now[at] ?? [];
+    if (product === productNow && version === versionNow)
+      return digest === digestNow
+        ? []
+        : [`the schema or the options of ${product} have changed since the bundle was written`];
+    return [
+      `the bundle was written on ${product} ${version}, and this replay runs on ${productNow} ${versionNow}`.trim(),
+    ];
+  });
+}
+
+/** What to say of a bundle that does not reproduce. */
+export function changedSince({ firedrill, node, plan }: Written & Versions, own: Versions): string {
+  const isOwnCode = firedrill.startsWith(`${own.firedrill}+${buildWith(own.firedrill, undefined).build}.`);
+  if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;
+  return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;
+}

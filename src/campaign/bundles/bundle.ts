@@ -1,0 +1,91 @@
+import { dirname, join } from 'node:path';
+import { bundleExpectedForm } from '../../plan/document-form.ts';
+import { pathOf } from '../../plan/input/diagnostics.ts';
+import { isRecord, parseJson } from '../../plan/input/json.ts';
+import { readText } from '../../plan/input/text.ts';
+import { makeFolder, refuseOddPlace, writeWhole } from '../../plan/input/write-file.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { planText } from '../../plan/read.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { systemReason, UserError } from '../../plan/user-error.ts';
+import { planAt, unknownNames } from '../../scenarios/selection/plan-files.ts';
+import { BUNDLE_VERSION, type BundleContent, bundleContent, bundleText, checksumOf } from '../bundle-form.ts';
+import { builtBy } from './built-by.ts';
+import type { Versions } from './versions.ts';
+
+// biome-ignore lint/performance/noBarrelFile: commands take everything about bundles from this file.
+export {
+  BUNDLE_VERSION,
+  type BundleContent,
+  type BundleExpected,
+  bundlePath,
+  bundleText,
+} from '../bundle-form.ts';
+
+/** What a bundle says of a run. */
+export function bundleOf(result: RunResult, versions: Versions): BundleContent {
+  return bundleContent(result, builtBy(versions, result.plan.system), versions.node);
+}
+
+/** Refuses a place at which something stands that is no ordinary file: a bundle is put in the place of what is there. */
+export function checkBundlePlace(path: string): void {
+  refuseOddPlace(path, 'the bundle', 'name a new file, or a file that may be replaced');
+}
+
+/** Writes a bundle, whole or not at all. Throws a `UserError` that names the path when the folder cannot take it. */
+export function writeBundle(path: string, content: BundleContent): void {
+  checkBundlePlace(path);
+  writeForUser(path, 'bundle', bundleText(content));
+}
+
+function writeForUser(path: string, what: string, text: string): void {
+  try {
+    makeFolder(dirname(path));
+    writeWhole(path, text);
+  } catch (error) {
+    throw new UserError(
+      `cannot write the ${what} ${path}: ${systemReason(error)}`,
+      'free or unlock the folder, or name another one with --reports FOLDER, and run the same command again',
+    );
+  }
+}
+
+/** Where the plan of a run goes that has no hash to compare: it crashed, hung or ended otherwise the second time. */
+export function planPath(
+  reports: string,
+  { scenario, variant, seed }: Pick<RunPlan, 'seed'> & { readonly scenario: string; readonly variant: string },
+  planHash: string,
+): string {
+  return join(reports, 'runs', `${scenario}-${variant}-${seed}-${planHash.slice(0, 8)}.plan.json`);
+}
+
+/** Writes a plan for `firedrill run --plan`. Throws a `UserError` that names the path when the folder cannot take it. */
+export function writePlan(path: string, plan: RunPlan): void {
+  writeForUser(path, 'plan', planText(plan));
+}
+
+/** Reads a bundle. Throws errors of the user for another version, a changed value or a plan that cannot be used. */
+export function readBundle(path: string): BundleContent {
+  const { value, located } = parseJson(readText(path, 'bundle'), path);
+  const wrong = (at: string, problem: string, remedy: string) => located.error([{ path: pathOf(at), problem, remedy }]);
+  const { checksum, ...content } = isRecord(value) ? value : {};
+  const alone = 'save the plan alone and use firedrill run --plan FILE';
+  if (content['version'] !== BUNDLE_VERSION) {
+    const problem = `this is not a bundle of version ${BUNDLE_VERSION} (version: ${JSON.stringify(content['version']) ?? 'none'})`;
+    throw wrong('', problem, 'name a file that `firedrill run` wrote, or replay it with the firedrill that wrote it');
+  }
+  if (checksum !== checksumOf(content)) {
+    const problem =
+      'the checksum does not match: a value or the order of keys was changed after the bundle was written';
+    throw wrong('checksum', problem, `fetch the bundle again; to run a changed plan, ${alone}`);
+  }
+  const expected = bundleExpectedForm(content['expected']);
+  if (expected !== null) {
+    throw wrong(
+      `expected.${expected.path}`,
+      expected.problem,
+      `name a bundle that firedrill wrote; to run its plan, ${alone}`,
+    );
+  }
+  return { ...(content as unknown as BundleContent), plan: planAt(content['plan'], located, ['plan'], unknownNames) };
+}

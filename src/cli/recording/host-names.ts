@@ -1,7 +1,0 @@
-import type { RunPlan } from '../../plan/plan.ts';
-import { systemOf } from '../../systems/registry.ts';
-
-/** The short name of a host in a trace. */
-export function traceHostName(plan: Pick<RunPlan, 'system' | 'cluster'>, host: number): string {
-  return host < 0 ? '-' : (systemOf(plan.system).hosts(plan)[host]?.name ?? `host-${host}`);
-}

@@ -1,0 +1,206 @@
+import type { FailedRun, Moment } from '../../engine/narrator.ts';
+import type { RunOutcome } from '../../engine/run.ts';
+import type { System } from '../../engine/system.ts';
+import { isExpected } from '../../plan/expected.ts';
+import type { Finding, RunResult } from '../../plan/result.ts';
+import type { TraceRecord } from '../../sim/trace.ts';
+import { type Explanation, type Odds, type OddsJump, oddsText, type Step, secondsText } from '../explanation.ts';
+import { type Chosen, choose } from './choose.ts';
+import { commandMoments } from './commands.ts';
+import { type FaultMoment, faultMoments } from './fault-moments.ts';
+import { ruleLines, violationOf } from './violation.ts';
+import { countText, cut, listText } from './words.ts';
+import { decisionMoments, mutantMoments, worldMoments } from './world-moments.ts';
+
+/** A run that was made with `recording`. */
+export type Recorded = Pick<RunOutcome, 'result' | 'records' | 'decisions'>;
+
+/** The finding that a failed run is about: that of the property that its plan expects to fail, else the reported one. */
+export function mainFinding(system: System, { plan, findings, property }: RunResult): Finding | undefined {
+  const expected = system.mutants.find(({ id }) => id === plan.mutant)?.property ?? plan.expectedFailure?.property;
+  const by = (id: string | undefined): Finding | undefined => findings.find((finding) => finding.property === id);
+  return by(expected) ?? by(property) ?? findings[0];
+}
+
+/** Explains a failed run as it is, without running anything. Null for a run that did not fail. */
+export function explainRun(system: System, recorded: Recorded, odds?: Odds): Explanation | null {
+  const finding = mainFinding(system, recorded.result);
+  return finding === undefined || recorded.result.verdict !== 'failed'
+    ? null
+    : explain(system, recorded, finding, odds);
+}
+
+export function explain(system: System, recorded: Recorded, finding: Finding, odds?: Odds): Explanation {
+  const run = failedRun(system, recorded, finding);
+  const moments = momentsOf(system, recorded, run);
+  const chosen = choose(
+    run,
+    moments,
+    odds?.jumps.map(({ to }) => to.atUs),
+  );
+  const [sentence, facts] = violationOf(system, finding, run.nameOf);
+  const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
+  const named = finding.args['replica'] ?? finding.args['host'] ?? on;
+  const violation: Step = {
+    atUs: finding.atUs,
+    event: run.records.at(-1)?.index ?? 0,
+    host: typeof named === 'number' ? named : -1,
+    actor: 'firedrill',
+    kind: 'violation',
+    text: `${finding.property} fails: ${sentence}`,
+    details: [...(facts.length === 0 ? [] : [facts.join(', ')]), ...ruleLines(run)],
+    ...(typeof finding.args['at'] === 'string' && finding.args['at'] !== '' ? { source: finding.args['at'] } : {}),
+  };
+  return {
+    headline: headlineOf(sentence, moments, chosen),
+    steps: withJumps([...inOrder(chosen).map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
+    ...(odds === undefined ? {} : { odds }),
+    notes: [
+      ...(odds === undefined ? [] : [odds.summary]),
+      ...expectedNotes(recorded.result),
+      ...weaknessNotes(system, run),
+      ...faultNotes(moments, chosen, run),
+    ],
+  };
+}
+
+/** A jump stands at the step at which it happens, or else at the step that it follows. */
+function withJumps(steps: Step[], jumps: readonly OddsJump[]): Step[] {
+  for (const { from, to, what } of jumps) {
+    const same = steps.filter(({ atUs }) => atUs === to.atUs);
+    const step =
+      same.find(({ text }) => what.includes(text.slice(0, 40))) ??
+      same[0] ??
+      steps.findLast(({ atUs }) => atUs < to.atUs) ??
+      (steps[0] as Step);
+    const when =
+      same.length > 0 && to.atUs - from.atUs <= 1
+        ? 'Here'
+        : `Between ${secondsText(from.atUs)} and ${secondsText(to.atUs)}`;
+    const jump = `${when} the odds of this failure jump from ${oddsText(from)} to ${oddsText(to)}.`;
+    steps[steps.indexOf(step)] = { ...step, jump: step.jump === undefined ? jump : `${step.jump} ${jump}` };
+  }
+  return steps;
+}
+
+export function failedRun(system: System, { result: { plan }, records }: Recorded, finding: Finding): FailedRun {
+  const hosts = system.hosts(plan);
+  const after = records.findIndex(({ atUs }) => atUs > finding.atUs);
+  const nameOf = (host: number): string => hosts[host]?.name ?? `host-${host}`;
+  return { plan, finding, records: after < 0 ? records : records.slice(0, after), nameOf };
+}
+
+/** Everything that could become a step. */
+export function momentsOf(system: System, { result, decisions = [] }: Recorded, run: FailedRun): Moment[] {
+  return [
+    ...faultMoments(run, system.faults),
+    ...commandMoments(run, result),
+    ...worldMoments(run),
+    ...mutantMoments(run, system.mutants),
+    ...decisionMoments(run, run.plan.decisions === undefined ? [] : decisions),
+    ...(system.narrator?.moments(run) ?? []),
+  ];
+}
+
+/** Equal repeats are shown where they begin, because that is what later steps react to. Others show their last one. */
+function shownOf({ moment, repeats }: Omit<Chosen, 'score'>): Moment {
+  return repeats.every(({ text }) => text === moment.text) ? (repeats[0] ?? moment) : moment;
+}
+
+function inOrder(chosen: readonly Chosen[]): Chosen[] {
+  return chosen.toSorted((one, other) => shownOf(one).place - shownOf(other).place);
+}
+
+const ACTORS: Partial<Record<Moment['kind'], string>> = { command: 'operator', alert: 'monitor', check: 'firedrill' };
+
+function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }: FailedRun): Step {
+  const shown = shownOf({ moment, repeats });
+  const { place, host, kind, text, details = [], source } = shown;
+  const { atUs: recordUs, index } = records[place] as TraceRecord;
+  const atUs = moment.atUs ?? recordUs;
+  const alike = [...repeats, moment].filter((each) => each.text === text);
+  const hosts = [...new Set('hosts' in moment ? (moment as FaultMoment).hosts : alike.map((each) => each.host))];
+  const names = hosts.filter((each) => each >= 0).map(nameOf);
+  const actor = names.length > 3 ? `${names.length} hosts` : names.sort().join(', ');
+  const otherUs = records[shown === moment ? (repeats[0]?.place ?? place) : moment.place]?.atUs ?? atUs;
+  const isOnceEach = alike.length === repeats.length + 1 && alike.length === hosts.length;
+  const often = alike.length === repeats.length + 1 ? `${alike.length} times` : `and ${repeats.length} like it`;
+  const since =
+    secondsText(otherUs) === secondsText(atUs) ? '' : ` ${otherUs < atUs ? 'since' : 'until'} ${secondsText(otherUs)}`;
+  return {
+    atUs,
+    event: index,
+    host,
+    actor: actor || (ACTORS[kind] ?? 'operator'),
+    kind,
+    text: `${cut(text, 280)}${repeats.length === 0 || isOnceEach ? '' : ` (${often}${since})`}`,
+    details,
+    ...(source === undefined || source === '' ? {} : { source }),
+  };
+}
+
+/** A fault that is shown only because there is room is not named in the headline. */
+const NAMED_SCORE_MIN = 3;
+
+/** "After" claims only the order of events, which is all that one run shows. */
+function headlineOf(sentence: string, moments: readonly Moment[], chosen: readonly Chosen[]): string {
+  const best = (kind: Moment['kind']): Moment[] =>
+    chosen
+      .filter(({ moment, score }) => moment.kind === kind && moment.cause !== undefined && score >= NAMED_SCORE_MIN)
+      .toSorted((one, other) => other.score - one.score)
+      .map(({ moment }) => moment);
+  const [defect] = best('defect');
+  const [wait] = best('wait');
+  const repair = repairText(moments);
+  const causes = defect === undefined ? faultPhrases(chosen, moments) : [defect.cause ?? ''];
+  const phrases = [...new Set([...causes, repair])].filter((phrase) => phrase !== '');
+  const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
+  if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;
+  return moments.some(({ kind }) => kind === 'fault')
+    ? `In this run, ${what}.`
+    : `Without any injected fault, ${what}.`;
+}
+
+/** So much more than the next one a fault has to score, to be named alone. */
+const LEAD_MIN = 1.15;
+
+/** One run does not show which fault matters, so one is named only where it is clearly the nearest to the failure. */
+function faultPhrases(chosen: readonly Chosen[], moments: readonly Moment[]): string[] {
+  const all = moments.filter(({ kind }) => kind === 'fault');
+  if (all.length === 1) return [all[0]?.cause ?? ''];
+  const faults = chosen.filter(({ moment, score }) => moment.kind === 'fault' && score >= NAMED_SCORE_MIN);
+  const top = Math.max(...faults.map(({ score }) => score));
+  const leading = faults.filter(({ score }) => score * LEAD_MIN > top);
+  const kinds = new Set(leading.map(({ moment }) => (moment as FaultMoment).fault.kind));
+  if (leading.length > 1 && kinds.size === 1) return [`several ${[...kinds][0]} faults`];
+  return leading.length <= 2 ? leading.map(({ moment }) => moment.cause ?? '') : ['several faults'];
+}
+
+/** One run does not show which of several steps did the harm, so all are named. */
+function repairText(moments: readonly Moment[]): string {
+  const steps = moments.flatMap(({ kind, cause }) => (kind === 'command' && cause !== undefined ? [cause] : []));
+  if (steps.length <= 1) return steps.length === 0 ? '' : `the operator's step ${steps[0]}`;
+  return `the operator's steps ${steps.length <= 3 ? steps.join(', ') : `${steps[0]} to ${steps.at(-1)}`}`;
+}
+
+function expectedNotes(result: RunResult): string[] {
+  const { expectedFailure, variant, profile } = result.plan;
+  if (expectedFailure === null || !isExpected(result)) return [];
+  const what = variant === 'literal' ? 'the runbook as written (variant literal)' : `the profile ${profile}`;
+  return [`This failure is expected: the scenario says that ${what} fails by ${result.property}.`];
+}
+
+function weaknessNotes(system: System, { plan, finding }: FailedRun): string[] {
+  const weaknesses = system.narrator?.weaknesses?.(plan, finding.property) ?? plan.guardsOff;
+  return weaknesses.length === 0 ? [] : [`Missing safeguards that may matter here: ${weaknesses.join('; ')}.`];
+}
+
+function faultNotes(moments: readonly Moment[], chosen: readonly Chosen[], { records }: FailedRun): string[] {
+  const hidden = moments.filter((moment) => moment.kind === 'fault' && !chosen.some((each) => each.moment === moment));
+  const last = (hidden as FaultMoment[]).slice(-4);
+  const names = last.map(({ fault, place }) => `${fault.kind} at ${secondsText(records[place]?.atUs ?? 0)}`);
+  const such = hidden.length > last.length ? ', the last being' : ':';
+  return hidden.length === 0
+    ? []
+    : [`Not shown: ${countText(hidden.length, 'other fault')}${such} ${names.join(', ')}.`];
+}

@@ -1,0 +1,129 @@
+import { type FailedRun, type Moment, NOTE } from '../../engine/narrator.ts';
+import type { FaultKind } from '../../faults/kind.ts';
+import { faultKind } from '../../faults/kinds.ts';
+import { labelKey } from '../../faults/strike.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import { MS, SECOND } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { durationText } from '../duration.ts';
+import { secondsText } from '../explanation.ts';
+import { shownLines } from './commands.ts';
+import { countText, cut, listText } from './words.ts';
+
+/** A fault that took effect before the failure. */
+export interface FaultMoment extends Moment {
+  readonly fault: FaultPlan;
+  readonly hosts: readonly number[];
+  /** Infinity while it lasts at the failure. */
+  readonly endUs: number;
+}
+
+/** A fault that lasts no longer than this is over before anything but one event can meet it. */
+export const BRIEF_US = MS;
+
+/** Faults that only slow things down, or move clocks. They are seldom the cause of anything but a timeout or a wrong time. */
+const MILD = /^(clock\.|cpu\.|load\.|market\.|disk\.(latency|iops|queue|burst|competing))/;
+const ABOUT_TIME = /TIME|TTL|AVAIL|ALERT|RECOVERS|LATENCY|NEEDLESS/;
+/** They last until the process runs again, whatever their duration is. */
+const STOPPING = /^(process\.crash|host\.(power-loss|down)|client\.crash|zone\.)/;
+
+export function faultMoments(run: FailedRun, ownKinds: readonly FaultKind[] = []): FaultMoment[] {
+  const { plan, records, finding } = run;
+  const faults = new Map(plan.faults.map((fault) => [labelKey(fault) | 0, fault]));
+  const turns = [...records.entries()].filter(([, { kind }]) => kind === RECORD.fault);
+  const healed = records.findLastIndex(
+    ({ kind, text }) => kind === RECORD.note && text.startsWith(`${NOTE.phase}ends all`),
+  );
+  return turns.flatMap(([place, { a, c, host, atUs, text }]): FaultMoment[] => {
+    const fault = faults.get(c | 0);
+    if (fault === undefined || a % 2 === 1) return [];
+    const kind = faultKind(fault.kind, ownKinds);
+    const hosts = (text.slice(text.lastIndexOf(': ')).match(/\d+/g) ?? []).map(Number);
+    const endedUs = turns.find(([, end]) => end.c === c && end.a % 2 === 1)?.[1].atUs;
+    // A fault that has no end although firedrill has since ended all faults had nothing left to end.
+    const isOver = endedUs === undefined && healed > place;
+    const lasts = !isOver && (kind?.lasts === 'lasting' || (fault.durationUs > 0 && kind?.lasts !== 'armed'));
+    const stops = STOPPING.test(fault.kind);
+    const backUs = hosts.map((each) => restartUs(run, place, each));
+    const endUs = stops ? Math.max(atUs, ...backUs) : lasts ? (endedUs ?? Infinity) : atUs;
+    const words = wordsOf(fault, kind, listText(hosts.map(run.nameOf)));
+    const moment: FaultMoment = {
+      place,
+      host,
+      kind: 'fault',
+      text: `fault ${fault.kind}: ${words}${words === kind?.words ? paramsText(fault, kind) : ''}${stops ? downText(atUs, backUs) : lasts ? lastingText(run, atUs, endUs) : ''}`,
+      weight: !MILD.test(fault.kind) ? 7 : plan.alerts !== null || ABOUT_TIME.test(finding.property) ? 6 : 3.5,
+      topic: `fault ${fault.kind}`,
+      details: shownLines(String(fault.params['script'] ?? ''), 3).map((line) => `$ ${line}`),
+      cause: `the ${fault.kind} fault${hosts.length === 0 ? '' : ` on ${listText(hosts.map(run.nameOf))}`}`,
+      fault,
+      hosts,
+      endUs,
+    };
+    return [moment];
+  });
+}
+
+function holdWords({
+  kind = 'any',
+  until = 'delay',
+  delayUs = SECOND,
+  direction = 'both',
+}: FaultPlan['params']): string {
+  const what = kind === 'any' ? 'some kinds of packet' : `the ${kind} packets`;
+  const way = direction === 'both' ? 'sends or receives' : direction === 'in' ? 'receives' : 'sends';
+  const late = until === 'timer' ? 'arrive just when a timer is due' : `arrive ${durationText(Number(delayUs))} late`;
+  return `${what} that it ${way} ${until === 'lost' ? 'are lost' : late}`;
+}
+
+function wordsOf({ kind, params }: FaultPlan, known: FaultKind | null, names: string): string {
+  if (kind === 'net.hold') return holdWords(params);
+  const shape = params['shape'] ?? 'symmetric';
+  if (kind !== 'net.partition' || names === '') return known?.words ?? kind;
+  if (shape === 'symmetric' || shape === 'region') return 'cut off from the other servers';
+  if (shape === 'isolate-one' && (params['direction'] ?? 'both') === 'both') return 'cut off from the other servers';
+  return shape === 'clients' ? `the clients are cut off from ${names}` : (known?.words ?? kind);
+}
+
+/** The parameters that differ from their defaults, and the part of the disk that is hit. */
+function paramsText({ params }: FaultPlan, kind: FaultKind | null): string {
+  const isUsual = (name: string): boolean =>
+    name !== 'zone' && kind?.params.find((spec) => spec.name === name)?.default === params[name];
+  const parts = Object.entries(params)
+    .filter(([name]) => !['script', 'bootUs', 'outageUs'].includes(name) && !isUsual(name))
+    .map(([name, value]) => {
+      if (typeof value !== 'number') return `${name} ${value}`;
+      if (name.endsWith('Per65536')) return `${name.slice(0, -8)} ${Math.round(value / 655.36)}%`;
+      const sign = value < 0 ? '-' : '';
+      return /Us(M..)?$/.test(name)
+        ? `${name.replace('Us', '')} ${sign}${durationText(Math.abs(value))}`
+        : `${name} ${value}`;
+    });
+  return parts.length === 0 ? '' : ` (${cut(parts.join(', '), 90)})`;
+}
+
+function restartUs({ records }: FailedRun, place: number, host: number): number {
+  return records.find((each, at) => at > place && each.kind === RECORD.start && each.host === host)?.atUs ?? Infinity;
+}
+
+function downText(atUs: number, backUs: readonly number[]): string {
+  const back = backUs.filter((us) => us < Infinity);
+  const lastUs = Math.max(...back);
+  if (back.length === 0) return '; still down at the failure';
+  if (back.length < backUs.length) return `; only ${back.length} running again, at ${secondsText(lastUs)}`;
+  return lastUs - atUs > BRIEF_US ? `; running again at ${secondsText(lastUs)}` : '; it restarts at once';
+}
+
+function lastingText(run: FailedRun, atUs: number, endUs: number): string {
+  if (endUs === Infinity) return '; still in effect at the failure';
+  if (endUs - atUs > BRIEF_US) return `; for ${durationText(endUs - atUs)}, until ${secondsText(endUs)}`;
+  const isWithin = (us: number): boolean => us >= atUs && us <= endUs;
+  const dropped = run.records.filter((record) => record.kind === RECORD.drop && isWithin(record.atUs));
+  const [first] = dropped;
+  if (first === undefined) return '; only for an instant, which affects what is in progress just then';
+  const packet = first.text.replace(
+    /^.*?->(\d+) /,
+    (_, to) => `${run.nameOf(first.host)} to ${run.nameOf(Number(to))}: `,
+  );
+  return `; just long enough to drop ${countText(dropped.length, 'packet')} (${cut(packet, 80)})`;
+}

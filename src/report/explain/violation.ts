@@ -1,0 +1,78 @@
+import { MEANINGS } from '../../engine/meanings.ts';
+import { type FailedRun, NOTE } from '../../engine/narrator.ts';
+import type { System } from '../../engine/system.ts';
+import type { Finding } from '../../plan/result.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { factsOf, factText } from '../findings.ts';
+import { cut } from './words.ts';
+
+/** Sentences for the checks that every system has, by property and site, or by property alone. */
+const COMMON: Readonly<Record<string, string>> = {
+  'INV-RECOVERS not-within-mttr': 'the system had not recovered within the {mttrS} s allowed: {pending}',
+  'INV-RECOVERS not-converged': 'the system did not recover after all faults had ended: {pending}',
+  'INV-RECOVERS client-does-not-end': 'a client did not finish after all faults had ended: {pending}',
+  'INV-RECOVERS service-stays-down': 'a service did not come back after all faults had ended: {pending}',
+  'INV-ALERT-FIRES': 'the alert {alert} did not fire in time',
+  'INV-ALERT-CLEARS': 'the incident is over, but {alerts} still fires',
+  'INV-NO-FALSE-ALERT not-listed': 'the alert {alert} fired although it has nothing to do with this incident',
+  'INV-NO-FALSE-ALERT before-the-incident': 'the alert {alert} fired before anything was broken',
+  'INV-STEP-AS-EXPECTED': 'the step "{step}" did not end as the scenario expects',
+  'INV-NO-EXCEPTION uncaught': '{@replica} ended with an uncaught exception: {error}',
+};
+
+const ABOUT_MAX = 140;
+
+/** Arguments that tell a reader nothing new. */
+const SILENT: readonly string[] = ['incarnation', 'epoch', 'atS'];
+
+/** The violated property in plain words, and the facts of the finding that the sentence does not use. */
+export function violationOf(system: System, finding: Finding, nameOf: FailedRun['nameOf']): [string, string[]] {
+  const { property, site, args } = finding;
+  const [check = site] = site.split(':');
+  const own = system.narrator?.violations ?? {};
+  const template = [own[`${property} ${check}`], own[property], COMMON[`${property} ${check}`], COMMON[property]].find(
+    (each) => each !== undefined && namesIn(each).every((name) => name in args || name === 'site'),
+  );
+  const used = namesIn(template ?? '');
+  const rest = Object.fromEntries(Object.entries(args).filter(([name]) => ![...used, ...SILENT].includes(name)));
+  const facts = factsOf(rest, nameOf).map((fact) => cut(fact.trim(), 300));
+  const [, program, code] = /^(.+) exits with (\d+)$/.exec(site) ?? [];
+  if (program !== undefined) {
+    const why = code === '13' ? ', because its top-level await can never settle' : '';
+    return [`${program} on ${args['on']} exited with code ${code}${why}`, []];
+  }
+  if (template === undefined) {
+    const meaning = system.meanings[property] ?? MEANINGS[property] ?? `${property} does not hold`;
+    if (args['pending'] !== undefined) return [`${meaning}: ${factText('pending', args['pending'], nameOf)}`, []];
+    return [meaning, [site.replaceAll('-', ' '), ...facts]];
+  }
+  const sentence = template.replace(/\{(@?)(\w+)\}/g, (_, isHost: string, name: string) => {
+    const value = args[name] ?? site;
+    return isHost !== '' && typeof value === 'number' ? nameOf(value) : cut(factText(name, value, nameOf), 300);
+  });
+  if (!used.includes('site')) return [sentence, facts];
+  // The details that a user gave to an assertion say which order or message it is about, so they belong in the headline.
+  const { on: _on, at: _at, assumes, ...given } = rest;
+  const about = Object.entries(given)
+    .map(([name, value]) => `${name.replace(/Us$/, '')}: ${factText(name, value)}`)
+    .join(', ');
+  const where = args['on'] === undefined ? '' : ` on ${args['on']}`;
+  const isShort = about.length <= ABOUT_MAX;
+  const below = [
+    ...(isShort ? [] : [cut(about, 600)]),
+    ...(assumes === undefined ? [] : [`this assumes that ${assumes}`]),
+  ];
+  return [`${sentence}${where}${isShort && about !== '' ? ` (${about})` : ''}`, below];
+}
+
+function namesIn(template: string): string[] {
+  return [...template.matchAll(/\{@?(\w+)\}/g)].map(([, name]) => name as string);
+}
+
+/** What the monitor noted about the rules of the alerts that a finding names. */
+export function ruleLines({ records, finding }: FailedRun): string[] {
+  return records
+    .filter(({ kind, atUs, text }) => kind === RECORD.note && atUs === finding.atUs && text.startsWith(NOTE.rule))
+    .map(({ text }) => cut(text.slice(NOTE.rule.length), 260))
+    .slice(0, 4);
+}

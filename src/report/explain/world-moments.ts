@@ -1,0 +1,79 @@
+import { MUTANT_FIRED } from '../../engine/marks.ts';
+import { type FailedRun, type Moment, NOTE } from '../../engine/narrator.ts';
+import type { PlantedBug } from '../../engine/planted-bug.ts';
+import type { TakenDecision } from '../../sim/decisions.ts';
+import { RECORD, type TraceRecord } from '../../sim/trace.ts';
+import { secondsText } from '../explanation.ts';
+import { decisionText } from '../story.ts';
+
+const ALERT_MARK = 'alert:';
+
+const ENDINGS: Readonly<Record<string, string>> = {
+  stop: 'the process is stopped',
+  crash: 'the process crashes',
+  exit: 'the process exits',
+  oom: 'the process is killed for lack of memory',
+  'power-loss': 'the host loses power',
+};
+
+/** What any system shows: processes that end or start again, alerts, and the phases of firedrill's own checks. */
+export function worldMoments({ records, finding, nameOf }: FailedRun): Moment[] {
+  const isPhase = ({ kind, text }: TraceRecord): boolean => kind === RECORD.note && text.startsWith(NOTE.phase);
+  // A process that ends at the instant of a fault or a phase is already explained by it.
+  const explained = new Set(
+    records.filter((each) => each.kind === RECORD.fault || isPhase(each)).map(({ atUs }) => atUs),
+  );
+  const alertWeight = finding.property.includes('ALERT') ? 7 : 2.5;
+  const moments: Moment[] = [];
+  for (const [place, record] of records.entries()) {
+    const { kind, host, atUs, text } = record;
+    if (kind === RECORD.crash && text.startsWith('process ends: ') && !explained.has(atUs)) {
+      const cause = text.slice('process ends: '.length);
+      moments.push({ place, host, kind: 'event', text: ENDINGS[cause] ?? `the process ends (${cause})`, weight: 4 });
+    } else if (kind === RECORD.mark && text.startsWith(ALERT_MARK)) {
+      const id = text.slice(ALERT_MARK.length);
+      const isNamed = Object.values(finding.args).some((value) => String(value).split(' ').includes(id));
+      moments.push({ place, host, kind: 'alert', text: `alert ${id} fires`, weight: isNamed ? 10 : alertWeight });
+    } else if (isPhase(record)) {
+      const said = text.slice(NOTE.phase.length).replace(/host (\d+)/g, (_, id) => nameOf(Number(id)));
+      const weight = !said.startsWith('ends all faults') || finding.site.startsWith('not-converged') ? 6 : 1;
+      moments.push({ place, host, kind: 'check', text: said, weight });
+    }
+  }
+  return moments;
+}
+
+export function mutantActs({ kind, text }: TraceRecord): boolean {
+  return kind === RECORD.mark ? text === MUTANT_FIRED : kind === RECORD.note && text === NOTE.mutant;
+}
+
+/** The last time that an injected bug made a difference before the failure. */
+export function mutantMoments({ plan, records }: FailedRun, mutants: readonly PlantedBug[]): Moment[] {
+  const bug = mutants.find(({ id }) => id === plan.mutant);
+  const place = records.findLastIndex(mutantActs);
+  const last = records[place];
+  if (bug === undefined || last === undefined) return [];
+  const firstUs = records.find(mutantActs)?.atUs ?? last.atUs;
+  const before = firstUs === last.atUs ? '' : ` (it first did so at ${secondsText(firstUs)})`;
+  const text = `the injected bug ${bug.id} acts: ${bug.what}${before}`;
+  return [{ place, host: actingHost(last), kind: 'defect', text, weight: 20, cause: `the injected bug ${bug.id}` }];
+}
+
+/** The host whose handler set a mark that belongs to no host. */
+function actingHost({ kind, host, b }: TraceRecord): number {
+  return kind === RECORD.mark && host < 0 ? b - 1 : host;
+}
+
+/** In a shrunk plan few random decisions are left, and the failure needs each of them. */
+export function decisionMoments({ records, finding, nameOf }: FailedRun, taken: readonly TakenDecision[]): Moment[] {
+  const before = taken.filter(({ atUs }) => atUs <= finding.atUs);
+  return before.slice(-20).map(({ decision, atUs }) => {
+    const host = decision.kind === 'packet' ? decision.from : decision.host;
+    const text = `at random, ${decisionText(decision, nameOf).replace(`${nameOf(host)}: `, '')}`;
+    const place = Math.max(
+      0,
+      records.findLastIndex((record) => record.atUs <= atUs),
+    );
+    return { place, host, kind: 'event', text, weight: before.length <= 4 ? 8 : 3 };
+  });
+}

@@ -1,0 +1,28 @@
+import type { ReportDetail } from '../model.ts';
+
+/** What the address chooses in a run: a step of the explanation, an event of the trace, or neither (-1). */
+export interface Chosen {
+  readonly step: number;
+  readonly event: number;
+}
+
+/** The one moment at which all panels stand. */
+export interface Cursor extends Chosen {
+  /** -1 in a run that did not fail, while nothing is chosen. */
+  readonly atUs: number;
+}
+
+/** When the failure that the page is about was found; -1 for a run without one. */
+export function failedUsOf({ explanation, findings }: ReportDetail): number {
+  return explanation?.steps.at(-1)?.atUs ?? findings[0]?.atUs ?? -1;
+}
+
+/** Steps count from 1. While nothing is chosen the cursor is at the failure, and an event belongs to the step before it. */
+export function cursorOf(detail: ReportDetail, { step, event }: Chosen): Cursor {
+  const steps = detail.explanation?.steps ?? [];
+  const chosen = steps[step - 1];
+  if (chosen !== undefined) return { step, event: chosen.event, atUs: chosen.atUs };
+  const record = detail.trace.records.find(({ index }) => index === event);
+  if (record === undefined) return { step: steps.length, event, atUs: failedUsOf(detail) };
+  return { step: steps.findLastIndex(({ atUs }) => atUs <= record.atUs) + 1, event, atUs: record.atUs };
+}

@@ -1,0 +1,181 @@
+import type { ReportDetail, ReportModel, ReportSignature } from '../model.ts';
+import { type Chosen, cursorOf, failedUsOf } from './cursor.ts';
+import { Events } from './events.tsx';
+import { Commands, Logs, States } from './logs.tsx';
+import { Figures, Section, ShellLine, Verdict } from './parts.tsx';
+import { Source } from './source.tsx';
+import { SpaceTime } from './space-time.tsx';
+import { Steps } from './steps.tsx';
+import { Timeline } from './timeline.tsx';
+import { Transactions } from './transactions.tsx';
+import { countOf, durationOf, grouped } from './words.ts';
+
+interface DetailProps {
+  readonly detail: ReportDetail | null;
+  readonly signature: ReportSignature | undefined;
+  readonly kind: ReportModel['kind'];
+  readonly chosen: Chosen;
+  readonly onChoose: (chosen: Chosen) => void;
+}
+
+/** One run in full: its failure, what led to it, and everything around it. */
+export function Detail({ detail, ...rest }: DetailProps) {
+  return detail === null ? <WithoutDetail {...rest} /> : <Shown detail={detail} {...rest} />;
+}
+
+function WithoutDetail({ signature, kind }: Pick<DetailProps, 'signature' | 'kind'>) {
+  if (signature === undefined) return <p>This report has no such failure.</p>;
+  return (
+    <Section title={signature.signature}>
+      <p>{signature.meaning}</p>
+      <p class="quiet">
+        This report has no detail of it:{' '}
+        {kind !== 'run'
+          ? 'only the worst signatures are shown in full.'
+          : signature.bundle === null
+            ? 'a run document holds no plans. Make a bundle with run --bundle, and report that.'
+            : `a run document holds no plans. Report its bundle, ${signature.bundle}.`}
+      </p>
+      {signature.replay === null ? null : <ShellLine line={signature.replay} />}
+    </Section>
+  );
+}
+
+interface ShownProps extends Pick<DetailProps, 'signature' | 'chosen' | 'onChoose'> {
+  readonly detail: ReportDetail;
+}
+
+function Shown({ detail, signature, chosen, onChoose }: ShownProps) {
+  const { explanation, run } = detail;
+  const panels = <Panels {...{ detail, chosen, onChoose }} />;
+  if (explanation === undefined) {
+    return (
+      <>
+        <Head detail={detail} signature={signature} />
+        {panels}
+      </>
+    );
+  }
+  return (
+    <>
+      <h2 class="headline">{explanation.headline}</h2>
+      <p>
+        <Verdict verdict={run.verdict} expected={run.expected} />{' '}
+        <span class="quiet">{explanation.notes.join(' ')}</span>
+      </p>
+      <div class="explained">
+        <div class="spine">
+          <Steps
+            explanation={explanation}
+            current={cursorOf(detail, chosen).step}
+            onChoose={(step) => onChoose({ step, event: -1 })}
+          />
+          <p class="quiet">
+            Choose a step, or press <kbd>p</kbd> and <kbd>n</kbd>: all panels follow.
+          </p>
+        </div>
+        <div class="panels">
+          {panels}
+          <Head detail={detail} signature={signature} />
+        </div>
+      </div>
+    </>
+  );
+}
+
+/** A panel that has nothing to show for this system or this run is left out. */
+function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
+  const { trace, logs, commands, explanation } = detail;
+  const cursor = cursorOf(detail, chosen);
+  const onEvent = (event: number) => onChoose({ event, step: -1 });
+  return (
+    <>
+      {trace.spans.length === 0 && explanation === undefined ? null : (
+        <Section title="Timeline">
+          <Timeline detail={detail} cursor={cursor} onStep={(step) => onChoose({ step, event: -1 })} />
+        </Section>
+      )}
+      <Source detail={detail} cursor={cursor} />
+      <Transactions detail={detail} cursor={cursor} onChoose={onEvent} />
+      <Section title="Events">
+        <Events detail={detail} step={explanation?.steps[chosen.step - 1]} chosen={cursor.event} onChoose={onEvent} />
+        <p class="quiet">
+          {countOf(trace.records.length, 'record')}; {grouped(detail.recordsBefore)} before and{' '}
+          {grouped(detail.recordsAfter)} after are left out. Trace hash <code>{detail.run.traceHash}</code>
+        </p>
+      </Section>
+      <States trace={trace} untilUs={cursor.atUs} />
+      {trace.messages.length === 0 ? null : (
+        <Section title="Messages">
+          <SpaceTime
+            detail={detail}
+            failedUs={failedUsOf(detail)}
+            chosen={cursor.event}
+            step={chosen.step}
+            onChoose={onEvent}
+          />
+        </Section>
+      )}
+      {logs.rows.length === 0 ? null : (
+        <Section title="Logs side by side">
+          <Logs detail={detail} />
+        </Section>
+      )}
+      {commands.length === 0 ? null : (
+        <Section title="The operator's commands">
+          <Commands commands={commands} />
+        </Section>
+      )}
+    </>
+  );
+}
+
+function Head({ detail, signature }: { detail: ReportDetail; signature: ReportSignature | undefined }) {
+  const { run } = detail;
+  return (
+    <Section title={signature?.signature ?? `${run.scenario}, ${run.variant}, seed ${run.seed}`}>
+      {signature === undefined ? null : <p>{signature.meaning}</p>}
+      <Figures
+        rows={[
+          ['scenario', run.scenario],
+          ['variant', run.variant],
+          ['seed', String(run.seed)],
+          ['events', grouped(run.events)],
+          ['virtual time', durationOf(run.virtualUs)],
+        ]}
+      />
+      <p>
+        <Verdict verdict={run.verdict} expected={run.expected} />{' '}
+        {run.explanation === signature?.meaning ? '' : run.explanation}
+      </p>
+      <Findings findings={detail.findings} />
+      <p>
+        <ShellLine line={signature?.replay ?? run.replay} />
+      </p>
+      {signature?.shrink == null ? null : (
+        <p>
+          <ShellLine line={signature.shrink} />
+        </p>
+      )}
+    </Section>
+  );
+}
+
+/** Findings that are seen at once; a run may have hundreds that follow from the first ones. */
+const FINDINGS_FIRST = 5;
+
+function Findings({ findings }: { findings: ReportDetail['findings'] }) {
+  const lines = findings.map((finding, place) => <li key={place}>{finding.text}</li>);
+  if (lines.length === 0) return null;
+  return (
+    <>
+      <ul>{lines.slice(0, FINDINGS_FIRST)}</ul>
+      {lines.length > FINDINGS_FIRST ? (
+        <details>
+          <summary>{countOf(lines.length - FINDINGS_FIRST, 'more finding')}</summary>
+          <ul>{lines.slice(FINDINGS_FIRST)}</ul>
+        </details>
+      ) : null}
+    </>
+  );
+}

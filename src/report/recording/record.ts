@@ -1,0 +1,62 @@
+import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { explainRun } from '../explain/explain.ts';
+import { explanation } from '../findings.ts';
+import type { Chunk } from '../tui/recording/chunk.ts';
+import { Recording } from '../tui/recording/recording.ts';
+import { kindNumber } from '../tui/recording/words.ts';
+import { Recorder, type RecorderOptions } from './recorder.ts';
+import { savedOdds } from './saved-odds.ts';
+
+export interface RecordOptions extends Pick<RecorderOptions, 'bytesMax'> {
+  /** The hash that a bundle promises; null where there is none. */
+  readonly expectedHash: string | null;
+  /** The file of that bundle, beside which `firedrill why` may have left its result. */
+  readonly bundle?: string | null;
+  /** What the screen calls it; without one what {@link titleOf} says. */
+  readonly title?: string;
+}
+
+/** Runs a plan and records what the screen shows of it. The run's hash is the one that it has unwatched. */
+export async function recordRun(
+  plan: RunPlan,
+  runPlan: RunPlanFunction,
+  { expectedHash, title, bundle = null, ...options }: RecordOptions,
+): Promise<Recording> {
+  const recorder = new Recorder(options);
+  const recorded = await runPlan(plan, { recording: true, watcher: recorder });
+  const { result } = recorded;
+  const explained = explainRun(systemOf(plan.system), recorded, savedOdds(bundle, result.traceHash));
+  recorder.end();
+  const { layout, writer } = recorder.made;
+  const rows = rowsOfKind(writer.chunks, kindNumber('finding'));
+  const facts = {
+    title: title ?? titleOf(plan),
+    result,
+    explanation: explanation(result),
+    ...(explained === null ? {} : { explained }),
+    reproduced: expectedHash === null ? 'unknown' : expectedHash === result.traceHash ? 'yes' : 'no',
+    faults: plan.faults,
+    alerts: plan.alerts?.rules ?? [],
+    findings: recorder.findings.map((finding, index) => ({ ...finding, row: rows[index] ?? finding.row })),
+    terminal: recorder.terminal,
+  } as const;
+  return new Recording(layout, facts, writer.chunks);
+}
+
+function rowsOfKind(chunks: readonly Chunk[], kind: number): number[] {
+  const rows: number[] = [];
+  for (const chunk of chunks) {
+    for (let row = chunk.firstRow; row < chunk.firstRow + chunk.rowCount; row++) {
+      if (chunk.kindAt(row) === kind) rows.push(row);
+    }
+  }
+  return rows;
+}
+
+/** A plan in a few words. */
+export function titleOf({ scenario, variant, seed, mutant }: RunPlan): string {
+  const drawn = scenario === variant ? scenario : `${scenario} ${variant}`;
+  return `${drawn} seed ${seed}${mutant === null ? '' : `, mutant ${mutant}`}`;
+}

@@ -1,0 +1,55 @@
+import { type Explanation, type Step, secondsText, stepText } from '../../explanation.ts';
+import { cellText, type Line, line, type Tone } from '../line.ts';
+import type { Recording } from '../recording/recording.ts';
+import { failureRow } from '../seek.ts';
+import { wrapped } from './lower.ts';
+
+const TONES: Partial<Record<Step['kind'], Tone>> = { violation: 'bad', fault: 'warn', defect: 'warn', wait: 'warn' };
+
+/** The explanation over the whole screen. Where it does not fit, only the chosen step is shown in full. */
+export function stepsLines(
+  { headline, steps, notes }: Explanation,
+  chosen: number,
+  height: number,
+  width: number,
+): Line[] {
+  const timeWidth = Math.max(...steps.map(({ atUs }) => secondsText(atUs).length));
+  const indent = ' '.repeat(timeWidth + 7);
+  const linesOf = (step: Step, index: number, isWhole: boolean): Line[] => {
+    const head = `${index === chosen ? '>' : ' '}${String(index + 1).padStart(2)}. ${secondsText(step.atUs).padStart(timeWidth)}  `;
+    const tone = index === chosen ? 'cursor' : (TONES[step.kind] ?? 'plain');
+    const wrap = (text: string): string[] => wrapped(cellText(text), width - indent.length);
+    if (!isWhole) return [line(`${head}${cellText(stepText(step))}`, tone)];
+    return [
+      ...wrap(stepText(step)).map((text, row) => line(`${row === 0 ? head : indent}${text}`, tone)),
+      ...step.details.flatMap(wrap).map((text) => line(`${indent}${text}`, 'quiet')),
+      ...wrap(step.jump ?? '').map((text) => line(`${indent}${text}`, 'bad')),
+    ];
+  };
+  const head = [...wrapped(cellText(headline), width).map((text) => line(text, 'title')), line('')];
+  const foot = notes.flatMap((note) => wrapped(cellText(note), width)).map((text) => line(text, 'quiet'));
+  const whole = steps.map((step, index) => linesOf(step, index, true));
+  const fits = head.length + whole.flat().length <= height;
+  const blocks = fits ? whole : steps.map((step, index) => linesOf(step, index, index === chosen));
+  const [before, own] = [blocks.slice(0, chosen).flat().length, blocks[chosen]?.length ?? 0];
+  const hidden = Math.max(0, Math.min(before, head.length + before + own - height));
+  return [...head, ...blocks.flat().slice(hidden), line(''), ...foot].slice(0, height);
+}
+
+/** The row of a step in the recording; -1 where the recording has dropped it to stay within its bound. */
+export function rowOfStep(run: Recording, { atUs, event, host, kind }: Step): number {
+  if (
+    kind === 'violation' &&
+    run.facts.findings[0] !== undefined &&
+    run.timeAt(Math.max(run.firstRow, failureRow(run))) === atUs
+  )
+    return failureRow(run);
+  if (atUs < run.timeAt(run.firstRow)) return -1;
+  const last = run.rowAtTime(atUs);
+  let found = last;
+  for (let row = last; row >= run.firstRow && run.timeAt(row) === atUs; row--) {
+    const at = run.row(row);
+    if (at.event === event && (at.host === host || at.host < 0)) found = row;
+  }
+  return found;
+}

@@ -1,0 +1,80 @@
+import { drawnId, systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { addedSystem, FIRST_SYSTEM_ID, systemIds, systemOf } from '../../cluster/registry/registry.ts';
+import type { RunPlan, Variant } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { instructionOf, procedureOf } from '../controls/procedure.ts';
+import { expectedIn, toPlan } from '../format/expand.ts';
+import type { Scenario } from '../format/schema.ts';
+import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
+import { readShelf, type Shelf, type Shelved } from './shelf.ts';
+
+/** What the drawn plans of any system are listed as. */
+const DRAWN: Omit<ScenarioEntry, 'id' | 'system'> = {
+  title: 'a plan generated from the seed: any faults within the budget',
+  severity: '',
+  variants: ['swarm'],
+  covers: [],
+  mttrUs: 0,
+  mustReach: [],
+  healsAlone: true,
+};
+
+/** The scenarios of a shelf, and drawn plans. `aside`: ours run only when they are named. */
+export function ownScenarios({ scenarios, broken }: Shelf = readShelf({}, () => {}), aside = false): ScenarioSource {
+  const entries = scenarios.map(({ scenario, own }) => ({
+    ...entryOf(scenario),
+    ...(own === undefined ? { aside } : { file: own.file }),
+  }));
+  return {
+    broken,
+    list: () => [
+      ...entries,
+      ...systemIds().map((id) => ({
+        id: drawnId(id),
+        system: id,
+        ...DRAWN,
+        ...(id === addedSystem()?.id && { usual: true }),
+      })),
+    ],
+    expectedIn: (id, variant, profile) => {
+      const shelved = scenarios.find(({ scenario }) => scenario.id === id);
+      return shelved && expectedIn(shelved.scenario, variant, profile);
+    },
+    plan: (id, variant, seed) => {
+      if (variant === 'swarm') return (systemDrawnAs(id) ?? systemOf(FIRST_SYSTEM_ID)).draw(seed);
+      const shelved = scenarios.find(({ scenario }) => scenario.id === id);
+      if (shelved?.scenario.variants[variant] !== undefined) return planOfShelved(shelved, variant, seed);
+      throw new UserError(
+        `there is no scenario ${id} with a variant ${variant}`,
+        'name the folder of its file with --scenarios',
+      );
+    },
+  };
+}
+
+function planOfShelved({ scenario, own }: Shelved, variant: Variant, seed: number): RunPlan {
+  const plan = toPlan(scenario, variant, seed);
+  if (own === undefined || own.rules.length === 0 || plan.alerts === null) return plan;
+  return { ...plan, alerts: { ...plan.alerts, files: own.rules } };
+}
+
+function entryOf(scenario: Scenario): ScenarioEntry {
+  const { id, system, title, severity, covers, recovered, must_reach: mustReach, heals_alone: healsAlone } = scenario;
+  const { safe, literal } = scenario.variants;
+  const variants = (['safe', 'literal'] as const).filter(
+    (each): each is Variant => scenario.variants[each] !== undefined,
+  );
+  return {
+    id,
+    system,
+    title,
+    severity,
+    variants,
+    covers,
+    mttrUs: recovered.within,
+    mustReach,
+    healsAlone: healsAlone !== undefined,
+    ...(safe && { procedure: procedureOf(scenario) }),
+    ...(literal && { literal: { title: literal.title ?? title, instruction: instructionOf(scenario) } }),
+  };
+}

@@ -1,0 +1,197 @@
+/** Finds and reads the scenarios of one command: those that come with firedrill, and the user's own with their rule files. */
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, parse, resolve } from 'node:path';
+import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { findSystem, systemIds } from '../../cluster/registry/registry.ts';
+import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
+import { kindOfText } from '../../plan/input/file-kind.ts';
+import { readText } from '../../plan/input/text.ts';
+import { isUserError, systemReason, UserError } from '../../plan/user-error.ts';
+import type { RuleSet } from '../../platform/alerts/rule.ts';
+import { loadRuleSet, type RuleFileText } from '../../platform/alerts/rule-file.ts';
+import { isRuleFileName, SCENARIO_ROOT } from '../format/files.ts';
+import { scenarioFiles } from '../format/load.ts';
+import { readScenario } from '../format/read.ts';
+import type { Known } from '../format/relations.ts';
+import type { Scenario } from '../format/schema.ts';
+import { alertIds, knownNames } from './known-names.ts';
+import { holdsPlan } from './plan-files.ts';
+import { shippedLoader } from './prebuilt.ts';
+import type { ScenarioPlaces } from './scenario-source.ts';
+import { isScenarioPath } from './select.ts';
+
+export interface Shelved {
+  readonly scenario: Scenario;
+  /** Of one of the user's own: its path, and the rule files that it needs. */
+  readonly own?: { readonly file: string; readonly rules: readonly RuleFileText[] };
+}
+
+export interface Shelf {
+  /** Sorted by id. One of the user's own takes the place of ours with its id. */
+  readonly scenarios: readonly Shelved[];
+  /** Scenario files that are left out. */
+  readonly broken: readonly string[];
+}
+
+/** `tell` hears of each file that is left out. Throws errors of the user for a broken one that is named. */
+export function readShelf(places: ScenarioPlaces, tell: (text: string) => void): Shelf {
+  const { folder, named = [] } = places;
+  const found = new Map<string, Shelved>();
+  const broken: string[] = [];
+  const reader = new OwnReader(tell);
+  const take = (file: string, read: () => Shelved | undefined): void => {
+    try {
+      const shelved = read();
+      if (shelved === undefined) return;
+      const other = found.get(shelved.scenario.id)?.own?.file;
+      if (other === undefined) found.set(shelved.scenario.id, shelved);
+      else if (named.includes(file) || !named.includes(other)) {
+        throw wholeFile(
+          file,
+          `its id ${shelved.scenario.id} is that of ${other}`,
+          'give each scenario an id of its own',
+        );
+      }
+    } catch (error) {
+      if (!isUserError(error) || named.includes(file) || named.includes(parse(file).name)) throw error;
+      tell(`${file} is left out:\n${error.message}`);
+      broken.push(file);
+    }
+  };
+  for (const file of new Set(named.filter(isScenarioPath)))
+    take(file, () => (holdsPlan(file) ? undefined : reader.read(file)));
+  for (const each of folder === undefined ? projectFolders() : [folder]) {
+    for (const file of yamlFiles(each, true)) {
+      if (!named.includes(file)) take(file, () => (isStory(file) ? reader.read(file) : undefined));
+    }
+  }
+  if (folder !== undefined && found.size + broken.length === 0) {
+    throw new UserError(
+      `--scenarios ${folder}: there is no scenario in it`,
+      'name a folder with scenario files (docs/scenarios.md)',
+    );
+  }
+  const load = shippedLoader();
+  for (const file of shippedFiles(places, found)) take(file, () => ({ scenario: load(file) }));
+  return { scenarios: [...found].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, each]) => each), broken };
+}
+
+/** Those of our files that a command needs: reading all of them takes longer than most runs. */
+function shippedFiles(
+  { named = [], only = false, system }: ScenarioPlaces,
+  own: ReadonlyMap<string, Shelved>,
+): string[] {
+  const files = scenarioFiles(SCENARIO_ROOT).filter((file) => !own.has(parse(file).name));
+  const ids = files.map((file) => parse(file).name);
+  const exists = (name: string): boolean =>
+    isScenarioPath(name) || own.has(name) || ids.includes(name) || systemDrawnAs(name) !== undefined;
+  // A name that nobody has needs all of them: for the nearest one.
+  if (!named.every(exists)) return files;
+  if (only && named.length > 0) return files.filter((file) => named.includes(parse(file).name));
+  if (system === undefined || named.length > 0) return files;
+  return files.filter((file) => basename(dirname(resolve(file))) === system);
+}
+
+interface Beside {
+  readonly files: readonly (RuleFileText & { readonly rules: RuleSet })[];
+  readonly known: Known;
+}
+
+/** Reads scenarios of the user, and once for each folder the rule files in it. */
+export class OwnReader {
+  private readonly tell: (text: string) => void;
+  private readonly folders = new Map<string, Beside>();
+
+  constructor(tell: (text: string) => void) {
+    this.tell = tell;
+  }
+
+  read(file: string): Shelved {
+    const text = readText(file, 'scenario');
+    const { files, known } = this.beside(dirname(file));
+    // A valid file needs only its own system. The others are loaded for the suggestions of an error.
+    const system = findSystem(/^system:\s*["']?([\w-]+)/m.exec(text)?.[1] ?? '');
+    const quick =
+      system &&
+      readScenario(
+        text,
+        file,
+        knownNames(
+          files.map(({ rules }) => rules),
+          () => [system],
+        ),
+      );
+    const reading = quick?.ok ? quick : readScenario(text, file, known);
+    if (!reading.ok) throw new InputError(reading.diagnostics);
+    const { scenario } = reading;
+    const ids = [scenario, scenario.variants.safe, scenario.variants.literal].flatMap(
+      (part) => part?.signals?.rules ?? [],
+    );
+    const readsAlerts = files.some(({ rules }) => rules.readsAlerts);
+    const records = ({ groups }: RuleSet) =>
+      groups.some(({ sequence }) => sequence.some(({ kind }) => kind === 'record'));
+    const needed = files.filter(
+      ({ rules }) => readsAlerts || records(rules) || alertIds(rules).some((id) => ids.includes(id)),
+    );
+    return { scenario, own: { file, rules: needed.map((each) => ({ file: basename(each.file), text: each.text })) } };
+  }
+
+  private beside(folder: string): Beside {
+    let beside = this.folders.get(folder);
+    if (beside === undefined) {
+      const files = (isShipped(folder) ? [] : yamlFiles(folder, false)).flatMap((file) => this.ruleFile(file));
+      beside = { files, known: knownNames(files.map(({ rules }) => rules)) };
+      this.folders.set(folder, beside);
+    }
+    return beside;
+  }
+
+  private ruleFile(file: string): Beside['files'] {
+    let isRules = isRuleFileName(basename(file));
+    try {
+      const text = readText(file, 'rule');
+      isRules = kindOfText(text) === 'rules';
+      return isRules ? [{ file, text, rules: loadRuleSet([{ file, text }]) }] : [];
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+      if (isRules) this.tell(`${file} is left out:\n${error.message}`);
+      return [];
+    }
+  }
+}
+
+function isStory(file: string): boolean {
+  return kindOfText(readText(file, 'scenario')) === 'scenario' && !holdsPlan(file);
+}
+
+/** `scenarios/<system>` of the working directory, as firedrill's own project has it. */
+function projectFolders(): string[] {
+  return systemIds()
+    .map((id) => join('scenarios', id))
+    .filter((folder) => existsSync(folder) && !isShipped(folder));
+}
+
+function isShipped(folder: string): boolean {
+  return dirname(realpathSync(folder)) === realpathSync(SCENARIO_ROOT);
+}
+
+function yamlFiles(folder: string, below: boolean): string[] {
+  try {
+    const entries = readdirSync(folder, { withFileTypes: true }).filter(
+      ({ name }) => name[0] !== '.' && name !== 'node_modules',
+    );
+    return entries
+      .sort((one, other) => (one.name < other.name ? -1 : 1))
+      .flatMap((entry) => {
+        const path = join(folder, entry.name);
+        if (entry.isDirectory()) return below ? yamlFiles(path, true) : [];
+        return isScenarioPath(path) ? [path] : [];
+      });
+  } catch (error) {
+    if (isUserError(error)) throw error;
+    throw new UserError(
+      `cannot read the folder ${folder}: ${systemReason(error)}`,
+      'name a readable folder with scenario files',
+    );
+  }
+}

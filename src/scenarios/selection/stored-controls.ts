@@ -1,0 +1,42 @@
+/** The results of the control runs of the shipped literal variants: `scenarios/<system>/controls.json`. */
+import { hash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import type { Classified } from '../../plan/classified.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { SCENARIO_ROOT } from '../format/files.ts';
+
+/** By the id of the scenario. `digest` names the experiment that the result belongs to. */
+export type StoredControls = Readonly<Record<string, Classified & { readonly digest: string }>>;
+
+export function controlsPath(system: string): string {
+  return `${SCENARIO_ROOT}${system}/controls.json`;
+}
+
+export function readControls(system: string): StoredControls {
+  const path = controlsPath(system);
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+}
+
+/**
+ * Covers what a scenario says about its incident and its steps. It leaves out the model's code and trace hashes, which
+ * move far more often than a class does. CI runs the controls again to catch a class that has moved with the model.
+ */
+export function digestOf(plan: RunPlan): string {
+  const { profile, seed, settings, faults, operator, alerts, guardsOff, properties, mttrUs, gates, deployment } = plan;
+  const said = [profile, seed, settings, faults, operator, alerts, guardsOff, properties, mttrUs, gates, deployment];
+  const setting = [plan.expectedFailure?.property, plan.cluster.replicaCount, plan.cluster.clientCount, plan.workload];
+  return hash('sha256', JSON.stringify([said, setting])).slice(0, 16);
+}
+
+/** Looks up the class of a literal variant, given its plan for any seed. Reads each system's file once. */
+export function storedClasses(): (planOf: (seed: number) => RunPlan) => Classified | undefined {
+  const files = new Map<string, StoredControls>();
+  return (planOf) => {
+    const { system, scenario } = planOf(1);
+    const file = files.get(system) ?? readControls(system);
+    files.set(system, file);
+    if (!Object.hasOwn(file, scenario)) return undefined;
+    const { digest, ...classified } = file[scenario]!;
+    return digest === digestOf(planOf(classified.seed)) ? classified : undefined;
+  };
+}

@@ -1,0 +1,49 @@
+import { extname } from 'node:path';
+import { lend } from '../../engine/systems/known.ts';
+import type { Workload } from '../../engine/workload.ts';
+import type { SystemDefinition } from '../programs/definition.ts';
+import { preparePrograms } from '../programs/prepare.ts';
+import { isServerPart } from '../servers/definition.ts';
+import { postgres } from '../servers/postgres.ts';
+import { redis } from '../servers/redis.ts';
+
+const beside = (name: string): URL => new URL(name + extname(import.meta.url), import.meta.url);
+const ofShop = (name: string): URL => new URL(`../../../examples/shop/${name}.ts`, import.meta.url);
+
+function asking(...args: string[]): SystemDefinition {
+  return { services: { server: beside('server') }, clients: { client: { entry: beside('client'), args } }, faults: [] };
+}
+
+const ACCOUNTS = 'CREATE TABLE accounts AS SELECT 0 AS cents; CREATE TABLE ledger (at timestamptz)';
+const ORDERS = 'CREATE TABLE orders (id serial, item text)';
+const TELLER = beside('teller');
+
+const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemDefinition])[] = [
+  ['node-tcp', 1, asking('tcp', '10000')],
+  ['node-http', 1, asking('http', '1000')],
+  ['node-redis', 1, { ...asking('redis', '10000'), services: { server: redis({ persist: 'everysec' }) } }],
+  [
+    'node-postgres',
+    100,
+    { services: { db: postgres({ setup: ACCOUNTS }) }, clients: { ann: TELLER, bob: TELLER, cy: TELLER }, faults: [] },
+  ],
+  [
+    'node-service',
+    10,
+    { services: { db: postgres({ setup: ORDERS }), service: beside('service') }, clients: { buyer: beside('buyer') } },
+  ],
+  ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
+];
+
+/** Ordinary Node programs: long runs, and short ones under faults. Each is loaded when it is measured. */
+export const NODE_WORKLOADS = ROWS.map(([name, seeds, definition]) => ({
+  name,
+  needsServer: Object.values(definition.services).some(isServerPart),
+  async prepare(): Promise<Workload> {
+    const system = await preparePrograms(name, definition);
+    // The benchmark looks the system up by its name, and must find the one that has all kinds of faults.
+    lend(system);
+    const { draw } = system;
+    return { name, measures: 'runs', plans: () => Array.from({ length: seeds }, (_, index) => draw(index + 1)) };
+  },
+}));

@@ -1,0 +1,25 @@
+import { fileInStack } from '../engine/systems/defined.ts';
+import type { DefinedSystem } from './definition.ts';
+import type { Explored, ExploreOptions, Replayed } from './results.ts';
+
+/** The simulator is loaded when it is used: services import `sometimes` from the same entry in production. */
+
+/**
+ * Runs the failures that the project's corpus keeps, then seed after seed. Rejects at the first failure with a shrunk
+ * `RunFailure`, and also when nothing was proved. The URL of a config stands for the first system that it exports.
+ */
+export async function explore(system: DefinedSystem | URL, options?: ExploreOptions): Promise<Explored> {
+  const test = fileInStack(/\.(?:test|spec)\.[cm]?[jt]sx?/);
+  return (await import('./run/exploration.ts')).exploreSeeds(await definedAt(system), options ?? {}, test);
+}
+
+/** Runs one seed as `explore` did, unshrunk. It resolves whatever the verdict is. */
+export async function replay(system: DefinedSystem | URL, seed: number): Promise<Replayed> {
+  return (await import('./run/seeds.ts')).replaySeed(await definedAt(system), seed);
+}
+
+async function definedAt(system: DefinedSystem | URL): Promise<DefinedSystem> {
+  if (!(system instanceof URL)) return system;
+  const { fileURLToPath } = await import('node:url');
+  return (await (await import('../campaign/config.ts')).readConfig(fileURLToPath(system)))[0]!;
+}

@@ -1,0 +1,166 @@
+/** Each service is a deployment or a stateful set in one namespace. Each of its hosts is a node with room for one pod. */
+import { launch } from '../../../platform/host/kubernetes/controllers.ts';
+import { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
+import { NO_LIMITS, type Workload, type WorkloadSpec } from '../../../platform/host/kubernetes/objects.ts';
+import { isRolledOut } from '../../../platform/host/kubernetes/rollout.ts';
+import type { Sample } from '../../../platform/host/metrics-text.ts';
+import type { PlainFleet } from '../../../platform/host/plain-fleet.ts';
+import type { Release } from '../../../platform/host/runtime.ts';
+import { coresOf } from '../../../platform/host/tools/processes/cpu-reading.ts';
+import { memoryOf } from '../../../platform/host/tools/processes/process-table.ts';
+import type { Machine } from '../../../sim/host/machine.ts';
+import { SECOND } from '../../../sim/time.ts';
+import { kubeSamples } from '../monitoring/kube-state.ts';
+import { type Platform, type Service, type Site, serviceOn } from '../site.ts';
+import { balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
+import { Prober } from './probes.ts';
+
+/** With Kubernetes' defaults, a probe has failed for good after three failures that are 10 s apart. */
+const FAILING_US = 30 * SECOND;
+
+function specOf(site: Site, service: Service): WorkloadSpec {
+  const { name, container, replicas } = service;
+  const hasClaims = keepsFiles(service);
+  const kind = container.workload ?? (hasClaims ? 'StatefulSet' : 'Deployment');
+  // A deployment's pods cannot follow each other on one volume while both run.
+  const hosts = poolOf(site, service).slice(0, hasClaims && kind === 'Deployment' ? replicas : undefined);
+  return {
+    kind,
+    name,
+    app: name,
+    container: container.name ?? name,
+    port: service.port || container.readiness?.port || Number(service.env['PORT']) || service.metrics?.port || 80,
+    hosts,
+    claims: hasClaims ? hosts.map((_, at) => `data-${name}-${at}`) : [],
+    strategy: hasClaims ? 'recreate' : 'surge',
+    requestBytes: 0,
+    priority: 0,
+    startUs: SECOND,
+    restartsAtOnce: true,
+    isUnbounded: true,
+    probes: { firstUs: SECOND, periodUs: 0, unreadyUs: FAILING_US, deadUs: container.liveness ? FAILING_US : Infinity },
+    replicas,
+    template: { image: imageOf(service), limits: NO_LIMITS, env: new Map() },
+  };
+}
+
+export class OnKubernetes implements Platform {
+  private readonly site: Site;
+  private readonly cluster: Kubernetes;
+  private readonly prober: Prober;
+  private readonly choose: ReturnType<typeof balancer>;
+  private isLaunched = false;
+
+  constructor(site: Site, fleet: PlainFleet) {
+    const prober = new Prober(site);
+    const nodes = site.services
+      .flatMap((service) => poolOf(site, service))
+      .map((machine) => ({
+        machine,
+        capacity: { milliCpu: 1_000 * coresOf(machine), bytes: memoryOf(machine).total },
+      }));
+    fleet.runtime = withImages(site, fleet.runtime);
+    const containers = {
+      ...fleet.runtime,
+      install: (machine: Machine, { image, env, unset }: Release) =>
+        fleet.runtime.install?.(machine, { image, env: new Map([...this.configured(machine), ...env]), unset }),
+      isReady: (machine: Machine) => prober.isReady(machine),
+      isAlive: (machine: Machine) => prober.isAlive(machine),
+      onPlaced(machine: Machine) {
+        if (!keepsFiles(serviceOn(site, machine)!) && machine.incarnation > 0 && !machine.isUp)
+          site.resetFiles(machine);
+      },
+    };
+    const specs = site.services.map((service) => specOf(site, service));
+    this.site = site;
+    this.prober = prober;
+    this.choose = balancer(site);
+    this.cluster = fleet.kubernetes = new Kubernetes(site.engine.world, containers, nodes, specs, {
+      namespace: site.namespace,
+      appLabel: site.appLabel,
+    });
+  }
+
+  start(): void {
+    const { cluster, site } = this;
+    installFirst(site);
+    for (const node of cluster.nodes) {
+      node.isSpare = true;
+      node.machine.enabled = false;
+    }
+    for (const { container, env: data } of site.services)
+      if (container.configMap !== undefined)
+        cluster.store({ kind: 'ConfigMap', metadata: { name: container.configMap, namespace: site.namespace }, data });
+    site.engine.appoint(0, () => {
+      const turn = launch(cluster);
+      this.isLaunched = true;
+      site.engine.repeat(SECOND, () => {
+        for (const [{ name }, port] of this.prober.ports)
+          Object.assign(cluster.services.find((each) => each.name === name) ?? {}, { port });
+        return turn();
+      });
+    });
+  }
+
+  starting(machine: Machine): void {
+    endOutage(this.site, machine);
+  }
+
+  instances(service: Service): Machine[] {
+    if (!this.isLaunched) return poolOf(this.site, service).slice(0, service.replicas);
+    const pods = this.workloadOf(service).pods.filter(
+      ({ phase }) => phase === 'Running' || phase === 'CrashLoopBackOff',
+    );
+    return pods.flatMap(({ machine }) => machine ?? []);
+  }
+
+  /** A service without a ready pod refuses connections, as a host does on which nothing runs. */
+  route(name: string): Machine | undefined {
+    const { site, cluster } = this;
+    const short = name.replace(/\.svc(\.cluster\.local)?$/, '');
+    const service = site.services.find((each) =>
+      [each.host, each.name, `${each.name}.${site.namespace}`].includes(short),
+    );
+    if (service === undefined) return undefined;
+    const pool = poolOf(site, service);
+    return this.choose(cluster.endpoints(service.name)) ?? pool.findLast(({ isUp }) => !isUp) ?? pool[0];
+  }
+
+  deploy(service: Service, release: string): void {
+    const workload = this.workloadOf(service);
+    this.cluster.revise(workload, { ...workload.template, image: imageOf(service, release) });
+  }
+
+  labels(machine: Machine): Record<string, string> {
+    const pod = this.cluster.podOn(machine);
+    return pod === undefined
+      ? {}
+      : { container: pod.workload.container, namespace: this.site.namespace, pod: pod.name };
+  }
+
+  samples(): Sample[] {
+    return kubeSamples(this.cluster);
+  }
+
+  lack(): string {
+    const late = this.cluster.workloads.find((each) => !isRolledOut(each));
+    return late === undefined ? '' : `the pods of ${late.name} are not all up to date and ready`;
+  }
+
+  /** A release has variables of its own, so only what an operator has changed in the config map is put on top of them. */
+  private configured(machine: Machine): [string, string][] {
+    const { container, env } = serviceOn(this.site, machine)!;
+    const map = this.cluster.stored.find(
+      ({ name, document }) => name === container.configMap && document['kind'] === 'ConfigMap',
+    );
+    const all = Object.entries(map?.document['data'] ?? {}).map(([name, value]): [string, string] => [
+      name,
+      String(value),
+    ]);
+    return all.filter(([name, value]) => env[name] !== value);
+  }
+
+  private workloadOf({ name }: Service): Workload {
+    return this.cluster.workload(name)!;
+  }
+}

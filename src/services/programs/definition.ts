@@ -1,0 +1,158 @@
+import type { Checks, ClientRequest } from '../checks/definition.ts';
+import type { CLIENT_FAULTS, Definition, Outcome } from '../definition.ts';
+import type { ContainerSettings } from '../oncall/site.ts';
+import type { OutsideQueries, Queries, ServerPart } from '../servers/definition.ts';
+
+/** A file: `new URL('./bank.ts', import.meta.url)`, or a path from the working folder. */
+export type Entry = URL | string;
+
+/** A program, and how its host's supervisor treats it. */
+export interface Program {
+  /** TypeScript or JavaScript, ESM or CommonJS. */
+  readonly entry: Entry;
+  /** All of `process.env`: nothing of the real environment gets in. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly args?: readonly string[];
+  /** The folder that it sees at `/app`, in the place of the system's `root`. A tool that a workspace has hoisted needs this. */
+  readonly root?: Entry;
+  /**
+   * What its host's disk holds at first, by path from `/app`, the working folder. A URL copies a real file or folder, null
+   * says that a real one is absent here, and a path that ends in a slash is an empty folder.
+   */
+  readonly files?: Readonly<Record<string, string | Uint8Array | URL | null>>;
+  /**
+   * Sends its connections to these ports of `localhost` to other services, as in `{ 5432: 'db' }`. They also reach a service
+   * that listens only on its own `localhost`. This is for code that was written to run on one machine.
+   */
+  readonly localhost?: Readonly<Record<number, string>>;
+  /** Whether it is restarted after it exits. The default is `on-failure` for services and `no` for clients. */
+  readonly restart?: 'no' | 'on-failure' | 'always';
+  /** The delay before a restart. The default is 100. */
+  readonly restartMs?: number;
+  /** The next version. Each run upgrades such services in turn: SIGTERM, SIGKILL 10 s later, and then this file starts. */
+  readonly upgradeTo?: Entry;
+}
+
+/** A stand-in for somebody else's HTTP API. */
+export interface OutsideApi {
+  /** A file whose default export is a function from Request to Response, an object with `fetch`, or a list of MSW handlers. */
+  readonly entry: Entry;
+  readonly env?: Readonly<Record<string, string>>;
+  /** Further ports for plain HTTP, beside 80 and HTTPS on 443. */
+  readonly ports?: readonly number[];
+}
+
+/** The argument of `atEnd` in a system of Node programs. */
+export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
+  /** The HTTP/1 requests of all clients to services, in the order in which they began. */
+  readonly clientRequests: readonly ClientRequest[];
+}
+
+/** Hosts that each run one or several Node programs, or a real server. */
+export interface SystemDefinition extends Definition<Entry | Program | readonly (Entry | Program)[] | ServerPart> {
+  atEnd?(outcome: SystemOutcome): unknown;
+  /** Turns on the built-in checks, which need no invariant (docs/checks.md). */
+  readonly checks?: boolean | Checks;
+  /** Alert rules, unit names, releases and scripts, for scenarios and runbooks. */
+  readonly operations?: OperationsDefinition;
+  /** Stand-ins for outside APIs, by host name. They are never crashed, but faults hit their requests and answers. */
+  readonly outside?: Readonly<Record<string, Entry | OutsideApi>>;
+  /** Faults that hit clients too. The default is none. A client that is killed or terminated starts from the beginning. */
+  readonly clientFaults?: readonly (typeof CLIENT_FAULTS)[number][];
+  /**
+   * How often the clients do their work in one run, each time under new faults, while the services keep running. The
+   * default is 6 if the boot is costly and the clients can run several times (docs/service-faults.md), and otherwise 1.
+   */
+  readonly episodes?: number;
+  /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
+  readonly writeBack?: boolean;
+  /**
+   * Which uncaught errors of a service fail the run. `unexpected`, the default, ignores errors that a fault caused,
+   * such as ENOSPC and ECONNRESET. An uncaught error of a client always fails the run, unless the client has `restart`.
+   */
+  readonly failOnCrash?: 'any' | 'unexpected' | 'none';
+  /**
+   * Which `fetch` programs get. `node`, the default, is undici of the Node that runs the test, so a seed holds for that
+   * version. `portable` is firedrill's own, which is faster and acts alike on every Node, but has no `FormData` or `WebSocket`.
+   */
+  readonly http?: 'portable' | 'node';
+  /**
+   * What a use of a child process, a worker or a native addon does. With `catchable`, the default, the program gets an
+   * error and the result lists the use. With `error`, the run ends without a verdict even if the program catches it.
+   */
+  readonly unsupported?: 'catchable' | 'error';
+  /** The folder that programs see at `/app`, their working folder. By default it is that of the entry file's package.json. */
+  readonly root?: Entry;
+  /** Paths and glob patterns, from the root, that programs do not see: data that a real run has left there, for example. */
+  readonly exclude?: readonly string[];
+  /**
+   * Packages without state, such as `knex` or `@aws-sdk/*`, that stay loaded when a program restarts, with all that they
+   * load. This saves most of a boot. Every failure and a sample of other runs are checked by a replay that keeps nothing.
+   */
+  readonly keep?: readonly string[];
+  /** Files to load in place of packages that cannot run here, such as native addons. */
+  readonly substitutes?: Readonly<Record<string, Entry>>;
+}
+
+/** How Prometheus scrapes a service. */
+export interface MetricsEndpoint {
+  /** For `postgres()` and `redis()`, the port of the exporter. The defaults are 9187 and 9121. */
+  readonly port?: number;
+  /** The default is `/metrics`. */
+  readonly path?: string;
+  /** The label `job`. By default it is the service's `name`, or `postgres` or `redis`. */
+  readonly job?: string;
+  /** Further labels of the target, as the scrape configuration would add them. */
+  readonly labels?: Readonly<Record<string, string>>;
+}
+
+/** Another version of a service: its entry file, or what differs from the program under `services`. */
+export type Release = Entry | Partial<Pick<Program, 'entry' | 'env' | 'args'>>;
+
+/** One service as its operators know it. */
+export interface OperatedService {
+  /** Its systemd unit, container or deployment. The default is the name of its host. */
+  readonly name?: string;
+  /** The port of its `/metrics`. A Node service without this key is not scraped. */
+  readonly metrics?: number | MetricsEndpoint;
+  /** The tag of the release that runs at first. The default is `v1`. It is the program under `services`, unless `releases` has the tag. */
+  readonly release?: string;
+  /** Other releases by their tags, for the fault `release.deploy` and for rollbacks. */
+  readonly releases?: Readonly<Record<string, Release>>;
+  /** How many instances run at first, under Docker and Kubernetes. The default is 1. */
+  readonly replicas?: number;
+  /** Its image, volume and probes, under Docker and Kubernetes (docs/containers.md). */
+  readonly container?: ContainerSettings;
+  /** Variables of the shells on its host, beside those of its program. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+/** What scenarios, `runbook` and `shell` need to know of a system (docs/operations.md). `explore` ignores it. */
+export interface OperationsDefinition {
+  /** What runs the services. The default is `systemd`. */
+  readonly platform?: 'systemd' | 'docker' | 'kubernetes';
+  /** The Kubernetes namespace, or the name of the Compose project. The default is `default`. */
+  readonly namespace?: string;
+  /** The key of the label whose value is a service's name, for `kubectl -l`. The default is `app`. */
+  readonly appLabel?: string;
+  /** Under systemd: the operator's host shows the units, logs and ports of all services, as a machine that runs them all would. */
+  readonly oneHost?: boolean;
+  /** Prometheus rule files. */
+  readonly rules?: Entry | readonly Entry[];
+  /** By the name of the host under `services`. */
+  readonly services?: Readonly<Record<string, OperatedService>>;
+  /** Variables of the operator's shells, such as `DATABASE_URL`. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Values of the placeholders in runbooks, such as `<pod>`. */
+  readonly values?: Readonly<Record<string, string>>;
+  /** The team's scripts and other files, on every host, by path from `/root`. A URL copies a real file or folder. */
+  readonly files?: Readonly<Record<string, string | URL>>;
+  /** In-house commands by name, each as the shell script that stands in for it. An empty one just succeeds. */
+  readonly stubs?: Readonly<Record<string, string>>;
+  /** The traffic during a scenario, in the place of `clients`. These programs may run for ever. */
+  readonly load?: Readonly<Record<string, Entry | Program>>;
+  /** The pause before a client that has ended starts again. The default is 5,000. */
+  readonly pauseMs?: number;
+  /** Checks the end of a scenario, in the place of the system's `atEnd`. */
+  atEnd?(outcome: SystemOutcome): unknown;
+}

@@ -1,0 +1,224 @@
+import type { Engine } from '../../engine/engine.ts';
+import { heal } from '../../engine/liveness.ts';
+import type { ClientLook, Look } from '../../engine/look.ts';
+import type { Subject } from '../../engine/subject.ts';
+import type { BuildOptions } from '../../engine/system.ts';
+import type { Judging } from '../../engine/systems/run-to-end.ts';
+import { worldOf } from '../../engine/world-of.ts';
+import type { FaultSurface } from '../../faults/surface.ts';
+import type { Process } from '../../sim/api.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
+import type { World } from '../../sim/world.ts';
+import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
+import { type Calm, endOf } from './draw.ts';
+import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from './episodes.ts';
+import { Evidence } from './evidence.ts';
+
+/** What they get to read their disks after the last restart. */
+const RECOVERY_US = SECOND;
+const SLICE_US = 10 * MS;
+
+/** All hosts of a definition in the order of their numbers. */
+export function partsOf<Part>({ services, clients, auditors }: Definition<Part>): [name: string, part: Part][] {
+  return Object.entries({ ...services, ...clients, ...auditors });
+}
+
+/** A run of a user's system: faults while clients work, healing, a restart of all services, auditors, `atEnd`. */
+export abstract class Course implements Subject, Judging {
+  readonly world: World;
+  readonly surface: FaultSurface;
+  readonly servers: readonly number[];
+  readonly members: readonly number[];
+  readonly properties = [];
+  readonly restUsMax: Us;
+  readonly evidence: Evidence;
+  /** Of an async `atEnd`. */
+  judging: Promise<void> | undefined;
+  protected readonly view: View;
+  protected readonly engine: Engine;
+  /** The last restart is under way, and it is to lose nothing that was written. */
+  protected keepsUnsynced = false;
+  protected readonly definition: Definition<unknown>;
+  protected readonly clients: readonly number[];
+  private readonly marks = new Map<string, { mark: string; host: number; count: number }>();
+  /** The last event of a client, or the end of the duration. */
+  private workedUs: Us = HEAD_START_US;
+  private isWorking = true;
+  private episode = 1;
+
+  constructor(engine: Engine, options: BuildOptions, definition: Definition<unknown>) {
+    const hosts = partsOf(definition).map(([name], id) => ({ name, factory: () => this.boot(this.machine(id)) }));
+    const clientHosts = [...hosts.keys()];
+    this.engine = engine;
+    this.definition = definition;
+    this.evidence = new Evidence(engine);
+    this.view = this.evidence.view((file) => this.nameOnDisk(file));
+    this.world = worldOf(engine.plan, options, hosts);
+    this.servers = this.members = clientHosts.splice(0, Object.keys(definition.services).length);
+    this.clients = clientHosts.slice(0, Object.keys(definition.clients ?? {}).length);
+    this.restUsMax = (definition.timeoutMs ?? 600_000) * MS;
+    this.surface = {
+      world: this.world,
+      replicaHosts: this.servers,
+      clientHosts,
+      quorum: (this.servers.length >> 1) + 1,
+      zones: [],
+      primaryHost: () => -1,
+      corruptMemory: () => false,
+      crashClient: (host) => this.machine(host).stop('crash'),
+      isHealthy: (host) => this.machine(host).isUp,
+    };
+  }
+
+  protected abstract boot(machine: Machine): Process;
+  /** Why a client has not ended, or a service whose host is up is not at work; '' when all is well. */
+  protected abstract lacks(host: number): string;
+  protected abstract nameOnDisk(file: string): string;
+
+  start(): void {
+    if (this.definition.atEnd !== undefined) this.evidence.exposure.watch(this.engine);
+    for (const { supervisor } of this.world.machines)
+      Object.assign(supervisor, { policy: 'on-failure', delayUs: 100 * MS });
+    for (const host of this.servers) this.machine(host).scheduleStart(0);
+    for (const host of this.clients) this.machine(host).scheduleStart(HEAD_START_US);
+  }
+
+  drive(): string {
+    const { engine, evidence } = this;
+    if (this.work() && this.converges() && this.restart()) this.judging = evidence.atEnd(this.definition, this.view);
+    if (evidence.mistake !== null) throw evidence.mistake;
+    return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
+      ? 'no fault took effect before the clients had ended'
+      : '';
+  }
+
+  /** Where this run was at work. */
+  get calm(): Calm {
+    return { fromUs: HEAD_START_US, untilUs: this.workedUs, marks: [...this.marks.values()] };
+  }
+
+  onMark(mark: string, host: number): void {
+    if (this.episode > 1) this.engine.nemesis.onMark(inEpisode(mark, this.episode), host);
+    if (host < 0 || !this.isWorking || this.engine.plan.faults.length > 0) return;
+    const key = `${host} ${mark}`;
+    this.marks.set(key, { mark, host, count: (this.marks.get(key)?.count ?? 0) + 1 });
+  }
+
+  pending(hosts: readonly number[]): string {
+    for (const host of hosts) {
+      const { name, isUp } = this.machine(host);
+      const lack = isUp ? this.lacks(host) : 'is down';
+      if (lack !== '') return `${name} ${lack}`;
+    }
+    return '';
+  }
+
+  /** Clients set their own pace. */
+  quiet(): void {
+    this.evidence.exposure.isHealed = true;
+  }
+
+  probe(): void {}
+
+  look(server: number): Look | null {
+    return this.machine(server).isUp
+      ? { phase: 'normal', leads: false, role: 'service', term: 0, held: 0, settled: 0 }
+      : null;
+  }
+
+  lookAtClient(client: number): ClientLook {
+    return { request: 0, acknowledged: this.engine.acknowledgedBy.get(client) ?? 0 };
+  }
+
+  committed(): number {
+    return this.engine.acknowledged;
+  }
+
+  undecided(): boolean {
+    return this.evidence.isUndecided;
+  }
+
+  /** Waits for what must come about after the faults. */
+  protected converges(): boolean {
+    return true;
+  }
+
+  /** Starts a client that has ended. Only systems of programs have several episodes. */
+  protected startAgain(_host: number): void {}
+
+  protected machine(host: number): Machine {
+    return this.world.machines[host] as Machine;
+  }
+
+  private work(): boolean {
+    const { engine, world } = this;
+    const episodes = episodesOf(engine.plan);
+    for (let beganUs = 0; this.runEpisode(beganUs, this.episode >= episodes); beganUs = world.nowUs - HEAD_START_US) {
+      if (this.episode >= episodes) return engine.advance(world.nowUs + (this.definition.settleMs ?? 0) * MS);
+      if (!engine.advance(world.nowUs + RECOVERY_US)) break;
+      const text = `the clients start again, for episode ${++this.episode} (\`episodes: 1\` runs them once)`;
+      if (world.trace.recording) world.trace.record(world.nowUs, RECORD.operator, -1, 0, 0, 0, text);
+      world.mark(CLIENTS_START, -1);
+      for (const host of this.clients) this.startAgain(host);
+    }
+    return false;
+  }
+
+  /** Faults while the clients work, then recovery. Returns whether the clients have ended and the services are up. */
+  private runEpisode(beganUs: Us, isLast: boolean): boolean {
+    const { engine, world, clients } = this;
+    const { nemesis } = engine;
+    const { durationMs = clients.length === 0 ? 10_000 : 0, strikes = [] } = this.definition;
+    const firedBefore = nemesis.fired.length;
+    engine.advance(Math.max(beganUs + durationMs * MS, ...strikes.map(endOf)));
+    // Faults run their time: cut short by shrinking, one would seem to end in the story while it still holds requests.
+    const { faults, faultPhaseUs } = engine.plan;
+    const ends = faults.map(
+      ({ trigger, durationUs }) => (trigger.kind === 'at' ? trigger.atUs : beganUs + faultPhaseUs) + durationUs,
+    );
+    this.waitFor(() => this.pending(clients) === '', Math.max(beganUs + faultPhaseUs, ...ends));
+    if (engine.running && isLast) heal(engine);
+    else if (engine.running) for (const { fault } of [...nemesis.inForce]) engine.mend(fault.label);
+    const haveEnded = this.demand(clients, 'client-does-not-end');
+    if (nemesis.fired.length > firedBefore) world.mark(FAULT_EPISODE, -1);
+    this.workedUs = Math.max(this.workedUs, world.nowUs);
+    this.isWorking = false;
+    return haveEnded && this.demand(this.servers, 'service-stays-down');
+  }
+
+  protected restart(): boolean {
+    const { engine, world } = this;
+    const losesPower = (this.definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
+    const text = `at the end all services ${losesPower ? 'lose power' : 'are killed'} and start again`;
+    if (world.trace.recording) world.trace.record(world.nowUs, RECORD.operator, -1, 0, 0, 0, text);
+    this.keepsUnsynced = !losesPower;
+    for (const machine of this.servers.map((host) => this.machine(host))) {
+      if (!losesPower) machine.disk.syncAll();
+      machine.powerLoss('epilogue', 'mix');
+      machine.powerOn(HEAD_START_US);
+    }
+    if (!engine.advance(world.nowUs + RECOVERY_US) || !this.demand(this.servers, 'service-stays-down')) return false;
+    const auditors = this.surface.clientHosts.slice(this.clients.length);
+    for (const host of auditors) this.machine(host).scheduleStart(0);
+    return this.demand(auditors, 'client-does-not-end');
+  }
+
+  protected demand(hosts: readonly number[], site: string): boolean {
+    const { engine } = this;
+    this.waitFor(() => this.pending(hosts) === '', this.world.nowUs + this.restUsMax);
+    const pending = this.pending(hosts);
+    if (engine.running && pending !== '') engine.report('INV-RECOVERS', site, { pending });
+    return engine.running && pending === '';
+  }
+
+  /** Looks often at first, so that short work is measured well, and not at all while nothing happens. */
+  protected waitFor(isOver: () => boolean, untilUs: Us): void {
+    const { engine, world } = this;
+    for (let sliceUs = 100; engine.running && world.nowUs < untilUs && !isOver(); sliceUs += 100) {
+      const nextUs = world.queue.peekUs();
+      engine.advance(nextUs < 0 ? untilUs : Math.min(untilUs, nextUs + Math.min(sliceUs, SLICE_US)));
+    }
+  }
+}

@@ -1,0 +1,76 @@
+import { createHash } from 'node:crypto';
+import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
+import type { Engine } from '../../engine/engine.ts';
+import { type RunOptions, runSystem } from '../../engine/run.ts';
+import type { BuildOptions, System } from '../../engine/system.ts';
+import { isBuiltIn, lend } from '../../engine/systems/known.ts';
+import { runToEnd } from '../../engine/systems/run-to-end.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { HOUR } from '../../sim/time.ts';
+import type { Definition } from '../definition.ts';
+import { Aimed, type Traffic } from './aimed.ts';
+import { type Course, partsOf } from './course.ts';
+import { type Calm, withStrikes } from './draw.ts';
+import { narratorWith } from './narrator.ts';
+import { storyLines } from './story.ts';
+
+/** Events bound a run; time need not, and a definition may ask for days. */
+const LIMITS = { ...LIMITS_DEFAULT, virtualUsMax: 2_000 * HOUR };
+
+/** Runs a plan of this system, although other tests of the process may have one of the same name. */
+export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
+  let course: Course | undefined;
+  const build: System['build'] = (engine, how) => (course = system.build(engine, how) as Course);
+  if (isBuiltIn(system.id))
+    throw new UserError(`${system.id} is the name of one of firedrill's own systems`, 'choose another `name`');
+  lend(system);
+  return {
+    ...(await runToEnd(system.id, () => runSystem({ ...system, build }, plan, options))),
+    course: course as Course,
+  };
+}
+
+/** A user's definition on the contract of a system. It runs once without faults, to learn where to draw them. */
+export async function systemFrom(
+  id: string,
+  definition: Definition<unknown>,
+  code: () => readonly string[],
+  build: (engine: Engine, options: BuildOptions, calm: Calm | null) => Course,
+  traffic: Traffic = 'tcp',
+): Promise<System> {
+  const names = partsOf(definition).map(([name]) => name);
+  const replicaCount = Object.keys(definition.services).length;
+  const clientCount = names.length - replicaCount;
+  const blank = (seed: number): RunPlan => ({ ...blankPlan(id, seed, { replicaCount, clientCount }), limits: LIMITS });
+  let calm: Calm | null = null;
+  let aimed: Aimed;
+  const system: System = {
+    id,
+    subject: () => `the code of ${id} on simulated hosts`,
+    hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
+    draw: (seed) => withStrikes(aimed.draw(blank(seed)), definition),
+    branch: (plan, point, draw) => aimed.branch(plan, point, draw),
+    guards: [],
+    mutants: [],
+    meanings: {},
+    story: (plan, records) => storyLines(system, plan, records),
+    narrator: narratorWith(),
+    build(engine, options) {
+      const { cluster } = engine.plan;
+      // This also keeps shrinking from taking a client away, whose absence `atEnd` might take for the failure.
+      if (cluster.replicaCount !== replicaCount || cluster.clientCount !== clientCount) {
+        throw new UserError(
+          `the plan was made for other hosts than ${names.join(', ')}`,
+          'run its seed again, or go back to the definition that made it',
+        );
+      }
+      return build(engine, options, calm);
+    },
+  };
+  const { course, result } = await runOn(system, blank(0), { recording: false });
+  calm = course.calm;
+  aimed = new Aimed(definition, calm, traffic);
+  const texts = [result.traceHash, definition.atEnd, ...code()];
+  return { ...system, digest: createHash('sha256').update(texts.join()).digest('hex').slice(0, 8) };
+}

@@ -1,0 +1,113 @@
+/** Lets scenarios name a system of programs. What their runs need is loaded when the first one is built. */
+import { createHash } from 'node:crypto';
+import { readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { extname, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { System } from '../../engine/system.ts';
+import { readText } from '../../plan/input/text.ts';
+import type { RunPlan } from '../../plan/plan.ts';
+import { UserError } from '../../plan/user-error.ts';
+import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
+import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../oncall/fault-kinds.ts';
+import type { Compiled } from '../programs/course.ts';
+import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
+import { storyLines } from '../run/story.ts';
+import type { PlacedServer } from '../servers/run.ts';
+import type { ScenarioCourse } from './course.ts';
+import { checkOperations, FIRST_RELEASE, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
+
+const COURSE = new URL('./course.ts', import.meta.url);
+
+/** `require` loads an ES module at once, and a system is built without a promise. */
+const loadCourse = (): typeof ScenarioCourse =>
+  createRequire(import.meta.url)(fileURLToPath(COURSE).replace(/\.ts$/, extname(import.meta.url))).ScenarioCourse;
+
+/** What preparing the system has made, and its ways to make more. */
+export interface Made {
+  /** By the name of a host. */
+  readonly programs: ReadonlyMap<string, readonly Compiled[]>;
+  readonly servers: readonly PlacedServer[];
+  compiled(program: Program): Promise<Compiled>;
+  pathOf(entry: Entry): string;
+}
+
+const programOf = <Part extends object>(part: Entry | Part) =>
+  (typeof part === 'string' || part instanceof URL ? { entry: part } : part) as Part;
+
+async function preparedOf(definition: SystemDefinition, { servers, compiled, ...made }: Made): Promise<Prepared> {
+  const { load = {}, services = {} } = definition.operations ?? {};
+  const programs = new Map(made.programs);
+  for (const [name, part] of Object.entries(load)) programs.set(name, [await compiled(programOf(part))]);
+  const releases = new Map<string, Map<string, Compiled>>();
+  for (const host of Object.keys(definition.services)) {
+    const [first] = programs.get(host)!;
+    if (first === undefined) continue;
+    const byTag = new Map([[services[host]?.release ?? FIRST_RELEASE, first]]);
+    for (const [tag, part] of Object.entries(services[host]?.releases ?? {})) {
+      const release = programOf(part);
+      byTag.set(tag, await compiled({ ...first, ...release, env: { ...first.env, ...release.env } }));
+    }
+    releases.set(host, byTag);
+  }
+  return { definition, programs, releases, servers };
+}
+
+export async function withScenarios(system: System, definition: SystemDefinition, made: Made): Promise<System> {
+  checkOperations(definition);
+  const prepared = await preparedOf(definition, made);
+  let known: Layout | undefined;
+  const layout = (): Layout => (known ??= layoutOf(prepared));
+  const operated = (): Partial<RunPlan['cluster']> => {
+    const count = (wanted: string): number => layout().hosts.filter(({ role }) => role === wanted).length;
+    return { operated: true, replicaCount: count('replica'), clientCount: count('client') };
+  };
+  const rules = [definition.operations?.rules ?? []].flat().map((entry) => {
+    const file = relative('.', made.pathOf(entry));
+    return { file, text: readText(file, 'rule') };
+  });
+  const has = (kind: string): boolean => made.servers.some(({ definedBy }) => definedBy === kind);
+  const incidents = [
+    RELEASE_FAULT,
+    FILE_FAULT,
+    ...(has('postgres') ? [POSTGRES_FAULT] : []),
+    ...(has('redis') ? [REDIS_FAULT] : []),
+  ];
+  const faults = [...(system.faults ?? []), ...incidents];
+  const faultKinds = [...USUAL_FAULTS, ...DISK_ERRORS, 'operator.mistake', ...faults.map(({ kind }) => kind)];
+  const whole: System = {
+    ...system,
+    ...(definition.operations && { digest: `${system.digest}.${digestOf(prepared, rules)}` }),
+    own: { cluster: operated, faultKinds, rules, values: valuesOf(definition) },
+    profiles: ['intended'],
+    ignores: ['cluster', 'load', 'deployment', 'hosts', 'batching', 'compaction', 'recovered.release'],
+    faults,
+    hosts: (plan) => (plan.cluster.operated ? layout().hosts : system.hosts(plan)),
+    story: (plan, records) => storyLines(whole, plan, records),
+    build(engine, options) {
+      const { cluster } = engine.plan;
+      if (cluster.operated === undefined) return system.build(engine, options);
+      const { replicaCount, clientCount } = operated();
+      if (cluster.replicaCount !== replicaCount || cluster.clientCount !== clientCount) {
+        throw new UserError(
+          `the plan was made for other hosts than ${system.id} has now`,
+          'run its scenario again, or go back to the definition that made it',
+        );
+      }
+      return new (loadCourse())(engine, options, prepared, layout());
+    },
+  };
+  return whole;
+}
+
+/** A bundle that ends otherwise after a change of the rules or of `operations` is no sign of nondeterminism. */
+function digestOf({ definition }: Prepared, rules: readonly { readonly text: string }[]): string {
+  const contentOf = (_: string, value: unknown): unknown => {
+    if (typeof value === 'function') return String(value);
+    if (typeof value !== 'string' || !value.startsWith('file:')) return value;
+    const path = fileURLToPath(value);
+    return statSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path, 'latin1') : '';
+  };
+  const text = JSON.stringify([definition.operations, rules.map((each) => each.text)], contentOf);
+  return createHash('sha256').update(text).digest('hex').slice(0, 8);
+}

@@ -1,0 +1,122 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { ReportModel, ReportStatement } from '../../../src/report/model.ts';
+import { foldedScale } from '../../../src/report/page/timeline-layout.ts';
+import { firedrill } from '../../support/firedrill.ts';
+import { scratch } from '../../support/scratch.ts';
+import { bundleFile, REMOVE_NODE } from '../explain/kit.ts';
+import { CHROMIUM, inChromium, soon } from './browser.ts';
+
+async function modelOf(...argv: string[]): Promise<ReportModel> {
+  return JSON.parse((await firedrill('report', ...argv, '--format', 'json')).out);
+}
+
+function withDetail(model: ReportModel, change: object): ReportModel {
+  const [first] = model.signatures;
+  return { ...model, signatures: [{ ...first!, detail: { ...first!.detail!, ...change } }] };
+}
+
+it('the timeline folds a long idle stretch, and keeps the order of time', () => {
+  const moments = [1, 2, 3, 4, 5, 6, 1_000_000_000, 1_000_000_001].map((ms) => ms * 1_000);
+  const { shareOf, folds } = foldedScale(moments, moments.at(-1)! + 1_000);
+  expect(folds).toEqual([{ fromUs: moments[5], toUs: moments[6] }]);
+  expect(shareOf(moments[6]!) - shareOf(moments[5]!)).toBeLessThan(0.3);
+  expect(moments.map(shareOf)).toEqual([...new Set(moments.map(shareOf))].sort());
+});
+
+// skipped: there is no Chromium on this machine (said in browser.ts).
+describe.skipIf(CHROMIUM === undefined)('the steps of a failure', () => {
+  const opened = inChromium();
+
+  it('a bundle opens at its failure, and a step moves one cursor through all panels', async () => {
+    const model = await modelOf(await bundleFile(REMOVE_NODE));
+    const { steps } = model.signatures[0]!.detail!.explanation!;
+    const odds = {
+      points: [0, 8].map((failures) => ({ atUs: failures * 1e6, runs: 8, failures })),
+      jumps: [],
+      summary: '',
+      isClear: true,
+      untilUs: 1,
+    };
+    const { page, heard } = await opened(
+      withDetail(model, { explanation: { ...model.signatures[0]!.detail!.explanation, odds } }),
+    );
+    const text = (selector: string) => page.locator(selector).first().textContent();
+    expect(await text('.headline')).toContain('node3 is down');
+    expect(await text('main .verdict')).toContain('failed, as expected');
+    expect(await text('.steps [aria-current]')).toContain('INV-RECOVERS fails');
+    expect(await text('.states tr.down')).toContain('node3');
+    expect(await page.locator('.timeline .label').allTextContents()).toEqual(
+      expect.arrayContaining(['net.partition node1', 'remove', 'down']),
+    );
+    expect(await page.locator('.timeline .odds circle').count()).toBe(2);
+    const cursorX = async () => Number(await page.locator('.timeline line.chosen').getAttribute('x1'));
+    const atFailure = await cursorX();
+
+    const fault = steps.findIndex(({ kind }) => kind === 'fault');
+    await page.locator('.steps button').nth(fault).click();
+    await soon(() => page.url()).toContain(`#/failure/1/step/${fault + 1}`);
+    expect(await cursorX()).toBeLessThan(atFailure);
+    expect(await page.locator('.events tr.chosen').getAttribute('data-event')).toBe(String(steps[fault]!.event));
+    expect(await page.locator('.states tr.down').count()).toBe(0);
+    await soon(() => page.locator('.spacetime line.chosen').count()).toBe(1);
+
+    await page.keyboard.press('n');
+    await soon(() => text('.steps [aria-current] .ordinal')).toBe(String(fault + 2));
+    await page.locator('.timeline .step').first().click();
+    await page.reload();
+    await soon(() => text('.steps [aria-current] .ordinal')).toBe('1');
+    expect(heard).toEqual([]);
+  });
+
+  it('a Node service shows its source lines and its transactions, and nothing of replicas', async () => {
+    const config = ['--config', join(import.meta.dirname, '../../../examples/shop/firedrill.config.ts')];
+    const run = await firedrill('run', ...config, '--seeds', '1..30', '--jobs', '1', '--reports', scratch(), '--json');
+    const model = await modelOf(
+      JSON.parse(run.out).runs.find(({ bundle }: { bundle: unknown }) => bundle).bundle,
+      ...config,
+    );
+    const statement = (atUs: number, session: number, text: string): ReportStatement => ({
+      ...{
+        event: 0,
+        atUs,
+        sentUs: atUs,
+        host: 0,
+        client: 1,
+        session,
+        transaction: session,
+        site: '',
+        text,
+        outcome: 'ok',
+      },
+    });
+    const statements = [
+      statement(1, 3, 'earlier'),
+      statement(2, 1, 'read 1'),
+      statement(3, 2, 'read 2'),
+      statement(4, 1, 'write 1'),
+      statement(5, 2, '<b>write 2'),
+    ];
+    const { page, heard } = await opened(withDetail(model, { statements }));
+    await page.locator('.steps button', { hasText: 'bank.ts:12' }).first().click();
+    await soon(() => page.locator('.code .here').textContent()).toContain('await appendFile(');
+    const column = (number: number) => page.locator(`.transactions td:nth-child(${number}) .sql`).allTextContents();
+    expect([await column(2), await column(3), await column(4)]).toEqual([
+      ['read 1', 'write 1'],
+      ['read 2', '<b>write 2'],
+      [],
+    ]);
+    expect(await page.locator('main').textContent()).not.toMatch(/replica|term of/i);
+    expect(heard).toEqual([]);
+  }, 300_000);
+
+  it('a passed gate begins with what it proved', async () => {
+    const model = await modelOf(await bundleFile(REMOVE_NODE));
+    const groups = [{ ...model.groups[0]!, variant: 'swarm', declared: '', passed: 120 }];
+    const gate = { verdict: 'passed', policy: 'gate.yaml', policySha256: 'ab', reasons: [] } as const;
+    const { page } = await opened({ ...model, kind: 'gate', gate, groups });
+    expect(await page.locator('main section').first().textContent()).toMatch(
+      /^The gate passed120 runs with random faults passed\./,
+    );
+  });
+});
