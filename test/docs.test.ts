@@ -119,16 +119,16 @@ describe('the pages', () => {
   );
 });
 
-describe('docs/scenarios.md', () => {
-  const page = pageText('docs/scenarios.md');
+describe('docs/reference/scenarios.md', () => {
+  const page = pageText('docs/reference/scenarios.md');
 
   it('shows a scenario that is read and can be expanded', () => {
     const [example = ''] = blocks(page, 'yaml');
-    const reading = readScenario(example, 'docs/scenarios.md', knownNames());
+    const reading = readScenario(example, 'docs/reference/scenarios.md', knownNames());
     expect(reading.ok ? [] : reading.diagnostics.map(diagnosticText)).toEqual([]);
     if (!reading.ok) return;
     for (const variant of ['safe', 'literal'] as const) {
-      expect(() => checkPlanNames(toPlan(reading.scenario, variant, 1), 'docs/scenarios.md')).not.toThrow();
+      expect(() => checkPlanNames(toPlan(reading.scenario, variant, 1), 'docs/reference/scenarios.md')).not.toThrow();
     }
   });
 

@@ -5,7 +5,7 @@ import { exampleProject } from './node/programs.ts';
 import { firedrillIn } from './support/firedrill.ts';
 
 const README = join(import.meta.dirname, '../README.md');
-const GUIDE = join(import.meta.dirname, '../docs/explaining-failures.md');
+const GUIDE = join(import.meta.dirname, '../docs/guides/explaining-failures.md');
 
 // When the run changes: npx vitest run test/readme.test.ts --update, and read whether the words still fit.
 it.skipIf(!process.version.startsWith('v24.'))(

@@ -89,7 +89,7 @@ describe('layers', () => {
 describe('determinism', () => {
   it('the deterministic layers use nothing that differs between two runs', () => {
     const judged = ours.filter(({ path }) => isIn(DETERMINISTIC_FOLDERS, path) && !isIn(BEFORE_A_RUN, path));
-    // The SQL parser is loaded at its first use, and its frozen trees are kept; a digest takes any record: docs/determinism.md.
+    // The SQL parser is loaded at its first use, and its frozen trees are kept; a digest takes any record: docs/internals/determinism.md.
     const isExcepted = ({ path, rule }: Finding): boolean =>
       (path === 'src/cluster/infrastructure/sql/grammar.ts' && /^(node-module|module-state|object-keys)$/.test(rule)) ||
       (path === 'src/cluster/infrastructure/runtime/digest.ts' && rule === 'for-in');
@@ -148,7 +148,7 @@ describe('shape', () => {
   });
 
   it('the glossary defines each of our words once', () => {
-    expect(glossaryFindings(readFileSync(join(ROOT, 'docs/glossary.md'), 'utf8'))).toEqual([]);
+    expect(glossaryFindings(readFileSync(join(ROOT, 'docs/reference/glossary.md'), 'utf8'))).toEqual([]);
   });
 });
 
@@ -160,7 +160,7 @@ describe('references', () => {
 
   it('every file that the source cites is there', () => {
     expect(missingFiles(citingTexts())).toEqual([]);
-    expect(missingFiles(new Map([['src/a.ts', 'docs/rules.md, notes/b.md']]))).toEqual(['src/a.ts cites notes/b.md']);
+    expect(missingFiles(new Map([['src/a.ts', 'docs/internals/rules.md, notes/b.md']]))).toEqual(['src/a.ts cites notes/b.md']);
   });
 
   it('a name without its heading is found', () => {
@@ -376,12 +376,12 @@ describe('the shape tests refuse', () => {
   });
 
   it('a glossary that misses a word or defines one twice', () => {
-    const page = readFileSync(join(ROOT, 'docs/glossary.md'), 'utf8');
+    const page = readFileSync(join(ROOT, 'docs/reference/glossary.md'), 'utf8');
     expect(glossaryFindings(page.replace('**Mutant**', '**Mutation**'))).toEqual([
-      'docs/glossary.md does not define **mutant**',
+      'docs/reference/glossary.md does not define **mutant**',
     ]);
     expect(glossaryFindings(`${page}\n- **Mutant** again`)).toEqual([
-      'docs/glossary.md defines **mutant** 2 times: one meaning, one entry',
+      'docs/reference/glossary.md defines **mutant** 2 times: one meaning, one entry',
     ]);
   });
 });

@@ -19,7 +19,7 @@ it('the tutorial works word for word from an empty folder', { timeout: 1_200_000
   mkdirSync(cwd);
   const own = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_TEST|FIREDRILL_(?!PACKAGE))/.test(name));
   const env = { ...Object.fromEntries(own), PATH: `${dirname(process.execPath)}:${process.env['PATH']}` };
-  const page = readFileSync(join(ROOT, 'docs/your-services.md'), 'utf8');
+  const page = readFileSync(join(ROOT, 'docs/guides/your-services.md'), 'utf8');
   const blocks = [...page.matchAll(/((?:.+\n)*)\n```(\w+)\n([\s\S]*?)```/g)];
   let printed = '';
   for (const [, lead, language, text] of blocks as unknown as [string, string, string, string][]) {

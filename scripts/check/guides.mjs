@@ -1,11 +1,11 @@
 // Runs the commands of the guides as they are printed, each page in a fresh folder. Build first.
 //
-//   node scripts/check/guides.mjs [docs/PAGE.md ...]
+//   node scripts/check/guides.mjs [docs/guides/PAGE.md ...]
 //
-// The guides are the pages in the README's table of guides. A command must exit with 0, or with the code that its comment gives
+// The guides are the pages in docs/guides. A command must exit with 0, or with the code that its comment gives
 // ("# exits with 1"). A block after the words "Save this as `FILE`:" is written to that file.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import MarkdownIt from 'markdown-it';
@@ -15,11 +15,10 @@ const read = (path) => readFileSync(join(root, path), 'utf8');
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** These pages also ask the reader to edit files or to install packages, so each has a test of its own. */
-const TESTED_ELSEWHERE = ['docs/your-services.md', 'docs/rehearse-your-system.md'];
+const TESTED_ELSEWHERE = ['docs/guides/your-services.md', 'docs/guides/rehearse-your-system.md'];
 
 export function guides() {
-  const [table] = /^\| guides \|[\s\S]*?\n\n/m.exec(read('README.md'));
-  return [...table.matchAll(/\]\((docs\/[\w-]+\.md)\)/g)].map(([, path]) => path);
+  return readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
 }
 
 /** Has what the guides use of a clone. A link takes the place of the installation, and a fixed commit keeps a gate's seeds. */

@@ -1,4 +1,4 @@
-// Rehearses the runbook of examples/orders as its team would, and follows docs/rehearse-your-system.md word for word.
+// Rehearses the runbook of examples/orders as its team would, and follows docs/guides/rehearse-your-system.md word for word.
 //
 //   node scripts/check/rehearsals.mjs FOLDER TARBALL [verdicts|drill|gate|guide ...]
 //
@@ -70,7 +70,7 @@ const CHECKS = {
     );
   },
   guide() {
-    const page = readFileSync(join(import.meta.dirname, '../../docs/rehearse-your-system.md'), 'utf8');
+    const page = readFileSync(join(import.meta.dirname, '../../docs/guides/rehearse-your-system.md'), 'utf8');
     const cwd = mkdtempSync(join(tmpdir(), 'notes-'));
     const options = { cwd, env: { ...env, FIREDRILL_PACKAGE: resolve(tarball) }, encoding: 'utf8' };
     const { status, stdout } = spawnSync('bash', ['-c', ['exec 2>&1', ...commandsOf(page)].join('\n')], options);

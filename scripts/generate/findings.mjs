@@ -1,4 +1,4 @@
-// Writes docs/findings.md from the stored controls, and with --drill also docs/drill-findings.md.
+// Writes docs/findings/findings.md from the stored controls, and with --drill also docs/findings/drill-findings.md.
 //
 //   node scripts/generate/findings.mjs
 //   node scripts/generate/findings.mjs --drill [--work 1800000] [--system NAME] [--jobs 2] [--store FILE] [--fresh] [scenario ...]
@@ -96,7 +96,7 @@ function findingsPage() {
   return `# Findings about the shipped runbooks
 
 This page lists the instructions that fail when they are followed as written, on firedrill's models of the four systems.
-The models are not the shipped software. [verdicts.md](verdicts.md) explains the classes, and \`npx firedrill explain ID\`
+The models are not the shipped software. [verdicts.md](../guides/verdicts.md) explains the classes, and \`npx firedrill explain ID\`
 prints a variant's steps and control runs. \`node scripts/generate/findings.mjs\` writes this page from the stored controls.
 
 Each variant fails under faults that were chosen to show the failure. A row does not say how likely that situation is.
@@ -210,7 +210,7 @@ function drillPage(drills) {
   const sections = systems.map((system) => dangerSection(system, distinct(system)));
   return `# Dangerous mistakes in the shipped procedures
 
-This page lists what one [drill](drill.md) of every shipped procedure found, on firedrill's models of the four systems.
+This page lists what one [drill](../guides/drill.md) of every shipped procedure found, on firedrill's models of the four systems.
 A row stands for all steps in which the same mistake breaks the same property. \`npx firedrill drill ID --seed 1\` shows the
 example with its counterexample. \`node scripts/generate/findings.mjs --drill\` writes this page.
 
@@ -224,5 +224,5 @@ ${sections.join('\n\n')}
 `;
 }
 
-writeFileSync('docs/findings.md', findingsPage());
-if (values.drill) writeFileSync('docs/drill-findings.md', drillPage(await drillAll()));
+writeFileSync('docs/findings/findings.md', findingsPage());
+if (values.drill) writeFileSync('docs/findings/drill-findings.md', drillPage(await drillAll()));

@@ -1,9 +1,9 @@
 // Packages that others wrote, each with a small check of what it promises.
+import { CONTENT } from './transfers/content.mjs';
 
 const built = new URL('../../dist/', import.meta.url);
 const { DISK_ERRORS, USUAL_FAULTS } = await import(`${built}library/node.js`);
 
-import { CONTENT } from './transfers/content.mjs';
 
 const file = (path) => new URL(path, import.meta.url);
 const three = (program) => ({ a: program, b: program, c: program });

@@ -195,7 +195,7 @@ const REPLAY: CommandRow = {
     ['$0 replay reports/runs/b.json --node 2 --from 10s --until 12s', 'everything on one host in two seconds'],
   ],
   notes: [
-    'If this build of firedrill wrote the bundle and the replay differs, the exit code is 3. docs/reading-a-trace.md',
+    'If this build of firedrill wrote the bundle and the replay differs, the exit code is 3. docs/guides/reading-a-trace.md',
     'explains the columns of the trace.',
   ].join(' '),
   read: (values) => ({

@@ -121,7 +121,7 @@ export interface Shrinking {
   readonly clientMessages?: readonly string[];
 }
 
-/** Model and operations as docs/histories.md has them. */
+/** Model and operations as docs/reference/histories.md has them. */
 export interface History {
   readonly model: string;
   /** Comes back to the system in {@link BuildOptions}. */

@@ -1,4 +1,4 @@
-/** What control runs have shown about a literal variant, and what a safe variant consists of (docs/verdicts.md). */
+/** What control runs have shown about a literal variant, and what a safe variant consists of (docs/guides/verdicts.md). */
 
 /** The classes of a failing literal variant, the most serious first. */
 export const CLASSES = [

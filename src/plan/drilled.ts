@@ -1,4 +1,4 @@
-/** What `firedrill drill` has found out about a procedure (docs/drill.md). */
+/** What `firedrill drill` has found out about a procedure (docs/guides/drill.md). */
 
 /** The ways in which a drill varies a step. Each completes "dangerous when ...". */
 export type Mistake =

@@ -4,7 +4,7 @@ import type { MutantFate } from './mutant-table.ts';
 import type { ScenarioPage } from './scenario-page.ts';
 import type { TraceModel } from './trace-model.ts';
 
-/** Version of {@link ReportModel} as `--format json` prints it (docs/reports.md). A reader refuses any other. */
+/** Version of {@link ReportModel} as `--format json` prints it (docs/reference/reports.md). A reader refuses any other. */
 export const REPORT_VERSION = 1;
 
 /**

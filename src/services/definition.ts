@@ -36,7 +36,7 @@ export const CLIENT_FAULTS = [
 /** Errors of the disk, for testing storage code: `faults: [...USUAL_FAULTS, ...DISK_ERRORS]`. */
 export const DISK_ERRORS = ['disk.fsync-error', 'disk.write-error', 'disk.short-write', 'disk.read-error'] as const;
 
-/** A kind of fault, as docs/faults.md lists it. */
+/** A kind of fault, as docs/reference/faults.md lists it. */
 export type Fault = (typeof USUAL_FAULTS)[number] | (typeof DISK_ERRORS)[number] | ServerFault;
 
 /** A fault that only a real server or an outside API can suffer. The guide to each lists them. */
@@ -80,7 +80,7 @@ export interface Outcome extends World {
   touched(host: string): boolean;
   /**
    * Whether a fault was in force, on any host or on the one named, during a request or an operation of `history`. A fault
-   * counts for a while after its end: see docs/checks.md.
+   * counts for a while after its end: see docs/guides/checks.md.
    */
   touched(
     request: History[number] | { readonly startUs: number; readonly endUs: number | null },

@@ -39,7 +39,7 @@ it.each([
   });
 });
 
-it('docs/api.md is what the types say', () => {
+it('docs/reference/api.md is what the types say', () => {
   const { stdout } = spawnSync(process.execPath, [join(ROOT, 'scripts/generate/api.mjs')], { encoding: 'utf8' });
-  expect(readFileSync(join(ROOT, 'docs/api.md'), 'utf8')).toBe(stdout);
+  expect(readFileSync(join(ROOT, 'docs/reference/api.md'), 'utf8')).toBe(stdout);
 });

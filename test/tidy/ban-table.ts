@@ -1,6 +1,6 @@
 /**
  * What the deterministic layers may not use, and what stands in for it (R20-R24a of the rules; the reasons are told in
- * docs/determinism.md). `rule` groups names for fixtures and messages.
+ * docs/internals/determinism.md). `rule` groups names for fixtures and messages.
  */
 export interface Ban {
   readonly rule: string;

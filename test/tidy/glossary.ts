@@ -25,11 +25,11 @@ export function glossaryFindings(markdown: string): string[] {
   const terms = definedTerms(markdown);
   const problems: string[] = [];
   for (const word of WORDS) {
-    if (!terms.includes(word)) problems.push(`docs/glossary.md does not define **${word}**`);
+    if (!terms.includes(word)) problems.push(`docs/reference/glossary.md does not define **${word}**`);
   }
   for (const term of new Set(terms)) {
     const count = terms.filter((each) => each === term).length;
-    if (count > 1) problems.push(`docs/glossary.md defines **${term}** ${count} times: one meaning, one entry`);
+    if (count > 1) problems.push(`docs/reference/glossary.md defines **${term}** ${count} times: one meaning, one entry`);
   }
   return problems;
 }

@@ -7,9 +7,9 @@ import { filesUnder, ROOT } from './source.ts';
  * ambiguity is `AMB-` and words, a note on a product's code `AN-` and words. The page's headings, or rows, begin with the name.
  */
 export const REFERENCES = [
-  { cites: /\bR[1-9]\d?[a-z]?\b/g, page: 'docs/rules.md' },
-  { cites: /\bAMB-[A-Z0-9]+(?:-[A-Z0-9]+)*/g, page: 'docs/<system>-ambiguities.md' },
-  { cites: /(?<![\w-])AN-[A-Z]+(?:-[A-Z]+)*/g, page: 'docs/<system>-ambiguities.md' },
+  { cites: /\bR[1-9]\d?[a-z]?\b/g, page: 'docs/internals/rules.md' },
+  { cites: /\bAMB-[A-Z0-9]+(?:-[A-Z0-9]+)*/g, page: 'docs/findings/<system>-ambiguities.md' },
+  { cites: /(?<![\w-])AN-[A-Z]+(?:-[A-Z]+)*/g, page: 'docs/findings/<system>-ambiguities.md' },
 ] as const;
 
 const CITING = ['src', 'test', 'docs', 'scenarios', 'scripts', 'examples'];

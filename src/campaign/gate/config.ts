@@ -22,7 +22,7 @@ const network = z.strictObject({
     .describe('of packets'),
 });
 
-/** A cluster's configuration, with the product's names of its settings (docs/policy.md). What is absent keeps what was drawn. */
+/** A cluster's configuration, with the product's names of its settings (docs/reference/policy.md). What is absent keeps what was drawn. */
 export const configSchema = z.strictObject({
   'cluster-size': z.int().min(1).max(7).optional(),
   'heartbeat-interval-ms': milliseconds(1, 10_000).optional(),
@@ -89,7 +89,7 @@ export function readConfig(content: string, file: string): ClusterConfig {
 function notModelled(diagnostic: Diagnostic): Diagnostic {
   const key = NOT_MODELLED.find((name) => diagnostic.path === name);
   if (key === undefined) return diagnostic;
-  const remedy = 'leave it out: no verdict about it would mean anything (docs/fidelity.md)';
+  const remedy = 'leave it out: no verdict about it would mean anything (docs/models/fidelity.md)';
   return { ...diagnostic, problem: `the model does not implement the setting ${key}`, remedy };
 }
 

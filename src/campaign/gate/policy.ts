@@ -73,7 +73,7 @@ const waiver = z.strictObject({
   expires: day,
 });
 
-/** A gate's policy (docs/policy.md). Durations in µs, shares as fractions. */
+/** A gate's policy (docs/reference/policy.md). Durations in µs, shares as fractions. */
 export const policySchema = z.strictObject({
   version: z.literal(1),
   name: words,

@@ -29,7 +29,7 @@ export const DRILL: Row<{ readonly name: 'drill'; readonly options: DrillOptions
   ],
   notes: [
     'A drill takes the safe variant, which must pass. It skips, hurries, repeats, delays, reorders, interrupts and',
-    'misdirects each step, and adds or ends a fault before it. A dangerous mistake is a result and exits 0. See docs/drill.md.',
+    'misdirects each step, and adds or ends a fault before it. A dangerous mistake is a result and exits 0. See docs/guides/drill.md.',
   ].join(' '),
   read: (values) => ({ name: 'drill', options: readDrill(values) }),
 };

@@ -10,7 +10,7 @@ export const GATE: Row<{ readonly name: 'gate'; readonly options: GateOptions }>
   positionals: [],
   options: [
     SCENARIOS_OPTION,
-    value('policy', 'the policy, YAML (docs/policy.md)'),
+    value('policy', 'the policy, YAML (docs/reference/policy.md)'),
     value('accepted', 'attestation of the last accepted run, to compare with'),
     value('commit', 'the commit under test, from which the seeds derive (default: HEAD of the working directory)'),
     value('config-from', 'use this cluster configuration in generated plans'),

@@ -45,7 +45,7 @@ export const RUNBOOK: Row<{ readonly name: 'runbook'; readonly options: RunbookO
     ['$0 runbook RUNBOOK.md --scenario redis-down --section Redis', 'one section, within an incident'],
   ],
   notes:
-    'Nothing runs on this machine. It exits 1 when the runbook is wrong, and 2 when commands are only not modelled or not checked; see docs/runbooks.md.',
+    'Nothing runs on this machine. It exits 1 when the runbook is wrong, and 2 when commands are only not modelled or not checked; see docs/guides/runbooks.md.',
   read: (values) => ({
     name: 'runbook',
     options: {

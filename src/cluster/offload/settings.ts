@@ -18,7 +18,7 @@ const RANGES = [
   ['cycleUsMax', 1, DAY],
 ] as const;
 
-/** docs/offload.md says what each means. */
+/** docs/models/offload.md says what each means. */
 export type Settings = {
   readonly scheduler: 'systemd' | 'prefect';
   readonly schema: 'deployed' | 'history';

@@ -21,7 +21,7 @@ import { RaftKv } from './subject/subject.ts';
 export const RAFTKV: System = {
   id: 'raftkv',
   subject: (profiles) =>
-    `firedrill's model of RaftKV, ${profiles}, at commit 44cdac2; not the shipped binary (docs/raftkv.md)`,
+    `firedrill's model of RaftKV, ${profiles}, at commit 44cdac2; not the shipped binary (docs/models/raftkv.md)`,
   promise: 'the five properties of Raft hold, keys are linearizable, and nothing acknowledged is lost',
   profiles: PROFILES,
   hosts: hostsOf,

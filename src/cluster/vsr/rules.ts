@@ -12,7 +12,7 @@ export interface Rules {
   commitQuorum(replicaCount: number): number;
   /** Votes that a view change needs: floor(n/2)+1. */
   viewQuorum(replicaCount: number): number;
-  /** Denials that prove that an op was never committed: n - Qr + 1 (docs/rules.md, head). */
+  /** Denials that prove that an op was never committed: n - Qr + 1 (docs/internals/rules.md, head). */
   nackQuorum(replicaCount: number): number;
   /** Whether prepare_ok waits for the sync of what it promises. */
   ackNeedsSync(): boolean;

@@ -1,4 +1,4 @@
-/** Writes the history of a run's clients, in the form that `firedrill check-history` reads (docs/histories.md). */
+/** Writes the history of a run's clients, in the form that `firedrill check-history` reads (docs/reference/histories.md). */
 
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';

@@ -68,7 +68,7 @@ export function readShelf(places: ScenarioPlaces, tell: (text: string) => void):
   if (folder !== undefined && found.size + broken.length === 0) {
     throw new UserError(
       `--scenarios ${folder}: there is no scenario in it`,
-      'name a folder with scenario files (docs/scenarios.md)',
+      'name a folder with scenario files (docs/reference/scenarios.md)',
     );
   }
   const load = shippedLoader();

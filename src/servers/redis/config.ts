@@ -55,7 +55,7 @@ export function settingsOf(host: string, options: RedisOptions): Settings {
     const message = issue.code === 'invalid_key' ? issue.issues[0]?.message : issue.message;
     return [`redis() of ${host}`, issue.path.join('.'), message].filter(Boolean).join(': ');
   });
-  throw new UserError(lines.join('\n'), 'docs/redis.md lists the options');
+  throw new UserError(lines.join('\n'), 'docs/guides/redis.md lists the options');
 }
 
 /** The text of redis.conf. `primaryPort` is the port of the service that `replicaOf` names. */

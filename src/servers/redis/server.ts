@@ -77,7 +77,7 @@ function binaryOf({ bin }: Settings): string {
   if (process.platform !== 'linux')
     throw new UserError(
       `redis() needs Linux, and this is ${process.platform}: the library that puts Redis on the simulated clock is written for Linux`,
-      'run the tests in a Linux container or in WSL; docs/redis.md has a command',
+      'run the tests in a Linux container or in WSL; docs/guides/redis.md has a command',
     );
   return findBinary(REDIS, bin);
 }

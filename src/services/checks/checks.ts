@@ -1,4 +1,4 @@
-/** The built-in checks. docs/checks.md says what each one does and assumes. */
+/** The built-in checks. docs/guides/checks.md says what each one does and assumes. */
 import type { Engine } from '../../engine/engine.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
 import type { SessionState } from '../../servers/server.ts';

@@ -41,7 +41,7 @@ export async function firstRun(config: string): Promise<FirstRun> {
     const isUnreached = statuses.size === 1 && statuses.get('HEAD /')?.every((status) => status === 0);
     const what =
       isUnreached && finding?.site === 'client-does-not-end'
-        ? 'The client never reached the service. Check that it listens on the port of BASE_URL in the config. If it listens only on localhost, give the client the option `localhost` (docs/node-runtime.md).'
+        ? 'The client never reached the service. Check that it listens on the port of BASE_URL in the config. If it listens only on localhost, give the client the option `localhost` (docs/reference/node-runtime.md).'
         : `The run fails even without faults: ${finding === undefined ? explanation(result) : headline(finding)}`;
     const printed = logsOf('api')
       .slice(-LOG_LINES)

@@ -63,7 +63,7 @@ ${services.map((line) => `    ${line}`).join('\n')}
   clients: {
     client: { entry: ${file(CLIENT)}, ${reach} },
   },
-  // These checks need no invariant; docs/checks.md of firedrill explains them. Add your own as atEnd.
+  // These checks need no invariant; docs/guides/checks.md of firedrill explains them. Add your own as atEnd.
   checks: true,
 });
 `;

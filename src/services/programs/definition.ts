@@ -51,7 +51,7 @@ export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
 /** Hosts that each run one or several Node programs, or a real server. */
 export interface SystemDefinition extends Definition<Entry | Program | readonly (Entry | Program)[] | ServerPart> {
   atEnd?(outcome: SystemOutcome): unknown;
-  /** Turns on the built-in checks, which need no invariant (docs/checks.md). */
+  /** Turns on the built-in checks, which need no invariant (docs/guides/checks.md). */
   readonly checks?: boolean | Checks;
   /** Alert rules, unit names, releases and scripts, for scenarios and runbooks. */
   readonly operations?: OperationsDefinition;
@@ -61,7 +61,7 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
   readonly clientFaults?: readonly (typeof CLIENT_FAULTS)[number][];
   /**
    * How often the clients do their work in one run, each time under new faults, while the services keep running. The
-   * default is 6 if the boot is costly and the clients can run several times (docs/service-faults.md), and otherwise 1.
+   * default is 6 if the boot is costly and the clients can run several times (docs/reference/service-faults.md), and otherwise 1.
    */
   readonly episodes?: number;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
@@ -121,13 +121,13 @@ export interface OperatedService {
   readonly releases?: Readonly<Record<string, Release>>;
   /** How many instances run at first, under Docker and Kubernetes. The default is 1. */
   readonly replicas?: number;
-  /** Its image, volume and probes, under Docker and Kubernetes (docs/containers.md). */
+  /** Its image, volume and probes, under Docker and Kubernetes (docs/reference/containers.md). */
   readonly container?: ContainerSettings;
   /** Variables of the shells on its host, beside those of its program. */
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** What scenarios, `runbook` and `shell` need to know of a system (docs/operations.md). `explore` ignores it. */
+/** What scenarios, `runbook` and `shell` need to know of a system (docs/reference/operations.md). `explore` ignores it. */
 export interface OperationsDefinition {
   /** What runs the services. The default is `systemd`. */
   readonly platform?: 'systemd' | 'docker' | 'kubernetes';

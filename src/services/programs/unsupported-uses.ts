@@ -6,7 +6,7 @@ const MARK = 'unsupported:';
 /** The start of the mark that carries a sentence about what a run has not tested. */
 export const CAVEAT = 'caveat:';
 const DO_WITHOUT =
-  'do without it under test, or name a stand-in under `substitutes`; docs/node-runtime.md lists what is simulated';
+  'do without it under test, or name a stand-in under `substitutes`; docs/reference/node-runtime.md lists what is simulated';
 
 const lineOf = ({ what, site }: UnsupportedUse): string => `${site}: ${what} is not simulated`;
 

@@ -6,7 +6,7 @@ import { Failure, unmodelled } from '../runtime/failure.ts';
 
 /**
  * PostgreSQL's own parser, compiled to WebAssembly. This file alone is exempt from the bans of its layer
- * (docs/determinism.md): it loads at the first statement, and keeps trees from run to run. A tree is a function of its
+ * (docs/internals/determinism.md): it loads at the first statement, and keeps trees from run to run. A tree is a function of its
  * text and is frozen, so no run can tell.
  */
 

@@ -15,7 +15,7 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
   {
     id: 'one-denial-suffices',
     what: 'an op is dropped when a single replica denies it',
-    source: 'docs/rules.md, head (nack quorum); R8',
+    source: 'docs/internals/rules.md, head (nack quorum); R8',
     property: 'INV-DURABLE-ACK',
     needs: ['process.crash', 'net.partition'],
     override: (honest, fired) => ({ nackQuorum: (count) => differs(fired, honest.nackQuorum(count), 1) }),

@@ -26,7 +26,7 @@ export function jepsenLinesReader(reading: Reading, report: Report): HistoryRead
     line: (text, line) => report(eventOfLine(text, line, calls)),
     end: () => {
       if (calls.events > 0) return historyOfCalls(calls, 'jepsen', reading, report);
-      const remedy = `give Jepsen's history.edn, history.txt or log, or begin with {"format":"firedrill-history",...} (docs/histories.md)`;
+      const remedy = `give Jepsen's history.edn, history.txt or log, or begin with {"format":"firedrill-history",...} (docs/reference/histories.md)`;
       report({ ...fault('no history that we know: no line is an event', remedy), line: 1 });
       return undefined;
     },

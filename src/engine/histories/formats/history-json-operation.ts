@@ -1,4 +1,4 @@
-/** What one operation of our own history form says, by model; see docs/histories.md for the fields. */
+/** What one operation of our own history form says, by model; see docs/reference/histories.md for the fields. */
 
 import type { LogHead } from '../models/append-log.ts';
 import type { KvInput, KvOutput } from '../models/kv.ts';

@@ -1,5 +1,5 @@
 /**
- * Our own form of a history (docs/histories.md): a header and the operations, as one JSON document or, for any size, as
+ * Our own form of a history (docs/reference/histories.md): a header and the operations, as one JSON document or, for any size, as
  * lines: the header in the first, an operation in each of the others. An operation says who ran it, when it was called
  * and when it returned, in numbers that rise with real time; `return` is null when nobody knows what became of it.
  */

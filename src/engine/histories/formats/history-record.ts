@@ -23,7 +23,7 @@ export interface Reading {
   readonly failedCas: 'no-effect' | 'compared';
 }
 
-/** The forms in which histories are recorded; docs/histories.md describes them. */
+/** The forms in which histories are recorded; docs/reference/histories.md describes them. */
 export type HistoryFormat = 'jepsen' | 'edn' | 'kv-text' | 'firedrill';
 
 export type RegisterOperation = RecordedOperation<RegisterInput, RegisterOutput>;

@@ -65,7 +65,7 @@ function operationOf<Input, Output>(
     return at(
       invoke,
       `unknown operation ${f}`,
-      `this history's model has ${known}; docs/histories.md lists the models`,
+      `this history's model has ${known}; docs/reference/histories.md lists the models`,
     );
   }
   const inner = ({ value }: JepsenEvent): Edn => (tupled && isPair(value) ? value[1] : value);

@@ -21,7 +21,7 @@ export type AppendLogOutput = LogHead;
 /** The stream's hash: the words after `eventId` was chained to (chain0, chain1). Pure, 32-bit integers. */
 export type ChainStep<EventId> = (chain0: number, chain1: number, eventId: EventId) => readonly [number, number];
 
-/** The chain of our own histories (docs/histories.md): its next words after the event `value`. */
+/** The chain of our own histories (docs/reference/histories.md): its next words after the event `value`. */
 export function chainStep(chain0: number, chain1: number, value: number): readonly [number, number] {
   const a = Math.imul(chain0 ^ value, 0x85ebca6b) ^ (chain1 >>> 13);
   const b = (Math.imul(chain1 ^ (value << 7), 0xc2b2ae35) + a) | 0;

@@ -18,7 +18,7 @@ export interface Parts {
   readonly amended: Readonly<Record<string, (exports: Internal) => void>>;
 }
 
-const OTHER_NODE = 'take a version of Node that docs/node-runtime.md names';
+const OTHER_NODE = 'take a version of Node that docs/reference/node-runtime.md names';
 
 export const primordials: Internal = {};
 /** One object serves all lives, because every file of the library holds on to it. */

@@ -142,5 +142,5 @@ export function dnsBinding(): object {
 function remedyFor(name: string): string {
   if (!name.includes('.')) return `add a service called ${name} to the definition, or correct the program's \`env\``;
   const file = `./${name.split('.').at(-2)}.ts`;
-  return `if it is an HTTP API, add this line to the definition (docs/outside-apis.md): outside: { '${name}': new URL('${file}', import.meta.url) },`;
+  return `if it is an HTTP API, add this line to the definition (docs/guides/outside-apis.md): outside: { '${name}': new URL('${file}', import.meta.url) },`;
 }
