@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { dirname, join, normalize, relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { guides } from '../scripts/check/guides.mjs';
 import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
@@ -19,6 +19,8 @@ import { filesUnder, ROOT } from './tidy/source.ts';
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
 const PAGES = [...FRONT, 'examples/counter/README.md', ...filesUnder('docs').filter((path) => path.endsWith('.md'))];
 const FOLDER_PAGES = ['examples/orders/README.md', 'scripts/hunt/README.md', 'reports/README.md', 'scripts/README.md'];
+/** `init` and the reports have written these paths into users' files. Each page only points to another. */
+const POINTERS = ['docs/checks.md', 'docs/fidelity.md', 'docs/policy.md'];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
@@ -92,9 +94,16 @@ describe('the pages', () => {
     });
   });
 
-  it('every page is linked from the README', () => {
-    const unlinked = PAGES.filter((path) => path !== 'README.md' && !pageText('README.md').includes(`](${path})`));
-    expect(unlinked).toEqual([]);
+  it('every page is linked from the index, and the index from the README', () => {
+    const index = pageText('docs/README.md');
+    const listed = PAGES.filter((path) => !['README.md', 'docs/README.md', ...POINTERS].includes(path));
+    expect(listed.filter((path) => !index.includes(`](${relative('docs', path)})`))).toEqual([]);
+    expect(pageText('README.md')).toContain('](docs/README.md)');
+  });
+
+  it("paths that are named in users' projects and reports still resolve", () => {
+    const named = [...POINTERS, 'docs/report.schema.json', 'examples/ci/gate.yaml', 'scenarios/scenario.schema.json'];
+    expect(named.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
   });
 
   it.each([...new Set(typed)])('%s can be typed', async (line) => {

@@ -160,7 +160,9 @@ describe('references', () => {
 
   it('every file that the source cites is there', () => {
     expect(missingFiles(citingTexts())).toEqual([]);
-    expect(missingFiles(new Map([['src/a.ts', 'docs/internals/rules.md, notes/b.md']]))).toEqual(['src/a.ts cites notes/b.md']);
+    expect(missingFiles(new Map([['src/a.ts', 'docs/internals/rules.md, notes/b.md']]))).toEqual([
+      'src/a.ts cites notes/b.md',
+    ]);
   });
 
   it('a name without its heading is found', () => {

@@ -75,7 +75,11 @@ function properties() {
   return groups.flatMap(([title, meanings]) => [`## ${title}`, table(['property', 'it fails when'], rows(meanings))]);
 }
 
-export const REFERENCES = { 'docs/reference/commands.md': commands, 'docs/reference/faults.md': faults, 'docs/reference/properties.md': properties };
+export const REFERENCES = {
+  'docs/reference/commands.md': commands,
+  'docs/reference/faults.md': faults,
+  'docs/reference/properties.md': properties,
+};
 
 /** A page with new blocks between its markers. */
 export function withGenerated(page, blocks) {

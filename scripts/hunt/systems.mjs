@@ -4,7 +4,6 @@ import { CONTENT } from './transfers/content.mjs';
 const built = new URL('../../dist/', import.meta.url);
 const { DISK_ERRORS, USUAL_FAULTS } = await import(`${built}library/node.js`);
 
-
 const file = (path) => new URL(path, import.meta.url);
 const three = (program) => ({ a: program, b: program, c: program });
 const pair = (folder, server, client, more) => ({

@@ -1,4 +1,4 @@
-// Measures which faults, operator actions and coverage points meet in the default campaign's plans (docs/internals/search.md). A
+// Measures which faults, operator actions and coverage points meet in the default campaign's plans (docs/internals/strategies.md). A
 // fault meets an action that takes place within a second of it or while it lasts, and a point that is reached just before
 // it or while it lasts. Needs Node 24.
 //

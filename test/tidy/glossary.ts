@@ -29,7 +29,8 @@ export function glossaryFindings(markdown: string): string[] {
   }
   for (const term of new Set(terms)) {
     const count = terms.filter((each) => each === term).length;
-    if (count > 1) problems.push(`docs/reference/glossary.md defines **${term}** ${count} times: one meaning, one entry`);
+    if (count > 1)
+      problems.push(`docs/reference/glossary.md defines **${term}** ${count} times: one meaning, one entry`);
   }
   return problems;
 }

@@ -6,7 +6,9 @@ export const CHECK_HISTORY: Row<{ readonly name: 'check-history'; readonly optio
   name: 'check-history',
   usage: 'check-history <file>',
   summary: 'check whether a recorded history is linearizable',
-  positionals: [['file', 'a history of Jepsen, Maelstrom, Knossos, Porcupine or firedrill (docs/reference/histories.md)']],
+  positionals: [
+    ['file', 'a history of Jepsen, Maelstrom, Knossos, Porcupine or firedrill (docs/reference/histories.md)'],
+  ],
   options: [
     value('model', 'the sequential model (default: recognised from the file)', [
       'register',

@@ -29,7 +29,8 @@ export const SHELL: Row<{ readonly name: 'shell'; readonly options: ShellOptions
     ['$0 shell --on replica-1 -c df', 'one command in a healthy cluster'],
     ['$0 shell scn1-a-systemd step.sh --before restart --json', 'a script in the place of a step'],
   ],
-  notes: 'It exits with the code of the script. Time is virtual, and stands still at the prompt; see docs/reference/shell.md.',
+  notes:
+    'It exits with the code of the script. Time is virtual, and stands still at the prompt; see docs/reference/shell.md.',
   read: (values) => {
     const [command, file] = [text(values, 'command') ?? null, text(values, 'file') ?? null];
     if (command !== null && file !== null) throw new UserError('a file and -c exclude each other', 'leave out one');

@@ -25,7 +25,7 @@ import { WORKLOADS } from './workloads.ts';
 export const KIMBERLITE: System = {
   id: 'kimberlite',
   subject: (profiles) =>
-    `firedrill's model of Kimberlite, ${profiles}, at commit 221c1b3; not the shipped binary (docs/models/fidelity.md)`,
+    `firedrill's model of Kimberlite, ${profiles}, at commit 221c1b3; not the shipped binary (docs/fidelity.md)`,
   promise:
     'nothing acknowledged is lost, nothing wrong is served, one leader at a time, and the rest of docs/internals/fault-model.md',
   hosts: hostsOf,

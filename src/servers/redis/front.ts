@@ -29,7 +29,8 @@ import { commandText, unfinishedText } from './words.ts';
 const OWN = 2_000_000_000;
 /** A server that has ended by itself is started again after so long, as any service is. */
 const RESTART_US = 100 * MS;
-const UNSUPPORTED_REMEDY = 'it would make the run depend on the real machine; docs/guides/redis.md lists these commands';
+const UNSUPPORTED_REMEDY =
+  'it would make the run depend on the real machine; docs/guides/redis.md lists these commands';
 
 /** What the starts of a host share in one run. */
 export interface RunState {

@@ -76,7 +76,8 @@ export class RedisProcess implements ServerProcess {
     const words = args.map((arg) => toBytes(String(arg)));
     const command = { name: words[0]!.toUpperCase(), words, site: '' };
     const unsupported = unsupportedIn(command);
-    if (unsupported !== '') throw new UserError(`command(): ${unsupported} is not simulated`, 'see docs/guides/redis.md');
+    if (unsupported !== '')
+      throw new UserError(`command(): ${unsupported} is not simulated`, 'see docs/guides/redis.md');
     this.front.boot();
     this.front.run();
     const plain = (reply: Reply): unknown => {

@@ -55,5 +55,6 @@ export function checkForm(what: string, form: z.ZodType, value: unknown): void {
   const lines = form
     .safeParse(value)
     .error?.issues.map(({ path, message }) => [what, path.join('.'), message].filter(Boolean).join(': '));
-  if (lines !== undefined) throw new UserError(lines.join('\n'), 'docs/reference/api.md lists the keys and what they take');
+  if (lines !== undefined)
+    throw new UserError(lines.join('\n'), 'docs/reference/api.md lists the keys and what they take');
 }

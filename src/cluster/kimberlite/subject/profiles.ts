@@ -14,7 +14,7 @@ export interface AsBuilt {
 }
 
 /**
- * The profile `as_built`: every difference of docs/models/fidelity.md that is marked "as read" and that the model has a decision
+ * The profile `as_built`: every difference of docs/models/kimberlite.md that is marked "as read" and that the model has a decision
  * for. Timers that nothing fires there are not copied (catalogue, AN-TIMERS and AN-HEARTBEAT-TIMER say so), and what the
  * anchor lacks altogether, such as the operators' commands, is ours in both profiles.
  */
@@ -33,13 +33,13 @@ export const AS_BUILT: readonly AsBuilt[] = [
   },
   {
     id: 'no-replication-after-view-change',
-    source: 'docs/models/fidelity.md',
+    source: 'docs/models/kimberlite.md',
     what: "a new primary commits up to the highest op of any vote's tail, before anybody acknowledged it in the new view",
     rules: { newViewResetsOks: () => false },
   },
   {
     id: 'replay-dropped',
-    source: 'docs/models/fidelity.md',
+    source: 'docs/models/kimberlite.md',
     what: 'a retransmitted prepare is dropped as a replay and not acknowledged again',
     rules: { reacksDuplicate: () => false },
   },

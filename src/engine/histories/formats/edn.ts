@@ -110,7 +110,10 @@ export class EdnReader {
     if (opener !== '{') this.add(opener === '#{' ? `#{${sorted(items.map(ednText)).join(' ')}}` : items, last);
     else {
       if (items.includes(':'))
-        return fault('this is JSON, not EDN', "give Jepsen's history.edn, or our own form (docs/reference/histories.md)");
+        return fault(
+          'this is JSON, not EDN',
+          "give Jepsen's history.edn, or our own form (docs/reference/histories.md)",
+        );
       if (items.length % 2 === 1)
         return fault('a map has a key without a value', 'write pairs; a comma separates, also in a number');
       const map = new Map<string, Edn>();
