@@ -1,7 +1,7 @@
 import { type Installation, Kernel } from '../node/kernel/kernel.ts';
 import type { Owner } from '../node/kernel/owner.ts';
 import { addressOf, hostAt } from '../node/kernel/packet.ts';
-import type { Surroundings } from '../node/kernel/unit.ts';
+import type { RunContext } from '../node/kernel/unit.ts';
 import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../node/syscalls.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
@@ -25,7 +25,7 @@ export class ServerKernel extends Kernel {
     world: World,
     machine: Machine,
     installation: Installation,
-    around: Surroundings,
+    around: RunContext,
     run: ServerRun,
     faults: ServerFaults,
   ) {

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { ownCommit } from '../../src/campaign/commit.ts';
 import { type Attestation, attestationText, readAttestation } from '../../src/cli/gate/attestation.ts';
 import { readGateConfig } from '../../src/cli/gate/config.ts';
-import { type GateOptions, type GateSurroundings, gate } from '../../src/cli/gate/gate.ts';
+import { type GateContext, type GateOptions, gate } from '../../src/cli/gate/gate.ts';
 import { gateSeed } from '../../src/cli/gate/runs.ts';
 import type { ReportModel } from '../../src/report/model.ts';
 import { runPlan } from '../../src/scenarios/run.ts';
@@ -14,7 +14,7 @@ import type { ScenarioSource } from '../../src/scenarios/selection/scenario-sour
 import { fakeEngine, fakeSource, listen } from './kit.ts';
 
 const PAGES = { ids: [], page: () => null };
-const SURROUNDINGS: GateSurroundings = {
+const SURROUNDINGS: GateContext = {
   today: '2026-11-21',
   startedAt: '2026-11-21T00:00:00.000Z',
   commit: { commit: 'c0ffee', dirty: true },

@@ -57,7 +57,7 @@ export async function fuzz(
   }
 }
 
-interface Surroundings {
+interface FuzzContext {
   readonly options: FuzzOptions;
   readonly out: CommandOutput;
   readonly engine: Engine;
@@ -70,7 +70,7 @@ async function fuzzInto(
   store: CampaignStore,
   campaign: OpenCampaign,
   workers: CampaignEngine,
-  { options, out, engine, interrupt, kept, counting }: Surroundings,
+  { options, out, engine, interrupt, kept, counting }: FuzzContext,
 ): Promise<number> {
   announce(campaign, options, out);
   // Systems share the engine's signatures, and none explains another's failure.

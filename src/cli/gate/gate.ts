@@ -38,7 +38,7 @@ export interface GateOptions {
 }
 
 /** What a gate takes from its surroundings, handed in by tests. */
-export interface GateSurroundings {
+export interface GateContext {
   /** `YYYY-MM-DD` in UTC. */
   readonly today: string;
   readonly startedAt: string;
@@ -46,7 +46,7 @@ export interface GateSurroundings {
   readonly commit: Commit;
 }
 
-export function ownSurroundings(): GateSurroundings {
+export function ownSurroundings(): GateContext {
   const startedAt = new Date().toISOString();
   return { today: startedAt.slice(0, 10), startedAt, commit: commitAround('.') };
 }
@@ -62,7 +62,7 @@ export async function gate(
   out: CommandOutput,
   engine: Engine,
   pages: ScenarioPages,
-  surroundings: GateSurroundings = ownSurroundings(),
+  surroundings: GateContext = ownSurroundings(),
 ): Promise<number> {
   if (options.configSchema) {
     const { configJsonSchema } = await import('../../campaign/gate/config.ts');

@@ -36,16 +36,16 @@ import { SCHEMA } from './market/job-table.ts';
 import { Miner } from './market/miner.ts';
 import { Tenant } from './market/tenant.ts';
 import { Traffic } from './market/traffic.ts';
+import type { PodEnvironment } from './pod-environment.ts';
 import { guardsOf, type Rule } from './rules.ts';
 import type { Settings } from './settings.ts';
-import type { Surroundings } from './surroundings.ts';
 
 export const REDIS_BYTES = 256 * MIB;
 export const REDIS_CLIENTS = 10_000;
 export const DATABASE_SLOTS = 100;
 
 /** The platform in a world of its own: its processes, and what runs and connects them. */
-export class Platform implements Surroundings {
+export class Platform implements PodEnvironment {
   readonly engine: Engine;
   readonly world: World;
   readonly seed: number;

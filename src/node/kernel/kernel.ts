@@ -11,7 +11,7 @@ import type { Inodes } from './inodes.ts';
 import type { Packet } from './packet.ts';
 import { type Conditions, type Facilities, Program } from './program.ts';
 import { Sockets } from './sockets.ts';
-import type { Surroundings, Unit } from './unit.ts';
+import type { RunContext, Unit } from './unit.ts';
 
 /** From SIGTERM to SIGKILL, as `docker stop` has it. */
 const GRACE_US = 10 * SECOND;
@@ -37,7 +37,7 @@ export interface Installation {
 export class Kernel implements Process, Facilities {
   readonly world: World;
   readonly machine: Machine;
-  readonly around: Surroundings;
+  readonly around: RunContext;
   readonly conditions: Conditions;
   readonly clock: TurnClock;
   readonly agenda: Agenda;
@@ -58,7 +58,7 @@ export class Kernel implements Process, Facilities {
   private resumedUs: Us = -1;
   private wakeUs: Us = -1;
 
-  constructor(world: World, machine: Machine, installation: Installation, around: Surroundings) {
+  constructor(world: World, machine: Machine, installation: Installation, around: RunContext) {
     const { units, inodes, accepted, kernel: before } = installation;
     // When only the programs were killed, closing connections and dirty pages are still there.
     const kept = before?.boot === machine.boot ? before : undefined;

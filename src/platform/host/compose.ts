@@ -16,7 +16,7 @@ export interface Wanted {
 }
 
 /** The files and variables of whoever runs `docker compose`. */
-export interface Surroundings extends Pick<CommandContext<unknown>, 'readFile' | 'env' | 'resolvePath'> {
+export interface ComposeCaller extends Pick<CommandContext<unknown>, 'readFile' | 'env' | 'resolvePath'> {
   /** As `-f` and `--env-file` name them. */
   readonly files?: readonly string[];
   readonly envFile?: string | undefined;
@@ -30,7 +30,7 @@ export class Compose {
   /** The containers that are attached, with the names that they have beside their own. */
   readonly aliases: Map<Machine, readonly string[]>;
   /** Where the project has a file: reads it. */
-  read?: (around: Surroundings) => ReadonlyMap<string, Wanted>;
+  read?: (around: ComposeCaller) => ReadonlyMap<string, Wanted>;
   private readonly network: Network;
 
   constructor(network: Network, host: Machine, networkName: string, services: readonly ComposeService[]) {

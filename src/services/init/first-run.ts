@@ -21,14 +21,14 @@ export async function firstRun(config: string): Promise<FirstRun> {
   const statuses = new Map<string, number[]>();
   try {
     const system = await systemOf((await readConfig(config))[0]!);
-    const { result, course } = await runOn(
+    const { result, subject } = await runOn(
       system,
       { ...system.draw(1), faults: [], rarities: false },
       { recording: true },
     );
     const logsOf = (name: string): string[] => {
-      const machine = course.world.machine(name);
-      return machine === null ? [] : course.evidence.logs(machine.id);
+      const machine = subject.world.machine(name);
+      return machine === null ? [] : subject.evidence.logs(machine.id);
     };
     for (const line of logsOf('client')) {
       const [, status, request] = /^(\d+) ([A-Z]+ \S+)/.exec(line) ?? [];

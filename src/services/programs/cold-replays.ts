@@ -3,15 +3,15 @@ import { runSystem } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Course } from '../run/course.ts';
+import type { UserSubject } from '../run/subject.ts';
 
 /** The first runs of a process are all replayed, and then one in so many. */
 const FIRST_RUNS = 8;
 const INTERVAL = 32;
 
 /** All that a run did, and all that its programs printed. The trace's hash does not cover the printed text. */
-function evidenceOf(engine: Engine, course: Course): string {
-  const logs = engine.world.machines.map(({ id }) => course.evidence.logs(id).map(withoutStack));
+function evidenceOf(engine: Engine, subject: UserSubject): string {
+  const logs = engine.world.machines.map(({ id }) => subject.evidence.logs(id).map(withoutStack));
   return JSON.stringify([engine.world.trace.hash(), logs]);
 }
 
@@ -32,9 +32,9 @@ export function withColdReplays(system: System, keep: readonly string[], images:
   if (keep.length === 0) return system;
   let runs = 0;
   const build: System['build'] = (engine, options) =>
-    afterDrive(system.build(engine, options) as Course, (course) => {
+    afterDrive(system.build(engine, options) as UserSubject, (subject) => {
       if (options.recording || (++runs > FIRST_RUNS && runs % INTERVAL !== 0 && engine.findings.length === 0)) return;
-      if (evidenceOf(engine, course) === coldEvidence(system, engine)) return;
+      if (evidenceOf(engine, subject) === coldEvidence(system, engine)) return;
       throw new UserError(
         `keep: seed ${engine.plan.seed} goes differently when its packages are loaded again, so one of ${keep.join(', ')} or a package that it loads has state or side effects`,
         'take packages out of `keep` until this error is gone',
@@ -43,21 +43,21 @@ export function withColdReplays(system: System, keep: readonly string[], images:
   return { ...system, build };
 }
 
-function afterDrive(course: Course, action: (course: Course) => void): Course {
-  const drive = course.drive.bind(course);
-  course.drive = () => {
+function afterDrive(subject: UserSubject, action: (subject: UserSubject) => void): UserSubject {
+  const drive = subject.drive.bind(subject);
+  subject.drive = () => {
     const ending = drive();
-    action(course);
+    action(subject);
     return ending;
   };
-  return course;
+  return subject;
 }
 
 function coldEvidence(system: System, warm: Engine): string {
   let evidence = '';
   const build: System['build'] = (engine, options) =>
-    afterDrive(system.build(engine, options) as Course, (course) => {
-      evidence ||= evidenceOf(engine, course);
+    afterDrive(system.build(engine, options) as UserSubject, (subject) => {
+      evidence ||= evidenceOf(engine, subject);
     });
   const { recordOnly, stopAt } = warm;
   runSystem({ ...system, build }, warm.plan, { recording: true, recordOnly, ...(stopAt && { stopAt }) });

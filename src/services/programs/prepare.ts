@@ -7,22 +7,22 @@ import { compile } from '../../node/realm/compile.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { CHECKS } from '../checks/watch.ts';
 import { CLIENT_FAULTS } from '../definition.ts';
-import { partsOf } from '../run/course.ts';
 import { withEpisodes } from '../run/episodes.ts';
 import { checkForm, formOf, milliseconds } from '../run/form.ts';
+import { partsOf } from '../run/subject.ts';
 import { systemFrom } from '../run/system.ts';
 import { operationsForm } from '../scenarios/form.ts';
 import { withScenarios } from '../scenarios/system.ts';
 import { isServerPart } from '../servers/definition.ts';
 import { prepareServers, withGeneralFaults, withServers } from '../servers/prepare.ts';
 import { withColdReplays } from './cold-replays.ts';
-import { type Compiled, ProgramsCourse } from './course.ts';
 import type { Entry, Program, SystemDefinition } from './definition.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
 import { givenFiles } from './files.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
 import { withSources } from './sources.ts';
+import { type Compiled, ProgramsSubject } from './subject.ts';
 
 const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
 const programsOf = (part: unknown) =>
@@ -98,11 +98,11 @@ export async function preparePrograms(name: string, given: SystemDefinition): Pr
   const code = () => hosts.flat().map(identityOf);
   const servers = await prepareServers(definition);
   await online;
-  let first: ProgramsCourse | undefined;
-  const system = await systemFrom(name, general, code, (engine, options, calm) => {
-    const course = new ProgramsCourse(engine, options, definition, hosts, calm, servers, outside);
-    first ??= course;
-    return course;
+  let first: ProgramsSubject | undefined;
+  const system = await systemFrom(name, general, code, (engine, options, baseline) => {
+    const subject = new ProgramsSubject(engine, options, definition, hosts, baseline, servers, outside);
+    first ??= subject;
+    return subject;
   });
   saveScripts();
   const passages = [...first!.realServers.faults.passages.values()];
@@ -112,7 +112,7 @@ export async function preparePrograms(name: string, given: SystemDefinition): Pr
     { ...withSources(system, hosts), scripts, faults: PROGRAM_FAULTS },
     definition,
     servers,
-    { calm: first!.calm, passages },
+    { baseline: first!.baseline, passages },
     outside?.hosts,
   );
   const whole = withEpisodes(faulty, await episodesFor(faulty, definition, hosts));

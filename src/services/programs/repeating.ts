@@ -1,8 +1,8 @@
 import type { System } from '../../engine/system.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { runOn } from '../run/system.ts';
-import type { Compiled } from './course.ts';
 import type { SystemDefinition } from './definition.ts';
+import type { Compiled } from './subject.ts';
 
 /** More would gain little: most boots that remain are restarts after faults, which every episode has. */
 const EPISODES = 6;

@@ -5,8 +5,8 @@ import { IO_MARK } from '../../faults/rare-points.ts';
 import { ASKED, HELD } from '../../node/kernel/unit.ts';
 import { type Process, SimulatorBug } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { Course, partsOf } from '../run/course.ts';
 import { callable, checkForm, formOf } from '../run/form.ts';
+import { partsOf, UserSubject } from '../run/subject.ts';
 import { systemFrom } from '../run/system.ts';
 import type { Context, Property, ProtocolDefinition } from './definition.ts';
 
@@ -15,7 +15,7 @@ type Protocol = ProtocolDefinition<Partial<Process>>;
 const PROPERTY = z.strictObject({ when: z.enum(['always', 'eventually', 'sometimes']), holds: callable });
 
 /** A run whose hosts run state machines. */
-class ProtocolCourse extends Course {
+class ProtocolSubject extends UserSubject {
   private readonly protocol: Protocol;
   private readonly running: (Partial<Process> | undefined)[] = [];
   private readonly services = new Map<string, Partial<Process>>();
@@ -128,12 +128,12 @@ class ProtocolCourse extends Course {
 
 export function prepareProtocol(name: string, protocol: Protocol): Promise<System> {
   checkForm('defineProtocol', formOf(callable, { properties: z.record(z.string(), PROPERTY) }), protocol);
-  let last: ProtocolCourse;
+  let last: ProtocolSubject;
   return systemFrom(
     name,
     protocol,
     () => last.code(),
-    (engine, options) => (last = new ProtocolCourse(engine, options, protocol)),
+    (engine, options) => (last = new ProtocolSubject(engine, options, protocol)),
     'messages',
   );
 }

@@ -5,7 +5,7 @@ import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
 import { type Definition, USUAL_FAULTS } from '../definition.ts';
-import { type Calm, drawPlan } from './draw.ts';
+import { type Baseline, drawPlan } from './draw.ts';
 
 /** The first seeds find the shallow bugs, whose traces are simplest without aimed faults. */
 const FIRST_AIMED_SEED = 16;
@@ -21,21 +21,21 @@ export type Traffic = 'tcp' | 'messages';
  */
 export class Aimed {
   private readonly definition: Definition<unknown>;
-  private readonly calm: Calm;
-  private readonly code: Calm['marks'];
-  private readonly others: Calm['marks'];
+  private readonly baseline: Baseline;
+  private readonly code: Baseline['marks'];
+  private readonly others: Baseline['marks'];
   /** Without the points of I/O and of code, which are so many that they would crowd out those that the user has named. */
-  private readonly named: Calm;
+  private readonly named: Baseline;
   private readonly traffic: Traffic;
   /** Packets are held back or repeated only where the definition lets links lose and repeat them. */
   private readonly hasBadLinks: boolean;
 
-  constructor(definition: Definition<unknown>, calm: Calm, traffic: Traffic) {
+  constructor(definition: Definition<unknown>, baseline: Baseline, traffic: Traffic) {
     this.definition = definition;
-    this.calm = calm;
-    this.code = calm.marks.filter(({ mark }) => mark.startsWith(CODE_MARK));
-    this.others = calm.marks.filter(({ mark }) => !mark.startsWith(CODE_MARK));
-    this.named = { ...calm, marks: this.others.filter(({ mark }) => !mark.startsWith(IO_MARK)) };
+    this.baseline = baseline;
+    this.code = baseline.marks.filter(({ mark }) => mark.startsWith(CODE_MARK));
+    this.others = baseline.marks.filter(({ mark }) => !mark.startsWith(CODE_MARK));
+    this.named = { ...baseline, marks: this.others.filter(({ mark }) => !mark.startsWith(IO_MARK)) };
     this.traffic = traffic;
     this.hasBadLinks = (definition.faults ?? USUAL_FAULTS).includes('net.degrade');
   }
@@ -55,7 +55,7 @@ export class Aimed {
   /** The plan with one to three more faults, the first of them at the point. */
   branch(plan: RunPlan, { mark, nth }: Point, draw: Stream): RunPlan | null {
     const faults = [...plan.faults];
-    const known = this.calm.marks.find((each) => each.mark === mark)?.host ?? this.hostNamedBy(mark);
+    const known = this.baseline.marks.find((each) => each.mark === mark)?.host ?? this.hostNamedBy(mark);
     const services = plan.cluster.replicaCount;
     const host = known !== undefined && known < services ? known : draw.int(0, services - 1);
     const add = (fault: FaultPlan | undefined, trigger: Trigger): FaultPlan | undefined => {
@@ -119,7 +119,7 @@ export class Aimed {
     const echoes: FaultPlan = {
       label: `${SETTING_LABEL}echoes`,
       kind: 'net.echo-on-change',
-      trigger: { kind: 'at', atUs: this.calm.fromUs },
+      trigger: { kind: 'at', atUs: this.baseline.fromUs },
       target: { kind: 'role', role: 'all-replicas', index: 0 },
       durationUs: plan.faultPhaseUs,
       params: { withinUs: draw.pick([200, 2 * MS, 50 * MS]) },

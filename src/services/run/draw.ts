@@ -5,7 +5,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import { type Definition, type Strike, USUAL_FAULTS } from '../definition.ts';
 
 /** What a run without faults has shown: faults are drawn where the system is at work. */
-export interface Calm {
+export interface Baseline {
   readonly fromUs: Us;
   readonly untilUs: Us;
   /** How often each host reached each mark. */
@@ -63,10 +63,10 @@ export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: 
 }
 
 /** The blank plan with faults of a few kinds, by the engine's recipes. */
-export function drawPlan(blank: RunPlan, definition: Faulty, calm: Calm): RunPlan {
+export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline): RunPlan {
   const { faults: kinds = USUAL_FAULTS, faultMsMax = 8_000 } = definition;
   const services = blank.cluster.replicaCount;
-  const victims = victimsOf(definition, blank.cluster, calm);
+  const victims = victimsOf(definition, blank.cluster, baseline);
   if (victims.size === 0) return blank;
   const draw = stream(blank.seed, 'library');
   const shuffled = draw.shuffle([...victims.keys()]);
@@ -74,7 +74,7 @@ export function drawPlan(blank: RunPlan, definition: Faulty, calm: Calm): RunPla
   const recipesOf = (names: readonly string[]) => ALL_RECIPES.filter(({ kind }) => names.includes(kind));
   const count = draw.int(1, 6);
   const drawFault = (index: number, recipe: AnyRecipe, isEarly: boolean): FaultPlan => {
-    const trigger = triggerOf(draw, calm, isEarly);
+    const trigger = triggerOf(draw, baseline, isEarly);
     const hosts = victims.get(recipe.kind)!;
     // Every order of magnitude is as likely as the next: nobody has told us the system's timeouts.
     const ceilingUs = Math.ceil((faultMsMax * MS) / (1 << draw.int(0, 9)));
@@ -113,18 +113,18 @@ export function drawPlan(blank: RunPlan, definition: Faulty, calm: Calm): RunPla
       kind: 'net.degrade',
       trigger: { kind: 'at', atUs: 0 },
       target,
-      durationUs: calm.untilUs,
+      durationUs: baseline.untilUs,
       params: rough,
     });
   }
-  return { ...blank, faults, rarities: true, faultPhaseUs: calm.untilUs + 2 * faultMsMax * MS };
+  return { ...blank, faults, rarities: true, faultPhaseUs: baseline.untilUs + 2 * faultMsMax * MS };
 }
 
 /** For each kind that is to be drawn, the hosts that it may hit. */
 function victimsOf(
   definition: Faulty,
   { replicaCount: serviceCount, clientCount }: RunPlan['cluster'],
-  { exposed }: Calm,
+  { exposed }: Baseline,
 ): Map<string, readonly number[]> {
   const { faults = USUAL_FAULTS, clientFaults = [], clients = {} }: Faulty = definition;
   const services = Array.from({ length: serviceCount }, (_, host) => host);
@@ -153,7 +153,7 @@ function onClient(fault: FaultPlan): FaultPlan {
 }
 
 /** The plan with its drawn, timed faults moved into the first half of the work that a run of it has shown. */
-export function hastened(plan: RunPlan, { fromUs, untilUs }: Calm): RunPlan {
+export function hastened(plan: RunPlan, { fromUs, untilUs }: Baseline): RunPlan {
   const spanUs = Math.max(1, Math.floor((untilUs - fromUs) / 2));
   const faults = plan.faults.map((fault) => {
     const { trigger } = fault;
@@ -163,8 +163,8 @@ export function hastened(plan: RunPlan, { fromUs, untilUs }: Calm): RunPlan {
   return { ...plan, faults };
 }
 
-/** The first fault comes early enough to strike even where clients are quicker than in the calm run. */
-function triggerOf(draw: Stream, { fromUs, untilUs, marks }: Calm, isFirst: boolean): Trigger {
+/** The first fault comes early enough to strike even where clients are quicker than in the baseline run. */
+function triggerOf(draw: Stream, { fromUs, untilUs, marks }: Baseline, isFirst: boolean): Trigger {
   if (isFirst || marks.length === 0 || draw.chance(1, 2)) {
     return { kind: 'at', atUs: fromUs + Math.floor(draw.int(0, untilUs - fromUs) / (isFirst ? 2 : 1)) };
   }

@@ -40,7 +40,7 @@ async function planOf(system: System, seed: number): Promise<RunPlan> {
 export async function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
   let run = await runOn(system, await planOf(system, seed), { recording });
   const { reason, plan } = run.result;
-  if (reason === 'vacuous') run = await runOn(system, hastened(plan, run.course.calm), { recording });
+  if (reason === 'vacuous') run = await runOn(system, hastened(plan, run.subject.baseline), { recording });
   if (isStemSeed(seed)) stems.set(system, run.result);
   return run;
 }
@@ -48,7 +48,7 @@ export async function runSeed(system: System, seed: number, recording: boolean):
 export async function replaySeed(defined: DefinedSystem, seed: number): Promise<Replayed> {
   checkForm('replay: seed', SEED, seed);
   const system = await systemOf(defined);
-  const { result, records, course } = await runSeed(system, seed, true);
+  const { result, records, subject } = await runSeed(system, seed, true);
   const [finding] = result.findings;
   const uses = new UnsupportedUses().addMarked(result.reached);
   return {
@@ -58,7 +58,7 @@ export async function replaySeed(defined: DefinedSystem, seed: number): Promise<
     unsupported: uses.list,
     caveats: [...uses.caveats],
     story: system.story?.(result.plan, records).join('\n') ?? '',
-    logs: (host) => course.evidence.logs(course.evidence.machine(host).id),
+    logs: (host) => subject.evidence.logs(subject.evidence.machine(host).id),
   };
 }
 

@@ -10,24 +10,24 @@ import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
 import type { Definition } from '../definition.ts';
 import { Aimed, type Traffic } from './aimed.ts';
-import { type Course, partsOf } from './course.ts';
-import { type Calm, withStrikes } from './draw.ts';
+import { type Baseline, withStrikes } from './draw.ts';
 import { narratorWith } from './narrator.ts';
 import { storyLines } from './story.ts';
+import { partsOf, type UserSubject } from './subject.ts';
 
 /** Events bound a run; time need not, and a definition may ask for days. */
 const LIMITS = { ...LIMITS_DEFAULT, virtualUsMax: 2_000 * HOUR };
 
 /** Runs a plan of this system, although other tests of the process may have one of the same name. */
 export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
-  let course: Course | undefined;
-  const build: System['build'] = (engine, how) => (course = system.build(engine, how) as Course);
+  let subject: UserSubject | undefined;
+  const build: System['build'] = (engine, how) => (subject = system.build(engine, how) as UserSubject);
   if (isBuiltIn(system.id))
     throw new UserError(`${system.id} is the name of one of firedrill's own systems`, 'choose another `name`');
   lend(system);
   return {
     ...(await runToEnd(system.id, () => runSystem({ ...system, build }, plan, options))),
-    course: course as Course,
+    subject: subject as UserSubject,
   };
 }
 
@@ -36,14 +36,14 @@ export async function systemFrom(
   id: string,
   definition: Definition<unknown>,
   code: () => readonly string[],
-  build: (engine: Engine, options: BuildOptions, calm: Calm | null) => Course,
+  build: (engine: Engine, options: BuildOptions, baseline: Baseline | null) => UserSubject,
   traffic: Traffic = 'tcp',
 ): Promise<System> {
   const names = partsOf(definition).map(([name]) => name);
   const replicaCount = Object.keys(definition.services).length;
   const clientCount = names.length - replicaCount;
   const blank = (seed: number): RunPlan => ({ ...blankPlan(id, seed, { replicaCount, clientCount }), limits: LIMITS });
-  let calm: Calm | null = null;
+  let baseline: Baseline | null = null;
   let aimed: Aimed;
   const system: System = {
     id,
@@ -65,12 +65,12 @@ export async function systemFrom(
           'run its seed again, or go back to the definition that made it',
         );
       }
-      return build(engine, options, calm);
+      return build(engine, options, baseline);
     },
   };
-  const { course, result } = await runOn(system, blank(0), { recording: false });
-  calm = course.calm;
-  aimed = new Aimed(definition, calm, traffic);
+  const { subject, result } = await runOn(system, blank(0), { recording: false });
+  baseline = subject.baseline;
+  aimed = new Aimed(definition, baseline, traffic);
   const texts = [result.traceHash, definition.atEnd, ...code()];
   return { ...system, digest: createHash('sha256').update(texts.join()).digest('hex').slice(0, 8) };
 }

@@ -3,9 +3,9 @@ import { posix } from 'node:path';
 import type { HostEntry } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Endpoint, Service, Setup } from '../oncall/site.ts';
-import type { Compiled } from '../programs/course.ts';
 import type { OperatedService, SystemDefinition } from '../programs/definition.ts';
 import { givenFiles } from '../programs/files.ts';
+import type { Compiled } from '../programs/subject.ts';
 import { HOSTS_MAX } from '../run/form.ts';
 import type { PlacedServer } from '../servers/run.ts';
 

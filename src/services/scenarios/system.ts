@@ -10,18 +10,18 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 import { FILE_FAULT, POSTGRES_FAULT, REDIS_FAULT, RELEASE_FAULT } from '../oncall/fault-kinds.ts';
-import type { Compiled } from '../programs/course.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
+import type { Compiled } from '../programs/subject.ts';
 import { storyLines } from '../run/story.ts';
 import type { PlacedServer } from '../servers/run.ts';
-import type { ScenarioCourse } from './course.ts';
 import { checkOperations, FIRST_RELEASE, type Layout, layoutOf, type Prepared, valuesOf } from './layout.ts';
+import type { ScenarioSubject } from './subject.ts';
 
-const COURSE = new URL('./course.ts', import.meta.url);
+const SUBJECT = new URL('./subject.ts', import.meta.url);
 
 /** `require` loads an ES module at once, and a system is built without a promise. */
-const loadCourse = (): typeof ScenarioCourse =>
-  createRequire(import.meta.url)(fileURLToPath(COURSE).replace(/\.ts$/, extname(import.meta.url))).ScenarioCourse;
+const loadCourse = (): typeof ScenarioSubject =>
+  createRequire(import.meta.url)(fileURLToPath(SUBJECT).replace(/\.ts$/, extname(import.meta.url))).ScenarioSubject;
 
 /** What preparing the system has made, and its ways to make more. */
 export interface Made {

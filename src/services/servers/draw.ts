@@ -4,7 +4,7 @@ import type { Server, ServerFault } from '../../servers/server.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
 import type { Definition } from '../definition.ts';
-import { type Calm, endOf } from '../run/draw.ts';
+import { type Baseline, endOf } from '../run/draw.ts';
 
 /** A host with faults of its own. */
 export interface Suffering {
@@ -17,7 +17,7 @@ export interface Suffering {
 export interface Ground {
   readonly definition: Definition<unknown>;
   readonly hosts: readonly Suffering[];
-  readonly calm: Calm;
+  readonly baseline: Baseline;
   readonly passages: readonly Passage[];
 }
 
@@ -29,7 +29,7 @@ const on = (host: number): FaultPlan['target'] => ({ kind: 'hosts', hosts: [host
 
 /** Returns what adds the servers' faults to a plan of general faults. */
 export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
-  const { definition, hosts, calm } = ground;
+  const { definition, hosts, baseline } = ground;
   const groups = [...hosts.map((each) => choicesOf(ground, each)), crashChoices(ground)].filter(({ length }) => length);
   const diskless = hosts.filter(({ server }) => !server.usesDisk).map(({ host }) => host);
   const reaches = ({ kind, target }: FaultPlan): boolean =>
@@ -49,7 +49,7 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
     const drawn = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
     const phaseUs =
-      count === 0 && outage === null ? 0 : calm.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+      count === 0 && outage === null ? 0 : baseline.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
     return {
       ...plan,
       faults: [...drawn, ...laidDown, ...strikes],
@@ -67,7 +67,7 @@ function wantedOf({ definition }: Ground, { server }: Suffering): ServerFault[] 
  * clients, and in the mixture it is rare and a later restart often hides what it has left behind.
  */
 function longOutage(ground: Ground, random: Stream): FaultPlan | null {
-  const { definition, hosts, calm } = ground;
+  const { definition, hosts, baseline } = ground;
   const lasting = hosts.flatMap((each) =>
     wantedOf(ground, each).flatMap((fault) => (fault.when === 'lasting' ? { host: each.host, ...fault } : [])),
   );
@@ -77,7 +77,7 @@ function longOutage(ground: Ground, random: Stream): FaultPlan | null {
   return {
     label: 'f101',
     kind,
-    trigger: { kind: 'at', atUs: random.int(calm.fromUs, calm.untilUs) },
+    trigger: { kind: 'at', atUs: random.int(baseline.fromUs, baseline.untilUs) },
     target: on(host),
     durationUs: random.int(Math.ceil(0.75 * faultMsMax * MS), Math.ceil(faultMsMax * MS)),
     params: draw?.(random, faultMsMax) ?? {},
@@ -94,7 +94,7 @@ function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
       return [
         (random) => ({
           ...common(random),
-          trigger: triggerOf(random, ground.calm, passages),
+          trigger: triggerOf(random, ground.baseline, passages),
           durationUs: when === 'instant' ? 0 : durationOf(random, faultMsMax),
         }),
       ];
@@ -123,7 +123,7 @@ function crashChoices({ definition, passages }: Ground): Choice[] {
   });
 }
 
-function triggerOf(random: Stream, { fromUs, untilUs }: Calm, passages: readonly Passage[]): Trigger {
+function triggerOf(random: Stream, { fromUs, untilUs }: Baseline, passages: readonly Passage[]): Trigger {
   if (passages.length > 0 && random.chance(1, 2)) return triggerAt(random, random.pick(passages));
   return { kind: 'at', atUs: random.int(fromUs, untilUs) };
 }

@@ -8,8 +8,8 @@ import { OUTSIDE_FAULTS } from '../../servers/outside/faults.ts';
 import { OutsideRun } from '../../servers/outside/run.ts';
 import type { World } from '../../sim/world.ts';
 import type { OutsideApi, SystemDefinition } from '../programs/definition.ts';
-import { partsOf } from '../run/course.ts';
 import { checkForm } from '../run/form.ts';
+import { partsOf } from '../run/subject.ts';
 import type { Suffering } from './draw.ts';
 
 /** The program that serves a handler, and where an outside host has it. It is TypeScript until firedrill is built. */

@@ -76,9 +76,9 @@ async function runMigration(host: string, server: Server, program: Entry | Progr
     },
   });
   if (hasEnded) return system.digest ?? '';
-  const { result, course } = await runOn(system, system.draw(0), { recording: false });
+  const { result, subject } = await runOn(system, system.draw(0), { recording: false });
   const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
-  const lines = course.evidence.logs(course.evidence.machine(client).id).slice(-LOG_LINES);
+  const lines = subject.evidence.logs(subject.evidence.machine(client).id).slice(-LOG_LINES);
   throw new UserError(
     [`postgres: the migration of ${host} fails: ${[site, ...Object.values(args)].join(', ')}`, ...lines].join('\n  '),
     `correct it; it reaches the database as postgres://postgres@${host}/postgres, and must end by itself`,

@@ -2,7 +2,7 @@ import type { System } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { faultKindOf, type Passage } from '../../servers/faults.ts';
 import type { Definition } from '../definition.ts';
-import type { Calm } from '../run/draw.ts';
+import type { Baseline } from '../run/draw.ts';
 import { storyLines } from '../run/story.ts';
 import { isServerPart } from './definition.ts';
 import { type Suffering, serverFaultGenerator } from './draw.ts';
@@ -37,7 +37,7 @@ export function withServers(
   system: System,
   definition: Definition<unknown>,
   servers: readonly PlacedServer[],
-  first: { readonly calm: Calm; readonly passages: readonly Passage[] },
+  first: { readonly baseline: Baseline; readonly passages: readonly Passage[] },
   outside: readonly Suffering[] = [],
 ): System {
   const hosts: readonly Suffering[] = [...servers, ...outside];

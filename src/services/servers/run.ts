@@ -1,6 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Installation } from '../../node/kernel/kernel.ts';
-import type { Surroundings } from '../../node/kernel/unit.ts';
+import type { RunContext } from '../../node/kernel/unit.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { ServerFaults } from '../../servers/faults.ts';
 import { ServerKernel } from '../../servers/host.ts';
@@ -57,7 +57,7 @@ export class RunningServers {
   }
 
   /** The kernel of a host that runs a server; undefined for any other host. */
-  boot(machine: Machine, installation: Installation, around: Surroundings): ServerKernel | undefined {
+  boot(machine: Machine, installation: Installation, around: RunContext): ServerKernel | undefined {
     const { id } = machine;
     const server = this.placed.find(({ host }) => host === id)?.server;
     if (server === undefined) return undefined;

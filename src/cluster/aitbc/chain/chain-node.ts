@@ -2,7 +2,7 @@ import type { Host, Message } from '../../../sim/api.ts';
 import { DurableLog } from '../../infrastructure/runtime/durable-log.ts';
 import { Service } from '../../infrastructure/runtime/service.ts';
 import { sleep, type Task } from '../../infrastructure/runtime/tasks.ts';
-import type { Surroundings } from '../surroundings.ts';
+import type { PodEnvironment } from '../pod-environment.ts';
 import { ancestorAt, type Block, type Body, blocksBeyond, childOf, GENESIS, TRANSFER, type Transfer } from './block.ts';
 import { type Gossip, type News, Peers } from './peers.ts';
 
@@ -26,7 +26,7 @@ export abstract class ChainNode extends Service {
   head: Block = GENESIS;
   readonly mempool = new Map<string, Transfer>();
   readonly peers: Peers;
-  protected readonly around: Surroundings;
+  protected readonly around: PodEnvironment;
   /** The hosts in its configuration. */
   protected readonly members: readonly number[];
   protected final: Block = GENESIS;
@@ -36,7 +36,7 @@ export abstract class ChainNode extends Service {
   private readonly included = new Set<string>();
   private readonly log: DurableLog<Change | Transfer>;
 
-  constructor(host: Host, around: Surroundings, members: readonly number[]) {
+  constructor(host: Host, around: PodEnvironment, members: readonly number[]) {
     super(host);
     this.around = around;
     this.members = members;

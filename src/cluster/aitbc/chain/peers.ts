@@ -1,6 +1,6 @@
 import type { Host, Message } from '../../../sim/api.ts';
 import type { Us } from '../../../sim/time.ts';
-import type { Surroundings } from '../surroundings.ts';
+import type { PodEnvironment } from '../pod-environment.ts';
 import type { Block, Transfer } from './block.ts';
 
 const TAGS = { status: 1, promise: 2, propose: 3, vote: 4 } as const;
@@ -27,11 +27,11 @@ const SILENCE_BLOCKS = 2.5;
 /** A node's connections. One that stands needs no name server; a new one does. */
 export class Peers {
   private readonly host: Host;
-  private readonly around: Surroundings;
+  private readonly around: PodEnvironment;
   private readonly known: Set<number>;
   private readonly connections = new Map<number, { readonly life: number; readonly heardUs: Us }>();
 
-  constructor(host: Host, around: Surroundings, members: readonly number[]) {
+  constructor(host: Host, around: PodEnvironment, members: readonly number[]) {
     this.host = host;
     this.around = around;
     this.known = new Set(members.filter((id) => id !== host.id));

@@ -7,7 +7,7 @@ import { Failure } from '../../infrastructure/runtime/failure.ts';
 import type { Method } from '../../infrastructure/runtime/packet.ts';
 import { Service } from '../../infrastructure/runtime/service.ts';
 import { attempt, retry, type Task } from '../../infrastructure/runtime/tasks.ts';
-import type { Surroundings } from '../surroundings.ts';
+import type { PodEnvironment } from '../pod-environment.ts';
 
 /** What the run asks of clients, and hears of them. */
 export interface Load {
@@ -29,11 +29,11 @@ const RETRIES = { attempts: Number.POSITIVE_INFINITY, pauseUs: SECOND, pauseUsMa
 export class ApiClient extends Service implements ClientLook {
   request = 0;
   acknowledged = 0;
-  protected readonly around: Surroundings;
+  protected readonly around: PodEnvironment;
   protected readonly load: Load;
   protected begun = 0;
 
-  constructor(host: Host, around: Surroundings, load: Load) {
+  constructor(host: Host, around: PodEnvironment, load: Load) {
     super(host);
     this.around = around;
     this.load = load;

@@ -8,7 +8,7 @@ import type { Method } from '../../infrastructure/runtime/packet.ts';
 import { Service } from '../../infrastructure/runtime/service.ts';
 import { attempt, sleep, type Task } from '../../infrastructure/runtime/tasks.ts';
 import type { App } from '../layout.ts';
-import type { Surroundings } from '../surroundings.ts';
+import type { PodEnvironment } from '../pod-environment.ts';
 import { JobTable } from './job-table.ts';
 import {
   CANCEL,
@@ -41,11 +41,11 @@ export class Coordinator extends Service {
   offersAsked = 0;
   offersFailed = 0;
   private readonly pool: Pool;
-  private readonly around: Surroundings;
+  private readonly around: PodEnvironment;
   private redis: RedisClient | null = null;
   private ids = 0;
 
-  constructor(host: Host, around: Surroundings) {
+  constructor(host: Host, around: PodEnvironment) {
     super(host);
     this.around = around;
     const server = (): number => this.resolve('postgresql');

@@ -20,7 +20,7 @@ const DEADLOCK_US: Us = SECOND;
 export const TERMINATED = new Failure('57P01', 'FATAL:  terminating connection due to administrator command');
 const IDLED = new Failure('25P03', 'FATAL:  terminating connection due to idle-in-transaction timeout');
 
-export interface Surroundings {
+export interface SharedBySessions {
   readonly instance: Instance;
   readonly catalog: Catalog;
   /** Those that have a slot, by pid. */
@@ -43,7 +43,7 @@ export class Session {
   waitsFor: readonly [type: string, event: string] | null = null;
   transaction: Transaction | null = null;
   isActive = false;
-  private readonly around: Surroundings;
+  private readonly around: SharedBySessions;
   private readonly instance: Instance;
   private readonly settings = new Map<Setting, string | null>();
   /** How much older it is made to look. */
@@ -55,7 +55,7 @@ export class Session {
   private statementStartedUs: Us = 0;
   private idleWatch: Fiber | null = null;
 
-  constructor(around: Surroundings, who: { pid: number; login: Login; client: number; ageUs: Us }) {
+  constructor(around: SharedBySessions, who: { pid: number; login: Login; client: number; ageUs: Us }) {
     this.around = around;
     this.instance = around.instance;
     this.pid = who.pid;

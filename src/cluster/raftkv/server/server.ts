@@ -21,7 +21,7 @@ import { Replica, restoreStore } from './replica.ts';
 const LEADER_TIMEOUTS = 30;
 
 /** What all servers of a run share. */
-export interface Surroundings
+export interface SharedByServers
   extends Pick<Context, 'guards' | 'observer' | 'raftObserver' | 'slab' | 'startWallMs' | 'serverCount'> {
   readonly timing: Pick<RaftOptions, 'electionTimeoutUs' | 'heartbeatUs' | 'leaseUs'>;
   readonly blockBytes: number;
@@ -38,11 +38,11 @@ export class Server implements Process {
   isOpen = false;
   private readonly context: Context;
   private readonly installation: Installation;
-  private readonly around: Surroundings;
+  private readonly around: SharedByServers;
   /** Why it cannot start, or ''. */
   private readonly problem: string;
 
-  constructor(host: Host, installation: Installation, around: Surroundings) {
+  constructor(host: Host, installation: Installation, around: SharedByServers) {
     const { guards, observer, raftObserver, slab, startWallMs, serverCount } = around;
     const launched = installation.launch?.() ?? installation.config;
     const config = typeof launched === 'string' ? installation.config : launched;

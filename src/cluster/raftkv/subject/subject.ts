@@ -22,7 +22,7 @@ import { defectsOf } from '../guards.ts';
 import { Judges } from '../judges/judges.ts';
 import { MUTANTS } from '../mutants.ts';
 import { operationsOf } from '../operations/operations.ts';
-import { Server, type Surroundings } from '../server/server.ts';
+import { Server, type SharedByServers } from '../server/server.ts';
 import { configOf, loadOf } from '../settings.ts';
 import { RECORD_VERSION } from '../store/records.ts';
 import { describeHttp, type Request, Tcp } from '../wire.ts';
@@ -37,7 +37,7 @@ export class RaftKv implements Cluster {
   readonly servers: readonly number[];
   readonly properties: readonly Property[];
   readonly restUsMax: Us;
-  readonly guards: Surroundings['guards'];
+  readonly guards: SharedByServers['guards'];
   readonly installations: readonly Installation[];
   readonly load: Load;
   readonly screen: Screen = {
@@ -53,7 +53,7 @@ export class RaftKv implements Cluster {
   private readonly all: Servers;
   private readonly operator: DrawnOperator;
   private readonly clientele: Clientele;
-  private readonly around: Surroundings;
+  private readonly around: SharedByServers;
   /** By host: its last process, which the machine forgets before it tells of a stop. */
   private readonly lastServers: Server[] = [];
 
@@ -250,7 +250,7 @@ export class RaftKv implements Cluster {
     return this.all.unrest(servers) ?? (waits ? ['unanswered', 'a client waits for its answer'] : null);
   }
 
-  private surroundings(): Surroundings {
+  private surroundings(): SharedByServers {
     const { cluster, disk, startWallMs } = this.engine.plan;
     const { electionTimeoutUs, heartbeatUs } = cluster;
     return {

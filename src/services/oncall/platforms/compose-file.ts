@@ -1,5 +1,5 @@
 /** Reads what a compose file says of images, variables and replicas. The config says all else about a service. */
-import type { Surroundings, Wanted } from '../../../platform/host/compose.ts';
+import type { ComposeCaller, Wanted } from '../../../platform/host/compose.ts';
 import { valueAt } from '../../../platform/host/documents.ts';
 import { fail } from '../../../platform/host/tool.ts';
 import { variablesIn } from '../../../platform/host/unit-file.ts';
@@ -27,7 +27,7 @@ function entriesOf(environment: unknown): [string, unknown][] {
 }
 
 /** By service. `path` is absolute. */
-function readComposeFile(path: string, { readFile, env: shell, envFile }: Surroundings): Map<string, Wanted> {
+function readComposeFile(path: string, { readFile, env: shell, envFile }: ComposeCaller): Map<string, Wanted> {
   const beside = (name: string): Map<string, string> => variablesIn(readFile(besideFile(path, name)) ?? '');
   const text = readFile(path) ?? fail(1, `open ${path}: no such file or directory`);
   const services = valueAt(parseYaml(text) ?? fail(1, `${path} is not valid YAML`), 'services') ?? {};
@@ -57,7 +57,7 @@ function readComposeFile(path: string, { readFile, env: shell, envFile }: Surrou
 }
 
 /** Later files override earlier ones. */
-export function readComposeFiles(paths: readonly string[], around: Surroundings): Map<string, Wanted> {
+export function readComposeFiles(paths: readonly string[], around: ComposeCaller): Map<string, Wanted> {
   const all = new Map<string, Wanted>();
   for (const [name, { image, env, replicas }] of paths.flatMap((path) => [...readComposeFile(path, around)])) {
     const before = all.get(name);

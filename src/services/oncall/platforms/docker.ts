@@ -2,7 +2,7 @@
 
 import type { HostTree } from '../../../engine/reach.ts';
 import { UserError } from '../../../plan/user-error.ts';
-import { Compose, type ComposeService, type Surroundings, type Wanted } from '../../../platform/host/compose.ts';
+import { Compose, type ComposeCaller, type ComposeService, type Wanted } from '../../../platform/host/compose.ts';
 import { type Docker, daemonOf } from '../../../platform/host/docker.ts';
 import { SSH_PORT } from '../../../platform/host/host-fleet.ts';
 import { Ending } from '../../../platform/host/misuse.ts';
@@ -146,7 +146,7 @@ export class OnDocker implements Platform {
   }
 
   /** Where the working folder has no compose file, a runbook is taken to mean the project's. */
-  private read(around: Surroundings): Map<string, Wanted> {
+  private read(around: ComposeCaller): Map<string, Wanted> {
     const resolve = (path: string): string => around.resolvePath?.(path) ?? path;
     const usual = FILE_NAMES.find((name) => around.readFile(name) !== null) ?? this.file;
     const file = readComposeFiles((around.files?.length ? around.files : [usual]).map(resolve), around);

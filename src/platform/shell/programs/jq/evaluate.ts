@@ -6,7 +6,7 @@ import { NATIVE } from './native.ts';
 import { operate } from './operators.ts';
 import { deletePaths, getKey, getPath, keysOf, type Path, setPath } from './paths.ts';
 import { isTruth, type Place, plain } from './place.ts';
-import type { Evaluator, Scope, Surroundings } from './scope.ts';
+import type { Evaluator, JqIo, Scope } from './scope.ts';
 import { CompileProblem, type Definition, type Filter } from './syntax.ts';
 import { formatted } from './text.ts';
 import { unknownFunction } from './unknown.ts';
@@ -24,12 +24,12 @@ class Break {
 const DEPTH_MAX = 300;
 
 export class FilterEvaluator implements Evaluator {
-  readonly surroundings: Surroundings;
+  readonly surroundings: JqIo;
   /** `try`s whose output is being worked on: jq 1.6 lets them catch an error of that, too. */
   tries = 0;
   private depth = 0;
 
-  constructor(surroundings: Surroundings) {
+  constructor(surroundings: JqIo) {
     this.surroundings = surroundings;
   }
 

@@ -16,7 +16,7 @@ export interface Scope {
 }
 
 /** What a program may ask of its surroundings. */
-export interface Surroundings {
+export interface JqIo {
   /** The next input; undefined when there is none. */
   input(): Json | undefined;
   debug(value: Json): void;
@@ -31,7 +31,7 @@ export interface Surroundings {
 
 /** What patterns and native functions ask of evaluate.ts. */
 export interface Evaluator {
-  readonly surroundings: Surroundings;
+  readonly surroundings: JqIo;
   withValue(name: string, value: Json, next: Scope | null): Scope;
   values(filter: Filter, scope: Scope | null, input: Json): Generator<Json>;
   run(filter: Filter, scope: Scope | null, input: Place): Generator<Place>;

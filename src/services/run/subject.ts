@@ -12,7 +12,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
-import { type Calm, endOf } from './draw.ts';
+import { type Baseline, endOf } from './draw.ts';
 import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from './episodes.ts';
 import { Evidence } from './evidence.ts';
 
@@ -26,7 +26,7 @@ export function partsOf<Part>({ services, clients, auditors }: Definition<Part>)
 }
 
 /** A run of a user's system: faults while clients work, healing, a restart of all services, auditors, `atEnd`. */
-export abstract class Course implements Subject, Judging {
+export abstract class UserSubject implements Subject, Judging {
   readonly world: World;
   readonly surface: FaultSurface;
   readonly servers: readonly number[];
@@ -95,7 +95,7 @@ export abstract class Course implements Subject, Judging {
   }
 
   /** Where this run was at work. */
-  get calm(): Calm {
+  get baseline(): Baseline {
     return { fromUs: HEAD_START_US, untilUs: this.workedUs, marks: [...this.marks.values()] };
   }
 

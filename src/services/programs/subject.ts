@@ -4,7 +4,7 @@ import type { BuildOptions } from '../../engine/system.ts';
 import { Inodes } from '../../node/kernel/inodes.ts';
 import { type Installation, Kernel } from '../../node/kernel/kernel.ts';
 import { describePacket, type Packet, rebuff } from '../../node/kernel/packet.ts';
-import type { Surroundings, Unit } from '../../node/kernel/unit.ts';
+import type { RunContext, Unit } from '../../node/kernel/unit.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { leaveRealm } from '../../node/realm/realm.ts';
 import { HOME } from '../../node/syscalls.ts';
@@ -17,8 +17,8 @@ import { MS } from '../../sim/time.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
 import { needsCodePoints } from '../run/branches.ts';
-import { Course } from '../run/course.ts';
-import type { Calm } from '../run/draw.ts';
+import type { Baseline } from '../run/draw.ts';
+import { UserSubject } from '../run/subject.ts';
 import { requestsTo } from '../servers/definition.ts';
 import type { OutsideHosts } from '../servers/outside.ts';
 import { type PlacedServer, RunningServers } from '../servers/run.ts';
@@ -51,7 +51,7 @@ interface Upgrade {
 }
 
 /** A run whose hosts run Node programs. */
-export class ProgramsCourse extends Course implements Surroundings {
+export class ProgramsSubject extends UserSubject implements RunContext {
   readonly startUnixMs: number;
   readonly realServers: RunningServers;
   private readonly outside: ReadonlyMap<number, OutsideRun>;
@@ -71,7 +71,7 @@ export class ProgramsCourse extends Course implements Surroundings {
     options: BuildOptions,
     definition: SystemDefinition,
     hosts: readonly (readonly Compiled[])[],
-    calm: Calm | null,
+    baseline: Baseline | null,
     servers: readonly PlacedServer[],
     outside: OutsideHosts | undefined,
   ) {
@@ -86,7 +86,8 @@ export class ProgramsCourse extends Course implements Surroundings {
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
     this.failOnCrash = definition.failOnCrash ?? 'unexpected';
-    this.upgradeUs = calm === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), calm.fromUs, calm.untilUs);
+    this.upgradeUs =
+      baseline === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), baseline.fromUs, baseline.untilUs);
     this.installations = hosts.map((programs, host) => ({
       units: programs.map((program) => this.install(host, program)),
       inodes: this.fill(
@@ -98,7 +99,7 @@ export class ProgramsCourse extends Course implements Surroundings {
       pulse: watchdog().pulse,
     }));
     this.faults.installations = this.installations;
-    if (calm === null) this.upgrades.length = 0;
+    if (baseline === null) this.upgrades.length = 0;
     world.describe = describePacket;
     world.network.tap = {
       onSend() {},
@@ -116,8 +117,8 @@ export class ProgramsCourse extends Course implements Surroundings {
     Object.defineProperty(this.view, 'clientRequests', { enumerable: true, get: () => exchanges?.requests() ?? [] });
   }
 
-  override get calm(): Calm {
-    return { ...super.calm, exposed: this.faults.exposed };
+  override get baseline(): Baseline {
+    return { ...super.baseline, exposed: this.faults.exposed };
   }
 
   override quiet(): void {

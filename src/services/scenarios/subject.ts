@@ -11,9 +11,9 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { MINUTE, MS, SECOND, type Us } from '../../sim/time.ts';
 import { OnCall } from '../oncall/on-call.ts';
 import { type Service, serviceOn } from '../oncall/site.ts';
-import { type Compiled, ProgramsCourse } from '../programs/course.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
 import { besideEntry } from '../programs/files.ts';
+import { type Compiled, ProgramsSubject } from '../programs/subject.ts';
 import { OutsideHosts } from '../servers/outside.ts';
 import type { Layout, Prepared } from './layout.ts';
 import { programFilesOf } from './program-files.ts';
@@ -29,7 +29,7 @@ const STEADY_US = 10 * SECOND;
 const SHUTDOWN_US = 300 * MS;
 const DATABASES = 'SELECT datname FROM pg_database WHERE datallowconn ORDER BY oid';
 
-/** The arguments of a {@link ProgramsCourse} that has the hosts of a scenario. */
+/** The arguments of a {@link ProgramsSubject} that has the hosts of a scenario. */
 function widened({ definition, programs }: Prepared, { hosts, clients, setup }: Layout) {
   const { operations, outside: apis, atEnd, checks: _, strikes: __, ...rest } = definition;
   const named = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, '']));
@@ -48,7 +48,7 @@ function widened({ definition, programs }: Prepared, { hosts, clients, setup }: 
 }
 
 /** A run of a scenario on a user's system. The clients work all the time, and a platform supervises the services. */
-export class ScenarioCourse extends ProgramsCourse {
+export class ScenarioSubject extends ProgramsSubject {
   readonly sliceUs = SECOND;
   readonly isOperated = true;
   private readonly prepared: Prepared;

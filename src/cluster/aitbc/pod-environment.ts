@@ -6,7 +6,7 @@ import type { Rule } from './rules.ts';
 import type { Settings } from './settings.ts';
 
 /** What a process of the platform has beside its host: its configuration, and the names of services. */
-export interface Surroundings {
+export interface PodEnvironment {
   readonly seed: number;
   readonly settings: Settings;
   readonly guards: Guards<Rule>;
