@@ -8,7 +8,7 @@ import type { RunResult } from '../plan/result.ts';
 export const BUNDLE_VERSION = 1;
 
 /** What a replay of the plan must give. */
-export interface BundleExpected {
+interface BundleExpected {
   readonly hash: string;
   readonly verdict: string;
   readonly property: string;

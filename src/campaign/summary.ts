@@ -3,7 +3,7 @@ import type { CampaignStore } from './store/campaign-store.ts';
 import type { RunRow } from './store/rows.ts';
 
 /** Shares of inconclusive runs above which a campaign proves too little (R19). A reason without a bar allows none. */
-export const BARS: readonly { readonly reason: string; readonly share: number }[] = [
+const BARS: readonly { readonly reason: string; readonly share: number }[] = [
   { reason: 'vacuous', share: 0.005 },
   { reason: 'excused', share: 0.025 },
   { reason: 'out-of-budget', share: 0 },
@@ -13,7 +13,7 @@ export const BARS: readonly { readonly reason: string; readonly share: number }[
 const BARS_UNRESTRICTED = BARS.filter(({ reason }) => reason !== 'excused');
 
 /** A median of a drawn run's size and the bounds that issue 3 sets for it. */
-export interface SizeMedian {
+interface SizeMedian {
   readonly name: 'events' | 'acknowledged' | 'faults that took effect';
   readonly median: number;
   readonly min: number;
@@ -22,7 +22,7 @@ export interface SizeMedian {
   readonly within: boolean;
 }
 
-export interface InconclusiveBar {
+interface InconclusiveBar {
   readonly reason: string;
   readonly runs: number;
   readonly share: number;

@@ -89,7 +89,7 @@ export interface System {
   build(engine: Engine, options: BuildOptions): Subject;
 }
 
-export interface OwnScenarios {
+interface OwnScenarios {
   cluster(): Partial<RunPlan['cluster']>;
   /** The kinds of faults that mean something to it. The others need a replicated model. */
   readonly faultKinds: readonly string[];

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { issueWords, pathText } from './plan-issue.ts';
 
 /** The first thing that is wrong with a document: where, such as `runs[2].verdict`, and in words. */
-export interface FormMistake {
+interface FormMistake {
   readonly path: string;
   readonly problem: string;
 }

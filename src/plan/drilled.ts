@@ -14,7 +14,7 @@ export type Mistake =
   | 'a fault ends first';
 
 /** The smallest plan found that fails with the mistake and does not fail by that property without it. */
-export interface Counterexample {
+interface Counterexample {
   readonly seed: number;
   /** Labels of its faults. */
   readonly faults: readonly string[];

@@ -192,7 +192,7 @@ export interface ReportStatement {
   readonly outcome: string;
 }
 
-export interface ReportFinding {
+interface ReportFinding {
   readonly property: string;
   readonly site: string;
   readonly atUs: number;
@@ -285,7 +285,7 @@ export interface RunbookFinding {
   readonly failed: number;
 }
 
-export interface ReportGate {
+interface ReportGate {
   readonly verdict: 'passed' | 'failed';
   readonly policy: string;
   readonly policySha256: string;

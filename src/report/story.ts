@@ -6,7 +6,7 @@ import { durationText } from './duration.ts';
 import { type Explanation, explanationLines } from './explanation.ts';
 
 /** How long a story is: what `src/campaign/shrink` counts, up to the failure. */
-export interface StoryCounts {
+interface StoryCounts {
   readonly faults: number;
   readonly steps: number;
   readonly decisions: number;
@@ -31,7 +31,7 @@ export type StoryEvent =
   | { readonly kind: 'step'; readonly atUs: number; readonly step: string; readonly on: string; readonly code: number };
 
 /** One change to the minimal plan and whether it then passes; the nearest first. */
-export interface StoryNeighbour {
+interface StoryNeighbour {
   readonly passes: boolean;
   /** Why its run proves nothing; '' when it passes or fails. */
   readonly inconclusive: string;

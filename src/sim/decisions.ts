@@ -20,7 +20,7 @@ export interface PacketDecision {
 }
 
 /** A legal rarity (R9) that happened. The default is that none does. */
-export interface RarityDecision {
+interface RarityDecision {
   readonly kind: 'rarity';
   readonly name: string;
   readonly host: number;
@@ -43,7 +43,7 @@ export interface SectorDecision {
 }
 
 /** Directory operations that survived a power loss although nothing had synced them. The default is none. */
-export interface DirectoryDecision {
+interface DirectoryDecision {
   readonly kind: 'directory';
   readonly label: string;
   readonly host: number;

@@ -10,7 +10,7 @@ import type { Machine } from '../../src/sim/host/machine.ts';
 import { World } from '../../src/sim/world.ts';
 
 export const SLOTS = 16;
-export const REPLICAS = 3;
+const REPLICAS = 3;
 const CLIENTS = 2;
 
 /** A process that writes a record and its header to the next slot every 10 ms, and pings everybody. */

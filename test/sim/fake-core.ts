@@ -52,7 +52,7 @@ export function drain(core: FakeCore, network: Network, untilUs = Number.MAX_SAF
   return arrivals;
 }
 
-export const CALM: LinkOptions = {
+const CALM: LinkOptions = {
   latencyUsMin: 100,
   latencyUsMean: 500,
   lossPer65536: 0,

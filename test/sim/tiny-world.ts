@@ -14,7 +14,7 @@ export interface Script {
 }
 
 /** One handler call of a tiny world. */
-export interface Call {
+interface Call {
   readonly atUs: number;
   readonly host: number;
   readonly incarnation: number;
@@ -31,7 +31,7 @@ export interface TinyWorld {
 }
 
 /** Links without any chance: 1 ms, nothing lost. */
-export const STEADY: LinkOptions = {
+const STEADY: LinkOptions = {
   latencyUsMin: 1_000,
   latencyUsMean: 1_000,
   lossPer65536: 0,

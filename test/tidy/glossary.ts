@@ -1,5 +1,5 @@
 /** The project's own words (one meaning each), which the glossary must define exactly once. */
-export const WORDS = [
+const WORDS = [
   'scenario',
   'plan',
   'run',
@@ -16,7 +16,7 @@ export const WORDS = [
 ] as const;
 
 /** The terms that a glossary page defines: bold at the start of a list item or paragraph. */
-export function definedTerms(markdown: string): string[] {
+function definedTerms(markdown: string): string[] {
   return [...markdown.matchAll(/^(?:[-*] )?\*\*([^*]+)\*\*/gm)].map((match) => (match[1] ?? '').toLowerCase());
 }
 

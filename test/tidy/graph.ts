@@ -50,7 +50,7 @@ export function layerCycles(imports: readonly Import[]): string[][] {
 }
 
 /** Everything that the entries reach over imports of the given kinds. */
-export function reachable(
+function reachable(
   entries: readonly string[],
   imports: readonly Import[],
   kinds: readonly Import['kind'][] = ['value', 'lazy', 'type'],

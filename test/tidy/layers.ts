@@ -30,7 +30,7 @@ export const LAYERS: readonly Row[] = [...PAGE.matchAll(/^\| `([^`|]+)` \|[^|\n]
 const OBSERVATIONS = /^src\/cluster\/[^/]+\/observe\.ts$/;
 
 /** Which layers, or which of their files, may import a package. A package that is not listed is refused. */
-export const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp[] }[] = [
+const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp[] }[] = [
   // Files, processes and the environment are met at the edge; scenarios reads its files.
   {
     name: /^node:/,
@@ -101,7 +101,7 @@ export function layerOf(path: string): string | undefined {
 }
 
 /** The row that speaks for a layer: protocols share one, and so do systems. */
-export function rowOf(layer: string): string {
+function rowOf(layer: string): string {
   if (PROTOCOLS.includes(layer)) return 'cluster/<protocol>';
   return rows.has(layer) ? layer : 'cluster/<system>';
 }

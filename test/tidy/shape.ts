@@ -2,9 +2,9 @@ import type { Node } from 'oxc-parser';
 import { at, type Finding, lineAt, literalName, type Source, walk } from './source.ts';
 
 /** Longer files hold more than one idea. */
-export const FILE_LINES_MAX = 400;
+const FILE_LINES_MAX = 400;
 /** Longer functions are not read. */
-export const FUNCTION_LINES_MAX = 60;
+const FUNCTION_LINES_MAX = 60;
 
 /**
  * Functions over the limit that stay, with the reason. They may shrink but not grow past `lines`; a row that is no

@@ -15,9 +15,7 @@ import type { Versions } from './versions.ts';
 
 // biome-ignore lint/performance/noBarrelFile: commands take everything about bundles from this file.
 export {
-  BUNDLE_VERSION,
   type BundleContent,
-  type BundleExpected,
   bundlePath,
   bundleText,
 } from '../bundle-form.ts';

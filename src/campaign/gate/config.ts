@@ -23,7 +23,7 @@ const network = z.strictObject({
 });
 
 /** A cluster's configuration, with the product's names of its settings (docs/reference/policy.md). What is absent keeps what was drawn. */
-export const configSchema = z.strictObject({
+const configSchema = z.strictObject({
   'cluster-size': z.int().min(1).max(7).optional(),
   'heartbeat-interval-ms': milliseconds(1, 10_000).optional(),
   'election-timeout-ms': milliseconds(1, 60_000).optional(),

@@ -3,7 +3,7 @@ import { duration } from '../../scenarios/format/schema-values.ts';
 import { STRATEGIES } from '../strategy.ts';
 
 /** Verdicts that a policy may allow beside what scenarios declare. */
-export const INCONCLUSIVE_WORDS = ['vacuous', 'excused', 'out-of-budget'] as const;
+const INCONCLUSIVE_WORDS = ['vacuous', 'excused', 'out-of-budget'] as const;
 
 /** A share such as `0.5%`, as a fraction of 1. */
 const fraction = z

@@ -20,7 +20,7 @@ export interface CompareOptions {
 }
 
 /** One hunt of one strategy. `killed` false: censored, both counts are those at the end. */
-export interface Trial {
+interface Trial {
   readonly killed: boolean;
   readonly runs: number;
   readonly events: number;

@@ -25,7 +25,7 @@ const REASONS: readonly string[] = [
 ];
 
 /** The property that a plan declares: its mutant's, or that of its literal variant; '' for others. */
-export function declaredProperty(plan: RunPlan): string {
+function declaredProperty(plan: RunPlan): string {
   if (plan.mutant !== null) return systemOf(plan.system).mutants.find(({ id }) => id === plan.mutant)?.property ?? '';
   return plan.expectedFailure?.property ?? '';
 }

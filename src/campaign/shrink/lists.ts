@@ -43,7 +43,7 @@ export async function materialise(search: Search): Promise<boolean> {
 }
 
 /** The rates of a plan whose decisions are listed say nothing any more. */
-export function withoutRates(plan: RunPlan): RunPlan {
+function withoutRates(plan: RunPlan): RunPlan {
   const none = { lossPer65536: 0, duplicatePer65536: 0, reorderPer65536: 0, reorderUsMax: 0, corruptPer65536: 0 };
   return { ...plan, network: { ...plan.network, ...none }, rarities: false };
 }

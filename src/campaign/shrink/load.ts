@@ -77,7 +77,7 @@ export function withWorkload(plan: RunPlan, changes: Partial<RunPlan['workload']
 }
 
 /** 1, 2, 3, 4, 6, 8, 12, ... below `limit`. */
-export function ladder(limit: number): number[] {
+function ladder(limit: number): number[] {
   const steps: number[] = [];
   for (let base = 2; base < limit; base *= 2) steps.push(base, base + base / 2);
   return [1, ...steps].filter((step) => step < limit);

@@ -4,7 +4,7 @@ import { findingOf } from './failure.ts';
 import type { Search } from './search.ts';
 
 /** What is changed about the minimal plan. */
-export type Change =
+type Change =
   | { readonly kind: 'without-fault'; readonly fault: FaultPlan }
   | { readonly kind: 'shorter-fault'; readonly fault: FaultPlan; readonly durationUs: number }
   | { readonly kind: 'without-decision'; readonly index: number }

@@ -19,7 +19,7 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly isQuick?: boolean;
 }
 
-export interface ShrinkProgress {
+interface ShrinkProgress {
   readonly pass: string;
   readonly runs: number;
   readonly counts: Counts;

@@ -1,7 +1,7 @@
 import { UserError } from '../../plan/user-error.ts';
 
 /** What SQLite calls an error; '' for errors of others. Extended codes go on after the primary one. */
-export function sqliteCode(error: unknown): string {
+function sqliteCode(error: unknown): string {
   if (!(error instanceof Error) || !('code' in error)) return '';
   const { code } = error;
   return typeof code === 'string' && code.startsWith('SQLITE_') ? code : '';

@@ -56,7 +56,7 @@ function opened(record: CampaignRecord): OpenCampaign {
 }
 
 /** The runs of a campaign. An open end reaches to the last seed that there is. */
-export function orderOf({ scenarios, variants, seedFrom, seedTo }: CampaignSpec): CampaignOrder {
+function orderOf({ scenarios, variants, seedFrom, seedTo }: CampaignSpec): CampaignOrder {
   // `variants` names one for each scenario, which then stands there once for each of its variants.
   const cases = scenarios.map((scenario, i) => ({ scenario, variant: variants[i] as CampaignCase['variant'] }));
   return new CampaignOrder(cases, seedFrom, seedTo < 0 ? SEED_MAX : seedTo);

@@ -10,8 +10,8 @@ export interface FuzzProgress {
 }
 
 /** A log gets a line so often; a terminal is drawn more often. */
-export const LINE_MS = 5_000;
-export const DRAW_MS = 500;
+const LINE_MS = 5_000;
+const DRAW_MS = 500;
 
 /** Progress on stderr: drawn with ink on a terminal, otherwise a plain line every few seconds. */
 export async function fuzzProgressOn(

@@ -24,7 +24,7 @@ export interface ReportedOdd extends OddRun {
 }
 
 /** R19: what no failure in so many runs says about the next one. */
-export interface Bound {
+interface Bound {
   readonly runs: number;
   /** 3/N, the upper end of the 95 % interval of the probability that a run fails (rule of three). */
   readonly probabilityMax: number;

@@ -7,7 +7,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { ReportTotals } from '../../report/model.ts';
 
 /** Version of the attestation's form. */
-export const ATTESTATION_VERSION = 1;
+const ATTESTATION_VERSION = 1;
 
 /** What a gate tried and found, for a deploy to cite. Its `sha256` covers everything else: a hash, not a signature. */
 export interface Attestation {

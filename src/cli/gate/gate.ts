@@ -46,7 +46,7 @@ export interface GateContext {
   readonly commit: Commit;
 }
 
-export function ownSurroundings(): GateContext {
+function ownContext(): GateContext {
   const startedAt = new Date().toISOString();
   return { today: startedAt.slice(0, 10), startedAt, commit: commitAround('.') };
 }
@@ -62,7 +62,7 @@ export async function gate(
   out: CommandOutput,
   engine: Engine,
   pages: ScenarioPages,
-  surroundings: GateContext = ownSurroundings(),
+  surroundings: GateContext = ownContext(),
 ): Promise<number> {
   if (options.configSchema) {
     const { configJsonSchema } = await import('../../campaign/gate/config.ts');

@@ -49,7 +49,7 @@ export async function bundleModel(
   return assembly.model(parts, async () => detailOfTrace(traced, run));
 }
 
-export function runOfBundle(path: string, { result }: TracedRun): ReportRun {
+function runOfBundle(path: string, { result }: TracedRun): ReportRun {
   const again = `npx firedrill replay ${targetWords(path)}`;
   return runOfResult(result, { expected: isExpected(result), wallMs: 0, bundle: path, again });
 }

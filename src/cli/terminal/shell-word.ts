@@ -1,8 +1,6 @@
 import { activeConfig } from '../../campaign/active-config.ts';
 import { shellWord } from '../../plan/shell-word.ts';
 
-export { shellWord };
-
 /** A file or scenario in a command that is printed for people to type, with the `--config` that it needs. */
 export function targetWords(target: string): string {
   const config = activeConfig();

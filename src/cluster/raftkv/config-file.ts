@@ -13,7 +13,7 @@ import { DATA_DIRECTORY } from './layout.ts';
 type Form = 'switch' | 'count' | 'duration' | 'text';
 
 /** The keys of config.yaml that the model acts on. It ignores others, as the product does with those it does not know. */
-export const CONFIG_KEYS: readonly (readonly [key: string, field: keyof Config, form: Form])[] = [
+const CONFIG_KEYS: readonly (readonly [key: string, field: keyof Config, form: Form])[] = [
   ['storage.sync_on_write', 'syncOnWrite', 'switch'],
   ['storage.snapshot_every', 'snapshotEvery', 'count'],
   ['wal.batch_enabled', 'batchEnabled', 'switch'],

@@ -45,7 +45,7 @@ export const JOURNAL_INPUTS = [
  * - `fix`: the record is intact and stays; its header must be written before it may be acknowledged.
  * - `faulty`: may have held an acknowledged op; must not be denied (R7).
  */
-export type JournalDecision = 'clean' | 'empty' | 'torn' | 'fix' | 'faulty';
+type JournalDecision = 'clean' | 'empty' | 'torn' | 'fix' | 'faulty';
 
 export interface JournalRow {
   readonly name: string;
@@ -273,7 +273,7 @@ function place(header: Header, slotCount: number, present: PresentLog | null): n
  * every entry was first prepared in the view itself. A superblock with the view is durable before the view's first
  * entry is written, so an entry is never superseded by its own successor's view.
  */
-export function isSuperseded(header: Header, present: PresentLog): boolean {
+function isSuperseded(header: Header, present: PresentLog): boolean {
   let viewHead = present.checkpointOp;
   for (const canonical of present.viewHeaders) {
     if (canonical.op === header.op) return !sameSum(canonical.sum, header.sum);

@@ -5,7 +5,7 @@ import { read32, readSum, write32, writeSum } from '../storage/record.ts';
  * How far a change of the membership has come (catalogue, model.reconfig_rule): newcomers follow the log without a vote
  * until they hold it, then old and new voters decide together, then the new ones alone.
  */
-export type MembershipPhase = 'stable' | 'catching-up' | 'joint';
+type MembershipPhase = 'stable' | 'catching-up' | 'joint';
 
 /** Who votes and who only follows, from the log entry at `op` on. Hosts, by number. */
 export interface Membership {

@@ -3,7 +3,7 @@ import { type Header, type Prepare, type Sum, ZERO_SUM } from '../storage/prepar
 import type { Memberships } from './membership.ts';
 
 /** Tags of the messages: part of keys and hashes, never renumbered. */
-export const TAG = {
+const TAG = {
   request: 1,
   prepare: 2,
   prepareOk: 3,

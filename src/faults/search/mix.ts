@@ -22,7 +22,7 @@ const LASTS_US_MAX: Us = 4 * SECOND;
 const PHASES = [1, 3, 5, 7] as const;
 
 /** Any server: by its role at that moment, or by number, so that several moves can meet the same one. */
-export function anyTarget(draw: Stream, servers: number): Target {
+function anyTarget(draw: Stream, servers: number): Target {
   const which = draw.int(1, 3);
   if (which === 1) return PRIMARY;
   return which === 2 ? inLine(draw.int(0, servers - 1)) : { kind: 'hosts', hosts: [draw.int(0, servers - 1)] };

@@ -5,7 +5,7 @@ import { EVERYBODY, type FaultScript } from '../script.ts';
 import { drawParams, RECIPES } from '../swarm-recipes.ts';
 
 /** When and where a move takes place, and for how long if it is of a lasting kind. */
-export interface Place {
+interface Place {
   readonly trigger: Trigger;
   readonly target: Target;
   readonly lastsUs: Us;

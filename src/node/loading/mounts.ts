@@ -22,7 +22,7 @@ export const isWithin = (path: string, folder: string, separator: string = sep):
   path.startsWith(folder) && (path.length === folder.length || path[folder.length] === separator);
 
 /** Null when the folder has no package.json. The resolver reports one that is malformed. */
-export function manifestIn(folder: string): Manifest | null {
+function manifestIn(folder: string): Manifest | null {
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return null;
   try {

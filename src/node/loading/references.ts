@@ -1,7 +1,7 @@
 import type { AnyNode, Identifier, Pattern, Program } from 'acorn';
 
 /** A use of a variable that no scope within the module declares. */
-export interface Reference {
+interface Reference {
   readonly node: Identifier;
   /** Whether it stands for both key and value, as in `{ name }`. */
   readonly isShorthand: boolean;
@@ -22,7 +22,7 @@ export interface Uses {
 type Role = Reference['role'];
 
 /** The variables that a pattern declares. */
-export function namesIn(pattern: Pattern | null | undefined): string[] {
+function namesIn(pattern: Pattern | null | undefined): string[] {
   switch (pattern?.type) {
     case 'Identifier':
       return [pattern.name];

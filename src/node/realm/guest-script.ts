@@ -22,6 +22,7 @@ async function bundle(): Promise<string> {
   return `(function (module, require, $outside) {'use strict';${outputFiles[0]?.text}\nreturn module.exports})`;
 }
 
+/** @public */
 export async function prebuildGuest(): Promise<void> {
   writeFileSync(PREBUILT, await bundle());
 }

@@ -92,7 +92,7 @@ export function refuseOddPlace(path: string, what: string, remedy: string): void
   throw new UserError(`cannot write ${what} ${path}: it is ${kind}`, remedy);
 }
 
-export function discard(path: string): void {
+function discard(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {

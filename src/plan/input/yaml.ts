@@ -26,7 +26,7 @@ const NESTING_MAX = 64;
 const ALIASED_MAX = 50_000;
 
 /** Reads one document of YAML 1.2 as nodes. @throws InputError */
-export function parseYamlNodes(text: string, file: string): Parsed<Document> {
+function parseYamlNodes(text: string, file: string): Parsed<Document> {
   if (text.length > LENGTH_MAX) throw wholeFile(file, 'is larger than 16 MiB', 'split it');
   const located: Located = new Located(file, text, (path, atKey) => offsetOf(document, path, atKey));
   const composer = new Composer({ version: '1.2', stringKeys: true });

@@ -108,7 +108,7 @@ function usageLine(usage: CommandUsage): string {
 }
 
 /** What `--help` prints. */
-export function helpText(usage: CommandUsage): string {
+function helpText(usage: CommandUsage): string {
   const rows = (usage.flags ?? []).map((flag) => {
     const short = flag.short === undefined ? '' : `-${flag.short}, `;
     return `  ${`${short}--${flag.name}${flag.kind === 'switch' ? '' : ` ${flag.kind.toUpperCase()}`}`.padEnd(28)} ${flag.help}`;

@@ -19,7 +19,7 @@ export interface FaultMoment extends Moment {
 }
 
 /** A fault that lasts no longer than this is over before anything but one event can meet it. */
-export const BRIEF_US = MS;
+const BRIEF_US = MS;
 
 /** Faults that only slow things down, or move clocks. They are seldom the cause of anything but a timeout or a wrong time. */
 const MILD = /^(clock\.|cpu\.|load\.|market\.|disk\.(latency|iops|queue|burst|competing))/;

@@ -9,7 +9,7 @@ export function shareOf({ runs, failures }: OddsPoint): number {
   return runs === 0 ? 0 : failures / runs;
 }
 
-export function riseOf(from: OddsPoint, to: OddsPoint): number {
+function riseOf(from: OddsPoint, to: OddsPoint): number {
   return shareOf(to) - shareOf(from);
 }
 

@@ -35,7 +35,7 @@ const STEP_US = 0.01;
  * for its role, network, disk and log, an arrow per delivered message, counters of view, op and commit number, and a
  * process for faults, alerts and the operator's commands.
  */
-export function chromeTrace(trace: TraceModel, about: ChromeTrace['otherData']): ChromeTrace {
+function chromeTrace(trace: TraceModel, about: ChromeTrace['otherData']): ChromeTrace {
   const traceEvents = [
     ...nameEvents(trace.hosts),
     ...spanEvents(trace),

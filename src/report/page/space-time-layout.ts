@@ -13,7 +13,7 @@ export interface ArrowShown {
 }
 
 /** More arrows than this are a grey carpet, and slow. */
-export const ARROWS_MAX = 500;
+const ARROWS_MAX = 500;
 /** Messages of the chain, or records before the failure, that a diagram begins with. */
 const FIRST_HOPS = 8;
 const FIRST_RECORDS = 60;

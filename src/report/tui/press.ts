@@ -17,7 +17,7 @@ import {
 import { type Asking, leadRun, PANES, type Session, SPEEDS, type View } from './view.ts';
 
 /** Events that the page keys go. */
-export const PAGE_EVENTS = 100;
+const PAGE_EVENTS = 100;
 
 /** Keys that go to the next of something; in capitals (or with the other arrow) to the one before. */
 const STRIDES: ReadonlyMap<string, readonly [Stride, 1 | -1]> = new Map([

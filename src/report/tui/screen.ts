@@ -16,7 +16,7 @@ export interface ScreenSize {
 }
 
 /** What the panes need; a smaller terminal is told so. */
-export const SIZE_MIN: ScreenSize = { columns: 60, rows: 16 };
+const SIZE_MIN: ScreenSize = { columns: 60, rows: 16 };
 
 /** From this height on the terminal has a place of its own below the log. */
 const TALL = 34;

@@ -59,7 +59,7 @@ function unhurried(plan: RunPlan, extraUs: Us): RunPlan {
   return { ...rest, mttrUs: plan.mttrUs === 0 ? 0 : 2 * plan.mttrUs + extraUs };
 }
 
-export function skipped(step: OperatorStep): Variation {
+function skipped(step: OperatorStep): Variation {
   return { mistake: 'skipped', step, how: 'left out', apply: replacing(step, [idleStep(step)]) };
 }
 

@@ -15,7 +15,7 @@ export function unknownName(path: string, what: string, name: string, names: rea
     : [{ path, problem: `${what} ${name} is not known`, remedy: suggestion(name, names) }];
 }
 
-export function missingSystemRemedy(id: string): string {
+function missingSystemRemedy(id: string): string {
   return `${suggestion(id, systemIds()).replace(/[^?]$/, '$&.')} If it is your own system, add --config FILE with the module that exports it`;
 }
 

@@ -6,12 +6,14 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { SCENARIO_ROOT } from '../format/files.ts';
 
 /** By the id of the scenario. `digest` names the experiment that the result belongs to. */
-export type StoredControls = Readonly<Record<string, Classified & { readonly digest: string }>>;
+type StoredControls = Readonly<Record<string, Classified & { readonly digest: string }>>;
 
+/** @public */
 export function controlsPath(system: string): string {
   return `${SCENARIO_ROOT}${system}/controls.json`;
 }
 
+/** @public */
 export function readControls(system: string): StoredControls {
   const path = controlsPath(system);
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
@@ -20,7 +22,7 @@ export function readControls(system: string): StoredControls {
 /**
  * Covers what a scenario says about its incident and its steps. It leaves out the model's code and trace hashes, which
  * move far more often than a class does. CI runs the controls again to catch a class that has moved with the model.
- */
+ @public */
 export function digestOf(plan: RunPlan): string {
   const { profile, seed, settings, faults, operator, alerts, guardsOff, properties, mttrUs, gates, deployment } = plan;
   const said = [profile, seed, settings, faults, operator, alerts, guardsOff, properties, mttrUs, gates, deployment];

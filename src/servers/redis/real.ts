@@ -5,7 +5,7 @@ import { serverFolder } from '../folder.ts';
 import { DataFolder } from './data-folder.ts';
 import { clocksText, doubleIn, KIND, type LinkRecord, packed, readReport } from './records.ts';
 
-export const PRELOAD_SOURCES = ['link.c', 'sockets.c', 'machine.c', 'threads.c', 'preload.h'].map(
+const PRELOAD_SOURCES = ['link.c', 'sockets.c', 'machine.c', 'threads.c', 'preload.h'].map(
   (name) => new URL(`./preload/${name}`, import.meta.url),
 );
 

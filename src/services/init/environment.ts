@@ -6,7 +6,7 @@ import { isFile, type Package } from './project.ts';
 
 type Variables = Record<string, string>;
 
-export const POSTGRES_URL = 'postgres://postgres:postgres@db:5432/postgres';
+const POSTGRES_URL = 'postgres://postgres:postgres@db:5432/postgres';
 
 const EXAMPLES = [
   '.env.example',
@@ -93,7 +93,7 @@ const RULES: readonly (readonly [name: RegExp, needs: 'postgres' | 'redis' | '',
   [/(^|_)SECRET(_KEY)?$/, '', 'a-placeholder-secret-for-simulated-runs'],
 ];
 
-export const PORT_NAME = /^((APP|SERVER|HTTP|API|NODE)_)?PORT$/;
+const PORT_NAME = /^((APP|SERVER|HTTP|API|NODE)_)?PORT$/;
 
 export function serviceVariables(
   declared: Variables,

@@ -13,7 +13,7 @@ import { machineAt, type Site } from './site.ts';
 const LOOK_US_MAX = 250 * MS;
 
 /** Waits until something holds, and answers false at `endUs`. It looks less often the longer it has waited. */
-export function* waitUntil({ world }: Engine, holds: () => boolean, endUs: Us): Steps<boolean> {
+function* waitUntil({ world }: Engine, holds: () => boolean, endUs: Us): Steps<boolean> {
   for (let everyUs = MS; !holds(); everyUs = Math.min(4 * everyUs, LOOK_US_MAX)) {
     if (world.nowUs >= endUs) return false;
     yield until(holds, Math.min(endUs - world.nowUs, 16 * everyUs), everyUs);

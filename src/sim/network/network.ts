@@ -10,10 +10,10 @@ import { checkLinkOptions, type DirectedLink, Link, type LinkOptions, linkAt, li
 import type { Tape } from './tape.ts';
 
 /** Latency of a message that a host sends to itself; it meets no fault and no rule. */
-export const LOOPBACK_US: Us = 5;
+const LOOPBACK_US: Us = 5;
 
 /** Why a message vanished: `b` of a drop's trace record. The numbers enter the hash. */
-export const DROP = { loss: 1, cut: 2, queue: 3, rule: 4, checksum: 5, cutInFlight: 6 } as const;
+const DROP = { loss: 1, cut: 2, queue: 3, rule: 4, checksum: 5, cutInFlight: 6 } as const;
 
 /** What a rule says of a message: no opinion, drop it, or deliver it this many µs later than otherwise. */
 export type Fate = 'pass' | 'drop' | Us;

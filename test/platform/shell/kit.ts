@@ -5,7 +5,7 @@ import type { Complaint } from '../../../src/platform/shell/language/shell.ts';
 import { loginShell, startScript } from '../../../src/platform/shell/run-script.ts';
 
 /** 2026-02-06T10:00:00Z, as the plan's default. */
-export const START_MS = 1_770_372_000_000;
+const START_MS = 1_770_372_000_000;
 
 export interface Ran {
   /** Bytes, one character for each. */

@@ -15,7 +15,7 @@ import { type ScriptResult, Shells } from '../../../src/scenarios/operator/shell
 const START_MS = 1_770_372_000_000;
 
 /** A world of three hosts, a bastion and a clock that only waits move. */
-export class FakeWorld {
+class FakeWorld {
   nowUs = 0;
   readonly up = new Set(['bastion', 'replica-0', 'replica-1', 'replica-2']);
   readonly healthyAtUs = new Map<number, number>();

@@ -5,7 +5,7 @@ import type { Service } from '../runtime/service.ts';
 import { attempt, sleep, type Task } from '../runtime/tasks.ts';
 import type { SampledRow } from '../sql/sampled-rows.ts';
 
-export interface Snapshot {
+interface Snapshot {
   /** By the writer's wall clock. */
   readonly atUs: Us;
   /** Data files that the snapshot before it has and this one has not. */

@@ -17,7 +17,7 @@ import { Transaction } from './tables/transaction.ts';
 /** The default of deadlock_timeout. */
 const DEADLOCK_US: Us = SECOND;
 
-export const TERMINATED = new Failure('57P01', 'FATAL:  terminating connection due to administrator command');
+const TERMINATED = new Failure('57P01', 'FATAL:  terminating connection due to administrator command');
 const IDLED = new Failure('25P03', 'FATAL:  terminating connection due to idle-in-transaction timeout');
 
 export interface SharedBySessions {

@@ -23,7 +23,7 @@ export interface RedisOptions {
 }
 
 /** Decisions that planted bugs override; all are true in the real server. */
-export interface RedisRules {
+interface RedisRules {
   syncs(): boolean;
   /** Under a `volatile-` policy, a key without a TTL is never evicted. */
   sparesLastingKeys(): boolean;

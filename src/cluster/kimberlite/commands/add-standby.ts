@@ -25,7 +25,7 @@ const COMMIT_TIMEOUT_US: Us = 30 * SECOND;
 const RESEND_US: Us = SECOND;
 
 /** The replica that leads and is reached from here, or null. */
-export function leaderSeen(ctx: Context): Replica | null {
+function leaderSeen(ctx: Context): Replica | null {
   const { fleet } = ctx;
   let best: Replica | null = null;
   for (const host of fleet.cluster.serverHosts) {

@@ -11,7 +11,7 @@ export type Context = CommandContext<KimberliteFleet>;
 export type Run = Generator<Wait, CommandResult, boolean>;
 
 /** How long the tools wait for a host that does not answer. */
-export const ASK_TIMEOUT_US: Us = 2 * SECOND;
+const ASK_TIMEOUT_US: Us = 2 * SECOND;
 
 /** The machine whose shell runs the command. */
 export function here(ctx: Context): Machine {

@@ -32,7 +32,7 @@ const USAGE: CommandUsage = {
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** Where a data directory keeps the UUID of its cluster; in the superblock a new one is the next epoch. */
-export const CLUSTER_ID_FILE = 'cluster-id';
+const CLUSTER_ID_FILE = 'cluster-id';
 
 /** Hosts that answer from here and hold a longer log than the snapshot. */
 function survivors(ctx: Context, snapshot: Snapshot): string[] {

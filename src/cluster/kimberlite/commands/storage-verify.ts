@@ -37,7 +37,7 @@ export function* scanInTime(fleet: KimberliteFleet, host: number): Generator<Wai
 }
 
 /** What verify prints of a scan. */
-export function scanText(scan: Scan): string {
+function scanText(scan: Scan): string {
   const lines = scan.damage.map((damage) => {
     const what = damage.zone === 'log' ? `segment log/${damage.index}` : `${damage.zone} copy ${damage.index}`;
     return `corrupted ${what}${damage.op >= 0 ? ` (op ${damage.op})` : ''}: ${damage.text}`;

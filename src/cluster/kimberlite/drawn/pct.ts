@@ -22,7 +22,7 @@ export function pctPlan(seed: number): RunPlan {
 }
 
 /** Priorities and change points for the hosts of a plan. */
-export function pctScheduling({ cluster, workload }: RunPlan, draw: Stream): SchedulingPlan {
+function pctScheduling({ cluster, workload }: RunPlan, draw: Stream): SchedulingPlan {
   const { replicaCount, clientCount } = cluster;
   const hosts = Array.from({ length: replicaCount + clientCount }, (_none, index) => index);
   const smallestUs = Math.min(cluster.heartbeatUs, cluster.electionTimeoutUs, cluster.prepareRetryUs, workload.retryUs);

@@ -200,7 +200,7 @@ function dataFile(fleet: KimberliteFleet, path: string): string | null {
 }
 
 /** Names in a folder of the data directory; null when there is no such folder. */
-export function listData(fleet: KimberliteFleet, machine: Machine, folder: string): readonly string[] | null {
+function listData(fleet: KimberliteFleet, machine: Machine, folder: string): readonly string[] | null {
   const names = new Set<string>();
   const prefix = folder === '' ? '' : `${folder}/`;
   const all = [...machine.disk.files(), ...fleet.accounted(machine).keys()];

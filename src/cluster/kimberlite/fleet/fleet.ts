@@ -35,8 +35,8 @@ import type { IncidentFacts, IncidentReport } from './incident.ts';
 import { statefulSet } from './stateful-set.ts';
 
 /** Ports of a replica's host (catalogue, ports_and_paths). */
-export const CLUSTER_PORT = 7001;
-export const HTTP_PORT = 9090;
+const CLUSTER_PORT = 7001;
+const HTTP_PORT = 9090;
 const IMAGE = 'kimberlite/server';
 /** Region of the standbys (catalogue, topologies T3S). */
 export const DR_REGION = 'us-west-2';

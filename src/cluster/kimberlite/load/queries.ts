@@ -31,7 +31,7 @@ export interface Session {
 }
 
 /** Statements from this on stand in the slow query log (catalogue, config: slow query threshold). */
-export const SLOW_QUERY_US: Us = 100 * MS;
+const SLOW_QUERY_US: Us = 100 * MS;
 /** An index leaves this part of the rows to be read. */
 const INDEX_DIVISOR = 1_000;
 /** Rows that a scan examines in a millisecond of CPU time. */

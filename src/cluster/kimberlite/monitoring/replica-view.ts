@@ -10,7 +10,7 @@ import { runningNode } from '../server/running-node.ts';
 export const RELEASE = 'v0.3.0';
 
 /** Statuses that tools show (catalogue, status_fields). */
-export type ShownStatus = 'unreachable' | 'recovering' | 'normal' | 'view-change' | 'isolated' | 'standby' | 'removed';
+type ShownStatus = 'unreachable' | 'recovering' | 'normal' | 'view-change' | 'isolated' | 'standby' | 'removed';
 
 /** What the status page of a replica says of it. */
 export interface ReplicaView {

@@ -221,7 +221,7 @@ export const GUARDS: ReadonlyMap<string, Partial<Rules>> = new Map<string, Parti
   ['fsync', { ackNeedsSync: () => false, voteNeedsDurableView: () => false }],
 ]);
 
-export function mutantOf(id: string): Mutant | null {
+function mutantOf(id: string): Mutant | null {
   return MUTANTS.find((mutant) => mutant.id === id) ?? null;
 }
 

@@ -9,7 +9,7 @@ import type { BatchingEnvironment } from './batcher.ts';
 import { bulkOf, type KimberliteMachine, SETTING } from './machine.ts';
 
 /** Default of max-batch-size where it is taken for bytes (guard `batch-counts-entries` off): the 10 MB of the configuration page. */
-export const BATCH_BYTES_DEFAULT = 10_485_760;
+const BATCH_BYTES_DEFAULT = 10_485_760;
 
 /** What the serialising thread of one replica's host has done, and what a fault or a profiler makes it cost. */
 interface HostWork {

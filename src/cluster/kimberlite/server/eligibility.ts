@@ -4,7 +4,7 @@ import { flaggedEligible, promotionProblem } from '../../vsr/standby.ts';
 import type { FleetView } from '../fleet/fleet-view.ts';
 
 /** Lag above which a standby is not eligible (catalogue, defaults_for_sim.standby_max_lag_ms). */
-export const STANDBY_MAX_LAG_US: Us = 100_000;
+const STANDBY_MAX_LAG_US: Us = 100_000;
 /** The production guide's promise (catalogue, scn2-b rpo): what an approval without a figure is taken to cover. */
 export const RPO_US: Us = SECOND;
 /** What is wrong with the standby, by the rules that are in force, or ''. */

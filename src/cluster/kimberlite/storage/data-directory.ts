@@ -37,7 +37,7 @@ export function diskSource(disk: Disk): DataSource {
 }
 
 /** One damaged place that a full scan found. */
-export interface Damage {
+interface Damage {
   readonly zone: string;
   /** Copy of the superblock, or slot of the journal; 0 for a checkpoint. */
   readonly index: number;

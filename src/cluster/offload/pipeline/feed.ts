@@ -21,7 +21,7 @@ export interface Market {
 }
 
 /** Each table gets one sampled row for so long: six to a cycle. */
-export const SAMPLE_US: Us = 150 * SECOND;
+const SAMPLE_US: Us = 150 * SECOND;
 const BACKLOG_SAMPLES = 6;
 const INSERT_US: Us = 30 * SECOND;
 

@@ -6,7 +6,7 @@ import type { ProjectionObserver } from './log/projection.ts';
 import type { Property } from './property.ts';
 
 /** A property that wants to hear of these kinds of messages only; one without `kinds` hears of all. */
-export interface KindFilter {
+interface KindFilter {
   readonly kinds: readonly VsrKind[];
 }
 

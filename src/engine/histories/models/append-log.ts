@@ -29,7 +29,7 @@ export function chainStep(chain0: number, chain1: number, value: number): readon
 }
 
 /** The head of a stream without events, when the system's chain starts at zero. */
-export const EMPTY_LOG_HEAD: LogHead = { length: 0, chain0: 0, chain1: 0 };
+const EMPTY_LOG_HEAD: LogHead = { length: 0, chain0: 0, chain1: 0 };
 
 /** The stream's specification; `initial` is where the recorded history begins. */
 export function appendLogModel<EventId>(

@@ -19,10 +19,10 @@ export interface SearchBudget {
 }
 
 /** 256 MiB: about ten million visited nodes of an ordinary history. */
-export const MEMO_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
+const MEMO_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
 
 /** A legal order of one partition: indices into the history; unknown operations that were not needed are absent. */
-export interface PartitionOrder {
+interface PartitionOrder {
   readonly partition: ModelKey | undefined;
   readonly order: readonly number[];
 }

@@ -2,7 +2,7 @@ import { isLoading } from '../library/library.ts';
 import { life } from './life.ts';
 
 /** Node's library is loaded once for all lives, so what it reads meanwhile must not count for one of them. */
-export const unixMs = (): number => (isLoading() ? 0 : life.host.unixMs());
+const unixMs = (): number => (isLoading() ? 0 : life.host.unixMs());
 export const monotonicUs = (): number => (isLoading() ? 0 : life.host.monotonicUs());
 export const uptimeMs = (): number => (isLoading() ? 0 : (monotonicUs() - life.startedUs) / 1_000);
 

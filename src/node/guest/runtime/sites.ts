@@ -2,9 +2,9 @@ import { outside } from '../outside.ts';
 import { life } from './life.ts';
 
 /** The name of the script that this folder is bundled into. */
-export const GUEST = 'node:firedrill';
+const GUEST = 'node:firedrill';
 /** V8 counts the frames of firedrill and of its caller too. With so many, those of `await` still fit in behind them. */
-export const FRAMES = 100;
+const FRAMES = 100;
 /** As many as Node shows. */
 const FRAMES_SHOWN = 10;
 

@@ -6,7 +6,7 @@ import type { WindowFn } from './windows.ts';
 export type ScalarFn = (context: EvalContext) => number;
 export type VectorFn = (context: EvalContext) => readonly Sample[];
 
-export interface CompiledScalar {
+interface CompiledScalar {
   readonly kind: 'scalar';
   readonly run: ScalarFn;
 }

@@ -66,7 +66,7 @@ export interface Workload extends WorkloadSpec {
   isPaused?: boolean;
 }
 
-export type Phase =
+type Phase =
   | 'Pending'
   | 'ContainerCreating'
   | 'ImagePullBackOff'

@@ -74,7 +74,7 @@ export function* expandRegex(shell: Shell, word: Word): Steps<string> {
 }
 
 /** Value of an arithmetic expression. */
-export function* expandArithmetic(shell: Shell, expression: Word): Steps<Integer> {
+function* expandArithmetic(shell: Shell, expression: Word): Steps<Integer> {
   return evaluate(shell, yield* expandText(shell, expression));
 }
 
@@ -120,12 +120,7 @@ function asWritten(parts: readonly WordPart[]): WordPart[] {
   });
 }
 
-export function* expandParts(
-  shell: Shell,
-  parts: readonly WordPart[],
-  builder: FieldBuilder,
-  quoted: boolean,
-): Steps<void> {
+function* expandParts(shell: Shell, parts: readonly WordPart[], builder: FieldBuilder, quoted: boolean): Steps<void> {
   for (const part of parts) yield* expandPart(shell, part, builder, quoted);
 }
 

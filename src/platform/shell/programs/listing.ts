@@ -33,7 +33,7 @@ export function usedBytes(node: TreeNode): number {
 }
 
 /** `1.5K`, `12M`, as `-h` writes sizes: rounded up, one digit behind the point below ten. */
-export function humanSize(bytes: number): string {
+function humanSize(bytes: number): string {
   if (bytes < 1_024) return String(bytes);
   let value = bytes;
   let unit = -1;

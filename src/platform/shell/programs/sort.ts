@@ -85,7 +85,7 @@ function sizeOf(text: string): readonly [number, number] {
 }
 
 /** Numbers within names count as numbers: v1.9 comes before v1.10. */
-export function compareVersions(one: string, other: string): number {
+function compareVersions(one: string, other: string): number {
   // A tilde comes before the end, that before letters, and those before other signs.
   const keyOf = (text: string): string =>
     `${text.replace(/(\D*)(\d*)/g, (_, signs: string, digits: string) => `${signs.replace(/[^a-z]/gi, (sign) => (sign === '~' ? '!' : `|${sign}`))}#${digits.padStart(40, '0')}`)}#`;

@@ -65,7 +65,7 @@ export interface CaseCommand extends Base {
   }[];
 }
 
-export interface IfCommand extends Base {
+interface IfCommand extends Base {
   readonly kind: 'if';
   readonly clauses: readonly { readonly condition: readonly Statement[]; readonly body: readonly Statement[] }[];
   readonly otherwise: readonly Statement[] | null;

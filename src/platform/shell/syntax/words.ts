@@ -108,7 +108,7 @@ function readExtended(source: Source): string {
 }
 
 /** `<(` and `>(` begin a word although `<` and `>` end one. */
-export function startsProcess(source: Source): boolean {
+function startsProcess(source: Source): boolean {
   return (source.peek() === '<' || source.peek() === '>') && source.peek(1) === '(';
 }
 

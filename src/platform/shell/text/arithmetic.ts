@@ -1,7 +1,7 @@
 import { calculate, ExpressionProblem, type Integer, isZero, readInteger } from './integers.ts';
 
 /** The variables of an expression. */
-export interface Variables {
+interface Variables {
   /** A subscript that can be used twice: the `i++` of `a[i++] += 1` happens once. */
   settle(name: string, subscript: string | null): string | null;
   read(name: string, subscript: string | null): Integer;

@@ -1,7 +1,7 @@
 import type { Column, Screen } from '../../../engine/look.ts';
 
 /** A host as the screen knows it. */
-export interface RecordedHost {
+interface RecordedHost {
   readonly name: string;
   readonly kind: 'replica' | 'standby' | 'client' | 'operator' | 'monitor';
 }
@@ -22,9 +22,9 @@ export interface RecordedParts {
 }
 
 /** Cells of a server, in order; those of the columns follow. */
-export const SERVER_CELLS = ['process', 'role', 'status', 'phase', 'term', 'held', 'settled'] as const;
+const SERVER_CELLS = ['process', 'role', 'status', 'phase', 'term', 'held', 'settled'] as const;
 /** Cells of a client: number of the request in flight (0: none), operations answered, operations of unknown outcome. */
-export const CLIENT_CELLS = ['process', 'inFlight', 'acknowledged', 'unknown'] as const;
+const CLIENT_CELLS = ['process', 'inFlight', 'acknowledged', 'unknown'] as const;
 
 export type ServerCell = (typeof SERVER_CELLS)[number];
 export type ClientCell = (typeof CLIENT_CELLS)[number];

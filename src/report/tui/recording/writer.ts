@@ -2,7 +2,7 @@ import { CHUNK_ROWS, Chunk, type Row } from './chunk.ts';
 import { FLAG } from './words.ts';
 
 /** What a recording may hold when nobody says otherwise. A run of a million events takes about a fifth of it. */
-export const RECORDING_BYTES_MAX = 1_500_000_000;
+const RECORDING_BYTES_MAX = 1_500_000_000;
 
 type PendingRow = Omit<Row, 'row' | 'flags'>;
 

@@ -15,7 +15,7 @@ const TOKEN =
   /--.*|\/\*[\s\S]*?\*\/|[eE]'(?:[^'\\]|\\[\s\S]|'')*'|'[^']*'|"[^"]*"|(\$(?:[A-Za-z_]\w*)?\$)[\s\S]*?\1|\\(?:\\.|'[^'\n]*'|[^\\\n])*?(?=\s\\|$)|::|:\w+|:'\w+'|:"\w+"|[\w$]+|[\s\S]/my;
 
 /** The value of `:name`, `:'name'` or `:"name"`; any other text stays as it is. */
-export function interpolated(token: string, variables: ReadonlyMap<string, string>): string {
+function interpolated(token: string, variables: ReadonlyMap<string, string>): string {
   const [, quote = '', name = ''] = /^:(['"]?)(\w+)\1$/.exec(token) ?? [];
   const value = variables.get(name);
   if (value === undefined) return token;

@@ -238,7 +238,7 @@ export interface Case {
 }
 
 /** Plays a case. Good sequences must leave *every* property silent. */
-export function judge(property: string, each: Case): void {
+function judge(property: string, each: Case): void {
   const stage = new Stage(each.replicas ?? 3, each.options);
   each.play(stage);
   stage.set.onEnd();

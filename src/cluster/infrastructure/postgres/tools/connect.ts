@@ -10,7 +10,7 @@ import { Connection } from '../client.ts';
 import { IS_READY, POSTGRES_PORT } from '../protocol.ts';
 
 export const CONNECTION_OPTIONS = '-h,--host= -p,--port= -U,--username= -d,--dbname= -w,--no-password';
-export const SOCKET_FOLDER = '/var/run/postgresql';
+const SOCKET_FOLDER = '/var/run/postgresql';
 
 export interface Endpoint {
   /** A host's name, or the folder of the local socket. */

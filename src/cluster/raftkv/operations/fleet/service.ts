@@ -9,8 +9,8 @@ import { DATA_DIRECTORY } from '../../layout.ts';
 import { settingOf } from '../settings.ts';
 import { NEEDS, startProblem } from './limits.ts';
 
-export const USER = 'raftkv';
-export const BINARY = '/usr/local/bin/kvstore';
+const USER = 'raftkv';
+const BINARY = '/usr/local/bin/kvstore';
 const CONFIG_FILE = '/etc/raftkv/config.yaml';
 const EFFECTIVE = [
   'Environment',

@@ -15,8 +15,7 @@ export const isMember = (r: Inside, host: number = r.replica): boolean => r.memb
 /** It leads its view by number, whatever its status. */
 export const isToLead = (r: Inside): boolean => primaryOf(r) === r.replica && isMember(r);
 
-export const votesIn = ({ voters, next }: Membership, host: number): boolean =>
-  voters.includes(host) || next.includes(host);
+const votesIn = ({ voters, next }: Membership, host: number): boolean => voters.includes(host) || next.includes(host);
 
 export const hasPartIn = (membership: Membership, host: number): boolean =>
   votesIn(membership, host) || membership.standbys.includes(host);

@@ -3,7 +3,7 @@ import { required } from '../../library/library.ts';
 import { refuse } from '../../runtime/errors.ts';
 import { life } from '../../runtime/life.ts';
 
-export const MAPPED = '::ffff:';
+const MAPPED = '::ffff:';
 
 export const familyOf = (address: string): number => required('net').isIP(address);
 

@@ -94,7 +94,7 @@ interface Peer {
 }
 
 /** What a capture taken on a leader's host shows of each peer: its entries, those sent again, those asked for. */
-export function readCapture(text: string): ReadonlyMap<string, Peer> {
+function readCapture(text: string): ReadonlyMap<string, Peer> {
   const peers = new Map<string, Peer>();
   for (const line of text.split('\n')) {
     const [, from, to, kind, id0, id1] = line.split(' ');

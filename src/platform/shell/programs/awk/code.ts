@@ -137,4 +137,4 @@ export class Cell {
 
 /** Runs a statement; how it ended says what comes next. */
 export type Run = (machine: Machine) => Steps<Outcome>;
-export type Outcome = 'on' | 'break' | 'continue' | 'next' | 'exit' | 'return';
+type Outcome = 'on' | 'break' | 'continue' | 'next' | 'exit' | 'return';

@@ -322,7 +322,7 @@ export class ExpressionReader {
 }
 
 /** An operand that is taken as a pattern: `/x/` is its text there. */
-export function regexText(code: Code): Code {
+function regexText(code: Code): Code {
   const { regex } = code;
   return regex === null ? code : plain(() => regex);
 }

@@ -315,7 +315,7 @@ export class AwkMachine implements Machine {
 }
 
 /** `exit` and `next` from within a function. */
-export class LeaveProgram {
+class LeaveProgram {
   readonly outcome: 'exit' | 'next';
 
   constructor(outcome: 'exit' | 'next') {

@@ -6,7 +6,7 @@ import { ValuesMissing } from './functions.ts';
 import { readTokens, type Token } from './tokens.ts';
 import { isTrue, type Value } from './values.ts';
 
-export interface AwkFunction {
+interface AwkFunction {
   readonly parameters: readonly string[];
   readonly body: Run;
 }

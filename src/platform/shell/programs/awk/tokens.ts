@@ -13,7 +13,7 @@ const KEYWORDS: readonly string[] = [
   'exit', 'return', 'delete', 'in', 'getline', 'print', 'printf',
 ]; // biome-ignore format: two rows of words
 
-export const FUNCTIONS: readonly string[] = [
+const FUNCTIONS: readonly string[] = [
   'length',
   'substr',
   'index',

@@ -56,7 +56,7 @@ export function sortedKeys(object: JsonObject): string[] {
 }
 
 /** As jq 1.6 prints numbers: 17 digits, and powers of ten with two digits at least. */
-export function numberText(value: number): string {
+function numberText(value: number): string {
   if (Number.isNaN(value)) return 'null';
   const finite = Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, value));
   if (finite === 0) return Object.is(finite, -0) ? '-0' : '0';
@@ -81,7 +81,7 @@ export interface Style {
   readonly ascii: boolean;
 }
 
-export const COMPACT: Style = { indent: '', sorted: false, ascii: false };
+const COMPACT: Style = { indent: '', sorted: false, ascii: false };
 
 function stringText(text: string, ascii: boolean): string {
   const quoted = JSON.stringify(text.toWellFormed()).replaceAll('\u007f', '\\u007f');

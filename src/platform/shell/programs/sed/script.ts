@@ -4,7 +4,7 @@ import { basicToExtended, extendedSource } from '../../text/patterns.ts';
 import { posixRegExp } from '../../text/regex.ts';
 
 /** An expression; null stands for the last one that was used (`//`). */
-export type Expression = RegExp | null;
+type Expression = RegExp | null;
 
 export type Address =
   | { readonly kind: 'line'; readonly line: number; readonly step: number }
