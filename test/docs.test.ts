@@ -14,6 +14,7 @@ import { readScenario } from '../src/scenarios/format/read.ts';
 import { scenarioJsonSchema } from '../src/scenarios/format/schema.ts';
 import { knownNames } from '../src/scenarios/selection/known-names.ts';
 import { checkPlanNames } from '../src/scenarios/selection/plan-files.ts';
+import { LAYERS } from './tidy/layers.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
@@ -61,7 +62,9 @@ function missingPaths(text: string): string[] {
   const paths = [...prose(text).matchAll(/`((?:src|test|docs|scenarios|scripts)\/[\w./-]+)`/g)].map(
     ([, path]) => path ?? '',
   );
-  return paths.filter((path) => !/\b(ID|BUNDLE)\b/.test(path) && !existsSync(join(ROOT, path)));
+  // The name of a layer, such as `scenarios/operator`, is a path from src.
+  const placeOf = (path: string): string => join(ROOT, LAYERS.some(({ layer }) => layer === path) ? 'src' : '', path);
+  return paths.filter((path) => !/\b(ID|BUNDLE)\b/.test(path) && !existsSync(placeOf(path)));
 }
 
 /** What is wrong with a line that a reader may type; empty when npm and the command table know it. */
