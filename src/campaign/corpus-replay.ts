@@ -1,5 +1,6 @@
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
+import { isLost } from '../plan/result.ts';
 import { entrySignature, type KeptEntry } from './corpus.ts';
 import { covers, signatureOf } from './signature.ts';
 
@@ -29,7 +30,7 @@ export async function replayCorpus(kept: readonly KeptEntry[], execute: Execute)
     const runs = [results[index]!, ...(without < 0 ? [] : [results[kept.length + without]!])];
     const { expect } = entry;
     const signature = entrySignature(entry);
-    const lost = runs.find(({ reason }) => reason === 'crashed' || reason === 'hung');
+    const lost = runs.find(isLost);
     if (lost !== undefined) return { name, expect, signature, outcome: 'lost', instead: signatureOf(lost) };
     const instead = expect === 'passes' ? insteadOfPassing(runs[0]!) : insteadOfFailing(entry, runs);
     return { name, expect, signature, outcome: instead === '' ? 'kept' : 'broken', instead };

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { parseJson } from '../plan/input/json.ts';
 import { readText } from '../plan/input/text.ts';
+import { writeWhole } from '../plan/input/write-file.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { readPlan } from '../plan/plan-file.ts';
 import { planText } from '../plan/read.ts';
@@ -129,13 +130,10 @@ export function keepEntry(folder: string, entry: CorpusEntry): { readonly name: 
   const name = entryName(entry);
   const path = join(folder, name);
   if (existsSync(path)) return { name, isNew: false };
-  const unfinished = `${path}.unfinished-${process.pid}`;
   try {
     mkdirSync(folder, { recursive: true });
-    writeFileSync(unfinished, entryText(entry), { flush: true });
-    renameSync(unfinished, path);
+    writeWhole(path, entryText(entry));
   } catch (error) {
-    rmSync(unfinished, { force: true });
     throw new UserError(
       `cannot write the corpus entry ${path}: ${systemReason(error)}`,
       'free or unlock the folder, or name another one with --corpus FOLDER',

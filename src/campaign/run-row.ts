@@ -1,5 +1,6 @@
 import { isExpected } from '../plan/expected.ts';
 import type { RunResult } from '../plan/result.ts';
+import { isLost } from '../plan/result.ts';
 import { planHash } from './expand.ts';
 import type { Slot } from './order.ts';
 import type { PoolRun } from './pool.ts';
@@ -52,11 +53,6 @@ export function rowOf(slot: Slot, origin: string, run: PoolRun, second: PoolRun 
     planJson: kept ? planJson : '',
     detail: drifts ? differenceText(result, second.result) : detailText(judged),
   };
-}
-
-/** A run that gave no result, or ran out of its modelled memory: counted apart, and the campaign ends with 70. */
-export function isLost({ reason }: { readonly reason: string }): boolean {
-  return reason === 'crashed' || reason === 'hung';
 }
 
 function detailText({ verdict, findings, pending, certificates }: RunResult): string {

@@ -1,4 +1,5 @@
-import { isLost, NONDETERMINISM } from './run-row.ts';
+import { isLost } from '../plan/result.ts';
+import { NONDETERMINISM } from './run-row.ts';
 import type { CampaignStore } from './store/campaign-store.ts';
 import type { RunRow } from './store/rows.ts';
 

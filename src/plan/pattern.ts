@@ -48,3 +48,6 @@ function linear(source: string): RE2JS | null {
     throw error;
   }
 }
+
+/** The source of a regular expression that matches exactly this text. */
+export const escaped = (text: string): string => text.replace(/[^\w]/g, '\\$&');

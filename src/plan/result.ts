@@ -12,6 +12,11 @@ export interface Finding {
 /** Why a run proved nothing. */
 export type InconclusiveReason = 'vacuous' | 'excused' | 'out-of-budget' | 'out-of-model' | 'crashed' | 'hung';
 
+/** A run that gave no result, or ran out of its modelled memory. It is counted apart, and the command ends with 70. */
+export function isLost({ reason }: { readonly reason: string }): boolean {
+  return reason === 'crashed' || reason === 'hung';
+}
+
 export type Verdict = 'passed' | 'failed' | 'inconclusive';
 
 /** One missing copy of an op, named by the injected fault that damaged it (R11). */

@@ -1,10 +1,12 @@
 /** In a worker: counts what the runs reach in the user's files, with V8's own block coverage. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+
+import { readFileSync } from 'node:fs';
 import { type Profiler, Session } from 'node:inspector/promises';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CompiledScript, System } from '../../engine/system.ts';
+import { writeWhole } from '../../plan/input/write-file.ts';
 import { type Probe, probesOf } from './probes.ts';
 
 /** By real file: each probe's line there, its kind of handler, and how often it was reached. */
@@ -41,8 +43,7 @@ export class Collector {
       const ranges = functions.flatMap((each) => each.ranges);
       for (const probe of this.probesFor(script, compiled === undefined)) probe.count += countAt(ranges, probe.offset);
     }
-    writeFileSync(`${this.file}.unfinished`, JSON.stringify(Object.fromEntries(this.probes)));
-    renameSync(`${this.file}.unfinished`, this.file);
+    writeWhole(this.file, JSON.stringify(Object.fromEntries(this.probes)));
   }
 
   /** The state machines of `defineProtocol` are loaded by Node itself, which keeps all positions when it strips types. */

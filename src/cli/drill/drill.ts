@@ -5,11 +5,11 @@ import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle
 import { Pool } from '../../campaign/pool.ts';
 import type { Drill } from '../../plan/drilled.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { isLost } from '../../plan/result.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { drillText } from '../../report/drill-table.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { incidentSteps } from '../../scenarios/controls/edits.ts';
-import { isLost } from '../../scenarios/drill/budget.ts';
 import { drillProcedure } from '../../scenarios/drill/drill.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import { refuseBroken, selectEntries } from '../../scenarios/selection/select.ts';

@@ -1,5 +1,6 @@
 import { failureSignature, signatureOf } from '../../campaign/signature.ts';
 import type { InconclusiveReason, RunResult } from '../../plan/result.ts';
+import { isLost } from '../../plan/result.ts';
 import { explanation, propertyMeaning, reasonMeaning } from '../../report/findings.ts';
 import type { ReportRun } from '../../report/model.ts';
 import type { RunReport } from '../../report/run-report.ts';
@@ -17,7 +18,7 @@ export function runId({
 export function runOfDocument(run: RunReport): ReportRun {
   const { scenario, variant, profile, seed, verdict, expected, reason, property, traceHash, events, virtualUs } = run;
   const site = run.findings.find((finding) => finding.property === property)?.site ?? '';
-  const lost = reason === 'crashed' || reason === 'hung';
+  const lost = isLost(run);
   const signature = verdict === 'failed' ? failureSignature(property, site) : lost ? `${reason}: ${run.pending}` : '';
   const meaning =
     verdict === 'failed'

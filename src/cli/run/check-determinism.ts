@@ -5,6 +5,7 @@ import {
   firstDivergentRecords,
 } from '../../campaign/bundles/divergence.ts';
 import type { PoolRun } from '../../campaign/pool.ts';
+import { isLost } from '../../plan/result.ts';
 import type { Divergence } from '../../report/determinism.ts';
 import { traceLine } from '../../report/recording/trace-lines.ts';
 import type { Engine } from '../engine.ts';
@@ -21,7 +22,7 @@ export async function findDivergences(
   const found: Divergence[] = [];
   for (const [index, { result: left }] of first.entries()) {
     const right = second[index]!.result;
-    if (isLost(left.reason) || isLost(right.reason)) continue;
+    if (isLost(left) || isLost(right)) continue;
     const what = differences(fingerprint(left), fingerprint(right));
     if (what.length === 0) continue;
     const { plan } = left;
@@ -39,8 +40,4 @@ export async function findDivergences(
     });
   }
   return found;
-}
-
-function isLost(reason: string): boolean {
-  return reason === 'crashed' || reason === 'hung';
 }

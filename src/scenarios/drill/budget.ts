@@ -1,5 +1,6 @@
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { isLost } from '../../plan/result.ts';
 import type { RunPlans } from '../controls/edits.ts';
 
 export interface DrillLimits {
@@ -40,10 +41,6 @@ export class DrillBudget {
 
 export function failsBy({ verdict, findings }: RunResult, property: string): boolean {
   return verdict === 'failed' && findings.some((finding) => finding.property === property);
-}
-
-export function isLost({ reason }: RunResult): boolean {
-  return reason === 'crashed' || reason === 'hung';
 }
 
 /** Whether a run that goes on past other findings shows that a property holds. */

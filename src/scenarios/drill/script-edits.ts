@@ -1,4 +1,5 @@
 /** Small slips within the script of one step. */
+import { escaped } from '../../plan/pattern.ts';
 import { parseScript } from '../../platform/shell/syntax/parse.ts';
 import type { Command, Statement } from '../../platform/shell/syntax/tree.ts';
 
@@ -59,7 +60,6 @@ function onlySetsUp(command: Command): boolean {
   return first?.kind !== 'word' || ['set', 'export', 'local', 'echo'].includes(first.plain ?? '');
 }
 
-const escaped = (text: string): string => text.replace(/[^\w]/g, '\\$&');
 const namePattern = (name: string): RegExp => new RegExp(`(?<![\\w-])${escaped(name)}(?![\\w-])`, 'g');
 const numberOf = (name: string): string => /\d+$/.exec(name)?.[0] ?? '';
 /** Such as `--replica-id 2`, which names a host by the number at the end of its name. */

@@ -2,7 +2,9 @@
  * Lets a runbook of another system run on this one. Each name that the system lacks is replaced by one of the same kind,
  * so that the commands and their options are checked although the names are not.
  */
+
 import { posix } from 'node:path';
+import { escaped } from '../../plan/pattern.ts';
 import type { Shell } from '../../platform/shell/language/shell.ts';
 import { singleQuoted } from '../../platform/shell/text/quote.ts';
 import { type Layout, type Role, roleOf } from './layout.ts';
@@ -31,7 +33,6 @@ const PLAIN_VALUES: readonly (readonly [RegExp, string])[] = [
   [/since|start|time|date/i, '2024-01-01'],
 ];
 
-const escaped = (text: string): string => text.replace(/[^\w]/g, '\\$&');
 const asWord = (name: string, before = ''): RegExp =>
   new RegExp(`${before === '' ? '(?<![\\w.-])' : `(?<=${before})`}${escaped(name)}(?![\\w-])`);
 
