@@ -12,8 +12,8 @@ const RETRY_US_MIN = 200 * MS;
 const RETRY_US_MAX = 120 * SECOND;
 const SYN_RETRIES = 6;
 const DATA_RETRIES = 15;
-/** As libuv sets keep-alive: ten probes, a second apart. */
-const PROBES = 10;
+/** Once keep-alive is on, libuv sends ten probes, a second apart. */
+const NO_PROBING: Probing = { idleUs: 0, intervalUs: SECOND, count: 10, userTimeoutUs: 0 };
 /** Round figures of our own: what arrives in one piece, and the buffers of both ends together. */
 const SEGMENT_BYTES = 16_384;
 const WINDOW_SEGMENTS = 64;
@@ -22,6 +22,14 @@ const BUFFER_BYTES = 262_144;
 const LATE_US_MAX = 10 * MS;
 const APART_US_MAX = 500;
 const OVERTAKEN_US = 5 * MS;
+
+/** When a silent peer counts as dead: TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT and TCP_USER_TIMEOUT. 0 turns the first and the last off. */
+export interface Probing {
+  readonly idleUs: Us;
+  readonly intervalUs: Us;
+  readonly count: number;
+  readonly userTimeoutUs: Us;
+}
 
 /** What connections need of their host. */
 export interface Wire {
@@ -75,7 +83,9 @@ export class Connection implements StreamEnd {
   private retries = 0;
   private unanswered = 0;
   private idle: Closable | null = null;
-  private idleUs: Us = 0;
+  private probing: Probing = NO_PROBING;
+  /** Since when the peer has confirmed nothing of what it was sent. */
+  private stalledUs: Us = 0;
 
   constructor(wire: Wire, owner: Owner, peer: number, flow: Flow, local: Address, remote: Address) {
     this.wire = wire;
@@ -169,7 +179,11 @@ export class Connection implements StreamEnd {
   }
 
   keepAlive(idleUs: Us): void {
-    this.idleUs = idleUs;
+    this.setProbing({ ...this.probing, idleUs });
+  }
+
+  setProbing(probing: Probing): void {
+    const { idleUs } = (this.probing = probing);
     this.idle?.close();
     if (idleUs > 0 && this.state === 'open') this.idle = this.wire.agenda.after(idleUs, () => this.probe(0));
   }
@@ -190,7 +204,7 @@ export class Connection implements StreamEnd {
       this.wire.passes('is connected');
       this.owner.enter(() => this.events?.onOpen());
     }
-    if (this.idleUs > 0) this.keepAlive(this.idleUs);
+    if (this.probing.idleUs > 0) this.setProbing(this.probing);
     if (packet.read > this.confirmed) this.confirm(packet.read);
     const isSegment = kind === 'data' || kind === 'fin';
     if (isSegment) {
@@ -235,8 +249,9 @@ export class Connection implements StreamEnd {
     }
     if (this.owesAck) this.send('ack');
     if (unconfirmed.length > 0) {
-      const delayUs = Math.min(RETRY_US_MIN << Math.min(this.retries, 10), RETRY_US_MAX);
-      this.retry ??= this.wire.agenda.after(delayUs, () => this.retransmit());
+      const leftUs = (this.probing.userTimeoutUs || Infinity) - this.stalledUs;
+      const delayUs = Math.max(0, Math.min(RETRY_US_MIN << Math.min(this.retries, 10), RETRY_US_MAX, leftUs));
+      this.retry ??= this.wire.agenda.after(delayUs, () => this.retransmit(delayUs));
     } else if (this.hasEnded && this.hasPeerEnded) this.abandon();
   }
 
@@ -301,21 +316,25 @@ export class Connection implements StreamEnd {
   }
 
   /** Also the probe of a peer that does not read: while it answers, the connection lasts. */
-  private retransmit(): void {
+  private retransmit(waitedUs: Us): void {
+    this.stalledUs += waitedUs;
     this.retry = null;
     this.retries++;
     this.sent = this.confirmed;
-    if (this.unanswered++ >= DATA_RETRIES) this.fail('ETIMEDOUT');
+    const { userTimeoutUs } = this.probing;
+    if (userTimeoutUs > 0 ? this.stalledUs >= userTimeoutUs : this.unanswered++ >= DATA_RETRIES) this.fail('ETIMEDOUT');
     else this.flush();
   }
 
   private probe(attempt: number): void {
     // While something is unconfirmed, retransmission decides.
     if (this.unconfirmed.length > 0) return;
-    if (attempt === PROBES) this.fail('ETIMEDOUT');
+    const { idleUs, intervalUs, count, userTimeoutUs } = this.probing;
+    const isDead = userTimeoutUs > 0 ? attempt > 0 && idleUs + attempt * intervalUs >= userTimeoutUs : attempt >= count;
+    if (isDead) this.fail('ETIMEDOUT');
     else {
       this.send('probe');
-      this.idle = this.wire.agenda.after(SECOND, () => this.probe(attempt + 1));
+      this.idle = this.wire.agenda.after(intervalUs, () => this.probe(attempt + 1));
     }
   }
 
@@ -327,7 +346,7 @@ export class Connection implements StreamEnd {
   private calm(): void {
     this.retry?.close();
     this.retry = null;
-    this.retries = 0;
+    this.retries = this.stalledUs = 0;
   }
 
   /** The program can still read what has arrived, and then learns of the error. */

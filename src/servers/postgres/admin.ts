@@ -38,8 +38,7 @@ export function asAdmin<Result>(
   action: (admin: Admin) => Result,
   seed = 0,
 ): Result {
-  const admin = new Admin(engine.connect({ pid: ADMIN_PID, seed, startedWallUs: clock.wallUs }), clock);
-  admin.ask(startupMessage('postgres', database), 'connecting');
+  const admin = openAdmin(engine, database, clock, seed);
   try {
     return action(admin);
   } finally {
@@ -47,9 +46,18 @@ export function asAdmin<Result>(
   }
 }
 
+export function openAdmin(engine: Engine, database: string, clock: Clock, seed: number): Admin {
+  const admin = new Admin(engine.connect({ pid: ADMIN_PID, seed, startedWallUs: clock.wallUs }), clock);
+  admin.ask(startupMessage('postgres', database), 'connecting');
+  return admin;
+}
+
 export class Admin {
   private readonly backend: Backend;
-  private clock: Clock;
+  /** It moves while the session works and sleeps. */
+  clock: Clock;
+  /** Whether the last statement has left a transaction open. */
+  isInTransaction = false;
   /** Whether the backend waits for the next statement. */
   private isReady = false;
 
@@ -86,6 +94,7 @@ export class Admin {
 
   ask(input: Buffer, text: string): Buffer[] {
     const answers = this.run({ input }, text);
+    this.isInTransaction = answers.at(-1)?.toString('latin1', 5) !== 'I';
     const error = answers.find((answer) => typeOf(answer) === 'E');
     if (error !== undefined) throw new SqlError(errorFields(error));
     return answers;
@@ -96,8 +105,9 @@ export class Admin {
     const outputs: Buffer[] = [];
     this.isReady = false;
     for (let [order, sleeps] = [first, 0]; ; order = { isClientGone: first.isClientGone === true }) {
-      const { reason, dueUs, output } = this.backend.turn({ ...this.clock, ...order }, doing);
+      const { reason, dueUs, output, elapsedUs = 0 } = this.backend.turn({ ...this.clock, ...order }, doing);
       outputs.push(output);
+      this.pass(elapsedUs);
       if (reason === 'unsupported') throw new UserError(`${doing()}: ${output} is not simulated`, 'do without it');
       this.isReady = reason === 'reads';
       if (reason === 'reads' || reason === 'exits') return new Framer().add(Buffer.concat(outputs));
@@ -107,8 +117,12 @@ export class Admin {
           `${doing()} waits for a lock that another session holds`,
           'only read here, without FOR UPDATE; what has to wait goes under `auditors`',
         );
-      this.clock = { wallUs: this.clock.wallUs + dueUs - this.clock.monotonicUs, monotonicUs: dueUs };
+      this.pass(Math.max(0, dueUs - this.clock.monotonicUs));
     }
+  }
+
+  private pass(us: number): void {
+    this.clock = { wallUs: this.clock.wallUs + us, monotonicUs: this.clock.monotonicUs + us };
   }
 }
 

@@ -1,3 +1,6 @@
+import type { Probing } from '../../node/kernel/connection.ts';
+import type { Address } from '../../node/syscalls.ts';
+import { MS, SECOND } from '../../sim/time.ts';
 import type { Link } from '../daemon.ts';
 import { NO_BYTES } from './wire.ts';
 
@@ -5,10 +8,10 @@ import { NO_BYTES } from './wire.ts';
 
 export const SIGNAL = { hangUp: 1, interrupt: 2, terminate: 15 } as const;
 
-const ORDER_BYTES = 64;
-const REPORT_BYTES = 32;
-const FLAG = { isClientGone: 1, freeze: 2, namesBlockers: 4 } as const;
-const REASONS = ['reads', 'waits', 'commits', 'exits', 'unsupported'] as const;
+const ORDER_BYTES = 80;
+const REPORT_BYTES = 56;
+const FLAG = { isClientGone: 1, freeze: 2, namesBlockers: 4, isReset: 8, isFull: 16, isStandby: 32 } as const;
+const REASONS = ['reads', 'waits', 'commits', 'exits', 'unsupported', 'pauses', 'writes'] as const;
 const WORD = 2 ** 32;
 
 export interface Clock {
@@ -16,12 +19,17 @@ export interface Clock {
   readonly monotonicUs: number;
 }
 
-/** Lets a backend run until it would read from its client, wait or commit. */
+/** Lets a backend run until it would wait, for its client or anything else, or commit. */
 export interface Order extends Clock {
   readonly input?: Buffer;
   /** A bit for each signal. */
   readonly signals?: number;
   readonly isClientGone?: boolean;
+  readonly isReset?: boolean;
+  /** The client has not read what it was sent, so a backend that writes more must wait. */
+  readonly isFull?: boolean;
+  /** It stops at the nth point inside a statement. src/servers/postgres/preload/statement.c lists the points. */
+  readonly pauseAt?: number;
   readonly namesBlockers?: boolean;
   readonly stallUs?: number;
   readonly flushLsn?: number;
@@ -38,6 +46,12 @@ export interface Report {
   readonly blockers: readonly number[];
   /** The end of a commit that is not on disk yet, or 0. */
   readonly unflushedLsn: number;
+  /** How far its clock has moved during the turn. */
+  readonly elapsedUs?: number;
+  /** The socket's options, as the session's settings have made them. */
+  readonly probing?: Probing;
+  /** It has written something that a restart treats otherwise than the end of all sessions does. */
+  readonly needsRecovery?: boolean;
 }
 
 /** What a backend is told when it is forked. */
@@ -45,6 +59,9 @@ export interface Identity {
   readonly pid: number;
   readonly seed: number;
   readonly startedWallUs: number;
+  readonly isStandby?: boolean;
+  /** The two ends of its connection. Without them it is a local one. */
+  readonly ends?: readonly [client: Address, server: Address];
 }
 
 export interface Backend {
@@ -75,14 +92,26 @@ function lengthOf(head: Buffer): number {
   return REPORT_BYTES + head.readUInt32LE(20) + 8 * head.readUInt32LE(24) + 4 * head.readUInt32LE(28);
 }
 
-function encode({ pid, seed, startedWallUs }: Identity, order: Order): Buffer {
+const LOCAL: Address = { address: '127.0.0.1', port: 5_432 };
+const wordsOf = ({ address, port }: Address): number[] => [
+  address.split('.').reduce((word, part) => word * 256 + Number(part), 0),
+  port,
+];
+
+function encode({ pid, seed, startedWallUs, isStandby, ends = [LOCAL, LOCAL] }: Identity, order: Order): Buffer {
   const { wallUs, monotonicUs, input = NO_BYTES, signals = 0, stallUs = 0, flushLsn = 0 } = order;
-  const flags = (order.isClientGone ? FLAG.isClientGone : 0) | (order.namesBlockers ? FLAG.namesBlockers : 0);
+  const flags =
+    (order.isClientGone ? FLAG.isClientGone : 0) |
+    (order.namesBlockers ? FLAG.namesBlockers : 0) |
+    (order.isReset ? FLAG.isReset : 0) |
+    (order.isFull ? FLAG.isFull : 0) |
+    (isStandby ? FLAG.isStandby : 0);
   const bytes = Buffer.allocUnsafe(ORDER_BYTES + input.length);
   let at = 0;
   for (const long of [wallUs, monotonicUs, startedWallUs, flushLsn, stallUs])
     at = bytes.writeInt32LE(Math.floor(long / WORD), bytes.writeUInt32LE(long >>> 0, at));
-  for (const word of [pid, seed, signals, flags, input.length, 0]) at = bytes.writeUInt32LE(word >>> 0, at);
+  for (const word of [pid, seed, signals, flags, input.length, order.pauseAt ?? 0, ...ends.flatMap(wordsOf)])
+    at = bytes.writeUInt32LE(word >>> 0, at);
   input.copy(bytes, at);
   return bytes;
 }
@@ -103,5 +132,13 @@ function decode(bytes: Buffer): Report {
     signals,
     blockers,
     unflushedLsn: longAt(8),
+    probing: {
+      idleUs: bytes.readUInt32LE(32) * SECOND,
+      intervalUs: bytes.readUInt32LE(36) * SECOND,
+      count: bytes.readUInt32LE(40),
+      userTimeoutUs: bytes.readUInt32LE(44) * MS,
+    },
+    elapsedUs: bytes.readUInt32LE(48),
+    needsRecovery: bytes.readUInt32LE(52) !== 0,
   };
 }

@@ -1,6 +1,7 @@
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import {
+  appendFileSync,
   chownSync,
   cpSync,
   existsSync,
@@ -18,6 +19,7 @@ import { findBinary, versionOf, type Wanted } from '../binaries.ts';
 import { compileLibrary } from '../compile.ts';
 import { Daemon } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
+import { configText, fixedOptions, type Settings } from './settings.ts';
 
 export const POSTGRES: Wanted = {
   title: 'PostgreSQL',
@@ -32,50 +34,18 @@ export const POSTGRES: Wanted = {
 };
 
 const MAJORS = [15, 16, 17, 18];
-const SOURCES = ['postmaster.c', 'backend.c', 'world.c', 'files.c', 'preload.h'];
+const SOURCES = [
+  'postmaster.c',
+  'backend.c',
+  'statement.c',
+  'socket.c',
+  'standby.c',
+  'world.c',
+  'files.c',
+  'preload.h',
+];
 const NOBODY = { uid: 65_534, gid: 65_534 };
 const INITDB = ['--username=postgres', '--auth=trust', '--no-sync', '--encoding=UTF8', '--wal-segsize=1'];
-
-/** Lock-step depends on these. They keep every other process from starting, and every backend from waiting for one. */
-const FIXED: Readonly<Record<string, string>> = {
-  listen_addresses: '',
-  port: '5432',
-  unix_socket_directories: '@firedrill',
-  autovacuum: 'off',
-  max_worker_processes: '0',
-  max_parallel_workers_per_gather: '0',
-  max_parallel_maintenance_workers: '0',
-  max_logical_replication_workers: '0',
-  max_wal_senders: '0',
-  max_wal_size: '1TB',
-  wal_recycle: 'off',
-  archive_mode: 'off',
-  synchronous_standby_names: '',
-  logging_collector: 'off',
-  log_startup_progress_interval: '0',
-  dynamic_shared_memory_type: 'mmap',
-  shared_memory_type: 'mmap',
-  huge_pages: 'off',
-  io_method: 'sync',
-  ssl: 'off',
-  // A crash kills processes and not the real machine, so nothing has to reach the real disk.
-  fsync: 'off',
-};
-
-/** These only make it fast, small and the same on every machine. */
-const DEFAULTS: Readonly<Record<string, string>> = {
-  shared_buffers: '4MB',
-  min_dynamic_shared_memory: '2MB',
-  wal_level: 'minimal',
-  wal_init_zero: 'off',
-  full_page_writes: 'off',
-  jit: 'off',
-  timezone: 'UTC',
-  log_timezone: 'UTC',
-  log_min_messages: 'fatal',
-  log_checkpoints: 'off',
-  update_process_title: 'off',
-};
 
 /** A PostgreSQL of the real machine, with a temporary folder for its data. */
 export interface Installed {
@@ -85,14 +55,7 @@ export interface Installed {
   wipe(): void;
 }
 
-export function connectionsMax(settings: Readonly<Record<string, unknown>>): number {
-  return Number(settings['max_connections'] ?? 100);
-}
-
-export function install(
-  bin: string | undefined,
-  settings: Readonly<Record<string, string | number | boolean>>,
-): Installed {
+export function install(bin: string | undefined, settings: Settings): Installed {
   if (process.platform !== 'linux')
     throw new UserError(
       `postgres() needs Linux to run a real PostgreSQL, and this is ${process.platform}`,
@@ -106,16 +69,7 @@ export function install(
       `${binary} is PostgreSQL ${version}, and firedrill supports 15 to 18`,
       `install one of these, and set ${POSTGRES.variable} to its folder`,
     );
-  const fixed = Object.keys(settings).find((name) => Object.hasOwn(FIXED, name.toLowerCase()));
-  if (fixed !== undefined) throw new UserError(`postgres: settings: ${fixed} cannot be changed`, 'take it out');
-  // One more connection is kept for firedrill's own statements. The simulated host enforces the user's limit.
-  const slots = {
-    max_connections: connectionsMax(settings) + 1,
-    superuser_reserved_connections: Number(settings['superuser_reserved_connections'] ?? 3) + 1,
-  };
-  const options = Object.entries({ ...DEFAULTS, ...settings, ...slots, ...FIXED })
-    .filter(([name]) => name !== 'io_method' || major >= 18)
-    .flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+  const options = fixedOptions(settings, major);
   const folder = serverFolder();
   const library = (...names: string[]): string =>
     compileLibrary(
@@ -129,10 +83,15 @@ export function install(
   const disguise = isRoot && user === undefined ? [library('not-root.c')] : [];
   // Without LD_BIND_NOW each backend would look up the same symbols again.
   const env = { LD_PRELOAD: [library(...SOURCES), ...disguise].join(':'), LD_BIND_NOW: '1' };
-  const command = [binary, '-D', join(folder, 'data'), ...options];
+  const command = [binary, '-D', '/proc/self/cwd', ...options];
   const daemon = new Daemon({ title: 'PostgreSQL', folder, command, env, user, readyFiles: ['control'] });
   const how = { ...user, cwd: folder, env: { LD_PRELOAD: disguise.join() } };
-  return { version, daemon, wipe: () => wipe(binary, version, how, isRoot) };
+  const wipeAndConfigure = (): void => {
+    wipe(binary, version, how, isRoot);
+    appendFileSync(join(folder, 'data/postgresql.conf'), configText(settings));
+    appendFileSync(join(folder, 'data/pg_hba.conf'), 'host all all all trust\n');
+  };
+  return { version, daemon, wipe: wipeAndConfigure };
 }
 
 function worksForNobody(binary: string, folder: string): boolean {

@@ -21,6 +21,22 @@ export interface Login {
 export function saveTemplate(admin: Admin, database: string): void {
   admin.query(`DROP DATABASE IF EXISTS ${TEMPLATE}`);
   admin.query(`CREATE DATABASE ${TEMPLATE} TEMPLATE ${quoted(database)} STRATEGY file_copy ALLOW_CONNECTIONS false`);
+  copyProperties(admin, database, TEMPLATE);
+}
+
+/** CREATE DATABASE copies the contents of its template, but not its settings, owner and privileges. */
+function copyProperties(admin: Admin, from: string, to: string): void {
+  const both = 'pg_database AS source, pg_database AS copy WHERE source.datname = $1::name AND copy.datname = $2::name';
+  admin.query(
+    `INSERT INTO pg_db_role_setting SELECT copy.oid, setrole, setconfig
+     FROM pg_db_role_setting, ${both} AND setdatabase = source.oid`,
+    [from, to],
+  );
+  admin.query(
+    `UPDATE pg_database SET datdba = source.datdba, datacl = source.datacl, datconnlimit = source.datconnlimit
+     FROM ${both} AND pg_database.oid = copy.oid`,
+    [from, to],
+  );
 }
 
 /** The users and databases of one run. Any name that a program logs in with exists, as in a container made for it. */
@@ -66,8 +82,9 @@ export class Names {
 
 export function create(admin: Admin, { user, database }: Partial<Login>): void {
   if (user !== undefined) admin.query(`CREATE ROLE ${quoted(user)} SUPERUSER LOGIN`);
-  if (database !== undefined)
-    admin.query(`CREATE DATABASE ${quoted(database)} TEMPLATE ${TEMPLATE} STRATEGY file_copy`);
+  if (database === undefined) return;
+  admin.query(`CREATE DATABASE ${quoted(database)} TEMPLATE ${TEMPLATE} STRATEGY file_copy`);
+  copyProperties(admin, TEMPLATE, database);
 }
 
 /** Logins that together name every user and every database. */

@@ -1,6 +1,6 @@
 import type { Site, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { HOUR, MS, type Us } from '../../sim/time.ts';
+import { MS, type Us } from '../../sim/time.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';
 import { asAdmin, type Row, SqlError, shortened } from './admin.ts';
 import { type Clock, type Report, SIGNAL } from './backend.ts';
@@ -15,10 +15,6 @@ import { fatalMessage, NO_BYTES, startupOptions } from './wire.ts';
 /** A backend's pid is its session's number plus this. */
 const PID_BASE = 100;
 const POSTMASTER_PID = 1;
-/** PostgreSQL's default `wal_writer_delay`: by then an asynchronous commit is on disk. */
-const WAL_WRITER_US = 200 * MS;
-/** Linux's default `tcp_keepalive_time`: for so long the session of a vanished client keeps its locks. */
-const KEEP_ALIVE_US = 2 * HOUR;
 /** Recovery after a crash of the host takes up to so long; a round figure of our own. */
 const RECOVERY_US_MAX = 50 * MS;
 const STARTING_UP = ['57P03', 'the database system is starting up'] as const;
@@ -44,6 +40,10 @@ export interface RunState {
   readonly names: Names;
   readonly port: number;
   readonly connectionsMax: number;
+  /** `wal_writer_delay`: by then an asynchronous commit is on disk. */
+  readonly walWriterUs: Us;
+  /** `authentication_timeout`: a connection that has not asked for a session by then is closed. */
+  readonly authenticationUs: Us;
   /** The database that `sql()` asks when no program has connected. */
   readonly usualDatabase: string;
   readonly counts: { starts: number; sessions: number; transactions: number };
@@ -64,6 +64,9 @@ export class PostgresProcess implements ServerProcess, Postmaster {
   /** The end of the latest asynchronous commit that is not on disk yet, or 0. */
   private unflushedLsn = 0;
   private hasReloaded = false;
+  private needsRecovery = false;
+  /** The latest time that a backend has seen, on the monotonic clock. A long statement takes it ahead of the host's. */
+  private seenUs: Us = 0;
 
   constructor(host: ServerHost, run: RunState) {
     this.host = host;
@@ -75,7 +78,13 @@ export class PostgresProcess implements ServerProcess, Postmaster {
   }
 
   clock(): Clock {
-    return { wallUs: this.host.unixUs(), monotonicUs: this.host.monotonicUs() };
+    const hostUs = this.host.monotonicUs();
+    const aheadUs = Math.max(0, this.seenUs - hostUs);
+    return { wallUs: this.host.unixUs() + aheadUs, monotonicUs: hostUs + aheadUs };
+  }
+
+  get hasSeveralSessions(): boolean {
+    return this.open.size > 1;
   }
 
   numberOf(pid: number): number {
@@ -86,12 +95,14 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     return ++this.run.counts.transactions;
   }
 
-  reported({ signals, unflushedLsn }: Report): void {
+  reported({ signals, unflushedLsn, elapsedUs = 0, needsRecovery = false }: Report): void {
+    this.seenUs = this.clock().monotonicUs + elapsedUs;
+    this.needsRecovery ||= needsRecovery;
     for (const [pid, signal] of signals) {
       if (pid === POSTMASTER_PID && signal === SIGNAL.hangUp) this.reload();
       else if (signal > 0) this.open.get(this.numberOf(pid))?.signal(signal);
     }
-    if (unflushedLsn > 0 && this.unflushedLsn === 0) this.host.after(WAL_WRITER_US, () => this.writeLog());
+    if (unflushedLsn > 0 && this.unflushedLsn === 0) this.host.after(this.run.walWriterUs, () => this.writeLog());
     this.unflushedLsn = Math.max(this.unflushedLsn, unflushedLsn);
   }
 
@@ -122,7 +133,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
       return;
     }
     // With every commit on disk, recovery gives the same data as ending all sessions, and costs more than a whole run.
-    const hasNothingToLose = this.unflushedLsn === 0 && !this.run.engine.hasUnloggedTables;
+    const hasNothingToLose = this.unflushedLsn === 0 && !this.needsRecovery && !this.run.engine.hasUnloggedTables;
     const sessions = [...this.open.values()];
     const maySkipRecovery = this.run.isMigration || (this.host.isHealed && hasNothingToLose);
     if (!maySkipRecovery || !sessions.every((session) => session.dismiss())) this.crash();
@@ -213,6 +224,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
       if (opening !== null && opening.kind !== 'startup') end.close();
       if (opening?.kind !== 'startup') return;
       early = opening.rest;
+      deadline.close();
       const fault = this.host.pass(POINT.connect, this.host.peerOf(end).name);
       this.host.after(Number(fault?.params['ms'] ?? 0) * MS, () => {
         session = isGone ? null : this.login(end, opening.message);
@@ -221,9 +233,10 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     };
     const onGone = (): void => {
       isGone = true;
+      deadline.close();
       end.close();
     };
-    end.keepAlive(KEEP_ALIVE_US);
+    const deadline = this.host.after(this.run.authenticationUs, onGone);
     return {
       onOpen() {},
       onData,
@@ -235,7 +248,11 @@ export class PostgresProcess implements ServerProcess, Postmaster {
 
   private login(end: StreamEnd, startup: Buffer): Session | null {
     const { host, run, startedWallUs } = this;
-    const rejection = host.nowUs < this.readyUs ? STARTING_UP : REJECTIONS.find(([kind]) => host.inForce(kind))?.[1];
+    const isStandby = host.inForce(FAULT.readOnly) !== undefined;
+    // The sessions of a primary and of a standby would not see each other's transactions.
+    const isChanging = !this.isEmbedded && [...this.open.values()].some(({ isOnStandby }) => isOnStandby !== isStandby);
+    const rejection =
+      host.nowUs < this.readyUs || isChanging ? STARTING_UP : REJECTIONS.find(([kind]) => host.inForce(kind))?.[1];
     const options = startupOptions(startup);
     const user = options.get('user') ?? '';
     const database = options.get('database') || user;
@@ -254,7 +271,11 @@ export class PostgresProcess implements ServerProcess, Postmaster {
       throw error;
     }
     const number = ++run.counts.sessions;
-    const backend = run.engine.connect({ pid: PID_BASE + number, seed: host.random(), startedWallUs });
+    // A backend in recovery cannot flush the log, which it must before it evicts a changed page.
+    if (isStandby && this.open.size === 0 && !this.isEmbedded)
+      asAdmin(run.engine, ADMIN_DATABASE, this.clock(), (admin) => admin.query('CHECKPOINT'));
+    const ends = [end.remote, end.local] as const;
+    const backend = run.engine.connect({ pid: PID_BASE + number, seed: host.random(), startedWallUs, isStandby, ends });
     const session = new Session(this, number, end, backend, startup);
     this.open.set(number, session);
     if (this.hasReloaded) session.signal(SIGNAL.hangUp);

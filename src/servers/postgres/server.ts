@@ -8,31 +8,38 @@ import { FAULT, FAULTS } from './faults.ts';
 import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate } from './names.ts';
 import { PostgresProcess } from './process.ts';
 import { runScript, type Script } from './scripts.ts';
+import { connectionsMax, notSimulated, type Settings } from './settings.ts';
 
 const WARM_UP = 'EXPLAIN SELECT count(*) + 1 FROM pg_class JOIN pg_index ON indrelid = oid WHERE relname = now()::text';
+const ALTERED = "SELECT name, setting FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf'";
+const microsecondsOf = (name: string): string =>
+  `(extract(epoch FROM current_setting('${name}')::interval) * 1e6)::int8`;
+const TIMES = `SELECT ${microsecondsOf('wal_writer_delay')} AS "walWriterUs",
+  ${microsecondsOf('authentication_timeout')} AS "authenticationUs"`;
 const NEED_PROCESSES: readonly string[] = [FAULT.crash, FAULT.slow];
 
 export interface Configuration {
   readonly version: string;
   readonly port: number;
-  readonly connectionsMax: number;
-  /** The time at which every run starts. */
+  /** The time at which `setup` begins. */
   readonly startUnixMs: number;
-  /** What else changes its behaviour, for the digest. */
-  readonly options: unknown;
+  readonly settings: Settings;
 }
 
 /** One PostgreSQL over all runs. It keeps the snapshot that each of them starts from. */
 export class Postgres implements Server {
   readonly product: string;
-  readonly caveat?: string;
+  caveat?: string;
   readonly version: string;
   readonly faults: readonly ServerFault[];
   readonly usesDisk = false;
   digest: string;
   private readonly engine: Engine;
-  private readonly listening: Pick<Configuration, 'port' | 'connectionsMax'>;
-  private readonly clock: Clock;
+  private readonly port: number;
+  private readonly settings: Settings;
+  private times = { walWriterUs: 0, authenticationUs: 0 };
+  /** It moves on with the work of the preparation. */
+  private clock: Clock;
   private logins: readonly Login[] = [];
   /** The database that has the schema: `postgres`, unless a migration program has named another. */
   private database = 'postgres';
@@ -41,20 +48,17 @@ export class Postgres implements Server {
   private adminSessions = 0;
 
   /** `engine` runs an empty database. */
-  constructor(
-    engine: Engine,
-    { version, startUnixMs, options, ...listening }: Configuration,
-    scripts: readonly Script[],
-  ) {
+  constructor(engine: Engine, { version, startUnixMs, settings, port }: Configuration, scripts: readonly Script[]) {
     this.engine = engine;
     this.product = engine.isEmbedded ? 'pglite' : 'postgresql';
     this.version = version;
     this.faults = FAULTS.filter(({ kind }) => !engine.isEmbedded || !NEED_PROCESSES.includes(kind));
     if (engine.isEmbedded)
       this.caveat = 'PGlite runs one transaction at a time, so races between transactions were not tested.';
-    this.listening = listening;
+    this.port = port;
+    this.settings = settings;
     this.clock = { wallUs: startUnixMs * 1_000, monotonicUs: 0 };
-    this.digest = hash('sha256', JSON.stringify([options, scripts.map(({ text }) => text)]));
+    this.digest = hash('sha256', JSON.stringify([settings, scripts.map(({ text }) => text)]));
     for (const script of scripts) this.admin(this.database, (admin) => runScript(admin, script));
     this.saveSchema();
   }
@@ -75,7 +79,8 @@ export class Postgres implements Server {
   }
 
   beginRun(): ServerRun {
-    const { engine, listening, isMigrating: isMigration } = this;
+    const { engine, port, times, isMigrating: isMigration } = this;
+    const listening = { port, connectionsMax: connectionsMax(this.settings), ...times };
     if (isMigration) engine.reopen();
     else engine.reset();
     const names = new Names(engine, this.logins);
@@ -98,8 +103,24 @@ export class Postgres implements Server {
   }
 
   private saveSchema(): void {
-    if (!this.engine.isEmbedded) this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
+    if (!this.engine.isEmbedded) {
+      this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
+      this.applySettings();
+    }
+    const [times] = this.admin(ADMIN_DATABASE, (admin) => admin.query(TIMES));
+    this.times = times as typeof this.times;
     this.freeze();
+  }
+
+  /** What ALTER SYSTEM has set takes a restart, which a production server has had since. */
+  private applySettings(): void {
+    const rows = this.admin(ADMIN_DATABASE, (admin) => admin.query(ALTERED));
+    if (rows.length > 0) {
+      this.admin(ADMIN_DATABASE, (admin) => admin.query('CHECKPOINT'));
+      this.engine.crash();
+    }
+    const ignored = notSimulated(this.settings, Object.fromEntries(rows.map((row) => [row['name'], row['setting']])));
+    if (ignored.length > 0) this.caveat = `These settings of PostgreSQL are not simulated: ${ignored.join(', ')}.`;
   }
 
   private freeze(): void {
@@ -113,6 +134,11 @@ export class Postgres implements Server {
 
   /** Each session has a seed of its own, so that two scripts do not generate the same UUIDs. */
   private admin<Result>(database: string, action: (admin: Admin) => Result): Result {
-    return asAdmin(this.engine, database, this.clock, action, ++this.adminSessions);
+    const timed = (admin: Admin): Result => {
+      const result = action(admin);
+      this.clock = admin.clock;
+      return result;
+    };
+    return asAdmin(this.engine, database, this.clock, timed, ++this.adminSessions);
   }
 }

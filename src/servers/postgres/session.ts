@@ -1,6 +1,7 @@
 import type { Closable, Site, StreamEnd } from '../../node/syscalls.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
+import { setProbing, writeMessages } from '../sockets.ts';
 import { shortened } from './admin.ts';
 import type { Backend, Clock, Report } from './backend.ts';
 import { FAULT, POINT } from './faults.ts';
@@ -12,6 +13,8 @@ import { errorFields, Framer, NO_BYTES, typeOf } from './wire.ts';
 /** Round figures of our own: one step of a backend, and the wait for the disk in a commit. */
 const STEP_US = [20, 320] as const;
 const COMMIT_US = [100, 1_000] as const;
+/** A backend that stops inside a statement does so for up to one of these times, as when it loses its processor. */
+const PAUSE_US_MAX = [200, 1_000, 5_000] as const;
 /** These statements go through the executor, where a backend can be slowed from within. */
 const EXECUTED = /^(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH)\b/;
 
@@ -20,6 +23,8 @@ export interface Postmaster {
   readonly host: ServerHost;
   /** PGlite does not stop before a commit, so there a commit is recognised by the end of a transaction that wrote. */
   readonly isEmbedded: boolean;
+  /** Whether another session is open, which could get between two steps of a statement. */
+  readonly hasSeveralSessions: boolean;
   clock(): Clock;
   /** Takes over what a turn did to others: signals, and a commit that is not on disk yet. */
   reported(report: Report): void;
@@ -56,6 +61,7 @@ export class Session {
   private stallUs: Us = 0;
   private signals = 0;
   private flushLsn = 0;
+  private probing = '';
   private isBusy = false;
   private hasLoggedIn = false;
   private hasClientEnded = false;
@@ -71,7 +77,7 @@ export class Session {
     this.end = end;
     this.backend = backend;
     this.isOnStandby = this.host.inForce(FAULT.readOnly) !== undefined;
-    this.input = this.isOnStandby ? readOnlyStartup(startup) : startup;
+    this.input = this.isImitating ? readOnlyStartup(startup) : startup;
     this.statements = new Statements(this.host.isRecording);
     this.narrator = new Narrator(postmaster, number, end, this.statements);
     this.wake();
@@ -126,7 +132,13 @@ export class Session {
     this.end.close();
   }
 
+  /** PGlite cannot be put into recovery, so there a standby is imitated. */
+  private get isImitating(): boolean {
+    return this.isOnStandby && this.postmaster.isEmbedded;
+  }
+
   private wakeForInput(): void {
+    if (this.reason === 'writes' && (this.isReset || !this.end.isFull)) this.wake();
     const hasNews = this.inbox.length > 0 || this.hasClientEnded;
     if (this.reason === 'reads' && hasNews && (this.isReset || !this.end.isFull)) this.wake();
   }
@@ -173,7 +185,7 @@ export class Session {
     for (const { message, site, atUs } of this.inbox) {
       if (statement !== null && (statement.bind === null || !'SH'.includes(typeOf(message)))) break;
       statement = this.statements.sent(message, site, atUs) ?? statement;
-      messages.push(this.isOnStandby ? asOnStandby(message) : message);
+      messages.push(this.isImitating ? asOnStandby(message) : message);
     }
     this.inbox.splice(0, messages.length);
     this.input = messages.length === 1 ? messages[0]! : Buffer.concat(messages);
@@ -194,6 +206,9 @@ export class Session {
       stallUs,
       flushLsn,
       isClientGone,
+      isReset: this.isReset,
+      isFull: this.end.isFull,
+      pauseAt: this.choosePause(),
       namesBlockers: host.isRecording,
     };
     const doing = (): string => (statements.last === null ? 'a login' : `the statement ${textOf(statements.last)}`);
@@ -209,17 +224,25 @@ export class Session {
       return;
     }
     this.postmaster.reported(report);
-    if (this.follow(report, wasCommitting)) {
+    const messages = this.answers.add(report.output);
+    if (this.follow(report, messages, wasCommitting)) {
       this.narrator.tell(statements.last, 'its answer is lost: the connection is reset');
       this.reset();
     }
-    this.later(STEP_US, () => this.finish(report));
+    const elapsedUs = report.elapsedUs ?? 0;
+    this.later([Math.max(STEP_US[0], elapsedUs), STEP_US[1] + elapsedUs], () => this.finish(report, messages));
+  }
+
+  /** Half of the turns may stop inside a statement. Early points are likelier, because most statements have few. */
+  private choosePause(): number {
+    if (!this.postmaster.hasSeveralSessions || this.postmaster.isEmbedded || this.statements.last === null) return 0;
+    const draw = this.host.random();
+    return draw & 1 ? 0 : 1 + ((draw >>> 4) % [2, 4, 4, 4, 8, 8, 16, 64][(draw >>> 1) & 7]!);
   }
 
   /** Reads the backend's answers. True when a fault loses them. */
-  private follow(report: Report, wasCommitting: boolean): boolean {
+  private follow(report: Report, messages: readonly Buffer[], wasCommitting: boolean): boolean {
     const { host, end } = this;
-    const messages = this.answers.add(report.output);
     if (this.cancelKey.length === 0)
       this.cancelKey = messages.find((each) => typeOf(each) === 'K')?.subarray(5) ?? NO_BYTES;
     const answers = this.statements.received(messages);
@@ -243,16 +266,21 @@ export class Session {
     if (fields.get('S') === 'ERROR' && last !== null) this.host.log(`STATEMENT:  ${shortened(last.sql)}`);
   }
 
-  private finish({ reason, output, dueUs }: Report): void {
+  private finish({ reason, dueUs, probing }: Report, messages: readonly Buffer[]): void {
     this.isBusy = false;
-    if (!this.isReset && output.length > 0) this.end.write(output);
+    if (probing !== undefined && this.probing !== (this.probing = Object.values(probing).join()))
+      setProbing(this.end, probing);
+    if (!this.isReset) writeMessages(this.end, messages);
     if (reason === 'exits') {
       this.postmaster.exited(this);
       this.end.close();
     }
     if (reason === 'commits' || this.signals !== 0 || this.flushLsn !== 0) this.wake();
     else this.wakeForInput();
-    if (!this.isBusy && dueUs < Infinity)
+    if (!this.isBusy && reason === 'pauses') {
+      const pauseUsMax = PAUSE_US_MAX[this.host.random() % PAUSE_US_MAX.length]!;
+      this.timer = this.after(this.host.random() % pauseUsMax, () => this.wake());
+    } else if (!this.isBusy && dueUs < Infinity)
       this.timer = this.after(Math.max(0, dueUs - this.host.monotonicUs()), () => this.wake());
   }
 

@@ -1,6 +1,6 @@
 import { Fields, int16, message, typeOf } from './wire.ts';
 
-/** A real standby would replay the log in real time. So a session on a standby is a read-only session on the one server. */
+/** On PGlite, a session on a standby is a read-only session on the one server. */
 
 const PRIMARY_ONLY = /^\s*(LISTEN|NOTIFY)\b/i;
 

@@ -3,7 +3,7 @@ import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { Cluster } from '../../servers/postgres/cluster.ts';
 import type { Engine } from '../../servers/postgres/engine.ts';
-import { connectionsMax, install } from '../../servers/postgres/install.ts';
+import { install } from '../../servers/postgres/install.ts';
 import { PGliteEngine } from '../../servers/postgres/pglite/engine.ts';
 import { Instance } from '../../servers/postgres/pglite/instance.ts';
 import { scriptsOf } from '../../servers/postgres/scripts.ts';
@@ -41,12 +41,7 @@ export async function preparePostgres(host: string, options: PostgresOptions): P
   const migrate = isProgram ? setup.migrate : options.migrate;
   const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
   const setUp = async (engine: Engine, version: string): Promise<Server> => {
-    const listening = { port, connectionsMax: connectionsMax(settings) };
-    const server = new Postgres(
-      engine,
-      { ...listening, version, startUnixMs: START_WALL_MS, options: settings },
-      scripts,
-    );
+    const server = new Postgres(engine, { port, version, startUnixMs: START_WALL_MS - 1_000, settings }, scripts);
     if (migrate !== undefined) await server.migrate(() => runMigration(host, server, migrate));
     return server;
   };

@@ -1,4 +1,4 @@
-// A backend in lock-step. It stops where it would read from its client, where it would wait, and just before a commit.
+// A backend in lock-step. It stops where it would wait for its client or for anything else, and just before a commit.
 // So only one backend runs at a time, and the simulator decides which.
 #include "preload.h"
 #include <fcntl.h>
@@ -14,6 +14,9 @@
 
 // These values are the same in PostgreSQL 15 to 18.
 enum { XACT_EVENT_PRE_COMMIT = 5, WAIT_CLASS_LOCK = 3, ARRAY_LENGTH_WORD = 4, ARRAY_DATA_WORD = 6 };
+enum { CLIENT_READ = 0x06000000, CLIENT_WRITE };
+// As the buffers of a simulated connection.
+enum { SEND_BUFFER_BYTES = 262144 };
 #define POSTGRES_EPOCH_US 946684800000000LL
 
 struct bytes {
@@ -27,8 +30,7 @@ int64_t alarm_us = NEVER;
 
 static struct bytes input, output, signals, blockers;
 static size_t input_used;
-static int64_t stall_us, reported_lsn;
-static void (*next_executor)(void *, int, uint64_t, bool);
+static int64_t reported_lsn, turn_began_us;
 
 void *postgres_symbol(const char *name) {
   void *symbol = dlsym(RTLD_DEFAULT, name);
@@ -73,7 +75,9 @@ static void await_order(void) {
   if (input_used == input.length) input_used = input.length = 0;
   read_all(client, extend(&input, order.input_length), order.input_length);
   if (order.input_length > 0) stall_us = order.stall_us;
+  turn_began_us = order.monotonic_us;
   if (order.flush_lsn != 0) POSTGRES(void (*)(uint64_t), "XLogFlush")(order.flush_lsn);
+  set_in_recovery(true);
   if (order.monotonic_us >= alarm_us) {
     alarm_us = NEVER;
     raise(SIGALRM);
@@ -98,7 +102,11 @@ static void send_report(enum stop_reason reason, int64_t due_us) {
       .output_length = output.length - sizeof report,
       .signal_count = signals.length / (2 * sizeof(int32_t)),
       .blocker_count = blockers.length / sizeof(int32_t),
+      .probing = probing,
+      .elapsed_us = order.monotonic_us - turn_began_us,
+      .needs_recovery = needs_recovery,
   };
+  set_in_recovery(false);
   append(&output, signals.data, signals.length);
   append(&output, blockers.data, blockers.length);
   memcpy(output.data, &report, sizeof report);
@@ -147,18 +155,6 @@ static void on_transaction_event(int event, void *argument) {
     park(COMMITS, NEVER);
 }
 
-// A slow statement is slow inside the executor, so `statement_timeout` and cancel requests end it. PostgreSQL 18 has
-// dropped the last parameter, and passing one too many is harmless.
-static void run_executor(void *query, int direction, uint64_t count, bool once) {
-  int64_t due_us = order.monotonic_us + stall_us;
-  stall_us = 0;
-  while (order.monotonic_us < due_us) {
-    park(WAITS, due_us);
-    if (*POSTGRES(volatile sig_atomic_t *, "InterruptPending")) POSTGRES(void (*)(void), "ProcessInterrupts")();
-  }
-  next_executor(query, direction, count, once);
-}
-
 void become_backend(int socket) {
   client = socket;
   extend(&output, sizeof(struct report));
@@ -170,19 +166,27 @@ void become_backend(int socket) {
   on_exit(report_exit, NULL);
   prefault_heap();
   POSTGRES(void (*)(void (*)(int, void *), void *), "RegisterXactCallback")(on_transaction_event, NULL);
-  __typeof__(next_executor) *hook = POSTGRES(void *, "ExecutorRun_hook");
-  next_executor = *hook != NULL ? *hook : POSTGRES(__typeof__(next_executor), "standard_ExecutorRun");
-  *hook = run_executor;
+  hook_statements();
+}
+
+// `pg_stat_activity` shows the event meanwhile.
+static void wait_for_client(enum stop_reason reason, uint32_t event) {
+  uint32_t *shown = *POSTGRES(uint32_t **, "my_wait_event_info"), before = *shown;
+  *shown = event;
+  park(reason, NEVER);
+  *shown = before;
 }
 
 ssize_t recv(int fd, void *to, size_t length, int flags) {
   if (fd != client) return REAL(recv)(fd, to, length, flags);
-  if (input_used == input.length && !(order.flags & CLIENT_IS_GONE)) park(READS, NEVER);
+  if (input_used == input.length && !(order.flags & CLIENT_IS_GONE)) wait_for_client(READS, CLIENT_READ);
   size_t available = input.length - input_used;
   if (available == 0) {
-    // A signal or a timer has woken the backend, and EINTR makes it look.
+    if (order.flags & CLIENT_IS_GONE) return 0;
+    // A signal or a timer has woken the backend. PostgreSQL calls this when that interrupts a real wait.
+    POSTGRES(void (*)(bool), "ProcessClientReadInterrupt")(true);
     errno = EINTR;
-    return order.flags & CLIENT_IS_GONE ? 0 : -1;
+    return -1;
   }
   if (length > available) length = available;
   memcpy(to, input.data + input_used, length);
@@ -192,8 +196,15 @@ ssize_t recv(int fd, void *to, size_t length, int flags) {
 
 ssize_t send(int fd, const void *from, size_t length, int flags) {
   if (fd != client) return REAL(send)(fd, from, length, flags);
+  while ((output.length > SEND_BUFFER_BYTES || order.flags & IS_FULL) && !(order.flags & IS_RESET) && may_stop()) {
+    wait_for_client(WRITES, CLIENT_WRITE);
+    if (order.flags & IS_FULL) POSTGRES(void (*)(bool), "ProcessClientWriteInterrupt")(true);
+  }
+  // The simulator also reads what no client will get, for the trace.
   append(&output, from, length);
-  return length;
+  if (!(order.flags & IS_RESET)) return length;
+  errno = EPIPE;
+  return -1;
 }
 
 static void find_blockers(void) {
@@ -208,6 +219,9 @@ static void find_blockers(void) {
 int epoll_wait(int set, struct epoll_event *events, int capacity, int timeout_ms) {
   if (client < 0) return REAL(epoll_wait)(set, events, capacity, timeout_ms);
   int ready = REAL(epoll_wait)(set, events, capacity, 0);
+  // With this setting PostgreSQL polls whether its client is still there, which the real socket cannot tell.
+  if (timeout_ms == 0 && order.flags & CLIENT_IS_GONE && *POSTGRES(int *, "client_connection_check_interval") > 0)
+    *POSTGRES(volatile sig_atomic_t *, "ClientConnectionLost") = true;
   if (ready != 0 || timeout_ms == 0) return ready;
   int64_t due_us = timeout_ms < 0 ? NEVER : order.monotonic_us + timeout_ms * 1000LL;
   if (order.flags & NAME_BLOCKERS) find_blockers();

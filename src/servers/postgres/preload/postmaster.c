@@ -119,9 +119,13 @@ int accept(int fd, __SOCKADDR_ARG address, socklen_t *length) {
     accepted = REAL(accept)(fd, address, length);
     if (accepted < 0 && errno == EINTR) continue;
     if (accepted < 0) return -1;
-    while (recv(accepted, &first, sizeof first, MSG_PEEK) < 0 && errno == EINTR) continue;
-    if (!(first.flags & FREEZE)) return accepted;
-    freeze(accepted);
+    while (recv(accepted, &first, sizeof first, MSG_PEEK | MSG_WAITALL) < 0 && errno == EINTR) continue;
+    if (first.flags & FREEZE) {
+      freeze(accepted);
+      continue;
+    }
+    disguise_socket(accepted, &first, address, length);
+    return accepted;
   }
 }
 
@@ -187,6 +191,7 @@ static void report_failed_start(void) {
 __attribute__((constructor)) static void supervise(void) {
   unsetenv("LD_PRELOAD");
   prepare_files();
+  hook_rows();
   int control = listen_at("control.new");
   listener = listen_at("clients");
   // The name appears only when connecting to it works.
@@ -198,4 +203,6 @@ __attribute__((constructor)) static void supervise(void) {
   serve_commands(commander, remove_lock_file);
   awaits_recovery = commander;
   atexit(report_failed_start);
+  // The server knows its data folder as /proc/self/cwd, so that no setting shows the random name of the real one.
+  if (chdir("data") != 0) _exit(2);
 }

@@ -2,6 +2,9 @@
 // few functions and variables that it uses are looked up by name.
 //
 //   backend.c     lets a backend run only between an order from the simulator and its report
+//   statement.c   lets the simulator stop it inside a statement
+//   socket.c      makes its socket look like a TCP connection
+//   standby.c     makes it behave as on a standby
 //   world.c       gives it the simulator's clock and randomness, and keeps it from the real machine
 //   postmaster.c  starts and kills postmasters, and freezes one as the snapshot that every run starts from
 //   files.c       saves and restores the data folder
@@ -11,6 +14,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/socket.h>
 #include <sys/types.h>
 
 // The C library's function of a name that this library overrides.
@@ -30,23 +34,37 @@
 #define NEVER INT64_MAX
 
 // Orders and reports travel on the backend's client socket. src/servers/postgres/backend.ts is the other end.
-enum order_flag { CLIENT_IS_GONE = 1, FREEZE = 2, NAME_BLOCKERS = 4 };
+enum order_flag { CLIENT_IS_GONE = 1, FREEZE = 2, NAME_BLOCKERS = 4, IS_RESET = 8, IS_FULL = 16, IS_STANDBY = 32 };
+
+struct endpoint {
+  uint32_t address, port;
+};
 
 struct order {
   int64_t wall_us, monotonic_us, started_wall_us;
   int64_t flush_lsn; // The write-ahead log is written up to here, unless it is 0.
   int64_t stall_us;  // The next statement takes so long between its snapshot and its work.
   uint32_t pid, seed, signal_mask, flags;
-  uint32_t input_length, unused; // So many bytes from the client follow.
+  uint32_t input_length; // So many bytes from the client follow.
+  uint32_t pause_at;     // The backend stops at the nth point inside a statement, unless it is 0.
+  struct endpoint client, server;
 };
 
-enum stop_reason { READS, WAITS, COMMITS, EXITS, UNSUPPORTED };
+enum stop_reason { READS, WAITS, COMMITS, EXITS, UNSUPPORTED, PAUSES, WRITES };
+
+// The options of the connection that decide when a silent client counts as dead.
+struct probing {
+  uint32_t idle_s, interval_s, count, user_timeout_ms;
+};
 
 // It is followed by the bytes for the client, by a pid and a number for each signal sent, and by the blockers' pids.
 struct report {
   int64_t due_us;        // When the backend wants to run again, on the monotonic clock.
   int64_t unflushed_lsn; // The end of an asynchronous commit that a crash would lose, or 0.
   uint32_t reason, output_length, signal_count, blocker_count;
+  struct probing probing;
+  uint32_t elapsed_us;     // How far the clock has moved during the turn.
+  uint32_t needs_recovery; // Whether it has written a file that only a real restart deals with.
 };
 
 #pragma GCC visibility push(hidden)
@@ -54,6 +72,9 @@ struct report {
 extern struct order order;
 extern int client;        // The socket of a backend; -1 in every other process.
 extern int64_t alarm_us;  // When SIGALRM is due.
+extern int64_t stall_us;  // How long the next statement is slowed.
+extern bool needs_recovery;
+extern struct probing probing;
 extern uint64_t random_state;
 extern pid_t frozen_pid;  // In a frozen postmaster and its copies, the pid that PostgreSQL takes for its own; else 0.
 
@@ -65,6 +86,12 @@ void become_backend(int socket);
 void park(enum stop_reason reason, int64_t due_us);
 void send_virtual_signal(pid_t pid, int signal);
 _Noreturn void report_unsupported(const char *what);
+
+bool may_stop(void);
+void hook_statements(void);
+void hook_rows(void);
+void disguise_socket(int fd, const struct order *first, __SOCKADDR_ARG peer, socklen_t *length);
+void set_in_recovery(bool is_in_recovery);
 
 void prepare_files(void);
 void note_opened(const char *path);

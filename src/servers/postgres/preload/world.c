@@ -19,23 +19,38 @@
 // From the start of the Gregorian calendar to 1970, in the units of a version 1 UUID.
 #define UUID_EPOCH 0x01B21DD213814000ULL
 
+// Each look at the clock takes so long. A real server needs about as much for a row that reads the clock.
+#define CLOCK_STEP_US 2
+// PostgreSQL takes a monotonic time of 0 for "not started".
+#define MONOTONIC_START_US 1000000
+
 uint64_t random_state;
+bool needs_recovery;
 
 // ---- Time ----
 
 static int64_t now_us(clockid_t clock) {
   if (client < 0) return STANDING_CLOCK_US;
-  return clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ? order.wall_us : order.monotonic_us;
+  order.wall_us += CLOCK_STEP_US;
+  order.monotonic_us += CLOCK_STEP_US;
+  if (order.monotonic_us >= alarm_us) {
+    alarm_us = NEVER;
+    raise(SIGALRM);
+  }
+  if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) return order.wall_us;
+  return MONOTONIC_START_US + order.monotonic_us;
 }
 
 int clock_gettime(clockid_t clock, struct timespec *to) {
-  *to = (struct timespec){now_us(clock) / 1000000, now_us(clock) % 1000000 * 1000};
+  int64_t us = now_us(clock);
+  *to = (struct timespec){us / 1000000, us % 1000000 * 1000};
   return 0;
 }
 
 int gettimeofday(struct timeval *to, void *zone) {
   (void)zone;
-  *to = (struct timeval){now_us(CLOCK_REALTIME) / 1000000, now_us(CLOCK_REALTIME) % 1000000};
+  int64_t us = now_us(CLOCK_REALTIME);
+  *to = (struct timeval){us / 1000000, us % 1000000};
   return 0;
 }
 
@@ -141,6 +156,9 @@ static void check_write(const char *path) {
   if (length > 0 && strncmp(path, data, length) == 0 && path[length] == '/') path += length + 1;
   if (path[0] == '/' || strstr(path, "../") != NULL) forbid("writing a file of the real machine");
   note_opened(path);
+  // A start empties the unlogged tables, each of which has such a file, and reads what ALTER SYSTEM has written.
+  needs_recovery |= strstr(path, "_init") != NULL;
+  needs_recovery |= strstr(path, "postgresql.auto.conf") != NULL;
 }
 
 int open(const char *path, int flags, ...) {
@@ -166,6 +184,12 @@ FILE *popen(const char *command, const char *mode) {
 int system(const char *command) {
   forbid("running a program");
   return REAL(system)(command);
+}
+
+// `log_hostname` would ask a real name server.
+int getnameinfo(const struct sockaddr *address, socklen_t length, char *host, socklen_t host_length, char *service,
+                socklen_t service_length, int flags) {
+  return REAL(getnameinfo)(address, length, host, host_length, service, service_length, flags | NI_NUMERICHOST);
 }
 
 int chmod(const char *path, mode_t mode) {
