@@ -49,7 +49,7 @@ describe('times', () => {
 
 describe('words', () => {
   it('every property that judges a run has a meaning in words', () => {
-    const sources = ['cluster', 'engine', 'operator', 'scenarios'].flatMap((layer) =>
+    const sources = ['cluster', 'engine', 'platform/host', 'scenarios'].flatMap((layer) =>
       readdirSync(`src/${layer}`, { recursive: true, encoding: 'utf8' })
         .filter((name) => name.endsWith('.ts'))
         .map((name) => readFileSync(`src/${layer}/${name}`, 'utf8')),
