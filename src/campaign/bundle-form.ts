@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { RunPlan } from '../plan/plan.ts';
 import type { RunResult } from '../plan/result.ts';
+import type { FailureKey } from './waivers.ts';
 
 /** Version of the bundle's own form; the plan in it has its own. */
 export const BUNDLE_VERSION = 1;
@@ -24,6 +25,8 @@ export interface BundleContent {
   readonly node: string;
   readonly plan: RunPlan;
   readonly expected: BundleExpected;
+  /** The failure for which `explore` wrote it, as `firedrill accept` records it. */
+  readonly failure?: FailureKey;
 }
 
 export function bundleContent(result: RunResult, firedrill: string, node: string): BundleContent {

@@ -52,7 +52,9 @@ export interface CampaignSummary {
   readonly passed: number;
   readonly failed: number;
   readonly inconclusive: number;
-  /** Runs that ended not as expected, inconclusive ones excepted. */
+  /** Failed runs all of whose failures are accepted. */
+  readonly accepted: number;
+  /** Runs that ended not as expected, inconclusive and accepted ones excepted. */
   readonly unexpected: number;
   readonly byReason: Readonly<Record<string, number>>;
   readonly bars: readonly InconclusiveBar[];
@@ -72,14 +74,23 @@ const CHUNK = 1_024;
 const ODD_MAX = 20;
 
 /** Reads a campaign's runs from the store, of which none stands at `storedTo` or above, and adds up those below `comparedTo`. */
-export function summarise(store: CampaignStore, id: number, comparedTo: number, storedTo: number): CampaignSummary {
+export function summarise(
+  store: CampaignStore,
+  id: number,
+  comparedTo: number,
+  storedTo: number,
+  isAccepted: (row: RunRow) => boolean,
+): CampaignSummary {
   const unrestricted = store.campaign(id)?.spec.unrestricted === true;
   const sum = new Sum(unrestricted ? BARS_UNRESTRICTED : BARS);
   let leftOut = 0;
   let failedLeftOut = 0;
+  let accepted = 0;
   const firstUnexpected = new Map<string, number>();
   for (let from = 0; from < storedTo; from += CHUNK) {
-    for (const row of store.runs(id, from, from + CHUNK - 1)) {
+    for (const stored of store.runs(id, from, from + CHUNK - 1)) {
+      const row = isAccepted(stored) ? { ...stored, expected: true } : stored;
+      if (row !== stored && row.index < comparedTo) accepted++;
       if (isUnexpected(row) && !firstUnexpected.has(row.signature)) firstUnexpected.set(row.signature, row.index);
       if (row.index < comparedTo) sum.add(row);
       else {
@@ -88,7 +99,7 @@ export function summarise(store: CampaignStore, id: number, comparedTo: number, 
       }
     }
   }
-  return { leftOut, failedLeftOut, firstUnexpected: [...firstUnexpected], ...sum.result() };
+  return { leftOut, failedLeftOut, accepted, firstUnexpected: [...firstUnexpected], ...sum.result() };
 }
 
 function isUnexpected({ expected, verdict }: RunRow): boolean {
@@ -127,7 +138,7 @@ class Sum {
     this.sizes[2].push(row.faultsFired);
   }
 
-  result(): Omit<CampaignSummary, 'leftOut' | 'failedLeftOut' | 'firstUnexpected'> {
+  result(): Omit<CampaignSummary, 'leftOut' | 'failedLeftOut' | 'accepted' | 'firstUnexpected'> {
     const [events, acknowledged, faults] = this.sizes;
     return {
       runs: this.runs,

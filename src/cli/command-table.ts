@@ -3,6 +3,8 @@ import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
 import { DEFAULT_SEED } from '../scenarios/selection/select.ts';
 import type { InitOptions } from '../services/init/answers.ts';
+import type { AcceptOptions } from './accept/accept.ts';
+import { ACCEPT } from './accept/row.ts';
 import { readInteger, readJobs, readNode, readSeeds, readTimeUs } from './argument-values.ts';
 import type { BenchOptions } from './bench/bench.ts';
 import type { BisectCommandOptions } from './bisect/bisect.ts';
@@ -57,6 +59,7 @@ const COMPARE_EVENTS_MAX = 25_000_000;
 export type Command =
   | { readonly name: 'init'; readonly options: InitOptions }
   | { readonly name: 'explore'; readonly options: ExploreCommandOptions }
+  | { readonly name: 'accept'; readonly options: AcceptOptions }
   | { readonly name: 'list'; readonly options: ListOptions }
   | { readonly name: 'explain'; readonly options: ExplainOptions }
   | { readonly name: 'lint'; readonly options: LintOptions }
@@ -313,6 +316,7 @@ function withConfig(row: CommandRow): CommandRow {
 export const COMMANDS: readonly CommandRow[] = [
   INIT,
   EXPLORE,
+  ACCEPT,
   LIST,
   EXPLAIN,
   LINT,

@@ -52,6 +52,8 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
       return (await import('./init/init.ts')).init(command.options, out);
     case 'explore':
       return (await import('./explore/explore.ts')).explore(command.options, out);
+    case 'accept':
+      return (await import('./accept/accept.ts')).accept(command.options, out, engine);
     case 'list':
       return (await import('./list/list.ts')).list(command.options, out, engine);
     case 'explain':

@@ -25,7 +25,13 @@ export {
   type ProtocolDefinition,
   type Start,
 } from '../services/protocols/definition.ts';
-export { type Explored, type ExploreOptions, type Replayed, RunFailure } from '../services/results.ts';
+export {
+  type Explored,
+  type ExploreOptions,
+  type FoundFailure,
+  type Replayed,
+  RunFailure,
+} from '../services/results.ts';
 export type { DiskOp, Host, LogLevel, Message, Process } from '../sim/api.ts';
 export type { Us } from '../sim/time.ts';
 

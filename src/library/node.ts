@@ -31,7 +31,13 @@ export type {
   SystemDefinition,
   SystemOutcome,
 } from '../services/programs/definition.ts';
-export { type Explored, type ExploreOptions, type Replayed, RunFailure } from '../services/results.ts';
+export {
+  type Explored,
+  type ExploreOptions,
+  type FoundFailure,
+  type Replayed,
+  RunFailure,
+} from '../services/results.ts';
 export { postgres } from '../services/servers/postgres.ts';
 export type { PostgresOptions, SqlSource } from '../services/servers/postgres-options.ts';
 export { type RedisOptions, redis } from '../services/servers/redis.ts';

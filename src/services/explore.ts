@@ -5,12 +5,12 @@ import type { Explored, ExploreOptions, Replayed } from './results.ts';
 /** The simulator is loaded when it is used: services import `sometimes` from the same entry in production. */
 
 /**
- * Runs the failures that the project's corpus keeps, then seed after seed. Rejects at the first failure with a shrunk
- * `RunFailure`, and also when nothing was proved. The URL of a config stands for the first system that it exports.
+ * Runs the failures that the project's corpus keeps, then seed after seed. Rejects with a shrunk `RunFailure` at the
+ * first failure that is not accepted, and also when nothing was proved. The URL of a config stands for the first system that it exports.
  */
 export async function explore(system: DefinedSystem | URL, options?: ExploreOptions): Promise<Explored> {
   const test = fileInStack(/\.(?:test|spec)\.[cm]?[jt]sx?/);
-  return (await import('./run/exploration.ts')).exploreSeeds(await definedAt(system), options ?? {}, test);
+  return (await import('./run/exploration.ts')).exploreSeeds(await definedAt(system), options ?? {}, { test });
 }
 
 /** Runs one seed as `explore` did, unshrunk. It resolves whatever the verdict is. */

@@ -11,6 +11,10 @@ export interface ExploreOptions {
   readonly firstSeed?: number;
   /** How many smaller plans are tried after a failure. The default is 150. */
   readonly shrinkRuns?: number;
+  /** The real time after which shrinking a failure ends with its best result. The default is 60,000. */
+  readonly shrinkMs?: number;
+  /** Goes on after a failure, and rejects at the end with each distinct failure once. */
+  readonly all?: boolean;
   /** Names of `sometimes` that some run must reach. */
   readonly mustReach?: readonly string[];
   /** The folder of kept failures (`firedrill corpus add`), which run first. The default is `corpus`. */
@@ -27,11 +31,37 @@ export interface UnsupportedUse {
   readonly site: string;
 }
 
-/** The result of `explore` when nothing failed. */
+/** A failure in `firedrill.accepted.yaml`. */
+export interface AcceptedFailure {
+  readonly signature: string;
+  readonly reason: string;
+  /** How many runs had it. With 0 it may be fixed. */
+  readonly runs: number;
+}
+
+/** One distinct failure that `explore` has found. */
+export interface FoundFailure {
+  /** The first seed that had it. */
+  readonly seed: number;
+  /** The name that was given to `fail` or `always`, or where a program crashed. */
+  readonly failure: string;
+  /** What tells it from other failures. */
+  readonly signature: string;
+  /** How many runs had it. */
+  readonly runs: number;
+  /** The steps of the shrunk failure. */
+  readonly message: string;
+  readonly bundle: string | null;
+}
+
+/** The result of `explore` when nothing failed, except what is accepted. */
 export interface Explored {
   readonly passed: number;
   /** Runs in which no fault took effect. They were checked like the others, but prove less. */
   readonly vacuous: number;
+  /** Runs that ended in an accepted failure. They do not count as passed. */
+  readonly accepted: number;
+  readonly acceptedFailures: readonly AcceptedFailure[];
   /** Passes of the clients' work in which a fault took effect. A run has one, or as many as `episodes` says. */
   readonly episodes: number;
   readonly events: number;
@@ -64,9 +94,14 @@ export class RunFailure extends Error {
   readonly seed: number;
   /** The name that was given to `fail` or `always`, or where a program crashed. */
   readonly failure: string;
+  /** Every distinct failure. There are several only with `all`, and `seed` and `failure` are those of the first. */
+  readonly failures: readonly FoundFailure[];
 
-  constructor(message: string, seed: number, failure: string) {
+  constructor(message: string, seed: number, failure: string, failures: readonly FoundFailure[] = []) {
     super(message);
+    // A test runner prints an error's enumerable properties, which would repeat the message.
+    this.failures = failures;
+    Object.defineProperty(this, 'failures', { enumerable: false });
     this.seed = seed;
     this.failure = failure;
   }

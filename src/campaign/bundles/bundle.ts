@@ -64,6 +64,15 @@ export function writePlan(path: string, plan: RunPlan): void {
 
 /** Reads a bundle. Throws errors of the user for another version, a changed value or a plan that cannot be used. */
 export function readBundle(path: string): BundleContent {
+  const { content, located } = readIntact(path);
+  return { ...(content as unknown as BundleContent), plan: planAt(content['plan'], located, ['plan'], unknownNames) };
+}
+
+/** The same without a look at its plan, for which the plan's system must be known. */
+export function readIntact(path: string): {
+  content: Record<string, unknown>;
+  located: ReturnType<typeof parseJson>['located'];
+} {
   const { value, located } = parseJson(readText(path, 'bundle'), path);
   const wrong = (at: string, problem: string, remedy: string) => located.error([{ path: pathOf(at), problem, remedy }]);
   const { checksum, ...content } = isRecord(value) ? value : {};
@@ -85,5 +94,5 @@ export function readBundle(path: string): BundleContent {
       `name a bundle that firedrill wrote; to run its plan, ${alone}`,
     );
   }
-  return { ...(content as unknown as BundleContent), plan: planAt(content['plan'], located, ['plan'], unknownNames) };
+  return { content, located };
 }

@@ -1,3 +1,5 @@
+import type { KeyedFailure, Waiver } from '../waivers.ts';
+
 /** One run as a gate judges it. Times are virtual microseconds; -1: none. */
 export interface GateRun {
   readonly scenario: string;
@@ -9,6 +11,8 @@ export interface GateRun {
   readonly property: string;
   /** Of a failure; a shrunk run keeps property and site, so it has the same one. */
   readonly signature: string;
+  /** All failures of a failed run. Absent: its signature is the only one. */
+  readonly failures?: readonly Pick<KeyedFailure, 'key' | 'exact'>[];
   readonly expected: boolean;
   readonly recoveryUs: number;
   /** From the first fault to each alert that had to fire and did. */
@@ -47,6 +51,8 @@ export interface GateEvidence {
   /** Marks with the number of runs that reached them. */
   readonly marks: ReadonlyMap<string, number>;
   readonly canaries: readonly { readonly id: string; readonly killed: boolean; readonly status: string }[];
+  /** The waivers of `firedrill.accepted.yaml`. They count like those of the policy, except that one may go unused. */
+  readonly acceptedFailures?: readonly Waiver[];
   /** Null: no accepted run was named. */
   readonly accepted: GateBaseline | null;
 }

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { duration } from '../../scenarios/format/schema-values.ts';
 import { STRATEGIES } from '../strategy.ts';
+import { DAY, WAIVER, WORDS } from '../waivers.ts';
 
 /** Verdicts that a policy may allow beside what scenarios declare. */
 const INCONCLUSIVE_WORDS = ['vacuous', 'excused', 'out-of-budget'] as const;
@@ -16,27 +17,15 @@ const fraction = z
     return z.NEVER;
   });
 
-/** A day that the calendar has. */
-const day = z.string({ error: 'is not a date such as 2027-03-31' }).refine(isDay, 'is not a date such as 2027-03-31');
-
-function isDay(text: string): boolean {
-  const [, year, month, date] = /^(\d{4})-(\d\d)-(\d\d)$/.exec(text) ?? [];
-  if (year === undefined) return false;
-  const days = new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate();
-  return Number(month) >= 1 && Number(month) <= 12 && Number(date) >= 1 && Number(date) <= days;
-}
-
-const words = z.string().trim().min(1, 'is empty');
-
 const rehearsals = z
   .strictObject({
-    systems: z.array(words.toLowerCase()).min(1).optional().describe('every scenario of these systems must run'),
-    scenarios: z.array(words).min(1).optional().describe('these scenarios must run'),
+    systems: z.array(WORDS.toLowerCase()).min(1).optional().describe('every scenario of these systems must run'),
+    scenarios: z.array(WORDS).min(1).optional().describe('these scenarios must run'),
     variants: z
       .array(z.enum(['safe', 'literal']))
       .min(1)
       .default(['safe', 'literal']),
-    profiles: z.array(words).min(1).optional().describe('default: the profiles that each scenario lists'),
+    profiles: z.array(WORDS).min(1).optional().describe('default: the profiles that each scenario lists'),
     seeds: z.int().min(1).max(10_000).default(1).describe('seeds of each variant'),
   })
   .refine(({ systems, scenarios }) => systems !== undefined || scenarios !== undefined, {
@@ -53,8 +42,7 @@ const drawn = z
       .refine((us) => us >= TIME_US_MIN, 'is shorter than a second')
       .optional()
       .describe('wall time instead of a number of seeds, a second at least'),
-    system: words
-      .toLowerCase()
+    system: WORDS.toLowerCase()
       .optional()
       .describe(
         'the system to generate plans for; by default the first of rehearsals.systems, else those of the config',
@@ -65,18 +53,13 @@ const drawn = z
     error: 'is without a size, or has two: give seeds or time',
   });
 
-const waiver = z.strictObject({
-  scenario: words,
-  signature: words.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
-  owner: words,
-  reason: words,
-  expires: day,
-});
+/** A release must not wait for a known failure for ever, or with nobody to ask. */
+const waiver = WAIVER.extend({ owner: WORDS, expires: DAY });
 
 /** A gate's policy (docs/reference/policy.md). Durations in µs, shares as fractions. */
 export const policySchema = z.strictObject({
   version: z.literal(1),
-  name: words,
+  name: WORDS,
   rehearsals: rehearsals.optional(),
   drawn: drawn.optional(),
   allow: z
@@ -87,19 +70,19 @@ export const policySchema = z.strictObject({
   coverage: z
     .strictObject({
       features: z.int().min(1).optional().describe('the least number of features that generated plans must cover'),
-      marks: z.array(words).min(1).optional().describe('marks that some run must reach'),
+      marks: z.array(WORDS).min(1).optional().describe('marks that some run must reach'),
     })
     .optional(),
   canaries: z
     .strictObject({
-      mutants: z.array(words).min(1),
+      mutants: z.array(WORDS).min(1),
       seeds_max: z.int().min(1).max(100_000).default(200),
     })
     .optional(),
   bounds: z
     .array(
       z.strictObject({
-        severity: words,
+        severity: WORDS,
         alert: duration.optional().describe('from the first fault to each alert of this severity that must fire'),
         recovery: duration.optional().describe('from the first alert to recovery, in scenarios of this severity'),
       }),
@@ -121,4 +104,3 @@ export const policySchema = z.strictObject({
 });
 
 export type GatePolicy = z.output<typeof policySchema>;
-export type GateWaiver = GatePolicy['waivers'][number];

@@ -1,6 +1,7 @@
 import { covers } from '../signature.ts';
+import { hasExpired, type Waiver, waives } from '../waivers.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
-import type { GatePolicy, GateWaiver } from './policy.ts';
+import type { GatePolicy } from './policy.ts';
 
 /** Rules of a gate, the weightiest first: reasons are told in this order. */
 export const GATE_RULES = [
@@ -66,21 +67,31 @@ function lostRuns({ runs }: GateEvidence): GateReason[] {
   });
 }
 
-/** A waiver stands for one signature in one scenario, never for a property alone. */
-function waives({ scenario, signature }: GateWaiver, run: GateRun): boolean {
-  return run.scenario === scenario && covers(signature, run.signature);
+function failuresIn({ failures, scenario, signature }: GateRun): NonNullable<GateRun['failures']> {
+  return failures ?? [{ key: { scenario, signature }, exact: signature }];
 }
 
-function isWaived({ waivers }: GatePolicy, run: GateRun): boolean {
-  return waivers.some((waiver) => waives(waiver, run));
+/** Whether a waiver stands for one of the failures of a run. */
+export function appliesTo(waiver: Waiver, run: GateRun): boolean {
+  return run.verdict === 'failed' && failuresIn(run).some((failure) => waives(waiver, failure));
+}
+
+/** Whether each failure of a run has a waiver. */
+export function isWaived(waivers: readonly Waiver[], run: GateRun): boolean {
+  return run.verdict === 'failed' && failuresIn(run).every((failure) => waivers.some((each) => waives(each, failure)));
+}
+
+function waiversOf({ waivers }: GatePolicy, { acceptedFailures = [] }: GateEvidence): Waiver[] {
+  return [...waivers, ...acceptedFailures];
 }
 
 /** One reason for each signature in each scenario, with the number of its runs. */
-function unexpectedRuns(policy: GatePolicy, { runs }: GateEvidence): GateReason[] {
+function unexpectedRuns(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
+  const waivers = waiversOf(policy, evidence);
   const failures = new Map<string, GateRun[]>();
   const passes = new Map<string, GateRun[]>();
-  for (const run of runs) {
-    if (run.expected || isWaived(policy, run)) continue;
+  for (const run of evidence.runs) {
+    if (run.expected || isWaived(waivers, run)) continue;
     if (run.verdict === 'failed') add(failures, `${run.scenario} ${run.variant}: ${run.signature}`, run);
     else if (run.verdict === 'passed') add(passes, `${run.scenario} ${run.variant}`, run);
   }
@@ -123,15 +134,16 @@ function survivingCanaries({ canaries }: GateEvidence): GateReason[] {
     );
 }
 
-function waiverReasons({ waivers }: GatePolicy, { runs, today }: GateEvidence): GateReason[] {
-  return waivers.flatMap((waiver) => {
+function waiverReasons({ waivers }: GatePolicy, { runs, today, acceptedFailures = [] }: GateEvidence): GateReason[] {
+  // The seeds change with the commit, so a rare accepted failure comes and goes. That must not shut the gate.
+  const occurring = acceptedFailures.filter((waiver) => runs.some((run) => !run.expected && appliesTo(waiver, run)));
+  return [...waivers, ...occurring].flatMap((waiver) => {
     const { scenario, signature, owner, expires } = waiver;
-    const what = `${scenario}: ${signature} (owner ${owner}, expires ${expires})`;
+    const what = `${scenario}: ${signature} (${owner === undefined ? '' : `owner ${owner}, `}expires ${expires})`;
     const reasons: GateReason[] = [];
-    if (expires < today) reasons.push(reason('waiver-expired', `${what} has expired`));
-    const failing = runs.some((run) => !run.expected && run.verdict === 'failed' && waives(waiver, run));
-    if (failing) return reasons;
-    const declared = runs.some((run) => run.verdict === 'failed' && waives(waiver, run));
+    if (hasExpired(waiver, today)) reasons.push(reason('waiver-expired', `${what} has expired`));
+    if (runs.some((run) => !run.expected && appliesTo(waiver, run))) return reasons;
+    const declared = runs.some((run) => appliesTo(waiver, run));
     const why = declared
       ? 'this failure occurs only where the scenario expects it, which needs no waiver'
       : 'no run has this failure any more';
@@ -212,7 +224,7 @@ function comparison(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
   if (rule === undefined || accepted === null) return [];
   const reasons: GateReason[] = [];
   // What is waived is looked at by its waiver.
-  const now = baselineOf({ features, runs: runs.filter((run) => !isWaived(policy, run)) });
+  const now = baselineOf({ features, runs: runs.filter((run) => !isWaived(waiversOf(policy, evidence), run)) });
   if (rule.new_failures === 'refused') {
     for (const { scenario, signature } of now.failures) {
       if (accepted.failures.some((each) => each.scenario === scenario && covers(each.signature, signature))) continue;

@@ -17,6 +17,10 @@ export interface ShrinkOptions extends ShrinkBudget {
   readonly onPass: (progress: ShrinkProgress) => void;
   /** For a test that waits for its message: numbers only shrink by large steps, and no neighbours are run. */
   readonly isQuick?: boolean;
+  /** The failure to keep, where the run has several, and the hash that the run must have again. */
+  readonly known?: { readonly failure: Failure; readonly traceHash: string };
+  /** Hears of the best plan so far, before each run of the search. */
+  readonly onRun?: (best: Attempt, runs: number) => Promise<void>;
 }
 
 interface ShrinkProgress {
@@ -54,11 +58,15 @@ const SEEDS_MANY = 30;
 export async function shrink(plan: RunPlan, runPlan: RunPlanFunction, options: ShrinkOptions): Promise<Shrunk | null> {
   const startMs = options.nowMs();
   const whole = await runPlan(plan, { recording: false });
-  const failure = failureOf(whole.result);
-  if (failure === null) return null;
+  const { failure, traceHash } = options.known ?? { ...whole.result, failure: failureOf(whole.result) };
+  if (failure === null || traceHash !== whole.result.traceHash) return null;
   const first = await attemptOf(plan, plan.limits, failure, runPlan);
   if (first === null) return null;
-  const search = new Search(first, failure, runPlan, options, startMs);
+  const breathe = async (): Promise<void> => {
+    await options.onRun?.(search.best, search.runs);
+    await options.breathe();
+  };
+  const search: Search = new Search(first, failure, runPlan, { ...options, breathe }, startMs);
   search.allow(SEARCH);
   search.keptSteps = await guiltySteps(search);
   const materialised = await passes(plan, search, options);

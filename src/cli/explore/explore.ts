@@ -2,10 +2,11 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { readConfig } from '../../campaign/config.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Seeds } from '../../scenarios/selection/select.ts';
-import type { Explored } from '../../services/results.ts';
+import type { Explored, FoundFailure, RunFailure } from '../../services/results.ts';
 import type { Variables } from '../../services/run/budget.ts';
 import { exploreSeeds } from '../../services/run/exploration.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
+import { interruptOfProcess } from '../fuzz/interrupt.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 
 export interface ExploreCommandOptions {
@@ -13,12 +14,19 @@ export interface ExploreCommandOptions {
   readonly seeds: Seeds;
   readonly forUs: number | null;
   readonly reports: string | undefined;
+  readonly all: boolean;
+  readonly shrinkUs: number | null;
   readonly json: boolean;
 }
 
 type Ended = { readonly system: string; readonly message: string } & (
   | ({ readonly verdict: 'passed' } & Explored)
-  | { readonly verdict: 'failed'; readonly seed: number; readonly failure: string }
+  | {
+      readonly verdict: 'failed';
+      readonly seed: number;
+      readonly failure: string;
+      readonly failures: readonly FoundFailure[];
+    }
   | { readonly verdict: 'inconclusive' | 'nondeterministic' }
 );
 
@@ -36,18 +44,31 @@ export async function explore(options: ExploreCommandOptions, out: CommandOutput
       'there is no firedrill.config.* here',
       'write one with firedrill init, or name it with --config',
     );
-  const all = await readConfig(file);
-  const chosen = all.filter(({ name }) => (options.system ?? name) === name);
+  const systems = await readConfig(file);
+  const chosen = systems.filter(({ name }) => (options.system ?? name) === name);
   if (chosen.length === 0)
     throw new UserError(
       `${file} has no system ${options.system}`,
-      `use one of ${all.map(({ name }) => name).join(', ')}`,
+      `use one of ${systems.map(({ name }) => name).join(', ')}`,
     );
   const ends: Ended[] = [];
-  for (const system of chosen) {
-    const how = options.reports === undefined ? {} : { reports: options.reports };
-    ends.push(await ended(system.name, exploreSeeds(system, how, undefined, variablesOf(options))));
-    if (!options.json) out.stdout(`${system.name}: ${ends.at(-1)!.message}\n`);
+  const { reports, all, shrinkUs } = options;
+  const how = {
+    all,
+    ...(reports !== undefined && { reports }),
+    ...(shrinkUs !== null && { shrinkMs: shrinkUs / 1_000 }),
+  };
+  const { signal, release } = interruptOfProcess();
+  try {
+    for (const system of chosen) {
+      const progress = (text: string): void => out.stderr(`firedrill: ${system.name}: ${text}\n`);
+      const tell = options.json ? progress : (text: string): void => out.stdout(`${system.name}: ${text}\n`);
+      const caller = { variables: variablesOf(options), watcher: { tell, progress, signal } };
+      ends.push(await ended(system.name, exploreSeeds(system, how, caller)));
+      if (!options.json) tell(ends.at(-1)!.message);
+    }
+  } finally {
+    release();
   }
   if (options.json) out.stdout(`${JSON.stringify({ version: 1, systems: ends }, null, 2)}\n`);
   return worstExit(ends.map(({ verdict }) => CODES[verdict]));
@@ -69,11 +90,12 @@ async function ended(system: string, exploring: Promise<Explored>): Promise<Ende
   try {
     const explored = await exploring;
     const idle = explored.vacuous === 0 ? '' : `; in ${explored.vacuous} more, no fault took effect`;
-    return { system, verdict: 'passed', message: `${explored.passed} seeds passed${idle}`, ...explored };
+    const known = explored.accepted === 0 ? '' : `; ${explored.accepted} ended in an accepted failure`;
+    return { system, verdict: 'passed', message: `${explored.passed} seeds passed${idle}${known}`, ...explored };
   } catch (error) {
     if (!(error instanceof Error) || isUserError(error)) throw error;
-    const { message, name, seed, failure } = error as Error & { seed: number; failure: string };
-    if (name === 'RunFailure') return { system, verdict: 'failed', message, seed, failure };
+    const { message, name, seed, failure, failures } = error as Error & Omit<RunFailure, 'name'>;
+    if (name === 'RunFailure') return { system, verdict: 'failed', message, seed, failure, failures };
     if (name === 'NothingProved') return { system, verdict: 'inconclusive', message };
     if (name === 'NotRepeatable') return { system, verdict: 'nondeterministic', message };
     throw error;

@@ -1,5 +1,5 @@
 import { readSeeds, readTimeUs } from '../argument-values.ts';
-import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { ExploreCommandOptions } from './explore.ts';
 
 export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreCommandOptions }> = {
@@ -12,16 +12,20 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     value('seed', 'one seed'),
     value('seeds', 'how many seeds, or a range with both ends included (default: 100)'),
     value('for', 'run for this long, such as 30s or 10m'),
+    flag('all', 'go on after a failure, and list each distinct failure once'),
+    value('shrink-for', 'the time that shrinking one failure may take (default: 60s)'),
     value('reports', 'folder for reports; the bundle of a failure goes into its subfolder runs (default: reports)'),
     JSON_FLAG,
   ],
   examples: [
     ['$0 explore', 'run the failures that the corpus keeps, and then 100 seeds'],
     ['$0 explore --for 5m', 'run as many seeds as fit into five minutes'],
+    ['$0 explore --all', 'list all distinct failures of 100 seeds'],
   ],
   notes: [
     'This command does what explore() does in a test, in one process. FIREDRILL_SEED, FIREDRILL_SEEDS and',
-    'FIREDRILL_FOR apply where no option is given. For a long search on all cores, use fuzz.',
+    'FIREDRILL_FOR apply where no option is given. For a long search on all cores, use fuzz. A failure is saved before',
+    'it is shrunk, and Ctrl-C keeps the best result. Failures in firedrill.accepted.yaml are counted apart.',
   ].join(' '),
   read: (values) => ({
     name: 'explore',
@@ -30,6 +34,8 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
       seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')?.replace(/^[1-9]\d*$/, '1..$&')),
       forUs: readTimeUs('--for', text(values, 'for')),
       reports: text(values, 'reports'),
+      all: isSet(values, 'all'),
+      shrinkUs: readTimeUs('--shrink-for', text(values, 'shrink-for')),
       json: isSet(values, 'json'),
     },
   }),

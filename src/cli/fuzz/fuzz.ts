@@ -2,6 +2,9 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { Accepted } from '../../campaign/accepted.ts';
+import { waiverOfRow, withOpenFirst } from '../../campaign/accepted-runs.ts';
+import { activeConfig } from '../../campaign/active-config.ts';
 import { branchingOf } from '../../campaign/branching.ts';
 import { ownCommit } from '../../campaign/commit.ts';
 import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
@@ -40,6 +43,7 @@ export async function fuzz(
 ): Promise<number> {
   // Read first: an entry that is broken is told before anything runs.
   const kept = readCorpus(options.corpus ?? 'corpus', options.corpus === null);
+  const accepted = await Accepted.read(activeConfig()?.file);
   // A command that is mistaken, or that has no Redis, leaves no campaign behind: a later --resume would take it.
   const begin = await campaignOf(options, engine);
   const counting = options.coverage === true ? new CoverageFolder() : undefined;
@@ -47,7 +51,7 @@ export async function fuzz(
   let store: CampaignStore | null = null;
   try {
     store = openStore(options);
-    return await fuzzInto(store, begin(store), workers, { options, out, engine, interrupt, kept, counting });
+    return await fuzzInto(store, begin(store), workers, { options, out, engine, interrupt, kept, counting, accepted });
   } finally {
     interrupt.release();
     // Before the store: no result may come after it is closed.
@@ -64,19 +68,20 @@ interface FuzzContext {
   readonly interrupt: Interrupt;
   readonly kept: readonly KeptEntry[];
   readonly counting: CoverageFolder | undefined;
+  readonly accepted: Accepted;
 }
 
 async function fuzzInto(
   store: CampaignStore,
   campaign: OpenCampaign,
   workers: CampaignEngine,
-  { options, out, engine, interrupt, kept, counting }: FuzzContext,
+  { options, out, engine, interrupt, kept, counting, accepted }: FuzzContext,
 ): Promise<number> {
   announce(campaign, options, out);
   // Systems share the engine's signatures, and none explains another's failure.
   const own = kept.filter(({ entry }) => entry.plan.system === campaign.record.spec.system);
   const triage = new Triage(store, campaign.record.id, own);
-  const report = await runAndReport(campaign, workers, options, out, engine, { store, triage, interrupt });
+  const report = await runAndReport(campaign, workers, options, out, engine, { store, triage, interrupt, accepted });
   const codeCoverage = counting?.write(join(options.reports, 'lcov.info'));
   if (options.json) out.stdout(`${JSON.stringify({ ...report, codeCoverage }, null, 2)}\n`);
   else out.stdout(fuzzText(report, painter(out.colour), columnsOf(out), options.rare), 'painted');
@@ -127,7 +132,7 @@ async function runAndReport(
   options: FuzzOptions,
   out: CommandOutput,
   engine: Engine,
-  { store, triage, interrupt }: { store: CampaignStore; triage: Triage; interrupt: Interrupt },
+  { store, triage, interrupt, accepted }: Pick<Session, 'store' | 'interrupt' | 'accepted'> & { triage: Triage },
 ): Promise<FuzzReport> {
   const { record, order } = campaign;
   const seen = store.signatures(record.id).map(({ signature }) => signature);
@@ -137,13 +142,19 @@ async function runAndReport(
   const total = options.forMs === null ? order.total : -1;
   const meter = new FuzzMeter(store, record.id, triage, total, startedMs, endsMs);
   try {
-    const end = await run(campaign, workers, { options, out, store, interrupt, bundles, meter, endsMs });
+    const end = await run(campaign, workers, { options, out, store, interrupt, bundles, meter, endsMs, accepted });
     const session = meter.session(performance.now());
     const interrupted = interrupt.signal.aborted;
     store.setState(record.id, interrupted ? 'interrupted' : 'finished');
     const openEnd = record.spec.seedTo < 0;
     const compared = openEnd && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
-    const summary = summarise(store, record.id, compared, end.storedTo);
+    const summary = summarise(
+      store,
+      record.id,
+      compared,
+      end.storedTo,
+      (row) => waiverOfRow(accepted, row) !== undefined,
+    );
     const again = { bundles, engine: interrupted ? null : workers, campaign: campaignName(record) };
     return fuzzReport({
       record,
@@ -157,6 +168,10 @@ async function runAndReport(
       lost: oddRuns(store, record.id, summary.lost, bundles),
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,
+      accepted: {
+        counts: accepted.counts(record.spec.scenarios),
+        lines: accepted.lines(record.spec.scenarios, !interrupted && summary.runs > 0),
+      },
       scenarios: (await engine.source()).list(),
       problems: bundles.problem === null ? [] : [bundles.problem],
     });
@@ -175,13 +190,14 @@ interface Session {
   readonly bundles: FuzzBundles;
   readonly meter: FuzzMeter;
   readonly endsMs: number;
+  readonly accepted: Accepted;
 }
 
 /** Throughput points in the database; progress is shown more often. */
 const POINT_MS = 2_000;
 
 async function run({ record, order }: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
-  const { options, out, store, interrupt, bundles, meter, endsMs } = session;
+  const { options, out, store, interrupt, bundles, meter, endsMs, accepted } = session;
   const { strategy, unrestricted, profile, seedFrom } = record.spec;
   const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
   const system = systemDrawnAs(record.spec.scenarios[0] ?? '');
@@ -201,6 +217,7 @@ async function run({ record, order }: OpenCampaign, engine: CampaignEngine, sess
       branching: system === undefined ? null : branchingOf(strategy, { ...plans, system }, seedFrom),
       isOver: () => performance.now() >= endsMs,
       signal: interrupt.signal,
+      stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
       onRun: (row, found) => {
         meter.add(row);
         bundles.heard(row, found);

@@ -1,3 +1,4 @@
+import type { AcceptedCount } from '../../campaign/accepted.ts';
 import { type RareMark, rareMarks } from '../../campaign/rare-marks.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import type { CampaignRecord } from '../../campaign/store/rows.ts';
@@ -11,7 +12,7 @@ import type { SessionFigures } from './meter.ts';
 
 /** A signature with what is needed to look at its first failure. */
 export type ReportedSignature = TriagedSignature & {
-  /** False where all its failures are declared by their scenarios. */
+  /** False where all its failures are declared by their scenarios, or accepted. */
   readonly unexpected: boolean;
   readonly bundle: string | null;
   readonly replay: string | null;
@@ -47,6 +48,8 @@ export interface FuzzReport {
   readonly signatures: readonly ReportedSignature[];
   readonly lost: readonly ReportedOdd[];
   readonly nondeterministic: readonly ReportedOdd[];
+  /** The entries of `firedrill.accepted.yaml` for this campaign, and what the terminal says about them. */
+  readonly accepted: { readonly counts: readonly AcceptedCount[]; readonly lines: readonly string[] };
   readonly rareMarks: readonly RareMark[];
   readonly session: SessionFigures & { readonly runsPerSecond: number; readonly eventsPerSecond: number };
   readonly problems: readonly string[];
@@ -66,6 +69,7 @@ export interface ReportParts {
   readonly lost: readonly ReportedOdd[];
   readonly nondeterministic: readonly ReportedOdd[];
   readonly session: SessionFigures;
+  readonly accepted?: FuzzReport['accepted'];
   readonly scenarios: readonly ScenarioEntry[];
   readonly problems: readonly string[];
 }
@@ -84,6 +88,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     signatures: parts.signatures,
     lost: parts.lost,
     nondeterministic: parts.nondeterministic,
+    accepted: parts.accepted ?? { counts: [], lines: [] },
     rareMarks: rareMarks(marks, summary.runs, summary.marks, parts.scenarios),
     session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
     problems,

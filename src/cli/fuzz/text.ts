@@ -1,3 +1,4 @@
+import { covers } from '../../campaign/signature.ts';
 import { seenText } from '../../campaign/triage.ts';
 import { FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
 import { durationText } from '../../report/duration.ts';
@@ -16,6 +17,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...sizeLines(report, paint),
     sessionLine(report),
     ...signatureLines(report, paint, columns),
+    ...report.accepted.lines.map(plainText),
     ...oddLines('lost (says nothing about the system)', report.lost, paint),
     ...oddLines('nondeterministic', report.nondeterministic, paint),
     ...(rare ? markLines(report, columns) : rareCount(report)),
@@ -34,8 +36,8 @@ function stateText({ campaign, summary }: FuzzReport): string {
 }
 
 function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): string[] {
-  const { runs, passed, failed, inconclusive, unexpected, bars, byReason } = summary;
-  const failures = `${failed} failed${unexpected === failed ? '' : ` (${unexpected} runs did not end as expected)`}`;
+  const { runs, passed, failed, inconclusive, unexpected, accepted = 0, bars, byReason } = summary;
+  const failures = `${failed - accepted} failed${unexpected === failed - accepted ? '' : ` (${unexpected} runs did not end as expected)`}`;
   const barred = new Set(bars.map(({ reason }) => reason));
   const others = Object.entries(byReason).filter(([reason]) => !barred.has(reason));
   const shares = [
@@ -48,7 +50,7 @@ function totalsLines({ summary, bound, features }: FuzzReport, paint: Painter): 
     ...others.map(([reason, count]) => `${count} ${reason}`),
   ];
   return [
-    `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${inconclusive} inconclusive`,
+    `${runs} runs: ${passed} passed, ${unexpected > 0 ? paint.bad(failures) : failures}, ${accepted === 0 ? '' : `${accepted} ended in an accepted failure, `}${inconclusive} inconclusive`,
     ...(shares.length === 0 ? [] : [`inconclusive: ${shares.join('; ')}`]),
     ...(bound === null ? [] : [paint.good(bound.text)]),
     ...(features === 0 ? [] : [`coverage: ${features} features`]),
@@ -84,10 +86,12 @@ function sessionLine({ session, campaign }: FuzzReport): string {
   ].join(', ');
 }
 
-function signatureLines({ signatures }: FuzzReport, paint: Painter, columns: number): string[] {
+function signatureLines({ signatures, accepted }: FuzzReport, paint: Painter, columns: number): string[] {
   if (signatures.length === 0) return [];
   const rows = signatures.map(({ count, signature, triage, firstSeed, unexpected }) => {
-    const seen = unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
+    const isAccepted =
+      !unexpected && accepted.counts.some((each) => each.runs > 0 && covers(each.signature, signature));
+    const seen = isAccepted ? 'accepted' : unexpected || triage.seen !== 'new' ? seenText(triage) : 'expected';
     return [count, unexpected ? paint.bad(signature) : signature, seen, firstSeed];
   });
   const lines = signatures.flatMap(({ triage, replay, shrink }) => [

@@ -54,8 +54,12 @@ export interface Attestation {
     readonly scenario: string;
     readonly signature: string;
     readonly owner: string;
+    /** Absent in attestations of 0.2.0 and earlier. */
+    readonly reason?: string;
     readonly runs: number;
   }[];
+  /** Entries of `firedrill.accepted.yaml` that no run had. */
+  readonly acceptedButAbsent?: readonly string[];
   readonly baseline: GateBaseline;
   readonly startedAt: string;
   readonly wallSeconds: number;

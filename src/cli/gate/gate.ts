@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
+import { absenceText } from '../../campaign/accepted.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
 import { ownBuild } from '../../campaign/bullmq/build.ts';
 import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../../campaign/commit.ts';
@@ -76,7 +77,7 @@ export async function gate(
   checkFolder(options.out);
   const startedMs = performance.now();
   const commit = options.commit ?? surroundings.commit.commit;
-  const ledger = new GateLedger(context);
+  const ledger = new GateLedger(context, inputs);
   const progress = await progressOn(out, options.json);
   const ran = await tryAll(inputs, gateSeed(commit, SEEDS_ROOM), ledger, options, engine, progress);
   const evidence = {
@@ -85,6 +86,7 @@ export async function gate(
     required: [...requiredGroups(inputs.policy, context.source), ...(inputs.config?.required ?? [])],
     canaries: ran.canaries,
     accepted: accepted?.baseline ?? null,
+    acceptedFailures: inputs.acceptedFailures.waivers,
   };
   const own = ownCode(ledger.judged, ledger.tried);
   for (const warning of own.warnings) out.stderr(`firedrill: warning: ${warning}\n`);
@@ -108,7 +110,7 @@ export async function gate(
     ...ledger.attested(),
     totals,
     canaries: ran.canaries.map(({ id, killed, status, killingSeed }) => ({ id, killed, status, seed: killingSeed })),
-    waived: ledger.waived(inputs.policy.waivers),
+    ...ledger.waived(),
     startedAt: surroundings.startedAt,
     wallSeconds: Math.round((performance.now() - startedMs) / 100) / 10,
   };
@@ -233,6 +235,8 @@ function gateText(attestation: Attested, written: readonly string[]): string {
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
       (canaries.length === 0 ? '' : `${killed} of ${canaries.length} canaries found; `) +
       `seeds from ${seeds.from}, of commit ${seeds.commit}`,
+    ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),
+    ...(attestation.acceptedButAbsent ?? []).map((failure) => absenceText(failure)),
     ...(attestation.dirty ? ['the code that ran has changes that are not committed'] : []),
     ...(attestation.code ?? []).map(({ system, digest }) => `the code of ${system} has the digest ${digest}`),
     `run by firedrill ${versions.firedrill}, build ${versions.build}`,

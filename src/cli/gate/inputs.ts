@@ -1,3 +1,5 @@
+import { Accepted } from '../../campaign/accepted.ts';
+import { activeConfig } from '../../campaign/active-config.ts';
 import type { GatePolicy } from '../../campaign/gate/policy.ts';
 import { type PolicyNames, readPolicy } from '../../campaign/gate/read-policy.ts';
 import { allSystems, FIRST_SYSTEM_ID } from '../../cluster/registry/registry.ts';
@@ -17,6 +19,7 @@ export interface GateInputs {
   readonly cited: Attestation['policy'];
   readonly config: GateConfig | null;
   readonly source: ScenarioSource;
+  readonly acceptedFailures: Accepted;
 }
 
 /** Reads the policy and the configuration. Throws errors of the user with the place of each mistake. */
@@ -37,7 +40,8 @@ export async function readGateInputs(
     configFrom === null
       ? null
       : (await import('./config.ts')).readGateConfig(readText(configFrom, 'configuration'), configFrom);
-  return { policy, cited: { file, name: policy.name, sha256: sha256(text) }, config, source };
+  const acceptedFailures = await Accepted.read(activeConfig()?.file);
+  return { policy, cited: { file, name: policy.name, sha256: sha256(text) }, config, source, acceptedFailures };
 }
 
 /** What a policy may name, where these are the scenarios. */

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
+import { waiverNote, withOpenFirst } from '../../campaign/accepted-runs.ts';
 import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../../campaign/bundles/bundle.ts';
 import { planHash } from '../../campaign/expand.ts';
 import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
-import type { GateWaiver } from '../../campaign/gate/policy.ts';
-import { baselineOf } from '../../campaign/gate/rules.ts';
+import { appliesTo, baselineOf, isWaived } from '../../campaign/gate/rules.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
-import { covers } from '../../campaign/signature.ts';
+import { signatureOf } from '../../campaign/signature.ts';
+import { failuresOf, keyText, type Waiver, waives } from '../../campaign/waivers.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
@@ -17,6 +18,7 @@ import { detailOfPlan } from '../report/detail.ts';
 import { runOfResult } from '../report/run.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import type { Attestation } from './attestation.ts';
+import type { GateInputs } from './inputs.ts';
 import type { GatedRun } from './runs.ts';
 
 /** Bundles that a gate writes: of failures that nobody had declared, and of runs that no command line draws. */
@@ -36,7 +38,12 @@ export class GateLedger {
   /** Ids of the systems that ran, and of those among them with a run that passed or failed. */
   readonly tried = new Set<string>();
   readonly judged = new Set<string>();
+  /** By signature: why its failures are accepted. */
+  readonly notes = new Map<string, string>();
   private readonly context: ReportContext;
+  /** All waivers, and those among them that come from the file of accepted failures. */
+  private readonly waivers: readonly Waiver[];
+  private readonly accepted: readonly Waiver[];
   private readonly runs: GateRun[];
   private readonly plans: Map<string, RunPlan>;
   private readonly hashes: string[];
@@ -47,7 +54,9 @@ export class GateLedger {
   private readonly bundled: Set<string>;
   private counted: ReportTotals | null;
 
-  constructor(context: ReportContext) {
+  constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs) {
+    this.waivers = [...policy.waivers, ...acceptedFailures.waivers];
+    this.accepted = acceptedFailures.waivers;
     this.context = context;
     this.assembly = new ReportAssembly(context);
     this.runs = [];
@@ -61,7 +70,8 @@ export class GateLedger {
     this.counted = null;
   }
 
-  add(gated: GatedRun): void {
+  add(given: GatedRun): void {
+    const gated = this.withFailures(given);
     const { result, run, wallMs } = gated;
     const { plan } = result;
     this.tried.add(plan.system);
@@ -77,15 +87,31 @@ export class GateLedger {
     this.suppressed.faults += length;
     const { bundle, again } = this.keep(gated);
     this.runs.push({ ...run, again });
-    const shown = runOfResult(result, { expected: run.expected, wallMs, bundle, again });
+    const accepted = this.acceptedBy(run);
+    const shown = runOfResult(result, { expected: run.expected || accepted !== undefined, wallMs, bundle, again });
     const row: ReportRun = {
       ...shown,
       id: `${shown.id}-${this.runs.length}`,
       reason: run.reason,
       signature: run.signature,
     };
+    if (accepted !== undefined) this.notes.set(run.signature, waiverNote(accepted, 'accepted'));
     if (run.signature !== '') this.plans.set(row.id, plan);
     this.assembly.add(row);
+  }
+
+  private withFailures(gated: GatedRun): GatedRun {
+    if (gated.run.verdict !== 'failed' || this.waivers.length === 0) return gated;
+    const result = withOpenFirst(gated.result, (failure) => this.waivers.some((each) => waives(each, failure)));
+    const failures = failuresOf(systemOf(result.plan.system), result);
+    const named = { property: result.property, signature: signatureOf(result) };
+    return { ...gated, result, run: { ...gated.run, ...named, ...(failures.length > 0 && { failures }) } };
+  }
+
+  private acceptedBy(run: GateRun): Waiver | undefined {
+    return run.expected || !isWaived(this.waivers, run)
+      ? undefined
+      : this.accepted.find((each) => appliesTo(each, run));
   }
 
   /**
@@ -98,7 +124,7 @@ export class GateLedger {
     const named = isNamed(result.plan);
     const without = { bundle: null, again: named ? againOf(result.plan, this.context.entries) : '' };
     const key = failed
-      ? `${run.scenario} ${run.signature}`
+      ? `${run.scenario} ${run.signature} ${isWaived(this.waivers, run)}`
       : `${run.scenario} ${run.variant} ${run.profile} ${run.verdict} ${run.reason}`;
     if ((named && !failed) || this.bundled.has(key) || this.bundled.size >= BUNDLES_MAX) return without;
     this.bundled.add(key);
@@ -137,14 +163,18 @@ export class GateLedger {
     };
   }
 
-  /** Waivers that were used, with the number of their runs. */
-  waived(waivers: readonly GateWaiver[]): Attestation['waived'] {
-    return waivers.flatMap(({ scenario, signature, owner }) => {
-      const { length } = this.runs.filter(
-        (run) => !run.expected && run.scenario === scenario && covers(signature, run.signature),
-      );
-      return length === 0 ? [] : [{ scenario, signature, owner, runs: length }];
+  /** Waivers that were used, with the number of their runs, and accepted failures that no run of their scenario had. */
+  waived(): Pick<Attestation, 'waived' | 'acceptedButAbsent'> {
+    const runsOf = (waiver: Waiver): number =>
+      this.runs.filter((run) => !run.expected && appliesTo(waiver, run)).length;
+    const waived = this.waivers.flatMap((waiver) => {
+      const { scenario, signature, owner = '', reason } = waiver;
+      return runsOf(waiver) === 0 ? [] : [{ scenario, signature, owner, reason, runs: runsOf(waiver) }];
     });
+    const absent = this.accepted.filter(
+      (waiver) => runsOf(waiver) === 0 && this.runs.some(({ scenario }) => scenario === waiver.scenario),
+    );
+    return { waived, ...(absent.length > 0 && { acceptedButAbsent: absent.map(keyText) }) };
   }
 
   totals(): ReportTotals {

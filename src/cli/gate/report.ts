@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { waiverNote } from '../../campaign/accepted-runs.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
 import { covers } from '../../campaign/signature.ts';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
@@ -46,10 +47,10 @@ export async function gateModel(parts: GateParts, _context: ReportContext): Prom
   const noteOf = (signature: string): string =>
     policy.waivers
       .filter((waiver) => covers(waiver.signature, signature))
-      .map(({ owner, reason, expires }) => `waived by ${owner} until ${expires}: ${reason}`)
+      .map((waiver) => waiverNote(waiver, 'waived'))
       .join('; ');
   const signatures = model.signatures.map((row) => {
-    const note = noteOf(row.signature);
+    const note = noteOf(row.signature) || (row.unexpected ? '' : (ledger.notes.get(row.signature) ?? ''));
     return note === '' ? row : { ...row, known: true, note };
   });
   return { ...model, signatures };

@@ -1,4 +1,7 @@
 import { existsSync } from 'node:fs';
+import { Accepted } from '../../campaign/accepted.ts';
+import { waiverNote, waiverOfRow } from '../../campaign/accepted-runs.ts';
+import { activeConfig } from '../../campaign/active-config.ts';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
 import { CampaignStore } from '../../campaign/store/campaign-store.ts';
@@ -31,18 +34,22 @@ export interface CampaignReportOptions {
 
 /** Reads a campaign; the first failures of its worst signatures are made again, and their bundles written. */
 export async function campaignModel(options: CampaignReportOptions, context: ReportContext): Promise<ReportModel> {
+  const accepted = await Accepted.read(activeConfig()?.file);
   const store = CampaignStore.read(options.db);
   try {
     const record = campaignOf(store, options);
     requireSystem(record.spec.system, options.db);
     const assembly = new ReportAssembly(context);
     const indexOf = new Map<string, number>();
+    const notes = new Map<string, string>();
     const last = lastIndex(store, record.id);
     for (let from = 0; from <= last; from += CHUNK) {
       for (const row of store.runs(record.id, from, from + CHUNK - 1)) {
         const run = runOfRow(row, record, context);
         if (run.signature !== '') indexOf.set(run.id, row.index);
-        assembly.add(run);
+        const waiver = waiverOfRow(accepted, row);
+        if (waiver !== undefined) notes.set(run.signature, waiverNote(waiver, 'accepted'));
+        assembly.add(waiver === undefined ? run : { ...run, expected: true });
       }
     }
     const problems: string[] = record.state === 'finished' ? [] : [`PARTIAL: the campaign is ${record.state}`];
@@ -55,9 +62,13 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
       mutants: options.mutants,
       problems,
     } as const;
-    return await assembly.model(parts, (run) =>
+    const model = await assembly.model(parts, (run) =>
       detailOfRow(store, record, indexOf.get(run.id) ?? -1, run, context, problems),
     );
+    const signatures = model.signatures.map((row) =>
+      row.unexpected || !notes.has(row.signature) ? row : { ...row, known: true, note: notes.get(row.signature)! },
+    );
+    return { ...model, signatures };
   } finally {
     store.close();
   }

@@ -1,9 +1,10 @@
-/** The end of a failure's message: where its bundle is, and the command that replays it. */
+/** A failure's bundle, and the commands that replay and accept it. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { buildWith } from '../../campaign/bullmq/build.ts';
-import { bundleContent, bundlePath, bundleText } from '../../campaign/bundle-form.ts';
+import { type BundleContent, bundleContent, bundlePath, bundleText, checksumOf } from '../../campaign/bundle-form.ts';
 import { findConfig } from '../../campaign/config.ts';
+import { type FailureKey, keyText } from '../../campaign/waivers.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { shellWord } from '../../plan/shell-word.ts';
@@ -18,20 +19,68 @@ export interface Origin {
   readonly reports: string | false;
 }
 
-/** `seed` is undefined for a plan of the corpus, which the test runs again by itself. */
-export function againLines(system: System, minimal: RunResult, seed: number | undefined, origin: Origin): string[] {
-  const { config, reports, test } = origin;
-  const variable = seed === undefined ? '' : `FIREDRILL_SEED=${seed} `;
-  const byTest = `Replay it: ${variable}${config !== undefined ? `npx firedrill explore${optionFor(config)}` : testCommand(test)}`;
-  if (reports === false) return [byTest];
-  const path = bundlePath(reports, minimal);
-  try {
-    writeBundle(path, system, minimal);
-  } catch (error) {
-    return [`The bundle ${path} could not be written: ${systemReason(error)}`, byTest];
+/** The bundle of one failure. It keeps its path while shrinking replaces its content, so a printed path stays valid. */
+export class SavedFailure {
+  /** Null until one has been written. */
+  bundle: string | null = null;
+  private problem: string[] = [];
+  private readonly system: System;
+  private readonly origin: Origin;
+  private readonly key: FailureKey;
+  private readonly path: string | null;
+
+  /** Writes the bundle. `taken` has those of earlier failures, which may come from the same run. */
+  constructor(system: System, origin: Origin, key: FailureKey, result: RunResult, taken: readonly (string | null)[]) {
+    this.system = system;
+    this.origin = origin;
+    this.key = key;
+    const usual = origin.reports === false ? null : bundlePath(origin.reports, result);
+    const isFree = usual === null || !(taken.includes(usual) || isOfAnother(usual, key));
+    this.path = isFree ? usual : usual.replace(/\.json$/, `-${checksumOf(key).slice(0, 4)}.json`);
+    this.write(result);
   }
-  if (config === undefined) return [`Bundle: ${path}`, byTest];
-  return [`Replay it: npx firedrill replay ${shellWord(path)}${optionFor(config)}`];
+
+  write(result: RunResult): void {
+    if (this.path === null) return;
+    try {
+      writeBundle(this.path, this.system, result, this.key);
+      this.bundle = this.path;
+      this.problem = [];
+    } catch (error) {
+      this.problem = [`The bundle ${this.path} could not be written: ${systemReason(error)}`];
+    }
+  }
+
+  /** Null where no command can load the system. */
+  command(name: string): string | null {
+    const { config } = this.origin;
+    if (this.bundle === null || config === undefined) return null;
+    return `npx firedrill ${name} ${shellWord(this.bundle)}${optionFor(config)}`;
+  }
+
+  /** `seed` is undefined for a plan of the corpus, which the test runs again by itself. */
+  lines(seed: number | undefined): string[] {
+    const { config, test } = this.origin;
+    const variable = seed === undefined ? '' : `FIREDRILL_SEED=${seed} `;
+    const byTest = variable + (config === undefined ? testCommand(test) : `npx firedrill explore${optionFor(config)}`);
+    if (this.bundle === null) return [...this.problem, `Replay it: ${byTest}`];
+    return [
+      ...this.problem,
+      `Accept it: ${this.command('accept') ?? `npx firedrill accept ${shellWord(this.bundle)}`} --reason TEXT`,
+      ...(config === undefined ? [`Bundle: ${this.bundle}`] : []),
+      `Replay it: ${this.command('replay') ?? byTest}`,
+    ];
+  }
+}
+
+/** Whether an earlier exploration has saved another failure of the same run there. */
+function isOfAnother(path: string, key: FailureKey): boolean {
+  try {
+    const { failure } = JSON.parse(readFileSync(path, 'utf8')) as BundleContent;
+    return failure !== undefined && keyText(failure) !== keyText(key);
+  } catch {
+    return false;
+  }
 }
 
 function optionFor(config: string): string {
@@ -49,11 +98,11 @@ function testCommand(test = process.argv[1] ?? ''): string {
   return `${runner} ${shellWord(relative('.', test))}`;
 }
 
-function writeBundle(path: string, system: System, result: RunResult): void {
+function writeBundle(path: string, system: System, result: RunResult, failure: FailureKey): void {
   const { version } = JSON.parse(readFileSync(`${import.meta.dirname}/../../../package.json`, 'utf8'));
   const built = `${version}+${buildWith(version, system.digest).build}`;
   const unfinished = `${path}.unfinished-${process.pid}`;
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(unfinished, bundleText(bundleContent(result, built, process.version)));
+  writeFileSync(unfinished, bundleText({ ...bundleContent(result, built, process.version), failure }));
   renameSync(unfinished, path);
 }

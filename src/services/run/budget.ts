@@ -13,6 +13,8 @@ const OPTIONS = z
     firstSeed: SEED,
     timeMs: z.number().positive(),
     shrinkRuns: SEED,
+    shrinkMs: z.number().min(0),
+    all: z.boolean(),
     mustReach: z.array(z.string()),
     corpus: z.union([z.string(), z.instanceof(URL), z.literal(false)]),
     reports: z.union([z.string(), z.instanceof(URL), z.literal(false)]),

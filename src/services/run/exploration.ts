@@ -1,24 +1,27 @@
 /** The loop of `explore`: the project's corpus first, then seed after seed. */
-import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { Accepted } from '../../campaign/accepted.ts';
+import { keyText } from '../../campaign/waivers.ts';
 import type { System } from '../../engine/system.ts';
 import { configOf } from '../../engine/systems/defined.ts';
-import { ASKED, HELD } from '../../node/kernel/unit.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
+import { countText } from '../../report/explain/words.ts';
 import { explanation } from '../../report/findings.ts';
+import { plainText } from '../../report/plain-text.ts';
 import type { DefinedSystem } from '../definition.ts';
-import { UnsupportedUses } from '../programs/unsupported-uses.ts';
-import { type Explored, type ExploreOptions, NothingProved, RunFailure } from '../results.ts';
+import { type Explored, type ExploreOptions, type FoundFailure, NothingProved, RunFailure } from '../results.ts';
 import { stemSeedOf } from './branches.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
-import { FAULT_EPISODE } from './episodes.ts';
 import { isDebugged } from './evidence.ts';
-import { headline, runSeed, systemOf } from './seeds.ts';
+import type { Watcher } from './failure.ts';
+import { Findings } from './findings.ts';
+import { runSeed, systemOf } from './seeds.ts';
 import { runOn } from './system.ts';
+import { Tally } from './tally.ts';
 
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
 const UNBROKEN_MS = 30_000;
@@ -26,14 +29,17 @@ const PROGRESS_MS = 10_000;
 
 const pathOf = (place: string | URL): string => (typeof place === 'string' ? place : fileURLToPath(place));
 
-/** `test` is the file that asked. */
-export async function exploreSeeds(
-  defined: DefinedSystem,
-  options: ExploreOptions,
-  test?: string,
-  variables: Variables = process.env,
-): Promise<Explored> {
-  const budget = budgetOf(options, variables);
+/** Who asks for an exploration. */
+export interface Caller {
+  /** The test file that asked. */
+  readonly test?: string | undefined;
+  readonly variables?: Variables;
+  /** By default everything goes to stderr. */
+  readonly watcher?: Watcher;
+}
+
+export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptions, caller: Caller): Promise<Explored> {
+  const budget = budgetOf(options, caller.variables ?? process.env);
   const isStepped = budget.isReplay && isDebugged();
   if (isStepped) process.stderr.write('firedrill: first comes a run without faults, which also stops at breakpoints\n');
   const system = await systemOf(defined);
@@ -43,37 +49,122 @@ export async function exploreSeeds(
       'firedrill: this seed branches from an earlier run, so only the last of three runs is its own\n',
     );
   const config = configOf(defined);
-  const { reports = variables['FIREDRILL_REPORTS'] || 'reports', corpus, shrinkRuns = 150 } = options;
-  const failure = async (result: RunResult, seed: number, kept?: string): Promise<Error> => {
-    // In a debugger, each run of the shrinker would stop at the breakpoints again.
-    const [finding] = result.findings;
-    if (isStepped) return new RunFailure(`seed ${seed} fails: ${headline(finding!)}`, seed, finding!.site);
-    const { againLines } = await import('./again.ts');
-    const origin = { config, test, reports: reports && pathOf(reports) };
-    return (await import('./failure.ts')).failureOf(system, result, seed, shrinkRuns, (minimal) => [
-      ...(kept === undefined && config === undefined
-        ? [`To get the whole trace in code: (await replay(system, ${seed})).story`]
-        : []),
-      ...(kept === undefined ? [] : [`This failure is kept in ${kept}.`]),
-      ...new UnsupportedUses().addMarked(result.reached).warning(),
-      ...againLines(system, minimal, kept === undefined ? seed : undefined, origin),
-    ]);
-  };
-  for (const path of budget.isReplay ? [] : keptFiles(system, corpus, config)) {
-    const result = await runKept(system, path);
-    if (result?.verdict === 'failed') throw await failure(result, result.plan.seed, path);
-    if (result?.verdict === 'inconclusive')
-      process.stderr.write(`firedrill: ${path} proves nothing any more: ${explanation(result)}\n`);
-  }
-  const tally = new Tally(system.id, budget, options.mustReach ?? []);
-  for (let seed = budget.firstSeed; tally.goesOn(); seed++) {
-    const { result } = await runSeed(system, seed >>> 0, false);
-    if (result.verdict === 'failed') throw await failure(result, seed >>> 0);
-    tally.add(result, seed >>> 0);
-    if (tally.elapsedMs > UNBROKEN_MS) await setImmediate();
-  }
-  return tally.end();
+  const accepted = await Accepted.read(config);
+  const exploration = new Exploration(system, options, { ...caller, config, budget, isStepped, accepted });
+  for (const path of budget.isReplay ? [] : keptFiles(system, options.corpus, config)) await exploration.runKept(path);
+  await exploration.runSeeds();
+  return exploration.end();
 }
+
+interface Setting extends Caller {
+  readonly config: string | undefined;
+  readonly budget: Budget;
+  readonly isStepped: boolean;
+  readonly accepted: Accepted;
+}
+
+/** One search of one system. Each of its parts gives all its runs to `tally`, and the failed ones to `findings`. */
+class Exploration {
+  private readonly tally: Tally;
+  private readonly findings: Findings;
+  private readonly watcher: Watcher;
+  private readonly system: System;
+  private readonly budget: Budget;
+  private readonly accepted: Accepted;
+  private readonly all: boolean;
+  private readonly beganMs = performance.now();
+  private shownMs = 0;
+
+  constructor(system: System, options: ExploreOptions, setting: Setting) {
+    const { config, test, isStepped, variables = process.env } = setting;
+    const { reports = variables['FIREDRILL_REPORTS'] || 'reports', shrinkRuns = 150, shrinkMs = 60_000 } = options;
+    const say = (text: string): void => void process.stderr.write(`firedrill: ${system.id}: ${plainText(text)}\n`);
+    const origin = { config, test, reports: reports && pathOf(reports) };
+    const watcher = setting.watcher ?? { tell: say, progress: say };
+    this.system = system;
+    this.budget = setting.budget;
+    this.accepted = setting.accepted;
+    this.all = options.all ?? false;
+    this.watcher = watcher;
+    this.tally = new Tally(options.mustReach ?? []);
+    this.findings = new Findings(system, this.accepted, { origin, watcher, shrinkRuns, shrinkMs, isStepped });
+  }
+
+  /** The time of the search itself. Shrinking comes on top. */
+  private get elapsedMs(): number {
+    return performance.now() - this.beganMs - this.findings.spentMs;
+  }
+
+  private get isInterrupted(): boolean {
+    return this.watcher.signal?.aborted === true;
+  }
+
+  /** Whether the user or a result has ended the search, whatever is left of its budget. */
+  private get mustStop(): boolean {
+    return this.isInterrupted || (!this.all && (this.findings.list.length > 0 || this.tally.undecided !== ''));
+  }
+
+  async runKept(path: string): Promise<void> {
+    const result = this.mustStop ? undefined : await keptResult(this.system, path);
+    if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
+    if (result?.verdict === 'inconclusive')
+      this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
+  }
+
+  async runSeeds(): Promise<void> {
+    const { firstSeed, seeds, timeMs } = this.budget;
+    for (let done = 0; !this.mustStop && (done === 0 || (done < seeds && this.elapsedMs < timeMs)); done++) {
+      const seed = (firstSeed + done) >>> 0;
+      const { result } = await runSeed(this.system, seed, false);
+      this.tally.add(result, `seed ${seed}`);
+      if (result.verdict === 'failed') await this.findings.add(result, { seed }, this.all);
+      if (!this.mustStop) await this.pause(`${done + 1}${ofLimit(seeds)} seeds`);
+    }
+  }
+
+  /** Called between two runs. It shows progress now and then, and lets timers and signals in. */
+  private async pause(done: string): Promise<void> {
+    const { elapsedMs } = this;
+    if (elapsedMs - this.shownMs >= PROGRESS_MS) {
+      this.shownMs = elapsedMs;
+      const { length } = this.findings.list;
+      const time = `${Math.round(elapsedMs / 1_000)}${ofLimit(this.budget.timeMs / 1_000)} s`;
+      this.watcher.progress(`${done} in ${time}, ${length === 0 ? 'no failure' : countText(length, 'failure')} so far`);
+    }
+    if (this.watcher.signal !== undefined || elapsedMs > UNBROKEN_MS) await setImmediate();
+  }
+
+  end(): Explored {
+    const { tally, findings, accepted, budget } = this;
+    const scenarios = [`${this.system.id}-swarm`];
+    const notes = accepted.lines(scenarios, !this.mustStop && !budget.isReplay);
+    const [first, ...others] = findings.list;
+    if (first !== undefined) {
+      const message = this.all || others.length > 0 ? this.listText(findings.list) : first.message;
+      throw new RunFailure([message, ...notes].join('\n'), first.seed, first.failure, findings.list);
+    }
+    if (this.isInterrupted)
+      throw new NothingProved(`interrupted after ${countText(tally.runs, 'run')}, with no failure so far`);
+    const sums = tally.end(budget.isReplay);
+    for (const line of [...tally.uses.warning(), ...notes]) this.watcher.progress(line);
+    const acceptedFailures = accepted
+      .counts(scenarios)
+      .map((each) => ({ signature: keyText(each), reason: each.reason, runs: each.runs }));
+    return { ...sums, accepted: findings.acceptedRuns, acceptedFailures };
+  }
+
+  /** The explanations have been printed by now, so each failure gets only a line and its bundle. */
+  private listText(failures: readonly FoundFailure[]): string {
+    const runs = `${countText(this.tally.runs, 'run')}${this.isInterrupted ? ', when the search was interrupted' : ''}`;
+    const rows = failures.map(({ signature, runs, seed, bundle }, at) => {
+      const where = `${countText(runs, 'run')}, first seed ${seed}${bundle === null ? '' : `: ${bundle}`}`;
+      return `  ${at + 1}. ${signature}\n     ${where}`;
+    });
+    return [`${countText(failures.length, 'distinct failure')} in ${runs}:`, ...rows].join('\n');
+  }
+}
+
+const ofLimit = (limit: number): string => (Number.isFinite(limit) ? ` of ${Math.round(limit)}` : '');
 
 /** Only files that name this system are read: a folder called corpus may hold anything. */
 function keptFiles(system: System, given: ExploreOptions['corpus'], config: string | undefined): string[] {
@@ -94,89 +185,12 @@ function keptFiles(system: System, given: ExploreOptions['corpus'], config: stri
   }
 }
 
-async function runKept(system: System, path: string): Promise<RunResult | undefined> {
+async function keptResult(system: System, path: string): Promise<RunResult | undefined> {
   const { plan, expect } = (await import('../../campaign/corpus.ts')).readEntry(path);
   try {
     return expect === 'passes' ? (await runOn(system, plan, { recording: false })).result : undefined;
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     throw new UserError(`${path}: ${error.problem}`, `${error.remedy}; or remove this file from the corpus`);
-  }
-}
-
-/** What the runs add up to, and whether there is room for another. */
-class Tally {
-  private readonly name: string;
-  private readonly budget: Budget;
-  private readonly sometimes: Map<string, number>;
-  private readonly uses = new UnsupportedUses();
-  private readonly hash = createHash('sha256');
-  private readonly beganMs = performance.now();
-  private shownMs = 0;
-  private runs = 0;
-  private passed = 0;
-  private episodes = 0;
-  private events = 0;
-
-  constructor(name: string, budget: Budget, mustReach: readonly string[]) {
-    this.name = name;
-    this.budget = budget;
-    this.sometimes = new Map(mustReach.map((each) => [each, 0]));
-  }
-
-  get elapsedMs(): number {
-    return performance.now() - this.beganMs;
-  }
-
-  goesOn(): boolean {
-    return this.runs === 0 || (this.runs < this.budget.seeds && this.elapsedMs < this.budget.timeMs);
-  }
-
-  add(result: RunResult, seed: number): void {
-    this.runs++;
-    if (result.verdict === 'passed') this.passed++;
-    else if (result.reason !== 'vacuous')
-      throw new NothingProved(`seed ${seed} proves nothing: ${explanation(result)}`);
-    this.events += result.events;
-    this.hash.update(result.traceHash);
-    this.uses.addMarked(result.reached);
-    for (const [mark, count] of result.reached) {
-      if (mark === FAULT_EPISODE) this.episodes += count;
-      const name = mark.slice(mark.indexOf(':') + 1);
-      if (mark === HELD + name || mark === ASKED + name)
-        this.sometimes.set(name, (this.sometimes.get(name) ?? 0) + Number(mark === HELD + name));
-    }
-    if (this.elapsedMs - this.shownMs >= PROGRESS_MS) this.showProgress();
-  }
-
-  end(): Explored {
-    const { runs, passed, events, sometimes } = this;
-    const missed = [...sometimes].filter(([, count]) => count === 0).map(([name]) => `"${name}"`);
-    if (missed.length > 0 && !this.budget.isReplay)
-      throw new NothingProved(`none of ${runs} runs reached ${missed.join(', ')}`);
-    if (passed === 0)
-      throw new NothingProved(
-        `no fault took effect in any of ${runs} runs: give the clients more to do, or set durationMs`,
-      );
-    const hash = this.hash.digest('hex').slice(0, 16);
-    for (const line of this.uses.warning()) process.stderr.write(`firedrill: ${this.name}: ${line}\n`);
-    return {
-      passed,
-      vacuous: runs - passed,
-      episodes: this.episodes,
-      unsupported: this.uses.list,
-      caveats: [...this.uses.caveats],
-      events,
-      sometimes: Object.fromEntries(sometimes),
-      hash,
-    };
-  }
-
-  private showProgress(): void {
-    const { seeds, timeMs } = this.budget;
-    this.shownMs = this.elapsedMs;
-    const of = (limit: number): string => (Number.isFinite(limit) ? ` of ${Math.round(limit)}` : '');
-    const time = `${Math.round(this.shownMs / 1_000)}${of(timeMs / 1_000)} s`;
-    process.stderr.write(`firedrill: ${this.name}: ${this.runs}${of(seeds)} seeds in ${time}, no failure so far\n`);
   }
 }

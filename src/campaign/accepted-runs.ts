@@ -1,0 +1,31 @@
+/** Accepted failures among the runs of a campaign. They are looked up when runs are read, so an entry also counts for stored runs. */
+import { systemOf } from '../engine/systems/known.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import type { Finding, RunResult } from '../plan/result.ts';
+import type { Accepted } from './accepted.ts';
+import type { RunRow } from './store/rows.ts';
+import { failuresOf, type KeyedFailure, type Waiver } from './waivers.ts';
+
+/** The waiver of a stored run all of whose failures are accepted. This also counts the run's failures in `accepted`. */
+export function waiverOfRow(accepted: Accepted, row: RunRow): Waiver | undefined {
+  if (accepted.waivers.length === 0 || row.verdict !== 'failed' || row.expected || row.planJson === '')
+    return undefined;
+  const plan = JSON.parse(row.planJson) as RunPlan;
+  const { findings } = JSON.parse(row.detail) as { findings: Finding[] };
+  const failures = failuresOf(systemOf(plan.system), { plan, property: row.property, findings });
+  return failures.length > 0 && accepted.sift(failures).length === 0 ? accepted.waiverOf(failures[0]!) : undefined;
+}
+
+/** A run goes by the name of its first failure. If that one is waived and a later one is not, the later one comes first. */
+export function withOpenFirst(result: RunResult, isWaived: (failure: KeyedFailure) => boolean): RunResult {
+  if (result.verdict !== 'failed' || result.findings.length < 2) return result;
+  const failures = failuresOf(systemOf(result.plan.system), result);
+  const open = failures.find((each) => !isWaived(each));
+  if (open === undefined || open === failures[0]) return result;
+  const findings = [open.finding, ...result.findings.filter((each) => each !== open.finding)];
+  return { ...result, property: open.finding.property, findings };
+}
+
+export function waiverNote({ owner, expires, reason }: Waiver, verb: 'accepted' | 'waived'): string {
+  return `${verb}${owner === undefined ? '' : ` by ${owner}`}${expires === undefined ? '' : ` until ${expires}`}: ${reason}`;
+}

@@ -1,0 +1,120 @@
+/** Known failures. A gate's policy and the file of accepted failures both list them in this form. */
+import { z } from 'zod';
+import type { System } from '../engine/system.ts';
+import { isBuiltIn } from '../engine/systems/known.ts';
+import type { RunPlan } from '../plan/plan.ts';
+import type { Finding } from '../plan/result.ts';
+import { covers, failureSignature } from './signature.ts';
+
+/** A day that the calendar has. */
+export const DAY = z
+  .string({ error: 'is not a date such as 2027-03-31' })
+  .refine(isDay, 'is not a date such as 2027-03-31');
+
+export function isDay(text: string): boolean {
+  const [, year, month, date] = /^(\d{4})-(\d\d)-(\d\d)$/.exec(text) ?? [];
+  if (year === undefined) return false;
+  const days = new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate();
+  return Number(month) >= 1 && Number(month) <= 12 && Number(date) >= 1 && Number(date) <= days;
+}
+
+export const WORDS = z.string().trim().min(1, 'is empty');
+
+export const WAIVER = z.strictObject({
+  scenario: WORDS,
+  signature: WORDS.refine((text) => text.includes(' @ '), 'is not a signature: write it as INV-DURABLE-ACK @ site'),
+  code: WORDS.optional().describe('only a failure at a source line with this text'),
+  detail: WORDS.optional().describe('only a failure with this message, in which # stands for numbers and ids'),
+  owner: WORDS.optional(),
+  reason: WORDS,
+  expires: DAY.optional(),
+});
+
+export type Waiver = z.output<typeof WAIVER>;
+
+/** What tells a failure from others. It has no line number, seed or generated value, so unrelated edits do not change it. */
+export type FailureKey = Pick<Waiver, 'scenario' | 'signature' | 'code' | 'detail'>;
+
+/** A failure of a run. `exact` is its signature with line numbers, as reports show it. */
+export interface KeyedFailure {
+  readonly key: FailureKey;
+  readonly exact: string;
+  readonly finding: Finding;
+}
+
+/** A failed run, or what a campaign has stored of one. */
+export interface FailedRun {
+  readonly plan: Pick<RunPlan, 'scenario' | 'cluster'>;
+  readonly property: string;
+  readonly findings: readonly Finding[];
+}
+
+const SOURCE_PLACE = /([^\s:(]+\.(?:[cm]?[jt]sx?|http)):(\d+)/g;
+const TEXT_MAX = 120;
+
+/**
+ * The distinct failures of a run. One run of a user's system can fail several checks, and a waiver of one must not hide
+ * the others. In a built-in model one fault breaks several properties at once, and the run names the one that counts.
+ */
+export function failuresOf(system: System, { plan, property, findings }: FailedRun): KeyedFailure[] {
+  const isOurs = isBuiltIn(system.id);
+  const counted = isOurs ? findings.filter((each) => each.property === property).slice(0, 1) : findings;
+  const failures = new Map<string, KeyedFailure>();
+  for (const finding of counted) {
+    const exact = failureSignature(finding.property, finding.site);
+    const code = isOurs ? '' : codeAt(system, plan, finding);
+    const detail = isOurs ? '' : detailOf(finding);
+    const signature = isOurs ? exact : exact.replace(SOURCE_PLACE, '$1').trim();
+    const key = { scenario: plan.scenario, signature, ...(code && { code }), ...(detail && { detail }) };
+    if (!failures.has(keyText(key))) failures.set(keyText(key), { key, exact, finding });
+  }
+  return [...failures.values()];
+}
+
+/** The key in one line. Two keys of one scenario are equal if their texts are. */
+export function keyText({ signature, code, detail }: FailureKey): string {
+  return `${signature}${code === undefined ? '' : ` \`${code}\``}${detail === undefined ? '' : ` (${detail})`}`;
+}
+
+/** A waiver stands for one signature in one scenario, never for a property alone. */
+export function waives(waiver: FailureKey, { key, exact }: Pick<KeyedFailure, 'key' | 'exact'>): boolean {
+  return (
+    waiver.scenario === key.scenario &&
+    (covers(waiver.signature, exact) || covers(waiver.signature, key.signature)) &&
+    (waiver.code === undefined || unformatted(waiver.code) === unformatted(key.code ?? '')) &&
+    (waiver.detail === undefined || waiver.detail === key.detail)
+  );
+}
+
+/** `today` is `YYYY-MM-DD`. A waiver still holds on the day on which it expires. */
+export const hasExpired = ({ expires }: Waiver, today: string): boolean => expires !== undefined && expires < today;
+
+/** What a formatter leaves of a line. */
+const unformatted = (code: string): string => code.replace(/[\s;]|,$/g, '').replace(/["`]/g, "'");
+
+/** The text of each source line that a site names. A line that occurs again earlier in its file gets its number among those. */
+function codeAt(system: System, plan: FailedRun['plan'], { site, args }: Finding): string {
+  const host = system.hosts(plan).findIndex(({ name }) => name === args['on']);
+  const texts = [...site.matchAll(SOURCE_PLACE)].flatMap(([, file, line]) => {
+    const lines = system.narrator?.source?.(host, file!)?.split('\n', Number(line)) ?? [];
+    const text = lines[Number(line) - 1]?.trim() ?? '';
+    if (text === '') return [];
+    const nth = lines.filter((each) => unformatted(each.trim()) === unformatted(text)).length;
+    return [`${text.slice(0, TEXT_MAX).trim()}${nth === 1 ? '' : ` [${nth}]`}`];
+  });
+  return texts.join(' | ');
+}
+
+/** A name that the user gave identifies a failure. Our own names, such as "atEnd throws", need the message beside them. */
+function detailOf({ property, site, args }: Finding): string {
+  const isGeneral = property === 'INV-NO-EXCEPTION' || site.endsWith(' throws');
+  const said = isGeneral ? args['error'] : property === 'INV-RECOVERS' ? args['pending'] : undefined;
+  return String(said ?? '')
+    .replace(/ (?:[[{](?!ERR_)|\+ actual).*/s, '')
+    .replace(/"[^"]*"|(?<!\w)'[^']*'/g, '#')
+    .replace(/[\w.@-]*\d[\w.@-]*/g, '#')
+    .replace(/#(?:[\s,]+#)+/g, '#')
+    .replace(/\s+/g, ' ')
+    .slice(0, TEXT_MAX)
+    .trim();
+}

@@ -1,0 +1,28 @@
+import { UserError } from '../../plan/user-error.ts';
+import { isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import type { AcceptOptions } from './accept.ts';
+
+export const ACCEPT: Row<{ readonly name: 'accept'; readonly options: AcceptOptions }> = {
+  name: 'accept',
+  usage: 'accept <bundle>',
+  summary: 'record a known failure, so that explore, the tests, fuzz and gate do not fail for it',
+  positionals: [['bundle', 'the bundle of a failed run']],
+  options: [
+    value('reason', 'why the failure is accepted (required)'),
+    value('owner', 'who answers for it'),
+    value('expires', 'the last day on which it is accepted, such as 2027-03-31'),
+    JSON_FLAG,
+  ],
+  examples: [['$0 accept reports/runs/b.json --reason "the view counter is approximate"', 'accept one failure']],
+  notes: [
+    'The failure is added to firedrill.accepted.yaml beside your config. Commit that file. An entry holds no line',
+    'number and no seed, so it survives unrelated edits. To take it back, remove it from the file.',
+  ].join(' '),
+  read(values) {
+    const reason = text(values, 'reason')?.trim() ?? '';
+    if (reason === '') throw new UserError('accept needs a reason', 'say why with --reason TEXT');
+    const [owner, expires] = [text(values, 'owner')?.trim(), text(values, 'expires')];
+    const bundle = text(values, 'bundle') ?? '';
+    return { name: 'accept', options: { bundle, reason, owner, expires, json: isSet(values, 'json') } };
+  },
+};
