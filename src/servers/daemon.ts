@@ -7,22 +7,20 @@ import { limitMs, startWatchdog, unwatch, wasStoppedByWatchdog, watch } from './
 
 /**
  * The keeper is a shell between us and the server. Its standard input is a pipe from this process, which the system closes
- * however this process ends, `kill -9` included. The keeper then kills the server and removes its folder.
+ * however this process ends, `kill -9` included. The keeper then kills the server.
  */
 const KEEPER = `
-folder=$PWD
 exec 3<&0
 env "$@" </dev/null 3<&- >>log 2>&1 &
 server=$!
 keeper=$$
-{ read -r _ <&3; kill -USR1 $keeper; } &
+{ read -r _ <&3; kill $keeper; } &
 reader=$!
 trap 'kill -9 $server' TERM
-trap 'is_orphan=1; kill -9 $server' USR1
 wait $server
 wait $server
 kill $reader
-if [ -n "$is_orphan" ]; then rm -rf "$folder" || { sleep 1; rm -rf "$folder"; }; else : >ended; fi`;
+: >ended`;
 
 const START_MS_MAX = 60_000;
 const READ_BYTES = 65_536;

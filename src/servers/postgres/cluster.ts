@@ -52,6 +52,8 @@ export class Cluster implements Engine {
   freeze(): void {
     const { daemon } = this.installed;
     this.step(() => {
+      // The next start of a parent kills its last postmaster, which now becomes the snapshot.
+      if (this.parent === this.recovery) this.recovery = daemon.connect('control');
       this.snapshot = daemon.connect('clients');
       this.command(this.snapshot, freezeOrder(), 'saving the snapshot');
       this.parent = null;

@@ -1,89 +1,121 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { systemReason, UserError } from '../../plan/user-error.ts';
-import { type Admin, SqlError, shortened } from './admin.ts';
+/** Runs SQL that sets a database up, one statement after the other as psql does, so that an error has its line. */
+import { UserError } from '../../plan/user-error.ts';
+import { type Admin, quoted, SqlError, shortened } from './admin.ts';
+import { DECLARED_ENCODING, type Script } from './sql-files.ts';
+import { type Piece, piecesOf } from './sql-text.ts';
 
-/** SQL that sets a database up, and its name for messages. */
-export interface Script {
-  readonly name: string;
-  readonly text: string;
+/** The commands of psql that change no data. pg_dump puts the first two around its output. */
+const HARMLESS_COMMAND =
+  /^\\(restrict|unrestrict|q?echo|timing|pset|x|(un)?set (ON_ERROR_STOP|QUIET|VERBOSITY|ECHO))\b/;
+const CONNECT = /^\\c(?:onnect)?\s+(?:-reuse-previous=on "dbname='(.*)'"|"([^"]+)"|([^\s;]+))/;
+const TRANSACTION_CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK(?!\s+TO)|ABORT)\b/i;
+/** The statement cannot run inside a transaction, uses a value of an enum from the same one, or commits in a procedure. */
+const NEEDS_OWN_TRANSACTION = ['25001', '55P04', '2D000', '55006'];
+/** What a newer pg_dump writes for the session or the planner, and an older server does not know. */
+const OF_NEWER_DUMPS = /^SET transaction_timeout = 0;|^SELECT \* FROM pg_catalog\.pg_restore_\w+_stats\(/;
+
+/** A part of a script that runs in one session. `database` is the one that psql's `\connect` has named. */
+export interface Section {
+  readonly database?: string;
+  readonly pieces: Piece[];
 }
 
-/** dbmate, node-pg-migrate, goose and sql-migrate keep the way back in the same file, after one of these lines. */
-const DOWN_SECTION = /^--\s*(migrate:down|Down Migration|\+goose Down|\+migrate Down)\b.*/ims;
-const DOWN_FILE = /(^|[/._-])down\.sql$|(^|\/)U\d[\d._]*__[^/]*$/;
-/** Inside these a semicolon ends nothing: comments, strings, quoted names and dollar quotes. Then words and punctuation. */
-const TOKEN =
-  /--.*|\/\*[\s\S]*?\*\/|[eE]'(?:[^'\\]|\\[\s\S]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\w]*)?\$)[\s\S]*?\1|^\\.*|[\p{L}\w][\p{L}\w$]*|\S/gmu;
+export function sectionsOf({ text }: Script): Section[] {
+  const sections: Section[] = [{ pieces: [] }];
+  for (const piece of piecesOf(text)) {
+    const database = CONNECT.exec(piece.text)?.slice(1).find(Boolean);
+    if (database !== undefined) sections.push({ database, pieces: [] });
+    // The server gets UTF-8, whatever the file was in.
+    else if (!HARMLESS_COMMAND.test(piece.text) && piece.text.search(DECLARED_ENCODING) !== 0)
+      sections.at(-1)!.pieces.push(piece);
+  }
+  return sections;
+}
 
-/** The text itself, a file, or the migrations in a folder in the order of their names. */
-export function scriptsOf(source: string | URL): Script[] {
-  if (typeof source === 'string' && !/^(file:\S+|\S+(\.sql|\/))$/.test(source))
-    return [{ name: 'setup', text: source }];
-  const isUrl = String(source).startsWith('file:');
-  let paths: string[];
-  try {
-    const path = isUrl ? fileURLToPath(source) : String(source);
-    paths = statSync(path).isDirectory() ? migrationsIn(path) : [path];
-    if (paths.length > 0)
-      return paths.map((each) => ({
-        name: relative('.', each),
-        text: readFileSync(each, 'utf8')
-          .replace(/^\uFEFF/, '')
-          .replace(DOWN_SECTION, ''),
-      }));
-  } catch (error) {
+export function runScript(
+  admin: Admin,
+  script: Script,
+  pieces = sectionsOf(script).flatMap((each) => each.pieces),
+): void {
+  const mayWrap = script.isAtomic === true && !pieces.some(({ text }) => TRANSACTION_CONTROL.test(text));
+  const own = (text: string): Piece => ({ from: script.text.trimEnd().length, text, copyData: '' });
+  let list = mayWrap ? [own('BEGIN'), ...pieces, own('COMMIT')] : [...pieces];
+  // After an error that can be dealt with, the transaction in which it came is run again.
+  for (let at = 0, beganAt = 0; at < list.length; at++) {
+    const piece = list[at]!;
+    if (!admin.isInTransaction) beganAt = at;
+    const error = attempt(admin, script, piece);
+    if (error === null) continue;
+    if (admin.isInTransaction) admin.query('ROLLBACK');
+    if (mayWrap && list.length > pieces.length && NEEDS_OWN_TRANSACTION.includes(error.sqlState))
+      list = list.slice(1, -1);
+    else if (isNeedless(piece, error)) list = list.with(at, { ...piece, text: '' });
+    else if (!createsMissingRole(admin, script, error)) throw rejection(script, piece, error);
+    at = beganAt - 1;
+  }
+}
+
+function attempt(admin: Admin, script: Script, piece: Piece): SqlError | null {
+  const { text, copyData } = piece;
+  if (text.startsWith('\\'))
     throw new UserError(
-      `postgres: setup: cannot read ${source}: ${systemReason(error)}`,
-      "name a file or folder as new URL('./schema.sql', import.meta.url)",
+      `postgres: ${placeOf(script, piece.from)}: ${shortened(text, 80)} is a command of psql, and not SQL`,
+      'replace it with SQL; to include other files, give `setup` a list',
     );
-  }
-  throw new UserError(`postgres: setup: there is no .sql file in ${source}`, 'name another folder, or use `migrate`');
-}
-
-function migrationsIn(folder: string): string[] {
-  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.sql') && !DOWN_FILE.test(name))
-    .sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))
-    .map((name) => join(folder, name));
-}
-
-/** Runs one statement after the other, as psql does: some cannot run in a transaction, and an error needs its line. */
-export function runScript(admin: Admin, { name, text }: Script): void {
-  for (const { from, to, copyData } of statementsOf(text)) {
-    const statement = text.slice(from, to);
-    try {
-      admin.query(statement, [], copyData);
-    } catch (error) {
-      if (!(error instanceof SqlError)) throw error;
-      const line = text.slice(0, from + Math.max(0, error.position - 1)).split('\n').length;
-      throw new UserError(
-        `postgres: ${name}:${line}: ${error.message} (SQLSTATE ${error.sqlState})\n  in: ${shortened(statement, 200)}`,
-        'correct the statement',
-      );
-    }
+  if (script.isGarbled && (text.replace(/--.*/g, '') + copyData).includes('\uFFFD'))
+    throw new UserError(
+      `postgres: ${placeOf(script, script.text.indexOf('\uFFFD', piece.from))}: the file is not valid UTF-8`,
+      "save it as UTF-8, or begin it with its encoding, as in SET client_encoding = 'LATIN1';",
+    );
+  try {
+    admin.query(text, [], copyData);
+    return null;
+  } catch (error) {
+    if (error instanceof SqlError) return error;
+    throw error;
   }
 }
 
-function* statementsOf(text: string): Generator<{ from: number; to: number; copyData: string }> {
-  const tokens = new RegExp(TOKEN);
-  let [from, depth, previous] = [-1, 0, ''];
-  for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
-    const token = match[0].toUpperCase();
-    // pg_dump puts these two commands of psql around its output.
-    if (/^(--|\/\*|\\(UN)?RESTRICT )/.test(token)) continue;
-    if (from < 0) from = match.index;
-    if (token === '(' || token === 'CASE' || (previous === 'BEGIN' && token === 'ATOMIC')) depth++;
-    else if (token === ')' || token === 'END') depth = Math.max(0, depth - 1);
-    previous = token;
-    if (token !== ';' || depth > 0) continue;
-    const to = tokens.lastIndex;
-    const isCopy = /^COPY\b.*\bFROM\s+stdin\b/is.test(text.slice(from, to));
-    const data = isCopy ? /^.*\r?\n([\s\S]*?)^\\\.\r?$/m.exec(text.slice(to)) : null;
-    tokens.lastIndex += data?.[0].length ?? 0;
-    yield { from, to, copyData: data?.[1] ?? '' };
-    from = -1;
-  }
-  if (from >= 0) yield { from, to: text.length, copyData: '' };
+function isNeedless({ text }: Piece, { sqlState }: SqlError): boolean {
+  return sqlState === '42710'
+    ? /^CREATE ROLE postgres;/.test(text)
+    : /^42(704|883)$/.test(sqlState) && OF_NEWER_DUMPS.test(text);
+}
+
+/**
+ * A dump names its roles, and creates none. An owner becomes a superuser, as any user does that is created at its login.
+ * Any other role has only what the script grants it, so that privileges and row-level security hold as in production.
+ */
+function createsMissingRole(admin: Admin, { text }: Script, { sqlState, message }: SqlError): boolean {
+  const role = /^(42704|22023)$/.test(sqlState) ? /^role "(.*)" does not exist$/s.exec(message)?.[1] : undefined;
+  if (role === undefined || /^(pg_.*|public|none)$/.test(role)) return false;
+  const owners = [...text.matchAll(/\b(?:OWNER(?:\s+TO|\s*=)?|AUTHORIZATION)\s+(?:"([^"]+)"|'([^']+)'|(\w+))/gi)];
+  const isOwner = owners.some(([, name, literal, word]) => (name ?? literal ?? word?.toLowerCase()) === role);
+  const create = `CREATE ROLE ${quoted(role)} LOGIN ${isOwner ? 'SUPERUSER' : ''}`;
+  // A script that drops the role itself would otherwise get it again and again.
+  if (/\bDROP\s+(ROLE|USER)\b/i.test(text)) return false;
+  admin.query(`BEGIN; SET LOCAL SESSION AUTHORIZATION DEFAULT; ${create}; COMMIT`);
+  return true;
+}
+
+function placeOf({ name, text }: Script, at: number): string {
+  return `${name}:${text.slice(0, at).split('\n').length}`;
+}
+
+function rejection(script: Script, piece: Piece, error: SqlError): UserError {
+  const place = placeOf(script, piece.from + Math.max(0, error.position - 1));
+  return new UserError(
+    `postgres: ${place}: ${error.message} (SQLSTATE ${error.sqlState})\n  in: ${shortened(piece.text, 200)}`,
+    remedyFor(script, piece, error),
+  );
+}
+
+function remedyFor(script: Script, { text }: Piece, { sqlState }: SqlError): string {
+  if (/^CREATE EXTENSION\b/i.test(text) && /^(0A000|58P01)$/.test(sqlState))
+    return 'install the extension for the PostgreSQL of this machine';
+  const version = /^-- Dumped (?:from database|by pg_dump) version (\d+)/m.exec(script.text)?.[1];
+  if (version === undefined) return 'correct the statement';
+  if (/^(DROP|ALTER .* DROP)\b/i.test(text)) return 'dump it without --clean, or add --if-exists';
+  if (/^CREATE DATABASE\b/i.test(text)) return 'dump it without --create';
+  return `the dump comes from PostgreSQL ${version}; if this server is older, install that version and set FIREDRILL_POSTGRES to its folder, and otherwise correct the statement`;
 }

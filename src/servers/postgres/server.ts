@@ -1,14 +1,15 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import type { Server, ServerFault, ServerRun } from '../server.ts';
-import { type Admin, asAdmin } from './admin.ts';
+import { type Admin, asAdmin, SqlError } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
 import { FAULT, FAULTS } from './faults.ts';
 import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate } from './names.ts';
 import { PostgresProcess } from './process.ts';
-import { runScript, type Script } from './scripts.ts';
+import { runScript, sectionsOf } from './scripts.ts';
 import { connectionsMax, notSimulated, type Settings } from './settings.ts';
+import type { Script } from './sql-files.ts';
 
 const WARM_UP = 'EXPLAIN SELECT count(*) + 1 FROM pg_class JOIN pg_index ON indrelid = oid WHERE relname = now()::text';
 const ALTERED = "SELECT name, setting FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf'";
@@ -41,7 +42,7 @@ export class Postgres implements Server {
   /** It moves on with the work of the preparation. */
   private clock: Clock;
   private logins: readonly Login[] = [];
-  /** The database that has the schema: `postgres`, unless a migration program has named another. */
+  /** The database that has the schema: `postgres`, unless a dump or a migration program has named another. */
   private database = 'postgres';
   private names: Names | null = null;
   private isMigrating = false;
@@ -59,7 +60,7 @@ export class Postgres implements Server {
     this.settings = settings;
     this.clock = { wallUs: startUnixMs * 1_000, monotonicUs: 0 };
     this.digest = hash('sha256', JSON.stringify([settings, scripts.map(({ text }) => text)]));
-    for (const script of scripts) this.admin(this.database, (admin) => runScript(admin, script));
+    for (const script of scripts) this.setUp(script);
     this.saveSchema();
   }
 
@@ -100,6 +101,20 @@ export class Postgres implements Server {
       for (const login of created) create(admin, login);
     });
     this.freeze();
+  }
+
+  private setUp(given: Script): void {
+    // PGlite cannot undo SET with a transaction, so there each statement runs alone.
+    const script = this.engine.isEmbedded ? { ...given, isAtomic: false } : given;
+    for (const { database = this.database, pieces } of sectionsOf(script)) {
+      try {
+        this.admin(database, (admin) => runScript(admin, script, pieces));
+      } catch (error) {
+        if (!(error instanceof SqlError)) throw error;
+        throw new UserError(`postgres: ${script.name}: ${error.message}`, 'create the database before \\connect');
+      }
+      if (database !== 'postgres' && database !== ADMIN_DATABASE) this.database = database;
+    }
   }
 
   private saveSchema(): void {

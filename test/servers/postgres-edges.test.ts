@@ -1,0 +1,90 @@
+import { expect, it } from 'vitest';
+import { defineSystem, type PostgresOptions, postgres, replay, type SystemDefinition } from '../../src/library/node.ts';
+import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { skipWithout } from '../support/servers.ts';
+
+skipWithout(POSTGRES);
+
+const fixture = (name: string) => new URL(`../fixtures/postgres/${name}`, import.meta.url);
+const asking = (...args: string[]) => ({ entry: fixture('statements.mjs'), args });
+const setup = `CREATE TABLE t (n int); CREATE EXTENSION pg_stat_statements;
+  CREATE TABLE born AS SELECT now() AS at;
+  ALTER DATABASE postgres SET lock_timeout = 1234;
+  ALTER SYSTEM SET max_prepared_transactions = 7;
+  ALTER SYSTEM SET autovacuum = on;`;
+const settings = { shared_preload_libraries: 'pg_stat_statements', checkpoint_timeout: '1min' };
+
+/** Starting a server costs more than most of these tests, so they share one. */
+const part = postgres({ setup, settings });
+let prepared: ReturnType<typeof part.prepare> | undefined;
+const shared: typeof part = { ...part, prepare: (...args) => (prepared ??= part.prepare(...args)) };
+
+const run = (app: object, more: Partial<SystemDefinition> = {}, options?: PostgresOptions) => {
+  const services = { db: options === undefined ? shared : postgres(options), ...more.services };
+  return replay(defineSystem({ clients: { app: app as URL }, faults: [], ...more, services }), 1);
+};
+const logsOf = async (...args: Parameters<typeof run>) => (await run(...args)).logs('app');
+
+it.each([
+  ['SHOW lock_timeout', '[["1234ms"]]'],
+  ['SHOW max_prepared_transactions', '[["7"]]'],
+  ['SELECT host(inet_client_addr()) AS a, inet_server_port()', '[["10.0.0.2",5432]]'],
+  ['SELECT count(DISTINCT clock_timestamp())::int FROM generate_series(1, 50)', '[[50]]'],
+  ["SELECT at < '2026-02-06 10:00Z' FROM born", '[[true]]'],
+  ['SELECT sum(total_exec_time) > 0 FROM pg_stat_statements', '[[true]]'],
+  ["SELECT name FROM pg_settings WHERE setting || coalesce(sourcefile, '') LIKE '%firedrill-%'", '[]'],
+])('%s', async (statement, answer) => {
+  expect(await logsOf({ ...asking(statement), env: { OPTIONS: '{"database":"copy"}' } })).toEqual([answer]);
+});
+
+it('ends a statement that polls the clock by statement_timeout', async () => {
+  const loop = "DO $$ BEGIN WHILE clock_timestamp() < 'infinity' LOOP END LOOP; END $$";
+  expect(await logsOf(asking('SET statement_timeout = 20', loop))).toEqual(['[]', '57014']);
+});
+
+it('names the settings that have no effect', async () => {
+  expect((await shared.prepare('db', {})).caveat).toMatch(/not simulated: autovacuum, checkpoint_timeout\.$/);
+});
+
+it.each([
+  ['slowReader', ['[["active","ClientWrite"]]', '[["idle","ClientRead"]]']],
+  ['terminatedCopy', ['[]']],
+  ['goneClient', ['[]']],
+])('%s', async (name, logs) => {
+  expect(await logsOf({ entry: fixture('edges.mjs'), args: [name] })).toEqual(logs);
+});
+
+it('is in recovery as a standby, and refuses every way to write', async () => {
+  const writes = ['BEGIN READ WRITE', 'ROLLBACK', "SELECT pg_notify('a', 'b')", 'SELECT txid_current()'];
+  const steps = asking(
+    '500',
+    'connect',
+    'SELECT pg_is_in_recovery()',
+    ...writes,
+    '1000',
+    'connect',
+    'SELECT pg_is_in_recovery()',
+  );
+  const strikes = [{ fault: 'postgres.read-only', host: 'db', atMs: 300, forMs: 1_000 }] as const;
+  expect(await logsOf(steps, { strikes })).toEqual(['[[true]]', '0A000', '[]', '25006', '25006', '[[false]]']);
+});
+
+it.each([
+  ['SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3', 25],
+  ['SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_user_timeout = 15000', 15],
+  ['SET tcp_user_timeout = 7000; SELECT pg_sleep(3)', 10],
+])('frees the lock of a dead host after %s', async (set, seconds) => {
+  const leader = { ...asking('300', 'SELECT pg_try_advisory_lock(1)', set, '99999'), restart: 'no' } as const;
+  const age = `SELECT round(extract(epoch FROM clock_timestamp() - now()))::int FROM pg_advisory_lock(1)`;
+  const strikes = [{ fault: 'net.partition', host: 'leader', atMs: 600, forMs: 60_000 }] as const;
+  expect(await logsOf(asking('400', `SET lock_timeout = 0`, age), { services: { leader }, strikes })).toEqual([
+    '[]',
+    `[[${seconds}]]`,
+  ]);
+});
+
+it('empties an unlogged table that the program has created at the last restart', async () => {
+  let rows: unknown;
+  await run(asking('CREATE UNLOGGED TABLE u AS SELECT 1'), { atEnd: ({ sql }) => void (rows = sql('db', 'TABLE u')) });
+  expect(rows).toEqual([]);
+});
