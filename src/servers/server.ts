@@ -27,6 +27,8 @@ export interface Server {
   beginRun(): ServerRun;
   /** Called once, after the first run, which has no faults and is the same in every process. */
   afterFirstRun?(): void;
+  /** Ends the real server before this process ends. No run may follow. */
+  close?(): void;
 }
 
 export interface ServerRun {
@@ -44,6 +46,8 @@ export interface ServerProcess {
   heal?(kind: string): void;
   /** Answers a query of `atEnd`. The arguments are the user's, after the name of the host. */
   query(...args: unknown[]): unknown;
+  /** Runs a file of starting data, in the part of the server that `place` names. Without this, each line is a query. */
+  load?(script: { readonly name: string; readonly text: string }, place?: string): void;
   /** The open connections, for checks and metrics. Looking changes nothing. */
   sessions(): SessionState[];
 }

@@ -62,6 +62,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
     from: [/^src\/node\/loading\//],
   },
   { name: /^acorn$/, from: [/^src\/campaign\/code-coverage\//] },
+  { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/services\/journeys\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign(?!\/(store|selfcheck)\/))\//] },
   {

@@ -2,11 +2,15 @@ import { UserError } from '../../plan/user-error.ts';
 import { type Admin, asAdmin, quoted } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
+import { runScript, type Script } from './scripts.ts';
 
 /** A copy of the database as `setup` and `migrate` have left it. Nobody may connect to it. */
 const TEMPLATE = 'firedrill_template';
 /** firedrill's own statements run here, so that they never keep a user's database from being copied or dropped. */
 export const ADMIN_DATABASE = 'template1';
+
+/** Above the seeds of the sessions that set the server up, so that starting data gets other UUIDs than those. */
+const LOAD_SEED = 1_000_000;
 
 /** PostgreSQL cuts names at 63 bytes, and so does the type `name`. */
 const FIND = `SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = $1::name) AS role,
@@ -48,6 +52,9 @@ export class Names {
   private readonly engine: Engine;
   private readonly users: Set<string>;
   private readonly databases: Set<string>;
+  /** Starting data, each with the databases that need it no more. */
+  private readonly scripts = new Map<Script, Set<string>>();
+  private loads = 0;
 
   constructor(engine: Engine, inSnapshot: readonly Login[]) {
     this.engine = engine;
@@ -55,7 +62,21 @@ export class Names {
     this.databases = new Set(inSnapshot.map(({ database }) => database));
   }
 
-  provide({ user, database }: Login, clock: Clock): void {
+  /**
+   * Runs a script in `database`. Without one it is for the database that the programs use. The first run does not know
+   * that yet, so the script also runs in each database that is first used later.
+   */
+  load(script: Script, clock: Clock, usual: string, database?: string): void {
+    const others = [...this.databases].filter((name) => name !== 'postgres' && name !== ADMIN_DATABASE);
+    const first = database ?? (usual === 'postgres' && others.length === 1 ? others[0]! : usual);
+    if (database !== undefined && !this.engine.isEmbedded) this.makeExist({ user: 'postgres', database }, clock);
+    this.runIn(first, script, clock);
+    if (database === undefined && usual === 'postgres' && !this.engine.isEmbedded)
+      this.scripts.set(script, new Set([first, ADMIN_DATABASE]));
+  }
+
+  provide(login: Login, clock: Clock): void {
+    const { database } = login;
     this.used.add(database);
     if (this.engine.isEmbedded) {
       if (this.used.size === 1) return;
@@ -64,6 +85,18 @@ export class Names {
         'give each a postgres() of its own',
       );
     }
+    this.makeExist(login, clock);
+    for (const [script, done] of this.scripts) {
+      if (!done.has(database)) this.runIn(database, script, clock);
+      done.add(database);
+    }
+  }
+
+  private runIn(database: string, script: Script, clock: Clock): void {
+    asAdmin(this.engine, database, clock, (admin) => runScript(admin, script), LOAD_SEED + this.loads++);
+  }
+
+  private makeExist({ user, database }: Login, clock: Clock): void {
     if (this.users.has(user) && this.databases.has(database)) return;
     asAdmin(this.engine, ADMIN_DATABASE, clock, (admin) => {
       const [exists] = admin.query(FIND, [user, database]);

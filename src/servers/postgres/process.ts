@@ -8,6 +8,7 @@ import type { Engine } from './engine.ts';
 import { FAULT, POINT } from './faults.ts';
 import { Handshake } from './handshake.ts';
 import { ADMIN_DATABASE, type Names } from './names.ts';
+import type { Script } from './scripts.ts';
 import { type Postmaster, Session } from './session.ts';
 import { textOf } from './statements.ts';
 import { fatalMessage, NO_BYTES, startupOptions } from './wire.ts';
@@ -137,6 +138,10 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     const sessions = [...this.open.values()];
     const maySkipRecovery = this.run.isMigration || (this.host.isHealed && hasNothingToLose);
     if (!maySkipRecovery || !sessions.every((session) => session.dismiss())) this.crash();
+  }
+
+  load(script: Script, database?: string): void {
+    this.run.names.load(script, this.clock(), this.run.usualDatabase, database);
   }
 
   query(text: unknown, params: unknown = [], database?: unknown): Row[] {

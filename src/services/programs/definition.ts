@@ -21,7 +21,7 @@ export interface Program {
    */
   readonly files?: Readonly<Record<string, string | Uint8Array | URL | null>>;
   /**
-   * Sends its connections to these ports of `localhost` to other services, as in `{ 5432: 'db' }`. They also reach a service
+   * Sends its connections to these ports of `localhost` to other services or to outside hosts, as in `{ 5432: 'db' }`. They also reach a service
    * that listens only on its own `localhost`. This is for code that was written to run on one machine.
    */
   readonly localhost?: Readonly<Record<number, string>>;
@@ -51,6 +51,12 @@ export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
 /** Hosts that each run one or several Node programs, or a real server. */
 export interface SystemDefinition extends Definition<Entry | Program | readonly (Entry | Program)[] | ServerPart> {
   atEnd?(outcome: SystemOutcome): unknown;
+  /** `.http` files with requests that work. Several users play one of them in each run (docs/reference/journeys.md). */
+  readonly journeys?: readonly Entry[];
+  /** How many users play a journey at once. The default is 3. */
+  readonly users?: number;
+  /** What the clocks show when a run begins, as a date or in ISO 8601. The default is 2026-02-06T10:00:00Z. */
+  readonly startTime?: Date | string;
   /** Turns on the built-in checks, which need no invariant (docs/guides/checks.md). */
   readonly checks?: boolean | Checks;
   /** Alert rules, unit names, releases and scripts, for scenarios and runbooks. */

@@ -1,14 +1,21 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import type { System } from '../../engine/system.ts';
+import type { Engine } from '../../engine/engine.ts';
+import type { BuildOptions, System } from '../../engine/system.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { compile } from '../../node/realm/compile.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { CHECKS } from '../checks/watch.ts';
 import { CLIENT_FAULTS } from '../definition.ts';
+import { checkFirstPlay } from '../journeys/failure.ts';
+import type { Journey } from '../journeys/journey.ts';
+import { KnownJourney } from '../journeys/run.ts';
+import { checkSetups } from '../journeys/setup.ts';
+import { joined, readJourneys, userHostsOf, withUserHosts } from '../journeys/system.ts';
+import type { Baseline } from '../run/draw.ts';
 import { withEpisodes } from '../run/episodes.ts';
-import { checkForm, formOf, milliseconds } from '../run/form.ts';
+import { checkForm, formOf, milliseconds, START_TIME } from '../run/form.ts';
 import { partsOf } from '../run/subject.ts';
 import { systemFrom } from '../run/system.ts';
 import { operationsForm } from '../scenarios/form.ts';
@@ -27,7 +34,7 @@ import { type Compiled, ProgramsSubject } from './subject.ts';
 const isEntry = (value: unknown): value is Entry => typeof value === 'string' || value instanceof URL;
 const programsOf = (part: unknown) =>
   (isServerPart(part) ? [] : [part].flat()).map((each) => (isEntry(each) ? { entry: each } : each) as Program);
-const pathOf = (entry: Entry): string =>
+export const pathOf = (entry: Entry): string =>
   String(entry).startsWith('file:') ? fileURLToPath(entry) : resolve(String(entry));
 
 const ENTRY = z.custom(isEntry, 'expected the URL or path of a file');
@@ -44,7 +51,10 @@ const PROGRAM = z.strictObject({
 });
 /** A server checks its own options. */
 const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }] : programsOf(part));
+const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
 const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
+  ...OF_JOURNEYS,
+  startTime: START_TIME,
   http: z.enum(['portable', 'node']),
   clientFaults: z.array(z.enum(CLIENT_FAULTS)),
   episodes: z.int().min(1).max(100),
@@ -63,12 +73,19 @@ const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
 const identityOf = ({ image, upgrade, env, args, localhost }: Compiled): string =>
   JSON.stringify([image.digest, upgrade?.digest, env, args, ...(localhost ? [localhost] : [])]);
 
-export async function preparePrograms(name: string, given: SystemDefinition): Promise<System> {
+export type Parts = Awaited<ReturnType<typeof partsFor>>;
+
+/** Checks a definition, compiles its programs and starts its servers. `hasUsers` adds the hosts of a journey's users. */
+export async function partsFor(name: string, given: SystemDefinition, hasUsers: boolean) {
+  const whole = hasUsers ? withUserHosts(given) : given;
   const outside =
-    given?.outside === undefined ? undefined : new (await import('../servers/outside.ts')).OutsideHosts(given);
-  const definition = outside?.definition ?? given;
+    whole?.outside === undefined ? undefined : new (await import('../servers/outside.ts')).OutsideHosts(whole);
+  const definition = outside?.definition ?? whole;
   const general = withGeneralFaults(definition);
-  checkForm('defineSystem', FORM, general);
+  const names = hasUsers ? userHostsOf(given) : [];
+  // The form asks for a program on each host, and those of the users have none.
+  const users = Object.fromEntries(names.map((host) => [host, 'none']));
+  checkForm('defineSystem', FORM, hasUsers ? { ...general, clients: { ...general.clients, ...users } } : general);
   const { online } = watchdog();
   const substitutes = Object.fromEntries(
     Object.entries(definition.substitutes ?? {}).map(([key, entry]) => [key, pathOf(entry)]),
@@ -95,16 +112,31 @@ export async function preparePrograms(name: string, given: SystemDefinition): Pr
     partsOf(definition).map(([, part]) => Promise.all(programsOf(part).map(compiled))),
   );
   const hosts = outside?.served(programs) ?? programs;
-  const code = () => hosts.flat().map(identityOf);
   const servers = await prepareServers(definition);
   await online;
+  const builderFor = (journey: Journey | undefined, isChecked = true) => {
+    if (journey !== undefined) checkSetups(journey, servers);
+    const ids = names.map((user) => partsOf(definition).findIndex(([host]) => host === user));
+    const known = journey && new KnownJourney(journey, ids, isChecked);
+    return (engine: Engine, options: BuildOptions, baseline: Baseline | null) =>
+      new ProgramsSubject(engine, options, definition, hosts, baseline, servers, outside, known);
+  };
+  return { name, definition, general, outside, images, compiled, programs, hosts, servers, builderFor };
+}
+
+/** The system with its faults. Making it takes a run without faults, in which the journey must work. */
+async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
+  const { name, definition, general, outside, hosts, servers } = parts;
+  const code = () => hosts.flat().map(identityOf);
+  const build = parts.builderFor(journey);
   let first: ProgramsSubject | undefined;
   const system = await systemFrom(name, general, code, (engine, options, baseline) => {
-    const subject = new ProgramsSubject(engine, options, definition, hosts, baseline, servers, outside);
+    const subject = build(engine, options, baseline);
     first ??= subject;
     return subject;
   });
   saveScripts();
+  if (journey !== undefined) checkFirstPlay(first!);
   const passages = [...first!.realServers.faults.passages.values()];
   const scripts = () =>
     hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade].flatMap((each) => each?.code.scripts() ?? []));
@@ -115,7 +147,17 @@ export async function preparePrograms(name: string, given: SystemDefinition): Pr
     { baseline: first!.baseline, passages },
     outside?.hosts,
   );
-  const whole = withEpisodes(faulty, await episodesFor(faulty, definition, hosts));
+  return withEpisodes(faulty, await episodesFor(faulty, definition, hosts));
+}
+
+export async function preparePrograms(name: string, given: SystemDefinition): Promise<System> {
+  if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
+  const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
+  const parts = await partsFor(name, given, journeys.length > 0);
+  const { definition, images, programs, servers, compiled } = parts;
+  const systems = new Map<Journey, System>();
+  for (const journey of journeys) systems.set(journey, await systemOf(parts, journey));
+  const whole = journeys.length > 0 ? joined(systems, given) : await systemOf(parts);
   const kept = withColdReplays(whole, definition.keep ?? [], await Promise.all(images.values()));
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
   return withScenarios(kept, given, { programs: byHost, servers, compiled, pathOf });

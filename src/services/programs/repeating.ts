@@ -25,6 +25,8 @@ export async function episodesFor(
   const isScheduled = strikes.length > 0 || faults?.length === 0 || programs.some(({ upgrade }) => upgrade !== null);
   const files = programs.reduce((sum, { image }) => sum + image.code.loadedCount, 0);
   if (isJudgedAtEnd || isScheduled || files < FILES_MIN || Object.keys(clients).length === 0) return 1;
+  // The users of a journey are new ones in each episode.
+  if (definition.journeys?.length) return EPISODES;
   const plan = { ...system.draw(0), faults: [], rarities: false, settings: { episodes: EPISODES } };
   try {
     return (await runOn(system, plan, { recording: false })).result.verdict === 'passed' ? EPISODES : 1;

@@ -16,6 +16,7 @@ import { DOMAIN, mix1, scale } from '../../sim/mix.ts';
 import { MS } from '../../sim/time.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
+import { JourneyRun, type KnownJourney } from '../journeys/run.ts';
 import { needsCodePoints } from '../run/branches.ts';
 import type { Baseline } from '../run/draw.ts';
 import { UserSubject } from '../run/subject.ts';
@@ -54,6 +55,7 @@ interface Upgrade {
 export class ProgramsSubject extends UserSubject implements RunContext {
   readonly startUnixMs: number;
   readonly realServers: RunningServers;
+  readonly journeys: JourneyRun | undefined;
   private readonly outside: ReadonlyMap<number, OutsideRun>;
   private readonly failOnCrash: SystemDefinition['failOnCrash'];
   private readonly faults: ProgramFaults;
@@ -74,6 +76,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     baseline: Baseline | null,
     servers: readonly PlacedServer[],
     outside: OutsideHosts | undefined,
+    journey?: KnownJourney,
   ) {
     super(engine, options, definition);
     const { world } = this;
@@ -112,13 +115,14 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       sessions: () => this.realServers.sessions(),
       waitFor: this.waitFor.bind(this),
     };
-    const { exchanges, checks } = watch(run, definition, hosts, world);
+    this.journeys = journey && new JourneyRun(run, journey, baseline === null);
+    const { exchanges, checks } = watch(run, definition, journey ?? hosts, world);
     this.checks = checks;
     Object.defineProperty(this.view, 'clientRequests', { enumerable: true, get: () => exchanges?.requests() ?? [] });
   }
 
   override get baseline(): Baseline {
-    return { ...super.baseline, exposed: this.faults.exposed };
+    return { ...super.baseline, ...this.journeys?.span, exposed: this.faults.exposed };
   }
 
   override quiet(): void {
@@ -193,7 +197,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
     const isBorne = this.failOnCrash === 'none' || (this.failOnCrash === 'unexpected' && FROM_FAULTS.test(code));
-    if (isBorne && unit.restart !== 'no') return;
+    if ((isBorne || this.journeys?.isLearning) && unit.restart !== 'no') return;
     if (code === 'ENOENT') error += "; a host has only the project's folder, `files` and what programs wrote";
     this.engine.report('INV-NO-EXCEPTION', `crash at ${site || unit.image.name}`, {
       on: this.machine(host).name,
@@ -226,17 +230,20 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   protected boot(machine: Machine): Kernel {
     const installation = this.installations[machine.id]!;
+    this.journeys?.begin(machine.id);
     return (this.kernels[machine.id] =
       this.realServers.boot(machine, installation, this) ?? new Kernel(this.world, machine, installation, this));
   }
 
   protected override startAgain(host: number): void {
+    this.journeys?.begin(host);
     this.machine(host).act(() => this.kernels[host]?.onStart());
   }
 
   protected lacks(host: number): string {
     const { units } = this.installations[host]!;
     if (this.outside.has(host)) return '';
+    if (this.journeys?.isPlaying(host)) return 'still runs';
     if (host >= this.servers.length) return units.every(({ exitCode }) => exitCode === 0) ? '' : 'still runs';
     if (this.upgrades.some((upgrade) => upgrade.host === host)) return 'is not upgraded';
     return units.some((unit) => (this.steadyFromUs.get(unit) ?? 0) > this.world.nowUs) ? 'fails again and again' : '';
@@ -298,11 +305,12 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   private forwardedTo(from: string, name: string): number {
-    const services = this.world.machines.slice(0, this.servers.length).map((each) => each.name);
-    if (services.includes(name)) return services.indexOf(name);
+    const hosts = this.world.machines.filter(({ id }) => id < this.servers.length || this.outside.has(id));
+    const found = hosts.find((each) => each.name === name);
+    if (found !== undefined) return found.id;
     throw new UserError(
-      `localhost of ${from} names ${name}, which is not a service`,
-      `name one of ${services.join(', ')}`,
+      `localhost of ${from} names ${name}, which is not a service or an outside host`,
+      `name one of ${hosts.map((each) => each.name).join(', ')}`,
     );
   }
 

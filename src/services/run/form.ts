@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { CLIENT_FAULTS, DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
 
@@ -7,6 +8,22 @@ export const HOSTS_MAX = 64;
 
 export const milliseconds = z.int().min(0).max(1_000_000_000);
 export const callable = z.custom((value) => typeof value === 'function', 'expected a function');
+
+/** A time without a zone would depend on the machine. */
+export const START_TIME = z
+  .union(
+    [z.date(), z.iso.datetime({ offset: true }), z.iso.date()],
+    'expected a Date or a text such as 2026-05-01T09:00:00Z',
+  )
+  .refine(
+    (time) => !(new Date(time).getTime() < 0 || new Date(time).getUTCFullYear() > 2200),
+    'expected a time from 1970 to 2200',
+  );
+
+/** What the clocks show when a run begins. */
+export function startMsOf(definition: object): number {
+  return new Date(Reflect.get(definition, 'startTime') ?? START_WALL_MS).getTime();
+}
 
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {

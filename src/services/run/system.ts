@@ -11,6 +11,7 @@ import { HOUR } from '../../sim/time.ts';
 import type { Definition } from '../definition.ts';
 import { Aimed, type Traffic } from './aimed.ts';
 import { type Baseline, withStrikes } from './draw.ts';
+import { startMsOf } from './form.ts';
 import { narratorWith } from './narrator.ts';
 import { storyLines } from './story.ts';
 import { partsOf, type UserSubject } from './subject.ts';
@@ -42,7 +43,11 @@ export async function systemFrom(
   const names = partsOf(definition).map(([name]) => name);
   const replicaCount = Object.keys(definition.services).length;
   const clientCount = names.length - replicaCount;
-  const blank = (seed: number): RunPlan => ({ ...blankPlan(id, seed, { replicaCount, clientCount }), limits: LIMITS });
+  const blank = (seed: number): RunPlan => ({
+    ...blankPlan(id, seed, { replicaCount, clientCount }),
+    limits: LIMITS,
+    startWallMs: startMsOf(definition),
+  });
   let baseline: Baseline | null = null;
   let aimed: Aimed;
   const system: System = {

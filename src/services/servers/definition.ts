@@ -9,7 +9,7 @@ export interface ServerPart {
   readonly server: string;
   readonly options?: object;
   /** Loads the server's code and starts the real server. It is called once for each host that has this entry. */
-  prepare(host: string, services: Readonly<Record<string, unknown>>): Promise<Server>;
+  prepare(host: string, services: Readonly<Record<string, unknown>>, startUnixMs?: number): Promise<Server>;
 }
 
 export function isServerPart(part: unknown): part is ServerPart {

@@ -33,7 +33,11 @@ const FORM = z
 /** Of a failed migration's output, so many last lines are shown. */
 const LOG_LINES = 15;
 
-export async function preparePostgres(host: string, options: PostgresOptions): Promise<Server> {
+export async function preparePostgres(
+  host: string,
+  options: PostgresOptions,
+  startMs = START_WALL_MS,
+): Promise<Server> {
   checkForm('postgres', FORM, options);
   const { setup = [], settings = {}, port = 5_432 } = options;
   const isProgram = typeof setup === 'object' && 'migrate' in setup;
@@ -41,8 +45,8 @@ export async function preparePostgres(host: string, options: PostgresOptions): P
   const migrate = isProgram ? setup.migrate : options.migrate;
   const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
   const setUp = async (engine: Engine, version: string): Promise<Server> => {
-    const server = new Postgres(engine, { port, version, startUnixMs: START_WALL_MS - 1_000, settings }, scripts);
-    if (migrate !== undefined) await server.migrate(() => runMigration(host, server, migrate));
+    const server = new Postgres(engine, { port, version, startUnixMs: startMs - 1_000, settings }, scripts);
+    if (migrate !== undefined) await server.migrate(() => runMigration(host, server, migrate, startMs));
     return server;
   };
   if (options.engine === 'pglite') {
@@ -51,7 +55,8 @@ export async function preparePostgres(host: string, options: PostgresOptions): P
   }
   const installed = install(options.bin, settings);
   try {
-    return await setUp(new Cluster(installed), installed.version);
+    const server = await setUp(new Cluster(installed), installed.version);
+    return Object.assign(server, { close: () => installed.daemon.stop() });
   } catch (error) {
     installed.daemon.stop();
     throw error;
@@ -59,13 +64,14 @@ export async function preparePostgres(host: string, options: PostgresOptions): P
 }
 
 /** Preparing a system runs it once without faults. Here that run is the migration. Returns the digest of its code and trace. */
-async function runMigration(host: string, server: Server, program: Entry | Program): Promise<string> {
+async function runMigration(host: string, server: Server, program: Entry | Program, startMs: number): Promise<string> {
   const client = `${host}-migration`;
   let hasEnded = false;
   const system = await preparePrograms('migration', {
     services: { [host]: { server: 'postgres', prepare: async () => server } },
     clients: { [client]: program },
     faults: [],
+    startTime: new Date(startMs),
     atEnd() {
       hasEnded = true;
     },

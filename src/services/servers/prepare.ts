@@ -3,6 +3,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { faultKindOf, type Passage } from '../../servers/faults.ts';
 import type { Definition } from '../definition.ts';
 import type { Baseline } from '../run/draw.ts';
+import { startMsOf } from '../run/form.ts';
 import { storyLines } from '../run/story.ts';
 import { isServerPart } from './definition.ts';
 import { type Suffering, serverFaultGenerator } from './draw.ts';
@@ -28,7 +29,12 @@ export async function prepareServers(definition: Definition<unknown>): Promise<P
   const placed: PlacedServer[] = [];
   for (const [host, [name, part]] of Object.entries(definition.services).entries())
     if (isServerPart(part))
-      placed.push({ host, name, definedBy: part.server, server: await part.prepare(name, definition.services) });
+      placed.push({
+        host,
+        name,
+        definedBy: part.server,
+        server: await part.prepare(name, definition.services, startMsOf(definition)),
+      });
   return placed;
 }
 

@@ -1,0 +1,93 @@
+/** A journey is a list of HTTP requests that work, read from an `.http` file. docs/reference/journeys.md has the format. */
+
+export type Header = readonly [name: string, value: string];
+
+export interface Journey {
+  /** The name of its file without the ending. Plans carry it in `settings.journey`. */
+  readonly name: string;
+  /** The path of its file, as messages show it. */
+  readonly file: string;
+  readonly steps: readonly Step[];
+  /** The file's variables, with their `{{...}}` still in them. */
+  readonly variables: ReadonlyMap<string, string>;
+  /** The values of its `$processEnv` and `$dotenv` references, which are read once. */
+  readonly environment: ReadonlyMap<string, string>;
+  readonly setups: readonly Setup[];
+  /** Changes with its text and with the files and values that it reads. */
+  readonly digest: string;
+}
+
+/** Starting data for one server, from `# @setup HOST FILE`. */
+export interface Setup {
+  readonly line: number;
+  readonly host: string;
+  readonly name: string;
+  readonly text: string;
+}
+
+/** One request of a journey. Its URL, headers and body still have their `{{...}}`. */
+export interface Step {
+  readonly index: number;
+  /** The line of the method and the URL. */
+  readonly line: number;
+  readonly name: string | undefined;
+  readonly method: string;
+  /** The method and the path as the file has them, without the host and the query: `POST /users/{{id}}`. */
+  readonly route: string;
+  readonly isWrite: boolean;
+  /** Statuses such as `201` and `4xx`. Where there is none, any status below 400 is expected. */
+  readonly expected: readonly string[];
+  readonly url: string;
+  readonly headers: readonly Header[];
+  /** Its lines. A buffer is the content of a file that is sent as it is. */
+  readonly body: readonly (string | Buffer)[];
+  readonly followsRedirects: boolean;
+  readonly usesCookies: boolean;
+  /** Whether a user sends it again after a lost answer or a status from 500 on. */
+  readonly isRetried: boolean;
+}
+
+/** A request with all its values. It can be sent any number of times. */
+export interface HttpRequest {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: readonly Header[];
+  readonly body: Buffer;
+  readonly followsRedirects: boolean;
+}
+
+export interface HttpResponse {
+  /** It is 0 when no whole answer came, and `error` then says why. */
+  readonly status: number;
+  /** Names are in lower case. The cookies that redirects have set on the way are among them. */
+  readonly headers: readonly Header[];
+  readonly body: string;
+  readonly error?: string;
+}
+
+/** What came of one step. It has no request if an earlier answer lacks a value that the step needs. */
+export interface Played {
+  readonly step: Step;
+  readonly request?: HttpRequest;
+  readonly response: HttpResponse;
+  readonly isExpected: boolean;
+}
+
+export function isExpected({ expected }: Step, { status }: HttpResponse): boolean {
+  if (expected.length === 0) return status > 0 && status < 400;
+  return expected.some((each) => each === `${status}` || each === `${Math.floor(status / 100)}xx`);
+}
+
+export const noAnswer = (error: string): HttpResponse => ({ status: 0, headers: [], body: '', error });
+
+/** `name` is in lower case. */
+export function headerOf(headers: readonly Header[], name: string): string | undefined {
+  return headers.find(([each]) => each.toLowerCase() === name)?.[1];
+}
+
+/** The media type of a request, in lower case and without its parameters. */
+export function mediaTypeOf(headers: readonly Header[]): string {
+  return (headerOf(headers, 'content-type') ?? '').replace(/;.*/, '').trim().toLowerCase();
+}
+
+export const FORM_TYPE = 'application/x-www-form-urlencoded';
