@@ -11,6 +11,7 @@ import { DOMAIN, mix2, mix3 } from '../sim/mix.ts';
 import type { Us } from '../sim/time.ts';
 import type { StatementData } from '../sim/trace.ts';
 import type { World } from '../sim/world.ts';
+import type { Stop } from './data.ts';
 import type { ServerFaults } from './faults.ts';
 import type { FaultParams, ServerHost, ServerProcess, ServerRun } from './server.ts';
 
@@ -18,6 +19,8 @@ import type { FaultParams, ServerHost, ServerProcess, ServerRun } from './server
 export class ServerKernel extends Kernel {
   /** Null before the start and after the stop. */
   server: ServerProcess | null = null;
+  /** Gets every stop of a session. It must be set before the server starts. */
+  steer: ((stop: Stop) => void) | undefined;
   private readonly run: ServerRun;
   private readonly host: Host;
 
@@ -63,13 +66,13 @@ class Host implements ServerHost, Owner {
   readonly opened = new Set<Closable>();
   readonly writesWhole = true;
   isAlive = true;
-  private readonly kernel: Kernel;
+  private readonly kernel: ServerKernel;
   private readonly machine: Machine;
   private readonly faults: ServerFaults;
   private readonly key: number;
   private draws = 0;
 
-  constructor(kernel: Kernel, faults: ServerFaults) {
+  constructor(kernel: ServerKernel, faults: ServerFaults) {
     const { machine, world } = kernel;
     this.kernel = kernel;
     this.machine = machine;
@@ -151,6 +154,17 @@ class Host implements ServerHost, Owner {
 
   pass(point: string, what: string, end?: StreamEnd): FaultPlan | undefined {
     return this.faults.pass(this.machine.id, point, what, end === undefined ? -1 : this.peerOf(end).id);
+  }
+
+  get isSteered(): boolean {
+    return this.kernel.steer !== undefined;
+  }
+
+  stop({ when, statement, go, cut }: Stop): void {
+    let isInEvent = true;
+    const act = (action: () => void) => (): void => (isInEvent ? action() : this.kernel.actOnServer(action));
+    this.kernel.steer!({ when, statement, go: act(go), cut: act(cut) });
+    isInEvent = false;
   }
 
   inForce(kind: string): FaultParams | undefined {

@@ -5,6 +5,7 @@ import type { StopCause } from '../sim/host/journal.ts';
 import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
 import type { StatementData } from '../sim/trace.ts';
+import type { ServerData, Stop } from './data.ts';
 
 /**
  * The contract between a run and a real server, such as PostgreSQL. The real process holds the data. Code of ours stands
@@ -50,6 +51,8 @@ export interface ServerProcess {
   load?(script: { readonly name: string; readonly text: string }, place?: string): void;
   /** The open connections, for checks and metrics. Looking changes nothing. */
   sessions(): SessionState[];
+  /** Its data, for the search for races. A server that has it also calls `ServerHost.stop` while it is steered. */
+  readonly data?: ServerData | undefined;
 }
 
 export interface SessionState {
@@ -118,6 +121,10 @@ export interface ServerHost {
    * connection, because the client may be crashed at this point too. Returns the fault that hits now, if any.
    */
   pass(point: string, what: string, end?: StreamEnd): FaultPlan | undefined;
+  /** Whether the run is a trial of the search for races. That holds from its start to its end. */
+  readonly isSteered: boolean;
+  /** A session of a steered server stands still, until the search lets it go on. That may be at once. */
+  stop(stop: Stop): void;
   /** The parameters of a lasting fault while it is in force, also after a restart of the host. */
   inForce(kind: string): FaultParams | undefined;
   /** Whether the faults are over, so that a stop of the host is the last restart of all services. */

@@ -16,6 +16,8 @@ export class OutsideRun {
   /** In the order in which the handler was called. */
   readonly requests: Entry[] = [];
   readonly machine: Machine;
+  /** Set in a trial of the search for races. It hears each request that has been done, and may have its connection reset. */
+  losesAnswer: ((request: OutsideRequest) => boolean) | undefined;
   private readonly world: World;
   private readonly faults: ServerFaults;
   private readonly abandon: (error: UserError) => void;
@@ -45,7 +47,7 @@ export class OutsideRun {
     else if (question.step === 'ends') entry.response = { status: entry.response!.status, body: question.body };
     else {
       entry.response = { status: question.status, body: '' };
-      const instruction = this.pass(AFTER, entry);
+      const instruction: Instruction = this.losesAnswer?.(entry) ? { connection: 'reset' } : this.pass(AFTER, entry);
       this.note(entry, `${question.status}${consequenceOf(instruction)}`);
       return instruction;
     }

@@ -2,7 +2,8 @@ import { UserError } from '../../plan/user-error.ts';
 import { type Admin, asAdmin, quoted } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
-import { runScript, type Script } from './scripts.ts';
+import { runScript } from './scripts.ts';
+import type { Script } from './sql-files.ts';
 
 /** A copy of the database as `setup` and `migrate` have left it. Nobody may connect to it. */
 const TEMPLATE = 'firedrill_template';
@@ -73,6 +74,13 @@ export class Names {
     this.runIn(first, script, clock);
     if (database === undefined && usual === 'postgres' && !this.engine.isEmbedded)
       this.scripts.set(script, new Set([first, ADMIN_DATABASE]));
+  }
+
+  /** The databases that programs use or will use. `postgres` comes last, and only if it is used or there is no other. */
+  get ofPrograms(): string[] {
+    if (this.engine.isEmbedded) return ['postgres'];
+    const own = [...this.databases].filter((name) => !/^(postgres|template[01])$/.test(name)).sort();
+    return own.length === 0 || this.used.has('postgres') ? [...own, 'postgres'] : own;
   }
 
   provide(login: Login, clock: Clock): void {

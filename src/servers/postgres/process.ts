@@ -4,12 +4,13 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';
 import { asAdmin, type Row, SqlError, shortened } from './admin.ts';
 import { type Clock, type Report, SIGNAL } from './backend.ts';
+import { PostgresData } from './data.ts';
 import type { Engine } from './engine.ts';
 import { FAULT, POINT } from './faults.ts';
 import { Handshake } from './handshake.ts';
 import { ADMIN_DATABASE, type Names } from './names.ts';
-import type { Script } from './scripts.ts';
 import { type Postmaster, Session } from './session.ts';
+import type { Script } from './sql-files.ts';
 import { textOf } from './statements.ts';
 import { fatalMessage, NO_BYTES, startupOptions } from './wire.ts';
 
@@ -58,6 +59,7 @@ export interface RunState {
 export class PostgresProcess implements ServerProcess, Postmaster {
   readonly host: ServerHost;
   readonly isEmbedded: boolean;
+  readonly data: PostgresData;
   private readonly run: RunState;
   private readonly open = new Map<number, Session>();
   private readonly startedWallUs: number;
@@ -75,6 +77,12 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     this.isEmbedded = run.engine.isEmbedded;
     this.startedWallUs = host.unixUs();
     this.readyUs = run.counts.starts++ === 0 ? 0 : host.nowUs + (host.random() % RECOVERY_US_MAX);
+    this.data = new PostgresData({
+      engine: run.engine,
+      databases: () => run.names.ofPrograms,
+      clock: () => this.clock(),
+      isAtRest: () => [...this.open.values()].every((session) => session.isAtRest),
+    });
     host.listen(run.port, (end) => this.accept(end));
   }
 

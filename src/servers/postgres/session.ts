@@ -1,5 +1,6 @@
 import type { Closable, Site, StreamEnd } from '../../node/syscalls.ts';
 import { MS, type Us } from '../../sim/time.ts';
+import type { Access } from '../data.ts';
 import type { ServerHost } from '../server.ts';
 import { setProbing, writeMessages } from '../sockets.ts';
 import { shortened } from './admin.ts';
@@ -8,6 +9,7 @@ import { FAULT, POINT } from './faults.ts';
 import { Narrator } from './narrator.ts';
 import { asOnStandby, readOnlyStartup } from './standby.ts';
 import { classOf, type Statement, Statements, textOf } from './statements.ts';
+import { Steering } from './steering.ts';
 import { errorFields, Framer, NO_BYTES, typeOf } from './wire.ts';
 
 /** Round figures of our own: one step of a backend, and the wait for the disk in a commit. */
@@ -31,6 +33,7 @@ export interface Postmaster {
   numberOf(pid: number): number;
   nextTransaction(): number;
   exited(session: Session): void;
+  readonly data: { accessOf(shape: string): Access };
 }
 
 interface Arrived {
@@ -53,6 +56,7 @@ export class Session {
   private readonly postmaster: Postmaster;
   private readonly host: ServerHost;
   private readonly backend: Backend;
+  private readonly steering: Steering | undefined;
   private readonly requests = new Framer();
   private readonly answers = new Framer();
   private inbox: Arrived[] = [];
@@ -80,7 +84,15 @@ export class Session {
     this.input = this.isImitating ? readOnlyStartup(startup) : startup;
     this.statements = new Statements(this.host.isRecording);
     this.narrator = new Narrator(postmaster, number, end, this.statements);
+    if (this.host.isSteered)
+      this.steering = new Steering(this.host, this.host.peerOf(end).name, this.statements, (shape) =>
+        postmaster.data.accessOf(shape),
+      );
     this.wake();
+  }
+
+  get isAtRest(): boolean {
+    return !this.isBusy && this.reason === 'reads' && this.statements.state === 'idle';
   }
 
   onData(bytes: Buffer, sites: readonly Site[]): void {
@@ -162,20 +174,33 @@ export class Session {
     const statement = this.reason === 'reads' && this.input.length === 0 ? this.takeRequest() : null;
     const what = statement === null ? '' : classOf(statement.sql);
     const fault = statement === null ? undefined : this.host.pass(POINT.before, what, this.end);
-    if (fault?.kind === FAULT.resetBefore) {
-      this.narrator.tell(statement!, 'never runs: the connection is reset');
-      this.input = NO_BYTES;
-      this.reset();
-    }
+    if (fault?.kind === FAULT.resetBefore) this.resetBefore(statement!);
     const slowUs = fault?.kind === FAULT.slow ? Number(fault.params['ms']) * MS : 0;
     if (/^ROLLBACK/.test(what)) this.lastWrite = '';
     if (/^(INSERT|UPDATE|DELETE|MERGE|WITH)/.test(what)) this.lastWrite = what;
     this.mayHoldAdvisoryLocks ||= statement !== null && /advisory_lock/i.test(statement.sql);
-    if (slowUs > 0 && !EXECUTED.test(what)) this.after(slowUs, () => this.run());
+    if (statement !== null && this.steering !== undefined) {
+      const cut = (): void => {
+        this.resetBefore(statement);
+        this.run();
+      };
+      this.steering.before(statement, () => this.run(), cut);
+    } else if (slowUs > 0 && !EXECUTED.test(what)) this.after(slowUs, () => this.run());
     else {
       this.stallUs = slowUs;
       this.run();
     }
+  }
+
+  private resetBefore(statement: Statement): void {
+    this.narrator.tell(statement, 'never runs: the connection is reset');
+    this.input = NO_BYTES;
+    this.reset();
+  }
+
+  private loseAnswer(): void {
+    this.narrator.tell(this.statements.last, 'its answer is lost: the connection is reset');
+    this.reset();
   }
 
   /** Takes the messages up to the end of one statement, so that other backends can run between those of a pipeline. */
@@ -225,16 +250,24 @@ export class Session {
     }
     this.postmaster.reported(report);
     const messages = this.answers.add(report.output);
-    if (this.follow(report, messages, wasCommitting)) {
-      this.narrator.tell(statements.last, 'its answer is lost: the connection is reset');
-      this.reset();
-    }
+    if (this.follow(report, messages, wasCommitting)) this.loseAnswer();
     const elapsedUs = report.elapsedUs ?? 0;
-    this.later([Math.max(STEP_US[0], elapsedUs), STEP_US[1] + elapsedUs], () => this.finish(report, messages));
+    this.later([Math.max(STEP_US[0], elapsedUs), STEP_US[1] + elapsedUs], () => this.endTurn(report, messages));
+  }
+
+  private endTurn(report: Report, messages: readonly Buffer[]): void {
+    const go = (): void => this.finish(report, messages);
+    const cut = (): void => {
+      this.loseAnswer();
+      go();
+    };
+    if (this.steering === undefined) go();
+    else this.steering.after(report, go, cut);
   }
 
   /** Half of the turns may stop inside a statement. Early points are likelier, because most statements have few. */
   private choosePause(): number {
+    if (this.steering !== undefined) return 0;
     if (!this.postmaster.hasSeveralSessions || this.postmaster.isEmbedded || this.statements.last === null) return 0;
     const draw = this.host.random();
     return draw & 1 ? 0 : 1 + ((draw >>> 4) % [2, 4, 4, 4, 8, 8, 16, 64][(draw >>> 1) & 7]!);
@@ -248,6 +281,7 @@ export class Session {
     const answers = this.statements.received(messages);
     if (host.isOperated) for (const each of messages) if (typeOf(each) === 'E') this.log(errorFields(each));
     this.narrator.follow(report, messages, answers);
+    this.steering?.answered(answers);
     if (this.isReset) return false;
     const isCommit =
       wasCommitting ||

@@ -1,6 +1,7 @@
 import type { StreamEnd } from '../../node/syscalls.ts';
 import type { Command } from './commands.ts';
 import { Conversation } from './conversation.ts';
+import type { Steering } from './steering.ts';
 
 /** The simulated TLS is one line in each direction. Plain bytes follow. */
 const TLS_HELLO = 'FIREDRILL-TLS hello ';
@@ -17,6 +18,8 @@ export class Connection {
   /** What the replica is not sent while it lags. */
   withheld = '';
   last: Command | null = null;
+  /** Set for a client's connection in a trial of the search for races. */
+  steering: Steering | undefined;
   /** The command that the trace has shown as waiting. */
   shownWaiting: Command | null = null;
   /** The MULTI that is open. */

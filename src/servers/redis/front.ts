@@ -18,10 +18,13 @@ import {
 } from './commands.ts';
 import type { Settings } from './config.ts';
 import { Connection } from './connection.ts';
+import type { Request } from './conversation.ts';
+import { RedisData } from './data.ts';
 import { AFTER, BEFORE } from './faults.ts';
 import type { RealRedis } from './real.ts';
 import { KIND, type LinkRecord } from './records.ts';
 import { decode, ErrorReply, encode, endOfReply, INCOMPLETE, type Reply, toBytes } from './resp.ts';
+import { Steering } from './steering.ts';
 import { showAnswer, showLoss, showMessage, showWaiting } from './trace.ts';
 import { commandText, unfinishedText } from './words.ts';
 
@@ -45,6 +48,13 @@ export class Front {
   readonly connections = new Map<number, Connection>();
   /** Called when a new server process has started. */
   onBoot = (): void => {};
+  readonly data = new RedisData({
+    ask: (...commands) => this.ask(...commands),
+    wake: () => {
+      this.boot();
+      this.run();
+    },
+  });
   private readonly host: ServerHost;
   private readonly state: RunState;
   private readonly real: RealRedis;
@@ -142,6 +152,17 @@ export class Front {
 
   private accept(end: StreamEnd): StreamEvents {
     const connection = new Connection(++this.state.sessions, end);
+    const cut = (): void => {
+      this.cut(connection, {});
+      this.run();
+    };
+    if (this.host.isSteered)
+      connection.steering = new Steering(
+        this.host,
+        this.host.peerOf(end).name,
+        (each) => this.data.accessOf(each),
+        cut,
+      );
     const onOpen = (): void => {
       this.boot();
       this.connections.set(connection.id, connection);
@@ -187,12 +208,25 @@ export class Front {
 
   private receive(connection: Connection, data: Uint8Array, sites: readonly Site[]): void {
     const { host } = this;
-    const { conversation, id, end } = connection;
+    const { conversation, id } = connection;
     if (this.connections.get(id) !== connection) return;
     const text = connection.withoutTls(Buffer.from(data.buffer, data.byteOffset, data.length).toString('latin1'));
+    const requests = conversation.requests(text, sites, host.monotonicUs(), host.nowUs);
+    if (connection.steering === undefined) this.execute(connection, requests);
+    else
+      connection.steering.before(
+        requests.flatMap(({ command }) => command ?? []),
+        () => this.execute(connection, requests),
+      );
+  }
+
+  private execute(connection: Connection, requests: readonly Request[]): void {
+    const { host } = this;
+    const { conversation, id, end } = connection;
+    if (this.connections.get(id) !== connection) return;
     let passed = '';
     let lost: [Command, FaultPlan] | undefined;
-    for (const { command, bytes } of conversation.requests(text, sites, host.monotonicUs(), host.nowUs)) {
+    for (const { command, bytes } of requests) {
       const unsupported = command === null ? '' : unsupportedIn(command);
       if (unsupported !== '') return void host.unsupported(`Redis's ${unsupported}`, command!.site, UNSUPPORTED_REMEDY);
       const fault = command === null ? undefined : host.pass(BEFORE, classOf(command), end);
@@ -208,7 +242,7 @@ export class Front {
     }
     if (lost === undefined || !this.connections.has(id)) return;
     showLoss(host, connection, lost[0]);
-    this.cut(connection, lost[1]);
+    this.cut(connection, lost[1].params);
     this.run();
   }
 
@@ -258,17 +292,20 @@ export class Front {
         fault ??= host.pass(AFTER, classOf(command), connection.end);
         showAnswer(host, connection, command, bytes, fault !== undefined);
       }
-      if (fault === undefined) passed += command === null ? bytes : withoutAllocatorFigures(command, bytes);
+      if (fault !== undefined) continue;
+      const cleaned = command === null ? bytes : withoutAllocatorFigures(command, bytes);
+      if (connection.steering === undefined || connection.isReplica) passed += cleaned;
+      else connection.steering.after({ command, bytes }, () => connection.send(cleaned));
     }
     if (connection.isReplica) {
       connection.withheld += passed;
       this.feedReplicas();
     } else connection.send(passed);
-    if (fault !== undefined) this.cut(connection, fault);
+    if (fault !== undefined) this.cut(connection, fault.params);
     return fault === undefined;
   }
 
-  private cut(connection: Connection, { params }: FaultPlan): void {
+  private cut(connection: Connection, params: FaultPlan['params']): void {
     if (params['by'] === 'close') connection.end.close();
     else connection.end.reset();
     this.connections.delete(connection.id);

@@ -1,5 +1,6 @@
 import { UserError } from '../../plan/user-error.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
+import type { ServerData } from '../data.ts';
 import type { FaultParams, ServerHost, ServerProcess, SessionState } from '../server.ts';
 import { unsupportedIn } from './commands.ts';
 import { Front, type RunState } from './front.ts';
@@ -32,6 +33,11 @@ export class RedisProcess implements ServerProcess {
         this.followFaults();
     };
     this.front.listen();
+  }
+
+  /** A replica only repeats its primary. */
+  get data(): ServerData | undefined {
+    return this.state.settings.replicaOf === undefined ? this.front.data : undefined;
   }
 
   stop(cause: StopCause | 'end-of-run'): void {

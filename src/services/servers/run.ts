@@ -2,6 +2,7 @@ import type { Engine } from '../../engine/engine.ts';
 import type { Installation } from '../../node/kernel/kernel.ts';
 import type { RunContext } from '../../node/kernel/unit.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { ServerData, Stop } from '../../servers/data.ts';
 import { ServerFaults } from '../../servers/faults.ts';
 import { ServerKernel } from '../../servers/host.ts';
 import type { Server, ServerRun, SessionState } from '../../servers/server.ts';
@@ -24,6 +25,8 @@ export interface PlacedServer {
 export class RunningServers {
   readonly faults: ServerFaults;
   readonly queries: Queries;
+  /** Gets the stops of all sessions, in a trial of the search for races. It must be set before the run starts. */
+  steer: ((stop: Stop) => void) | undefined;
   private readonly world: World;
   private readonly placed: readonly PlacedServer[];
   private readonly runs = new Map<number, ServerRun>();
@@ -65,8 +68,21 @@ export class RunningServers {
       this.runs.set(id, server.beginRun());
       if (server.caveat !== undefined) this.world.mark(CAVEAT + server.caveat, -1);
     }
-    this.kernels.set(id, new ServerKernel(this.world, machine, installation, around, this.runs.get(id)!, this.faults));
-    return this.kernels.get(id);
+    const kernel = new ServerKernel(this.world, machine, installation, around, this.runs.get(id)!, this.faults);
+    kernel.steer = this.steer;
+    this.kernels.set(id, kernel);
+    return kernel;
+  }
+
+  /** Calls `action` for the data of each server that is up and offers it. */
+  withData(action: (data: ServerData, server: PlacedServer) => void): void {
+    for (const server of this.placed)
+      this.kernels.get(server.host)?.actOnServer(({ data }) => data && action(data, server));
+  }
+
+  get isAtRest(): boolean {
+    for (const { server } of this.kernels.values()) if (server?.data?.isAtRest === false) return false;
+    return true;
   }
 
   has(host: number): boolean {
