@@ -3,6 +3,8 @@ import { number } from '../faults/kind.ts';
 import type { Nemesis } from '../faults/nemesis.ts';
 import { fired, later, type Outcome, refused, type Strike } from '../faults/strike.ts';
 import type { FaultPlan } from '../plan/plan.ts';
+import type { Us } from '../sim/time.ts';
+import type { World } from '../sim/world.ts';
 import type { FaultParams, ServerFault } from './server.ts';
 
 /** How often a host passed a point with one class of occasions. `peer` is the host of the first such client, or -1. */
@@ -12,6 +14,10 @@ export interface Passage {
   readonly what: string;
   readonly peer: number;
   count: number;
+  /** When it passed, the first times. */
+  readonly timesUs: Us[];
+  /** At its nth passing, a key, lock or lease was given so long to live. Only the first run reports these. */
+  readonly expiries: { readonly nth: number; readonly atUs: Us; readonly inUs: Us }[];
 }
 
 /** A host that can suffer server faults. */
@@ -25,8 +31,14 @@ export interface FaultTarget {
 /** The mark by which any other fault can be triggered at a point. */
 export const markOf = ({ point, what }: Pick<Passage, 'point' | 'what'>): string => `${point}: ${what}`;
 
-/** An empty `what` matches every occasion. */
-const POINT_PARAMS = [{ kind: 'text', name: 'what', default: '' }, number('nth', 1, 1_000_000_000, 1)] as const;
+/** An empty `what` matches every occasion. From the nth on, the fault hits so many `times` in a row. */
+const POINT_PARAMS = [
+  { kind: 'text', name: 'what', default: '' },
+  number('nth', 1, 1_000_000_000, 1),
+  number('times', 1, 1_000_000, 1),
+] as const;
+
+const TIMES_MAX = 1_000;
 
 const ofRun = new WeakMap<object, ServerFaults>();
 
@@ -50,11 +62,14 @@ export class ServerFaults {
   /** By host. */
   readonly targets = new Map<number, FaultTarget>();
   readonly passages = new Map<string, Passage>();
+  private readonly world: Pick<World, 'nowUs'>;
   private readonly nemesis: () => Nemesis;
-  private readonly armed = new Set<{ fault: FaultPlan; host: number; point: string; count: number }>();
+  private latest: Passage | undefined;
+  private readonly armed = new Set<{ fault: FaultPlan; host: number; point: string; count: number; hits: number }>();
   private readonly lasting = new Set<{ fault: FaultPlan; host: number }>();
 
-  constructor(world: object, nemesis: () => Nemesis) {
+  constructor(world: Pick<World, 'nowUs'>, nemesis: () => Nemesis) {
+    this.world = world;
     this.nemesis = nemesis;
     ofRun.set(world, this);
   }
@@ -67,20 +82,28 @@ export class ServerFaults {
   pass(host: number, point: string, what: string, peer: number): FaultPlan | undefined {
     const mark = markOf({ point, what });
     const key = `${host} ${mark}`;
-    const passage = this.passages.get(key);
-    if (passage === undefined) this.passages.set(key, { host, point, what, peer, count: 1 });
-    else passage.count++;
+    const passage = this.passages.get(key) ?? { host, point, what, peer, count: 0, timesUs: [], expiries: [] };
+    this.passages.set(key, passage);
+    this.latest = passage;
+    if (++passage.count <= TIMES_MAX) passage.timesUs.push(this.world.nowUs);
     this.nemesis().onMark(mark, host);
     let hit: FaultPlan | undefined;
     for (const each of this.armed) {
       const { params, label } = each.fault;
       if (each.host !== host || each.point !== point || (params['what'] !== '' && params['what'] !== what)) continue;
       if (++each.count < Number(params['nth']) || hit !== undefined) continue;
-      this.armed.delete(each);
+      if (++each.hits >= Number(params['times'] ?? 1)) this.armed.delete(each);
       this.nemesis().onFired(label);
       hit = each.fault;
     }
     return hit;
+  }
+
+  /** See `ServerHost.expires`. */
+  expires(inUs: Us): void {
+    const { latest } = this;
+    if (latest !== undefined && latest.expiries.length < TIMES_MAX)
+      latest.expiries.push({ nth: latest.count, atUs: this.world.nowUs, inUs });
   }
 
   inForce(host: number, kind: string): FaultParams | undefined {
@@ -93,7 +116,7 @@ export class ServerFaults {
     const when = target?.faults.find(({ kind }) => kind === fault.kind)?.when;
     if (target === undefined || when === undefined) return refused(`its host cannot suffer ${fault.kind}`);
     if (typeof when === 'object') {
-      const entry = { fault, host, point: when.point, count: 0 };
+      const entry = { fault, host, point: when.point, count: 0, hits: 0 };
       this.armed.add(entry);
       return { kind: 'armed', end: () => this.armed.delete(entry) };
     }

@@ -18,6 +18,7 @@ const NO_PROBING: Probing = { idleUs: 0, intervalUs: SECOND, count: 10, userTime
 const SEGMENT_BYTES = 16_384;
 const WINDOW_SEGMENTS = 64;
 const BUFFER_BYTES = 262_144;
+const EDGES_KEPT = 64;
 /** How late a reader may come, how far apart two pieces may arrive, and how long a reset waits for data that it overtook. */
 const LATE_US_MAX = 10 * MS;
 const APART_US_MAX = 500;
@@ -68,6 +69,7 @@ export class Connection implements StreamEnd {
   private bufferedBytes = 0;
   private writtenBytes = 0;
   private readonly sites: Site[] = [];
+  private readonly edges: number[] = [];
   private hasEnded = false;
   private isClosed = false;
   /** Why the connection is gone, until the program has been told. */
@@ -129,6 +131,7 @@ export class Connection implements StreamEnd {
     this.wire.passes(`writes ${this.writtenBytes === 0 ? 'first' : 'more'} to host ${this.peer}`);
     this.written.push(Buffer.from(count < bytes.length ? bytes.subarray(0, count) : bytes));
     if (site !== (this.sites.at(-1)?.[1] ?? '')) this.sites.push([this.writtenBytes, site]);
+    if (this.edges.push(this.writtenBytes) > 2 * EDGES_KEPT) this.edges.splice(0, EDGES_KEPT);
     if (this.wire.due.at(-1) !== this) this.wire.due.push(this);
     this.bufferedBytes += count;
     this.writtenBytes += count;
@@ -289,11 +292,7 @@ export class Connection implements StreamEnd {
       this.isLate = false;
       this.wire.readable.add(this);
     });
-    if (isLate) return -1;
-    // Half of the cuts are near an end, where lengths and delimiters are.
-    const place = mix1(draw, DOMAIN.program, 0);
-    const count = scale(place, 1, place & 1 ? readyBytes - 1 : Math.min(readyBytes - 1, 8));
-    return place & 2 ? count : readyBytes - count;
+    return isLate ? -1 : this.inbox.cut(readyBytes, mix1(draw, DOMAIN.program, 0));
   }
 
   /** Nobody reads any more: bytes are answered with a reset, and the end of the stream is acknowledged. */
@@ -340,7 +339,7 @@ export class Connection implements StreamEnd {
 
   private send(kind: Packet['kind'], sequence = 0, bytes = NO_BYTES): void {
     this.owesAck = false;
-    this.wire.send(this.peer, packetOf(kind, this.flow, sequence, this.inbox.read, bytes, this.sites));
+    this.wire.send(this.peer, packetOf(kind, this.flow, sequence, this.inbox.read, bytes, this.sites, this.edges));
   }
 
   private calm(): void {

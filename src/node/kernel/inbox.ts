@@ -1,8 +1,10 @@
+import { scale } from '../../sim/mix.ts';
 import type { Site } from '../syscalls.ts';
-import { NO_BYTES, NO_SITES, type Packet } from './packet.ts';
+import { NO_BYTES, NO_EDGES, NO_SITES, type Packet } from './packet.ts';
 
 /** libuv reads at most so much with one call. */
 const READ_BYTES = 65_536;
+const NEAR_BYTES = 8;
 
 /** The receive buffer of a TCP connection. Segments go in, in any order; a stream without boundaries comes out. */
 export class Inbox {
@@ -14,10 +16,12 @@ export class Inbox {
   private readonly arrived: (Uint8Array | undefined)[] = [];
   private sites = NO_SITES;
   private siteAt = 0;
+  private edges = NO_EDGES;
 
-  put({ sequence, bytes, sites }: Packet): void {
+  put({ sequence, bytes, sites, edges }: Packet): void {
     if (sequence >= this.read) this.arrived[sequence - this.read] ??= bytes;
     this.sites = sites;
+    this.edges = edges;
   }
 
   get hasBytes(): boolean {
@@ -40,6 +44,18 @@ export class Inbox {
     let count = 0;
     for (let at = 0; count < READ_BYTES && arrived[at] !== undefined; at++) count += arrived[at]!.length;
     return arrived[0] === undefined ? -1 : Math.min(count, READ_BYTES);
+  }
+
+  /**
+   * Where a read of `readyBytes` is cut short. Half of the cuts are near an end of the bytes or of a message among them,
+   * where lengths and delimiters are. `draw` is 32 random bits.
+   */
+  cut(readyBytes: number, draw: number): number {
+    const count = scale(draw, 1, draw & 1 ? readyBytes - 1 : Math.min(readyBytes - 1, NEAR_BYTES));
+    const inner = draw & 1 ? [] : this.edges.filter((edge) => edge > this.offset && edge < this.offset + readyBytes);
+    const edge = inner[((draw >>> 2) & 0xfff) % (inner.length + 1)];
+    if (edge === undefined) return draw & 2 ? count : readyBytes - count;
+    return Math.max(1, Math.min(readyBytes - 1, edge - this.offset + (draw & 2 ? count : -count)));
   }
 
   /** Takes at most {@link readyBytes}; with 0, the end of the stream. */

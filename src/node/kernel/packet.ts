@@ -10,6 +10,7 @@ const HEADER_BYTES = 40;
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
 export const NO_SITES: readonly Site[] = [];
+export const NO_EDGES: readonly number[] = [];
 
 /** Whose a packet is. `connection` tells apart all that two hosts ever had. */
 export interface Flow {
@@ -29,6 +30,8 @@ export interface Packet extends Message, Flow {
   readonly bytes: Uint8Array;
   /** Where the sender wrote its whole stream. It is for traces only, and in no hash. */
   readonly sites: readonly Site[];
+  /** Where the sender's latest writes began in its stream. A reader's reads are often split near these. */
+  readonly edges: readonly number[];
 }
 
 export function packetOf(
@@ -38,6 +41,7 @@ export function packetOf(
   read = 0,
   bytes = NO_BYTES,
   sites = NO_SITES,
+  edges = NO_EDGES,
 ): Packet {
   return {
     kind,
@@ -54,6 +58,7 @@ export function packetOf(
     read,
     bytes,
     sites,
+    edges,
   };
 }
 

@@ -8,7 +8,7 @@ import { type Definition, USUAL_FAULTS } from '../definition.ts';
 import { type Baseline, drawPlan } from './draw.ts';
 
 /** The first seeds find the shallow bugs, whose traces are simplest without aimed faults. */
-const FIRST_AIMED_SEED = 16;
+export const FIRST_AIMED_SEED = 16;
 const FAULT_MS_MAX = 8_000;
 const ENDS_HOST = /^(host\.|process\.crash)/;
 

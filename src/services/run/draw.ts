@@ -4,12 +4,19 @@ import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Definition, type Strike, USUAL_FAULTS } from '../definition.ts';
 
+/** How often a host reached a mark, and when. */
+export interface Reached {
+  readonly mark: string;
+  readonly host: number;
+  count: number;
+  readonly timesUs: Us[];
+}
+
 /** What a run without faults has shown: faults are drawn where the system is at work. */
 export interface Baseline {
   readonly fromUs: Us;
   readonly untilUs: Us;
-  /** How often each host reached each mark. */
-  readonly marks: readonly { readonly mark: string; readonly host: number; readonly count: number }[];
+  readonly marks: readonly Reached[];
   /** For the faults of Node programs, the hosts on which each found something to hit. Absent for other systems. */
   readonly exposed?: Readonly<Record<string, readonly number[]>>;
 }

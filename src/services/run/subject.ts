@@ -12,13 +12,15 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
-import { type Baseline, endOf } from './draw.ts';
+import { type Baseline, endOf, type Reached } from './draw.ts';
 import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from './episodes.ts';
 import { Evidence } from './evidence.ts';
 
 /** What they get to read their disks after the last restart. */
 const RECOVERY_US = SECOND;
 const SLICE_US = 10 * MS;
+/** Of a mark that is reached all the time, the first times are enough to aim at. */
+const TIMES_MAX = 1_000;
 
 /** All hosts of a definition in the order of their numbers. */
 export function partsOf<Part>({ services, clients, auditors }: Definition<Part>): [name: string, part: Part][] {
@@ -42,7 +44,7 @@ export abstract class UserSubject implements Subject, Judging {
   protected keepsUnsynced = false;
   protected readonly definition: Definition<unknown>;
   protected readonly clients: readonly number[];
-  private readonly marks = new Map<string, { mark: string; host: number; count: number }>();
+  private readonly marks = new Map<string, Reached>();
   /** The last event of a client, or the end of the duration. */
   private workedUs: Us = HEAD_START_US;
   private isWorking = true;
@@ -103,7 +105,9 @@ export abstract class UserSubject implements Subject, Judging {
     if (this.episode > 1) this.engine.nemesis.onMark(inEpisode(mark, this.episode), host);
     if (host < 0 || !this.isWorking || this.engine.plan.faults.length > 0) return;
     const key = `${host} ${mark}`;
-    this.marks.set(key, { mark, host, count: (this.marks.get(key)?.count ?? 0) + 1 });
+    const reached = this.marks.get(key) ?? { mark, host, count: 0, timesUs: [] };
+    this.marks.set(key, reached);
+    if (++reached.count <= TIMES_MAX) reached.timesUs.push(this.world.nowUs);
   }
 
   pending(hosts: readonly number[]): string {

@@ -1,36 +1,19 @@
-import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
-import { markOf, type Passage } from '../../servers/faults.ts';
-import type { Server, ServerFault } from '../../servers/server.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS } from '../../sim/time.ts';
-import type { Definition } from '../definition.ts';
-import { type Baseline, endOf } from '../run/draw.ts';
+import { FIRST_AIMED_SEED } from '../run/aimed.ts';
+import { endOf } from '../run/draw.ts';
+import { choicesOf, crashChoices, FAULT_MS_MAX, type Ground, on, wantedOf } from './choices.ts';
+import { Focused } from './focused.ts';
 
-/** A host with faults of its own. */
-export interface Suffering {
-  readonly host: number;
-  readonly name: string;
-  readonly server: Pick<Server, 'faults' | 'usesDisk'>;
-}
-
-/** What the generator knows: the definition, and where the run without faults was at work. */
-export interface Ground {
-  readonly definition: Definition<unknown>;
-  readonly hosts: readonly Suffering[];
-  readonly baseline: Baseline;
-  readonly passages: readonly Passage[];
-}
-
-type Drawn = Omit<FaultPlan, 'label'>;
-type Choice = (random: Stream) => Drawn;
-
-const FAULT_MS_MAX = 8_000;
-const on = (host: number): FaultPlan['target'] => ({ kind: 'hosts', hosts: [host] });
+export type { Suffering } from './choices.ts';
 
 /** Returns what adds the servers' faults to a plan of general faults. */
 export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
   const { definition, hosts, baseline } = ground;
-  const groups = [...hosts.map((each) => choicesOf(ground, each)), crashChoices(ground)].filter(({ length }) => length);
+  const choices = hosts.map((each) => choicesOf(ground, each));
+  const groups = [...choices, crashChoices(ground)].filter(({ length }) => length);
+  const focused = new Focused(ground, choices.flat());
   const diskless = hosts.filter(({ server }) => !server.usesDisk).map(({ host }) => host);
   const reaches = ({ kind, target }: FaultPlan): boolean =>
     !(kind.startsWith('disk.') && target.kind === 'hosts' && target.hosts.every((host) => diskless.includes(host)));
@@ -43,10 +26,12 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
     const count = groups.length === 0 || (mix === 0 && general.length > 0) ? 0 : random.int(1, 3);
     const own = Array.from({ length: count }, (_, index) => ({
       label: `f${101 + index}`,
-      ...random.pick(random.pick(groups))(random),
+      ...random.pick(random.pick(groups)).draw(random),
     }));
     const outage = longOutage(ground, stream(plan.seed, 'outage'));
-    const drawn = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
+    const mixed = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
+    const mayBeFocused = plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
+    const drawn = (mayBeFocused ? focused.draw(stream(plan.seed, 'focused'), general) : null) ?? mixed;
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
     const phaseUs =
       count === 0 && outage === null ? 0 : baseline.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;
@@ -56,10 +41,6 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
       faultPhaseUs: Math.max(plan.faultPhaseUs, phaseUs, ...(definition.strikes ?? []).map(endOf)),
     };
   };
-}
-
-function wantedOf({ definition }: Ground, { server }: Suffering): ServerFault[] {
-  return server.faults.filter(({ kind, isOptIn }) => definition.faults?.some((each) => each === kind) ?? !isOptIn);
 }
 
 /**
@@ -82,61 +63,6 @@ function longOutage(ground: Ground, random: Stream): FaultPlan | null {
     durationUs: random.int(Math.ceil(0.75 * faultMsMax * MS), Math.ceil(faultMsMax * MS)),
     params: draw?.(random, faultMsMax) ?? {},
   };
-}
-
-function choicesOf(ground: Ground, suffering: Suffering): Choice[] {
-  const { host } = suffering;
-  const { faultMsMax = FAULT_MS_MAX } = ground.definition;
-  const passages = ground.passages.filter((each) => each.host === host);
-  return wantedOf(ground, suffering).flatMap(({ kind, when, draw }): Choice[] => {
-    const common = (random: Stream) => ({ kind, target: on(host), params: draw?.(random, faultMsMax) ?? {} });
-    if (typeof when !== 'object')
-      return [
-        (random) => ({
-          ...common(random),
-          trigger: triggerOf(random, ground.baseline, passages),
-          durationUs: when === 'instant' ? 0 : durationOf(random, faultMsMax),
-        }),
-      ];
-    const fitting = passages.filter(({ point }) => point === when.point);
-    if (fitting.length === 0) return [];
-    return [
-      (random) => {
-        const { what, count } = random.pick(fitting);
-        const drawn = common(random);
-        const params = { ...drawn.params, what, nth: random.int(1, count) };
-        return { ...drawn, params, trigger: { kind: 'at', atUs: 0 }, durationUs: 0 };
-      },
-    ];
-  });
-}
-
-/** A service dies just when a server has done something for it: between two effects that belong together. */
-function crashChoices({ definition, passages }: Ground): Choice[] {
-  const services = Object.keys(definition.services).length;
-  const fitting = passages.filter(({ peer }) => peer >= 0 && peer < services);
-  if (definition.faults?.includes('process.crash') === false) return [];
-  return [...Map.groupBy(fitting, ({ host, point }) => `${host} ${point}`).values()].map((group) => (random) => {
-    const passage = random.pick(group);
-    const trigger = triggerAt(random, passage);
-    return { kind: 'process.crash', trigger, target: on(passage.peer), durationUs: 0, params: { cause: 'oom-kill' } };
-  });
-}
-
-function triggerOf(random: Stream, { fromUs, untilUs }: Baseline, passages: readonly Passage[]): Trigger {
-  if (passages.length > 0 && random.chance(1, 2)) return triggerAt(random, random.pick(passages));
-  return { kind: 'at', atUs: random.int(fromUs, untilUs) };
-}
-
-function triggerAt(random: Stream, passage: Passage): Trigger {
-  const delayUs = random.pick([0, random.int(0, 2 * MS)]);
-  return { kind: 'on', mark: markOf(passage), host: passage.host, nth: random.int(1, passage.count), delayUs };
-}
-
-/** Every order of magnitude is equally likely, because the system's timeouts are not known. */
-function durationOf(random: Stream, faultMsMax: number): number {
-  const ceilingUs = Math.ceil((faultMsMax * MS) / (1 << random.int(0, 9)));
-  return random.int(Math.ceil(ceilingUs / 2), ceilingUs);
 }
 
 /** The server faults that the definition schedules. One that has a point hits the first occasion from its time on. */

@@ -1,0 +1,172 @@
+/**
+ * Runs with one aim each. A mixture of random faults almost never meets a rare timer, an expiry, or the reconnect that
+ * another fault has caused, and it never repeats a fault often enough to exhaust a pool.
+ */
+import { IO_MARK } from '../../faults/rare-points.ts';
+import { following, next } from '../../faults/script.ts';
+import type { FaultPlan } from '../../plan/plan.ts';
+import { markOf, type Passage } from '../../servers/faults.ts';
+import type { Stream } from '../../sim/random.ts';
+import { MS, type Us } from '../../sim/time.ts';
+import { USUAL_FAULTS } from '../definition.ts';
+import { type Choice, type Drawn, FAULT_MS_MAX, type Ground, on } from './choices.ts';
+
+/** What happens again after so long a silence was started by a timer. */
+const SILENCE_US = 250 * MS;
+/** The same event comes a little earlier or later under another seed. */
+const JITTER_US = 30 * MS;
+const REPETITIONS = [12, 64] as const;
+
+type Aim = (random: Stream, general: readonly FaultPlan[]) => Drawn[];
+
+const labelOf = (index: number): string => `f${101 + index}`;
+
+export class Focused {
+  private readonly ground: Ground;
+  private readonly faultUsMax: Us;
+  private readonly choices: readonly Choice[];
+  /** Those that wait at a point of a server and end a connection there. The others have a delay, in `ms`. */
+  private readonly breaks: readonly Choice[];
+  private readonly schedules: readonly (readonly Us[])[];
+  /** Points at which something began whose end a fault can outlast. */
+  private readonly expiring: readonly Passage[];
+
+  constructor(ground: Ground, choices: readonly Choice[]) {
+    this.ground = ground;
+    this.faultUsMax = (ground.definition.faultMsMax ?? FAULT_MS_MAX) * MS;
+    this.choices = choices;
+    this.breaks = choices.filter((choice) => choice.occasions > 0 && !choice.isDelay);
+    this.schedules = schedulesOf(ground);
+    this.expiring = ground.passages.filter(({ expiries }) => expiries.some(({ inUs }) => this.outlasts(inUs)));
+  }
+
+  /** The faults of a run that has an aim, or null for an ordinary run. `general` are the faults that it would have. */
+  draw(random: Stream, general: readonly FaultPlan[]): FaultPlan[] | null {
+    const hasClients = Object.keys(this.ground.definition.clients ?? {}).length > 0;
+    // In twentieths of all runs. Without clients, timers are all the work that there is.
+    const aims: [share: number, aim: Aim][] = [
+      [this.schedules.length === 0 ? 0 : hasClients ? 2 : 6, (...args) => this.atTimers(...args)],
+      [this.expiring.length === 0 ? 0 : 1, () => this.acrossExpiry(random)],
+      [1, (...args) => this.duringRecovery(...args)],
+      [this.breaks.length === 0 ? 0 : 1, () => this.duringHandshake(random)],
+      [this.breaks.length === 0 ? 0 : 2, () => this.repeated(random)],
+    ];
+    let lot = random.int(0, 19);
+    const faults = aims.find(([share]) => (lot -= share) < 0)?.[1](random, general) ?? [];
+    return faults.length === 0 ? null : faults.map((fault, index) => ({ ...fault, label: labelOf(index) }));
+  }
+
+  private outlasts(lifeUs: Us): boolean {
+    return lifeUs + JITTER_US < this.faultUsMax;
+  }
+
+  /** Only the last fault may be a general one, because the restart of a service moves all its later timers. */
+  private atTimers(random: Stream, general: readonly FaultPlan[]): Drawn[] {
+    const moments = Array.from({ length: random.int(1, 3) }, () => random.pick(random.pick(this.schedules)));
+    const ordered = [...new Set(moments)].sort((left, right) => left - right);
+    return ordered.flatMap((momentUs, index): Drawn[] => {
+      const mayBeGeneral = general.length > 0 && index === ordered.length - 1;
+      const isGeneral = mayBeGeneral && (this.choices.length === 0 || random.chance(1, 3));
+      if (!isGeneral && this.choices.length === 0) return [];
+      const choice = isGeneral ? null : random.pick(this.choices);
+      const fault = choice?.draw(random) ?? random.pick(general);
+      const trigger = { kind: 'at', atUs: Math.max(0, momentUs - random.int(0, 2 * JITTER_US)) } as const;
+      if (choice?.occasions) return [{ ...soonAfter(fault, random), trigger }];
+      const durationUs = fault.durationUs && Math.min(this.faultUsMax, Math.max(fault.durationUs, 4 * JITTER_US));
+      return [{ ...fault, trigger, durationUs }];
+    });
+  }
+
+  /** Whoever has just taken a lock or a lease is held up until it has expired. */
+  private acrossExpiry(random: Stream): Drawn[] {
+    const passage = random.pick(this.expiring);
+    const { nth, inUs } = random.pick(passage.expiries.filter((each) => this.outlasts(each.inUs)));
+    const durationUs = random.int(inUs + MS, Math.min(this.faultUsMax, inUs + JITTER_US + Math.floor(inUs / 2)));
+    const trigger = { kind: 'on', mark: markOf(passage), host: passage.host, nth, delayUs: 0 } as const;
+    const { faults = USUAL_FAULTS, services } = this.ground.definition;
+    const ofPeer = { trigger, target: on(passage.peer), durationUs };
+    const isService = passage.peer < Object.keys(services).length;
+    const delays: Drawn[] = this.choices
+      .filter(({ isDelay }) => isDelay)
+      .map((choice) => soonAfter(choice.draw(random), random))
+      .map((fault) => ({ ...fault, trigger, params: { ...fault.params, ms: Math.ceil(durationUs / MS) } }));
+    if (isService && faults.includes('process.pause'))
+      delays.push({ ...ofPeer, kind: 'process.pause', params: { jump: 1 } });
+    if (faults.includes('net.degrade'))
+      delays.push({ ...ofPeer, kind: 'net.hold', params: { kind: 'data', until: 'timer', direction: 'out' } });
+    return delays.length === 0 ? [] : [random.pick(delays)];
+  }
+
+  /** Each further fault comes when a connection is made again, or at one of the first messages on it. */
+  private duringRecovery(random: Stream, general: readonly FaultPlan[]): Drawn[] {
+    const breaking = general.filter(({ kind }) =>
+      /^(net\.reset|process\.(crash|terminate)|host\.power-loss)$/.test(kind),
+    );
+    const own = this.choices.filter(({ isDelay }) => !isDelay);
+    const connects = this.ground.baseline.marks.filter(
+      ({ mark }) => mark.startsWith(IO_MARK) && mark.includes(' accepts host '),
+    );
+    if (own.length + breaking.length === 0 || connects.length === 0) return [];
+    const any = (): Drawn =>
+      own.length > 0 && (breaking.length === 0 || random.chance(3, 4))
+        ? random.pick(own).draw(random)
+        : random.pick(breaking);
+    const faults = [any()];
+    for (let more = random.int(1, 2); more > 0; more--) {
+      const before = labelOf(faults.length - 1);
+      const fault = any();
+      const atTarget = connects.filter(
+        ({ host }) => fault.target.kind === 'hosts' && fault.target.hosts.includes(host),
+      );
+      const { mark } = random.pick(atTarget.length > 0 ? atTarget : connects);
+      faults.push(
+        'nth' in fault.params
+          ? { ...soonAfter(fault, random), trigger: following(before) }
+          : { ...fault, trigger: next(mark, before, random.int(0, 3 * MS)) },
+      );
+    }
+    return faults;
+  }
+
+  /** A connection breaks while any request is under way, and the next one breaks at one of its first messages. */
+  private duringHandshake(random: Stream): Drawn[] {
+    const choice = random.pick(this.breaks);
+    const first = choice.draw(random);
+    const second = random.pick(this.breaks.filter(({ host }) => host === choice.host)).draw(random);
+    return [
+      { ...first, params: { ...first.params, what: '', nth: random.int(1, choice.occasions) } },
+      { ...soonAfter(second, random), trigger: following(labelOf(0)) },
+    ];
+  }
+
+  /** A fault that leaks one slot of a pool shows only when it has come as often as the pool has slots. */
+  private repeated(random: Stream): Drawn[] {
+    const fault = random.pick(this.breaks).draw(random);
+    return [{ ...fault, params: { ...fault.params, nth: random.int(1, 2), times: random.int(...REPETITIONS) } }];
+  }
+}
+
+/** An armed fault that hits one of the first occasions of any class. */
+function soonAfter(fault: Drawn, random: Stream): Drawn {
+  return { ...fault, params: { ...fault.params, what: '', nth: random.pick([1, 1, 1, 2, 3]) } };
+}
+
+/**
+ * The times at which timers fired and keys expired in the run without faults, in one list for each timer. So a timer that
+ * fires once is aimed at as often as one that fires all the time.
+ */
+function schedulesOf({ baseline, passages }: Ground): Us[][] {
+  const afterSilence = (timesUs: readonly Us[]): Us[] =>
+    timesUs.filter((atUs, index) => atUs - Math.max(baseline.fromUs, timesUs[index - 1] ?? 0) >= SILENCE_US);
+  const lists = [
+    ...[...baseline.marks, ...passages].map(({ timesUs }) => afterSilence(timesUs)),
+    ...passages.map(({ expiries }) => expiries.map(({ atUs, inUs }) => atUs + inUs)),
+  ].map((timesUs) => timesUs.filter((atUs) => atUs <= baseline.untilUs));
+  // One timer passes many points.
+  const keyOf = (timesUs: readonly Us[]): string => timesUs.map((atUs) => Math.round(atUs / SILENCE_US)).join();
+  const distinct = Map.groupBy(
+    lists.filter(({ length }) => length > 0),
+    keyOf,
+  );
+  return [...distinct.values()].map((same) => same.reduce((first, each) => (each[0]! < first[0]! ? each : first)));
+}
