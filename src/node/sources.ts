@@ -8,6 +8,24 @@ export const STAND_IN = 'firedrill:';
 
 export type How = 'require' | 'import';
 
+/** The module forms that bundlers or tsx accept and Node rejects. They run unless the definition has `strictModules`. */
+export const LOOSE_FORMS = {
+  path: 'a path that only a bundler resolves, such as one without its extension',
+  variable: 'require, __dirname or __filename in an ES module',
+  json: "a JSON import without { type: 'json' }",
+  name: 'an import of a name that Node does not find among the exports',
+  default: 'a default import that means exports.default of a CommonJS module',
+  mixed: 'import or export in a CommonJS file',
+  syntax: 'syntax that this Node does not have',
+  asset: 'an import of a text file or a style sheet',
+  cycle: 'a use of a module in a cycle before it has run',
+} as const;
+
+export type LooseForm = keyof typeof LOOSE_FORMS;
+
+/** The start of the mark that a run sets for a loose form. The form and its site follow. */
+export const LOOSE_MARK = 'module-form:';
+
 export interface Failure {
   readonly code: string;
   readonly message: string;
@@ -29,6 +47,10 @@ export interface Binding {
   readonly name: string | null;
   /** In TypeScript, the name may be that of a type, which nothing exports at run time. */
   readonly mayBeType?: boolean;
+  /** For a default import in a file that is not declared an ES module: the properties of it that the file names. */
+  readonly members?: readonly string[];
+  /** Whether it is used in a `try` block, so that the file may expect the error of a cycle. */
+  readonly isTried?: boolean;
 }
 
 /** What an ES module imports and exports. */
@@ -51,6 +73,8 @@ export interface Form {
   readonly isRewritten: boolean;
   /** Whether it was TypeScript, whose imports may name types that no longer exist. */
   readonly isTyped: boolean;
+  /** Why Node would not compile it. */
+  readonly loose?: LooseForm | undefined;
 }
 
 export interface Compiled extends Form {
@@ -88,6 +112,8 @@ export interface Sources {
   readonly hashers: Hashers;
   /** Whether the definition lists any package under `keep`. */
   readonly keepsPackages: boolean;
+  /** Whether the loose forms are errors, as in Node. */
+  readonly isStrict: boolean;
   /** Whether a module of the real Node has an export. */
   builtinHas(id: string, name: string): boolean;
   isSubstitute(path: string): boolean;
@@ -95,6 +121,8 @@ export interface Sources {
   isBuiltin(request: string): boolean;
   /** The file that a request means in the file `parent`. */
   resolve(request: string, parent: string, how: How): string | Failure;
+  /** The file that a bundler would find where {@link resolve} finds none. */
+  resolveLoosely(request: string, parent: string, how: How): string | undefined;
   text(path: string): string | undefined;
   compile(path: string, text: string): Compiled | Failure;
   /** A function that makes the value of a valid JSON text several times faster than parsing it. Null if none can. */

@@ -28,12 +28,15 @@ export function isInPackage(path: string, name: string): boolean {
 /** The modules that one program has loaded. */
 export class Code {
   readonly resolver: Resolver;
+  /** Whether module forms that Node rejects are errors. */
+  readonly isStrict: boolean;
   private readonly project: Project;
   private readonly entry: string;
   private readonly loaded = new Map<string, Translated>();
   private readonly byDebugUrl = new Map<string, string>();
 
-  constructor(project: Project, resolver: Resolver, entry: string) {
+  constructor(project: Project, resolver: Resolver, entry: string, isStrict: boolean) {
+    this.isStrict = isStrict;
     this.project = project;
     this.resolver = resolver;
     this.entry = entry;
@@ -117,6 +120,7 @@ export class Code {
       path,
       type: letter === undefined ? this.project.typeIn(posix.dirname(path)) : letter === 'm' ? 'module' : 'commonjs',
       tsconfig: TYPED.test(path) ? this.resolver.optionsFor(path) : null,
+      isStrict: this.isStrict,
       debugUrl: real === undefined ? null : pathToFileURL(real).href,
     };
   }

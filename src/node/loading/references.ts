@@ -7,6 +7,10 @@ interface Reference {
   readonly isShorthand: boolean;
   /** `described` is a use in decorator metadata, where a type's name stands in for its class. */
   readonly role: 'read' | 'assigned' | 'constructed' | 'described';
+  /** Whether it is the operand of `typeof`, which is no error for a missing variable. */
+  readonly isProbe: boolean;
+  /** The properties that are taken from it in this place, by a dot or by destructuring. */
+  readonly members: readonly string[];
 }
 
 /** What one walk over a module finds. */
@@ -16,6 +20,8 @@ export interface Uses {
   readonly dynamicImports: AnyNode[];
   /** The arguments of direct calls of `eval`. */
   readonly evaluated: AnyNode[];
+  /** The blocks of `try` statements. */
+  readonly tried: AnyNode[];
   awaits: boolean;
 }
 
@@ -124,6 +130,13 @@ function roleOf(parent: AnyNode, key: string, inherited: Role): Role {
   }
 }
 
+function membersOf(node: Identifier, parent: AnyNode): string[] {
+  const nameOf = (key: unknown): string => String(Object(key).name ?? Object(key).value);
+  if (parent.type === 'MemberExpression') return parent.object === node ? [nameOf(parent.property)] : [];
+  if (parent.type !== 'VariableDeclarator' || parent.id.type !== 'ObjectPattern') return [];
+  return parent.id.properties.flatMap((each) => (each.type === 'Property' ? nameOf(each.key) : []));
+}
+
 function isAwait(node: AnyNode): boolean {
   if (node.type === 'VariableDeclaration') return node.kind === 'await using';
   return node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await);
@@ -134,15 +147,18 @@ function isAwait(node: AnyNode): boolean {
  * every variable and do not say in what position it is used; this walk follows only the few that are rewritten.
  */
 export function usesIn(program: Program, watched: ReadonlySet<string>): Uses {
-  const uses: Uses = { references: [], metas: [], dynamicImports: [], evaluated: [], awaits: false };
+  const uses: Uses = { references: [], metas: [], dynamicImports: [], evaluated: [], tried: [], awaits: false };
   function walk(node: AnyNode, parent: AnyNode, outer: ReadonlySet<string>, role: Role, isTop: boolean): void {
     if (node.type === 'Identifier') {
-      const property = parent.type === 'Property' && parent.shorthand;
-      if (outer.has(node.name)) uses.references.push({ node, isShorthand: property, role });
+      if (!outer.has(node.name)) return;
+      const isShorthand = parent.type === 'Property' && parent.shorthand;
+      const isProbe = parent.type === 'UnaryExpression' && parent.operator === 'typeof';
+      uses.references.push({ node, isShorthand, role, isProbe, members: membersOf(node, parent) });
       return;
     }
     if (node.type === 'MetaProperty') return void (node.meta.name === 'import' && uses.metas.push(node));
     if (/^(ImportDeclaration|ExportAllDeclaration|ExportSpecifier|ImportAttribute)$/.test(node.type)) return;
+    if (node.type === 'TryStatement') uses.tried.push(node.block);
     if (node.type === 'ImportExpression') uses.dynamicImports.push(node);
     if (node.type === 'CallExpression' && Object(node.callee).name === 'eval')
       uses.evaluated.push(...node.arguments.slice(0, 1));

@@ -40,6 +40,7 @@ export class Resolver {
   private readonly substitutes: ReadonlyMap<string, string>;
   private readonly byNode: Record<How, ResolverFactory>;
   private readonly byTypeScript: Record<How, ResolverFactory>;
+  private readonly byBundler: Record<How, ResolverFactory>;
 
   /** `substitutes` has real paths. */
   constructor(project: Project, substitutes: ReadonlyMap<string, string>) {
@@ -60,10 +61,23 @@ export class Resolver {
     this.substitutes = substitutes;
     this.byNode = { require: factory('require', {}), import: factory('import', { fullySpecified: true }) };
     this.byTypeScript = { require: factory('require', typed), import: factory('import', typed) };
+    const bundler = (how: How) =>
+      factory(how, {
+        conditionNames: ['node', 'module', how],
+        mainFields: ['main', 'module'],
+        extensions: ['.tsx', '.ts', '.jsx', '.js', '.json'],
+        extensionAlias: { ...typed.extensionAlias, '.jsx': ['.jsx', '.tsx'] },
+      });
+    this.byBundler = { require: bundler('require'), import: bundler('import') };
   }
 
   resolve(request: string, parent: string, how: How): string | Failure {
     return this.resolved(`${how}\0${parent}`)(request);
+  }
+
+  /** What a bundler finds for a request that Node's rules reject. */
+  resolveLoosely(request: string, parent: string, how: How): string | undefined {
+    return this.resolvedLoosely(`${how}\0${parent}\0${request}`);
   }
 
   isSubstitute(path: string): boolean {
@@ -81,10 +95,30 @@ export class Resolver {
     return memo((request) => this.find(request, parent, how));
   });
 
+  private readonly resolvedLoosely = memo((key): string | undefined => {
+    const [how, parent, request] = key.split('\0') as [How, string, string];
+    const { mounts } = this.project;
+    const from = mounts.real(parent);
+    if (from === null) return undefined;
+    const asked = request.startsWith('/') ? (mounts.real(request) ?? request) : request;
+    return this.visible(this.byBundler[how].sync(dirname(from), asked).path, request, parent) ?? undefined;
+  });
+
+  /** The path that programs see for a real file that a request has led to. */
+  private visible(path: string | undefined, request: string, parent: string): string | null {
+    if (path === undefined) return null;
+    const { mounts } = this.project;
+    const found = mounts.virtual(path) ?? (this.mayLeave(request, parent, path) ? mounts.link(path) : null);
+    return found !== null && this.project.at(found) !== null ? found : null;
+  }
+
   private find(request: string, parent: string, how: How): string | Failure {
     const { mounts } = this.project;
-    const substitute = this.substitutes.get(request);
-    if (substitute !== undefined && !isBuiltin(request)) return mounts.virtual(substitute) ?? mounts.link(substitute);
+    const spellings = isBuiltin(request) ? [request, request.replace(/^node:/, ''), `node:${request}`] : [request];
+    const substitute = spellings.map((name) => this.substitutes.get(name)).find((path) => path !== undefined);
+    // A substitute may wrap the module that it replaces.
+    if (substitute !== undefined && substitute !== mounts.real(parent))
+      return mounts.virtual(substitute) ?? mounts.link(substitute);
     const standIn = STAND_INS.find(([asked, by]) => asked.test(request) && by.test(parent));
     if (standIn !== undefined) return STAND_IN + standIn[2];
     if (isBuiltin(request)) return request;
@@ -92,11 +126,8 @@ export class Resolver {
     const { path, error = '' } = isPath
       ? this.findPath(request, parent, how)
       : this.search(request, mounts.real(parent), parent, how);
-    const found =
-      path === undefined
-        ? null
-        : (mounts.virtual(path) ?? (this.mayLeave(request, parent, path) ? mounts.link(path) : null));
-    if (found !== null && this.project.at(found) !== null) return found;
+    const found = this.visible(path, request, parent);
+    if (found !== null) return found;
     // The resolver's own message names real folders.
     const [, code, problem] = CODES.find(([wording]) => wording.test(error)) ?? [];
     if (code !== undefined) return { code, message: `'${request}' ${problem}, imported from ${parent}` };
@@ -142,10 +173,10 @@ export class Resolver {
     return ['"', "'", '`'].some((quote) => text.includes(quote + request + quote));
   }
 
-  /** Whether a real absolute path is named in an `import` statement. */
+  /** Whether a real absolute path is named in an `import` or a `require`. */
   private isImported(request: string, parent: string): boolean {
     const text = this.project.text(parent) ?? '';
-    const statements = text.matchAll(/\b(?:from|import)\s*['"](?:file:\/\/)?(\/[^'"]+)['"]/g);
+    const statements = text.matchAll(/\b(?:from|import|(?:import|require)\s*\()\s*['"](?:file:\/\/)?(\/[^'"]+)['"]/g);
     return [...statements].some(([, path]) => path === request);
   }
 

@@ -3,7 +3,7 @@ import type { Binding, Linkage } from '../sources.ts';
 import { Edits } from './edits.ts';
 import { library } from './libraries.ts';
 import { DEFAULT, ModuleSyntax } from './module-syntax.ts';
-import { type Uses, usesIn } from './references.ts';
+import { declaredBy, type Uses, usesIn } from './references.ts';
 
 /**
  * V8 evaluates a real ES module only once, and a program is started thousands of times. So a module becomes a function:
@@ -20,6 +20,8 @@ export interface Rewritten {
 
 export const COMMON_PARAMETERS = 'exports, require, module, __filename, __dirname';
 const COMMON_HEAD = `function (${COMMON_PARAMETERS}, $fd, babelHelpers) {`;
+/** The variables of CommonJS that bundlers and tsx also give to an ES module. */
+const LENT = new Set(['require', '__filename', '__dirname']);
 const quoted = JSON.stringify;
 
 function parse(text: string, sourceType: 'module' | 'script'): Program {
@@ -78,9 +80,11 @@ export class ParsedModule {
   private readonly uses: Uses;
   /** The variables that are used outside decorator metadata. */
   private readonly values: ReadonlySet<string>;
+  private readonly declared: ReadonlySet<string>;
 
   constructor(text: string) {
     const program = parse(text, 'module');
+    this.declared = new Set(program.body.flatMap(declaredBy));
     this.edits = new Edits(text);
     this.syntax = new ModuleSyntax(program, this.edits);
     this.uses = usesIn(program, new Set([...this.syntax.imports.keys(), ...COMMON_PARAMETERS.split(', ')]));
@@ -98,22 +102,39 @@ export class ParsedModule {
     return this.uses.references.some(({ node }) => !this.syntax.imports.has(node.name));
   }
 
-  /** A generator that declares the module's variables, yields, and then runs its statements. */
-  asModule(): Rewritten {
+  /** Whether it cannot work as an ES module, because it uses `module` or `exports` without a `typeof` test. */
+  get needsCommonJs(): boolean {
+    const free = this.uses.references.filter(({ node }) => !this.syntax.imports.has(node.name));
+    const isUsed = free.some(({ node }) => !LENT.has(node.name));
+    return isUsed && !this.uses.awaits && !free.some(({ isProbe }) => isProbe);
+  }
+
+  /**
+   * A generator that declares the module's variables, yields, and then runs its statements. `isDeclared` says whether its
+   * extension or its package.json makes it an ES module.
+   */
+  asModule(isDeclared: boolean): Rewritten {
     const { requests, imports, exports, stars } = this.syntax;
     const { awaits } = this.uses;
     this.syntax.remove(() => '');
+    this.lendVariables();
     const own = [...new Set(exports.values())].filter((each) => typeof each === 'string');
     const indexOf = new Map(own.map((name, index) => [name, index]));
     const names = [...imports.keys()];
     const declare = `$fd.declare([${own.map((name) => `()=>${name}`)}],($fd)=>{${names.map((name, at) => `${name}=$fd[${at}]`)}})`;
+    const tried = this.triedNames();
     const variables = names.length === 0 ? '' : `var ${names};`;
     return {
       head: `${awaits ? 'async ' : ''}function* ($fd, babelHelpers) {'use strict';${variables}${this.naming()}${declare};yield;`,
       code: String(this.edits),
       linkage: {
         requests: requests.map((request, at) => ({ ...request, mayBeTypes: this.mayBeTypes(at) })),
-        imports: [...imports].map(([name, binding]) => ({ ...binding, mayBeType: !this.values.has(name) })),
+        imports: [...imports].map(([name, binding]) => ({
+          ...binding,
+          mayBeType: !this.values.has(name),
+          isTried: tried.has(name),
+          ...(binding.name === 'default' && !isDeclared && { members: this.membersOf(name) }),
+        })),
         exports: new Map(
           [...exports].map(([name, each]) => [name, typeof each === 'string' ? indexOf.get(each)! : each]),
         ),
@@ -139,11 +160,34 @@ export class ParsedModule {
     const getters = [...exports].map(
       ([name, each]) => `[${quoted(name)},()=>${typeof each === 'string' ? each : read(each)}]`,
     );
+    // The file may declare these itself, as an ES module would.
+    const isOwn = (name: string) => this.declared.has(name) || imports.has(name);
+    const head = COMMON_HEAD.replace(/__\w+/g, (name) => (isOwn(name) ? `$fd${name}` : name));
     return {
-      head: `${COMMON_HEAD}'use strict';${readers.join('')}${this.naming()}$fd.export(exports,[${getters}]);`,
+      head: `${head}'use strict';${readers.join('')}${this.naming()}$fd.export(exports,[${getters}]);`,
       code: String(this.edits),
       linkage: null,
     };
+  }
+
+  /** `typeof` still finds nothing, so a file that is written for both kinds of module takes the path that it takes in Node. */
+  private lendVariables(): void {
+    for (const { node, isShorthand, role, isProbe } of this.uses.references) {
+      if (!LENT.has(node.name) || this.syntax.imports.has(node.name) || isProbe || role === 'assigned') continue;
+      this.edits.replace(node.start, node.end, `${isShorthand ? `${node.name}:` : ''}$fd.lent.${node.name}`);
+    }
+  }
+
+  private membersOf(name: string): string[] {
+    return this.uses.references.flatMap(({ node, members }) => (node.name === name ? members : []));
+  }
+
+  private triedNames(): Set<string> {
+    const { references, tried } = this.uses;
+    const within = references.filter(({ node }) =>
+      tried.some(({ start, end }) => start < node.start && node.end < end),
+    );
+    return new Set(within.map(({ node }) => node.name));
   }
 
   /** Whether a request remains only for decorator metadata. Its module may then consist of declarations alone. */

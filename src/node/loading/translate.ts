@@ -12,6 +12,8 @@ export interface Setting {
   /** From its extension or its package.json. */
   readonly type: string | undefined;
   readonly tsconfig: TsconfigCompilerOptions | null;
+  /** Whether forms that Node rejects are errors. */
+  readonly isStrict: boolean;
   /** The URL of the real file while a debugger is attached. */
   readonly debugUrl: string | null;
 }
@@ -36,18 +38,42 @@ const MAY_IMPORT = /^(?![ \t]*(\*|\/\/|\/\*\*)).*(?<![.\w$])import\s*\(/m;
 /** V8's messages for CommonJS that may be a valid ES module. */
 const MODULE_SYNTAX =
   /import|export|await|has already been declared|missing \) after|Unexpected (identifier|reserved|string|number)/;
+/** The form of import attributes that Node 22 dropped, as esbuild prints it. */
+const ASSERTION = /^((?:import|export|\}) .*" )assert( \{)/gm;
 const COMPILES_TO_COMMONJS = /^(commonjs|node(\d+|next))$/i;
 
 /** Throws {@link BadSyntax}. */
 export function translate(setting: Setting, source: string): Translated {
   const text = source.replace(/^\ufeff/, '').replace(/^#!/, '//');
   if (TYPED.test(setting.path)) return fromTypeScript(setting, text);
+  try {
+    return fromJavaScript(setting, text);
+  } catch (error) {
+    if (setting.isStrict || !(error instanceof BadSyntax)) throw error;
+    return fromLowered(setting, text, error);
+  }
+}
+
+/** Compiles decorators, `using` and `assert { type }` as a bundler does. A file that is simply wrong keeps its first error. */
+function fromLowered(setting: Setting, text: string, error: BadSyntax): Translated {
+  try {
+    const { code, mappings } = lowerSyntax(setting.path, text, {});
+    const made = fromJavaScript(setting, code.replace(ASSERTION, '$1with$2'));
+    return { ...made, origin: originIn(mappings), loose: 'syntax' };
+  } catch {
+    throw error;
+  }
+}
+
+function fromJavaScript(setting: Setting, text: string): Translated {
   if (setting.type === 'module') return fromModule(setting, text);
   try {
     return fromCommonJs(setting, text);
   } catch (error) {
-    if (setting.type === 'commonjs' || !MODULE_SYNTAX.test((error as Error).message)) throw error;
-    return fromModule(setting, text);
+    const isDeclared = setting.type === 'commonjs';
+    if ((isDeclared && setting.isStrict) || !MODULE_SYNTAX.test((error as Error).message)) throw error;
+    const made = fromModule(setting, text);
+    return isDeclared ? { ...made, loose: 'mixed' } : made;
   }
 }
 
@@ -75,22 +101,24 @@ function namesExportedBy(text: string): CommonNames {
 }
 
 function fromModule(setting: Setting, text: string): Translated {
-  const rewritten = parsing(() => new ParsedModule(text)).asModule();
+  const parsed = parsing(() => new ParsedModule(text));
+  const isMixed = setting.type !== 'module' && !setting.isStrict && parsed.needsCommonJs;
+  const rewritten = isMixed ? parsed.asCommonJs() : parsed.asModule(setting.type === 'module');
   return {
     ...scriptOf(setting, rewritten),
     linkage: rewritten.linkage,
     isRewritten: true,
     isTyped: false,
-    commonNames: () => ({ exports: [], reexports: [] }),
+    loose: isMixed ? 'mixed' : undefined,
+    commonNames: () => ({ exports: [...parsed.syntax.exports.keys()], reexports: [] }),
     origin: (line, column) => [line, column],
   };
 }
 
 function fromTypeScript(setting: Setting, text: string): Translated {
   const options = setting.tsconfig ?? {};
-  const stripped = stripTypes(setting.path, text, options);
   try {
-    return fromStripped(setting, stripped);
+    return fromStripped(setting, stripTypes(setting.path, text, options));
   } catch (error) {
     if (!(error instanceof BadSyntax)) throw error;
     return fromStripped(setting, lowerSyntax(setting.path, text, options));
@@ -104,8 +132,9 @@ function fromStripped(setting: Setting, { code, mappings }: Stripped): Translate
   const isCompiled = tsconfig !== null && !parsed.syntax.requests.some(({ specifier }) => specifier.endsWith('.ts'));
   const isMeantForRequire =
     parsed.usesCommonJs || (isCompiled && COMPILES_TO_COMMONJS.test(tsconfig.module ?? 'commonjs'));
-  const isModule = type === 'module' || parsed.needsModule || (type !== 'commonjs' && !isMeantForRequire);
-  const { linkage, ...rewritten } = isModule ? parsed.asModule() : parsed.asCommonJs();
+  const isModule =
+    type === 'module' || (parsed.needsModule && !parsed.needsCommonJs) || (type !== 'commonjs' && !isMeantForRequire);
+  const { linkage, ...rewritten } = isModule ? parsed.asModule(type === 'module') : parsed.asCommonJs();
   const { requests, exports, stars } = parsed.syntax;
   return {
     ...scriptOf(setting, rewritten, mappings),

@@ -56,7 +56,7 @@ export function stripTypes(path: string, text: string, options: TsconfigCompiler
 export function lowerSyntax(path: string, text: string, options: TsconfigCompilerOptions): Stripped {
   try {
     const { code, map } = library('esbuild').transformSync(text, {
-      loader: path.endsWith('x') ? 'tsx' : 'ts',
+      loader: path.endsWith('x') ? 'tsx' : path.endsWith('ts') ? 'ts' : 'js',
       target: 'node22',
       sourcemap: true,
       tsconfigRaw: { compilerOptions: options as object },

@@ -15,20 +15,22 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     keepsPackages: keep.length > 0,
     isKept: memo((path) => keep.some((name) => isInPackage(path, name))),
     isSubstitute: memo((path) => code.resolver.isSubstitute(path)),
+    isStrict: code.isStrict,
     isBuiltin,
     builtinHas: (id, name) => name in Object(process.getBuiltinModule(id)),
     withImports,
     resolve: (request, parent, how) => code.resolver.resolve(request, parent, how),
+    resolveLoosely: (request, parent, how) => code.resolver.resolveLoosely(request, parent, how),
     text: project.text,
     compile(path, text) {
       const made = code.translated(path, text);
       if ('code' in made) return made;
-      const { linkage, isRewritten, isTyped } = made;
+      const { linkage, isRewritten, isTyped, loose } = made;
       try {
         return made.script.runInContext(context, { displayErrors: false });
       } catch (body) {
         if (typeof body !== 'function') throw body;
-        return { linkage, isRewritten, isTyped, body: body as Compiled['body'] };
+        return { linkage, isRewritten, isTyped, loose, body: body as Compiled['body'] };
       }
     },
     compileJson(text) {

@@ -1,3 +1,4 @@
+import { LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../node/sources.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { UnsupportedUse } from '../results.ts';
 
@@ -8,12 +9,23 @@ export const CAVEAT = 'caveat:';
 const DO_WITHOUT =
   'do without it under test, or name a stand-in under `substitutes`; docs/reference/node-runtime.md lists what is simulated';
 
+const LOOSE_NOTICE =
+  'Notice: plain Node would reject these module forms. They ran as under tsx or a bundler; `strictModules: true` makes them errors:';
+
 const lineOf = ({ what, site }: UnsupportedUse): string => `${site}: ${what} is not simulated`;
 
 /** The uses of child processes, workers, addons and their like, in one run or in many. */
 export class UnsupportedUses {
-  readonly caveats = new Set<string>();
+  private readonly marked = new Set<string>();
   private readonly uses = new Map<string, UnsupportedUse>();
+  /** The first site of each module form that Node would reject. */
+  private readonly looseForms = new Map<LooseForm, string>();
+
+  /** What the runs have not tested, and the notice about loose module forms. */
+  get caveats(): string[] {
+    const forms = [...this.looseForms].map(([form, site]) => `  ${site}: ${LOOSE_FORMS[form]}`);
+    return [...this.marked, ...(forms.length === 0 ? [] : [[LOOSE_NOTICE, ...forms].join('\n')])];
+  }
 
   get list(): UnsupportedUse[] {
     return [...this.uses.values()];
@@ -29,7 +41,8 @@ export class UnsupportedUses {
   /** Takes the uses from the marks of a result. */
   addMarked(reached: Iterable<readonly [string, ...unknown[]]>): this {
     for (const [mark] of reached) {
-      if (mark.startsWith(CAVEAT)) this.caveats.add(mark.slice(CAVEAT.length));
+      if (mark.startsWith(CAVEAT)) this.marked.add(mark.slice(CAVEAT.length));
+      if (mark.startsWith(LOOSE_MARK)) this.addLoose(mark.slice(LOOSE_MARK.length));
       const [, site, what] = (mark.startsWith(MARK) && /^(.*?) uses (.*)$/s.exec(mark.slice(MARK.length))) || [];
       if (what !== undefined) this.add(what, site!);
     }
@@ -38,9 +51,10 @@ export class UnsupportedUses {
 
   /** For the reader of a verdict, who should know that the program ran without something. No lines if it did not. */
   warning(): string[] {
-    if (this.uses.size === 0) return [...this.caveats];
+    const notices = this.caveats.flatMap((caveat) => caveat.split('\n'));
+    if (this.uses.size === 0) return notices;
     return [
-      ...this.caveats,
+      ...notices,
       'The programs got an error for these calls and went on:',
       ...this.list.map((use) => `  ${lineOf(use)}`),
     ];
@@ -50,5 +64,10 @@ export class UnsupportedUses {
   error(problem = '', remedy = DO_WITHOUT): UserError {
     const others = this.list.map(lineOf).filter((line) => !problem.startsWith(line));
     return new UserError([problem, ...others].filter((line) => line !== '').join('\n'), remedy);
+  }
+
+  private addLoose(formAndSite: string): void {
+    const [form, ...site] = formAndSite.split(' ') as [LooseForm, ...string[]];
+    if (form in LOOSE_FORMS && !this.looseForms.has(form)) this.looseForms.set(form, site.join(' '));
   }
 }

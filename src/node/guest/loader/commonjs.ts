@@ -4,6 +4,7 @@ import { coded } from '../runtime/errors.ts';
 import { life } from '../runtime/life.ts';
 import { unsupported } from '../runtime/unsupported.ts';
 import {
+  allows,
   builtin,
   compiledOf,
   fileAt,
@@ -13,6 +14,7 @@ import {
   packageFolders,
   pathOf,
   resolve,
+  resolveLoosely,
   type SourceFile,
   sources,
   textOf,
@@ -78,7 +80,7 @@ export function requireOf(module: Loose): Loose {
   return require;
 }
 
-function createRequire(name: unknown): Loose {
+export function createRequire(name: unknown): Loose {
   const path = pathOf(name).replace(/\/$/, '/noop.js');
   if (path[0] !== '/')
     throw coded('ERR_INVALID_ARG_VALUE', "The argument 'filename' must be a file URL or an absolute path", TypeError);
@@ -125,7 +127,8 @@ function resolveFilename(request: string, parent: Loose, _isMain?: boolean, opti
   const found = resolve(request, file, 'require');
   if (typeof found === 'string') return found;
   const further = found.code === 'MODULE_NOT_FOUND' ? findFurther(request, parent, from?.slice(1)) : undefined;
-  if (further !== undefined) return further;
+  const other = further ?? resolveLoosely(request, file, 'require');
+  if (other !== undefined) return other;
   const error = notFound(found, request, file);
   if (found.code !== 'MODULE_NOT_FOUND') throw error;
   const requireStack: string[] = [];
@@ -177,6 +180,14 @@ function loadJson(module: Loose, path: string): void {
   file.json = { text };
 }
 
+/** Node takes a file with any other extension for JavaScript. Bundlers take these two for data. */
+function loadOther(module: Loose, path: string): void {
+  const file = fileAt(path);
+  const isAsset = (file.extension === '.txt' || file.extension === '.css') && allows('asset', file, 1);
+  if (!isAsset) module._compile(textOf(file), path);
+  else if (file.extension === '.txt') module.exports = textOf(file);
+}
+
 Object.assign(Module.prototype, {
   require(request: string) {
     if (typeof request !== 'string')
@@ -213,7 +224,7 @@ Object.assign(Module, {
     return isPath(request) ? [fileOf(parent).folder] : (parent?.paths ?? []);
   },
   _extensions: Object.assign(Object.create(null), {
-    '.js': (module: Loose, path: string) => void module._compile(textOf(fileAt(path)), path),
+    '.js': loadOther,
     '.json': loadJson,
     '.node': (_: Loose, path: string) => unsupported(`the native addon ${path.replace(/^.*\/(?=node_modules\/)/, '')}`),
   }),

@@ -1,10 +1,11 @@
 import { type Binding, type Compiled, type Request, STAND_IN } from '../../sources.ts';
 import { coded } from '../runtime/errors.ts';
 import { life, perLife } from '../runtime/life.ts';
-import { Module, requireOf } from './commonjs.ts';
+import { createRequire, Module, requireOf } from './commonjs.ts';
 import { CommonJsHelpers, DECORATOR_HELPERS } from './compiler-helpers.ts';
 import { evaluate } from './evaluate.ts';
 import {
+  allows,
   builtin,
   compiledOf,
   fileAt,
@@ -13,14 +14,16 @@ import {
   notFound,
   pathOf,
   resolve,
+  resolveLoosely,
   type SourceFile,
+  siteOf,
   sources,
   textOf,
 } from './files.ts';
 import { instrument } from './import-hooks.ts';
 import { kept } from './kept.ts';
 import { AMBIGUOUS, type Cell, type ModuleRecord, SourceRecord, ValueRecord } from './records.ts';
-import { urlOf } from './sync-hooks.ts';
+import { hasHooks, urlOf } from './sync-hooks.ts';
 
 /** The modules that a life has imported, by their ids with any query. */
 export const registry = perLife(() => new Map<string, ModuleRecord>());
@@ -31,6 +34,7 @@ class Helpers extends CommonJsHelpers {
   private readonly file: SourceFile;
   private readonly record: SourceRecord | null;
   private madeMeta: object | undefined;
+  private madeLent: object | undefined;
 
   constructor(file: SourceFile, record: SourceRecord | null) {
     super();
@@ -56,6 +60,10 @@ class Helpers extends CommonJsHelpers {
     throw new TypeError('Assignment to constant variable.');
   }
 
+  get lent(): object {
+    return (this.madeLent ??= lentTo(this.file));
+  }
+
   get meta(): object {
     const { file } = this;
     return (this.madeMeta ??= Object.assign(Object.create(null), {
@@ -64,13 +72,25 @@ class Helpers extends CommonJsHelpers {
       main: file.path === life.host.argv[0],
       resolve: (specifier: string) =>
         isPath(specifier) ? new URL(specifier, urlOf(file.path)).href : urlOf(locate(specifier, file).id),
-      url: urlOf(file.path) + this.record!.id.slice(file.path.length),
+      url: urlOf(file.path) + (this.record?.id.slice(file.path.length) ?? ''),
     }));
   }
 }
 
-function siteOf(file: SourceFile, line: number): string {
-  return life.host.locate(file.path, line, 1)?.replace(/:\d+$/, '') ?? file.path;
+/** The variables of CommonJS for an ES module. A program may have made them globals itself. */
+function lentTo({ path, folder }: SourceFile): object {
+  const lent = {};
+  for (const [name, value] of Object.entries({ require: createRequire(path), __filename: path, __dirname: folder })) {
+    const get = (): unknown => {
+      if (name in globalThis) return Reflect.get(globalThis, name);
+      if (allows('variable')) return value;
+      const message = `${name} is not defined in ES module scope`;
+      life.host.cannotLoad(message, '', 'use import or import.meta, or take out `strictModules`');
+      throw new ReferenceError(message);
+    };
+    Object.defineProperty(lent, name, { get });
+  }
+  return lent;
 }
 
 /** A specifier of a file is a URL: it may have escapes, and a query that makes another instance of the module. */
@@ -81,7 +101,8 @@ function locate(specifier: string, parent: SourceFile, line?: number): { id: str
     const url = new URL(specifier, urlOf(parent.path));
     [request, query] = [pathOf(url), url.search + url.hash];
   }
-  const found = resolve(request, parent, 'import');
+  const exact = resolve(request, parent, 'import');
+  const found = typeof exact === 'string' ? exact : (resolveLoosely(request, parent, 'import', line) ?? exact);
   if (typeof found !== 'string') throw notFound(found, request, parent, line === undefined ? '' : siteOf(parent, line));
   return {
     id: found[0] !== '/' && sources.isBuiltin(found) && !found.startsWith('node:') ? `node:${found}` : found,
@@ -95,8 +116,13 @@ function recordFor(
 ): ModuleRecord {
   const { id, query } = locate(specifier, parent, line);
   const isJson = id.endsWith('.json');
+  if ((type === 'text' || type === 'bytes') && allows('asset', parent, line)) {
+    const bytes = () => builtin('fs').readFileSync(id);
+    return new ValueRecord(id, 'json', () => (type === 'text' ? String(bytes()) : new Uint8Array(bytes())));
+  }
   // TypeScript's compilers and bundlers do not ask for the attribute.
-  if (isJson && type !== 'json' && parent.latest?.compiled && !Object(parent.latest.compiled).isTyped) {
+  const lacksType = isJson && type !== 'json' && parent.latest?.compiled && !Object(parent.latest.compiled).isTyped;
+  if (lacksType && !allows('json', parent, line)) {
     const message = `Module "${urlOf(id)}" needs an import attribute of "type: json"`;
     life.host.cannotLoad(message, line === undefined ? '' : siteOf(parent, line), "add with { type: 'json' }");
     throw coded('ERR_IMPORT_ATTRIBUTE_MISSING', message, TypeError);
@@ -120,7 +146,11 @@ function makeRecord(id: string, query: string): ModuleRecord {
   if (id.startsWith(STAND_IN)) return new ValueRecord(id, 'builtin');
   if (id[0] !== '/' && !id.startsWith('data:')) return new ValueRecord(id, 'builtin', () => builtin(id));
   const file = fileAt(id);
-  if (file.extension === '.json' || file.extension === '.node') return new ValueRecord(id, 'json');
+  if (
+    /^\.(json|node)$/.test(file.extension) ||
+    (/^\.(txt|css)$/.test(file.extension) && !sources.isStrict && !hasHooks())
+  )
+    return new ValueRecord(id, 'json');
   const compiled = compiledOf(file, textOf(file));
   if (compiled.linkage !== null) return new SourceRecord(id + query, file, compiled);
   if (id.startsWith('data:')) return new ValueRecord(id, 'json', () => compiled.body());
@@ -151,7 +181,10 @@ function link(root: ModuleRecord): void {
     record.body.next();
   }
   for (const record of found) {
-    record.bind(record.linkage.imports.map((binding) => importedCell(record, binding)));
+    record.imported = record.linkage.imports.map((binding) =>
+      withInterop(record, binding, importedCell(record, binding)),
+    );
+    record.bind(record.imported);
     if (record.compiled.isTyped) continue;
     for (const each of record.linkage.exports.values()) if (typeof each !== 'number') importedCell(record, each);
   }
@@ -164,6 +197,8 @@ function importedCell(record: SourceRecord, binding: Binding): Cell {
   // A compiler that sees one file at a time cannot tell that this is a type, which it keeps for decorator metadata or to export it.
   if (record.compiled.isTyped && binding.mayBeType) return NOTHING;
   const { specifier, line } = record.linkage.requests[binding.request]!;
+  const loose = cell === undefined && !sources.isStrict ? record.looseCellFor(binding) : undefined;
+  if (loose !== undefined && allows('name', record.file, line)) return loose;
   const isCommon = Object(record.requested[binding.request]).kind === 'commonjs';
   const problem =
     cell === AMBIGUOUS ? 'contains conflicting star exports for name' : 'does not provide an export named';
@@ -176,6 +211,26 @@ function importedCell(record: SourceRecord, binding: Binding): Cell {
     isCommon ? 'import its default export instead' : 'fix the name',
   );
   throw new SyntaxError(message);
+}
+
+/**
+ * In Node, the default export of a compiled module is its whole `exports`. For bundlers and tsx it is `exports.default`,
+ * unless the importer is declared an ES module. The properties that the importer names show which of the two it expects.
+ */
+function withInterop(record: SourceRecord, { request, members }: Binding, cell: Cell): Cell {
+  if (members === undefined || sources.isStrict || Object(record.requested[request]).kind !== 'commonjs') return cell;
+  let isInner: boolean | undefined;
+  return () => {
+    const exports: Loose = cell();
+    if (typeof exports !== 'object' || exports === null) return exports;
+    isInner ??=
+      exports.__esModule === true &&
+      'default' in exports &&
+      (members.length === 0 || !members.every((name) => name in exports)) &&
+      !members.includes('default') &&
+      allows('default', record.file, record.linkage.requests[request]!.line);
+    return isInner ? exports.default : exports;
+  };
 }
 
 /** Links a module and runs it. The result settles when the module has run to its end. */
@@ -215,6 +270,7 @@ function requireModule(file: SourceFile, compiled: Compiled): unknown {
   if (knownRecord(file.path) === undefined) registry().set(file.path, new SourceRecord(file.path, file, compiled));
   const record = knownRecord(file.path) as SourceRecord;
   if (record.required !== undefined) return record.required;
+  if (record.state === 'running' && allows('cycle')) return record.makeNamespace({ __esModule: () => true });
   if (record.state === 'running')
     throw coded('ERR_REQUIRE_CYCLE_MODULE', `Cannot require() ES Module ${file.path} in a cycle.`);
   link(record);

@@ -1,5 +1,6 @@
+import { allows, sources } from './files.ts';
 import { evaluating } from './kept.ts';
-import { type ModuleRecord, SourceRecord, type ValueRecord } from './records.ts';
+import { type Cell, type ModuleRecord, SourceRecord, type ValueRecord } from './records.ts';
 
 /** The order in which linked modules run: ECMAScript's "Cyclic Module Records", with cycles and top-level `await`. */
 
@@ -38,6 +39,7 @@ function visit(record: ModuleRecord, stack: SourceRecord[], first: number): numb
     next = visit(requested, stack, next);
     if (requested instanceof SourceRecord) dependOn(record, requested);
   }
+  if (record.lowest < record.index && !record.file.isInstalled && !sources.isStrict) bindInCycle(record);
   if (record.pending > 0 || record.linkage.awaits) record.waitsSince = ++waitsBegun;
   if (record.pending === 0) run(record);
   while (record.lowest === record.index && record.state === 'running') {
@@ -46,6 +48,18 @@ function visit(record: ModuleRecord, stack: SourceRecord[], first: number): numb
     member.cycleRoot = record;
   }
   return next;
+}
+
+/** In a bundle, a variable of a module that has not run yet is undefined. In Node it throws, which a `try` may expect. */
+function bindInCycle(record: SourceRecord): void {
+  const tolerant = (cell: Cell) => (): unknown => {
+    try {
+      return cell();
+    } catch {
+      return void allows('cycle');
+    }
+  };
+  record.bind(record.imported.map((cell, at) => (record.linkage.imports[at]!.isTried ? cell : tolerant(cell))));
 }
 
 function dependOn(record: SourceRecord, requested: SourceRecord): void {

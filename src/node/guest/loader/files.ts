@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Compiled, type Failure, type How, type Sources, STAND_IN } from '../../sources.ts';
+import { type Compiled, type Failure, type How, type LooseForm, type Sources, STAND_IN } from '../../sources.ts';
 import { coded } from '../runtime/errors.ts';
-import { life } from '../runtime/life.ts';
+import { life, perLife } from '../runtime/life.ts';
+import { here } from '../runtime/sites.ts';
 import { hasHooks, hookedLoad, hookedResolve } from './sync-hooks.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: packages patch and fake the loader's objects freely
@@ -72,10 +73,37 @@ function dataIn(url: string): string {
   return head.endsWith(';base64') ? Buffer.from(body, 'base64').toString() : decodeURIComponent(body);
 }
 
+export function siteOf(file: SourceFile, line: number): string {
+  return life.host.locate(file.path, line, 1)?.replace(/:\d+$/, '') ?? file.path;
+}
+
+const noticed = perLife(() => new Set<LooseForm>());
+
+/** Whether a form that Node rejects may run. The run records its first use, at a line of `file` or else where the program is. */
+export function allows(form: LooseForm, file?: SourceFile, line?: number): boolean {
+  if (sources.isStrict) return false;
+  if (noticed().has(form)) return true;
+  noticed().add(form);
+  life.host.loadsLoosely(form, file === undefined || line === undefined ? here() : siteOf(file, line));
+  return true;
+}
+
+/** What a bundler finds for a request that {@link resolve} has rejected. */
+export function resolveLoosely(request: string, parent: SourceFile, how: How, line?: number): string | undefined {
+  // Packages that load their users' files try one way after the other, and expect Node's errors.
+  if (sources.isStrict || (parent.isInstalled && !sources.text(parent.path)?.includes(request))) return undefined;
+  const found = sources.resolveLoosely(request, parent.path, how);
+  if (found === undefined || (life.host.isOnDisk(found) && !isFile(found))) return undefined;
+  return allows('path', parent, line) ? found : undefined;
+}
+
 export function compiledOf(file: SourceFile, text: string): Compiled {
   if (file.latest?.text !== text) file.latest = { text, compiled: sources.compile(file.path, text) };
   const { compiled } = file.latest;
-  if ('body' in compiled) return compiled;
+  if ('body' in compiled) {
+    if (compiled.loose !== undefined) allows(compiled.loose, file, 1);
+    return compiled;
+  }
   // A file that a fault has torn is the program's problem, and not a mistake in the project.
   if (text === sources.text(file.path)) life.host.cannotLoad(compiled.message, null, 'fix the syntax error');
   throw new SyntaxError(compiled.message);

@@ -1,6 +1,6 @@
 import type { Binding, Compiled, Linkage } from '../../sources.ts';
 import { Module } from './commonjs.ts';
-import { compiledOf, fileAt, type Loose, resolve, type SourceFile, sources, textOf } from './files.ts';
+import { allows, compiledOf, fileAt, type Loose, resolve, type SourceFile, sources, textOf } from './files.ts';
 import { hasHooks } from './sync-hooks.ts';
 
 /** Reads the present value of an exported variable. */
@@ -28,6 +28,9 @@ export abstract class ModuleRecord {
   /** `visited` holds the modules, or the modules and names, that a search has passed, since re-exports can form a circle. */
   abstract names(visited?: Set<unknown>): ReadonlySet<string>;
   abstract cellOf(name: string, visited?: Set<unknown>): Cell | undefined;
+
+  /** For a name that {@link cellOf} lacks: the property that a bundler would look up when the program runs. */
+  abstract looseCell(name: string, visited: Set<unknown>): Cell | undefined;
 
   /** As {@link cellOf}, for an importer, who also sees what instrumentation puts in a variable's place. */
   exported(name: string, visited?: Set<unknown>): Cell | undefined {
@@ -65,7 +68,18 @@ export abstract class ModuleRecord {
       const get = (Object.hasOwn(added, name) ? added[name] : undefined) ?? this.exported(name);
       if (get !== undefined && get !== AMBIGUOUS) Object.defineProperty(namespace, name, { get, enumerable: true });
     }
+    for (const name of this.looseNames()) {
+      // `await` would call a `then`, and code that tests for `__esModule` must see what it sees in Node.
+      if (name in namespace || name === 'then' || name === '__esModule') continue;
+      const cell = this.looseCell(name, new Set())!;
+      Object.defineProperty(namespace, name, { get: () => allows('name') && cell() });
+    }
     return Object.preventExtensions(namespace);
+  }
+
+  /** The names that a bundler's namespace has, which may be more than Node's. */
+  protected looseNames(): readonly string[] {
+    return [];
   }
 }
 
@@ -80,6 +94,8 @@ export class SourceRecord extends ModuleRecord {
   /** Set by the module's own function before it first yields. */
   cells: readonly Cell[] = [];
   bind: (imports: readonly Cell[]) => void = () => {};
+  /** One for each imported variable. */
+  imported: readonly Cell[] = [];
   body!: Generator | AsyncGenerator;
   /** The fields of ECMAScript's algorithm for evaluation, which is in evaluate.ts. */
   failure: { readonly error: unknown } | null = null;
@@ -150,6 +166,20 @@ export class SourceRecord extends ModuleRecord {
     return stars;
   }
 
+  looseCell(name: string, visited: Set<unknown>): Cell | undefined {
+    if (visited.has(this)) return undefined;
+    visited.add(this);
+    const own = this.linkage.exports.get(name);
+    if (typeof own === 'object') return this.looseCellFor(own, visited);
+    const cells = this.linkage.stars.flatMap((star) => this.requested[star]!.looseCell(name, visited) ?? []);
+    if (cells.length === 0 || name === 'default') return undefined;
+    return () => cells.map((cell) => cell()).find((value) => value !== undefined);
+  }
+
+  looseCellFor({ request, name }: Binding, visited = new Set<unknown>()): Cell | undefined {
+    return name === null ? undefined : this.requested[request]!.looseCell(name, visited);
+  }
+
   cellFor({ request, name }: Binding, visited?: Set<unknown>): Cell | undefined {
     const other = this.requested[request]!;
     if (name === null) return other.namespace;
@@ -206,6 +236,15 @@ export class ValueRecord extends ModuleRecord {
     // A built-in module or a substitute may lack a function of the real one, and then fails where that is used.
     const isOpen = this.kind === 'builtin' || this.kind === 'typescript' || sources.isSubstitute(this.id);
     return isOpen || this.names().has(name) ? this.anyCell(name) : undefined;
+  }
+
+  looseCell(name: string): Cell {
+    return () => this.read(name);
+  }
+
+  protected override looseNames(): readonly string[] {
+    const isOpen = !sources.isStrict && this.kind !== 'builtin' && Object(this.exports) === this.exports;
+    return isOpen && !Array.isArray(this.exports) ? Object.keys(this.exports) : [];
   }
 
   anyCell(name: string): Cell {
