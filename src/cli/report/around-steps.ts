@@ -10,7 +10,7 @@ const STATEMENTS_BESIDE = 30;
 /** The user's code around each step that names a file and a line. */
 export function excerptsOf(narrator: Narrator | undefined, steps: readonly Step[]): ReportExcerpt[] {
   return steps.flatMap(({ host, source = '' }, index) => {
-    const [, file, number] = /^(.+?):(\d+)(?: via |$)/.exec(source) ?? [];
+    const [, file, number] = /^(.+?):(\d+)(?: via | from |$)/.exec(source) ?? [];
     const all = file === undefined ? undefined : narrator?.source?.(host, file)?.split(/\r?\n/);
     const line = Number(number);
     if (file === undefined || all === undefined || line > all.length) return [];

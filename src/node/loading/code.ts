@@ -8,6 +8,7 @@ import type { Project } from './project.ts';
 import { type Resolver, TYPED } from './resolver.ts';
 import { type Setting, type Translated, translate } from './translate.ts';
 import { BadSyntax } from './typescript.ts';
+import { wrapperLines } from './wrappers.ts';
 
 /** Tests define many systems from the same files. The latest translation of each file serves them all. */
 const latest = new Map<string, { readonly text: string; readonly made: Translated | Failure }>();
@@ -61,16 +62,24 @@ export class Code {
     return made;
   }
 
-  /** A position in a stack as the user knows it. Null for a script that is not the program's. */
   get loadedCount(): number {
     return this.loaded.size;
   }
 
+  /** A position in a stack as the user knows it. Null for a script that is not the program's. */
   locate(script: string, line: number, column: number): string | null {
     const path = this.byDebugUrl.get(script) ?? script;
     const origin = this.loaded.get(path)?.origin(line, column);
     return origin ? `${this.shown(path)}:${origin[0]}:${origin[1]}` : null;
   }
+
+  /** Whether a line of a script only passes on the statement that its function was given. */
+  isWrapper(script: string, line: number): boolean {
+    const text = this.loaded.get(this.byDebugUrl.get(script) ?? script)?.text;
+    return text !== undefined && this.wrapperLines(text).has(line);
+  }
+
+  private readonly wrapperLines = memo(wrapperLines);
 
   /** The user's own files among those that have been compiled, for coverage. */
   scripts() {

@@ -12,7 +12,7 @@ const CHARACTERS_MAX = 100_000;
 
 const isFunction = (node: AnyNode | undefined): boolean => node?.type.includes('Function') === true;
 
-function childrenOf(node: AnyNode): AnyNode[] {
+export function childrenOf(node: AnyNode): AnyNode[] {
   return Object.values(node)
     .flat()
     .filter((child) => typeof child?.type === 'string');

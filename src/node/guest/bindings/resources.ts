@@ -1,9 +1,9 @@
 import type { Internal } from '../../outside.ts';
 import { binding, required } from '../library/library.ts';
 import { outside } from '../outside.ts';
-import { type Callback, life, type Opened, perRealm } from '../runtime/life.ts';
+import { type Callback, life, NOWHERE, type Opened, perRealm } from '../runtime/life.ts';
 import { loop } from '../runtime/loop.ts';
-import { recordedSite } from '../runtime/sites.ts';
+import { originHere } from '../runtime/sites.ts';
 
 const { getContinuationPreservedEmbedderData: contextFrame, setContinuationPreservedEmbedderData: setContextFrame } =
   outside.binding('async_context_frame');
@@ -18,7 +18,7 @@ export class Resource {
   #trigger = 0;
   #frame: unknown;
   /** The program's line that made it, while a run is recorded. */
-  #site = '';
+  #origin = NOWHERE;
 
   constructor(type: string) {
     this.#type = type;
@@ -26,7 +26,7 @@ export class Resource {
   }
 
   static siteOf(resource: Resource): string {
-    return resource.#site;
+    return resource.#origin.site;
   }
 
   /** Calls the function that Node's library has put on a resource under `name`. */
@@ -34,7 +34,7 @@ export class Resource {
     const { emitBefore, emitAfter } = hooks();
     const [id, frame, origin] = [resource.#id, contextFrame(), life.origin];
     setContextFrame(resource.#frame);
-    life.origin = resource.#site;
+    life.origin = resource.#origin;
     emitBefore(id, resource.#trigger, resource);
     const result = (typeof name === 'string' ? resource[name] : name)?.apply(resource, args);
     emitAfter(id);
@@ -48,7 +48,7 @@ export class Resource {
     this.#id = newAsyncId();
     this.#trigger = getDefaultTriggerAsyncId();
     this.#frame = contextFrame();
-    this.#site = recordedSite();
+    this.#origin = life.host.isRecording ? originHere() : NOWHERE;
     emitInit(this.#id, this.#type, this.#trigger, resource);
   }
 

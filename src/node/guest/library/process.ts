@@ -8,7 +8,7 @@ import { ending, exitAtOnce } from '../runtime/ending.ts';
 import { coded } from '../runtime/errors.ts';
 import { type Callback, life, perLife, perRealm } from '../runtime/life.ts';
 import { queues, timersBinding } from '../runtime/loop.ts';
-import { here, note } from '../runtime/sites.ts';
+import { note, originHere } from '../runtime/sites.ts';
 import { unsupportedAll } from '../runtime/unsupported.ts';
 import { binding, isLoading, process, required } from './library.ts';
 
@@ -90,7 +90,7 @@ function getActiveResourcesInfo(): string[] {
 function tracing(queue: Internal): Callback {
   return function nextTick(callback: unknown, ...args: unknown[]): unknown {
     if (!life.host.isRecording || typeof callback !== 'function') return queue(callback, ...args);
-    const origin = here();
+    const origin = originHere();
     return queue(() => {
       const before = life.origin;
       life.origin = origin;
@@ -106,7 +106,7 @@ function traceImmediates({ immediateQueue }: Internal): void {
   immediateQueue.append = (immediate: Internal): void => {
     append.call(immediateQueue, immediate);
     if (!life.host.isRecording) return;
-    const [callback, origin] = [immediate._onImmediate, here()];
+    const [callback, origin] = [immediate._onImmediate, originHere()];
     immediate._onImmediate = (...args: unknown[]): void => {
       const before = life.origin;
       life.origin = origin;

@@ -16,6 +16,14 @@ export interface Job {
   readonly depth: number;
 }
 
+/** The user's line behind what a program does, and the same with a second line for a statement to a server. */
+export interface Origin {
+  readonly site: string;
+  readonly statement: string;
+}
+
+export const NOWHERE: Origin = { site: '', statement: '' };
+
 /** Code under `guest` is bundled and runs inside a realm. Whatever it remembers of a program hangs from its life. */
 export class Life {
   readonly host: Syscalls;
@@ -28,7 +36,7 @@ export class Life {
   folder: string;
   umask = 0o022;
   /** While a run is recorded: the program's line that led to the callback that is running. */
-  origin = '';
+  origin = NOWHERE;
   /** While a run is recorded: the promise whose job is running. */
   job: Job | undefined;
   /** What it holds of the real process, to be let go at its end. */

@@ -4,7 +4,7 @@ import { process, required } from '../library/library.ts';
 import { outside } from '../outside.ts';
 import { noteWaits } from '../trace/waits.ts';
 import { endWith, onUncaught } from './ending.ts';
-import { life, perLife, perRealm } from './life.ts';
+import { life, NOWHERE, perLife, perRealm } from './life.ts';
 
 /** libuv's event loop: timers, then I/O, then finished writes, immediates and `close` callbacks. */
 
@@ -58,7 +58,7 @@ export function guarded(action: () => void): boolean {
 /** One callback from the loop, with the ticks and promise jobs that follow from it. */
 export function step(action: () => void): void {
   if (life.isOver) return;
-  life.origin = '';
+  life.origin = NOWHERE;
   guarded(action);
   while (!life.isOver && !guarded(queues.runNextTicks));
 }

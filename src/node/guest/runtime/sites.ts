@@ -1,5 +1,5 @@
 import { outside } from '../outside.ts';
-import { life } from './life.ts';
+import { life, type Origin } from './life.ts';
 
 /** The name of the script that this folder is bundled into. */
 const GUEST = 'node:firedrill';
@@ -138,11 +138,40 @@ export function siteOf(frames: readonly Frame[]): string {
 
 /** The program's line that is running, or else the one that led to this callback. */
 export function here(): string {
-  const site = siteOf(framesHere());
-  if (isOwn(site)) return site;
+  return originHere().site;
+}
+
+export function originHere(): Origin {
+  const frames = framesHere();
+  const site = siteOf(frames);
+  if (isOwn(site)) return originOf(site, frames);
   const cause = causeOfJob();
-  if (cause !== '') return site === '' ? cause : `${cause} via ${site}`;
-  return life.origin || site;
+  if (cause === undefined) return life.origin.site === '' ? { site, statement: site } : life.origin;
+  const line = siteOf(cause).split(' via ')[0]!;
+  return originOf(site === '' ? line : `${line} via ${site}`, cause);
+}
+
+/** Most origins never lead to a statement, so its frames are looked at only when it is asked for. */
+function originOf(site: string, frames: readonly Frame[]): Origin {
+  return {
+    site,
+    get statement() {
+      return statementSite(site, frames);
+    },
+  };
+}
+
+/**
+ * Two lines of the user's code. It is `route.js:12 via db.js:5` where the inner line only passes the statement on, and
+ * `users.js:7 via pg/lib/client.js:9 from route.js:12` where the inner line has written it.
+ */
+function statementSite(site: string, frames: readonly Frame[]): string {
+  const own = frames.filter((frame) => isOwn(siteOf([frame])));
+  const lines = own.map((frame) => siteOf([frame]));
+  const author = own.findIndex((frame) => !life.host.isWrapper(frame.getFileName() ?? '', frame.getLineNumber() ?? 0));
+  if (author > 0 && lines[author] !== lines[0]) return `${lines[author]} via ${lines[0]}`;
+  const caller = lines.find((line) => line !== lines[0]);
+  return caller === undefined ? site : `${site} from ${caller}`;
 }
 
 const isOwn = (site: string): boolean => site !== '' && !/^\S*node_modules\//.test(site);
@@ -151,12 +180,12 @@ const isOwn = (site: string): boolean => site !== '' && !/^\S*node_modules\//.te
 const JOBS_MAX = 6;
 
 /** The queries of postgres.js and of query builders start when they are awaited, and then no frame leads to their caller. */
-function causeOfJob(): string {
+function causeOfJob(): Frame[] | undefined {
   for (let job = life.job, count = 0; job !== undefined && count < JOBS_MAX; job = job.cause, count++) {
-    const site = siteOf(framesOf(job));
-    if (isOwn(site)) return site.split(' via ')[0]!;
+    const frames = framesOf(job);
+    if (isOwn(siteOf(frames))) return frames;
   }
-  return '';
+  return undefined;
 }
 
 /** {@link here}, if anybody will read it. */

@@ -17,7 +17,7 @@ export function tracedFetch(send: Fetch): Fetch {
   return function fetch(input, init = undefined) {
     const [request, site] = life.host.isRecording ? [describe(input, init), here()] : ['', ''];
     if (request !== '') noteFetch(request, typeof init?.body === 'string' ? init.body : '', site);
-    life.origin = site;
+    life.origin = { site, statement: site };
     // The promise is the same whether the run is recorded or not, because it decides the order of other promises.
     return send(input, init).then(undefined, (error) => {
       if (request !== '') forgetFetch(request);

@@ -1,7 +1,7 @@
 import type { Address, StreamEnd, StreamEvents } from '../../../syscalls.ts';
-import { life } from '../../runtime/life.ts';
+import { life, NOWHERE } from '../../runtime/life.ts';
 import { loop, step } from '../../runtime/loop.ts';
-import { here, note } from '../../runtime/sites.ts';
+import { note, originHere } from '../../runtime/sites.ts';
 import { noteClose, noteRead, noteWrite } from '../../trace/streams.ts';
 import { errno } from '../constants.ts';
 import { complete, ownerOf, Resource } from '../resources.ts';
@@ -42,7 +42,8 @@ export class Connection extends Stream {
   send(bytes: Uint8Array, done: (status: number) => void): number {
     if (this.end === null || this.isClosed) return errno('EBADF');
     if (this.#failure !== 0 || this.#hasEnded) return errno('EPIPE');
-    const site = life.host.isRecording ? here() : '';
+    const origin = life.host.isRecording ? originHere() : NOWHERE;
+    const site = origin !== NOWHERE && life.host.isServer(this.end.remote) ? origin.statement : origin.site;
     if (life.host.isRecording && this.isTraced) this.trace(bytes, site);
     const count = this.#writes.length > 0 || this.#connecting !== null ? 0 : this.end.write(bytes, site);
     if (count === bytes.length && this.#writes.length === 0) return 0;
