@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Versions } from '../campaign/bundles/versions.ts';
-import { isUserError } from '../plan/user-error.ts';
+import { isNoSpace, isUserError, noSpaceError } from '../plan/user-error.ts';
 import { readCommandLine } from './command-line.ts';
 import type { Command } from './command-table.ts';
 import { EXIT } from './exit-codes.ts';
@@ -28,6 +28,10 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
   } catch (error) {
     if (isUserError(error)) {
       out.stderr(`firedrill: ${error.message}\n`);
+      return EXIT.usage;
+    }
+    if (isNoSpace(error)) {
+      out.stderr(`firedrill: ${noSpaceError(Object(error).dest ?? Object(error).path ?? 'a file').message}\n`);
       return EXIT.usage;
     }
     out.stderr(bugReport(error, argv, versions));

@@ -50,3 +50,18 @@ export function systemReason(error: unknown): string {
       return `the system says ${code}`;
   }
 }
+
+/** Whether a real disk is full. Real servers and compilers say so only in words. */
+export function isNoSpace(error: unknown): boolean {
+  const { code, message } = Object(error);
+  return (
+    code === 'ENOSPC' || code === 'EDQUOT' || /no space (is )?left on (the )?device|quota exceeded/i.test(message ?? '')
+  );
+}
+
+export function noSpaceError(place: string): UserError {
+  return new UserError(
+    `no space is left for ${place}; this says nothing about the system under test`,
+    'free some space there, or set TMPDIR to a folder that has a few hundred megabytes for each worker',
+  );
+}

@@ -1,11 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { chmodSync, copyFileSync, existsSync, readFileSync, renameSync } from 'node:fs';
+import { chmodSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cacheFolder } from '../node/cache-folder.ts';
 import { UserError } from '../plan/user-error.ts';
 import { findBinary, type Wanted } from './binaries.ts';
+import { keepCached, restoreCached } from './cached.ts';
+import { watchSpace } from './space.ts';
 
 const COMPILER: Wanted = {
   title: 'A C compiler',
@@ -23,16 +24,10 @@ export function compileLibrary(sources: readonly URL[], folder: string): string 
   const key = hash('sha256', [process.platform, process.arch, ...paths.map((path) => readFileSync(path))].join('\0'));
   const name = `${basename(paths[0]!, '.c')}-${key.slice(0, 16)}.so`;
   const library = join(folder, name);
-  const cached = join(cacheFolder() ?? folder, name);
-  if (existsSync(cached)) copyFileSync(cached, library);
-  else {
+  watchSpace(folder);
+  if (!restoreCached(`library-${name}`, library)) {
     compile(paths, library);
-    try {
-      copyFileSync(library, `${cached}.${process.pid}`);
-      renameSync(`${cached}.${process.pid}`, cached);
-    } catch {
-      // Without a cache each process compiles for itself.
-    }
+    keepCached(`library-${name}`, library);
   }
   chmodSync(library, 0o755);
   return library;

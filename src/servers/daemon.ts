@@ -3,6 +3,7 @@ import { existsSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { UserError } from '../plan/user-error.ts';
+import { requireSpace, watchSpace } from './space.ts';
 import { limitMs, startWatchdog, unwatch, wasStoppedByWatchdog, watch } from './watchdog.ts';
 
 /**
@@ -46,6 +47,7 @@ export class Daemon {
 
   constructor(options: DaemonOptions) {
     this.options = options;
+    watchSpace(options.folder);
   }
 
   /** False before the start, and after the server has died or was stopped. */
@@ -75,6 +77,7 @@ export class Daemon {
     if (keeper.pid !== undefined) waitUntil(() => isReady() || this.hasEnded());
     if (isReady() && !this.hasEnded()) return;
     this.stop();
+    requireSpace({ message: this.logTail() });
     throw new UserError(`${title} does not start: ${this.logTail()}`, `check that ${command[0]} runs on this machine`);
   }
 
@@ -170,6 +173,7 @@ export class Link {
     const { daemon } = this;
     const { title } = daemon.options;
     daemon.stop();
+    requireSpace({ message: daemon.logTail() });
     if (!wasStoppedByWatchdog(this.keeperPid)) return new Error(`${title} died during ${doing}: ${daemon.logTail()}`);
     return new UserError(
       `${title} was stopped after ${limitMs() / 1_000} s of real time in ${doing}`,

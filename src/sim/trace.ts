@@ -124,6 +124,15 @@ export class Trace {
     this.records.push({ index: this.count, atUs, kind, host, a, b, c, text });
   }
 
+  /**
+   * For a run that was stopped from outside in the middle of an event, at a point that depends on real time. The hash then
+   * covers only where the run was: the time and the number of that event.
+   */
+  abandon(atUs: Us, events: number): void {
+    this.count = this.checkpoints.length = this.lane0 = this.lane1 = 0;
+    this.fold(atUs, RECORD.crash, -1, events, 0, 0);
+  }
+
   /** The hash as 16 hexadecimal digits. */
   hash(): string {
     return wordText(this.lane0) + wordText(this.lane1);

@@ -2,7 +2,7 @@ import { addedSystems, usualSystemId } from '../../cluster/registry/registry.ts'
 import { buildWith } from '../bullmq/build.ts';
 import type { Versions } from './versions.ts';
 
-type Written = Pick<Versions, 'firedrill'> & { readonly plan?: { readonly system: string } };
+type Written = Pick<Versions, 'firedrill'> & Partial<Versions> & { readonly plan?: { readonly system: string } };
 
 /**
  * Who ran something, as bundles and campaigns name it: the version and, as its build, a digest of the sources. Two
@@ -17,17 +17,26 @@ export function builtBy({ firedrill }: Pick<Versions, 'firedrill'>, system = usu
  * nothing about determinism. Bundles without a build were written before there was one.
  */
 export function isOtherBuild(bundle: Written, versions: Versions): boolean {
-  return bundle.firedrill !== builtBy(versions, bundle.plan?.system);
+  return bundle.firedrill !== builtBy(versions, bundle.plan?.system) || isOtherNode(bundle, versions);
+}
+
+/**
+ * Whether a bundle of a user's system comes from another version of Node. Its programs run on Node's own library, so its
+ * runs and the digests of its build differ then, whether or not the code has changed. The built-in models run alike on all.
+ */
+export function isOtherNode({ node, plan }: Written, own: Versions): boolean {
+  return node !== undefined && node !== own.node && addedSystems().some(({ id }) => id === plan?.system);
 }
 
 /** A sentence for each real server whose version or schema differs from the bundle's. They stand at the end of a build. */
-export function serverChanges({ firedrill, plan }: Written, own: Versions): string[] {
+export function serverChanges(bundle: Written, own: Versions): string[] {
+  const { firedrill, plan } = bundle;
   const serversOf = (build: string) => [...build.matchAll(/\.([a-z]+)-([\d.]+)-([0-9a-f]{8})/g)];
   const now = serversOf(builtBy(own, plan?.system));
   return serversOf(firedrill).flatMap(([, product, version, digest], at) => {
     const [, productNow = 'no server', versionNow = '', digestNow] = now[at] ?? [];
     if (product === productNow && version === versionNow)
-      return digest === digestNow
+      return digest === digestNow || isOtherNode(bundle, own)
         ? []
         : [`the schema or the options of ${product} have changed since the bundle was written`];
     return [
@@ -37,8 +46,13 @@ export function serverChanges({ firedrill, plan }: Written, own: Versions): stri
 }
 
 /** What to say of a bundle that does not reproduce. */
-export function changedSince({ firedrill, node, plan }: Written & Versions, own: Versions): string {
+export function changedSince(bundle: Written & Versions, own: Versions): string {
+  const { firedrill, node, plan } = bundle;
   const isOwnCode = firedrill.startsWith(`${own.firedrill}+${buildWith(own.firedrill, undefined).build}.`);
+  if (isOwnCode && isOtherNode(bundle, own)) {
+    const remedy = `replay it on Node ${node}, for example with npx -p node@${node} firedrill replay`;
+    return `the bundle was written on Node ${node} and this is Node ${own.node}, on which a seed is another run: ${remedy}`;
+  }
   if (isOwnCode) return `the code or the definition of ${plan?.system} has changed since the bundle was written`;
   return `the model has changed since: written by firedrill ${firedrill} on Node ${node}, this is ${builtBy(own, plan?.system)} on ${own.node}`;
 }

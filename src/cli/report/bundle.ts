@@ -38,7 +38,7 @@ export async function bundleModel(
     title: `${scenario} ${variant} seed ${seed}`,
     source: path,
     mutants,
-    shown: run.signature === '' ? detailOfTrace(traced, run) : null,
+    shown: run.signature === '' ? await detailOfTrace(traced, run, context) : null,
     problems: [
       ...parted.map((each) => `NOT REPRODUCED (bundle and this replay): ${each}`),
       ...(parted.length > 0 && isOtherBuild(bundle, context.engine.versions)
@@ -46,7 +46,7 @@ export async function bundleModel(
         : []),
     ],
   } as const;
-  return assembly.model(parts, async () => detailOfTrace(traced, run));
+  return assembly.model(parts, () => detailOfTrace(traced, run, context));
 }
 
 function runOfBundle(path: string, { result }: TracedRun): ReportRun {

@@ -152,7 +152,7 @@ async function detailOfRow(
   }
   const bundle = bundlePath(context.reports, traced.result);
   writeBundle(bundle, bundleOf(traced.result, context.engine.versions));
-  return detailOfTrace(traced, { ...run, bundle, replay: `npx firedrill replay ${targetWords(bundle)}` });
+  return detailOfTrace(traced, { ...run, bundle, replay: `npx firedrill replay ${targetWords(bundle)}` }, context);
 }
 
 function storedFinding({ detail, property }: RunRow): string {

@@ -1,7 +1,8 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
-import { explainRun, mainFinding } from '../../report/explain/explain.ts';
+import { mainFinding } from '../../report/explain/explain.ts';
+import { explainChecked } from '../../report/explain/needless.ts';
 import { findingText } from '../../report/findings.ts';
 import { DETAIL_EVENTS_MAX, type ReportDetail, type ReportRun } from '../../report/model.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
@@ -12,15 +13,24 @@ import { excerptsOf, statementsOf } from './around-steps.ts';
 import type { ReportContext } from './context.ts';
 
 /** Makes a run again and shows what happened around its failure, or at its end. */
-export async function detailOfPlan(plan: RunPlan, run: ReportRun, { engine }: ReportContext): Promise<ReportDetail> {
-  return detailOfTrace(await traceRun(plan, await engine.runPlan()), run);
+export async function detailOfPlan(plan: RunPlan, run: ReportRun, context: ReportContext): Promise<ReportDetail> {
+  return detailOfTrace(await traceRun(plan, await context.engine.runPlan()), run, context);
 }
 
-export function detailOfTrace({ result, recorded, trace, applied }: TracedRun, run: ReportRun): ReportDetail {
+export async function detailOfTrace(
+  { result, recorded, trace, applied }: TracedRun,
+  run: ReportRun,
+  { engine }: ReportContext,
+): Promise<ReportDetail> {
   const system = systemOf(result.plan.system);
   const reported = mainFinding(system, result);
   const atUs = reported?.atUs ?? result.virtualUs;
-  const explanation = explainRun(system, recorded, savedOdds(run.bundle, result.traceHash));
+  const explanation = await explainChecked(
+    system,
+    recorded,
+    await engine.runPlan(),
+    savedOdds(run.bundle, result.traceHash),
+  );
   const steps = explanation?.steps ?? [];
   // The timers of a Node program are numbers that mean nothing to its author.
   const records =

@@ -67,7 +67,7 @@ export async function shrinkBundle(given: ShrinkCommandOptions, out: CommandOutp
     if (!changed) return EXIT.nondeterminism;
     const since = changedSince(bundle, engine.versions);
     if (whole.result.verdict !== 'failed') {
-      const remedy = 'shrink it with the firedrill that wrote it';
+      const remedy = 'shrink it with the firedrill and the Node that wrote it';
       throw new UserError(`${options.bundle}: ${since}; its run does not fail any more`, remedy);
     }
     out.stderr(`  ${since}; it still fails, so the current failure is shrunk\n`);

@@ -7,7 +7,8 @@ import { failureAt, findingOf } from '../../campaign/shrink/failure.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { Finding } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
-import { explain, mainFinding, type Recorded } from '../../report/explain/explain.ts';
+import { mainFinding, type Recorded } from '../../report/explain/explain.ts';
+import { explainChecked } from '../../report/explain/needless.ts';
 import { shareOf } from '../../report/explain/odds.ts';
 import { findOdds } from '../../report/explain/why.ts';
 import { explanationLines, type Odds, oddsText, secondsText } from '../../report/explanation.ts';
@@ -41,7 +42,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   if (parted.length > 0) {
     out.stderr(`firedrill why: the bundle does not reproduce (bundle and replay): ${parted.join('; ')}\n`);
     if (!isOtherBuild(bundle, engine.versions)) return EXIT.nondeterminism;
-    out.stderr(`  ${changedSince(bundle, engine.versions)}; this result is about the current code\n`);
+    out.stderr(`  ${changedSince(bundle, engine.versions)}; this result is about the run as it goes now\n`);
   }
   const finding = mainFinding(system, result);
   if (finding === undefined || result.verdict !== 'failed') {
@@ -53,7 +54,7 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
   }
   const { odds, runs } = await search(recorded, finding, given, out, engine);
   const saved = save(path, result.traceHash, odds, out);
-  const explanation = explain(system, recorded, finding, odds);
+  const explanation = (await explainChecked(system, recorded, await engine.runPlan(), odds))!;
   const { scenario, variant, seed } = bundle.plan;
   if (given.json) {
     out.stdout(`${JSON.stringify({ bundle: path, scenario, variant, seed, runs, saved, explanation }, null, 2)}\n`);

@@ -18,6 +18,8 @@ const SCORE_MIN = 1.6;
 /** How much less a topic counts each time that it is already shown. */
 const AGAIN = 0.55;
 
+const WRITES = /^(append|write)File |-> (INSERT|UPDATE|DELETE) |: COMMIT$/;
+
 const DIVIDING: readonly Moment['kind'][] = ['fault', 'command', 'check', 'defect', 'wait'];
 
 /**
@@ -98,6 +100,8 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
   // A wait is made endless by what happens after it has begun.
   const [fromUs, toUs] =
     pivotMoment?.kind === 'wait' ? [pivotUs, pivotUs + SECOND] : [isLate ? (weighty[0] as number) : pivotUs, pivotUs];
+  // A network fault that begins after the last of those events that writes can only delay the answers.
+  const written = groups.findLastIndex(({ moment }) => moment.weight >= 8 && WRITES.test(moment.text));
   const centre = isLate ? groups.findLastIndex(({ moment }) => timeOf(moment) <= pivotUs) : pivot;
   const involved = [finding.args['replica'], finding.args['host'], pivotMoment?.host];
   const faultsUs = groups.flatMap(({ moment }) => (moment.kind === 'fault' ? [timeOf(moment)] : []));
@@ -106,6 +110,7 @@ function scoresOf({ records, finding }: FailedRun, groups: readonly Group[]): nu
     if (DIVIDING.includes(moment.kind)) divider = at;
     const nearness = involved.includes(moment.host) ? 1.25 : 1;
     if (moment.kind === 'fault') {
+      if (isLate && written >= 0 && at > written && /^fault net\./.test(moment.text)) return moment.weight * 0.3;
       const atUs = timeOf(moment);
       const isActive = atUs <= toUs && (moment as FaultMoment).endUs >= fromUs;
       const later = faultsUs.filter((us) => us > atUs && (atUs > pivotUs || us <= pivotUs)).length;

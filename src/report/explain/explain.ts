@@ -30,14 +30,55 @@ export function explainRun(system: System, recorded: Recorded, odds?: Odds): Exp
     : explain(system, recorded, finding, odds);
 }
 
-export function explain(system: System, recorded: Recorded, finding: Finding, odds?: Odds): Explanation {
+/** What further runs have shown about the faults of a run. */
+export interface FaultCheck {
+  /** The labels of faults without which it fails in the same way. */
+  readonly needless: ReadonlySet<string>;
+  /** Whether the runs ended before the faults of the headline were checked. */
+  readonly isUnsure: boolean;
+}
+
+function chosenOf(system: System, recorded: Recorded, finding: Finding, needless: ReadonlySet<string>, odds?: Odds) {
   const run = failedRun(system, recorded, finding);
-  const moments = momentsOf(system, recorded, run);
-  const chosen = choose(
+  const [moments, dropped] = [[] as Moment[], [] as FaultMoment[]];
+  for (const moment of momentsOf(system, recorded, run)) {
+    if (moment.kind === 'fault' && needless.has((moment as FaultMoment).fault.label))
+      dropped.push(moment as FaultMoment);
+    else moments.push(moment);
+  }
+  return {
     run,
     moments,
-    odds?.jumps.map(({ to }) => to.atUs),
-  );
+    dropped,
+    chosen: choose(
+      run,
+      moments,
+      odds?.jumps.map(({ to }) => to.atUs),
+    ),
+  };
+}
+
+/** The labels of the faults that the headline would name. */
+export function namedFaults(
+  system: System,
+  recorded: Recorded,
+  finding: Finding,
+  needless: ReadonlySet<string>,
+  odds?: Odds,
+): string[] {
+  const { moments, chosen } = chosenOf(system, recorded, finding, needless, odds);
+  return leadingFaults(chosen, moments).map(({ fault }) => fault.label);
+}
+
+export function explain(
+  system: System,
+  recorded: Recorded,
+  finding: Finding,
+  odds?: Odds,
+  check?: FaultCheck,
+): Explanation {
+  const { run, moments, dropped, chosen } = chosenOf(system, recorded, finding, check?.needless ?? new Set(), odds);
+  const faults = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
   const [sentence, facts] = violationOf(system, finding, run.nameOf);
   const on = system.hosts(run.plan).findIndex(({ name }) => name === finding.args['on']);
   const named = finding.args['replica'] ?? finding.args['host'] ?? on;
@@ -52,7 +93,7 @@ export function explain(system: System, recorded: Recorded, finding: Finding, od
     ...(typeof finding.args['at'] === 'string' && finding.args['at'] !== '' ? { source: finding.args['at'] } : {}),
   };
   return {
-    headline: headlineOf(sentence, moments, chosen),
+    headline: headlineOf(sentence, moments, chosen, faults, dropped.length > 0),
     steps: withJumps([...inOrder(chosen).map((each) => stepOf(each, run)), violation], odds?.jumps ?? []),
     ...(odds === undefined ? {} : { odds }),
     notes: [
@@ -60,6 +101,7 @@ export function explain(system: System, recorded: Recorded, finding: Finding, od
       ...expectedNotes(recorded.result),
       ...weaknessNotes(system, run),
       ...faultNotes(moments, chosen, run),
+      ...(dropped.length === 0 ? [] : [`The same failure also comes without ${faultList(dropped, run)}.`]),
     ],
   };
 }
@@ -143,7 +185,13 @@ function stepOf({ moment, repeats }: Omit<Chosen, 'score'>, { records, nameOf }:
 const NAMED_SCORE_MIN = 3;
 
 /** "After" claims only the order of events, which is all that one run shows. */
-function headlineOf(sentence: string, moments: readonly Moment[], chosen: readonly Chosen[]): string {
+function headlineOf(
+  sentence: string,
+  moments: readonly Moment[],
+  chosen: readonly Chosen[],
+  faults: readonly string[],
+  hasOtherFaults: boolean,
+): string {
   const best = (kind: Moment['kind']): Moment[] =>
     chosen
       .filter(({ moment, score }) => moment.kind === kind && moment.cause !== undefined && score >= NAMED_SCORE_MIN)
@@ -152,11 +200,11 @@ function headlineOf(sentence: string, moments: readonly Moment[], chosen: readon
   const [defect] = best('defect');
   const [wait] = best('wait');
   const repair = repairText(moments);
-  const causes = defect === undefined ? faultPhrases(chosen, moments) : [defect.cause ?? ''];
+  const causes = defect === undefined ? faults : [defect.cause ?? ''];
   const phrases = [...new Set([...causes, repair])].filter((phrase) => phrase !== '');
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
   if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;
-  return moments.some(({ kind }) => kind === 'fault')
+  return hasOtherFaults || moments.some(({ kind }) => kind === 'fault')
     ? `In this run, ${what}.`
     : `Without any injected fault, ${what}.`;
 }
@@ -165,15 +213,18 @@ function headlineOf(sentence: string, moments: readonly Moment[], chosen: readon
 const LEAD_MIN = 1.15;
 
 /** One run does not show which fault matters, so one is named only where it is clearly the nearest to the failure. */
-function faultPhrases(chosen: readonly Chosen[], moments: readonly Moment[]): string[] {
+function leadingFaults(chosen: readonly Chosen[], moments: readonly Moment[]): FaultMoment[] {
   const all = moments.filter(({ kind }) => kind === 'fault');
-  if (all.length === 1) return [all[0]?.cause ?? ''];
+  if (all.length === 1) return all as FaultMoment[];
   const faults = chosen.filter(({ moment, score }) => moment.kind === 'fault' && score >= NAMED_SCORE_MIN);
   const top = Math.max(...faults.map(({ score }) => score));
-  const leading = faults.filter(({ score }) => score * LEAD_MIN > top);
-  const kinds = new Set(leading.map(({ moment }) => (moment as FaultMoment).fault.kind));
+  return faults.filter(({ score }) => score * LEAD_MIN > top).map(({ moment }) => moment as FaultMoment);
+}
+
+function faultPhrases(leading: readonly FaultMoment[]): string[] {
+  const kinds = new Set(leading.map(({ fault }) => fault.kind));
   if (leading.length > 1 && kinds.size === 1) return [`several ${[...kinds][0]} faults`];
-  return leading.length <= 2 ? leading.map(({ moment }) => moment.cause ?? '') : ['several faults'];
+  return leading.length <= 2 ? leading.map(({ cause }) => cause ?? '') : ['several faults'];
 }
 
 /** One run does not show which of several steps did the harm, so all are named. */
@@ -195,12 +246,15 @@ function weaknessNotes(system: System, { plan, finding }: FailedRun): string[] {
   return weaknesses.length === 0 ? [] : [`Missing safeguards that may matter here: ${weaknesses.join('; ')}.`];
 }
 
-function faultNotes(moments: readonly Moment[], chosen: readonly Chosen[], { records }: FailedRun): string[] {
+function faultList(faults: readonly FaultMoment[], { records }: FailedRun): string {
+  return faults.map(({ fault, place }) => `${fault.kind} at ${secondsText(records[place]?.atUs ?? 0)}`).join(', ');
+}
+
+function faultNotes(moments: readonly Moment[], chosen: readonly Chosen[], run: FailedRun): string[] {
   const hidden = moments.filter((moment) => moment.kind === 'fault' && !chosen.some((each) => each.moment === moment));
   const last = (hidden as FaultMoment[]).slice(-4);
-  const names = last.map(({ fault, place }) => `${fault.kind} at ${secondsText(records[place]?.atUs ?? 0)}`);
   const such = hidden.length > last.length ? ', the last being' : ':';
   return hidden.length === 0
     ? []
-    : [`Not shown: ${countText(hidden.length, 'other fault')}${such} ${names.join(', ')}.`];
+    : [`Not shown: ${countText(hidden.length, 'other fault')}${such} ${faultList(last, run)}.`];
 }

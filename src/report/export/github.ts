@@ -1,5 +1,6 @@
 import { explanationLines } from '../explanation.ts';
 import type { ReportModel, ReportRun } from '../model.ts';
+import { plainText, withoutOrders } from '../plain-text.ts';
 import { rankOf } from '../report-sums.ts';
 
 /** GitHub shows at most ten annotations of a step. */
@@ -82,7 +83,7 @@ function commandLine({ level, title, message }: Annotation): string {
 }
 
 function data(value: string): string {
-  return value.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+  return withoutOrders(plainText(value)).replaceAll('%', '%25').replaceAll('\n', '%0A');
 }
 
 function property(value: string): string {

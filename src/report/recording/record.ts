@@ -1,7 +1,7 @@
 import type { RunPlanFunction } from '../../campaign/worker-protocol.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
-import { explainRun } from '../explain/explain.ts';
+import { explainChecked } from '../explain/needless.ts';
 import { explanation } from '../findings.ts';
 import type { Chunk } from '../tui/recording/chunk.ts';
 import { Recording } from '../tui/recording/recording.ts';
@@ -27,7 +27,7 @@ export async function recordRun(
   const recorder = new Recorder(options);
   const recorded = await runPlan(plan, { recording: true, watcher: recorder });
   const { result } = recorded;
-  const explained = explainRun(systemOf(plan.system), recorded, savedOdds(bundle, result.traceHash));
+  const explained = await explainChecked(systemOf(plan.system), recorded, runPlan, savedOdds(bundle, result.traceHash));
   recorder.end();
   const { layout, writer } = recorder.made;
   const rows = rowsOfKind(writer.chunks, kindNumber('finding'));

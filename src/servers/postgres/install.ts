@@ -1,21 +1,10 @@
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import {
-  appendFileSync,
-  chownSync,
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { appendFileSync, chmodSync, chownSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { cacheFolder } from '../../node/cache-folder.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
+import { keepCached, restoreCached } from '../cached.ts';
 import { compileLibrary } from '../compile.ts';
 import { Daemon } from '../daemon.ts';
 import { serverFolder } from '../folder.ts';
@@ -103,10 +92,10 @@ function wipe(binary: string, version: string, how: SpawnSyncOptions & { cwd: st
   const data = join(how.cwd, 'data');
   for (const name of ['data', 'saved', 'clients']) rmSync(join(how.cwd, name), { recursive: true, force: true });
   const key = hash('sha256', JSON.stringify([binary, statSync(binary).mtimeMs, INITDB])).slice(0, 16);
-  const cached = join(cacheFolder() ?? how.cwd, `postgresql-${version}-${key}`);
-  const isCached = existsSync(cached);
-  mkdirSync(data, 0o700);
-  if (isCached) cpSync(cached, data, { recursive: true });
+  const cached = `database-${version}-${key}`;
+  const isCached = restoreCached(cached, data);
+  if (isCached) chmodSync(data, 0o700);
+  else mkdirSync(data, 0o700);
   for (const name of isRoot ? ['', ...readdirSync(data, { recursive: true, encoding: 'utf8' })] : [])
     chownSync(join(data, name), NOBODY.uid, NOBODY.gid);
   if (isCached) return;
@@ -119,12 +108,5 @@ function wipe(binary: string, version: string, how: SpawnSyncOptions & { cwd: st
       `${initdb} fails: ${error?.message ?? `${stderr}`.trim()}`,
       'check that the whole server package is installed, and that this user is listed in /etc/passwd',
     );
-  const draft = `${cached}.${process.pid}`;
-  try {
-    cpSync(data, draft, { recursive: true });
-    renameSync(draft, cached);
-  } catch {
-    // Another process was quicker, or the cache is full.
-    rmSync(draft, { recursive: true, force: true });
-  }
+  keepCached(cached, data);
 }

@@ -162,7 +162,8 @@ export class BuiltInChecks {
   /** A route that fails when it is repeated, as the creation of a unique row may, says nothing about recovery. */
   private learn(requests: readonly Exchange[]): void {
     for (const request of requests) {
-      if (this.repeat(request, QUICK_US).hasSucceeded) this.baseline.routes.add(keyOf(request));
+      const { hasSucceeded, outcome } = this.repeat(request, QUICK_US);
+      if (hasSucceeded && showsRepeatable(request, outcome as number)) this.baseline.routes.add(keyOf(request));
     }
     for (const { server, locks } of this.run.sessions()) {
       for (const lock of locks) this.baseline.locks.add(`${server} ${lock}`);
@@ -263,6 +264,14 @@ export class BuiltInChecks {
   private opens(host: number, known: readonly object[]): boolean {
     return this.held(host).some((each) => !known.includes(each) && each.flow.fromPort >= 32_768);
   }
+}
+
+/** With these, a service turns a request away before it looks at what is asked. */
+const TURNED_AWAY = [401, 403, 407, 429];
+
+/** A write can be repeated only if it was carried out, and its repetition got as far as the first one. */
+function showsRepeatable({ sent, status }: Exchange, repeated: number): boolean {
+  return /^(GET|HEAD) /.test(sent) || (status !== null && status < 400 && !TURNED_AWAY.includes(repeated));
 }
 
 const keyOf = ({ service, port, route }: Exchange): string => `${service} ${port} ${route}`;

@@ -74,7 +74,7 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
   readonly writeBack?: boolean;
   /**
    * Which uncaught errors of a service fail the run. `unexpected`, the default, ignores errors that a fault caused,
-   * such as ENOSPC and ECONNRESET. An uncaught error of a client always fails the run, unless the client has `restart`.
+   * such as ENOSPC and ECONNRESET, and any error of a boot at which another host was down. An uncaught error of a client always fails the run, unless the client has `restart`.
    */
   readonly failOnCrash?: 'any' | 'unexpected' | 'none';
   /**
@@ -96,7 +96,9 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
    * load. This saves most of a boot. Every failure and a sample of other runs are checked by a replay that keeps nothing.
    */
   readonly keep?: readonly string[];
-  /** Files to load in place of packages that cannot run here, such as native addons. */
+  /** Rejects the module forms that only tsx and bundlers accept, as Node does. By default they run, with a notice. */
+  readonly strictModules?: boolean;
+  /** Files to load in place of packages or built-in modules that cannot run here, such as native addons. `migrate` gets them too. */
   readonly substitutes?: Readonly<Record<string, Entry>>;
 }
 

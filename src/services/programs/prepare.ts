@@ -65,6 +65,7 @@ const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
   failOnCrash: z.enum(['any', 'unexpected', 'none']),
   substitutes: z.record(z.string(), ENTRY),
   unsupported: z.enum(['catchable', 'error']),
+  strictModules: z.boolean(),
   keep: z.array(z.string().min(1)),
   root: ENTRY,
   exclude: z.array(z.string().min(1)),
@@ -94,6 +95,7 @@ export async function partsFor(name: string, given: SystemDefinition, hasUsers: 
     substitutes,
     exclude: definition.exclude,
     keep: definition.keep,
+    isStrict: definition.strictModules,
   };
   const images = new Map<string, Promise<Image>>();
   const imageOf = (entry: Entry, folder = definition.root): Promise<Image> => {

@@ -29,7 +29,7 @@ const SOURCE = `
     require('node:fs').writeSync(2, 'firedrill: seed ' + seed + ', host ' + hosts[host] + ': ' + what + '\\n');
   }
 
-  async function stop(cause, run, isWrong) {
+  async function stop(cause, run, isOneTurn, isWrong) {
     const session = new (require('node:inspector/promises').Session)();
     const urls = new Map();
     const alive = setInterval(() => {}, 1000);
@@ -50,7 +50,7 @@ const SOURCE = `
       for (let step = 0; step < 1000 && isInTurn() && !isOfProgram(frames[0]); step++)
         frames = await stackAfter('Debugger.stepInto');
       if (isInTurn() && isOfProgram(frames[0])) {
-        shared[${REPORT_BYTES}] = report.write(JSON.stringify({ cause, host: shared[${HOST}], frames: frames.slice(0, 30) }));
+        shared[${REPORT_BYTES}] = report.write(JSON.stringify({ cause, isOneTurn, host: shared[${HOST}], frames: frames.slice(0, 30) }));
         await session.post('Debugger.resume', { terminateOnResume: true });
       }
     }
@@ -63,24 +63,25 @@ const SOURCE = `
   const isCompiling = ([url]) => /\\/(src|dist)\\/node\\/loading\\/(translate|typescript)\\.[jt]s$/.test(url);
 
   (async () => {
-    for (let run = 0, turn = 0, sinceMs = -1, grownMax = 0, hasWarned = false; ; ) {
+    for (let run = 0, turn = 0, sinceMs = -1, grownMax = 0, hasWarned = false, grownBefore = 0; ; ) {
       if (shared[${RUN}] % 2 === 0) Atomics.wait(shared, ${RUN}, shared[${RUN}] & ~1);
       Atomics.wait(shared, ${WORDS - 1}, 0, 20);
       if (run !== shared[${RUN}]) [run, grownMax, hasWarned] = [shared[${RUN}], heapBytes / 4, false];
       const host = shared[${HOST}];
       if (host < 0) continue;
       const grown = process.memoryUsage.rss() - shared[${RESIDENT_MB}] * 2 ** 20;
+      if (turn !== shared[${TURN}]) grownBefore = grown;
       if (grown > grownMax) {
         grownMax = grown + heapBytes / 20;
         if (!hasWarned) warn('memory has grown by ' + Math.round(grown / 2 ** 20) + ' MB in this run', host);
         hasWarned = true;
         const isFull = (_, { usedSize }) => usedSize > heapBytes * 0.4 || grown > Math.max(heapBytes, 2 ** 31);
-        if (canStop) await stop('memory', run, isFull);
+        if (canStop) await stop('memory', run, grown - grownBefore > heapBytes / 8, isFull);
       }
       if (turn !== shared[${TURN}]) [turn, sinceMs] = [shared[${TURN}], -1];
       else if (sinceMs < 0) sinceMs = cpuMs();
       else if (cpuMs() - sinceMs > shared[${LIMIT_MS}]) {
-        if (canStop) await stop('loop', run, (frames) => turn === shared[${TURN}] && !frames.some(isCompiling));
+        if (canStop) await stop('loop', run, true, (frames) => turn === shared[${TURN}] && !frames.some(isCompiling));
         else warn('a program does not return to the event loop', host);
         sinceMs = -1;
       }
@@ -88,8 +89,10 @@ const SOURCE = `
   })();`;
 
 /** What the watchdog has stopped. Frames are script, line and column, the innermost first. */
-interface Runaway {
+export interface Runaway {
   readonly cause: 'loop' | 'memory';
+  /** Whether one turn of the program is to blame. A run that grows slowly is stopped at another event each time. */
+  readonly isOneTurn: boolean;
   readonly host: number;
   readonly frames: readonly [script: string, line: number, column: number][];
 }
@@ -177,19 +180,22 @@ export function watchdog(): Watchdog {
   return (only ??= new Watchdog());
 }
 
-/** `images` are the programs of the host. */
-export function runawayError(
-  { cause, frames }: Runaway,
-  images: readonly Image[],
-  host: string,
-  seed: number,
-): UserError {
+/** The line at which a program was stopped. `images` are the programs of the host. */
+export function runawayPlace({ frames }: Runaway, images: readonly Image[]): string {
   const places = frames.flatMap(([url, line, column]) =>
     images.map(
       ({ locate }) => locate(url, line, column) ?? locate(decodeURI(url.replace(/^file:\/\//, '')), line, column),
     ),
   );
-  const place = places.find(Boolean)?.replace(/:\d+$/, '') ?? images.map(({ name }) => name).join(' or ');
+  const place = places.find((each) => each && !each.includes('node_modules/')) ?? places.find(Boolean);
+  return place?.replace(/:\d+$/, '') ?? images.map(({ name }) => name).join(' or ');
+}
+
+export function runawayAssumption(): string {
+  return `no correct turn takes ${turnSeconds()} s of processor time or fills the heap; FIREDRILL_TURN_SECONDS raises the time`;
+}
+
+export function runawayError({ cause }: Runaway, place: string, host: string, seed: number): UserError {
   const where = `(host ${host}, seed ${seed})`;
   if (cause === 'memory')
     return new UserError(

@@ -8,12 +8,13 @@ import type { RunContext, Unit } from '../../node/kernel/unit.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { leaveRealm } from '../../node/realm/realm.ts';
 import { HOME } from '../../node/syscalls.ts';
-import { UserError } from '../../plan/user-error.ts';
+import { isNoSpace, UserError } from '../../plan/user-error.ts';
 import type { OutsideRun } from '../../servers/outside/run.ts';
+import { requireSpace } from '../../servers/space.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { DOMAIN, mix1, scale } from '../../sim/mix.ts';
-import { MS } from '../../sim/time.ts';
+import { MS, type Us } from '../../sim/time.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
 import { JourneyRun, type KnownJourney } from '../journeys/run.ts';
@@ -23,15 +24,13 @@ import { UserSubject } from '../run/subject.ts';
 import { requestsTo } from '../servers/definition.ts';
 import type { OutsideHosts } from '../servers/outside.ts';
 import { type PlacedServer, RunningServers } from '../servers/run.ts';
+import { Crashes } from './crashes.ts';
 import type { Program, SystemDefinition } from './definition.ts';
 import { ProgramFaults } from './faults.ts';
 import { besideEntry, type GivenFile } from './files.ts';
-import { runawayError, watchdog } from './runaway.ts';
+import { runawayAssumption, runawayError, runawayPlace, watchdog } from './runaway.ts';
 import { UnsupportedUses } from './unsupported-uses.ts';
 
-/** Errors that faults cause. To die of one and be restarted is a way to handle it. */
-const FROM_FAULTS =
-  /^(EIO|ENOSPC|EPIPE|ECONNRESET|ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|EAI_AGAIN|UND_ERR_(SOCKET|\w+_TIMEOUT))$/;
 /** How often a rolling upgrade looks whether it may go on. */
 const UPGRADE_STEP_US = 100 * MS;
 /** A service that has failed counts as back when it has stayed up for so long. */
@@ -57,7 +56,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   readonly realServers: RunningServers;
   readonly journeys: JourneyRun | undefined;
   private readonly outside: ReadonlyMap<number, OutsideRun>;
-  private readonly failOnCrash: SystemDefinition['failOnCrash'];
+  private readonly crashes: Crashes;
+  private readonly isFirstRun: boolean;
   private readonly faults: ProgramFaults;
   private readonly isStrict: boolean;
   protected readonly uses = new UnsupportedUses();
@@ -88,7 +88,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.faults = new ProgramFaults(engine, definition.writeBack ?? true);
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
-    this.failOnCrash = definition.failOnCrash ?? 'unexpected';
+    this.crashes = new Crashes(engine, definition);
+    this.isFirstRun = baseline === null;
     this.upgradeUs =
       baseline === null ? 0 : scale(mix1(world.seed, DOMAIN.program, 0), baseline.fromUs, baseline.untilUs);
     this.installations = hosts.map((programs, host) => ({
@@ -146,22 +147,30 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       throw error;
     };
     super.start();
+    this.crashes.watch();
     for (const host of this.outside.keys()) this.machine(host).scheduleStart(0);
     if (this.upgrades.length > 0) this.engine.appoint(this.upgradeUs, () => this.upgrade());
   }
 
   override drive(): string {
-    return this.guarded(() => super.drive());
+    return this.guarded(() => super.drive(), this.isFirstRun ? undefined : '');
   }
 
-  /** Drives the run under the watchdog, and then ends its programs and servers. */
-  guarded<Ending>(drive: () => Ending): Ending {
+  /**
+   * Drives the run under the watchdog, and then ends its programs and servers. With `looping`, an endless loop is a finding
+   * and the run has that ending. Otherwise it is an error: in the first run it may be a boot that only needs more time.
+   */
+  guarded<Ending>(drive: () => Ending, looping?: Ending): Ending {
     try {
-      const ending = this.watched(drive);
+      const ending = this.watched(drive, looping);
+      if (this.engine.findings.length > 0 && this.servers.some((host) => this.isServer(host))) requireSpace();
       if (this.engine.findings.some(({ property }) => property === 'INV-RECOVERS' || property === 'INV-CHECK'))
         for (const kernel of this.kernels) kernel?.noteWaits();
       if (this.isStrict && this.uses.list.length > 0) throw this.uses.error();
       return ending;
+    } catch (error) {
+      if (isNoSpace(error)) requireSpace(error);
+      throw error;
     } finally {
       for (const kernel of this.kernels) kernel?.halt(false);
       // An async `atEnd` may still query the servers.
@@ -195,8 +204,12 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     return JSON.stringify(this.outside.get(host)?.answer(JSON.parse(question)) ?? {});
   }
 
+  hadFault(host: number, fromUs: Us, untilUs: Us): boolean {
+    return this.crashes.hadFault(host, fromUs, untilUs);
+  }
+
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
-    const isBorne = this.failOnCrash === 'none' || (this.failOnCrash === 'unexpected' && FROM_FAULTS.test(code));
+    const isBorne = this.crashes.isBorne(code);
     if ((isBorne || this.journeys?.isLearning) && unit.restart !== 'no') return;
     if (code === 'ENOENT') error += "; a host has only the project's folder, `files` and what programs wrote";
     this.engine.report('INV-NO-EXCEPTION', `crash at ${site || unit.image.name}`, {
@@ -256,7 +269,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     return paths.find((path) => this.installations.some(({ inodes }) => inodes.used.has(path))) ?? paths[0]!;
   }
 
-  private watched<Ending>(drive: () => Ending): Ending {
+  private watched<Ending>(drive: () => Ending, looping: Ending | undefined): Ending {
     const { seed } = this.engine.plan;
     const ending = watchdog().watch(
       seed,
@@ -268,7 +281,12 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     delete this.kernels[ending.host];
     leaveRealm();
     const images = this.installations[ending.host]!.units.map(({ image }) => image);
-    throw runawayError(ending, images, this.machine(ending.host).name, seed);
+    const [on, at] = [this.machine(ending.host).name, runawayPlace(ending, images)];
+    if (looping === undefined || !ending.isOneTurn) throw runawayError(ending, at, on, seed);
+    // Where in the loop it was stopped depends on real time, so neither the hash nor the site may show that.
+    this.world.trace.abandon(this.world.nowUs, this.world.events);
+    this.engine.report('INV-RECOVERS', `endless-loop: ${on}`, { on, at, assumes: runawayAssumption() });
+    return looping;
   }
 
   protected fill(host: number, given: readonly GivenFile[]): Inodes {
@@ -295,6 +313,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       localhost: new Map(Object.entries(localhost).map(([port, to]) => [Number(port), this.forwardedTo(name, to)])),
       restart: restart ?? (isService ? 'on-failure' : 'no'),
       restartUs: restartMs * MS,
+      isService,
       lives: 0,
       exitCode: null,
     };

@@ -7,7 +7,7 @@ const MARK = 'unsupported:';
 /** The start of the mark that carries a sentence about what a run has not tested. */
 export const CAVEAT = 'caveat:';
 const DO_WITHOUT =
-  'do without it under test, or name a stand-in under `substitutes`; docs/reference/node-runtime.md lists what is simulated';
+  'do without it under test, or name a stand-in under `substitutes` for the package or the built-in module; docs/reference/node-runtime.md lists what is simulated';
 
 const LOOSE_NOTICE =
   'Notice: plain Node would reject these module forms. They ran as under tsx or a bundler; `strictModules: true` makes them errors:';

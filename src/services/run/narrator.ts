@@ -14,6 +14,7 @@ export function narratorWith(source?: Narrator['source']): Narrator {
 const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-AT-END': 'the check at the end failed with "{site}"',
   'INV-CHECK': 'a built-in check failed with "{site}"',
+  'INV-RECOVERS endless-loop': '{on} does not return to its event loop, and was stopped at {at}',
   'INV-ALWAYS': 'the assertion "{site}" failed',
   'INV-NO-EXCEPTION': '{on} crashed with {error}',
 };
@@ -29,7 +30,10 @@ const CLUE_LINES_MAX = 40;
 const WEIGHTS: readonly (readonly [pattern: RegExp, weight: number])[] = [
   // The violation, or the fault, says the same.
   [/^(finds ".*" false|starts again$)|^session .*: (BEGIN|connects)/, 0],
+  // The further lines of a printed error.
+  [/^prints (\s+at |\s+\w+: |\}$)/, 0],
   [/^crashes: /, 7],
+  [/^exits with 0 /, 2.5],
   [/ fails: |\bE[A-Z]{4,}\b|ERROR|FATAL|rolled back|is lost|with the request|^(exits with|gets SIG|is denied|loses its|answers 5)/, 5],
   [/^after \d+ ms|waits for session/, 4],
   [/^(prints|closes its|sees that|ends the body)|^session .*: COMMIT$/, 2.5],
@@ -47,13 +51,19 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   // A scenario ends under load, so what a program waits for at that moment says nothing about the failure.
   const waits = run.plan.cluster.operated ? [] : waitMoments(run, all, source);
   const suspects = waits.length > 0 ? new Set() : suspectStatements(run.records, isClue);
+  const stuck = waits.filter(({ kind }) => kind === 'wait');
+  // What a client does while it polls for a stuck service only repeats itself.
+  const poller = stuck.length > 0 ? waits.find(({ kind }) => kind === 'event')?.host : undefined;
+  const isPoll = (place: number, host: number): boolean =>
+    poller !== undefined && place > stuck[0]!.place && poller === (run.records[place]?.data?.client ?? host);
   const phases = run.records.flatMap(({ kind, text }, place): Moment[] =>
     kind === RECORD.operator ? [{ place, host: -1, kind: 'check', text, weight: 5 }] : [],
   );
   const seen = new Map<string, number>();
   const said = lines.flatMap(({ place, host, site, text }): Moment[] => {
     const [, weight = 0] = WEIGHTS.find(([pattern]) => pattern.test(text)) ?? [];
-    if (weight === 0) return [];
+    if (weight === 0 || (weight < 5 && isPoll(place, host))) return [];
+    if (text.startsWith('exits with 0') && stuck.some((wait) => wait.place === place)) return [];
     const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
     const topic = `${host} ${site} ${text.replace(/\d+/g, '#').slice(0, 32)}`;
     if (suspects.has(place)) return [{ ...moment, weight: 9.5, topic: `${place}` }];

@@ -1,6 +1,8 @@
 import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { durationText } from '../../report/duration.ts';
 import { SECOND } from '../../sim/time.ts';
+import { RECORD } from '../../sim/trace.ts';
+import { exitMoments, stallMoments } from './stalls.ts';
 import type { ProgramLine } from './story.ts';
 
 /** The lines that a program's runtime writes when it is asked what the program waits for. */
@@ -12,8 +14,32 @@ export function isAboutWaiting({ text }: ProgramLine): boolean {
   return WAITS.test(text) || UNANSWERED.test(text) || KEPT.test(text);
 }
 
-/** For each host that hangs, a moment at the time when its wait began. */
+/** The moments that say who is stuck. Where a client only polls, its moment is an `event`, and the services are looked at. */
 export function waitMoments(run: FailedRun, lines: readonly ProgramLine[], source: Narrator['source']): Moment[] {
+  const waits = ownWaits(run, lines, source);
+  const actions = lines.filter((line) => !isAboutWaiting(line));
+  const exits = exitMoments(
+    run,
+    actions,
+    run.records.findIndex(({ kind }) => kind === RECORD.fault),
+  );
+  const stalls = waits.some(({ kind }) => kind === 'event') ? stallMoments(run, actions) : [];
+  const named = new Set([...waits, ...exits].map(({ host }) => host));
+  return [
+    ...waits.filter(({ host }) => !exits.some((exit) => exit.host === host)),
+    ...exits,
+    ...stalls.filter(({ host }) => !named.has(host)),
+  ];
+}
+
+/** A client that does not end is polling, and not stuck, if its wait began long after the last fault. */
+function isPolling({ records, finding }: FailedRun, waitedUs: number): boolean {
+  const healedUs = records.findLast(({ kind }) => kind === RECORD.fault)?.atUs ?? 0;
+  return finding.site === 'client-does-not-end' && waitedUs < (finding.atUs - healedUs) / 2;
+}
+
+/** For each host that hangs, a moment at the time when its wait began. */
+function ownWaits(run: FailedRun, lines: readonly ProgramLine[], source: Narrator['source']): Moment[] {
   const { records, finding, nameOf } = run;
   return [...Map.groupBy(lines.filter(isAboutWaiting), ({ host }) => host)].flatMap(([host, own]): Moment[] => {
     const name = nameOf(host);
@@ -43,6 +69,10 @@ export function waitMoments(run: FailedRun, lines: readonly ProgramLine[], sourc
     );
     const moment = { place, host, kind: 'wait', weight: isBlamed ? 20 : 15, topic: `wait ${host}`, details } as const;
     if (wait === undefined) return [{ ...moment, text: 'awaits nothing in its own code, but does not end' }];
+    if (isPolling(run, wait.us)) {
+      const text = `is still polling or retrying, and now waits for ${wait.what}`;
+      return isBlamed ? [{ ...moment, kind: 'event', weight: 10, text, source: wait.site }] : [];
+    }
     const cause = `${name} waits at ${wait.site.split(' via ')[0]} for ${wait.what}`;
     return [
       {

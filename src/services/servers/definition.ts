@@ -3,13 +3,24 @@ import type { OutsideRequest } from '../../servers/outside/protocol.ts';
 import type { OutsideRun } from '../../servers/outside/run.ts';
 import type { Server } from '../../servers/server.ts';
 
+/** The options of a system that also hold for a server's own programs, such as a migration. */
+export interface LoadingOptions {
+  readonly substitutes?: Readonly<Record<string, URL | string>>;
+  readonly strictModules?: boolean;
+}
+
 /** A real server as an entry of `services`: what `postgres()` and `redis()` return. */
 export interface ServerPart {
   /** The name of the function that made it. */
   readonly server: string;
   readonly options?: object;
   /** Loads the server's code and starts the real server. It is called once for each host that has this entry. */
-  prepare(host: string, services: Readonly<Record<string, unknown>>, startUnixMs?: number): Promise<Server>;
+  prepare(
+    host: string,
+    services: Readonly<Record<string, unknown>>,
+    startUnixMs?: number,
+    loading?: LoadingOptions,
+  ): Promise<Server>;
 }
 
 export function isServerPart(part: unknown): part is ServerPart {

@@ -6,7 +6,7 @@ export function postgres(options: PostgresOptions = {}): ServerPart {
   return {
     server: 'postgres',
     options,
-    prepare: async (host, _, startMs) =>
-      (await import('./prepare-postgres.ts')).preparePostgres(host, options, startMs),
+    prepare: async (host, _, startMs, loading) =>
+      (await import('./prepare-postgres.ts')).preparePostgres(host, options, startMs, loading),
   };
 }

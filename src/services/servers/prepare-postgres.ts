@@ -9,10 +9,11 @@ import { Instance } from '../../servers/postgres/pglite/instance.ts';
 import { Postgres } from '../../servers/postgres/server.ts';
 import { scriptsOf } from '../../servers/postgres/sql-files.ts';
 import type { Server } from '../../servers/server.ts';
-import type { Entry, Program } from '../programs/definition.ts';
+import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
 import { preparePrograms } from '../programs/prepare.ts';
 import { checkForm } from '../run/form.ts';
 import { runOn } from '../run/system.ts';
+import type { LoadingOptions } from './definition.ts';
 import type { PostgresOptions, SqlSource } from './postgres-options.ts';
 
 const SOURCE = z.union([z.string(), z.instanceof(URL)]);
@@ -37,6 +38,7 @@ export async function preparePostgres(
   host: string,
   options: PostgresOptions,
   startMs = START_WALL_MS,
+  loading: LoadingOptions = {},
 ): Promise<Server> {
   checkForm('postgres', FORM, options);
   const { setup = [], settings = {}, port = 5_432 } = options;
@@ -46,7 +48,8 @@ export async function preparePostgres(
   const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
   const setUp = async (engine: Engine, version: string): Promise<Server> => {
     const server = new Postgres(engine, { port, version, startUnixMs: startMs - 1_000, settings }, scripts);
-    if (migrate !== undefined) await server.migrate(() => runMigration(host, server, migrate, startMs));
+    if (migrate !== undefined)
+      await server.migrate(() => runMigration(host, server, migrate, { ...loading, startTime: new Date(startMs) }));
     return server;
   };
   if (options.engine === 'pglite') {
@@ -64,14 +67,19 @@ export async function preparePostgres(
 }
 
 /** Preparing a system runs it once without faults. Here that run is the migration. Returns the digest of its code and trace. */
-async function runMigration(host: string, server: Server, program: Entry | Program, startMs: number): Promise<string> {
+async function runMigration(
+  host: string,
+  server: Server,
+  program: Entry | Program,
+  shared: Partial<SystemDefinition>,
+): Promise<string> {
   const client = `${host}-migration`;
   let hasEnded = false;
   const system = await preparePrograms('migration', {
     services: { [host]: { server: 'postgres', prepare: async () => server } },
     clients: { [client]: program },
     faults: [],
-    startTime: new Date(startMs),
+    ...shared,
     atEnd() {
       hasEnded = true;
     },

@@ -1,11 +1,12 @@
 import type { System } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { faultKindOf, type Passage } from '../../servers/faults.ts';
+import { requireSpace } from '../../servers/space.ts';
 import type { Definition } from '../definition.ts';
 import type { Baseline } from '../run/draw.ts';
 import { startMsOf } from '../run/form.ts';
 import { storyLines } from '../run/story.ts';
-import { isServerPart } from './definition.ts';
+import { isServerPart, type LoadingOptions } from './definition.ts';
 import { type Suffering, serverFaultGenerator } from './draw.ts';
 import type { PlacedServer } from './run.ts';
 
@@ -24,17 +25,24 @@ export function withGeneralFaults<Given extends Definition<unknown>>(definition:
 
 /** Starts the real servers of a definition. */
 export async function prepareServers(definition: Definition<unknown>): Promise<PlacedServer[]> {
+  const { substitutes, strictModules } = definition as LoadingOptions;
+  const loading = { ...(substitutes && { substitutes }), ...(strictModules && { strictModules }) };
   for (const [name, part] of Object.entries({ ...definition.clients, ...definition.auditors }))
     if (isServerPart(part)) throw new UserError(`the client ${name} is ${part.server}()`, 'list it under `services`');
   const placed: PlacedServer[] = [];
   for (const [host, [name, part]] of Object.entries(definition.services).entries())
     if (isServerPart(part))
-      placed.push({
-        host,
-        name,
-        definedBy: part.server,
-        server: await part.prepare(name, definition.services, startMsOf(definition)),
-      });
+      try {
+        placed.push({
+          host,
+          name,
+          definedBy: part.server,
+          server: await part.prepare(name, definition.services, startMsOf(definition), loading),
+        });
+      } catch (error) {
+        requireSpace(error);
+        throw error;
+      }
   return placed;
 }
 

@@ -183,7 +183,9 @@ const TREES: Record<string, Tree> = {
   },
 };
 
-it.each(Object.keys(TREES))('loads as Node does: %s', (name) => expectLikeNode(TREES[name]!));
+it.each(Object.keys(TREES))('loads as Node does: %s', (name) =>
+  expectLikeNode(TREES[name]!, {}, name === 'errors of import()'),
+);
 
 it('preloads what NODE_OPTIONS names', () =>
   expectLikeNode(

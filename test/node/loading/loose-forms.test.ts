@@ -179,3 +179,14 @@ it('names each form once, with its first line', async () => {
     `  main.mjs:4: ${LOOSE_FORMS.variable}`,
   ]);
 });
+
+it.each([
+  'no extension',
+  '__dirname',
+  'JSON without its attribute',
+  'a name from JSON',
+  'import in a package of CommonJS',
+  'an import assertion',
+])('is an error of the project with strictModules: %s', (name) =>
+  expect(runTree(TREES[name]![1], { strictModules: true })).rejects.toThrow(/^main\.m?js:1: .*remedy/s),
+);

@@ -28,10 +28,14 @@ export async function printedBy(tree: Tree, more: Partial<SystemDefinition> = {}
   return logs('c');
 }
 
-export async function expectLikeNode(tree: Tree, env: Record<string, string> = {}): Promise<void> {
+export async function expectLikeNode(
+  tree: Tree,
+  env: Record<string, string> = {},
+  strictModules = false,
+): Promise<void> {
   const root = plant(tree);
   const entry = join(root, Object.keys(tree)[0]!);
-  const { logs, reason } = await runAlone(entry, { clients: { c: { entry, env } } });
+  const { logs, reason } = await runAlone(entry, { clients: { c: { entry, env } }, strictModules });
   const real = execFileSync(process.execPath, ['--no-warnings', entry], { cwd: root, encoding: 'utf8', env });
   expect(real).not.toBe('');
   expect([...logs('c'), reason]).toEqual(real.split('\n'));

@@ -54,10 +54,11 @@ function workerThreads(): object {
   };
 }
 
-/** Code can be run in the program's own context. A further context would have the real clock and randomness. */
+/** Code can be run in the program's own context. A further one would have the real clock and randomness, so it can be made and not used. */
 function vm(): object {
   // biome-ignore lint/security/noGlobalEval: the program asks for it, and it runs within the program's realm
   const evaluate = eval;
+  const contexts = new WeakSet<object>();
   class Script {
     readonly #code: string;
 
@@ -71,12 +72,17 @@ function vm(): object {
   }
   Object.assign(Script.prototype, denied('vm.Script', 'runInContext runInNewContext createCachedData'));
   return {
-    ...denied('vm', 'createContext runInContext runInNewContext measureMemory'),
+    ...denied('vm', 'runInContext runInNewContext measureMemory'),
     Script,
     createScript: (code: string) => new Script(code),
     runInThisContext: (code: string) => evaluate(code),
     compileFunction: (code: string, names: string[] = []) => new Function(...names, code),
-    isContext: () => false,
+    createContext(sandbox: unknown = {}): object {
+      const context = typeof sandbox === 'object' && sandbox !== null ? sandbox : {};
+      contexts.add(context);
+      return context;
+    },
+    isContext: (value: object) => contexts.has(value),
     constants: {},
   };
 }

@@ -169,7 +169,7 @@ export function notFound({ code, message }: Failure, request: string, parent: So
   const isData =
     isPath(request) && (request.endsWith('.json') || life.host.isOnDisk(posix.resolve(parent.folder, request)));
   const remedy = isPath(request)
-    ? 'fix the path, or choose a `root` and an `exclude` that leave the file visible'
+    ? 'fix the path, or give the program a `root` that holds the file, and keep the file out of `exclude`'
     : 'install the package, or name a stand-in under `substitutes`';
   if (!isData || site !== '') life.host.cannotLoad(message, site, remedy);
   return coded(code, message);

@@ -9,15 +9,20 @@ interface Pending extends Job {
   readonly beganUs: number;
   /** It was made by `await` or `then`, so something waits here for another promise. */
   readonly isDerived: boolean;
+  /** That other promise, if it was pending then. */
+  readonly awaited: (Job & { readonly beganUs: number }) | undefined;
 }
 
 /** A program that leaks promises must not make its recording grow without end. The oldest are forgotten. */
 const PENDING_MAX = 20_000;
+const RESUMED_MAX = 2_000;
 const SHOWN = 3;
 /** An endless loop of promises must not keep all its stacks. */
 const DEPTH_MAX = 256;
 
 const pending = perLife(() => new Map<object, Pending>());
+/** The `await`s and `then`s that have gone on, by the time at which the promise that they waited for was made. */
+const resumed = perLife(() => new Map<number, Pending[]>());
 const capture = Error.captureStackTrace;
 
 const HOOKS = {
@@ -26,13 +31,20 @@ const HOOKS = {
     const all = pending();
     const cause = (life.job?.depth ?? 0) < DEPTH_MAX ? life.job : undefined;
     const depth = (cause?.depth ?? 0) + 1;
-    const entry = { beganUs: life.host.loopUs(), isDerived: parent !== undefined, cause, depth };
+    const awaited = parent && all.get(parent);
+    const entry = { beganUs: life.host.loopUs(), isDerived: parent !== undefined, awaited, cause, depth };
     capture(entry);
     all.set(promise, entry);
     if (all.size > PENDING_MAX) all.delete(all.keys().next().value as object);
   },
   before(promise: object): void {
-    if (life !== undefined) life.job = pending().get(promise);
+    if (life === undefined) return;
+    const entry = (life.job = pending().get(promise));
+    if (entry?.awaited === undefined) return;
+    const [all, { beganUs }] = [resumed(), entry.awaited];
+    if (!all.has(beganUs)) all.set(beganUs, []);
+    if (all.get(beganUs)!.length < RESUMED_MAX) all.get(beganUs)!.push(entry);
+    if (all.size > RESUMED_MAX) all.delete(all.keys().next().value as number);
   },
   after(): void {
     if (life !== undefined) life.job = undefined;
@@ -62,7 +74,7 @@ interface Wait {
 
 const isOwn = (site: string): boolean => site !== '' && !site.includes('node_modules/');
 
-function waitOf(entry: Pending): Wait[] {
+function waitOf(entry: Job & Partial<Pending> & { readonly beganUs: number }): Wait[] {
   const frames = framesOf(entry).filter((frame) => !frame.isAsync());
   const at = frames.findIndex((frame) => isOwn(siteOf([frame])));
   if (at < 0) return [];
@@ -77,9 +89,30 @@ function waitOf(entry: Pending): Wait[] {
   return [{ line, site: siteOf(frames.slice(at - 1)), what: `${owner}${name}()`, beganUs, rank: 0 }];
 }
 
+/** Whether the program's own code waits, or has waited, in `entry` for the result of a call. */
+function awaitsCall(entry: Pending, call: Wait): boolean {
+  if (entry.awaited?.beganUs !== call.beganUs || waitOf(entry)[0]?.rank !== 1) return false;
+  return waitOf(entry.awaited)[0]?.line === call.line;
+}
+
+/** A library may leave promises pending inside a call that has returned its result. The program does not wait for those. */
+function hasFinished(wait: Wait): boolean {
+  if (
+    wait.rank !== 0 ||
+    !resumed()
+      .get(wait.beganUs)
+      ?.some((entry) => awaitsCall(entry, wait))
+  )
+    return false;
+  return ![...pending().values()].some((entry) => awaitsCall(entry, wait));
+}
+
 /** One wait for each line of the program, with the number of times that it is waited for there. The likeliest comes first. */
 function waitsByLine(): (Wait & { readonly count: number })[] {
-  const all = [...pending().values()].flatMap(waitOf).sort((one, other) => one.rank - other.rank);
+  const all = [...pending().values()]
+    .flatMap(waitOf)
+    .filter((wait) => !hasFinished(wait))
+    .sort((one, other) => one.rank - other.rank);
   const awaited = all.filter(({ rank }) => rank < 2);
   const lines = [...Map.groupBy(awaited.length > 0 ? awaited : all, ({ line }) => line).values()].map((same) => {
     const first = same[0] as Wait;

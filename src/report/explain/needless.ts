@@ -1,0 +1,46 @@
+import type { RunOptions, RunOutcome } from '../../engine/run.ts';
+import type { System } from '../../engine/system.ts';
+import type { FaultPlan, RunPlan } from '../../plan/plan.ts';
+import type { Explanation, Odds } from '../explanation.ts';
+import { explain, explainRun, mainFinding, namedFaults, type Recorded } from './explain.ts';
+
+/** Each fault takes one or two whole runs to check, and the reader is waiting. */
+const CHECKS_MAX = 5;
+
+/**
+ * Explains a failed run of a user's system, and checks its headline. One run does not show which of its faults matter, so
+ * the plan runs again without each fault that the headline would name. A fault that the failure does not need is left out.
+ * Null for a run that did not fail.
+ */
+export async function explainChecked(
+  system: System,
+  recorded: Recorded,
+  run: (plan: RunPlan, options: RunOptions) => Promise<Pick<RunOutcome, 'result'>>,
+  odds?: Odds,
+): Promise<Explanation | null> {
+  const { plan, verdict } = recorded.result;
+  const finding = mainFinding(system, recorded.result);
+  // The faults of a scenario are its incident, and the built-in models have too many for a few runs to decide.
+  const isChecked = system.digest !== undefined && plan.alerts === null;
+  if (finding === undefined || verdict !== 'failed' || !isChecked) return explainRun(system, recorded, odds);
+  const failsWith = async (isKept: (fault: FaultPlan) => boolean): Promise<boolean> => {
+    const { result } = await run({ ...plan, faults: plan.faults.filter(isKept) }, { recording: false });
+    return result.findings.some(({ property, site }) => property === finding.property && site === finding.site);
+  };
+  let failsUnaided: boolean | undefined;
+  const needless = new Set<string>();
+  const checked = new Set<string>();
+  for (;;) {
+    const label = namedFaults(system, recorded, finding, needless, odds).find((each) => !checked.has(each));
+    if (label === undefined) break;
+    if (checked.size === CHECKS_MAX) return explain(system, recorded, finding, odds, { needless, isUnsure: true });
+    checked.add(label);
+    const isLeft = (fault: FaultPlan): boolean => fault.label !== label && !needless.has(fault.label);
+    if (!(await failsWith(isLeft))) continue;
+    // Two faults may each be enough. The one that the story leads to is then a true cause.
+    const isEnough =
+      !(failsUnaided ??= await failsWith(() => false)) && (await failsWith((fault) => fault.label === label));
+    if (!isEnough) needless.add(label);
+  }
+  return explain(system, recorded, finding, odds, { needless, isUnsure: false });
+}
