@@ -1,9 +1,12 @@
 import { defined } from '../engine/systems/defined.ts';
 import type { DefinedSystem } from '../services/definition.ts';
+import { withDefinition } from '../services/journeys/defined.ts';
 import type { SystemDefinition } from '../services/programs/definition.ts';
 
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
 export type { OutsideRequest } from '../servers/outside/protocol.ts';
+export type { Mail, MailLink } from '../servers/smtp/mail.ts';
+export type { SmtpOptions } from '../servers/smtp/server.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../services/check.ts';
 export type { Checks, ClientRequest } from '../services/checks/definition.ts';
 export {
@@ -41,10 +44,12 @@ export {
 export { postgres } from '../services/servers/postgres.ts';
 export type { PostgresOptions, SqlSource } from '../services/servers/postgres-options.ts';
 export { type RedisOptions, redis } from '../services/servers/redis.ts';
+export { smtp } from '../services/servers/smtp.ts';
 export { always, operation, sometimes } from './probes.ts';
 
 /** A system of ordinary Node programs. The files are read and validated on the first run. */
 export function defineSystem(definition: SystemDefinition): DefinedSystem {
   const name = definition?.name ?? 'app';
-  return defined(name, async () => (await import('../services/programs/prepare.ts')).preparePrograms(name, definition));
+  const prepare = async () => (await import('../services/programs/prepare.ts')).preparePrograms(name, definition);
+  return withDefinition(defined(name, prepare), definition);
 }

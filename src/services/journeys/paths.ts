@@ -1,9 +1,8 @@
 import { JSONPath } from 'jsonpath-plus';
+import { unescaped } from '../../servers/smtp/entities.ts';
 import { pairOf } from './cookies.ts';
 import { type HttpRequest, type HttpResponse, headerOf } from './journey.ts';
 import { ATTRIBUTE_PATH, patternOf } from './references.ts';
-
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
 
 /** The value at a path in the `headers`, `cookies` or `body` of a message; undefined if there is none. */
 export function valueIn({ headers, body }: HttpRequest | HttpResponse, part: string, path: string): string | undefined {
@@ -41,10 +40,4 @@ function attributeIn(page: string, [tag, key = '', value, wanted = '']: readonly
     if ((tag === '*' || name.toLowerCase() === tag) && attributes.get(key) === value) return attributes.get(wanted);
   }
   return undefined;
-}
-
-export function unescaped(html: string): string {
-  return html.replace(/&(?:#(x[\da-f]{1,4}|\d{1,5})|(\w+));/gi, (whole, code, name) =>
-    code === undefined ? (ENTITIES[name] ?? whole) : String.fromCharCode(Number(`0${code}`)),
-  );
 }

@@ -6,6 +6,7 @@ import type { ServerData, Stop } from '../../servers/data.ts';
 import { ServerFaults } from '../../servers/faults.ts';
 import { ServerKernel } from '../../servers/host.ts';
 import type { Server, ServerRun, SessionState } from '../../servers/server.ts';
+import type { Mail } from '../../servers/smtp/mail.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { World } from '../../sim/world.ts';
@@ -16,7 +17,7 @@ import type { Queries } from './definition.ts';
 export interface PlacedServer {
   readonly host: number;
   readonly name: string;
-  /** The function that defined it: `postgres` or `redis`. */
+  /** The function that defined it: `postgres`, `redis` or `smtp`. */
   readonly definedBy: string;
   readonly server: Server;
 }
@@ -24,7 +25,7 @@ export interface PlacedServer {
 /** The real servers of one run. */
 export class RunningServers {
   readonly faults: ServerFaults;
-  readonly queries: Queries;
+  readonly queries: Queries & { mail(host?: string): Mail[] };
   /** Gets the stops of all sessions, in a trial of the search for races. It must be set before the run starts. */
   steer: ((stop: Stop) => void) | undefined;
   private readonly world: World;
@@ -42,6 +43,12 @@ export class RunningServers {
         return this.query('sql', 'postgres', host, [text, params, database]) as never;
       },
       command: (host, ...args) => this.query('command', 'redis', host, args) as never,
+      mail: (host) => {
+        const all = placed.flatMap(({ definedBy, name }) => (definedBy === 'smtp' ? [name] : []));
+        const names = host === undefined ? all : [host];
+        const mails = names.flatMap((name) => this.query('mail', 'smtp', name, []) as Mail[]);
+        return mails.sort((one, other) => one.atUs - other.atUs);
+      },
     };
     for (const { host, server } of placed) {
       this.faults.targets.set(host, {
@@ -111,7 +118,7 @@ export class RunningServers {
       throw new UserError(
         `${method}(): ${name} is not a ${definedBy}() host`,
         fitting.length === 0
-          ? `add a service such as db: ${definedBy}()`
+          ? `add a service such as ${definedBy === 'smtp' ? 'mail' : 'db'}: ${definedBy}()`
           : `name one of ${fitting.map((each) => each.name).join(', ')}`,
       );
     const running = this.kernels.get(found.host)?.server;
