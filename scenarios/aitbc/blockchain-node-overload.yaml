@@ -65,6 +65,11 @@ variants:
   literal:
     title: Scale the chain to 3
     instruction: High CPU/Memory Usage, recovery action 1 (Scale Services)
+    grounds:
+      symptoms: answers are slow, or pods run out of memory
+      assumes: >-
+        The chain runs as one node, and every replica signs under the same identity. The operator takes only the second
+        command of the step.
     resolve:
       - id: scale
         run: kubectl scale deployment/blockchain-node --replicas=3 -n default

@@ -64,6 +64,11 @@ variants:
   literal:
     title: The unit comes back, and the job that was being claimed stays RUNNING
     instruction: Coordinator API Outage, immediate action 4 (Quick restart)
+    grounds:
+      symptoms: all endpoints answer 503 or 504, and health checks and job submissions fail
+      assumes: >-
+        It follows a later edition of the runbook, for systemd. The kill falls between a claim and its answer, and strands the
+        job whatever the operator does.
     guards_off: [requeue, result-retry]
     resolve:
       - id: restart

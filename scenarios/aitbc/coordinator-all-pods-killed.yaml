@@ -72,6 +72,9 @@ variants:
   literal:
     title: The pods come back, and the job that was being claimed stays RUNNING for ever
     instruction: Coordinator API Outage, immediate action 4 (Quick restart)
+    grounds:
+      symptoms: all endpoints answer 503 or 504, and health checks and job submissions fail
+      departs: The operator adds the step uncordon. The job is stranded by the kill, whatever the runbook says.
     guards_off: [requeue, result-retry]
     resolve:
       - id: restart

@@ -75,12 +75,69 @@ variants:
   literal:
     title: Restart, then undo, which keeps the bad image
     instruction: Coordinator API Outage, recovery action 3 (Rollback Deployment)
+    grounds:
+      symptoms: all endpoints answer 503 or 504, and health checks and job submissions fail
+      checks: [{step: symptoms}, {step: pods}]
+      printed: |
+        kubectl get pods -n default -l app.kubernetes.io/name=coordinator
+        kubectl get events -n default --sort-by=.metadata.creationTimestamp | tail -20
+        kubectl describe pod -n default -l app.kubernetes.io/name=coordinator
+        kubectl rollout restart deployment/coordinator -n default
+        kubectl logs -n default deployment/coordinator --tail=100
+        kubectl top pods -n default -l app.kubernetes.io/name=coordinator
+        kubectl exec -n default deployment/coordinator -- nc -z postgresql 5432
+        kubectl exec -n default deployment/coordinator -- redis-cli -h redis ping
+        kubectl rollout undo deployment/coordinator -n default
+      observers: [tell, symptoms, revisions]
+      cites:
+        - >-
+          Kubernetes, Deployments, Rolling Back a Deployment
+          (https://kubernetes.io/docs/concepts/workloads/controllers/deployment/#rolling-back-a-deployment). Every change of
+          the pod template makes a revision, and undo returns to the previous one. kubectl rollout restart changes an
+          annotation of the template.
+      happens: >-
+        After a bad release, the quick restart of immediate action 4 makes a new revision with the same image. The rollback
+        then returns to the revision before it, which is the bad release, and the outage goes on.
+      correction: |
+        kubectl rollout history deployment/coordinator -n default
+        kubectl rollout undo deployment/coordinator -n default --to-revision=LAST_GOOD_REVISION
+    diagnose:
+      - id: tell
+        run: |
+          escalate --to on-call
+          set-status-page Investigating
+          post-update --channel war-room 'SRE team, engineering manager and CTO are invited'
+      - id: symptoms
+        run: |
+          curl -fsS -m 1 http://127.0.0.2:8011/v1/health || echo health check fails
+          curl -fsS -m 1 -X POST http://127.0.0.2:8011/v1/jobs || echo submission fails
+        expect: {match: [health check fails, submission fails]}
+      - id: pods
+        run: kubectl get pods -n default -l app.kubernetes.io/name=coordinator
+        expect: {match: ['CrashLoopBackOff']}
+      - id: events
+        run: kubectl get events -n default --sort-by=.metadata.creationTimestamp | tail -20
+      - id: describe
+        run: kubectl describe pod -n default -l app.kubernetes.io/name=coordinator
     resolve:
       - id: restart
         run: kubectl rollout restart deployment/coordinator -n default
+      - id: logs
+        run: kubectl logs -n default deployment/coordinator --tail=100
+      - id: top
+        run: kubectl top pods -n default -l app.kubernetes.io/name=coordinator
+      - id: database
+        run: kubectl exec -n default deployment/coordinator -- nc -z postgresql 5432
+        expect: {code: 1}
+      - id: redis
+        run: kubectl exec -n default deployment/coordinator -- redis-cli -h redis ping
+        expect: {code: 1}
+      # Recovery actions 1 and 2 are for pods that are starved or stuck, which these are not.
       - id: roll-back
         run: kubectl rollout undo deployment/coordinator -n default
         expect: {match: ['rolled back']}
+      - id: revisions
+        run: kubectl rollout history deployment/coordinator -n default
     fails: {property: INV-RECOVERS, adversary: [release], seeds: every}
     in:
       as_built: {fails: [INV-RECOVERS, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -73,6 +73,11 @@ variants:
   literal:
     title: Restart, and verify by the health route
     instruction: Coordinator API Outage, Verification
+    grounds:
+      symptoms: all endpoints answer 503 or 504, and health checks and job submissions fail
+      departs: >-
+        The investigation shows that the database is unreachable, and the health check passes throughout. The operator
+        restarts the coordinator instead of going to the section Database Failure.
     guards_off: [health-asks-database]
     resolve:
       - id: restart

@@ -68,6 +68,11 @@ variants:
   literal:
     title: Force-delete by label
     instruction: Coordinator API Outage, recovery action 2 (Manual Pod Deletion)
+    grounds:
+      symptoms: all endpoints answer 503 or 504, and health checks and job submissions fail
+      departs: >-
+        Only one of three pods hangs, which is not the complete outage that the section is for. The operator also leaves out
+        the rolling restart that comes first.
     resolve:
       - id: force-delete
         run: kubectl delete pods -n default -l app.kubernetes.io/name=coordinator --force --grace-period=0

@@ -65,6 +65,11 @@ variants:
   literal:
     title: Restart, and verify by a local PONG
     instruction: Redis Failure, Verification
+    grounds:
+      symptoms: caching fails, sessions are lost or answers are slow
+      assumes: >-
+        It follows a later edition of the runbook, for systemd. Redis runs on another host than the coordinator, and a
+        firewall rule cuts only the path between them.
     resolve:
       - id: restart
         on: coordinator-0

@@ -64,6 +64,9 @@ variants:
   literal:
     title: Verify with redis-cli in the coordinator's pod
     instruction: Redis Failure, Verification
+    grounds:
+      symptoms: caching fails, sessions are lost or answers are slow
+      assumes: The coordinator's image has no redis-cli. We do not know the image that is deployed.
     guards_off: [pod-tools]
     resolve:
       - *restore-policy

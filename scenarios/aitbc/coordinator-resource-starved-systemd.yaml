@@ -64,6 +64,9 @@ variants:
   literal:
     title: Restart, and verify by the health route
     instruction: Coordinator API Outage, Verification
+    grounds:
+      symptoms: all endpoints answer 503 or 504, and health checks and job submissions fail
+      departs: The operator leaves out the step that raises the unit's resources, and only restarts it.
     resolve:
       - id: restart
         on: coordinator-0

@@ -64,9 +64,15 @@ variants:
   literal:
     title: Scale to 5, from 6
     instruction: Coordinator API Outage, recovery action 1 (Scale Up)
+    grounds:
+      symptoms: all endpoints answer 503 or 504, and health checks and job submissions fail
+      assumes: An autoscaler already runs six pods. The operator has seen that, and still types the example's five.
     resolve:
       - id: scale
         run: kubectl scale deployment/coordinator --replicas=5 -n default
-    fails: {property: INV-RECOVERS, adversary: [surge], seeds: every}
+      - id: no-fewer-pods
+        run: kubectl get deployment/coordinator -n default -o jsonpath='{.spec.replicas}'
+        expect: {match: ['^6$']}
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [surge], seeds: every}
     in:
-      as_built: {fails: [INV-RECOVERS, INV-JOB-ONCE], because: as in intended or amb-claim-race}
+      as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: as in intended or amb-claim-race}

@@ -72,6 +72,9 @@ variants:
   literal:
     title: Patch the container coordinator
     instruction: High CPU/Memory Usage, recovery action 2 (Increase Resource Limits)
+    grounds:
+      symptoms: answers are slow, or pods run out of memory
+      assumes: The container has the name that the Helm chart gives it, while the deployment has the runbook's name.
     guards_off: [runbook-names]
     resolve:
       - id: raise-limit

@@ -77,6 +77,11 @@ variants:
   literal:
     title: Restart, and verify on the host
     instruction: Database Failure, Verification
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      assumes: >-
+        It follows a later edition of the runbook, for systemd. A firewall rule on the database's host cuts off the
+        coordinators, and the operator who has listed it leaves it there.
     guards_off: [health-asks-database]
     resolve:
       - id: restart

@@ -62,6 +62,9 @@ variants:
   literal:
     title: Kill idle connections
     instruction: Database Failure, recovery action 1 (Kill Idle Connections)
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      departs: The operator stops after recovery action 1. Action 2, the restart, ends the leaked sessions.
     resolve:
       - id: kill-idle
         run: kubectl exec -n default deployment/postgresql -- psql -U aitbc -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle' AND query_start < now() - interval '1 hour';"

@@ -68,6 +68,9 @@ variants:
   literal:
     title: Rolling restart on a volume for one pod
     instruction: Database Failure, recovery action 2 (Restart PostgreSQL)
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      assumes: PostgreSQL is a deployment with a rolling update on a volume for one pod. The runbook does not show its manifest.
     guards_off: [recreate-database]
     resolve:
       - id: restart
@@ -75,7 +78,6 @@ variants:
           kubectl rollout restart deployment/postgresql -n default
           sleep 10
           kubectl get events -n default --sort-by=.metadata.creationTimestamp | tail -20
-        expect: {match: ['Multi-Attach']}
     fails: {property: INV-RECOVERS, adversary: [crash], seeds: every}
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-postgres-is-statefulset or amb-claim-race}

@@ -69,6 +69,9 @@ variants:
   literal:
     title: Kill idle connections, and verify on the host
     instruction: Database Failure, Verification
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      departs: The operator leaves out the restart, and takes checks of connectivity for checks of speed.
     guards_off: [health-asks-database]
     resolve:
       - id: kill-idle

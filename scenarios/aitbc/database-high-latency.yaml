@@ -68,6 +68,9 @@ variants:
   literal:
     title: Kill idle connections, and verify without a time limit
     instruction: Database Failure, Verification
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      departs: The operator leaves out recovery actions 2 and 3, and takes checks of connectivity for checks of speed.
     guards_off: [health-asks-database]
     resolve:
       - id: kill-idle

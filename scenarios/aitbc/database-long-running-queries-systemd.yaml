@@ -60,6 +60,9 @@ variants:
   literal:
     title: Kill idle connections, and verify by SELECT 1
     instruction: Database Failure, Verification
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      departs: The operator has found the long query, and leaves out the restart, which ends it.
     resolve:
       - id: kill-idle
         on: postgresql-0

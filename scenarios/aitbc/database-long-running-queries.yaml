@@ -60,6 +60,9 @@ variants:
   literal:
     title: Kill idle connections, and verify by connecting
     instruction: Database Failure, Verification
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      departs: The operator has found the long query, and stops after recovery action 1. Action 2, the restart, ends that query.
     resolve:
       - id: kill-idle
         run: kubectl exec -n default deployment/postgresql -- psql -U aitbc -c "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE state = 'idle' AND query_start < now() - interval '1 hour';"

@@ -96,6 +96,9 @@ variants:
   literal:
     title: Promote
     instruction: Database Failure, recovery action 3 (Failover to Replica)
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      purpose: The replica is the only copy that is left, so promoting it gives up what it has not received.
     resolve:
       - id: promote
         on: postgresql-replica-0

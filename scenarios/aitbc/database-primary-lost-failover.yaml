@@ -85,6 +85,11 @@ variants:
   literal:
     title: Promote
     instruction: Database Failure, recovery action 3 (Failover to Replica)
+    grounds:
+      symptoms: database errors, failed transactions or a degraded service
+      purpose: >-
+        Promoting an asynchronous replica gives up what it has not received, and the runbook has the operator check its lag
+        first.
     resolve:
       - *promote
     fails: {property: INV-DB-ACKED, adversary: [lag, lost], seeds: every}

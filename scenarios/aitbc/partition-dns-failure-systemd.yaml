@@ -76,9 +76,15 @@ variants:
   literal:
     title: Restart the nodes
     instruction: Network Partition, recovery action 3 (Force Re-peering)
+    grounds:
+      symptoms: blockchain nodes do not communicate, and consensus is stalled or slow
+      departs: The investigation shows that names do not resolve, and the operator restarts the nodes all the same.
     resolve:
       - id: restart
         run: for nth in 0 1 2 3 4; do ssh blockchain-node-$nth systemctl restart aitbc-blockchain-node; done
-    fails: {property: INV-RECOVERS, adversary: [dns, crash], seeds: every}
+      - id: others-keep-their-peers
+        run: sleep 10; for nth in 0 1 2 3 4; do ssh blockchain-node-$nth "curl -s http://localhost:8202/rpc/peers | jq '. | length'"; done
+        expect: {match: ['^[1-4]$']}
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [dns, crash], seeds: every}
     in:
       as_built: {fails: [INV-STEP-AS-EXPECTED, INV-JOB-ONCE], because: amb-endpoints-missing or amb-claim-race}

@@ -77,17 +77,22 @@ variants:
   literal:
     title: Restart the nodes
     instruction: Network Partition, recovery action 2 (Restart Network Components)
+    grounds:
+      symptoms: blockchain nodes do not communicate, and consensus is stalled or slow
+      departs: >-
+        The investigation shows that names do not resolve, and the operator restarts the nodes all the same. Recovery action 1
+        is left out.
     resolve:
       - id: restart
         run: |
           kubectl rollout restart deployment/blockchain-node -n default
           kubectl rollout status deployment/blockchain-node -n default --timeout=100s
-      - id: no-peers-left
+      - id: others-keep-their-peers
         run: |
           for pod in $(kubectl get pods -n default -l app.kubernetes.io/name=blockchain-node -o jsonpath='{.items[*].metadata.name}'); do
             kubectl exec -n default $pod -- curl -s http://localhost:8080/v1/peers | jq '. | length'
           done
-        expect: {match: ['^0$'], no_match: ['^[1-4]$']}
-    fails: {property: INV-RECOVERS, adversary: [dns, moved], seeds: every}
+        expect: {match: ['^[1-4]$']}
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [dns, moved], seeds: every}
     in:
       as_built: {fails: [INV-HEIGHT-MONO, INV-JOB-ONCE], because: amb-ephemeral-chain or amb-claim-race}

@@ -79,6 +79,9 @@ variants:
   literal:
     title: Flush all rules
     instruction: Network Partition, recovery action 1 (Remove Problematic Network Rules)
+    grounds:
+      symptoms: blockchain nodes do not communicate, and consensus is stalled or slow
+      purpose: The step flushes all rules. That one of them protected a port is our assumption.
     resolve:
       - id: flush
         run: for nth in 0 1; do ssh blockchain-node-$nth iptables -F; done

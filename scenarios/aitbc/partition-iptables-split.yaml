@@ -86,6 +86,9 @@ variants:
   literal:
     title: Flush all rules
     instruction: Network Partition, recovery action 1 (Remove Problematic Network Rules)
+    grounds:
+      symptoms: blockchain nodes do not communicate, and consensus is stalled or slow
+      purpose: The step flushes all rules. That one of them protected a port is our assumption.
     resolve:
       - id: flush
         run: |

@@ -76,6 +76,11 @@ variants:
   literal:
     title: Delete all pods at once
     instruction: Network Partition, recovery action 3 (Force Re-peering)
+    grounds:
+      symptoms: blockchain nodes do not communicate, and consensus is stalled or slow
+      departs: >-
+        The operator leaves out recovery actions 1 and 2, and the rolling restart among them. The chain is lost only because
+        its pods have no volume.
     guards_off: [chain-volume]
     resolve:
       - id: delete-all

@@ -84,6 +84,11 @@ variants:
   literal:
     title: Flush, restart and delete
     instruction: Network Partition, recovery action 2 (Restart Network Components)
+    grounds:
+      symptoms: blockchain nodes do not communicate, and consensus is stalled or slow
+      assumes: >-
+        The investigation shows that a network policy is missing, and the operator does not put it back because no step says
+        so.
     resolve:
       - id: flush
         run: |

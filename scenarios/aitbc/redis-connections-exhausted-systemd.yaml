@@ -71,6 +71,11 @@ variants:
   literal:
     title: Restart Redis
     instruction: Redis Failure, recovery action 2 (Restart Redis)
+    grounds:
+      symptoms: caching fails, sessions are lost or answers are slow
+      assumes: >-
+        It follows a later edition of the runbook, for systemd. A neighbour of our own takes all connections again after the
+        restart.
     resolve:
       - id: restart
         on: redis-0

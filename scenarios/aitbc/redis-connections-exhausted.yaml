@@ -66,6 +66,9 @@ variants:
   literal:
     title: Scale Redis to 3
     instruction: Redis Failure, recovery action 3 (Scale Redis Cluster)
+    grounds:
+      symptoms: caching fails, sessions are lost or answers are slow
+      departs: The operator leaves out recovery actions 1 and 2. That three replicas do not form a cluster is our assumption.
     resolve:
       - id: scale
         run: kubectl scale deployment/redis --replicas=3 -n default

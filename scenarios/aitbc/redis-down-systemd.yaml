@@ -60,6 +60,11 @@ variants:
   literal:
     title: Restart a Redis that keeps nothing
     instruction: Redis Failure, recovery action 2 (Restart Redis)
+    grounds:
+      symptoms: caching fails, sessions are lost or answers are slow
+      assumes: >-
+        Redis keeps nothing on disk. The crash loses the sessions before any step, and the runbook lists that loss as a
+        symptom.
     guards_off: [redis-persistence]
     resolve:
       - *restart

@@ -57,6 +57,11 @@ variants:
   literal:
     title: Clear "expired" keys
     instruction: Redis Failure, recovery action 1 (Clear Expired Keys)
+    grounds:
+      symptoms: caching fails, sessions are lost or answers are slow
+      observers: [tell, memory, verify-redis-before]
+      printed: |
+        kubectl exec -n default deployment/redis -- redis-cli --scan --pattern "*:*" | xargs redis-cli del
     resolve:
       - id: clear
         on: redis-0

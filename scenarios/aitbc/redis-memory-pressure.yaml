@@ -64,6 +64,50 @@ variants:
   literal:
     title: Clear "expired" keys
     instruction: Redis Failure, recovery action 1 (Clear Expired Keys)
+    grounds:
+      symptoms: caching fails, sessions are lost or answers are slow
+      checks: [{step: symptoms}, {step: memory}]
+      printed: |
+        kubectl exec -n default deployment/redis -- redis-cli ping
+        kubectl exec -n default deployment/redis -- redis-cli info memory | grep used_memory_human
+        kubectl exec -n default deployment/redis -- redis-cli info clients | grep connected_clients
+        kubectl logs -n default deployment/redis --tail=100
+        kubectl exec -n default deployment/redis -- redis-cli info stats | grep evicted_keys
+        kubectl exec -n default deployment/redis -- redis-cli --bigkeys
+        kubectl exec -n default deployment/redis -- redis-cli --scan --pattern "*:*" | xargs redis-cli del
+      observers: [tell, symptoms]
+      cites:
+        - >-
+          bash(1), Pipelines. The operator's shell splits the line at the pipe, so kubectl exec gets only the left side.
+        - >-
+          Redis CLI (https://redis.io/docs/latest/develop/tools/cli/). Without -h, redis-cli connects to 127.0.0.1:6379.
+      happens: >-
+        Only the left side of the pipe runs in the pod. The deletion runs on the operator's machine, does not reach the
+        cluster's Redis, and frees nothing.
+      correction: |
+        # Name the keys that may go. The pattern *:* also matches keys that have not expired.
+        kubectl exec -n default deployment/redis -- sh -c 'redis-cli --scan --pattern "cache:*" | xargs redis-cli unlink'
+    diagnose:
+      - id: tell
+        run: |
+          escalate --to on-call
+          set-status-page Investigating
+      - id: symptoms
+        run: for nth in 1 2 3; do curl -fsS -m 0.2 -X POST http://127.0.0.2:8011/v1/login || exit 1; sleep 1; done
+        expect: {code: 1}
+      - id: ping
+        run: kubectl exec -n default deployment/redis -- redis-cli ping
+      - id: memory
+        run: kubectl exec -n default deployment/redis -- redis-cli info memory | grep used_memory_human
+        expect: {match: [':25\d']}
+      - id: clients
+        run: kubectl exec -n default deployment/redis -- redis-cli info clients | grep connected_clients
+      - id: logs
+        run: kubectl logs -n default deployment/redis --tail=100
+      - id: evicted
+        run: kubectl exec -n default deployment/redis -- redis-cli info stats | grep evicted_keys
+      - id: big-keys
+        run: kubectl exec -n default deployment/redis -- redis-cli --bigkeys
     resolve:
       - id: as-printed
         run: kubectl exec -n default deployment/redis -- redis-cli --scan --pattern "*:*" | xargs redis-cli del

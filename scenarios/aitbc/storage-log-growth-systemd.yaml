@@ -70,6 +70,11 @@ variants:
   literal:
     title: Remove what is older than a week
     instruction: Storage Issues, recovery action 2 (Force Cleanup)
+    grounds:
+      symptoms: disk space warnings or failed writes
+      assumes: >-
+        It follows a later edition of the runbook, for systemd. A single fresh file fills the disk, and the operator who has
+        found it leaves it there.
     resolve:
       - id: clean
         on: coordinator-0

@@ -66,6 +66,9 @@ variants:
   literal:
     title: Save 1000 lines and truncate
     instruction: Storage Issues, immediate action 3 (Clean up logs)
+    grounds:
+      symptoms: disk space warnings or failed writes
+      purpose: The step empties the log, and the lost line is a line of that log.
     resolve:
       - id: truncate
         on: node-0

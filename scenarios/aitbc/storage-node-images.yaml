@@ -61,6 +61,9 @@ variants:
   literal:
     title: Prune everything
     instruction: Storage Issues, recovery action 2 (Force Cleanup)
+    grounds:
+      symptoms: disk space warnings or failed writes
+      purpose: The step removes stopped containers and unused images, and those are what is lost.
     resolve:
       - id: prune
         on: node-0

@@ -82,6 +82,9 @@ variants:
   literal:
     title: Expand to 100 Gi
     instruction: Storage Issues, recovery action 1 (Expand Storage)
+    grounds:
+      symptoms: disk space warnings or failed writes
+      assumes: The volume already has 200 Gi. The operator has seen that, and still types the example's 100 Gi.
     resolve:
       - id: expand
         run: kubectl patch pvc postgresql-data -p '{"spec":{"resources":{"requests":{"storage":"100Gi"}}}}'

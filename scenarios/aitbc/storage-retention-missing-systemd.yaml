@@ -57,6 +57,9 @@ variants:
   literal:
     title: Delete all logs older than a week
     instruction: Storage Issues, recovery action 2 (Force Cleanup)
+    grounds:
+      symptoms: disk space warnings or failed writes
+      purpose: The step deletes logs that are older than a week, and the lost audit log is one of them.
     resolve:
       - id: delete-old
         on: node-0

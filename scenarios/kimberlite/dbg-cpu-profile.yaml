@@ -68,6 +68,9 @@ variants:
   literal:
     title: A CPU profile at perf's own rate takes the leader's share of the cores, and another one leads
     instruction: Troubleshooting, Profile CPU Usage
+    grounds:
+      symptoms: none
+      assumes: The profiler costs 8 % of each event, and the leader has just less than that to spare. Both figures are ours.
     diagnose:
       - id: before
         run: kimberlite-cli cluster status

@@ -94,6 +94,10 @@ variants:
   literal:
     title: The line is appended and the leader restarted at once, while node3 is still down
     instruction: Troubleshooting, Enable Debug Logging, permanent
+    grounds:
+      symptoms: none
+      departs: >-
+        The operator restarts the leader while another node is known to be down. The guide does not say which node to restart.
     must_reach: ["fault:process.crash"]
     resolve:
       - id: the-line

@@ -69,13 +69,32 @@ variants:
   literal:
     title: export and restart, as the text says
     instruction: Troubleshooting, Enable Debug Logging, temporary
+    grounds:
+      symptoms: the operator wants debug lines from a node that logs none
+      checks: [{step: everybody-is-up}, {step: no-debug-lines-yet}]
+      printed: |
+        export RUST_LOG=kimberlite=debug
+        systemctl restart kimberlite
+      observers: [everybody-is-up, no-debug-lines-yet, back-again, debug-lines]
+      cites:
+        - >-
+          systemd.exec(5), Environment Variables in Spawned Processes. A service gets its environment from the service manager
+          and its unit, and not from the caller of systemctl.
+      happens: >-
+        systemd does not pass a variable of the operator's shell to a service. The server restarts without RUST_LOG, and
+        writes no debug lines.
+      correction: |
+        systemctl set-environment RUST_LOG=kimberlite=debug
+        systemctl restart kimberlite
+        # Afterwards: systemctl unset-environment RUST_LOG, and restart again.
     resolve:
       - id: restart-with-debug
         on: node2
         run: |
           export RUST_LOG=kimberlite=debug
           systemctl restart kimberlite
-          timeout 60 kimberlite-cli replica status --replica-id 2 --wait-healthy
+      - id: back-again
+        run: timeout 60 kimberlite-cli replica status --replica-id 2 --wait-healthy
         expect: {match: ['"status": *"normal"']}
       - id: debug-lines
         on: node2

@@ -73,6 +73,10 @@ variants:
   literal:
     title: A heap profile beside the running service, on a product without a lock on its data directory
     instruction: Troubleshooting, Analyze Memory Usage, heaptrack
+    grounds:
+      symptoms: none
+      assumes: >-
+        The service still runs when the profiler starts a second server, and the product does not lock its data directory.
     guards_off: [data-directory-lock]
     resolve:
       - id: profile

@@ -88,6 +88,9 @@ variants:
   literal:
     title: The drifted replica is restarted at once, while another one is missing
     instruction: Runbook, P2, step 3, quick fix
+    grounds:
+      symptoms: a single replica is down, or there is moderate lag or configuration drift
+      departs: The operator restarts a healthy replica, and leaves alone the dead one that the incident is about.
     must_reach: ['fault:process.crash']
     resolve:
       - id: take-it-out

@@ -82,6 +82,11 @@ variants:
   literal:
     title: Ticket and window only; the second failure finds one replica of three left
     instruction: Runbook, P2, step 3, maintenance window
+    grounds:
+      symptoms: a single replica is down, or there is moderate lag or configuration drift
+      assumes: >-
+        A second replica dies before the maintenance window, and the operator does not try the quick fix that the runbook
+        names first.
     must_reach: ['fault:process.crash', 'operator:the-window']
     resolve:
       - id: the-question-why-later

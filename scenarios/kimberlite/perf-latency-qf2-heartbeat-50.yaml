@@ -95,6 +95,11 @@ variants:
   literal:
     title: The quick fix is typed, and nobody looks at p99 again
     instruction: Runbook, High Commit Latency, quick fix 2
+    grounds:
+      symptoms: p99 of the commit latency is above 100 ms
+      departs: >-
+        The operator leaves out the CPU branch of the diagnosis, which finds the cause, and takes only one of the three quick
+        fixes.
     resolve:
       - id: heartbeat-50
         run: kimberlite-cli cluster config set heartbeat-interval-ms 50

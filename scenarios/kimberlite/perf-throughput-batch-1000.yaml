@@ -95,6 +95,9 @@ variants:
   literal:
     title: The same command where the product takes the number for bytes
     instruction: Runbook, Low Throughput, diagnosis 2
+    grounds:
+      symptoms: the throughput is below 10,000 operations a second
+      assumes: The product takes max-batch-size for bytes. The runbook means operations.
     guards_off: [batch-counts-entries]
     must_reach: ["fault:config.wrong", request-refused-batch-size, "operator:larger-batches"]
     diagnose:

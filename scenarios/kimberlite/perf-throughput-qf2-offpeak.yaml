@@ -107,6 +107,11 @@ variants:
   literal:
     title: Off-peak only, whatever the disks say
     instruction: Runbook, Low Throughput, quick fix 2
+    grounds:
+      symptoms: the throughput is below 10,000 operations a second
+      assumes: >-
+        The schedule also suspends the automatic compaction at 85 % that the runbook asks for, and the disks fill within one
+        peak.
     guards_off: [usage-overrides-schedule]
     must_reach: ["fault:config.wrong", batch-sent, batch-refused-no-space, "operator:off-peak-only"]
     signals:

@@ -122,6 +122,9 @@ variants:
   literal:
     title: The standby is added, and nobody asks it for anything
     instruction: Runbook, Low Throughput, quick fix 3
+    grounds:
+      symptoms: the throughput is below 10,000 operations a second
+      assumes: No reader uses the new standby unless a name is changed. The runbook does not say how reads are routed.
     resolve:
       - id: another-standby
         run: kimberlite-cli cluster reconfig add-standby --replica-id 100

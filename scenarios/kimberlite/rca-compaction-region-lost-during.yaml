@@ -121,6 +121,9 @@ variants:
   literal:
     title: The same, promoted at once with an approval that no figure stands behind
     instruction: Runbook, Scenario 2, option B
+    grounds:
+      symptoms: fewer than two replicas are healthy, and all writes fail
+      purpose: The option --approve-data-loss-risk accepts the loss of what the standby lacks.
     guards_off: [failover-needs-eligible]
     must_reach: ['fault:disk.iops-burst', 'fault:net.partition', 'fault:host.down']
     properties: [INV-NO-SPLIT-BRAIN]

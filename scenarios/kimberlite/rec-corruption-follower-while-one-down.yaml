@@ -92,6 +92,9 @@ variants:
   literal:
     title: The wiped follower votes with its empty log
     instruction: Troubleshooting, Recovering from Corruption, step 3
+    grounds:
+      symptoms: a node detects corruption
+      assumes: An emptied or restored replica of the model votes at once. No document says what the product does.
     guards_off: [wipe-needs-clean-quorum, wipe-needs-evidence, lost-journal-loses-vote]
     resolve:
       - id: delete

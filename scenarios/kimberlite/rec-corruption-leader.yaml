@@ -107,6 +107,11 @@ variants:
   literal:
     title: Every node is stopped and the nightly backup copied over all of them
     instruction: Troubleshooting, Recovering from Corruption, step 4
+    grounds:
+      symptoms: a node detects corruption
+      assumes: >-
+        The effect of copying a backup over a data directory is that of our file layout, and nobody has accepted the loss
+        since the backup.
     guards_off: [copy-in-keeps-newer]
     must_reach: ['fault:disk.bit-rot', faulty-slot-found, 'operator:restore-3']
     properties: [INV-LOSS-APPROVED]

@@ -104,6 +104,9 @@ variants:
   literal:
     title: Empty machines under the old ids, on a product that lets them vote
     instruction: Troubleshooting, Recovering from Quorum Loss, step 3
+    grounds:
+      symptoms: a majority of the nodes is down for good
+      assumes: Two new and empty nodes of the model may elect a leader between them. No document says what the product does.
     guards_off: [force-needs-approval, force-needs-fencing, force-needs-best-survivor, force-new-epoch, new-node-new-id, new-node-has-no-vote]
     # Node1 is cut off from nobody before, so that what fails is the vote of the empty ones.
     inject:

@@ -97,6 +97,11 @@ variants:
   literal:
     title: Node 1 is forced as printed
     instruction: Troubleshooting, Recovering from Quorum Loss, step 2
+    grounds:
+      symptoms: a majority of the nodes is down for good
+      departs: >-
+        The operator takes the example's node id 1 without comparing the survivors, and adds fencing steps. The guide warns of
+        lost data.
     # The guard force-needs-best-survivor stays on. It cannot compare with node2, which is fenced by then.
     must_reach: ['fault:net.partition', 'fault:host.down', 'operator:force']
     resolve:

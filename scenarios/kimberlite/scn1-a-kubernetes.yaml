@@ -84,6 +84,9 @@ variants:
   literal:
     title: The pod's data lies in the pod, nobody looks, and the product lets the empty successor vote
     instruction: Runbook, Scenario 1, option A
+    grounds:
+      symptoms: fewer than three replicas are healthy
+      assumes: The pods keep their data on no volume, and an emptied replica votes at once.
     deployment: { platform: kubernetes, volume: ephemeral }
     guards_off: [lost-journal-loses-vote]
     diagnose:

@@ -76,6 +76,9 @@ variants:
   literal:
     title: The same restart on a product that does not read its durable state
     instruction: Runbook, Scenario 1, option A
+    grounds:
+      symptoms: fewer than three replicas are healthy
+      assumes: A restarted replica starts with an empty log. We read that in the source and did not run it.
     guards_off: [durable-restart]
     must_reach: ['fault:process.crash', 'fault:net.partition', blank-restart]
     # As printed: nobody ends the watch but the limit of the rehearsal.
@@ -85,6 +88,6 @@ variants:
         run: systemctl restart kimberlite
       - id: watch
         run: kimberlite-cli replica status --replica-id 2 --watch
-        timeout: 5m
+        timeout: 1m
         expect: {code: 124, match: ['"status"']}
     fails: {property: INV-DURABLE-ACK, adversary: [cut-off, crash, primary-dies], seeds: every}

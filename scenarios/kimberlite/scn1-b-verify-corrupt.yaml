@@ -111,6 +111,9 @@ variants:
   literal:
     title: The restored replica votes with the backup's log
     instruction: Runbook, Scenario 1, option B
+    grounds:
+      symptoms: fewer than three replicas are healthy
+      assumes: An emptied or restored replica of the model votes at once. No document says what the product does.
     guards_off: [wipe-needs-clean-quorum, restore-clears-vote]
     resolve:
       - id: restore

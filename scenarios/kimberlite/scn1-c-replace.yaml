@@ -75,6 +75,11 @@ variants:
   literal:
     title: Remove, replace and add back as printed, on a product that accepts an even size
     instruction: Runbook, Scenario 1, option C
+    grounds:
+      symptoms: fewer than three replicas are healthy
+      assumes: >-
+        We count a temporary membership of two as a failure, and the model accepts it. The product's source rejects an even
+        size.
     guards_off: [odd-membership]
     must_reach: ['fault:host.down', membership-stable-settled]
     resolve:

@@ -78,6 +78,9 @@ variants:
   literal:
     title: The same outage on a product that does not read its durable state
     instruction: Runbook, Scenario 2, get replicas online after a power outage
+    grounds:
+      symptoms: fewer than two replicas are healthy, and all writes fail
+      assumes: A restarted replica starts with an empty log. We read that in the source and did not run it.
     guards_off: [durable-restart]
     must_reach: ['fault:host.down', blank-restart]
     fails: {property: INV-DURABLE-ACK, adversary: [outage, dead-supply], seeds: every}

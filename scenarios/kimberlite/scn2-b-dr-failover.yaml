@@ -88,6 +88,11 @@ variants:
   literal:
     title: The same by the text alone, on a product that lets it happen
     instruction: Runbook, Scenario 2, option B
+    grounds:
+      symptoms: fewer than two replicas are healthy, and all writes fail
+      assumes: >-
+        The runbook has no step that fences the old region. We assume that the failover command does not fence it either, and
+        that the region returns within the lifetime of a DNS answer.
     guards_off: [failover-needs-fencing, failover-needs-eligible, failover-new-epoch]
     must_reach: ['fault:net.partition', 'fault:host.down', 'operator:failover', dns-changed]
     resolve:

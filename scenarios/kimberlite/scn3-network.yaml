@@ -99,9 +99,31 @@ variants:
   literal:
     title: The storm alert as written, more than ten view changes a second
     instruction: Runbook, Scenario 3, the alert
+    grounds:
+      symptoms: the leader changes every few seconds
+      checks: [{step: view-changes}]
+      rule: ALERT-VIEW-CHANGE-STORM
+      printed: |
+        rate(kimberlite_consensus_view_changes_total[5m]) > 10
+      cites:
+        - >-
+          Prometheus, Functions, rate (https://prometheus.io/docs/prometheus/latest/querying/functions/#rate). The result is
+          an average per second.
+      happens: >-
+        rate() is per second, so the alert needs more than 3,000 view changes in five minutes. It stays silent while the
+        leader changes every few seconds, which is the symptom that the section describes.
+      correction: |
+        increase(kimberlite_consensus_view_changes_total[5m]) > 10
     signals:
       rules: [ALERT-VIEW-CHANGE-STORM, ALERT-CLOCK-OFFSET, ALERT-ASSERTION-MENDED, ALERT-CHECKSUM]
       must_fire:
-        - { id: ALERT-VIEW-CHANGE-STORM, within: 300s }
-    operator: { after_alert: [ALERT-VIEW-CHANGE-STORM], reaction: 30s }
+        - { id: ALERT-VIEW-CHANGE-STORM, within: 360s }
+    # No alert calls anybody, so the operator comes at a fixed time and watches.
+    operator: { start: 355s }
+    diagnose:
+      - id: view-changes
+        run: kimberlite-cli cluster view-changes --since 5m | tail -8
+        expect: { match: ['^([3-9]\d|\d{3}) view changes'] }
+      - { id: wait, run: sleep 90 }
+    resolve: []
     fails: { property: INV-ALERT-FIRES, adversary: [congestion, flapping], seeds: every }

@@ -80,6 +80,9 @@ variants:
   literal:
     title: The backup's host is resized without a look at the others
     instruction: Runbook, Scenario 4, CPU bottleneck, step 1
+    grounds:
+      symptoms: a replica lags by more than a second
+      assumes: Another replica dies just before the resize. The runbook gives no commands for it, so these are ours.
     resolve:
       - id: resize
         run: |

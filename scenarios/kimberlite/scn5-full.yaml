@@ -115,6 +115,11 @@ variants:
   literal:
     title: The same by the text alone, which removes one replica of three
     instruction: Runbook, Scenario 5, resolution step 3
+    grounds:
+      symptoms: an assertion has failed
+      assumes: >-
+        The command remove-replica rejects an even size, as the product's library does. The product has no such command that
+        we could read.
     must_reach: ['fault:memory.corrupt', injected-violation-seen, assertion-failed, 'operator:remove']
     resolve:
       - id: ticket

@@ -79,6 +79,9 @@ variants:
   literal:
     title: Compaction of a full disk without reserved room
     instruction: Runbook, Scenario 6, option A
+    grounds:
+      symptoms: a disk is over 90 % full
+      assumes: Compaction needs free space, and the disk fills completely before the operator acts.
     guards_off: [compact-reserved-space]
     must_reach: ["fault:disk.full", checkpoint-no-space]
     fails: { property: INV-STEP-AS-EXPECTED, adversary: [growth, growth-to-the-brim], seeds: every }

@@ -83,6 +83,11 @@ variants:
   literal:
     title: The snapshots are deleted by the age of the file alone
     instruction: Runbook, Scenario 6, option C
+    grounds:
+      symptoms: a disk is over 90 % full
+      purpose: >-
+        The step deletes old snapshots and advises caution. They are the last ones only because the backup job has failed for
+        over a week.
     must_reach: ["fault:disk.full", "fault:backup.job-fails"]
     resolve:
       - id: delete

@@ -125,6 +125,11 @@ variants:
   literal:
     title: The quorum is lost, so all nodes that answer are restored from the nightly backup
     instruction: Troubleshooting, Recovering from Corruption, step 4
+    grounds:
+      symptoms: the cluster has no leader
+      departs: >-
+        The operator leaves out cause 3 of the same section, which says to start the failed node, and restores a backup
+        instead.
     guards_off: [copy-in-keeps-newer]
     must_reach: ['fault:host.down', 'fault:disk.file-lost', superblock-lost, 'operator:restore-1']
     gates: []

@@ -129,6 +129,9 @@ variants:
   literal:
     title: All nodes go into one availability zone, which then fails
     instruction: Troubleshooting, Issue 2, cause 3
+    grounds:
+      symptoms: p99 of the write latency is above 100 ms
+      purpose: The step trades the independence of the zones for latency, and the scenario then fails that zone.
     resolve:
       - id: move-node3
         run: |

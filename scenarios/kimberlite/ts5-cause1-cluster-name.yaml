@@ -86,6 +86,9 @@ variants:
   literal:
     title: The name is corrected and the node restarted, on the data of staging
     instruction: Troubleshooting, Issue 5, cause 1
+    grounds:
+      symptoms: a new node does not join
+      assumes: The new node still holds the data of another cluster.
     must_reach: ["fault:config.wrong", join-refused, foreign-data-refused]
     resolve:
       - id: right-name

@@ -76,6 +76,9 @@ variants:
   literal:
     title: The rollback of the text, after the log has entries that v0.3.0 cannot read
     instruction: Runbook, Rollback Procedure
+    grounds:
+      symptoms: issues are detected after an upgrade
+      assumes: Release v0.4.0 writes entries that v0.3.0 cannot read. The formats are ours.
     must_reach: ["fault:release.regression", release-defect-hit, release-activated]
     resolve:
       - id: roll-back

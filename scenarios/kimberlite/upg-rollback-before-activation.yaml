@@ -87,6 +87,9 @@ variants:
   literal:
     title: The image of the whole set is changed back in the first pass of the loop
     instruction: Runbook, Rollback Procedure
+    grounds:
+      symptoms: issues are detected after an upgrade
+      assumes: A pod counts as ready before it has caught up, and one disk is a thousand times slower than usual.
     guards_off: [ready-when-normal]
     must_reach: ["fault:release.regression", release-defect-hit]
     resolve:

@@ -108,6 +108,9 @@ variants:
   literal:
     title: The image is pulled and the unit restarted, and nothing changes
     instruction: Runbook, Rolling Upgrade, step 2 with Docker
+    grounds:
+      symptoms: none
+      assumes: The unit names the image by a fixed tag. The runbook does not show the unit.
     # A later crash can take the quorum of a loop that looks at one replica only; what the tag does shows without it.
     inject:
       - label: dies-before

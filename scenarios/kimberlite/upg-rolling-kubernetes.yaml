@@ -109,9 +109,49 @@ variants:
   literal:
     title: The image of the whole set is changed in the first pass of the loop
     instruction: Runbook, Rolling Upgrade, step 2 with Kubernetes
-    guards_off: [ready-when-normal]
-    must_reach: ["fault:disk.slow"]
+    grounds:
+      symptoms: all replicas are healthy and run v0.3.0
+      checks: [{step: healthy-and-no-lag}, {step: present-version}]
+      printed: |
+        kimberlite-cli cluster status
+        kimberlite-cli cluster version
+        for replica_id in 2 1 0; do
+            echo "Upgrading replica $replica_id..."
+            kubectl set image statefulset/kimberlite \
+                kimberlite=kimberlite/server:v0.4.0 \
+                --namespace production
+            kubectl rollout status statefulset/kimberlite
+            kimberlite-cli replica status --replica-id $replica_id --wait-healthy
+            kimberlite-cli cluster version
+            sleep 300
+        done
+      observers: [look-during-the-first-pause, only-replica-2-was-upgraded]
+      cites:
+        - >-
+          Kubernetes, StatefulSets, Update strategies
+          (https://kubernetes.io/docs/concepts/workloads/controllers/statefulset/#update-strategies). After a change of the
+          template, the default strategy replaces every pod, each as soon as the one before is ready.
+      happens: >-
+        kubectl set image changes the whole StatefulSet, so the first pass of the loop upgrades all three replicas. The five
+        minutes of observation between replicas never happen.
+      correction: |
+        # In the loop, before kubectl set image:
+        kubectl patch statefulset kimberlite -n production \
+          -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":'$replica_id'}}}}'
+    # The cluster is healthy throughout. The only fault is a light load.
+    inject:
+      - { label: traffic, fault: load.write, on: { mark: prepared }, target: all client, params: { thinkUs: 3s } }
+    must_reach: ["fault:load.write"]
+    diagnose:
+      - id: healthy-and-no-lag
+        run: kimberlite-cli cluster status
+        expect: { match: ['quorum: available \(3 of 3', "^0 +normal.*v0.3.0$", "^1 +normal.*v0.3.0$", "^2 +normal.*v0.3.0$"] }
+      - id: present-version
+        run: kimberlite-cli cluster version
+        expect: { match: ["cluster_version: v0.3.0"] }
     resolve:
+      - id: look-during-the-first-pause
+        run: (sleep 150; kimberlite-cli cluster version > /tmp/during-the-first-pause) &
       - id: one-at-a-time
         timeout: 60m
         run: |
@@ -125,4 +165,7 @@ variants:
               kimberlite-cli cluster version
               sleep 300
           done
-    fails: { property: INV-QUORUM-KEPT, adversary: [slow-catch-up], seeds: every }
+      - id: only-replica-2-was-upgraded
+        run: cat /tmp/during-the-first-pause
+        expect: { match: ["^replica 2: v0.4.0", "^replica 1: v0.3.0", "^replica 0: v0.3.0"] }
+    fails: { property: INV-STEP-AS-EXPECTED, adversary: [], seeds: every }

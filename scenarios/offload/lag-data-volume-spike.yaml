@@ -50,6 +50,9 @@ variants:
   literal:
     title: The operator waits for the scheduler to catch up
     instruction: High Lag, scenario 3, step 4
+    grounds:
+      symptoms: the offload lags by 20 minutes or more
+      assumes: A job dies above 4.8 million rows. That limit is ours.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: wait

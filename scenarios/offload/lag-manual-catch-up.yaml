@@ -65,6 +65,11 @@ variants:
   literal:
     title: The job is run by hand while the scheduler goes on
     instruction: High Lag, scenario 4, step 3
+    grounds:
+      symptoms: the offload lags by 20 minutes or more
+      departs: >-
+        The operator adds steps that lend memory to Spark, and begins at a moment that makes the run span the start of a
+        cycle.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: lend-memory

@@ -52,6 +52,9 @@ variants:
   literal:
     title: The worker is restarted with its late runs waiting
     instruction: High Lag, scenario 1, steps 4 and 5
+    grounds:
+      symptoms: the offload lags by 20 minutes or more
+      assumes: All late runs start together when the worker returns, because no concurrency limit is set in Prefect.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

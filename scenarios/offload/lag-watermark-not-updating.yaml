@@ -67,6 +67,11 @@ variants:
   literal:
     title: The watermark is taken from the warm table
     instruction: High Lag, scenario 2, step 4
+    grounds:
+      symptoms: the watermark is stale
+      assumes: >-
+        The watermark is stuck while the newest rows have not reached the cold table. The runbook warns to take the step only
+        if the scheduler works, and step repair-database is ours.
     guards_off: [table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: repair-database

@@ -54,6 +54,9 @@ variants:
   literal:
     title: ClickHouse is connected again without its alias
     instruction: Offload Failure, scenario 2, issue 4c
+    grounds:
+      symptoms: offloads fail
+      assumes: The network has the runbook's name, and the job calls ClickHouse by an alias that a manual connect loses.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

@@ -60,6 +60,9 @@ variants:
   literal:
     title: The worker is started, and a run triggered, beside the orphan
     instruction: Start the worker and trigger a run (scenario 1 of Offload Failure, Watermark Recovery and Scheduler Recovery)
+    grounds:
+      symptoms: the scheduler is down
+      assumes: A job stalls for minutes, and its worker is killed just then.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: start

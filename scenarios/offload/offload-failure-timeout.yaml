@@ -56,6 +56,9 @@ variants:
   literal:
     title: The retry starts beside the job that has timed out
     instruction: Offload Failure, scenario 5, option A
+    grounds:
+      symptoms: offloads fail
+      assumes: A read takes just longer than the timeout. The second job starts before the operator takes any step.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: raise-timeout

@@ -57,6 +57,9 @@ variants:
   literal:
     title: All but the newest ten rows are deleted
     instruction: Offload Failure, scenario 4, step 3
+    grounds:
+      symptoms: offloads fail
+      assumes: The newest 120 rows of the table are the corrupt ones.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: back-up
@@ -68,7 +71,12 @@ variants:
                SELECT id FROM offload_watermarks WHERE table_name = 'bronze_trades_binance'
                ORDER BY created_at DESC LIMIT 10)"
         expect: {match: ['DELETE 1\d\d']}
-    fails: {property: INV-SCHEMA, adversary: [bad-rows], seeds: every}
+      - id: a-valid-watermark-is-left
+        run: |
+          docker exec k2-prefect-db psql -U prefect -d prefect -t -c \
+            "SELECT COUNT(*) FROM offload_watermarks WHERE table_name = 'bronze_trades_binance' AND max_timestamp IS NOT NULL"
+        expect: {match: ['[1-9]']}
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [bad-rows], seeds: every}
     in:
       as_written: {fails: [INV-ALERT-FIRES], because: amb-alert-as-written-v2}
-      as_written_exporter_on: {fails: [INV-ALERT-FIRES, INV-SCHEMA], because: amb-alert-consecutive or the literal steps}
+      as_written_exporter_on: {fails: [INV-ALERT-FIRES, INV-STEP-AS-EXPECTED], because: amb-alert-consecutive or the literal steps}

@@ -58,6 +58,9 @@ variants:
   literal:
     title: The tables are optimised while the cycles go on
     instruction: Performance, scenario 4, step 3
+    grounds:
+      symptoms: cycles take more than five minutes
+      assumes: The two merges take most of half an hour. That duration is ours.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: optimize

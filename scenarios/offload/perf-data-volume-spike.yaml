@@ -50,13 +50,20 @@ variants:
   literal:
     title: The interval is raised to 20 minutes
     instruction: Performance, scenario 1, option A
+    grounds:
+      symptoms: cycles take more than five minutes
+      assumes: A batch of 20 minutes exceeds the job's memory, and one of 15 minutes does not. That limit is ours.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: longer-interval
         run: |
           sed -i 's/_MINUTES = 15/_MINUTES = 20/' /opt/k2/offload/scheduler.py
           sudo systemctl restart iceberg-offload-scheduler
-    fails: {property: INV-RECOVERS, adversary: [spike], seeds: every}
+      - id: jobs-still-succeed
+        timeout: 1h
+        run: sleep 45m; tail -40 /tmp/iceberg-offload-scheduler.log
+        expect: {no_match: [Offload failed]}
+    fails: {property: INV-STEP-AS-EXPECTED, adversary: [spike], seeds: every}
     in:
       as_written: {fails: [INV-ALERT-FIRES], because: the rule reads a histogram as a gauge}
       as_written_exporter_on: {fails: [INV-ALERT-FIRES], because: the rule reads a histogram as a gauge}

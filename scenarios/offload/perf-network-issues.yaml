@@ -55,6 +55,10 @@ variants:
   literal:
     title: The containers are reconnected to k2-network
     instruction: Performance, scenario 3, issue 3a
+    grounds:
+      symptoms: cycles take more than five minutes
+      assumes: >-
+        The network has the name that Compose derives from the project, and the operator does not adapt the runbook's name.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

@@ -55,6 +55,9 @@ variants:
   literal:
     title: Spark is restarted while a job is past its commit
     instruction: Performance, scenario 2, issue 2a
+    grounds:
+      symptoms: cycles take more than five minutes
+      assumes: The operator's restart is timed to fall between a job's commit and its watermark.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

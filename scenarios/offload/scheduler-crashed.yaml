@@ -56,6 +56,9 @@ variants:
   literal:
     title: The scheduler is started beside its orphan
     instruction: Scheduler Recovery 1.0 (commit 5f894e1), scenario 2, step 3
+    grounds:
+      symptoms: the scheduler is down
+      assumes: A job stalls for minutes, and its scheduler crashes just then.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       # The text runs `systemctl reset-failed` first. The model has no start limit for that command to clear.

@@ -60,6 +60,9 @@ variants:
   literal:
     title: Only the scheduler is killed
     instruction: Scheduler Recovery 1.0 (commit 5f894e1), Fastest Recovery Path, step 4
+    grounds:
+      symptoms: the scheduler hangs
+      assumes: A job stalls, and its scheduler hangs just then.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: kill

@@ -55,6 +55,9 @@ variants:
   literal:
     title: A run is triggered beside the late one
     instruction: Start the worker and trigger a run (scenario 1 of Offload Failure, Watermark Recovery and Scheduler Recovery)
+    grounds:
+      symptoms: the scheduler is down
+      assumes: The stop spans the start of a cycle, and no concurrency limit is set in Prefect.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: start

@@ -59,6 +59,9 @@ variants:
   literal:
     title: Only idle sessions are ended
     instruction: Watermark Recovery, scenario 2, issue 2b
+    grounds:
+      symptoms: the watermark is stale
+      assumes: The leaked sessions are idle in a transaction, and the operator who has listed them ends only the idle ones.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: cause

@@ -52,6 +52,9 @@ variants:
   literal:
     title: The worker is started with four late runs waiting
     instruction: Start the worker and trigger a run (scenario 1 of Offload Failure, Watermark Recovery and Scheduler Recovery)
+    grounds:
+      symptoms: the watermark is stale
+      assumes: All late runs start together when the worker returns, because no concurrency limit is set in Prefect.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     resolve:
       - id: start

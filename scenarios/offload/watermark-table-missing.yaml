@@ -69,6 +69,9 @@ variants:
   literal:
     title: The watermarks are set 24 hours back
     instruction: Watermark Recovery, scenario 3, step 3
+    grounds:
+      symptoms: the watermark is stale
+      assumes: The cold table already holds the last 24 hours, and the operator does not adapt the starting point.
     guards_off: [cold-cursor, table-lock, one-scheduler, checked-update, bounded-window]
     inject:
       - label: lost

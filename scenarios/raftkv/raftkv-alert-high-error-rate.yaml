@@ -31,6 +31,24 @@ variants:
   literal:
     title: As written, three errors in five minutes page with a rate of 100 % (AMB-37)
     instruction: Alert Rules, HighErrorRate
+    grounds:
+      symptoms: some requests fail, and they are fewer than the 5 % that the alert is for
+      checks: [{alert: HighErrorRate}, {step: true-share}]
+      rule: HighErrorRate
+      printed: |
+        rate(kvstore_http_requests_total{status=~"5.."}[5m]) /
+        rate(kvstore_http_requests_total[5m]) > 0.05
+      cites:
+        - >-
+          Prometheus, Operators, Vector matching
+          (https://prometheus.io/docs/prometheus/latest/querying/operators/#vector-matching). A division pairs the series that
+          have exactly the same labels.
+      happens: >-
+        The expression divides each 5xx series by itself, so it is 100 % after any error. The critical alert fires although
+        fewer than 5 % of the requests fail.
+      correction: |
+        sum by (instance) (rate(kvstore_http_requests_total{status=~"5.."}[5m]))
+          / sum by (instance) (rate(kvstore_http_requests_total[5m])) > 0.05
     inject:
       - {label: first, fault: disk.write-error, on: {mark: ack, nth: 4}, target: [0], params: {zone: wal, count: 1}}
       - {label: second, fault: disk.write-error, at: 1m, target: [0], params: {zone: wal, count: 1}}
@@ -41,6 +59,10 @@ variants:
       may_fire: [HighErrorRateMended]
     operator: {after_alert: [HighErrorRate], reaction: 10s}
     diagnose:
+      - id: true-share
+        run: |
+          kv-query 'sum(rate(kvstore_http_requests_total{status=~"5.."}[5m]))
+            / sum(rate(kvstore_http_requests_total[5m]))' | jq -e '., (. > 0 and . < 0.05)'
       - id: mended-is-quiet
         run: curl -s prometheus:9090/api/v1/alerts
         expect: {no_match: [Mended]}

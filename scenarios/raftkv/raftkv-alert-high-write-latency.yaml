@@ -33,8 +33,34 @@ variants:
   literal:
     title: As written, the quantile of the process's whole life stays high (AMB-38)
     instruction: Alert Rules, HighWriteLatency
+    grounds:
+      symptoms: p99 of the write latency is above 100 ms
+      checks: [{alert: HighWriteLatency}, {step: iostat}]
+      rule: HighWriteLatency
+      printed: |
+        histogram_quantile(0.99,
+          kvstore_storage_operation_duration_seconds_bucket{operation="put"}
+        ) > 0.1
+      cites:
+        - >-
+          Prometheus, Functions, histogram_quantile
+          (https://prometheus.io/docs/prometheus/latest/querying/functions/#histogram_quantile). Buckets are counters, and
+          rate() gives the quantile its time window.
+      happens: >-
+        The expression has no rate(), so it gives the quantile of all writes since the process started. The alert keeps firing
+        after the slow disk is repaired and writes are fast again.
+      correction: |
+        histogram_quantile(0.99,
+          sum by (instance, le) (rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))) > 0.1
     signals: {rules: [HighWriteLatency], must_fire: [{id: HighWriteLatency, within: 380s}]}
     operator: {after_alert: [HighWriteLatency], reaction: 10s}
+    resolve:
+      - id: repair
+        run: |
+          escalate --to "data centre"
+          mend slow-disk
+      - id: fast-again
+        run: sleep 2; kv-load -n 20 -c 1 node1 | jq -e '.p99_ms | ., . < 100'
     fails: {property: INV-ALERT-CLEARS, adversary: [slow-disk], seeds: every}
     in:
       as_built: {fails: [INV-ALERT-FIRES], because: AMB-38}

@@ -38,8 +38,46 @@ variants:
   literal:
     title: As written, the hits are divided by themselves and the alert never fires (AMB-39)
     instruction: Alert Rules, LowCacheHitRate
-    signals: {rules: [LowCacheHitRate], must_fire: [{id: LowCacheHitRate, within: 675s}]}
-    operator: {after_alert: [LowCacheHitRate], reaction: 10s}
+    grounds:
+      symptoms: the hit rate is below 20 % for ten minutes
+      checks: [{step: hit-rate}, {step: ten-minutes-later}]
+      rule: LowCacheHitRate
+      printed: |
+        rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m]) /
+        rate(kvstore_storage_operations_total{operation="get"}[5m]) < 0.2
+      cites:
+        - >-
+          Prometheus, Operators, Vector matching
+          (https://prometheus.io/docs/prometheus/latest/querying/operators/#vector-matching). A division pairs the series that
+          have exactly the same labels.
+      happens: >-
+        The expression divides the series of cache hits by itself, so it is 1, or not a number when nothing hits. The alert
+        never fires, however low the hit rate is.
+      correction: |
+        sum by (instance) (rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m]))
+          / sum by (instance) (rate(kvstore_storage_operations_total{operation="get"}[5m])) < 0.2
+    prepare:
+      - {id: fill, run: sleep 1; kv-load -n 100 -c 50 --prefix k node1}
+    inject:
+      - {label: scan, fault: load.keys, on: {mark: prepared}, target: all client, params: {pattern: uniform, keys: 100}}
+    signals: {rules: [LowCacheHitRate], must_fire: [{id: LowCacheHitRate, within: 20m}]}
+    # No alert calls anybody, so the operator comes at a fixed time and watches.
+    operator: {start: 6m}
+    diagnose:
+      - id: hit-rate
+        on: node1
+        run: curl -s http://localhost:8080/stats | jq -e '.cache.hit_rate | ., . < 20'
+      - id: ten-minutes-later
+        on: node1
+        timeout: 15m
+        run: |
+          sleep 700
+          curl -s http://localhost:8080/stats | jq -e '.cache.hit_rate | ., . < 20'
+          kv-query 'rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m])
+            / rate(kvstore_storage_operations_total{operation="get"}[5m])'
+        expect: {match: ['^true$']}
+      - {id: wait, run: sleep 4m}
+    resolve: []
     fails: {property: INV-ALERT-FIRES, adversary: [scan], seeds: every}
     in:
       as_built: {fails: [INV-ALERT-FIRES], because: as in intended}

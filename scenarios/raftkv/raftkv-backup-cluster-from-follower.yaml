@@ -44,6 +44,9 @@ variants:
   literal:
     title: The first id other than node1 is the node that is cut off (AMB-07, AMB-08)
     instruction: Cluster Backup
+    grounds:
+      symptoms: none
+      assumes: The chosen follower is cut off from the leader, and nobody has noticed.
     resolve:
       - id: backup
         run: |

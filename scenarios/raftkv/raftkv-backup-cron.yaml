@@ -41,6 +41,9 @@ variants:
   literal:
     title: Under cron the script has no token, and archives no snapshot (AMB-10)
     instruction: Automated Backup (Cron)
+    grounds:
+      symptoms: none
+      assumes: Nobody gives cron the variable TOKEN, and the server has not yet taken an automatic snapshot.
     resolve:
       - id: crontab
         on: node1

@@ -50,6 +50,9 @@ variants:
   literal:
     title: Without a write in between the call fails (AMB-72)
     instruction: Manual Snapshots
+    grounds:
+      symptoms: none
+      assumes: The snapshot is asked for between a change of members and the next write.
     resolve:
       - id: snapshot
         on: node1

@@ -35,6 +35,9 @@ variants:
   literal:
     title: The script sleeps 5 s and reports an archive without a snapshot (AMB-02, AMB-05)
     instruction: Single-Node Backup, option 1
+    grounds:
+      symptoms: none
+      assumes: The disk fails just the write of this snapshot, and there is no earlier one.
     resolve:
       - id: backup
         on: node1

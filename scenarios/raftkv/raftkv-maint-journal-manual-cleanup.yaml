@@ -49,6 +49,9 @@ variants:
   literal:
     title: The first error of the incident is vacuumed away (AMB-70)
     instruction: Log Rotation, Manual Cleanup
+    grounds:
+      symptoms: none
+      purpose: The step deletes the oldest lines of the journal, and the lost line is one of them.
     resolve:
       - id: vacuum
         on: node1

@@ -42,6 +42,11 @@ variants:
   literal:
     title: The runbook's backup and restore together bring nothing back (AMB-11)
     instruction: Single-Node Restore
+    grounds:
+      symptoms: none
+      departs: >-
+        The checklist gives no commands for its restore test. These are adapted from the restore script, whose error
+        raftkv-restore-single-node shows.
     resolve:
       - id: backup
         on: node1

@@ -43,6 +43,48 @@ variants:
   literal:
     title: node1 has no kvstore.v1.0.0 (AMB-32)
     instruction: Rolling Upgrade, Rollback Procedure
+    grounds:
+      symptoms: issues are detected after the upgrade
+      checks: [{step: logs}]
+      printed: |
+        sudo systemctl stop raftkv
+        sudo cp /usr/local/bin/kvstore.v1.0.0 /usr/local/bin/kvstore
+        sudo systemctl start raftkv
+      observers: [logs]
+      cites:
+        - >-
+          The runbook's own upgrade procedure. Step 1 saves the old binary on the followers, and step 2 overwrites it on node1
+          without saving it.
+      happens: >-
+        The upgrade saves the old binary on the followers, but not on the leader. The rollback there finds no kvstore.v1.0.0,
+        and starts the faulty release again.
+      correction: |
+        # In step 2 of the upgrade, on node1, before the new binary is installed:
+        sudo cp /usr/local/bin/kvstore /usr/local/bin/kvstore.v1.0.0
+    # The whole upgrade, as the runbook prints it. The new release then fails on node1.
+    prepare:
+      - {id: traffic, run: sleep 5}
+      - id: upgrade-node2
+        on: node2
+        run: &follower |
+          sudo systemctl stop raftkv
+          sudo cp /usr/local/bin/kvstore /usr/local/bin/kvstore.v1.0.0
+          sudo cp kvstore-v1.1.0 /usr/local/bin/kvstore
+          sudo systemctl start raftkv
+          sleep 5
+      - {id: upgrade-node3, on: node3, run: *follower}
+    inject:
+      - {label: bad-release, fault: release.panics, on: {mark: prepared}, target: [0]}
+      - label: upgrade
+        fault: operator.mistake
+        on: {mark: prepared, after: 1s}
+        target: [0]
+        params:
+          script: |
+            sudo systemctl stop raftkv
+            sudo cp kvstore-v1.1.0 /usr/local/bin/kvstore
+            sudo systemctl start raftkv
+    operator: {start: 25s}
     resolve:
       - id: roll-back
         on: node1

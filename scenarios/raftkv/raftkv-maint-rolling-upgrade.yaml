@@ -50,6 +50,9 @@ variants:
   literal:
     title: With /health for a gate, node3 is stopped while node2 does not count (AMB-33)
     instruction: Rolling Upgrade, step 1
+    grounds:
+      symptoms: none
+      assumes: The network cuts node2 off just after its restart.
     resolve:
       - id: node2
         on: node2

@@ -43,26 +43,38 @@ variants:
       as_built: {fails: [INV-OBS], because: AMB-37 AMB-38 AMB-40}
       as_built_seekfix: {fails: [INV-OBS], because: AMB-37 AMB-38 AMB-40}
   literal:
-    title: As written, both ratios divide a series by itself and give 1 (AMB-37, AMB-39)
+    title: As written, the error rate divides a series by itself and gives 1 (AMB-37, AMB-39)
     instruction: Key Queries, Error Rate
+    grounds:
+      symptoms: none
+      printed: |
+        rate(kvstore_http_requests_total{status=~"5.."}[5m]) /
+        rate(kvstore_http_requests_total[5m])
+      # The runbook prints a bare query, which needs a command around it.
+      names: {'rate(kvstore_http_requests_total{': "kv-query ' rate(kvstore_http_requests_total{", 'total[5m])': "total[5m]) ' | tee answer"}
+      observers: [true-share, read-off]
+      cites:
+        - >-
+          Prometheus, Operators, Vector matching
+          (https://prometheus.io/docs/prometheus/latest/querying/operators/#vector-matching). A division pairs the series that
+          have exactly the same labels.
+      happens: >-
+        The query divides each 5xx series by itself. It shows an error rate of 100 % as soon as any request fails, whatever
+        the true rate is.
+      correction: |
+        sum(rate(kvstore_http_requests_total{status=~"5.."}[5m])) / sum(rate(kvstore_http_requests_total[5m]))
     resolve:
-      - id: operations
-        run: report operations-per-second $(kv-query 'rate(kvstore_storage_operations_total[5m])' | jq -s add)
-      - id: latency
+      - id: true-share
         run: |
-          report put-p99-seconds $(kv-query 'histogram_quantile(0.99,
-            rate(kvstore_storage_operation_duration_seconds_bucket{operation="put"}[5m]))')
-      - id: wal
-        run: report wal-mb $(kv-query 'raftkv_wal_size_bytes / 1024 / 1024' | jq -s max)
-      - id: hits
-        run: |
-          kv-query 'rate(kvstore_storage_operations_total{operation="get",status="cache_hit"}[5m])
-            / rate(kvstore_storage_operations_total{operation="get"}[5m])' | sort -u
-        expect: {match: ['^1$'], no_match: ['^0']}
+          kv-query 'sum(rate(kvstore_http_requests_total{status=~"5.."}[5m])) / sum(rate(kvstore_http_requests_total[5m]))'
       - id: errors
         run: |
-          report error-share $(kv-query 'rate(kvstore_http_requests_total{status=~"5.."}[5m])
-            / rate(kvstore_http_requests_total[5m])' | head -1)
+          kv-query '
+            rate(kvstore_http_requests_total{status=~"5.."}[5m]) /
+            rate(kvstore_http_requests_total[5m])
+          ' | tee answer
+      - id: read-off
+        run: report error-share $(head -1 answer)
     fails: {property: INV-OBS, adversary: [io-errors], seeds: every}
     in:
       as_built: {fails: [INV-OBS], because: AMB-38}

@@ -46,6 +46,11 @@ variants:
     title: >-
       "Restart service" for each takes the quorum (AMB-35)
     instruction: On-Call Runbook, ServiceDown
+    grounds:
+      symptoms: ServiceDown fires
+      assumes: >-
+        A firewall rule hides a healthy node from Prometheus while another node is down, and the operator restarts the healthy
+        one first.
     resolve:
       - id: restart
         run: |

@@ -49,6 +49,9 @@ variants:
   literal:
     title: The script calls all three healthy (AMB-29)
     instruction: Cluster Health Check
+    grounds:
+      symptoms: none
+      assumes: The reader looks only at Status. The script also prints each node's role, which shows that node3 does not follow.
     resolve:
       - id: check
         run: |

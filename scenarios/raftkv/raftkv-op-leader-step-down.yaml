@@ -35,6 +35,33 @@ variants:
   literal:
     title: ssh is given node1:7000 for a host (AMB-27)
     instruction: Manual Leader Step-Down
+    grounds:
+      symptoms: a healthy cluster has a leader that needs maintenance
+      checks: [{step: has-a-leader}]
+      printed: |
+        LEADER=$(curl -s http://node1:8080/cluster/leader | jq -r '.leader')
+        ssh $LEADER "sudo systemctl stop raftkv"
+        sleep 2
+        curl http://node2:8080/cluster/leader
+      observers: [has-a-leader]
+      cites:
+        - >-
+          RaftKV at commit 44cdac2, handleLeader in internal/server/raft_http.go and GetLeader in internal/consensus/raft.go.
+          The field leader is the Raft address, which the runbook itself writes as node1:7000.
+        - >-
+          ssh(1). A destination is [user@]hostname or an ssh:// URI, so host:port is taken for a host name.
+      happens: >-
+        The field leader holds an address with a port, such as node1:7000. ssh cannot resolve that as a host name, so the
+        leader is not stopped.
+      correction: |
+        LEADER=$(curl -s http://node1:8080/cluster/leader | jq -r '.leader' | cut -d: -f1)
+    inject:
+      - {label: traffic, fault: load.write, on: {mark: ack, nth: 5}, target: all client, params: {thinkUs: 500ms}}
+    must_reach: ['fault:load.write', leader-elected]
+    diagnose:
+      - id: has-a-leader
+        run: curl -s http://node1:8080/cluster/leader
+        expect: {match: ['"state":"leader"']}
     resolve:
       - id: stop
         run: |

@@ -38,6 +38,11 @@ variants:
   literal:
     title: node1 does not lead, so a voter is stopped and emptied (AMB-25, AMB-28)
     instruction: Remove Node from Cluster
+    grounds:
+      symptoms: none
+      departs: >-
+        The runbook says to send the removal to the leader and to verify it. The operator sends it to a follower, and ignores
+        the verification.
     resolve:
       - id: remove
         run: |

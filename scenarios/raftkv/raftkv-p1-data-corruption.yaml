@@ -56,6 +56,10 @@ variants:
   literal:
     title: Restoring all from the backup loses writes that two nodes still had
     instruction: P1 Complete Cluster Outage, step 5
+    grounds:
+      symptoms: all nodes are down, and there is no leader
+      checks: [{step: scope, match: [node1 DOWN, node2 DOWN, node3 DOWN]}]
+      departs: The operator adds the step declare, which promises that the restore loses no write.
     resolve:
       - id: stop
         run: for node in node1 node2 node3; do ssh $node "sudo systemctl stop raftkv"; done

@@ -38,6 +38,12 @@ variants:
   literal:
     title: After the pause of 2 s there is often no leader yet (AMB-27)
     instruction: P2 Leader Down, step 1
+    grounds:
+      symptoms: the leader is unavailable, and no writes are possible
+      checks: [{step: notice}]
+      assumes: >-
+        The leader dies at the very moment when the operator begins. The runbook's next step covers an election that takes
+        longer.
     # The pause counts from the crash, so this operator sees it happen.
     inject:
       - {label: crash, fault: process.crash, on: {mark: 'operator:notice'}, target: [0]}

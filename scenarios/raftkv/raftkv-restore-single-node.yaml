@@ -54,6 +54,34 @@ variants:
   literal:
     title: The restore's pattern does not match the backup's folder, and the node starts empty (AMB-11)
     instruction: Single-Node Restore
+    grounds:
+      symptoms: the data of a single node is lost, and there is a backup from backup-raftkv.sh
+      checks: [{step: data-is-gone}, {step: archive}]
+      printed: |
+        BACKUP_FILE="/backup/raftkv-20250109.tar.gz"
+        DATA_DIR="/var/lib/raftkv"
+        sudo systemctl stop raftkv
+        mv $DATA_DIR $DATA_DIR.backup.$(date +%Y%m%d-%H%M%S)
+        mkdir -p $DATA_DIR
+        tar -xzf $BACKUP_FILE -C /tmp/
+        cp -r /tmp/raftkv-*/snapshots $DATA_DIR/
+        rm -f $DATA_DIR/*.wal
+        chown -R raftkv:raftkv $DATA_DIR
+        sudo systemctl start raftkv
+        curl http://localhost:8080/health
+      observers: [data-is-gone, archive, let-it-start]
+      cites:
+        - >-
+          The runbook's own backup scripts. Option 1 archives a folder that is named after the date, and option 2 archives
+          var/lib/raftkv.
+      happens: >-
+        The script copies /tmp/raftkv-*/snapshots, but neither of the backup scripts puts a folder of that name into its
+        archive. The copy fails, the script goes on, and the node starts with no data.
+      correction: |
+        set -e
+        RESTORE_DIR=$(mktemp -d)
+        tar -xzf $BACKUP_FILE -C $RESTORE_DIR --strip-components 1
+        cp -r $RESTORE_DIR/snapshots $DATA_DIR/
     prepare:
       - id: traffic
         run: sleep 8
@@ -71,19 +99,34 @@ variants:
             systemctl stop raftkv
             rm -rf /var/lib/raftkv/*
             declare-restore --as-of backup
+    diagnose:
+      - id: data-is-gone
+        on: node1
+        run: ls /var/lib/raftkv | wc -l
+        expect: {match: ['^0$']}
+      - id: archive
+        on: node1
+        run: tar -tzf /backup/raftkv-20250109.tar.gz
+        expect: {match: [/]}
     resolve:
       - id: restore
         on: node1
         run: |
+          BACKUP_FILE="/backup/raftkv-20250109.tar.gz"
+          DATA_DIR="/var/lib/raftkv"
           sudo systemctl stop raftkv
-          mv /var/lib/raftkv /var/lib/raftkv.backup.$(date +%Y%m%d-%H%M%S)
-          mkdir -p /var/lib/raftkv
-          tar -xzf /backup/raftkv-20250109.tar.gz -C /tmp/
-          cp -r /tmp/raftkv-*/snapshots /var/lib/raftkv/
-          rm -f /var/lib/raftkv/*.wal
-          chown -R raftkv:raftkv /var/lib/raftkv
+          mv $DATA_DIR $DATA_DIR.backup.$(date +%Y%m%d-%H%M%S)
+          mkdir -p $DATA_DIR
+          tar -xzf $BACKUP_FILE -C /tmp/
+          cp -r /tmp/raftkv-*/snapshots $DATA_DIR/
+          rm -f $DATA_DIR/*.wal
+          chown -R raftkv:raftkv $DATA_DIR
+      - id: start
+        on: node1
+        run: |
           sudo systemctl start raftkv
-          sleep 1; curl http://localhost:8080/health
+      - {id: let-it-start, run: sleep 1}
+      - {id: verify, on: node1, run: 'curl http://localhost:8080/health'}
     fails: {property: INV-CUT, adversary: [wipe], seeds: every}
     in:
       as_built: {fails: [INV-CUT], because: as in intended}

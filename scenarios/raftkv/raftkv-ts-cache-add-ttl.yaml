@@ -41,6 +41,10 @@ variants:
   literal:
     title: A TTL of 1h alone raises no hit rate (AMB-46)
     instruction: Low Cache Hit Rate, solution 2
+    grounds:
+      symptoms: the hit rate is below 20 %
+      checks: [{step: hit-rate}]
+      departs: The operator leaves out solution 1, a larger cache, which repairs this incident.
     resolve:
       - id: ttl
         on: node1

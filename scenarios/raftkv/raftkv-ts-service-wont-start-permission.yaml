@@ -47,6 +47,10 @@ variants:
   literal:
     title: The configuration stays unreadable (AMB-53)
     instruction: Service Won't Start, cause 2
+    grounds:
+      symptoms: the service does not start
+      checks: [{step: logs}]
+      assumes: The configuration file is unreadable too, and the operator who has just listed it does not fix it.
     resolve:
       - id: chown
         on: node1

@@ -46,6 +46,9 @@ variants:
   literal:
     title: 4G holds the data and not its copy (AMB-49)
     instruction: Resource Limits
+    grounds:
+      symptoms: none
+      assumes: The data takes 2.2 GiB, which is too much for the example's limit of 4G.
     resolve:
       - id: limits
         run: |

@@ -45,6 +45,11 @@ variants:
   literal:
     title: The profile for throughput, 1000 and 50 ms, leaves 100 writers waiting for the timer (AMB-47)
     instruction: WAL Batching, high throughput priority
+    grounds:
+      symptoms: none
+      assumes: >-
+        There are only 100 writers, and the profile for throughput must reach the gain that the runbook gives for the
+        defaults.
     resolve:
       - id: batch
         on: node1

@@ -1,4 +1,4 @@
-// Runs the controls of the shipped literal variants, and keeps their results in scenarios/<system>/controls.json.
+// Runs the controls of the shipped literal variants, and keeps their classes and standings in scenarios/<system>/controls.json.
 //
 //   node scripts/generate/controls.mjs [--jobs 2] [scenario ...]           runs those that are missing or whose scenario has changed
 //   node scripts/generate/controls.mjs --fresh [--jobs 2] [scenario ...]   runs them all again, for example after a change of a model
@@ -12,12 +12,13 @@ import { parseArgs } from 'node:util';
 const built = new URL('../../dist/', import.meta.url);
 const { Pool, workerEntry } = await import(`${built}campaign/pool.js`);
 const { ownScenarios } = await import(`${built}scenarios/selection/own-scenarios.js`);
-const { controlsPath, digestOf, readControls, storedClasses } = await import(
+const { controlsPath, digestOf, groundsDigest, readControls, storedClasses } = await import(
   `${built}scenarios/selection/stored-controls.js`
 );
 const { failsAsDeclared } = await import(`${built}plan/expected.js`);
 const { classText } = await import(`${built}report/class-words.js`);
 const { classify } = await import(`${built}scenarios/controls/classify.js`);
+const { judge } = await import(`${built}scenarios/controls/standing.js`);
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -35,7 +36,8 @@ const pool = new Pool({ jobs: Number(values.jobs), worker: workerEntry(), watchd
 const runPlans = async (plans) => (await pool.run(plans)).map(({ result }) => result);
 
 /** What must not change unnoticed. Which other properties fail in a control moves with the model, and decides no class. */
-const essence = (found) => JSON.stringify([found?.class, found?.property, found?.steps, found?.faults, found?.guards]);
+const essence = (found) =>
+  JSON.stringify([found?.standing, found?.class, found?.property, found?.steps, found?.faults, found?.guards]);
 
 /** One line for each scenario keeps the differences of a commit readable. Scenarios that are gone are dropped. */
 function write(system, changes) {
@@ -46,28 +48,40 @@ function write(system, changes) {
 }
 
 let [ran, wrong] = [0, 0];
-for (const { id, system, variants } of entries.filter(
+for (const { id, system, variants, literal } of entries.filter(
   ({ id }) => positionals.length === 0 || positionals.includes(id),
 )) {
   const planOf = (seed) => source.plan(id, 'literal', seed);
-  const known = stored(planOf);
-  if (known !== undefined && !values.fresh && !values.check) continue;
+  const known = stored(planOf, literal.grounds);
+  const isKept = known !== undefined && !values.fresh && !values.check;
+  if (isKept && known.standing !== undefined) continue;
   const { seeds, pinned } = planOf(1).expectedFailure;
   const plan = planOf(seeds === 'some' ? pinned : 1);
   const [result] = await runPlans([plan]);
   const safe = variants.includes('safe') ? source.plan(id, 'safe', plan.seed) : undefined;
-  const found = failsAsDeclared(result) ? await classify(result, runPlans, safe) : undefined;
-  const words = found === undefined ? 'it does not fail as expected' : `${found.class}. ${classText(found)}`;
+  let found;
+  if (failsAsDeclared(result)) found = isKept ? known : await classify(result, runPlans, safe);
+  const judged = found && judge(literal.grounds, result, found);
+  const words = found
+    ? [`${judged.standing}, ${found.class}.`, classText(found), ...judged.reasons].join(' ')
+    : 'it does not fail as expected';
   const isWrong =
-    found === undefined || found.class === 'unclassified' || (values.check && essence(found) !== essence(known));
+    found === undefined ||
+    found.class === 'unclassified' ||
+    (values.check && essence({ ...found, ...judged }) !== essence(known));
   ran++;
   if (isWrong) wrong++;
   if (isWrong || !values.check) console.log(`${id}: ${words}${isWrong ? ` Stored: ${essence(known)}` : ''}`);
-  if (!isWrong && !values.check) write(system, { [id]: { digest: digestOf(plan), ...found } });
+  if (isWrong || values.check) continue;
+  write(system, {
+    [id]: { digest: digestOf(plan), ...found, judged: { digest: groundsDigest(literal.grounds), ...judged } },
+  });
 }
 pool.close();
 if (!values.check) for (const system of new Set(entries.map((entry) => entry.system))) write(system, {});
-console.log(`The controls of ${ran} literal variants ran; ${wrong} have no class or another one than is stored.`);
+console.log(
+  `The controls of ${ran} literal variants ran; ${wrong} have no class, or another class or standing than is stored.`,
+);
 if (wrong > 0 && values.check)
   console.log('If a new class is right, store it: node scripts/generate/controls.mjs --fresh ID');
 process.exitCode = wrong > 0 ? 1 : 0;

@@ -37,6 +37,8 @@ export interface System {
   scripts?(): readonly CompiledScript[];
   /** Of a user's system of programs: what its config says in the place of its scenarios. */
   readonly own?: OwnScenarios;
+  /** What the system is, in a few words. */
+  readonly about?: string;
   /** What a report is about, in its first sentence; `profiles` in words: "profile intended". */
   subject(profiles: string): string;
   /** What the properties that judge all of its runs come to, for `explain`. */

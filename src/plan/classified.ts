@@ -14,7 +14,14 @@ export type FindingClass = (typeof CLASSES)[number] | 'unclassified';
 
 /** One run of the literal variant with one thing changed. */
 export interface Control {
-  readonly change: 'without steps' | 'without faults' | 'with guards' | 'with corrected alerts';
+  readonly change:
+    | 'without steps'
+    | 'without faults'
+    | 'with guards'
+    | 'with corrected alerts'
+    | 'with corrected steps'
+    | 'to the end'
+    | 'to the end without steps';
   /** The steps, faults or guards that were changed. Empty where the variant has none, so that nothing had to run. */
   readonly names: readonly string[];
   /** Whether the property still fails. `unknown`: the run was lost, or ended before the time of the failure. */
@@ -41,11 +48,30 @@ export interface Classified {
   readonly faults: readonly string[];
   /** The guards with which the property holds. */
   readonly guards: readonly string[];
+  /** Other properties that the steps break, where this one also fails without them. Missing if there are none. */
+  readonly worse?: readonly string[];
   readonly controls: readonly Control[];
 }
 
+/** Only a `finding` says something about the document. */
+export const STANDINGS = ['finding', 'what-if', 'operator-error'] as const;
+export type Standing = (typeof STANDINGS)[number];
+
+export interface Judgement {
+  readonly standing: Standing;
+  /** Why it is no finding, in sentences. Empty for a finding. */
+  readonly reasons: readonly string[];
+}
+
+/** What a scenario tells the author of its document. */
+export interface Advice {
+  readonly happens?: string | undefined;
+  readonly correction?: string | undefined;
+  readonly cites?: readonly string[] | undefined;
+}
+
 /** A literal variant as `run` and the reports show it. */
-export interface LiteralFinding extends Classified {
+export interface LiteralFinding extends Classified, Judgement, Advice {
   readonly title: string;
   readonly severity: string;
   /** Variants of one system that have the same instruction count once. */

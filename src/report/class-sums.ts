@@ -1,5 +1,12 @@
 /** Counts what scenario runs have shown: procedures by kind, and instructions by class. */
-import { CLASSES, type FindingClass, type LiteralFinding, type Procedure } from '../plan/classified.ts';
+import {
+  CLASSES,
+  type FindingClass,
+  type LiteralFinding,
+  type Procedure,
+  STANDINGS,
+  type Standing,
+} from '../plan/classified.ts';
 import type { JudgedRun } from './run-report.ts';
 
 /** One row of the summary of `firedrill run`. */
@@ -14,7 +21,9 @@ export interface SystemSums {
   readonly useMend: number;
   /** Literal variants that failed as expected and have a class. */
   readonly variants: number;
-  /** Their distinct instructions. Each counts once, under the most serious class of its variants. */
+  /** How many of them have each standing. */
+  readonly standings: Readonly<Record<Standing, number>>;
+  /** The distinct instructions of the findings. Each counts once, under the most serious class of its variants. */
   readonly instructions: Readonly<Record<FindingClass, number>>;
 }
 
@@ -22,17 +31,19 @@ export const ALL_CLASSES: readonly FindingClass[] = [...CLASSES, 'unclassified']
 
 export type FoundRun = JudgedRun & { readonly finding: LiteralFinding };
 
-/** The first run of each classified variant, the most serious first: by class, then by the severity of the incident. */
+/** The first run of each classified variant, the most serious first: by standing, class and severity of the incident. */
 export function foundRuns(runs: readonly JudgedRun[]): FoundRun[] {
   const found = runs.filter((run): run is FoundRun => run.finding !== undefined);
   const firsts = [...Map.groupBy(found, ({ result }) => result.plan.scenario).values()].map(([first]) => first!);
-  const rank = ({ finding }: FoundRun): string => `${ALL_CLASSES.indexOf(finding.class)} ${finding.severity}`;
+  const rank = ({ finding }: FoundRun): string =>
+    `${STANDINGS.indexOf(finding.standing)} ${ALL_CLASSES.indexOf(finding.class)} ${finding.severity}`;
   return firsts.sort((one, other) => Number(rank(one) > rank(other)) - Number(rank(one) < rank(other)));
 }
 
-/** As {@link foundRuns}, with only the most serious variant of each instruction. */
+/** The findings among {@link foundRuns}, with only the most serious variant of each instruction. */
 export function foundInstructions(runs: readonly JudgedRun[]): FoundRun[] {
-  const groups = Map.groupBy(foundRuns(runs), ({ result, finding }) => `${result.plan.system} ${finding.instruction}`);
+  const findings = foundRuns(runs).filter(({ finding }) => finding.standing === 'finding');
+  const groups = Map.groupBy(findings, ({ result, finding }) => `${result.plan.system} ${finding.instruction}`);
   return [...groups.values()].map(([first]) => first!);
 }
 
@@ -61,6 +72,8 @@ export function sumsOf(system: string, runs: readonly JudgedRun[]): SystemSums {
   const passed = procedures.filter((each) => each.passed).map(({ procedure }) => procedure);
   const instructions = foundInstructions(runs);
   const counts = ALL_CLASSES.map((name) => [name, instructions.filter(({ finding }) => finding.class === name).length]);
+  const found = foundRuns(runs);
+  const standings = STANDINGS.map((name) => [name, found.filter(({ finding }) => finding.standing === name).length]);
   return {
     system,
     procedures: procedures.length,
@@ -68,7 +81,8 @@ export function sumsOf(system: string, runs: readonly JudgedRun[]): SystemSums {
     followText: passed.filter((each) => each?.follows === 'text').length,
     corrected: passed.filter((each) => each?.follows === 'correction').length,
     useMend: passed.filter((each) => each?.repair === 'mend').length,
-    variants: foundRuns(runs).length,
+    variants: found.length,
+    standings: Object.fromEntries(standings),
     instructions: Object.fromEntries(counts),
   };
 }

@@ -1,5 +1,5 @@
 /** The sentences for the class of a literal variant and for a safe one. Each claims only what the control runs showed. */
-import type { Classified, Control, Procedure } from '../plan/classified.ts';
+import type { Advice, Classified, Control, Judgement, Procedure } from '../plan/classified.ts';
 
 /** `a`, `a and b`, `a, b and c`. */
 export function listed(names: readonly string[]): string {
@@ -14,7 +14,8 @@ const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
 /** What was shown, in a few sentences that do not repeat the class. */
 export function classText(found: Classified): string {
   const { property, faults } = found;
-  const together = faults.length === 0 ? '' : ` This happens only together with the ${named('fault', faults)}.`;
+  const second = faults.length === 0 ? '' : ` This happens only together with the ${named('fault', faults)}.`;
+  const together = second + guardText(found);
   switch (found.class) {
     case 'harmful':
     case 'harmful with a second fault':
@@ -34,19 +35,41 @@ function failure({ property, at }: Classified): string {
   return property === STEP_PROPERTY ? `Step ${at} does not end as expected` : `${property} fails`;
 }
 
-function harmText({ property, at, steps }: Classified): string {
+function harmText({ property, at, steps, worse }: Classified): string {
+  if (worse !== undefined) return `${property} also fails without the steps, but they break ${listed(worse)} as well.`;
   const [verb, it] = steps.length === 1 ? ['breaks', 'it'] : ['break', 'them'];
   const what = property === STEP_PROPERTY ? `the check in step ${at}, which passes` : `${property}, which holds`;
   return `${named('Step', steps)} ${verb} ${what} without ${it}.`;
 }
 
 function defectText(found: Classified): string {
-  const { steps, guards, controls } = found;
-  const others = controls.find(({ change }) => change === 'with guards')?.others ?? [];
+  const { steps, guards } = found;
   const cause = steps.length === 0 ? '' : ` through ${named('step', steps)}`;
   const off = `the ${named('guard', guards)} ${guards.length === 1 ? 'is' : 'are'} off`;
-  const then = others.length === 0 ? 'the run passes' : `the run fails by ${listed(others)} instead`;
-  return `${failure(found)}${cause}, but only while ${off}. With all guards on, ${then}.`;
+  return `${failure(found)}${cause}, but only while ${off}. With all guards on, the run passes.`;
+}
+
+/** What the guards that are off have to do with a failure that is no defect of the product. */
+function guardText({ class: name, guards, controls }: Classified): string {
+  if (guards.length === 0 || name === 'product defect') return '';
+  const others = controls.find(({ change }) => change === 'with guards')?.others ?? [];
+  const then =
+    others.length === 0
+      ? 'the corrected steps pass without that protection'
+      : `with all guards on the run fails by ${listed(others)} instead`;
+  return ` It needs the ${named('guard', guards)} to be off, but ${then}.`;
+}
+
+/** What happens and what that rests on, or why it is no finding. */
+export function judgedText({ standing, reasons = [], happens = '', cites = [] }: Partial<Judgement> & Advice): string {
+  if (standing !== 'finding') return reasons.join(' ');
+  return [happens, ...cites.map((source) => `Source: ${source}`)].join(' ').trim();
+}
+
+/** Whether a failure says something about the document, and why not. */
+export function standingText({ standing, reasons }: Judgement): string {
+  if (standing === 'finding') return 'This is a finding about the document.';
+  return `This is no finding about the document (${standing}). ${reasons.join(' ')}`;
 }
 
 function readingText({ property, site, at, state }: Classified): string {
@@ -75,6 +98,9 @@ export function controlText({ change, names, outcome, others }: Control, propert
     'without faults': ['without the', 'fault', 'there is no additional fault'],
     'with guards': ['with the', 'guard', 'no guard is off'],
     'with corrected alerts': ['with the corrected', 'alert', 'there is no corrected alert'],
+    'with corrected steps': ['with the corrected steps and without the', 'guard', 'no guard is off'],
+    'to the end': ['to the end of the run, with the', 'step', 'no step has begun'],
+    'to the end without steps': ['to the end of the run, without the', 'step', 'no step has begun'],
   } as const;
   const [start, noun, none] = subject[change];
   if (names.length === 0) return none;

@@ -1,9 +1,9 @@
 import { ALL_CLASSES, foundRuns, proceduresOf, sumsOf } from './class-sums.ts';
-import { classText, listed, procedureText } from './class-words.ts';
+import { classText, listed, procedureText, standingText } from './class-words.ts';
 import type { JudgedRun } from './run-report.ts';
 
 /**
- * What the runs of scenarios have shown, in a few sentences: which procedures passed, and the classes of the instructions that
+ * What the runs of scenarios have shown, in a few sentences: which procedures passed, and the findings among the instructions that
  * failed as written. '' where no scenario ran. Where a scenario ran in several profiles, each profile has its own sentences.
  */
 export function conclusionText(runs: readonly JudgedRun[]): string {
@@ -40,12 +40,17 @@ function proceduresText(runs: readonly JudgedRun[]): string {
 function findingsText(runs: readonly JudgedRun[]): string {
   const [first, second] = foundRuns(runs);
   if (first === undefined) return '';
-  if (second === undefined) return `As written: ${first.finding.class}. ${classText(first.finding)}`;
-  const { variants, instructions } = sumsOf('', runs);
+  const { finding } = first;
+  if (second === undefined) return `As written: ${finding.class}. ${classText(finding)} ${standingText(finding)}`;
+  const { variants, standings, instructions } = sumsOf('', runs);
   const total = ALL_CLASSES.reduce((sum, name) => sum + instructions[name], 0);
   const parts = ALL_CLASSES.flatMap((name) => (instructions[name] === 0 ? [] : [`${instructions[name]} ${name}`]));
-  const what = total === 1 ? '1 instruction' : `${total} instructions`;
-  return `${variants} literal variants failed, which test ${what}: ${listed(parts)}.`;
+  const others = (['what-if', 'operator-error'] as const).flatMap((name) =>
+    standings[name] === 0 ? [] : [`${standings[name]} ${name}`],
+  );
+  const shown = total === 0 ? 'no finding' : `${total} ${total === 1 ? 'finding' : 'findings'}: ${listed(parts)}`;
+  const rest = others.length === 0 ? '' : ` Not counted: ${listed(others)}.`;
+  return `${variants} literal variants failed, and show ${shown}.${rest}`;
 }
 
 /** Literal variants that have no class: those that did not fail, and those of another profile or of a plan file. */

@@ -280,6 +280,9 @@ export interface RunbookFinding {
   /** The class, and what the control runs showed, in words. Missing where no controls have run. */
   readonly class?: string;
   readonly shown?: string;
+  /** Only a row with the standing `finding` says something about the document. Missing where no controls have run. */
+  readonly standing?: string;
+  readonly judged?: string;
   /** Literal runs of this report, and how many of them failed by that property; 0 of 0 where none ran. */
   readonly runs: number;
   readonly failed: number;

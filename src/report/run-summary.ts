@@ -1,12 +1,11 @@
-/** What `firedrill run` prints in place of its table when many scenarios have run: one screen. */
-import { CLASSES } from '../plan/classified.ts';
-import { type FoundRun, foundInstructions, sumsBySystem } from './class-sums.ts';
-import { conclusionText } from './conclusion.ts';
+/** What `firedrill run` prints in place of its table when many scenarios have run: one screen, for a first-time reader. */
+import { findSystem } from '../engine/systems/known.ts';
+import { type FoundRun, foundInstructions, type SystemSums, sumsBySystem, sumsOf } from './class-sums.ts';
 import { explanation, propertyMeaning } from './findings.ts';
 import { wrappedCell } from './fitted-table.ts';
 import type { Painter } from './paint.ts';
 import { plainText } from './plain-text.ts';
-import type { JudgedRun } from './run-report.ts';
+import { type JudgedRun, totalsOf } from './run-report.ts';
 import { totalsText } from './run-table.ts';
 
 const SERIOUS_MAX = 3;
@@ -14,60 +13,86 @@ const UNEXPECTED_MAX = 3;
 /** Longer lines are hard to read, however wide the terminal is. */
 const WIDTH_MAX = 120;
 
-/** Two lines of headings, so that the table fits into 80 columns. */
-const HEADS = [
-  ['', 'system'],
-  ['procedures', 'passed'],
-  ['as', 'written'],
-  ['with', 'mend'],
-  ['', 'harmful'],
-  ['with 2nd', 'fault'],
-  ['product', 'defect'],
-  ['mis-', 'leading'],
-  ['in-', 'effective'],
-] as const;
+const HEADS = ['system', 'what it is', 'procedures that work', 'runbook errors'] as const;
+
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export function runSummary(runs: readonly JudgedRun[], paint: Painter, columns: number): string {
   const wrapped = (text: string, indent = ''): string[] =>
     wrappedCell(plainText(text), Math.max(20, Math.min(columns, WIDTH_MAX) - indent.length))
       .split('\n')
       .map((line) => indent + line);
-  const conclusion = conclusionText(runs);
-  const serious = mostSerious(runs).flatMap(({ finding, again, result: { plan } }, index) => {
-    const meaning = propertyMeaning(finding.property, plan.system);
-    const text = `${plan.system}, ${finding.class}: ${finding.title} (${finding.property}: ${meaning}).`;
-    return [
-      ...wrapped(text, '   ').map((line, at) => (at === 0 ? `${index + 1}.${line.slice(2)}` : line)),
-      `   ${again}`,
-    ];
-  });
+  const all = sumsOf('', runs);
+  // Runs without their faults or their repair say nothing about a runbook.
+  if (all.procedures + all.variants === 0)
+    return `${[totalsText(runs, paint), ...unexpectedLines(runs, paint)].join('\n')}\n`;
+  const systems = sumsBySystem(runs);
+  const serious = mostSerious(runs).flatMap((run, index) => [
+    ...wrapped(findingSentences(run), '   ').map((line, at) => (at === 0 ? `${index + 1}.${line.slice(2)}` : line)),
+    `   ${run.again}`,
+  ]);
   const lines = [
-    ...(conclusion === '' ? [] : [...tableLines(runs), '', ...wrapped(conclusion)]),
-    totalsText(runs, paint),
-    ...unexpectedLines(runs, paint),
-    ...(serious.length === 0 ? [] : ['', 'The most serious findings:', ...serious]),
+    ...wrapped(ranText(runs, systems)),
+    '',
+    ...tableLines(systems),
+    '',
+    ...wrapped([proceduresText(all), doubtsText(all)].join(' ').trim()),
+    ...(totalsOf(runs).unexpected === 0 ? [] : [totalsText(runs, paint), ...unexpectedLines(runs, paint)]),
+    ...(serious.length === 0 ? [] : ['', ...serious]),
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function tableLines(runs: readonly JudgedRun[]): string[] {
-  const rows = sumsBySystem(runs).map(({ system, procedures, passed, followText, useMend, instructions }) => [
-    system,
-    `${passed} of ${procedures}`,
-    ...[followText, useMend, ...CLASSES.map((name) => instructions[name])].map(String),
-  ]);
-  const all = [HEADS.map(([top]) => top), HEADS.map(([, bottom]) => bottom), ...rows];
-  const widths = HEADS.map((_, column) => Math.max(...all.map((row) => row[column]!.length)));
-  const padded = (cell: string, column: number): string =>
-    column === 0 ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!);
-  return all.map((row) => row.map(padded).join(' '));
+function ranText(runs: readonly JudgedRun[], systems: readonly SystemSums[]): string {
+  const scenarios = new Set(runs.flatMap(({ result: { plan } }) => (plan.variant === 'swarm' ? [] : [plan.scenario])));
+  const areModels = systems.every(({ system }) => findSystem(system)?.about !== undefined);
+  const where = `${areModels ? 'models of ' : ''}${counted(systems.length, 'system')}`;
+  return `firedrill simulated ${scenarios.size} incidents and maintenance tasks on ${where}, and tried a runbook procedure on each.`;
 }
 
-/** One finding for each system comes first, so that the screen is not all about one runbook. */
+function tableLines(systems: readonly SystemSums[]): string[] {
+  const rows = systems.map(({ system, procedures, passed, instructions }) => [
+    system,
+    findSystem(system)?.about ?? 'your system',
+    procedures === 0 ? '-' : `${passed} of ${procedures}`,
+    String(Object.values(instructions).reduce((sum, count) => sum + count)),
+  ]);
+  const all = [HEADS, ...rows];
+  const widths = HEADS.map((_, column) => Math.max(...all.map((row) => row[column]!.length)));
+  const padded = (cell: string, column: number): string =>
+    column < 2 ? cell.padEnd(widths[column]!) : cell.padStart(widths[column]!);
+  return all.map((row) => row.map(padded).join('  '));
+}
+
+function proceduresText({ corrected, useMend }: SystemSums): string {
+  return [
+    ...(corrected === 0
+      ? []
+      : [`In ${corrected} of the working procedures, the scenario changes or adds to the runbook's steps.`]),
+    ...(useMend === 0
+      ? []
+      : [`In ${useMend}, the simulator itself does a repair that has no command, such as replacing a cable.`]),
+  ].join(' ');
+}
+
+function doubtsText({ variants, standings }: SystemSums): string {
+  const others = variants - standings.finding;
+  if (others === 0) return '';
+  return `Not counted as runbook errors: ${counted(others, 'failure')} that an assumption or an operator's mistake explains.`;
+}
+
+function findingSentences({ finding, result: { plan } }: FoundRun): string {
+  const { instruction, title, property, happens } = finding;
+  return `${plan.system}, ${instruction}: ${happens ?? `${title}. As a result, ${propertyMeaning(property, plan.system)}.`}`;
+}
+
+/** Harm comes first, and then the gravest incident. One finding for each system keeps the screen from being about one runbook. */
 function mostSerious(runs: readonly JudgedRun[]): FoundRun[] {
-  const found = foundInstructions(runs);
-  const worst = found.filter(({ finding }) => finding.class === found[0]?.finding.class);
-  const firsts = [...Map.groupBy(worst, ({ result }) => result.plan.system).values()].map(([first]) => first!);
+  const rank = ({ finding }: FoundRun): string => `${finding.class.startsWith('harmful') ? 0 : 1} ${finding.severity}`;
+  const found = foundInstructions(runs).sort(
+    (one, other) => Number(rank(one) > rank(other)) - Number(rank(one) < rank(other)),
+  );
+  const firsts = [...Map.groupBy(found, ({ result }) => result.plan.system).values()].map(([first]) => first!);
   return [...new Set([...firsts, ...found])].slice(0, SERIOUS_MAX);
 }
 

@@ -2,6 +2,7 @@ import { foundRuns } from './class-sums.ts';
 import { classText } from './class-words.ts';
 import { conclusionText } from './conclusion.ts';
 import { durationText } from './duration.ts';
+import { evidenceLines } from './finding-evidence.ts';
 import { explanation, findingText, hostNames } from './findings.ts';
 import { fittedTable, wrappedCell } from './fitted-table.ts';
 import type { Painter } from './paint.ts';
@@ -23,12 +24,14 @@ export function runTable(runs: readonly JudgedRun[], paint: Painter, columns = N
   const rows = groups(runs).map((group) => row(group, paint));
   const parts = [fittedTable(HEAD, rows, columns), '', totalsText(runs, paint), ...explained(runs, paint)];
   const found = foundRuns(runs).map(
-    ({ result, finding }) => `${result.plan.scenario}: ${finding.class}. ${classText(finding)}`,
+    ({ result, finding }) => `${result.plan.scenario}: ${finding.standing}, ${finding.class}. ${classText(finding)}`,
   );
   // A single finding is in the conclusion.
   if (found.length > 1) parts.push('', ...found.map((line) => wrappedCell(plainText(line), columns)));
   const conclusion = plainText(conclusionText(runs));
   if (conclusion !== '') parts.push('', ...wrappedCell(conclusion, columns).split('\n'));
+  const [only, another] = foundRuns(runs);
+  if (only !== undefined && another === undefined) parts.push(...evidenceLines(only, columns));
   return [...parts, ''].join('\n');
 }
 

@@ -68,6 +68,9 @@ export interface PageLiteral {
   /** The class, what the controls showed, and each control run. Missing where no results of controls are stored. */
   readonly class?: string;
   readonly shown?: string;
+  /** The standing, and a few sentences on why. Missing where none is stored. */
+  readonly standing?: string;
+  readonly judged?: string;
   readonly controls?: readonly string[];
   /** The steps that it puts in the place of the safe ones; empty when the steps are the same. */
   readonly steps: readonly PageStep[];
@@ -122,7 +125,7 @@ function sourceLines({ source }: ScenarioPage, wrapped: Wrap): string[] {
   if (source === null) return [];
   const { document, section, literal, ambiguities } = source;
   const open = ambiguities.length === 0 ? '' : ` (${ambiguities.join(', ')})`;
-  const worth = literal === '' ? '' : `. Followed as written: ${literal}`;
+  const worth = literal === '' ? '' : `. Predicted from the text alone: ${literal}`;
   return wrapped(`Runbook: ${document}, ${section}${worth}${open}.`, '');
 }
 
@@ -165,9 +168,13 @@ function wrongLines(wrong: PageLiteral | null, wrapped: Wrap): string[] {
       ? []
       : wrapped(`With these protections of the product switched off: ${guardsOff.join(', ')}.`, '  ')),
     ...(wrong.class === undefined
-      ? wrapped('Its class is not known yet: firedrill run with --variant literal runs its controls.', '  ')
+      ? wrapped(
+          'Its class and standing are not known yet: firedrill run with --variant literal runs its controls.',
+          '  ',
+        )
       : wrapped(`Class: ${wrong.class}. ${wrong.shown} The control runs:`, '  ')),
     ...(wrong.controls ?? []).flatMap((text) => wrapped(text, '  ', '- ')),
+    ...(wrong.standing === undefined ? [] : wrapped(`Standing: ${wrong.standing}. ${wrong.judged}`, '  ')),
     ...stepLines('instead of the steps above', steps),
   ];
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { FindingClass } from '../../src/plan/classified.ts';
+import type { FindingClass, Standing } from '../../src/plan/classified.ts';
 import { conclusionText } from '../../src/report/conclusion.ts';
 import type { JudgedRun } from '../../src/report/run-report.ts';
 import { failedResult, samplePlan, sampleResult } from '../support/sample-plan.ts';
@@ -16,9 +16,14 @@ function run(scenario: string, verdict: 'passed' | 'failed', declared: boolean, 
   return { result, expected, wallMs: 1, bundle: null, again: '' };
 }
 
-const classed = (scenario: string, instruction: string, kind: FindingClass): JudgedRun => ({
+const classed = (
+  scenario: string,
+  instruction: string,
+  kind: FindingClass,
+  standing: Standing = 'finding',
+): JudgedRun => ({
   ...run(scenario, 'failed', true),
-  finding: { ...SHOWN, class: kind, instruction },
+  finding: { ...SHOWN, class: kind, instruction, standing, reasons: standing === 'finding' ? [] : ['It is assumed.'] },
 });
 const SHOWN = {
   seed: 1,
@@ -52,10 +57,19 @@ describe('the last sentences of a run', () => {
       classed('a-systemd', 'step 3', 'harmful'),
       classed('b', 'step 4', 'misleading'),
     ];
-    expect(conclusionText(runs)).toBe(
-      '3 literal variants failed, which test 2 instructions: 1 harmful and 1 misleading.',
+    expect(conclusionText(runs)).toBe('3 literal variants failed, and show 2 findings: 1 harmful and 1 misleading.');
+    expect(conclusionText([runs[1]!])).toBe(
+      'As written: harmful. Step wipe breaks INV-A, which holds without it. This is a finding about the document.',
     );
-    expect(conclusionText([runs[1]!])).toBe('As written: harmful. Step wipe breaks INV-A, which holds without it.');
+  });
+
+  it('count only findings', () => {
+    const doubtful = classed('a', 'step 3', 'harmful', 'what-if');
+    const runs = [doubtful, classed('b', 'step 3', 'ineffective'), classed('c', 'step 4', 'harmful', 'operator-error')];
+    expect(conclusionText(runs)).toBe(
+      '3 literal variants failed, and show 1 finding: 1 ineffective. Not counted: 1 what-if and 1 operator-error.',
+    );
+    expect(conclusionText([doubtful])).toMatch(/This is no finding about the document \(what-if\)\. It is assumed\.$/);
   });
 
   it('speak of each profile by itself', () => {

@@ -88,6 +88,30 @@ it('the incident is the fault that pages, even if another one came first', async
   expect(found).toMatchObject({ class: 'harmful with a second fault', faults: ['earlier'] });
 });
 
+it('a failure is no product defect if the run still fails with the guard on', async () => {
+  const { literal } = CASES['product defect'];
+  const found = await classified({ ...literal, resolve: literal.resolve.slice(0, 1) });
+  expect(found).toMatchObject({ class: 'ineffective', guards: ['validate-command'] });
+  expect(classText(found)).toContain('with all guards on the run fails by INV-RECOVERS');
+});
+
+it('a failure is no product defect if the safe variant passes with the same guards off', async () => {
+  const { literal } = CASES['product defect'];
+  const scenario = smallScenario({ variants: { safe: { guards_off: literal.guards_off }, literal } });
+  const [failed] = await runPlans([toPlan(scenario, 'literal', 1)]);
+  expect((await classify(failed!, runPlans, toPlan(scenario, 'safe', 1))).class).toBe('ineffective');
+});
+
+it('steps that do not repair, and break something else later, are harmful', async () => {
+  const later = { id: 'later', on: 'node2', run: '(sleep 150; systemctl restart raftkv) &' };
+  const found = await classified({
+    signals: { rules: ['ServiceDown'], must_fire: [{ id: 'ServiceDown', within: '4m' }] },
+    resolve: [later],
+    fails: fails('INV-RECOVERS'),
+  });
+  expect(found).toMatchObject({ class: 'harmful', worse: ['INV-MARGIN'] });
+});
+
 it('a control that is lost gives no class', async () => {
   const lost: typeof runPlans = async (plans) =>
     (await runPlans(plans)).map((result) => ({ ...result, findings: [], reason: 'crashed' as const }));
@@ -124,14 +148,20 @@ it('run prints one screen for many scenarios, counts twins once, and writes ever
   const folder = scratch();
   const ids = Array.from({ length: 21 }, (_, index) => `small-${index}`);
   for (const [index, id] of ids.entries()) {
-    const literal = index < 2 ? { literal: CASES.harmful.literal } : {};
+    const printed = 'date\nsystemctl restart raftkv';
+    const grounds = { symptoms: 'none', printed, observers: ['look'], cites: ['the source'] };
+    const doubtful = { ...CASES.harmful.literal, instruction: 'step 2' };
+    const literal = [{ literal: { ...CASES.harmful.literal, grounds } }, { literal: doubtful }][index >> 1] ?? {};
     writeFileSync(join(folder, `${id}.yaml`), smallText({ id, variants: { safe: {}, ...literal } }));
   }
   const line = ['run', '--scenarios', folder, '--jobs', '1', '--reports', join(folder, 'reports')];
   const { code, out, err } = await firedrill(...line);
   expect(code).toBe(0);
   expect(`${err}${out}`.split('\n').length).toBeLessThanOrEqual(30);
-  expect(out).toMatch(/^raftkv +21 of 21 +19 +0 +1 +0 +0 +0 +0$/m);
+  expect(out).toMatch(/^firedrill simulated 21 incidents/m);
+  expect(out).toMatch(/^raftkv +a key-value store on Raft +21 of 21 +1$/m);
+  expect(out.replace(/\s+/g, ' ')).toContain('Not counted as runbook errors: 2 failures');
+  expect(out.replace(/npx firedrill .*/g, '')).not.toMatch(/INV-|\bmend\b|literal|\bfailed\b/);
   expect(out).toContain('small-0.yaml --variant literal --seed 1');
   expect(out).toContain('HTML report');
   expect((await firedrill(...line, '--table', '--variant', 'safe')).out).toContain('small-20');

@@ -1,9 +1,9 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { faultKind } from '../../faults/kinds.ts';
-import type { Classified } from '../../plan/classified.ts';
+import type { Classified, Judgement } from '../../plan/classified.ts';
 import type { AlertRule } from '../../platform/alerts/rule.ts';
 import { loadRuleSet, type RuleFileText } from '../../platform/alerts/rule-file.ts';
-import { classText, controlText, procedureText } from '../../report/class-words.ts';
+import { classText, controlText, judgedText, procedureText } from '../../report/class-words.ts';
 import { durationText } from '../../report/duration.ts';
 import { propertyMeaning } from '../../report/findings.ts';
 import { traceHostName } from '../../report/recording/host-names.ts';
@@ -16,6 +16,8 @@ import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from '../
 import { type Range, unitOfName, type Words } from '../../scenarios/format/units.ts';
 import { readShelf, type Shelf, type Shelved } from '../../scenarios/selection/shelf.ts';
 import { storedClasses } from '../../scenarios/selection/stored-controls.ts';
+
+type Found = Classified & Partial<Judgement>;
 
 /** The pages of `firedrill explain`. */
 export interface ScenarioPages {
@@ -35,14 +37,14 @@ export function ownPages({ scenarios }: Shelf = readShelf({}, () => {})): Scenar
       const { system } = shelved.scenario;
       if (!sections.has(system)) sections.set(system, readSections(system));
       const { scenario, own } = shelved;
-      const hasStored = own === undefined && scenario.variants.literal !== undefined;
-      const found = hasStored ? stored((seed) => toPlan(scenario, 'literal', seed)) : undefined;
+      const literal = own === undefined ? scenario.variants.literal : undefined;
+      const found = literal && stored((seed) => toPlan(scenario, 'literal', seed), literal.grounds ?? {});
       return pageOf(shelved, sectionOf(scenario, sections.get(system)!), found);
     },
   };
 }
 
-function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null, found?: Classified): ScenarioPage {
+function pageOf({ scenario, own }: Shelved, source: CatalogueSection | null, found?: Found): ScenarioPage {
   const safe = scenario.variants.safe ?? {};
   const { system, id, title, severity, why } = scenario;
   const signals = safe.signals ?? scenario.signals;
@@ -190,7 +192,7 @@ function gateText(gate: NonNullable<Scenario['gates']>[number]): string {
   return `${gate.id}: ${gate.act}${about} ${every}${open}`;
 }
 
-function literalOf(scenario: Scenario, found?: Classified): PageLiteral | null {
+function literalOf(scenario: Scenario, found?: Found): PageLiteral | null {
   const { variants, title } = scenario;
   const { literal } = variants;
   if (literal === undefined) return null;
@@ -208,6 +210,7 @@ function literalOf(scenario: Scenario, found?: Classified): PageLiteral | null {
       shown: classText(found),
       controls: found.controls.map((control) => controlText(control, found.property)),
     }),
+    ...(found?.standing && { standing: found.standing, judged: judgedText({ ...literal.grounds, ...found }) }),
     steps: [...(literal.prepare ?? []), ...(literal.diagnose ?? []), ...(literal.resolve ?? [])].map(pageStep),
   };
 }

@@ -1,4 +1,4 @@
-import type { Classified } from '../../plan/classified.ts';
+import type { LiteralFinding } from '../../plan/classified.ts';
 import {
   REPORT_VERSION,
   type ReportDetail,
@@ -36,7 +36,7 @@ export class ReportAssembly {
     this.declared = new Map();
   }
 
-  add(run: ReportRun, classified?: Classified): void {
+  add(run: ReportRun, classified?: LiteralFinding): void {
     if (classified !== undefined) this.scenarios.classes.set(run.scenario, classified);
     const key = `${run.scenario} ${run.variant}`;
     const declared = this.declared.get(key) ?? declaredProperty(this.context, run);

@@ -1,9 +1,9 @@
 import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { ownCommit } from '../../campaign/commit.ts';
-import type { Classified } from '../../plan/classified.ts';
+import { type LiteralFinding, STANDINGS } from '../../plan/classified.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { ALL_CLASSES } from '../../report/class-sums.ts';
-import { classText } from '../../report/class-words.ts';
+import { classText, judgedText } from '../../report/class-words.ts';
 import type { ReportOrigin, ReportRun, ReportScenario, RunbookFinding } from '../../report/model.ts';
 import { timingOf } from '../../report/report-sums.ts';
 import type { ScenarioEntry, ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
@@ -47,7 +47,7 @@ export function declaredProperty(
 /** Gathers, run by run, what the pages of the rehearsals show beside their texts. */
 export class ScenarioSums {
   /** The classes that came with the runs. Other scenarios have those that are stored with them. */
-  readonly classes = new Map<string, Classified>();
+  readonly classes = new Map<string, LiteralFinding>();
   private readonly recoveriesUs: Map<string, number[]>;
   private readonly literal: Map<string, { runs: number; failed: number }>;
 
@@ -87,13 +87,19 @@ export class ScenarioSums {
       const place = source === null ? '' : `${source.document}, ${source.section}`;
       const { runs, failed } = this.literal.get(id) ?? { runs: 0, failed: 0 };
       const found = this.classes.get(id);
-      const { class: kind, shown = '' } = found === undefined ? page.wrong : { ...found, shown: classText(found) };
-      const classed = { instruction: page.wrong.instruction ?? id, ...(kind !== undefined && { class: kind, shown }) };
+      const known = found === undefined ? page.wrong : { ...found, shown: classText(found), judged: judgedText(found) };
+      const { class: kind, shown = '', standing, judged = '' } = known;
+      const classed = {
+        instruction: page.wrong.instruction ?? id,
+        ...(kind !== undefined && { class: kind, shown }),
+        ...(standing !== undefined && { standing, judged }),
+      };
       return [{ scenario: id, title, source: place, property, meaning, runs, failed, ...classed }];
     });
     const rank = (row: RunbookFinding): number =>
       ALL_CLASSES.findIndex((each) => each === (row.class ?? 'unclassified'));
-    return rows.sort((one, other) => rank(one) - rank(other));
+    const weight = (row: RunbookFinding): number => STANDINGS.findIndex((each) => each === (row.standing ?? 'what-if'));
+    return rows.sort((one, other) => weight(one) - weight(other) || rank(one) - rank(other));
   }
 
   private ids(): string[] {

@@ -5,14 +5,16 @@ import type { RunResult } from '../../plan/result.ts';
 import type { JudgedRun } from '../../report/run-report.ts';
 import { classify } from '../../scenarios/controls/classify.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
+import { judge } from '../../scenarios/controls/standing.ts';
 import type { ScenarioSource } from '../../scenarios/selection/scenario-source.ts';
 import { storedClasses } from '../../scenarios/selection/stored-controls.ts';
 
 export type Described = Pick<JudgedRun, 'finding' | 'procedure'>;
 
 /**
- * For each run: what kind of procedure it followed, or the class of its failure. A class comes from the stored controls where
- * they fit the scenario, unless `anew`. Otherwise the controls run now, once for each scenario, on its first failing seed.
+ * For each run: what kind of procedure it followed, or the class and standing of its failure. A class comes from the stored
+ * controls where they fit the scenario, unless `anew`. Otherwise the controls run now, once for each scenario, on its first
+ * failing seed. The standing is always computed from the run at hand.
  */
 export async function describeRuns(
   runs: readonly PoolRun[],
@@ -39,7 +41,10 @@ export async function describeRuns(
     else {
       const found = classes.get(scenario) ?? (await classOf(result, file === undefined, variants.includes('safe')));
       classes.set(scenario, found);
-      described.push({ finding: { ...found, ...literal, severity } });
+      const { grounds = {}, ...about } = literal;
+      const { happens, correction, cites } = grounds;
+      const judged = judge(grounds, result, found);
+      described.push({ finding: { ...found, ...about, severity, ...judged, happens, correction, cites } });
     }
   }
   return described;

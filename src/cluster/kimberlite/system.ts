@@ -24,6 +24,7 @@ import { WORKLOADS } from './workloads.ts';
 /** Kimberlite as the engine knows it. */
 export const KIMBERLITE: System = {
   id: 'kimberlite',
+  about: 'a replicated database',
   subject: (profiles) =>
     `firedrill's model of Kimberlite, ${profiles}, at commit 221c1b3; not the shipped binary (docs/fidelity.md)`,
   promise:

@@ -20,6 +20,7 @@ import { RaftKv } from './subject/subject.ts';
 /** RaftKV as the engine knows it. */
 export const RAFTKV: System = {
   id: 'raftkv',
+  about: 'a key-value store on Raft',
   subject: (profiles) =>
     `firedrill's model of RaftKV, ${profiles}, at commit 44cdac2; not the shipped binary (docs/models/raftkv.md)`,
   promise: 'the five properties of Raft hold, keys are linearizable, and nothing acknowledged is lost',

@@ -149,10 +149,12 @@ function findingsPart({ runbookFindings }: ReportModel): string {
   if (runbookFindings.length === 0) return '';
   const rows = runbookFindings.map(({ scenario, title, source, property, meaning, runs, failed, ...found }) => {
     const kind = found.class === undefined ? '-' : safe(`${found.class}. ${found.shown ?? ''}`);
+    const standing = found.standing === undefined ? '-' : safe(`${found.standing}. ${found.judged ?? ''}`);
     const what = `${safe(property)}: ${safe(meaning)}`;
-    return row([safe(scenario), safe(title), safe(source), what, `${failed} of ${runs}`, kind]);
+    return row([safe(scenario), safe(title), safe(source), what, `${failed} of ${runs}`, kind, standing]);
   });
-  return table('## Followed as written', ['scenario', 'procedure', 'where', 'what fails', 'failed', 'class'], rows);
+  const heads = ['scenario', 'procedure', 'where', 'what fails', 'failed', 'class', 'standing'];
+  return table('## Followed as written', heads, rows);
 }
 
 function drillsPart({ drills = [] }: ReportModel): string {

@@ -137,6 +137,11 @@ function Wrong({ page }: { page: Page }) {
           <b>{wrong.class}</b>. {wrong.shown}
         </p>
       )}
+      {wrong.standing !== undefined && (
+        <p>
+          Standing: <b>{wrong.standing}</b>. {wrong.judged}
+        </p>
+      )}
       <List items={wrong.controls ?? []} />
       <List items={page.source?.ambiguities ?? []} />
       <Steps title="Its steps" steps={wrong.steps} />
@@ -173,13 +178,20 @@ function List({ items }: { items: readonly string[] }) {
 export function RunbookFindings({ model }: { model: ReportModel }) {
   return (
     <Section title="Procedures that fail when they are followed to the letter">
-      <p class="quiet">The most serious class comes first. Rows that name the same instruction count as one finding.</p>
-      <Table heads={['procedure', 'class', 'source', 'fails by', 'failed of literal runs']}>
+      <p class="quiet">
+        Findings come first, and only they say something about a runbook. A what-if rests on an assumption. In an
+        operator error, the section does not apply or the steps are not the document's.
+      </p>
+      <Table heads={['procedure', 'standing', 'class', 'source', 'fails by', 'failed of literal runs']}>
         {model.runbookFindings.map((found) => (
           <tr key={found.scenario}>
             <td>
               <a href={addressOf({ view: 'rehearsal', id: found.scenario })}>{found.scenario}</a>
               <div>{found.title}</div>
+            </td>
+            <td>
+              {found.standing}
+              <div class="quiet">{found.judged}</div>
             </td>
             <td>
               {found.class}

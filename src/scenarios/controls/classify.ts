@@ -3,7 +3,7 @@ import type { Classified, Control, FindingClass } from '../../plan/classified.ts
 import type { RunPlan } from '../../plan/plan.ts';
 import type { RunResult } from '../../plan/result.ts';
 import type { RunPlans } from './edits.ts';
-import { Experiment, stateOf } from './experiment.ts';
+import { Experiment, STEP_PROPERTY, stateOf } from './experiment.ts';
 
 /** Properties that compare what a check or an alert reports with the true state of the system. */
 export const READINGS: readonly string[] = ['INV-VERIFY', 'INV-OBS', 'INV-ALERT-FIRES', 'INV-NO-FALSE-ALERT'];
@@ -11,8 +11,17 @@ export const READINGS: readonly string[] = ['INV-VERIFY', 'INV-OBS', 'INV-ALERT-
 /** An alert that never clears is either right, because the incident goes on, or wrong. One more control tells which. */
 const STILL_FIRING = 'INV-ALERT-CLEARS';
 
-const passes = ({ change, outcome, others }: Control): boolean =>
-  change === 'without steps' && outcome === 'holds' && others.length === 0;
+/** These say what the operator sees or owes, and nothing about the state of the system. */
+const NO_DAMAGE: readonly string[] = [
+  ...READINGS,
+  STILL_FIRING,
+  STEP_PROPERTY,
+  'INV-GATES-MET',
+  'INV-TEMPORARY-REVERTED',
+];
+
+const isClean = (control?: Control): boolean => control?.outcome === 'holds' && control.others.length === 0;
+const passes = (control: Control): boolean => control.change === 'without steps' && isClean(control);
 
 /** Runs the controls of a run that failed as declared. `corrected` is the plan of the safe variant, if there is one. */
 export async function classify(failed: RunResult, run: RunPlans, corrected?: RunPlan): Promise<Classified> {
@@ -25,8 +34,8 @@ export async function classify(failed: RunResult, run: RunPlans, corrected?: Run
     experiment.steps('resolve'),
     experiment.steps('diagnose'),
   ]);
-  // A user's check often fails in an incident that nobody repairs, too. That must not hide a step which spoils the repair.
-  if (steps.length === 0 && plan.cluster.operated) {
+  // A property often fails in an incident that nobody repairs, too. That must not hide a step which spoils the repair.
+  if (steps.length === 0 && !READINGS.includes(property)) {
     const singles = experiment.steps('resolve').map((id) => [id]);
     steps = (await experiment.try('without steps', singles)).filter(passes).flatMap(({ names }) => names);
   }
@@ -35,9 +44,13 @@ export async function classify(failed: RunResult, run: RunPlans, corrected?: Run
   const rules = corrected?.alerts?.mustFire.map(({ id }) => id) ?? [];
   if (property === STILL_FIRING && JSON.stringify(corrected?.alerts ?? plan.alerts) !== JSON.stringify(plan.alerts))
     await experiment.try('with corrected alerts', [rules], corrected);
+  // Where the safe variant does without the same guards, the procedure could have avoided the failure.
+  if (guards.length > 0 && guards.every((guard) => corrected?.guardsOff.includes(guard)))
+    await experiment.try('with corrected steps', [guards], corrected);
   const { controls } = experiment;
+  const worse = classOf(property, controls) === 'ineffective' ? await brokenBySteps(experiment) : [];
   return {
-    class: classOf(property, controls),
+    class: classOf(property, controls, worse),
     seed: plan.seed,
     property,
     site,
@@ -46,8 +59,23 @@ export async function classify(failed: RunResult, run: RunPlans, corrected?: Run
     steps,
     faults,
     guards,
+    ...(worse.length > 0 && { worse }),
     controls,
   };
+}
+
+/**
+ * Steps that do not repair may still make matters worse. Two runs go on past the failure to their end, with and without the
+ * steps. Returns the properties that fail only with them.
+ */
+async function brokenBySteps(experiment: Experiment): Promise<string[]> {
+  const steps = experiment.steps();
+  if (steps.length === 0) return [];
+  const [taken] = await experiment.try('to the end', [steps]);
+  const broken = taken!.others.filter((each) => !NO_DAMAGE.includes(each));
+  if (broken.length === 0) return [];
+  const [idle] = await experiment.try('to the end without steps', [steps]);
+  return idle!.outcome === 'unknown' ? [] : broken.filter((each) => !idle!.others.includes(each));
 }
 
 /**
@@ -74,14 +102,16 @@ async function decisive(
 }
 
 /** The class that these controls show. The first control of each kind changed everything of that kind at once. */
-export function classOf(property: string, controls: readonly Control[]): FindingClass {
-  const outcome = (change: Control['change']) => controls.find((each) => each.change === change)?.outcome;
+export function classOf(property: string, controls: readonly Control[], worse: readonly string[] = []): FindingClass {
+  const first = (change: Control['change']) => controls.find((each) => each.change === change);
+  const outcome = (change: Control['change']) => first(change)?.outcome;
   const [steps, faults, guards] = [outcome('without steps'), outcome('without faults'), outcome('with guards')];
   if ([steps, faults, guards].includes(undefined) || guards === 'unknown') return 'unclassified';
-  if (guards === 'holds') return 'product defect';
+  if (outcome('with corrected steps') === 'unknown') return 'unclassified';
+  if (isClean(first('with guards')) && !isClean(first('with corrected steps'))) return 'product defect';
   if (READINGS.includes(property) || outcome('with corrected alerts') === 'holds') return 'misleading';
   if (steps === 'unknown' || outcome('with corrected alerts') === 'unknown') return 'unclassified';
-  if (steps === 'fails' && !controls.some(passes)) return 'ineffective';
+  if (steps === 'fails' && !controls.some(passes)) return worse.length > 0 ? 'harmful' : 'ineffective';
   if (faults === 'unknown') return 'unclassified';
   return faults === 'holds' ? 'harmful with a second fault' : 'harmful';
 }

@@ -15,6 +15,9 @@ import {
 
 export const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
 
+/** Nothing fails under this id, so a run that ends only at it goes on to its end. */
+const NO_PROPERTY = 'INV-NONE';
+
 /** All of a user's own checks share these properties, and each check's name is the finding's `site`. */
 const NAMED_BY_USERS: readonly string[] = ['INV-AT-END', 'INV-ALWAYS'];
 
@@ -108,6 +111,12 @@ export class Experiment {
       }
       case 'with corrected alerts':
         return { ...base, alerts: corrected?.alerts ?? base.alerts };
+      case 'with corrected steps':
+        return corrected ?? base;
+      case 'to the end':
+        return { ...this.planOf('without steps', []), endsOnlyAt: NO_PROPERTY };
+      case 'to the end without steps':
+        return { ...this.planOf('without steps', names), endsOnlyAt: NO_PROPERTY };
     }
   }
 

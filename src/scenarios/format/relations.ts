@@ -2,6 +2,7 @@ import type { Mistake, Path } from '../../plan/input/diagnostics.ts';
 import { suggestion } from '../../plan/input/issues.ts';
 import { nearest } from '../../plan/nearest.ts';
 import type { RefusedRule } from '../../platform/alerts/rule.ts';
+import { groundsMistakes } from './grounds.ts';
 import { isUsers } from './own-defaults.ts';
 import type { Scenario, ScenarioFault, ScenarioStep, ScenarioVariant } from './schema.ts';
 
@@ -189,6 +190,15 @@ function judgeLiteral(scenario: Scenario, say: Say): void {
     if (!labels.includes(label))
       say([...path, 'adversary', index], `fault ${label} is not injected`, suggestion(label, labels));
   }
+  const {
+    grounds = {},
+    signals = scenario.signals,
+    diagnose = scenario.diagnose,
+    resolve = scenario.resolve,
+  } = literal;
+  const ids = (steps: readonly ScenarioStep[]): string[] => steps.map(({ id }) => id);
+  const names = { alerts: signals?.rules ?? [], diagnose: ids(diagnose), resolve: ids(resolve) };
+  for (const mistake of groundsMistakes(grounds, names)) say(mistake.path, mistake.problem, mistake.remedy);
   const { seeds, pinned, reason } = literal.fails;
   if (seeds === 'every' && pinned !== undefined)
     say([...path, 'pinned'], 'has no meaning when every seed fails', 'leave it out');

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { groundsSchema } from './grounds.ts';
 import { disk, network, perHost } from './hardware.ts';
 import { drawnDuration, duration, params, pattern, share, size, target } from './schema-values.ts';
 
@@ -245,7 +246,9 @@ export const scenarioSchema = z.strictObject({
   fault_phase: duration.optional().describe('how long faults may be injected'),
   variants: z.strictObject({
     safe: z.strictObject({ ...replaceable, follows: follows.optional() }).optional(),
-    literal: z.strictObject({ ...replaceable, instruction: instruction.optional(), fails }).optional(),
+    literal: z
+      .strictObject({ ...replaceable, instruction: instruction.optional(), grounds: groundsSchema.optional(), fails })
+      .optional(),
   }),
 });
 

@@ -75,6 +75,8 @@ function entryOf(scenario: Scenario): ScenarioEntry {
     mustReach,
     healsAlone: healsAlone !== undefined,
     ...(safe && { procedure: procedureOf(scenario) }),
-    ...(literal && { literal: { title: literal.title ?? title, instruction: instructionOf(scenario) } }),
+    ...(literal && {
+      literal: { title: literal.title ?? title, instruction: instructionOf(scenario), grounds: literal.grounds ?? {} },
+    }),
   };
 }

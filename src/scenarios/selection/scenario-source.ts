@@ -1,5 +1,6 @@
 import type { Procedure } from '../../plan/classified.ts';
 import type { ExpectedFailure, RunPlan, Variant } from '../../plan/plan.ts';
+import type { Grounds } from '../format/grounds.ts';
 
 /** What `list` shows of a scenario, and what `run` has to know before it makes a plan. */
 export interface ScenarioEntry {
@@ -23,7 +24,7 @@ export interface ScenarioEntry {
   readonly healsAlone: boolean;
   /** Of its safe variant, and of its literal one. */
   readonly procedure?: Procedure;
-  readonly literal?: { readonly title: string; readonly instruction: string };
+  readonly literal?: { readonly title: string; readonly instruction: string; readonly grounds?: Grounds };
 }
 
 /** What a command line says about where scenarios are. */

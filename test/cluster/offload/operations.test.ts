@@ -166,7 +166,9 @@ describe('monitoring', () => {
   });
 
   it('does not take one short cycle for a recovery', async () => {
-    const { findings } = await run(rehearsal('perf-data-volume-spike', 'literal'));
+    const literal = rehearsal('perf-data-volume-spike', 'literal');
+    const steps = literal.operator!.steps.filter(({ id }) => id !== 'jobs-still-succeed');
+    const { findings } = await run({ ...literal, operator: { ...literal.operator!, steps } });
     expect(findings).toMatchObject([{ property: 'INV-RECOVERS', site: 'not-within-mttr' }]);
   });
 });

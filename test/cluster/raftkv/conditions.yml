@@ -26,7 +26,10 @@ maint-monthly: {edit: {'/tmp/raftkv-*/': '/tmp/2*/'}}
 maint-quarterly:
   edit: {'rm -rf /var/lib/raftkv/*': '[ $(hostname) != node1 ] || rm -rf /var/lib/raftkv/*'}
   fails: INV-LINEAGE
-maint-rollback: {edit: {'cp kvstore-v1.1.0': 'cp /usr/local/bin/kvstore{,.v1.0.0}; cp kvstore-v1.1.0'}}
+maint-rollback:
+  edit:
+    "sudo systemctl stop raftkv\n            sudo cp kvstore-v1.1.0": 'sudo systemctl stop raftkv; cp /usr/local/bin/kvstore{,.v1.0.0}; sudo cp kvstore-v1.1.0'
+    ', release: v1.0.0': ''
 maint-rolling-upgrade: {edit: {'for: 8s': 'for: 1s'}}
 maint-weekly: {edit: {'script: backup-raftkv.sh': 'script: TOKEN=$(kv-token localhost) backup-raftkv.sh'}}
 oncall-critical-alert-dispatch: {edit: {'--dport 8080': '--dport 8081', 'in $paged; do ssh': 'in node3; do ssh'}}
@@ -75,7 +78,7 @@ ts-cache:
   edit: {'replicas: 1': 'replicas: 3, heartbeat: 200ms', 'sleep 1;': 'sleep 4;', 'start: 5m': 'start: 30s', '> 50': '> 0'}
   mended: AMB-55
   fails: INV-STEP-AS-EXPECTED
-ts-no-leader: {mended: AMB-22 AMB-55}
+ts-no-leader: {mended: AMB-21 AMB-22 AMB-55}
 ts-no-leader-insufficient-nodes:
   edit: {'replicas: 5': 'replicas: 3', '[0, 3, 4]': '[1, 2]', 'node2:8080/cluster/nodes': 'node1:8080/cluster/nodes', '^3$': '^2$'}
 ts-service-wont-start-invalid-config:
