@@ -156,6 +156,14 @@ class Host implements ServerHost, Owner {
     return this.faults.pass(this.machine.id, point, what, end === undefined ? -1 : this.peerOf(end).id);
   }
 
+  get watchesExpiries(): boolean {
+    return this.kernel.world.seed === 0 && !this.isSteered && !this.isOperated;
+  }
+
+  expires(inUs: Us): void {
+    this.faults.expires(inUs);
+  }
+
   get isSteered(): boolean {
     return this.kernel.steer !== undefined;
   }

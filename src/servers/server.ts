@@ -121,6 +121,10 @@ export interface ServerHost {
    * connection, because the client may be crashed at this point too. Returns the fault that hits now, if any.
    */
   pass(point: string, what: string, end?: StreamEnd): FaultPlan | undefined;
+  /** Whether the run is the one from which faults are aimed, so that it wants to hear of {@link expires}. */
+  readonly watchesExpiries: boolean;
+  /** At the point that was passed last, a key, a lock or a lease was given so long to live. */
+  expires(inUs: Us): void;
   /** Whether the run is a trial of the search for races. That holds from its start to its end. */
   readonly isSteered: boolean;
   /** A session of a steered server stands still, until the search lets it go on. That may be at once. */

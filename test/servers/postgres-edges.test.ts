@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { defineSystem, type PostgresOptions, postgres, replay, type SystemDefinition } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { skipWithout } from '../support/servers.ts';
+import { sharedServer, skipWithout } from '../support/servers.ts';
 
 skipWithout(POSTGRES);
 
@@ -14,10 +14,7 @@ const setup = `CREATE TABLE t (n int); CREATE EXTENSION pg_stat_statements;
   ALTER SYSTEM SET autovacuum = on;`;
 const settings = { shared_preload_libraries: 'pg_stat_statements', checkpoint_timeout: '1min' };
 
-/** Starting a server costs more than most of these tests, so they share one. */
-const part = postgres({ setup, settings });
-let prepared: ReturnType<typeof part.prepare> | undefined;
-const shared: typeof part = { ...part, prepare: (...args) => (prepared ??= part.prepare(...args)) };
+const shared = sharedServer(postgres({ setup, settings }));
 
 const run = (app: object, more: Partial<SystemDefinition> = {}, options?: PostgresOptions) => {
   const services = { db: options === undefined ? shared : postgres(options), ...more.services };
@@ -87,4 +84,17 @@ it('empties an unlogged table that the program has created at the last restart',
   let rows: unknown;
   await run(asking('CREATE UNLOGGED TABLE u AS SELECT 1'), { atEnd: ({ sql }) => void (rows = sql('db', 'TABLE u')) });
   expect(rows).toEqual([]);
+});
+
+it('loses in a failover what was committed after the replica fell behind, and the next run starts afresh', async () => {
+  const lost = [
+    'INSERT INTO t VALUES (2); CREATE TABLE late (); DROP TABLE born',
+    'CHECKPOINT',
+    'CREATE DATABASE other',
+  ];
+  const after = ['1500', 'connect', 'TABLE t', 'TABLE late', 'SELECT count(*)::int FROM born'];
+  const steps = asking('INSERT INTO t VALUES (1)', '500', ...lost, ...after);
+  const strikes = [{ fault: 'postgres.failover', host: 'db', atMs: 300, forMs: 1_000 }] as const;
+  expect(await logsOf(steps, { strikes })).toEqual(['[]', '[]', '[]', '[]', '[[1]]', '42P01', '[[1]]']);
+  expect(await logsOf(asking('TABLE t'))).toEqual(['[]']);
 });

@@ -9,17 +9,14 @@ import {
 } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
 import { bank } from '../fixtures/postgres/bank.ts';
-import { skipWithout } from '../support/servers.ts';
+import { sharedServer, skipWithout } from '../support/servers.ts';
 
 const fixture = (name: string) => new URL(`../fixtures/postgres/${name}`, import.meta.url);
 const asking = (...args: string[]) => ({ entry: fixture('statements.mjs'), args });
 const ACCOUNTS = `CREATE TABLE accounts (id int PRIMARY KEY, cents int); INSERT INTO accounts VALUES (1, 0), (2, 0);
   CREATE SEQUENCE counter; SELECT nextval('counter')`;
 
-/** Starting a server costs more than most of these tests, so they share one. */
-const part = postgres({ setup: ACCOUNTS });
-let prepared: ReturnType<typeof part.prepare> | undefined;
-const shared: typeof part = { ...part, prepare: (...args) => (prepared ??= part.prepare(...args)) };
+const shared = sharedServer(postgres({ setup: ACCOUNTS }));
 
 type More = Partial<SystemDefinition>;
 const system = (app: object, more: More = {}, options?: PostgresOptions) =>

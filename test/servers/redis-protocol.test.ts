@@ -7,10 +7,10 @@ import { commandText, replyText } from '../../src/servers/redis/words.ts';
 /** The name of the command that each reply answers, when all bytes arrive one by one. */
 function paired(commands: string[][], replies: string): (string | null)[] {
   const conversation = new Conversation(false);
-  const requests = [...commands.map(encode).join('')].flatMap((byte) => conversation.requests(byte, [], 0, 0));
+  const requests = [...commands.map(encode).join('')].flatMap((byte) => conversation.requests(byte, [], 0));
   expect(requests.map(({ command }) => command?.words)).toEqual(commands);
   for (const { command } of requests) conversation.expect(command!);
-  const responses = [...replies].flatMap((byte) => conversation.responses(byte, 0));
+  const responses = [...replies].flatMap((byte) => conversation.responses(byte));
   expect(responses.map(({ bytes }) => bytes).join('')).toBe(replies);
   return responses.map(({ command }) => command?.name ?? null);
 }
@@ -42,7 +42,7 @@ describe('a conversation with Redis', () => {
       [0, 'a.ts:1'],
       [first.length, 'a.ts:2'],
     ] as const;
-    const requests = new Conversation(false).requests(`${first}PING\r\n`, sites, 0, 0);
+    const requests = new Conversation(false).requests(`${first}PING\r\n`, sites, 0);
     expect(requests.map(({ command }) => command?.site)).toEqual(['a.ts:1', 'a.ts:2']);
   });
 

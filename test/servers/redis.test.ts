@@ -130,6 +130,12 @@ describe('the faults of Redis', () => {
     expect((await replay(lagging, 1)).logs('client')).toEqual(['0 null']);
   });
 
+  it('loses acknowledged writes in a failover to a replica that the system does not name', async () => {
+    const { acknowledged, kept } = await counted({}, at('redis.failover'));
+    expect(kept).toBeGreaterThan(0);
+    expect(acknowledged - kept).toBeGreaterThanOrEqual(5);
+  });
+
   it('loses acknowledged writes in a failover, and the replica follows the new primary', async () => {
     const { acknowledged, kept } = await counted({}, { ...withReplica, ...at('redis.failover', 1_550, 500) });
     expect([acknowledged, kept]).toEqual([30, 25]);

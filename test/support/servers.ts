@@ -1,5 +1,6 @@
 import { beforeEach } from 'vitest';
 import { findBinary, type Wanted } from '../../src/servers/binaries.ts';
+import type { ServerPart } from '../../src/services/servers/definition.ts';
 
 /** Skips the file's tests, with the reason, where a real server cannot run. `.ci/run` sets the variable that makes them fail instead. */
 export function skipWithout(server: Wanted): void {
@@ -14,4 +15,10 @@ export function skipWithout(server: Wanted): void {
     if (reason !== '' && process.env['FIREDRILL_NEEDS_SERVERS']) throw new Error(reason);
     skip(reason !== '', reason);
   });
+}
+
+/** Starting a server costs more than most tests, so the systems of a file share one. */
+export function sharedServer(part: ServerPart): ServerPart {
+  let prepared: ReturnType<typeof part.prepare> | undefined;
+  return { ...part, prepare: (...args) => (prepared ??= part.prepare(...args)) };
 }

@@ -4,6 +4,7 @@ import type { Link } from '../daemon.ts';
 import { type Backend, exchange, freezeOrder, type Identity } from './backend.ts';
 import type { Engine } from './engine.ts';
 import type { Installed } from './install.ts';
+import { copyData } from './replica.ts';
 
 /** The commands of src/servers/postgres/preload/postmaster.c. */
 const START = Buffer.from('s');
@@ -65,6 +66,14 @@ export class Cluster implements Engine {
   /** Kills every process. The next connection finds a server that has gone through real crash recovery. */
   crash(): void {
     this.step(() => this.kill());
+  }
+
+  replicate(): () => void {
+    const putBack = copyData(this.installed.daemon.options.folder);
+    return () => {
+      this.crash();
+      putBack();
+    };
   }
 
   connect(identity: Identity): Backend {

@@ -20,6 +20,7 @@ export const FAULT = {
   startingUp: 'postgres.starting-up',
   readOnly: 'postgres.read-only',
   tooManyConnections: 'postgres.too-many-connections',
+  failover: 'postgres.failover',
 } as const;
 
 const DELAY = {
@@ -46,4 +47,10 @@ export const FAULTS: readonly ServerFault[] = [
   { kind: FAULT.startingUp, words: 'PostgreSQL is restarted, and rejects logins while it starts up', when: 'lasting' },
   { kind: FAULT.readOnly, words: 'PostgreSQL is restarted as a read-only standby, as in a failover', when: 'lasting' },
   { kind: FAULT.tooManyConnections, words: 'max_connections is reached, so logins are rejected', when: 'lasting' },
+  {
+    kind: FAULT.failover,
+    words: 'an asynchronous replica receives nothing, and then it becomes the primary',
+    when: 'lasting',
+    isOptIn: true,
+  },
 ];

@@ -100,6 +100,14 @@ export class Names {
     }
   }
 
+  /** A failover may have lost the users and databases that this run has created. */
+  forget(): void {
+    for (const { user = '', database = '' } of this.created) {
+      this.users.delete(user);
+      this.databases.delete(database);
+    }
+  }
+
   private runIn(database: string, script: Script, clock: Clock): void {
     asAdmin(this.engine, database, clock, (admin) => runScript(admin, script), LOAD_SEED + this.loads++);
   }

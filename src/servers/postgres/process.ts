@@ -51,6 +51,8 @@ export interface RunState {
   readonly counts: { starts: number; sessions: number; transactions: number };
   /** The run is a migration, so its end must leave the server running. */
   readonly isMigration: boolean;
+  /** During a failover, what promotes the replica. */
+  promote?: (() => void) | undefined;
   /** False once a later run has reset the server, which can happen while an async `atEnd` waits. */
   isLatest(): boolean;
 }
@@ -124,6 +126,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     if (kind === FAULT.terminate && this.open.size === 0) return false;
     if (kind === FAULT.terminate || kind === FAULT.startingUp || kind === FAULT.readOnly)
       for (const session of this.open.values()) session.signal(SIGNAL.terminate);
+    if (kind === FAULT.failover) this.run.promote = this.run.engine.replicate?.();
     if (kind === FAULT.crash) {
       for (const session of this.open.values()) session.abandon();
       this.crash();
@@ -132,6 +135,7 @@ export class PostgresProcess implements ServerProcess, Postmaster {
   }
 
   heal(kind: string): void {
+    if (kind === FAULT.failover) this.failOver();
     if (kind !== FAULT.readOnly) return;
     for (const session of this.open.values()) if (session.isOnStandby) session.signal(SIGNAL.terminate);
   }
@@ -194,6 +198,13 @@ export class PostgresProcess implements ServerProcess, Postmaster {
         locks: locks.filter(({ pid }) => pid === PID_BASE + number).map(({ key }) => `advisory lock ${key}`),
       };
     });
+  }
+
+  private failOver(): void {
+    this.inject(FAULT.crash);
+    this.run.promote?.();
+    this.run.names.forget();
+    this.host.note('fails over, and now has only what the replica had received', '');
   }
 
   /** The real postmaster must not be signalled, so each backend reads the configuration itself, later ones too. */

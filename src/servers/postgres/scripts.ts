@@ -4,8 +4,6 @@ import { type Admin, quoted, SqlError, shortened } from './admin.ts';
 import { DECLARED_ENCODING, type Script } from './sql-files.ts';
 import { type Piece, piecesOf } from './sql-text.ts';
 
-export type { Script };
-
 /** The commands of psql that change no data. pg_dump puts the first two around its output. */
 const HARMLESS_COMMAND =
   /^\\(restrict|unrestrict|q?echo|timing|pset|x|(un)?set (ON_ERROR_STOP|QUIET|VERBOSITY|ECHO))\b/;

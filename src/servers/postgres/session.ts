@@ -6,6 +6,7 @@ import { setProbing, writeMessages } from '../sockets.ts';
 import { shortened } from './admin.ts';
 import type { Backend, Clock, Report } from './backend.ts';
 import { FAULT, POINT } from './faults.ts';
+import { leasesIn } from './leases.ts';
 import { Narrator } from './narrator.ts';
 import { asOnStandby, readOnlyStartup } from './standby.ts';
 import { classOf, type Statement, Statements, textOf } from './statements.ts';
@@ -174,6 +175,8 @@ export class Session {
     const statement = this.reason === 'reads' && this.input.length === 0 ? this.takeRequest() : null;
     const what = statement === null ? '' : classOf(statement.sql);
     const fault = statement === null ? undefined : this.host.pass(POINT.before, what, this.end);
+    if (statement !== null && this.host.watchesExpiries)
+      for (const inUs of leasesIn(textOf(statement), this.host.unixUs())) this.host.expires(inUs);
     if (fault?.kind === FAULT.resetBefore) this.resetBefore(statement!);
     const slowUs = fault?.kind === FAULT.slow ? Number(fault.params['ms']) * MS : 0;
     if (/^ROLLBACK/.test(what)) this.lastWrite = '';

@@ -1,7 +1,6 @@
 import type { Closable } from '../../node/syscalls.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
-import { timeoutMsOf } from './commands.ts';
 import type { Settings } from './config.ts';
 import type { Connection } from './connection.ts';
 
@@ -57,15 +56,10 @@ export class Alarm {
     const { persist, config } = this.settings;
     const idleUs = nowUs - this.busyUs;
     if (this.isExact || (persist === 'everysec' && idleUs <= SECOND)) return nowUs;
+    // Only the server knows what will end the wait of a blocked client: a timeout, an expiry or a claim.
+    for (const { conversation } of connections) if (conversation.unanswered.length > 0) return nowUs;
     const gapUsMax = 'save' in config ? SECOND : persist === 'rdb' ? SNAPSHOT_US : Infinity;
     // An idle server is woken more and more rarely, to remove the keys that have expired.
-    let neededUs = nowUs + Math.min(Math.max(SECOND, idleUs), gapUsMax);
-    for (const { conversation } of connections) {
-      const [oldest] = conversation.unanswered;
-      // The server lets a command time out in the millisecond after its timeout.
-      if (oldest !== undefined)
-        neededUs = Math.min(neededUs, conversation.waitsSinceUs + (timeoutMsOf(oldest) + 1) * MS);
-    }
-    return neededUs;
+    return nowUs + Math.min(Math.max(SECOND, idleUs), gapUsMax);
   }
 }

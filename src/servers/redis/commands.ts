@@ -16,22 +16,6 @@ export interface Command {
 
 const upper = (word: string | undefined): string => word?.toUpperCase() ?? '';
 
-/** Where each blocking command has its timeout, and how many milliseconds its unit has. */
-const TIMEOUTS = new Map<string, readonly [at: number, unitMs: number]>([
-  ...['BLPOP', 'BRPOP', 'BRPOPLPUSH', 'BLMOVE', 'BZPOPMIN', 'BZPOPMAX'].map((name) => [name, [-1, 1_000]] as const),
-  ['BLMPOP', [1, 1_000]],
-  ['BZMPOP', [1, 1_000]],
-]);
-
-/** For how long an unanswered command waits at most. It is 0 when that is not known, as for WAIT or under CLIENT PAUSE. */
-export function timeoutMsOf({ name, words }: Command): number {
-  const blockAt = name.startsWith('XREAD') ? words.findLastIndex((word) => upper(word) === 'BLOCK') : -1;
-  const place = blockAt > 0 ? ([blockAt + 1, 1] as const) : TIMEOUTS.get(name);
-  if (place === undefined) return 0;
-  const timeoutMs = Number(words.at(place[0])) * place[1];
-  return timeoutMs === 0 ? Infinity : Math.ceil(timeoutMs) || 0;
-}
-
 /** Faults hit each class of commands equally often. Scripts differ as much as commands do, so each is a class. */
 export function classOf({ name, words }: Command): string {
   const label = name.startsWith('EVALSHA') ? `${name} ${words[1]?.slice(0, 8)}` : name;
@@ -46,10 +30,13 @@ export function endsConversation({ name, words }: Command): boolean {
 export const isReplicaRequest = (name: string): boolean => name === 'PSYNC' || name === 'SYNC';
 
 /** With these settings, the server's timers have effects that clients see without asking. */
-export const TIMED_SETTINGS = /^(notify-keyspace-events|timeout)$/i;
+export const TIMED_SETTINGS = /^(notify-keyspace-events|timeout|client-output-buffer-limit)$/i;
+/** When a program changes these, firedrill no longer knows when the server has work to do. */
+const SCHEDULE_SETTINGS = /^(hz|save|appendonly|appendfsync)$/i;
 
 export function needsTimers({ name, words }: Command): boolean {
-  if (name === 'CONFIG') return upper(words[1]) === 'SET' && words.some((word) => TIMED_SETTINGS.test(word));
+  if (name === 'CONFIG')
+    return upper(words[1]) === 'SET' && words.some((word) => TIMED_SETTINGS.test(word) || SCHEDULE_SETTINGS.test(word));
   if (name === 'CLIENT') return upper(words[1]) === 'TRACKING';
   return isReplicaRequest(name) || ['REPLICAOF', 'SLAVEOF', 'FAILOVER', 'BGSAVE', 'BGREWRITEAOF'].includes(name);
 }

@@ -8,6 +8,10 @@ export const PORT = 6379;
 export const FIXED_SETTINGS =
   /^(port|bind|unixsocket.*|tls-.*|rdma-.*|dir|logfile|pidfile|dbfilename|append(dir|file)name|aclfile|include|loadmodule|rename-command|daemonize|supervised|syslog-.*|enable-.*|cluster-.*|io-threads.*|activedefrag|jemalloc-bg-thread|oom-score-adj.*|.*cpulist|watchdog-period|repl-diskless-.*|.*rdb-channel|dual-channel.*|set-proc-title|locale-collate)$/i;
 
+/** Commands take no time, and the simulated network has no queue of connections or marks. So these change nothing. */
+const WITHOUT_EFFECT =
+  /^(slowlog-.*|commandlog-execution-.*|latency-.*|busy-reply-threshold|lua-time-limit|tcp-backlog|socket-mark-id|bind-source-addr|repl-disable-tcp-nodelay|no-appendfsync-on-rewrite|.*-incremental-fsync|rdb-key-save-delay|key-load-delay)$/;
+
 /** Settings that have an option of their own. */
 const OWN_OPTION = /^(appendonly|appendfsync|replicaof|slaveof)$/i;
 
@@ -56,6 +60,10 @@ export function settingsOf(host: string, options: RedisOptions): Settings {
     return [`redis() of ${host}`, issue.path.join('.'), message].filter(Boolean).join(': ');
   });
   throw new UserError(lines.join('\n'), 'docs/guides/redis.md lists the options');
+}
+
+export function notSimulated({ config }: Settings): string[] {
+  return Object.keys(config).filter((name) => WITHOUT_EFFECT.test(name));
 }
 
 /** The text of redis.conf. `primaryPort` is the port of the service that `replicaOf` names. */

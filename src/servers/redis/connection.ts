@@ -1,4 +1,6 @@
 import type { StreamEnd } from '../../node/syscalls.ts';
+import { SECOND } from '../../sim/time.ts';
+import { setProbing, writeMessages } from '../sockets.ts';
 import type { Command } from './commands.ts';
 import { Conversation } from './conversation.ts';
 import type { Steering } from './steering.ts';
@@ -17,6 +19,8 @@ export class Connection {
   isReplica = false;
   /** What the replica is not sent while it lags. */
   withheld = '';
+  /** The server has been told that the client does not read. */
+  isFull = false;
   last: Command | null = null;
   /** Set for a client's connection in a trial of the search for races. */
   steering: Steering | undefined;
@@ -43,12 +47,21 @@ export class Connection {
     this.opening = mayBeTls && lineEnd < 0 ? text : null;
     if (!mayBeTls) return text;
     if (lineEnd < 0) return '';
-    this.send(TLS_ACCEPT);
+    this.send([TLS_ACCEPT]);
     return text.slice(lineEnd + 1);
   }
 
   /** The kernel takes all bytes of a server, however full its buffer is. */
-  send(bytes: string): void {
-    if (bytes !== '') this.end.write(Buffer.from(bytes, 'latin1'));
+  send(replies: readonly string[]): void {
+    writeMessages(
+      this.end,
+      replies.filter((bytes) => bytes !== '').map((bytes) => Buffer.from(bytes, 'latin1')),
+    );
+  }
+
+  /** `text` is that of the record KEEP_ALIVE. */
+  keepAlive(text: string): void {
+    const [idle = 0, interval = 0, count = 0] = text.split(' ').map(Number);
+    setProbing(this.end, { idleUs: idle * SECOND, intervalUs: interval * SECOND, count, userTimeoutUs: 0 });
   }
 }

@@ -23,8 +23,6 @@ const PUSH = /[*>]\d\r\n\$\d+\r\n([ps]?(?:message|subscribe|unsubscribe))\r\n/y;
 export class Conversation {
   /** The commands that the server has not answered, the oldest first. */
   readonly unanswered: Command[] = [];
-  /** When the oldest of them became the oldest. */
-  waitsSinceUs: Us = 0;
   /** The bytes are passed on as they come, because they are replication or not RESP at all. */
   isOpaque: boolean;
   private isSubscriber = false;
@@ -37,11 +35,10 @@ export class Conversation {
   }
 
   /** The commands that `bytes` complete. A command that arrives in pieces has the site of its first piece. */
-  requests(bytes: string, sites: readonly Site[], nowUs: Us, sentUs: Us): Request[] {
+  requests(bytes: string, sites: readonly Site[], sentUs: Us): Request[] {
     const text = this.request + bytes;
     const requests: Request[] = [];
     const before = this.request.length;
-    if (this.unanswered.length === 0) this.waitsSinceUs = nowUs;
     let at = 0;
     while (at < text.length) {
       const words: string[] = [];
@@ -59,7 +56,7 @@ export class Conversation {
   }
 
   /** The replies that `bytes` complete. */
-  responses(bytes: string, nowUs: Us): Response[] {
+  responses(bytes: string): Response[] {
     const text = this.response + bytes;
     const responses: Response[] = [];
     let at = 0;
@@ -68,7 +65,6 @@ export class Conversation {
       const end = isRaw ? text.length : endOfReply(text, at);
       if (end === INCOMPLETE) break;
       const command = !isRaw && this.isAnswer(text, at) ? this.unanswered.shift()! : null;
-      if (command !== null) this.waitsSinceUs = nowUs;
       responses.push({ command, bytes: text.slice(at, end) });
       at = end;
     }

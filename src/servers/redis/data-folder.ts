@@ -44,8 +44,15 @@ export class DataFolder {
     return unsynced - kept;
   }
 
-  snapshot(): Buffer {
-    return readFileSync(join(this.path, 'dump.rdb'));
+  /** The snapshot that `save` makes the server write, or undefined if it fails. The one before it stays on the disk. */
+  snapshot(save: () => boolean): Buffer | undefined {
+    const path = join(this.path, 'dump.rdb');
+    const before = existsSync(path) ? readFileSync(path) : null;
+    if (!save()) return undefined;
+    const bytes = readFileSync(path);
+    if (before === null) rmSync(path);
+    else writeFileSync(path, before);
+    return bytes;
   }
 
   /** Makes a snapshot all that the next start finds. With an AOF, the server loads the snapshot as the AOF's base. */

@@ -62,10 +62,11 @@ export function faultsOf(settings: Settings, hasReplica: boolean): ServerFault[]
       isOptIn: true,
     },
     hasReplica && { kind: 'redis.replica-lag', words: 'the replicas receive nothing', when: 'lasting' },
-    hasReplica && {
+    isPrimary && {
       kind: 'redis.failover',
       words: 'the replicas receive nothing, and then one of them becomes the primary',
       when: 'lasting',
+      isOptIn: !hasReplica,
     },
   ];
   return rows.filter((row) => row !== false);

@@ -20,6 +20,7 @@ import type { Settings } from './config.ts';
 import { Connection } from './connection.ts';
 import type { Request } from './conversation.ts';
 import { RedisData } from './data.ts';
+import { Expiries } from './expiries.ts';
 import { AFTER, BEFORE } from './faults.ts';
 import type { RealRedis } from './real.ts';
 import { KIND, type LinkRecord } from './records.ts';
@@ -41,6 +42,8 @@ export interface RunState {
   readonly settings: Settings;
   /** How many connections the host has had. */
   sessions: number;
+  /** During a failover without a `replicaOf` service, the data of the replica that is not shown. */
+  replicated?: Buffer | undefined;
 }
 
 /** Stands between the simulated network and the real server, from one start of the host to its next crash. */
@@ -59,6 +62,7 @@ export class Front {
   private readonly state: RunState;
   private readonly real: RealRedis;
   private readonly alarm: Alarm;
+  private readonly expiries: Expiries;
   /** The scripts that clients have sent, to name one that never ends. */
   private readonly scripts = new Set<string>();
   private checksPasswords = false;
@@ -71,6 +75,7 @@ export class Front {
     this.state = state;
     this.real = state.real;
     this.alarm = new Alarm(host, state.settings, () => this.run());
+    this.expiries = new Expiries(host, (...commands) => this.ask(...commands));
   }
 
   get isListening(): boolean {
@@ -145,7 +150,7 @@ export class Front {
   feedReplicas(): void {
     if (this.host.inForce('redis.replica-lag') || this.host.inForce('redis.failover')) return;
     for (const connection of this.connections.values()) {
-      connection.send(connection.withheld);
+      connection.send([connection.withheld]);
       connection.withheld = '';
     }
   }
@@ -200,7 +205,9 @@ export class Front {
     return {
       onOpen,
       onData: (bytes, _, sites) => this.receive(connection(), bytes, sites),
-      onDrain() {},
+      onDrain: () => {
+        if (this.tellFullness(connection())) this.run();
+      },
       onEnd,
       onError: onEnd,
     };
@@ -211,7 +218,7 @@ export class Front {
     const { conversation, id } = connection;
     if (this.connections.get(id) !== connection) return;
     const text = connection.withoutTls(Buffer.from(data.buffer, data.byteOffset, data.length).toString('latin1'));
-    const requests = conversation.requests(text, sites, host.monotonicUs(), host.nowUs);
+    const requests = conversation.requests(text, sites, host.nowUs);
     if (connection.steering === undefined) this.execute(connection, requests);
     else
       connection.steering.before(
@@ -239,6 +246,7 @@ export class Front {
     if (passed !== '') {
       this.real.queue(KIND.DATA, id, passed);
       this.run(() => unfinishedText(conversation.unanswered, this.scripts), true);
+      if (host.watchesExpiries && this.real.isUp && connection.last !== null) this.expiries.after(connection.last);
     }
     if (lost === undefined || !this.connections.has(id)) return;
     showLoss(host, connection, lost[0]);
@@ -266,6 +274,7 @@ export class Front {
       if (kind === KIND.DATA) output.set(id, (output.get(id) ?? '') + text);
       else if (kind === KIND.CLOSE) closed.push(id);
       else if (kind === KIND.CONNECT) this.connect(id, text);
+      else if (kind === KIND.KEEP_ALIVE) this.connections.get(id)?.keepAlive(text);
     }
     // The server's order of connections can depend on their addresses in memory.
     const cut = [...output].sort(([left], [right]) => left - right).filter(([id, text]) => !this.reply(id, text));
@@ -284,9 +293,9 @@ export class Front {
     const { host } = this;
     const connection = this.connections.get(id);
     if (connection === undefined) return true;
-    let passed = '';
+    const passed: string[] = [];
     let fault: FaultPlan | undefined;
-    for (const { command, bytes } of connection.conversation.responses(text, host.monotonicUs())) {
+    for (const { command, bytes } of connection.conversation.responses(text)) {
       if (command === null) showMessage(host, connection, bytes);
       else {
         fault ??= host.pass(AFTER, classOf(command), connection.end);
@@ -294,15 +303,24 @@ export class Front {
       }
       if (fault !== undefined) continue;
       const cleaned = command === null ? bytes : withoutAllocatorFigures(command, bytes);
-      if (connection.steering === undefined || connection.isReplica) passed += cleaned;
-      else connection.steering.after({ command, bytes }, () => connection.send(cleaned));
+      if (connection.steering === undefined || connection.isReplica) passed.push(cleaned);
+      else connection.steering.after({ command, bytes }, () => connection.send([cleaned]));
     }
     if (connection.isReplica) {
-      connection.withheld += passed;
+      connection.withheld += passed.join('');
       this.feedReplicas();
     } else connection.send(passed);
+    this.tellFullness(connection);
     if (fault !== undefined) this.cut(connection, fault.params);
     return fault === undefined;
+  }
+
+  /** While a client does not read, its replies pile up in the server, which has limits for that. True after a change. */
+  private tellFullness(connection: Connection): boolean {
+    if (connection.isFull === connection.end.isFull || this.connections.get(connection.id) !== connection) return false;
+    connection.isFull = connection.end.isFull;
+    this.real.queue(KIND.FULL, connection.id, connection.isFull ? '1' : '');
+    return true;
   }
 
   private cut(connection: Connection, params: FaultPlan['params']): void {

@@ -54,12 +54,14 @@ export class RedisProcess implements ServerProcess {
   }
 
   inject(kind: string, params: FaultParams): boolean {
-    if (kind === 'redis.replica-lag' || kind === 'redis.failover') return this.successor() !== undefined;
+    const needsReplica = kind === 'redis.replica-lag' || (kind === 'redis.failover' && this.replicas().length > 0);
+    if (needsReplica) return this.successor() !== undefined;
     if (!this.front.isListening) return false;
     if (kind === 'redis.down' || kind === 'redis.loading') this.front.kill();
     if (kind === 'redis.down') return true;
     this.front.listen();
     this.front.boot();
+    if (kind === 'redis.failover') return (this.state.replicated = this.snapshot()) !== undefined;
     if (kind === 'redis.evict') return this.evict(Number(params['keys'] ?? 1));
     this.followFaults();
     return true;
@@ -167,16 +169,21 @@ export class RedisProcess implements ServerProcess {
    */
   private failOver(): void {
     const successor = this.front.isListening ? this.successor() : undefined;
-    if (successor === undefined || successor.front.ask(['SAVE'])[0] !== 'OK') {
+    const data = successor?.snapshot() ?? this.state.replicated;
+    if (data === undefined || !this.front.isListening) {
       this.host.note('stays the primary, because no replica is ready to take over', '');
       return;
     }
     const { real, settings } = this.state;
     this.front.kill();
     const hasAof = settings.persist === 'always' || settings.persist === 'everysec';
-    real.data.replaceBy(successor.state.real.data.snapshot(), hasAof);
-    this.host.note(`fails over, and now has only what ${successor.host.name} had received`, '');
+    real.data.replaceBy(data, hasAof);
+    this.host.note(`fails over, and now has only what ${successor?.host.name ?? 'its replica'} had received`, '');
     this.front.boot(true);
+  }
+
+  private snapshot(): Buffer | undefined {
+    return this.state.real.data.snapshot(() => this.front.ask(['SAVE'])[0] === 'OK');
   }
 
   /** A replica that has completed its first synchronisation. */

@@ -28,6 +28,10 @@ export const KIND = {
   IDLE: 12,
   /** Report: the server has ended. The id is its exit code, or 128 plus the signal. */
   EXIT: 13,
+  /** Order: the send buffer of a connection is full (text "1"), or has room again. */
+  FULL: 14,
+  /** Report: a connection is kept alive, with "idle interval count" in seconds. */
+  KEEP_ALIVE: 15,
 } as const;
 
 export interface LinkRecord {

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
 import type { Server, ServerFault, ServerRun } from '../server.ts';
-import { configText, PORT, type Settings, settingsOf } from './config.ts';
+import { configText, notSimulated, PORT, type Settings, settingsOf } from './config.ts';
 import { faultsOf } from './faults.ts';
 import type { RedisOptions } from './options.ts';
 import { RedisProcess } from './process.ts';
@@ -32,6 +32,7 @@ export class RedisServer implements Server {
   readonly digest: string;
   readonly faults: readonly ServerFault[];
   readonly usesDisk = false;
+  readonly caveat?: string;
   private readonly settings: Settings;
   private readonly config: string;
   private readonly real: RealRedis;
@@ -55,6 +56,8 @@ export class RedisServer implements Server {
       );
     this.config = configText(settings, primaryPortOf(host, settings, peers));
     this.digest = hash('sha256', this.config);
+    const ignored = notSimulated(settings);
+    if (ignored.length > 0) this.caveat = `These settings of Redis are not simulated: ${ignored.join(', ')}.`;
     this.faults = faultsOf(settings, replicaNames.length > 0);
     this.real = new RealRedis(this.product === 'valkey' ? 'Valkey' : 'Redis', binary);
     this.real.data.reset(this.config);

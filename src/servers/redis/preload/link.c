@@ -86,6 +86,7 @@ void await_order(int timeout_ms) {
     case OPEN: socket_opens(head.id, unread.data); break;
     case DATA: socket_receives(head.id, unread.data, head.length); break;
     case CLOSE: socket_ends(head.id); break;
+    case FULL: socket_fills(head.id, head.length > 0); break;
     case LOADING: set_loading(head.id); break;
     case DISK_FULL: is_disk_full = head.id; break;
     case KILL: _exit(0);

@@ -29,7 +29,9 @@
   })
 
 /* Orders and reports are sequences of records. src/servers/redis/records.ts has the same numbers and explains each. */
-enum kind { CLOCK = 1, START, OPEN, DATA, CLOSE, LOADING, DISK_FULL, KILL, RUN, CONNECT, SYNCED, IDLE, EXIT };
+enum kind {
+  CLOCK = 1, START, OPEN, DATA, CLOSE, LOADING, DISK_FULL, KILL, RUN, CONNECT, SYNCED, IDLE, EXIT, FULL, KEEP_ALIVE
+};
 
 /* `length` bytes follow. */
 struct record {
@@ -54,6 +56,7 @@ void await_order(int timeout_ms);
 void socket_opens(int32_t id, const char *address);
 void socket_receives(int32_t id, const char *data, size_t length);
 void socket_ends(int32_t id);
+void socket_fills(int32_t id, bool is_full);
 bool is_socket(int fd);
 
 /* machine.c */

@@ -6,6 +6,7 @@
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/epoll.h>
 #include <sys/uio.h>
@@ -20,8 +21,8 @@ struct descriptor {
   struct sockaddr_in peer;
   struct bytes input;
   size_t consumed;
-  bool has_ended;
-  int error;
+  bool has_ended, is_full;
+  int error, idle_s, interval_s;
   /* What the event loop watches for. This is kept for pipes too. */
   struct epoll_event watched;
 };
@@ -92,6 +93,11 @@ void socket_ends(int32_t id) {
   if (it->state == CONNECTING) it->state = CONNECTED, it->error = ECONNREFUSED;
 }
 
+void socket_fills(int32_t id, bool is_full) {
+  struct descriptor *it = connection(id);
+  if (it != NULL) it->is_full = is_full;
+}
+
 int bind(int fd, __CONST_SOCKADDR_ARG address, socklen_t length) { return (void)fd, (void)address, (void)length, 0; }
 
 int listen(int fd, int backlog) {
@@ -152,8 +158,16 @@ int getsockname(int fd, __SOCKADDR_ARG address, socklen_t *length) {
   return is_socket(fd) ? copy_address(&own, address.__sockaddr__, length) : fail(ENOTSOCK);
 }
 
+/* The server sets the three options of keep-alive together, and the count last. */
 int setsockopt(int fd, int level, int name, const void *value, socklen_t length) {
-  return (void)fd, (void)level, (void)name, (void)value, (void)length, 0;
+  if (!is_socket(fd) || level != IPPROTO_TCP || length != sizeof(int)) return 0;
+  struct descriptor *it = &fds[fd];
+  char text[48];
+  if (name == TCP_KEEPIDLE) it->idle_s = *(const int *)value;
+  if (name == TCP_KEEPINTVL) it->interval_s = *(const int *)value;
+  if (name == TCP_KEEPCNT)
+    report(KEEP_ALIVE, it->id, text, sprintf(text, "%d %d %d", it->idle_s, it->interval_s, *(const int *)value));
+  return 0;
 }
 
 int getsockopt(int fd, int level, int name, void *value, socklen_t *length) {
@@ -182,7 +196,7 @@ static int readiness(int fd) {
   struct descriptor *it = &fds[fd];
   if (it->state == LISTENING) return first_unaccepted() >= 0 ? POLLIN : 0;
   if (it->state != CONNECTED) return 0;
-  return POLLOUT | (it->consumed < it->input.length || it->has_ended ? POLLIN : 0);
+  return (it->is_full ? 0 : POLLOUT) | (it->consumed < it->input.length || it->has_ended ? POLLIN : 0);
 }
 
 ssize_t read(int fd, void *into, size_t length) {
@@ -202,7 +216,7 @@ ssize_t __read_chk(int fd, void *into, size_t length, size_t size) { return (voi
 
 ssize_t write(int fd, const void *data, size_t length) {
   if (!is_socket(fd)) return write_file(fd, data, length);
-  if (fds[fd].state != CONNECTED) return fail(EAGAIN);
+  if (fds[fd].state != CONNECTED || fds[fd].is_full) return fail(EAGAIN);
   report(DATA, fds[fd].id, data, length);
   return length;
 }

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { prepared } from '../../src/engine/systems/defined.ts';
+import { defineSystem, type RedisOptions, redis, replay, type SystemDefinition } from '../../src/library/node.ts';
+import { REDIS } from '../../src/servers/redis/server.ts';
+import { skipWithout } from '../support/servers.ts';
+
+skipWithout(REDIS);
+
+const program = (name: string) => ({ entry: new URL('../fixtures/redis/edges.mjs', import.meta.url), args: [name] });
+const system = (name: string, more: Partial<SystemDefinition> = {}, options: RedisOptions = {}) =>
+  defineSystem({
+    clients: { app: program(name) },
+    faults: [],
+    ...more,
+    services: { cache: redis(options), ...more.services },
+  });
+const logsOf = async (...args: Parameters<typeof system>) => (await replay(system(...args), 1)).logs('app');
+
+it('wakes a blocked client when its key expires', async () => {
+  expect(await logsOf('expiringStream')).toEqual(['40']);
+});
+
+it('disconnects a subscriber that does not read', async () => {
+  expect(await logsOf('slowSubscriber')).toEqual([':0']);
+});
+
+it('drops a client that has vanished after twice tcp-keepalive', async () => {
+  const strikes = [{ fault: 'net.partition', host: 'gone', atMs: 500, forMs: 60_000 }] as const;
+  const more = { services: { gone: program('idle') }, strikes };
+  expect(await logsOf('countClients', more, { config: { 'tcp-keepalive': 9 } })).toEqual(['2', '1']);
+});
+
+it('names the settings that have no effect', async () => {
+  const part = redis({ config: { 'slowlog-log-slower-than': 10, hz: 20 } });
+  expect((await part.prepare('cache', { cache: part })).caveat).toMatch(/not simulated: slowlog-log-slower-than\.$/);
+});
+
+it('aims runs at an expiry, at a reconnect and at a repeated fault, and fails over only on request', async () => {
+  const { draw } = await prepared(defineSystem({ services: { cache: redis() }, clients: { app: program('lock') } }))!;
+  const plans = Array.from({ length: 200 }, (_, seed) => draw(seed + 1).faults);
+  const some = (holds: (faults: (typeof plans)[number]) => boolean) => plans.filter(holds).length;
+  const outlastsLock = ([{ trigger, durationUs }, second]) =>
+    second === undefined && trigger.mark === 'after a command: SET' && durationUs > 2_990_000;
+  expect(some((faults) => faults.length > 0 && outlastsLock(faults))).toBeGreaterThan(3);
+  expect(some(([, second]) => second?.trigger.mark === 'struck:f101')).toBeGreaterThan(3);
+  expect(some(([first]) => Number(first?.params['times']) >= 12)).toBeGreaterThan(3);
+  expect(some((faults) => faults.some(({ kind }) => kind === 'redis.failover'))).toBe(0);
+});
