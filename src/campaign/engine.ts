@@ -39,6 +39,8 @@ export interface CampaignEngine {
    * twice, its results are equal.
    */
   run(job: RangeJob): Promise<readonly PoolRun[]>;
+  /** Whether nobody is there who could finish the ranges that wait. Absent: the engine has workers of its own. */
+  readonly isDeserted?: boolean;
   /** Ends what still runs; ranges that have no results then never get any. */
   close(): Promise<void>;
 }

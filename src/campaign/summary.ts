@@ -1,4 +1,5 @@
 import { isLost } from '../plan/result.ts';
+import { isWorkMark } from '../plan/work-marks.ts';
 import { NONDETERMINISM } from './run-row.ts';
 import type { CampaignStore } from './store/campaign-store.ts';
 import type { RunRow } from './store/rows.ts';
@@ -80,6 +81,7 @@ export function summarise(
   comparedTo: number,
   storedTo: number,
   isAccepted: (row: RunRow) => boolean,
+  onRun: (row: RunRow) => void,
 ): CampaignSummary {
   const unrestricted = store.campaign(id)?.spec.unrestricted === true;
   const sum = new Sum(unrestricted ? BARS_UNRESTRICTED : BARS);
@@ -92,6 +94,7 @@ export function summarise(
       const row = isAccepted(stored) ? { ...stored, expected: true } : stored;
       if (row !== stored && row.index < comparedTo) accepted++;
       if (isUnexpected(row) && !firstUnexpected.has(row.signature)) firstUnexpected.set(row.signature, row.index);
+      if (row.index < comparedTo) onRun(row);
       if (row.index < comparedTo) sum.add(row);
       else {
         leftOut++;
@@ -127,7 +130,7 @@ class Sum {
     this.runs++;
     count(this.byVerdict, row.verdict);
     if (row.reason !== '') count(this.byReason, row.reason);
-    for (const [mark] of row.reached) count(this.marks, mark);
+    for (const [mark] of row.reached) if (!isWorkMark(mark)) count(this.marks, mark);
     if (isUnexpected(row)) this.unexpected++;
     this.events += row.events;
     this.virtualUs += row.virtualUs;

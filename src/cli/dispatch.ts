@@ -21,7 +21,12 @@ export async function dispatch(argv: readonly string[], out: CommandOutput): Pro
         return EXIT.usage;
       case 'command': {
         const tell = (text: string): void => out.stderr(`firedrill: ${text}\n`);
-        await (await import('./load-config.ts')).loadConfig(line.command.name, line.places, tell);
+        const { command } = line;
+        await (await import('./load-config.ts')).loadConfig(command.name, line.places, tell).catch(async (error) => {
+          const { withdrawAttestation } = await import('../campaign/gate/withdraw.ts');
+          if (command.name === 'gate') withdrawAttestation(command.options.out, command.options.accepted);
+          throw error;
+        });
         return await runCommand(line.command, out, ownEngine(versions, line.places, tell));
       }
     }

@@ -8,6 +8,7 @@ import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import type { Engine } from './engine.ts';
+import type { FirstRun } from './first-run.ts';
 import type { KnownMark } from './marks.ts';
 import type { Narrator } from './narrator.ts';
 import type { PlantedBug } from './planted-bug.ts';
@@ -33,6 +34,7 @@ export interface System {
   readonly id: string;
   /** Of a user's code: a bundle that ends otherwise after a change of it is no sign of nondeterminism. */
   readonly digest?: string;
+  readonly firstRun?: FirstRun;
   /** The user's files that its programs have loaded so far. Absent where Node itself loads them. */
   scripts?(): readonly CompiledScript[];
   /** Of a user's system of programs: what its config says in the place of its scenarios. */

@@ -1,4 +1,5 @@
 import type { AlertRecord, CommandRecord } from '../plan/result.ts';
+import type { Exercised } from './exercised.ts';
 import type { Explanation } from './explanation.ts';
 import type { MutantFate } from './mutant-table.ts';
 import type { ScenarioPage } from './scenario-page.ts';
@@ -21,6 +22,9 @@ export interface ReportModel {
   readonly title: string;
   readonly made: ReportOrigin;
   readonly totals: ReportTotals;
+  /** Of a campaign or a gate: the work of all runs, and the errors of the runs without faults. Missing in reports of former releases. */
+  readonly exercised?: Exercised;
+  readonly firstRunErrors?: readonly string[];
   /** Scenario, variant and profile together, in the order of the scenarios; all runs count in them. */
   readonly groups: readonly ReportGroup[];
   /** Single runs, worst first; at most `RUN_ROWS_MAX` of them. */

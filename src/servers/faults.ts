@@ -20,6 +20,11 @@ export interface Passage {
   readonly expiries: { readonly nth: number; readonly atUs: Us; readonly inUs: Us }[];
 }
 
+interface PassageListener {
+  passes(host: number, point: string, what: string, peer: number): void;
+  rejects(host: number, error: string): void;
+}
+
 /** A host that can suffer server faults. */
 export interface FaultTarget {
   readonly faults: readonly ServerFault[];
@@ -61,6 +66,8 @@ export function faultKindOf({ kind, words, when, params = [] }: ServerFault): Fa
 export class ServerFaults {
   /** By host. */
   readonly targets = new Map<number, FaultTarget>();
+  /** Hears of each point that a server passes, and of each error with which it answers a statement. */
+  listener: PassageListener | undefined;
   readonly passages = new Map<string, Passage>();
   private readonly world: Pick<World, 'nowUs'>;
   private readonly nemesis: () => Nemesis;
@@ -80,6 +87,7 @@ export class ServerFaults {
 
   /** See `ServerHost.pass`. */
   pass(host: number, point: string, what: string, peer: number): FaultPlan | undefined {
+    this.listener?.passes(host, point, what, peer);
     const mark = markOf({ point, what });
     const key = `${host} ${mark}`;
     const passage = this.passages.get(key) ?? { host, point, what, peer, count: 0, timesUs: [], expiries: [] };

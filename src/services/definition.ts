@@ -110,6 +110,8 @@ export interface Definition<Part> {
   readonly settleMs?: number;
   /** How long clients may still take when the faults have ended. The default is 600,000. */
   readonly timeoutMs?: number;
+  /** With `false`, a system whose run without faults seems to do no work can still pass, as one whose requests all get 401. */
+  readonly requireWork?: boolean;
   /** Checks a run. It may be async. An error that it throws, as `assert` and `expect` do, fails the run. */
   atEnd?(outcome: Outcome): unknown;
 }

@@ -1,3 +1,5 @@
+import type { Exercised } from '../report/exercised.ts';
+
 /**
  * Which runs `explore` makes. The environment overrules it: `FIREDRILL_SEED=17` runs that seed alone, and
  * `FIREDRILL_SEEDS=5000` (or `1000..1999`) and `FIREDRILL_FOR=30m` replace `seeds` and `timeMs`.
@@ -65,6 +67,10 @@ export interface Explored {
   /** Passes of the clients' work in which a fault took effect. A run has one, or as many as `episodes` says. */
   readonly episodes: number;
   readonly events: number;
+  /** The requests, statements and faults of all runs. */
+  readonly exercised: Exercised;
+  /** The errors of the run without faults, a line each. */
+  readonly firstRunErrors: readonly string[];
   /** In how many runs each `sometimes` held. */
   readonly sometimes: Readonly<Record<string, number>>;
   readonly unsupported: readonly UnsupportedUse[];

@@ -15,7 +15,9 @@ import { LocalEngine } from '../../src/campaign/engine-local.ts';
 import { type PoolRun, workerEntry } from '../../src/campaign/pool.ts';
 import { worker } from '../../src/cli/worker/worker.ts';
 import { fakeEngine, fakeWorker, listen } from '../cli/kit.ts';
+import { firedrillIn } from '../support/firedrill.ts';
 import { samplePlan, sampleResult } from '../support/sample-plan.ts';
+import { userProject } from '../support/user-project.ts';
 import { HAS_REDIS, OWN_BUILD, PrivateRedis } from './redis-kit.ts';
 
 if (!HAS_REDIS) process.stderr.write('bullmq.test.ts: skipped in part: there is no redis-server on this machine\n');
@@ -147,6 +149,11 @@ describe.runIf(HAS_REDIS)('the engine behind a queue', () => {
     await local.close();
     return runs;
   }
+
+  it('--for ends a campaign that has no worker, with exit code 2', () => {
+    const ended = firedrillIn(userProject(), 'fuzz', '--engine', 'bullmq', '--redis', redis.url, '--for', '1s');
+    expect(ended).toMatchObject({ code: 2, out: expect.stringContaining('no worker came before the time was over') });
+  });
 
   it.each([
     ['out of memory', 'config set maxmemory 1', 'config set maxmemory 0'],

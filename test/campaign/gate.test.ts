@@ -96,12 +96,19 @@ describe('policies that open the gate', () => {
 
 describe('policies that keep it shut, each rule once', () => {
   const ACCEPTED = 'accepted: {recovery_slower_max: 10%, coverage_loss_max: 5%}\n';
+  const system = { id: 'a', runs: 1, faultsFired: 1, isDrawn: true, noWork: '' };
   const cases: [string, GatePolicy, GateEvidence][] = [
     ['nondeterminism', policy(), evidence([run(), vague('nondeterminism')])],
     ['lost-run', policy(), evidence([run(), vague('hung')])],
     ['unexpected-failure', policy(), evidence([run(), failure, { ...failure, seed: 9 }])],
     ['unexpected-pass', policy(), evidence([run(), run({ variant: 'literal', expected: false, recoveryUs: -1 })])],
+    [
+      'no-work',
+      policy('', DRAWN),
+      evidence([], { required: [], systems: [{ ...system, runs: 0, noWork: 'a cause' }] }),
+    ],
     ['required-run-missing', policy('inconclusive_max: 100%\n'), evidence([vague('excused')])],
+    ['no-fault', policy(), evidence([run()], { systems: [system, { ...system, id: 'b', faultsFired: 0 }] })],
     [
       'canary-survived',
       policy('canaries: {mutants: [ack-before-sync]}\n'),

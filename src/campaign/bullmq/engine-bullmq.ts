@@ -130,6 +130,10 @@ class BullmqEngine implements CampaignEngine {
   /** Ranges that Redis lost and nobody was told of. */
   private missing: number;
   private closed: boolean;
+  /** How many workers the latest look has found. Before the first one nothing is known. */
+  private workers = Infinity;
+  private isCounting = false;
+  private answeredMs = -Infinity;
 
   constructor(options: BullmqOptions, queue: Queue, events: QueueEvents, news: ConnectionNews) {
     this.news = news;
@@ -150,6 +154,11 @@ class BullmqEngine implements CampaignEngine {
     events.on('duplicated', ({ jobId: id }) => this.look(id));
     events.on('progress', ({ data }) => this.heardRefusal(data));
     this.timer = setInterval(() => this.poll(), this.pollMs);
+  }
+
+  /** The latest look found no worker that runs this build, and no result has come for a while. */
+  get isDeserted(): boolean {
+    return this.workers <= this.refusals.size && performance.now() - this.answeredMs > IDLE_LOOKS * this.pollMs;
   }
 
   /** Scenarios travel as plans: a worker has neither the user's files nor their alert rules. */
@@ -275,6 +284,7 @@ class BullmqEngine implements CampaignEngine {
 
   private end(entry: Outstanding): void {
     this.outstanding.delete(entry.id);
+    this.answeredMs = performance.now();
     this.idleLooks = 0;
   }
 
@@ -286,7 +296,12 @@ class BullmqEngine implements CampaignEngine {
 
   /** Holds as many ranges as the workers can use, and says so when there is none. */
   private async countWorkers(): Promise<void> {
+    // A look that is not answered until the next one counts as one that found nobody.
+    if (this.isCounting) this.workers = 0;
+    this.isCounting = true;
     const workers = await this.queue.getWorkers();
+    this.isCounting = false;
+    this.workers = workers.length;
     const taken = workers.reduce((sum, { rawname = '' }) => sum + rangesOfName(rawname), 0);
     this.rangesMax = Math.max(RANGES_MIN, RANGES_FOR_EACH * taken);
     if (workers.length > 0) this.idleLooks = 0;

@@ -39,12 +39,24 @@ export interface GateBaseline {
   readonly recoveries: readonly { readonly scenario: string; readonly medianUs: number }[];
 }
 
+/** What the runs of one system rest on. */
+export interface GatedSystem {
+  readonly id: string;
+  readonly runs: number;
+  readonly faultsFired: number;
+  /** Whether the policy generates plans for it. */
+  readonly isDrawn: boolean;
+  /** Why it does no work; '' when it does some. */
+  readonly noWork: string;
+}
+
 /** Everything that a gate decides on. */
 export interface GateEvidence {
   /** `YYYY-MM-DD` in UTC. */
   readonly today: string;
   readonly required: readonly RequiredGroup[];
   readonly runs: readonly GateRun[];
+  readonly systems?: readonly GatedSystem[];
   /** By scenario id: the runbook's severity. */
   readonly severities: ReadonlyMap<string, string>;
   readonly features: number;

@@ -62,6 +62,10 @@ export const policySchema = z.strictObject({
   name: WORDS,
   rehearsals: rehearsals.optional(),
   drawn: drawn.optional(),
+  faults: z
+    .enum(['some', 'none'])
+    .default('some')
+    .describe('with none, the gate can pass although no fault took effect'),
   allow: z
     .array(z.enum(INCONCLUSIVE_WORDS))
     .default([...INCONCLUSIVE_WORDS])

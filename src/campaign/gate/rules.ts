@@ -2,6 +2,7 @@ import { covers } from '../signature.ts';
 import { hasExpired, type Waiver, waives } from '../waivers.ts';
 import type { GateBaseline, GateEvidence, GateRun } from './evidence.ts';
 import type { GatePolicy } from './policy.ts';
+import { workReasons } from './work-rules.ts';
 
 /** Rules of a gate, the weightiest first: reasons are told in this order. */
 export const GATE_RULES = [
@@ -9,7 +10,9 @@ export const GATE_RULES = [
   'lost-run',
   'unexpected-failure',
   'unexpected-pass',
+  'no-work',
   'required-run-missing',
+  'no-fault',
   'canary-survived',
   'waiver-expired',
   'waiver-unused',
@@ -34,9 +37,10 @@ export interface GateReason {
 
 /** Why a gate stays shut, in order of weight; empty: it opens. */
 export function gateReasons(policy: GatePolicy, evidence: GateEvidence): GateReason[] {
-  const reasons = [
+  const reasons: GateReason[] = [
     ...lostRuns(evidence),
     ...unexpectedRuns(policy, evidence),
+    ...workReasons(policy, evidence),
     ...missingRuns(evidence),
     ...survivingCanaries(evidence),
     ...waiverReasons(policy, evidence),
@@ -116,8 +120,10 @@ function add(lists: Map<string, GateRun[]>, key: string, run: GateRun): void {
 }
 
 /** A required variant must have been judged at least once; what proved nothing proves nothing here either. */
-function missingRuns({ required, runs }: GateEvidence): GateReason[] {
-  if (required.length === 0 && runs.length === 0) return [reason('required-run-missing', 'nothing ran')];
+function missingRuns({ required, runs, systems = [] }: GateEvidence): GateReason[] {
+  const isExplained = systems.some(({ noWork }) => noWork !== '');
+  if (required.length === 0 && runs.length === 0 && !isExplained)
+    return [reason('required-run-missing', 'nothing ran')];
   return required.flatMap(({ scenario, variant, profile }) => {
     const own = runs.filter((run) => run.scenario === scenario && run.variant === variant && run.profile === profile);
     if (own.some(({ verdict }) => verdict !== 'inconclusive')) return [];

@@ -91,7 +91,8 @@ async function ended(system: string, exploring: Promise<Explored>): Promise<Ende
     const explored = await exploring;
     const idle = explored.vacuous === 0 ? '' : `; in ${explored.vacuous} more, no fault took effect`;
     const known = explored.accepted === 0 ? '' : `; ${explored.accepted} ended in an accepted failure`;
-    return { system, verdict: 'passed', message: `${explored.passed} seeds passed${idle}${known}`, ...explored };
+    const lines = [`${explored.passed} seeds passed${idle}${known}`, ...explored.exercised.lines];
+    return { system, verdict: 'passed', message: lines.join('\n  '), ...explored };
   } catch (error) {
     if (!(error instanceof Error) || isUserError(error)) throw error;
     const { message, name, seed, failure, failures } = error as Error & Omit<RunFailure, 'name'>;

@@ -12,11 +12,16 @@ import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import { campaignName } from '../../campaign/resume.ts';
 import { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import type { RunRow } from '../../campaign/store/rows.ts';
 import { summarise } from '../../campaign/summary.ts';
 import { Triage } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { systemOf } from '../../cluster/registry/registry.ts';
+import type { System } from '../../engine/system.ts';
 import { makeFolder } from '../../plan/input/write-file.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { ExerciseSum } from '../../report/exercised.ts';
+import { errorLines, noWorkText } from '../../report/first-run.ts';
 import { painter } from '../../report/paint.ts';
 import { UnsupportedUses } from '../../services/programs/unsupported-uses.ts';
 import type { Engine } from '../engine.ts';
@@ -78,6 +83,7 @@ async function fuzzInto(
   { options, out, engine, interrupt, kept, counting, accepted }: FuzzContext,
 ): Promise<number> {
   announce(campaign, options, out);
+  for (const line of errorLines(systemOf(campaign.record.spec.system).firstRun?.errors)) out.stderr(`${line}\n`);
   // Systems share the engine's signatures, and none explains another's failure.
   const own = kept.filter(({ entry }) => entry.plan.system === campaign.record.spec.system);
   const triage = new Triage(store, campaign.record.id, own);
@@ -93,6 +99,10 @@ async function fuzzInto(
   }
   return report.exitCode;
 }
+
+const NO_WORKER = 'nothing was tested: no worker came before the time was over';
+
+const drawnSystemOf = ({ record }: OpenCampaign): System | undefined => systemDrawnAs(record.spec.scenarios[0] ?? '');
 
 const jobsOf = ({ jobs }: FuzzOptions): number => jobs ?? availableParallelism();
 
@@ -144,17 +154,13 @@ async function runAndReport(
   try {
     const end = await run(campaign, workers, { options, out, store, interrupt, bundles, meter, endsMs, accepted });
     const session = meter.session(performance.now());
-    const interrupted = interrupt.signal.aborted;
-    store.setState(record.id, interrupted ? 'interrupted' : 'finished');
     const openEnd = record.spec.seedTo < 0;
+    const interrupted = interrupt.signal.aborted || end.isAbandoned === true;
+    store.setState(record.id, interrupted ? 'interrupted' : 'finished');
     const compared = openEnd && end.comparedTo > 0 ? end.comparedTo : end.storedTo;
-    const summary = summarise(
-      store,
-      record.id,
-      compared,
-      end.storedTo,
-      (row) => waiverOfRow(accepted, row) !== undefined,
-    );
+    const exercised = new ExerciseSum();
+    const isAccepted = (row: RunRow): boolean => waiverOfRow(accepted, row) !== undefined;
+    const summary = summarise(store, record.id, compared, end.storedTo, isAccepted, (row) => exercised.add(row));
     const again = { bundles, engine: interrupted ? null : workers, campaign: campaignName(record) };
     return fuzzReport({
       record,
@@ -168,6 +174,10 @@ async function runAndReport(
       lost: oddRuns(store, record.id, summary.lost, bundles),
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,
+      exercised: exercised.result(),
+      firstRunErrors: systemOf(record.spec.system).firstRun?.errors ?? [],
+      nothingTested:
+        noWorkText(drawnSystemOf(campaign)?.firstRun) || (end.isAbandoned && summary.runs === 0 ? NO_WORKER : ''),
       accepted: {
         counts: accepted.counts(record.spec.scenarios),
         lines: accepted.lines(record.spec.scenarios, !interrupted && summary.runs > 0),
@@ -196,11 +206,12 @@ interface Session {
 /** Throughput points in the database; progress is shown more often. */
 const POINT_MS = 2_000;
 
-async function run({ record, order }: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
+async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Session): Promise<CampaignEnd> {
+  const { record, order } = campaign;
   const { options, out, store, interrupt, bundles, meter, endsMs, accepted } = session;
   const { strategy, unrestricted, profile, seedFrom } = record.spec;
   const plans = { strategy, unrestricted, ...(profile !== 'intended' && { profile }) };
-  const system = systemDrawnAs(record.spec.scenarios[0] ?? '');
+  const system = drawnSystemOf(campaign);
   const progress = await fuzzProgressOn(out, options.json);
   const timers = [
     setInterval(() => show(progress, meter), progress.everyMs),
@@ -215,7 +226,7 @@ async function run({ record, order }: OpenCampaign, engine: CampaignEngine, sess
       engine,
       plans,
       branching: system === undefined ? null : branchingOf(strategy, { ...plans, system }, seedFrom),
-      isOver: () => performance.now() >= endsMs,
+      isOver: () => performance.now() >= endsMs || system?.firstRun?.isFutile === true,
       signal: interrupt.signal,
       stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
       onRun: (row, found) => {

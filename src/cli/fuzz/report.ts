@@ -5,6 +5,7 @@ import type { CampaignRecord } from '../../campaign/store/rows.ts';
 import type { CampaignSummary, OddRun } from '../../campaign/summary.ts';
 import type { TriagedSignature } from '../../campaign/triage.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import type { Exercised } from '../../report/exercised.ts';
 import { subjectOf } from '../../report/subject.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -44,6 +45,11 @@ export interface FuzzReport {
   } & Omit<CampaignRecord['spec'], 'campaignSeed'>;
   readonly summary: CampaignSummary;
   readonly features: number;
+  readonly exercised?: Exercised;
+  /** The errors of the system's run without faults. */
+  readonly firstRunErrors: readonly string[];
+  /** Why the campaign proves nothing, however its runs ended; '' if there is no such reason. */
+  readonly nothingTested: string;
   readonly bound: Bound | null;
   readonly signatures: readonly ReportedSignature[];
   readonly lost: readonly ReportedOdd[];
@@ -57,7 +63,8 @@ export interface FuzzReport {
 }
 
 /** What a report is made from beside the store. */
-export interface ReportParts {
+export interface ReportParts
+  extends Partial<Pick<FuzzReport, 'accepted' | 'exercised' | 'firstRunErrors' | 'nothingTested'>> {
   readonly record: CampaignRecord;
   readonly db: string;
   readonly state: 'finished' | 'interrupted';
@@ -69,13 +76,14 @@ export interface ReportParts {
   readonly lost: readonly ReportedOdd[];
   readonly nondeterministic: readonly ReportedOdd[];
   readonly session: SessionFigures;
-  readonly accepted?: FuzzReport['accepted'];
   readonly scenarios: readonly ScenarioEntry[];
   readonly problems: readonly string[];
 }
 
 export function fuzzReport(parts: ReportParts): FuzzReport {
-  const { record, summary, session, problems } = parts;
+  const { record, summary, session, problems, exercised, firstRunErrors = [] } = parts;
+  const nothingTested =
+    parts.nothingTested || (summary.runs === 0 ? 'nothing was tested: the campaign has no run' : '');
   const { campaignSeed: _, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
@@ -84,6 +92,9 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     campaign: { id: record.id, db: parts.db, state: parts.state, engine: parts.engine, jobs: parts.jobs, ...spec },
     summary,
     features: parts.features,
+    ...(exercised && { exercised }),
+    firstRunErrors,
+    nothingTested,
     bound: boundOf(summary),
     signatures: parts.signatures,
     lost: parts.lost,
@@ -92,7 +103,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     rareMarks: rareMarks(marks, summary.runs, summary.marks, parts.scenarios),
     session: { ...session, runsPerSecond: session.runs / seconds, eventsPerSecond: session.events / seconds },
     problems,
-    exitCode: exitOf(summary, problems),
+    exitCode: worstExit([exitOf(summary, problems), nothingTested === '' ? EXIT.expected : EXIT.inconclusive]),
   };
 }
 

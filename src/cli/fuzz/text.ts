@@ -14,6 +14,8 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     `Subject: ${report.subject}`,
     `campaign ${report.campaign.id} of ${report.campaign.db}: ${stateText(report)}`,
     ...totalsLines(report, paint),
+    ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
+    ...(report.exercised?.lines ?? []).map(plainText),
     ...sizeLines(report, paint),
     sessionLine(report),
     ...signatureLines(report, paint, columns),

@@ -4,6 +4,7 @@ import type { GateBaseline } from '../../campaign/gate/evidence.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
 import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
+import type { Exercised } from '../../report/exercised.ts';
 import type { ReportTotals } from '../../report/model.ts';
 
 /** Version of the attestation's form. */
@@ -42,6 +43,9 @@ export interface Attestation {
   /** First 32 hexadecimal digits of the SHA-256 of each plan that ran, in their order, and the SHA-256 of that list. */
   readonly plans: { readonly sha256: string; readonly hashes: readonly string[] };
   readonly totals: ReportTotals;
+  /** The work of all runs, and the errors of the runs without faults. Absent in attestations of 0.2.0 and earlier. */
+  readonly exercised?: Exercised;
+  readonly firstRunErrors?: readonly string[];
   /** Faults that the budget did not let strike: how many, and in how many runs. */
   readonly suppressed: { readonly faults: number; readonly runs: number };
   readonly canaries: readonly {

@@ -5,9 +5,11 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { ownBuild } from '../../campaign/bullmq/build.ts';
 import { type Commit, commitAround, ownCommit, UNKNOWN_COMMIT } from '../../campaign/commit.ts';
 import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate/rules.ts';
+import { withdrawAttestation } from '../../campaign/gate/withdraw.ts';
 import { Pool } from '../../campaign/pool.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { errorLines } from '../../report/first-run.ts';
 import type { ReportModel } from '../../report/model.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
@@ -70,11 +72,7 @@ export async function gate(
     out.stdout(`${JSON.stringify(configJsonSchema(), null, 2)}\n`);
     return EXIT.expected;
   }
-  const context = await reportContext(engine, pages, options.out);
-  const inputs = await readGateInputs(options, context);
-  const accepted = acceptedOf(options, inputs);
-  // What cannot be written must be known before hours of runs.
-  checkFolder(options.out);
+  const { context, inputs, accepted } = await prepare(options, engine, pages);
   const startedMs = performance.now();
   const commit = options.commit ?? surroundings.commit.commit;
   const ledger = new GateLedger(context, inputs);
@@ -88,7 +86,7 @@ export async function gate(
     accepted: accepted?.baseline ?? null,
     acceptedFailures: inputs.acceptedFailures.waivers,
   };
-  const own = ownCode(ledger.judged, ledger.tried);
+  const own = ownCode(ledger.judged, ledger.tried, evidence.systems);
   for (const warning of own.warnings) out.stderr(`firedrill: warning: ${warning}\n`);
   const reasons = [...gateReasons(inputs.policy, evidence), ...own.reasons];
   const exitCode = exitOf(reasons);
@@ -109,6 +107,7 @@ export async function gate(
     seeds: { ...ran.seeds, commit },
     ...ledger.attested(),
     totals,
+    ...ledger.restsOn(),
     canaries: ran.canaries.map(({ id, killed, status, killingSeed }) => ({ id, killed, status, seed: killingSeed })),
     ...ledger.waived(),
     startedAt: surroundings.startedAt,
@@ -116,7 +115,21 @@ export async function gate(
   };
   const model = await gateModel({ inputs, ledger, canaries: ran.canaries, verdict, reasons }, context);
   const made = { ...model.made, commit: attestation.commit, dirty: attestation.dirty };
-  return tell(attestation, { ...model, made }, options, out);
+  return tell(attestation, { ...model, made, ...ledger.restsOn() }, options, out);
+}
+
+/** Reads all input. Whether or not that works, no attestation of an earlier gate is left in the folder. */
+async function prepare(options: GateOptions, engine: Engine, pages: ScenarioPages) {
+  try {
+    const context = await reportContext(engine, pages, options.out);
+    const inputs = await readGateInputs(options, context);
+    const accepted = acceptedOf(options, inputs);
+    // What cannot be written must be known before hours of runs.
+    checkFolder(options.out);
+    return { context, inputs, accepted };
+  } finally {
+    withdrawAttestation(options.out, options.accepted);
+  }
 }
 
 /** Without a config, `--commit` names the commit of a product that a built-in system models. */
@@ -184,9 +197,10 @@ async function tryAll(
     const { drawn } = policy;
     const planOf = inputs.config?.planOf ?? null;
     let seeds = 0;
-    if (drawn !== undefined) {
+    const systems = drawn === undefined ? [] : drawnSystems(policy).filter((each) => !each.firstRun?.isFutile);
+    if (drawn !== undefined && systems.length > 0) {
       let offset = plans.length;
-      seeds = await runDrawn({ drawn, systems: drawnSystems(policy), from, planOf }, async (part) => {
+      seeds = await runDrawn({ drawn, systems, from, planOf }, async (part) => {
         for (const each of await runGated(pool, part, offset)) ledger.add(each);
         offset += part.length;
       });
@@ -207,6 +221,8 @@ async function tryAll(
 const CODES: Partial<Record<GateRule, number>> = {
   nondeterminism: EXIT.nondeterminism,
   'lost-run': EXIT.internal,
+  'no-work': EXIT.inconclusive,
+  'no-fault': EXIT.inconclusive,
   'verdict-not-allowed': EXIT.inconclusive,
   'too-many-inconclusive': EXIT.inconclusive,
 };
@@ -235,6 +251,8 @@ function gateText(attestation: Attested, written: readonly string[]): string {
     `${totals.runs} runs: ${totals.passed} passed, ${totals.failed} failed, ${totals.inconclusive} inconclusive; ` +
       (canaries.length === 0 ? '' : `${killed} of ${canaries.length} canaries found; `) +
       `seeds from ${seeds.from}, of commit ${seeds.commit}`,
+    ...attestation.exercised!.lines,
+    ...errorLines(attestation.firstRunErrors!),
     ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),
     ...(attestation.acceptedButAbsent ?? []).map((failure) => absenceText(failure)),
     ...(attestation.dirty ? ['the code that ran has changes that are not committed'] : []),

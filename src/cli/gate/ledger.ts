@@ -4,13 +4,17 @@ import { bundleOf, bundlePath, planPath, writeBundle, writePlan } from '../../ca
 import { planHash } from '../../campaign/expand.ts';
 import type { GateEvidence, GateRun } from '../../campaign/gate/evidence.ts';
 import { appliesTo, baselineOf, isWaived } from '../../campaign/gate/rules.ts';
+import { SystemSums } from '../../campaign/gate/system-sums.ts';
 import { NONDETERMINISM } from '../../campaign/run-row.ts';
 import { signatureOf } from '../../campaign/signature.ts';
 import { failuresOf, keyText, type Waiver, waives } from '../../campaign/waivers.ts';
 import { systemOf } from '../../cluster/registry/registry.ts';
+import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { planText } from '../../plan/read.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { isWorkMark } from '../../plan/work-marks.ts';
+import { ExerciseSum } from '../../report/exercised.ts';
 import type { ReportDetail, ReportRun, ReportTotals } from '../../report/model.ts';
 import { ReportAssembly } from '../report/assemble.ts';
 import { againOf, type ReportContext } from '../report/context.ts';
@@ -19,7 +23,7 @@ import { runOfResult } from '../report/run.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import type { Attestation } from './attestation.ts';
 import type { GateInputs } from './inputs.ts';
-import type { GatedRun } from './runs.ts';
+import { drawnSystems, type GatedRun } from './runs.ts';
 
 /** Bundles that a gate writes: of failures that nobody had declared, and of runs that no command line draws. */
 const BUNDLES_MAX = 20;
@@ -40,6 +44,9 @@ export class GateLedger {
   readonly judged = new Set<string>();
   /** By signature: why its failures are accepted. */
   readonly notes = new Map<string, string>();
+  private readonly systems = new SystemSums();
+  private readonly exercised = new ExerciseSum();
+  private readonly drawn: readonly System[];
   private readonly context: ReportContext;
   /** All waivers, and those among them that come from the file of accepted failures. */
   private readonly waivers: readonly Waiver[];
@@ -56,6 +63,7 @@ export class GateLedger {
 
   constructor(context: ReportContext, { policy, acceptedFailures }: GateInputs) {
     this.waivers = [...policy.waivers, ...acceptedFailures.waivers];
+    this.drawn = policy.drawn === undefined ? [] : drawnSystems(policy);
     this.accepted = acceptedFailures.waivers;
     this.context = context;
     this.assembly = new ReportAssembly(context);
@@ -77,7 +85,9 @@ export class GateLedger {
     this.tried.add(plan.system);
     if (result.verdict !== 'inconclusive') this.judged.add(plan.system);
     this.hashes.push(planHash(JSON.stringify(plan)));
-    for (const [mark] of result.reached) this.marks.set(mark, (this.marks.get(mark) ?? 0) + 1);
+    this.systems.add(result);
+    this.exercised.add(result);
+    for (const [mark] of result.reached) if (!isWorkMark(mark)) this.marks.set(mark, (this.marks.get(mark) ?? 0) + 1);
     if (plan.variant === 'swarm') {
       this.sums.drawn++;
       for (const feature of result.coverage ?? []) this.features.add(feature);
@@ -149,9 +159,18 @@ export class GateLedger {
     return `npx firedrill run --plan ${targetWords(path)}`;
   }
 
-  evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks'> {
+  evidence(): Pick<GateEvidence, 'runs' | 'severities' | 'features' | 'marks' | 'systems'> {
     const severities = new Map([...this.context.entries].map(([id, { severity }]) => [id, severity]));
-    return { runs: this.runs, severities, features: this.featureCount(), marks: this.marks };
+    const systems = this.systems.list(this.drawn, systemOf);
+    return { runs: this.runs, systems, severities, features: this.featureCount(), marks: this.marks };
+  }
+
+  /** What the verdict rests on. */
+  restsOn(): Pick<Attestation, 'exercised' | 'firstRunErrors'> {
+    const ids = [...new Set([...this.drawn.map(({ id }) => id), ...this.tried])];
+    const errorsOf = (id: string) =>
+      (systemOf(id).firstRun?.errors ?? []).map((line) => (ids.length > 1 ? `${id}: ${line}` : line));
+    return { exercised: this.exercised.result(), firstRunErrors: ids.flatMap(errorsOf) };
   }
 
   attested(): Pick<Attestation, 'plans' | 'suppressed' | 'baseline'> {

@@ -1,6 +1,7 @@
 /** What a gate says about the systems of the user's config. */
 
 import { activeConfig } from '../../campaign/active-config.ts';
+import type { GatedSystem } from '../../campaign/gate/evidence.ts';
 import type { GateReason } from '../../campaign/gate/rules.ts';
 import { addedSystems } from '../../cluster/registry/registry.ts';
 import type { Attestation } from './attestation.ts';
@@ -13,15 +14,21 @@ export interface OwnCode {
 }
 
 /** `judged`: the ids of all systems with a run that passed or failed. `tried`: of all that ran. */
-export function ownCode(judged: ReadonlySet<string>, tried: ReadonlySet<string>): OwnCode {
+export function ownCode(
+  judged: ReadonlySet<string>,
+  tried: ReadonlySet<string>,
+  systems: readonly GatedSystem[] = [],
+): OwnCode {
+  // The gate has another reason for a system that does no work.
+  const idle = systems.filter(({ noWork }) => noWork !== '').map(({ id }) => id);
   const config = activeConfig();
   const code = addedSystems()
     .filter(({ id }) => judged.has(id))
     .map(({ id, digest = '' }) => ({ system: id, digest }));
   const missed = addedSystems()
-    .filter(({ id }) => !judged.has(id))
+    .filter(({ id }) => !judged.has(id) && !idle.includes(id))
     .map(({ id }) => ({
-      isRequired: tried.has(id) || (config?.isFound === false && code.length === 0),
+      isRequired: tried.has(id) || (config?.isFound === false && code.length === 0 && idle.length === 0),
       text: tried.has(id)
         ? `every run of ${id} was inconclusive, so the gate says nothing about it`
         : `the policy never runs ${id} of ${config?.file}, so the gate says nothing about it; write "system: ${id}" under drawn`,

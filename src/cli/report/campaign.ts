@@ -2,18 +2,23 @@ import { existsSync } from 'node:fs';
 import { Accepted } from '../../campaign/accepted.ts';
 import { waiverNote, waiverOfRow } from '../../campaign/accepted-runs.ts';
 import { activeConfig } from '../../campaign/active-config.ts';
+import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
 import { CampaignStore } from '../../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../campaign/store/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import type { FirstRun } from '../../engine/first-run.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding, InconclusiveReason } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
+import { isWorkMark } from '../../plan/work-marks.ts';
+import { ExerciseSum } from '../../report/exercised.ts';
 import { propertyMeaning, reasonMeaning } from '../../report/findings.ts';
 import type { ReportCoverage, ReportDetail, ReportMark, ReportModel, ReportRun } from '../../report/model.ts';
 import type { MutantFate } from '../../report/mutant-table.ts';
 import { traceRun } from '../../report/recording/trace-of-run.ts';
+import { NOTHING_TESTED, PARTIAL } from '../../report/shortfall.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
@@ -42,17 +47,20 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
     const assembly = new ReportAssembly(context);
     const indexOf = new Map<string, number>();
     const notes = new Map<string, string>();
+    const exercised = new ExerciseSum();
     const last = lastIndex(store, record.id);
     for (let from = 0; from <= last; from += CHUNK) {
       for (const row of store.runs(record.id, from, from + CHUNK - 1)) {
         const run = runOfRow(row, record, context);
         if (run.signature !== '') indexOf.set(run.id, row.index);
+        exercised.add(row);
         const waiver = waiverOfRow(accepted, row);
         if (waiver !== undefined) notes.set(run.signature, waiverNote(waiver, 'accepted'));
         assembly.add(waiver === undefined ? run : { ...run, expected: true });
       }
     }
-    const problems: string[] = record.state === 'finished' ? [] : [`PARTIAL: the campaign is ${record.state}`];
+    const firstRun = firstRunOf(record, context);
+    const problems = shortfalls(record, last + 1, firstRun);
     const parts = {
       kind: 'campaign',
       title: `campaign ${record.id} of ${options.db}`,
@@ -68,10 +76,24 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
     const signatures = model.signatures.map((row) =>
       row.unexpected || !notes.has(row.signature) ? row : { ...row, known: true, note: notes.get(row.signature)! },
     );
-    return { ...model, signatures };
+    return { ...model, signatures, exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
   } finally {
     store.close();
   }
+}
+
+/** The run without faults is not stored, so it is known only while the code is the one that the campaign ran. */
+function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstRun | undefined {
+  const isSame = builtBy(engine.versions, spec.system) === spec.firedrill;
+  return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
+}
+
+function shortfalls({ state }: CampaignRecord, runs: number, firstRun: FirstRun | undefined): string[] {
+  const untested = firstRun?.noWork || (runs === 0 ? 'the campaign has no run' : '');
+  return [
+    ...(state === 'finished' ? [] : [`${PARTIAL}: the campaign is ${state}`]),
+    ...(untested === '' ? [] : [`${NOTHING_TESTED}: ${untested}`]),
+  ];
 }
 
 function campaignOf(store: CampaignStore, { db, campaign }: CampaignReportOptions): CampaignRecord {
@@ -171,7 +193,7 @@ function coverageOf(store: CampaignStore, id: number): ReportCoverage | null {
 /** Of campaigns over scenarios only what was reached; of drawn plans also what never was. */
 function marksOf(store: CampaignStore, { id, spec }: CampaignRecord, { entries }: ReportContext): ReportMark[] {
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
-  const counts = new Map(store.marks(id));
+  const counts = new Map(store.marks(id).filter(([mark]) => !isWorkMark(mark)));
   const { runs } = store.totals(id);
   const known = new Map(marks.map(({ mark, onlyElsewhere }) => [mark, onlyElsewhere]));
   const names = [...new Set([...counts.keys(), ...known.keys()])].sort();

@@ -1,5 +1,8 @@
+import { exercisedLines } from '../exercised.ts';
 import { type Explanation, explanationLines } from '../explanation.ts';
+import { errorLines } from '../first-run.ts';
 import type { ReportGroup, ReportModel, ReportRun } from '../model.ts';
+import { shortfallOf } from '../shortfall.ts';
 import { element, type XmlElement, xmlText } from './xml.ts';
 
 /** Runs that a test case names. */
@@ -14,8 +17,22 @@ const LOST: readonly string[] = ['crashed', 'hung', 'nondeterminism'];
 export function junitReport(model: ReportModel): string {
   const scenarios = [...new Set(model.groups.map(({ scenario }) => scenario))];
   const suites = scenarios.map((scenario) => scenarioSuite(model, scenario));
-  const all = model.gate === null ? suites : [gateSuite(model), ...suites];
+  const all = [...(model.gate === null ? shortfallSuite(model) : [gateSuite(model)]), ...suites];
   return xmlText(element('testsuites', { name: 'firedrill', ...sumOf(all) }, all));
+}
+
+/** A campaign that was cut short, or that tested nothing, must not look like one whose tests all passed. */
+function shortfallSuite(model: ReportModel): XmlElement[] {
+  const shortfall = shortfallOf(model);
+  if (shortfall === undefined) return [];
+  const mark = element(shortfall.heading === 'Partial' ? 'skipped' : 'error', { message: shortfall.text });
+  const cases = [testCase('campaign', 'runs to its end and tests something', '0.000', [mark])];
+  return [element('testsuite', { name: 'campaign', ...countsOf(cases) }, cases)];
+}
+
+/** These are about all runs of the report. */
+function restsOn({ exercised, firstRunErrors }: ReportModel): string[] {
+  return exercised === undefined ? [] : [...exercisedLines(exercised, Infinity), ...errorLines(firstRunErrors)];
 }
 
 function scenarioSuite(model: ReportModel, scenario: string): XmlElement {
@@ -30,7 +47,9 @@ function scenarioSuite(model: ReportModel, scenario: string): XmlElement {
       value: `${model.made.commit}${model.made.dirty ? ' with changed files' : ''}`,
     }),
   ]);
-  return element('testsuite', { name: scenario, ...countsOf(cases) }, [properties, ...cases]);
+  const lines = scenario === model.groups[0]!.scenario ? restsOn(model) : [];
+  const out = lines.length === 0 ? [] : [element('system-out', {}, [lines.join('\n')])];
+  return element('testsuite', { name: scenario, ...countsOf(cases) }, [properties, ...cases, ...out]);
 }
 
 /** Of the rows that the report has: the worst runs are always among them. */

@@ -1,6 +1,8 @@
 import { durationText } from '../duration.ts';
 import { secondsText } from '../explanation.ts';
+import { errorLines } from '../first-run.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
+import { shortfallOf } from '../shortfall.ts';
 
 /** A step summary may have 1 MiB; what is longer is refused as a whole. */
 export const MARKDOWN_BYTES_MAX = 1024 * 1024;
@@ -14,6 +16,7 @@ export function markdownReport(model: ReportModel): string {
     headPart(model),
     gatePart(model),
     problemsPart(model),
+    exercisedPart(model),
     ...model.signatures
       .filter((each, place) => each.unexpected || place === 0)
       .slice(0, EXPLAINED_MAX)
@@ -45,9 +48,11 @@ function fitting(parts: readonly string[]): string {
   return `${kept.join('\n\n')}\n`;
 }
 
-function headPart({ subject, title, made, totals, gate }: ReportModel): string {
+function headPart(model: ReportModel): string {
+  const { subject, title, made, totals, gate } = model;
   const { runs, passed, failed, inconclusive, unexpected, byReason } = totals;
-  const asDeclared = unexpected === 0 ? 'As expected' : `${unexpected} runs did not end as expected`;
+  const asDeclared =
+    unexpected === 0 ? (shortfallOf(model)?.heading ?? 'As expected') : `${unexpected} runs did not end as expected`;
   const reasons = byReason.map(([reason, count]) => `${count} ${reason}`).join(', ');
   return [
     // A gate's title names its verdict, which may allow runs that ended not as expected.
@@ -79,6 +84,13 @@ function problemsPart({ problems }: ReportModel): string {
   return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${safe(each)}`)].join('\n');
 }
 
+function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
+  const [heading, ...errors] = errorLines(firstRunErrors);
+  const items = (lines: readonly string[]): string => lines.map((line) => `- ${safe(line)}`).join('\n');
+  const parts = [items(exercised?.lines ?? []), heading ?? '', items(errors)].filter((part) => part !== '');
+  return parts.length === 0 ? '' : ['## What was exercised', ...parts].join('\n\n');
+}
+
 function stepsPart({ signature, detail }: ReportSignature): string {
   if (detail?.explanation === undefined) return '';
   const { headline, steps, notes } = detail.explanation;
@@ -97,7 +109,7 @@ function signaturesPart({ signatures }: ReportModel): string {
     ({ signature, meaning, count, unexpected, note, seeds, replay, shrink }: ReportSignature) =>
       row([
         String(count),
-        `${unexpected ? '**unexpected**' : 'declared'}${note === '' ? '' : ` ${safe(note)}`}`,
+        unexpected ? `**unexpected** ${safe(note)}`.trim() : safe(note) || 'declared',
         `${code(signature)}<br>${safe(meaning)}`,
         String(seeds[0] ?? ''),
         [replay, shrink].flatMap((line) => (line === null ? [] : [code(line)])).join('<br>'),

@@ -1,4 +1,5 @@
 import type { ReportGroup, ReportModel } from '../model.ts';
+import { ExercisedPart } from './exercised.tsx';
 import { SignatureTable } from './failures.tsx';
 import { useKept } from './kept.ts';
 import { Figures, Search, Section, ShellLine, Table } from './parts.tsx';
@@ -39,6 +40,7 @@ export function Overview({ model }: { model: ReportModel }) {
           ) : null}
         </Section>
       ) : null}
+      <ExercisedPart model={model} />
       <Section title="By scenario">
         <Groups model={model} />
       </Section>
@@ -84,7 +86,7 @@ function Gate({ model }: { model: ReportModel }) {
 }
 
 /** What the runs of a passed gate showed, and what they did not. */
-function Proved({ model: { totals, groups, mutants, signatures } }: { model: ReportModel }) {
+function Proved({ model: { totals, groups, mutants, signatures, exercised } }: { model: ReportModel }) {
   const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count, 0);
   const drawn = sum(groups.filter(({ variant }) => variant === 'swarm').map(({ passed }) => passed));
   const scenarios = new Set(
@@ -95,7 +97,8 @@ function Proved({ model: { totals, groups, mutants, signatures } }: { model: Rep
   );
   const waived = signatures.filter(({ unexpected }) => unexpected).length;
   const lines = [
-    drawn > 0 && `${countOf(drawn, 'run')} with random faults passed.`,
+    drawn > 0 &&
+      `${countOf(drawn, 'run')} ${exercised?.faults.length === 0 ? 'without' : 'with random'} faults passed.`,
     scenarios.size > 0 && `${countOf(totals.passed - drawn, 'run')} of ${countOf(scenarios.size, 'scenario')} passed.`,
     expected > 0 && `${countOf(expected, 'run')} failed in the way that the scenario expects.`,
     mutants.length > 0 &&

@@ -24,6 +24,7 @@ import { UserSubject } from '../run/subject.ts';
 import { requestsTo } from '../servers/definition.ts';
 import type { OutsideHosts } from '../servers/outside.ts';
 import { type PlacedServer, RunningServers } from '../servers/run.ts';
+import type { ProgramHosts } from '../work/meter.ts';
 import { Crashes } from './crashes.ts';
 import type { Program, SystemDefinition } from './definition.ts';
 import { ProgramFaults } from './faults.ts';
@@ -60,6 +61,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   private readonly isFirstRun: boolean;
   private readonly faults: ProgramFaults;
   private readonly isStrict: boolean;
+  private readonly placed: readonly PlacedServer[];
   protected readonly uses = new UnsupportedUses();
   protected readonly installations: readonly Installation[];
   protected readonly kernels: Kernel[] = [];
@@ -81,6 +83,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     super(engine, options, definition);
     const { world } = this;
     this.startUnixMs = engine.plan.startWallMs;
+    this.placed = servers;
     this.realServers = new RunningServers(engine, world, servers);
     this.outside =
       outside?.beginRun(world, this.realServers.faults, (error) => this.evidence.abandon(error)) ?? new Map();
@@ -129,6 +132,11 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   override quiet(): void {
     super.quiet();
     this.checks?.healed();
+  }
+
+  protected override programHosts(): ProgramHosts {
+    const ports = (host: number) => this.kernels[host]?.sockets.ports ?? [];
+    return { servers: this.placed, faults: this.realServers.faults, ports };
   }
 
   protected override converges(): boolean {

@@ -1,4 +1,5 @@
 /** The loop of `explore`: the project's corpus first, then seed after seed. */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -11,6 +12,7 @@ import type { RunResult } from '../../plan/result.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import { countText } from '../../report/explain/words.ts';
 import { explanation } from '../../report/findings.ts';
+import { errorLines, noWorkText } from '../../report/first-run.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { DefinedSystem } from '../definition.ts';
 import { type Explored, type ExploreOptions, type FoundFailure, NothingProved, RunFailure } from '../results.ts';
@@ -51,6 +53,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   const config = configOf(defined);
   const accepted = await Accepted.read(config);
   const exploration = new Exploration(system, options, { ...caller, config, budget, isStepped, accepted });
+  exploration.begin();
   for (const path of budget.isReplay ? [] : keptFiles(system, options.corpus, config)) await exploration.runKept(path);
   await exploration.runSeeds();
   return exploration.end();
@@ -104,6 +107,14 @@ class Exploration {
     return this.isInterrupted || (!this.all && (this.findings.list.length > 0 || this.tally.undecided !== ''));
   }
 
+  /** Says what the run without faults has shown. Throws if that leaves nothing to search for. */
+  begin(): void {
+    const { firstRun } = this.system;
+    const lines = errorLines(firstRun?.errors);
+    if (lines.length > 0) this.watcher.progress(lines.join('\n'));
+    if (firstRun?.isFutile && !this.budget.isReplay) throw new NothingProved(noWorkText(firstRun));
+  }
+
   async runKept(path: string): Promise<void> {
     const result = this.mustStop ? undefined : await keptResult(this.system, path);
     if (result?.verdict === 'failed') await this.findings.add(result, { kept: path }, this.all);
@@ -145,12 +156,14 @@ class Exploration {
     }
     if (this.isInterrupted)
       throw new NothingProved(`interrupted after ${countText(tally.runs, 'run')}, with no failure so far`);
+    const { firstRun } = this.system;
+    if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
     const sums = tally.end(budget.isReplay);
     for (const line of [...tally.uses.warning(), ...notes]) this.watcher.progress(line);
     const acceptedFailures = accepted
       .counts(scenarios)
       .map((each) => ({ signature: keyText(each), reason: each.reason, runs: each.runs }));
-    return { ...sums, accepted: findings.acceptedRuns, acceptedFailures };
+    return { ...sums, accepted: findings.acceptedRuns, acceptedFailures, firstRunErrors: firstRun?.errors ?? [] };
   }
 
   /** The explanations have been printed by now, so each failure gets only a line and its bundle. */

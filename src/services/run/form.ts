@@ -46,6 +46,7 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     durationMs: milliseconds,
     settleMs: milliseconds,
     timeoutMs: milliseconds,
+    requireWork: z.boolean(),
     atEnd: callable,
   });
   return z

@@ -12,6 +12,9 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
+import { errorsIn, type Observed } from '../work/first-run.ts';
+import { Meter, type ProgramHosts } from '../work/meter.ts';
+import { noWorkIn } from '../work/no-work.ts';
 import { type Baseline, endOf, type Reached } from './draw.ts';
 import { CLIENTS_START, episodesOf, FAULT_EPISODE, HEAD_START_US, inEpisode } from './episodes.ts';
 import { Evidence } from './evidence.ts';
@@ -38,6 +41,9 @@ export abstract class UserSubject implements Subject, Judging {
   readonly evidence: Evidence;
   /** Of an async `atEnd`. */
   judging: Promise<void> | undefined;
+  /** What the clients' work has shown, in a run without faults that is over. */
+  observe = (): Observed => ({ noWork: undefined, errors: [] });
+  private meter: Meter | undefined;
   protected readonly view: View;
   protected readonly engine: Engine;
   /** The last restart is under way, and it is to lose nothing that was written. */
@@ -80,6 +86,7 @@ export abstract class UserSubject implements Subject, Judging {
   protected abstract nameOnDisk(file: string): string;
 
   start(): void {
+    this.meter = new Meter(this.engine, this.servers.length, this.clients, this.programHosts());
     if (this.definition.atEnd !== undefined) this.evidence.exposure.watch(this.engine);
     for (const { supervisor } of this.world.machines)
       Object.assign(supervisor, { policy: 'on-failure', delayUs: 100 * MS });
@@ -89,7 +96,9 @@ export abstract class UserSubject implements Subject, Judging {
 
   drive(): string {
     const { engine, evidence } = this;
-    if (this.work() && this.converges() && this.restart()) this.judging = evidence.atEnd(this.definition, this.view);
+    const hasWorked = this.work();
+    this.endWork();
+    if (hasWorked && this.converges() && this.restart()) this.judging = evidence.atEnd(this.definition, this.view);
     if (evidence.mistake !== null) throw evidence.mistake;
     return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
       ? 'no fault took effect before the clients had ended'
@@ -144,6 +153,10 @@ export abstract class UserSubject implements Subject, Judging {
     return this.evidence.isUndecided;
   }
 
+  protected programHosts(): ProgramHosts | undefined {
+    return undefined;
+  }
+
   /** Waits for what must come about after the faults. */
   protected converges(): boolean {
     return true;
@@ -154,6 +167,14 @@ export abstract class UserSubject implements Subject, Judging {
 
   protected machine(host: number): Machine {
     return this.world.machines[host] as Machine;
+  }
+
+  private endWork(): void {
+    const meter = this.meter!;
+    meter.stop();
+    if (this.engine.plan.faults.length > 0) return;
+    const logs = this.world.machines.map(({ id }) => this.evidence.logs(id));
+    this.observe = () => ({ noWork: noWorkIn(meter, this.definition), errors: errorsIn(meter, logs) });
   }
 
   private work(): boolean {

@@ -9,6 +9,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
 import type { Definition } from '../definition.ts';
+import { judgedFirstRun } from '../work/first-run.ts';
 import { Aimed, type Traffic } from './aimed.ts';
 import { type Baseline, withStrikes } from './draw.ts';
 import { startMsOf } from './form.ts';
@@ -77,5 +78,6 @@ export async function systemFrom(
   baseline = subject.baseline;
   aimed = new Aimed(definition, baseline, traffic);
   const texts = [result.traceHash, definition.atEnd, ...code()];
-  return { ...system, digest: createHash('sha256').update(texts.join()).digest('hex').slice(0, 8) };
+  const digest = createHash('sha256').update(texts.join()).digest('hex').slice(0, 8);
+  return { ...system, digest, firstRun: judgedFirstRun(result, subject.observe(), definition) };
 }

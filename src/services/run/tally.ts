@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { ASKED, HELD } from '../../node/kernel/unit.ts';
 import type { RunResult } from '../../plan/result.ts';
+import { ExerciseSum } from '../../report/exercised.ts';
 import { explanation } from '../../report/findings.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import { type Explored, NothingProved } from '../results.ts';
@@ -9,6 +10,7 @@ import { FAULT_EPISODE } from './episodes.ts';
 /** What the runs of an exploration add up to. */
 export class Tally {
   readonly uses = new UnsupportedUses();
+  readonly exercised = new ExerciseSum();
   runs = 0;
   /** Why the first run that ended without a verdict did so; '' if all had one. */
   undecided = '';
@@ -31,6 +33,7 @@ export class Tally {
     else if (result.verdict === 'inconclusive') this.undecided ||= `${name} proves nothing: ${explanation(result)}`;
     this.events += result.events;
     this.hash.update(result.traceHash);
+    this.exercised.add(result);
     this.uses.addMarked(result.reached);
     for (const [mark, count] of result.reached) {
       if (mark === FAULT_EPISODE) this.episodes += count;
@@ -41,7 +44,7 @@ export class Tally {
   }
 
   /** For runs without a failure but accepted ones. Throws if they prove nothing. A single seed need not reach everything. */
-  end(isReplay: boolean): Omit<Explored, 'accepted' | 'acceptedFailures'> {
+  end(isReplay: boolean): Omit<Explored, 'accepted' | 'acceptedFailures' | 'firstRunErrors'> {
     const { runs, passed, vacuous, episodes, events, sometimes, uses } = this;
     if (this.undecided !== '') throw new NothingProved(this.undecided);
     const missed = [...sometimes].filter(([, count]) => count === 0).map(([name]) => `"${name}"`);
@@ -57,6 +60,7 @@ export class Tally {
       unsupported: uses.list,
       caveats: [...uses.caveats],
       events,
+      exercised: this.exercised.result(),
       sometimes: Object.fromEntries(sometimes),
       hash: this.hash.digest('hex').slice(0, 16),
     };

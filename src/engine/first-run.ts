@@ -1,0 +1,12 @@
+import type { RunResult } from '../plan/result.ts';
+
+/** What the run without faults of a user's system has shown. Its marks count the work that it did. */
+export interface FirstRun extends Pick<RunResult, 'reached' | 'acknowledged'> {
+  /** Why it did no work, as in "in the run without faults, all 12 requests got 401"; '' when it did some. */
+  readonly noWork: string;
+  readonly remedy: string;
+  /** It did no work and has no failure that is worth showing, so no seed needs to run. */
+  readonly isFutile: boolean;
+  /** Its failed requests, rejected statements and printed errors, a line each. */
+  readonly errors: readonly string[];
+}

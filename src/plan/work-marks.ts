@@ -1,0 +1,18 @@
+/** A run of a user's system counts its work in its marks, so the counts reach every worker, database and report. */
+const WORK = 'work:';
+
+export type Counted =
+  | 'request'
+  | 'changed'
+  | 'statements'
+  | 'commits'
+  | 'commands'
+  | 'writes'
+  | 'calls'
+  | 'met'
+  | 'total';
+
+export const workMark = (counted: Counted, name: string): string => `${WORK}${counted} ${name}`;
+
+/** Such a mark is no coverage point. */
+export const isWorkMark = (mark: string): boolean => mark.startsWith(WORK);

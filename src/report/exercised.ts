@@ -1,0 +1,194 @@
+/** What runs have exercised, from the counts in their marks. */
+import { type Counted, isWorkMark, workMark } from '../plan/work-marks.ts';
+
+/** Stands for the routes beyond the limit of a run or a campaign. */
+export const OTHER_ROUTES = 'other routes';
+/** The status class of a request to which the service sent no answer. */
+export const NO_ANSWER = 'none';
+const ROUTES_MAX = 200;
+
+/** A method and a path, with `:id` for the parts that look generated. */
+interface ExercisedRoute {
+  readonly route: string;
+  readonly requests: number;
+  /** Requests by status class, such as `2xx`. `none` counts those without an answer. */
+  readonly statuses: Readonly<Record<string, number>>;
+  /** Whether a database or a file was changed while this route was served. Memory is not looked at. */
+  readonly changedData: boolean;
+}
+
+/** A real server or an outside API. */
+interface ExercisedServer {
+  readonly name: string;
+  readonly kind: 'postgres' | 'redis' | 'outside';
+  /** Statements, commands of Redis, or calls of an outside API. */
+  readonly statements: number;
+  /** Commits that wrote, or commands of Redis that write or run a script. */
+  readonly commits: number;
+}
+
+interface ExercisedFault {
+  readonly kind: string;
+  readonly tookEffect: number;
+  /** How many of them met work in progress. It is absent where that was not measured, as for the built-in models. */
+  readonly metWork?: number;
+}
+
+/** What runs have exercised while their clients were at work. */
+export interface Exercised {
+  readonly runs: number;
+  /** The most frequent first. */
+  readonly routes: readonly ExercisedRoute[];
+  /** Changes of data while several routes were served, or none, so that no route is named for them. */
+  readonly otherChanges: number;
+  /** Answered operations of the clients' history. */
+  readonly operations: number;
+  /** Messages and TCP segments with data between hosts, except those of the clients' HTTP requests. */
+  readonly messages: number;
+  /** Writes of services to their disks. */
+  readonly fileWrites: number;
+  readonly servers: readonly ExercisedServer[];
+  readonly faults: readonly ExercisedFault[];
+  /** The same in short, as the terminal shows it. */
+  readonly lines: readonly string[];
+}
+
+interface Run {
+  readonly reached: Iterable<readonly [string, number]>;
+  readonly acknowledged: number;
+}
+
+export class ExerciseSum {
+  private readonly counts = new Map<string, number>();
+  private readonly routes = new Set<string>();
+  private runs = 0;
+  private operations = 0;
+
+  add({ reached, acknowledged }: Run): this {
+    this.runs++;
+    this.operations += acknowledged;
+    for (const [mark, count] of reached) {
+      if (!isWorkMark(mark) && !mark.startsWith('fault:')) continue;
+      const [, head, route] = /^(work:request \w+ |work:changed )(.*)/s.exec(mark) ?? [];
+      if (route !== undefined && this.routes.size < ROUTES_MAX) this.routes.add(route);
+      const name = route === undefined || this.routes.has(route) ? mark : head + OTHER_ROUTES;
+      this.counts.set(name, (this.counts.get(name) ?? 0) + count);
+    }
+    return this;
+  }
+
+  result(): Exercised {
+    const total = (name: string): number => this.count('total', name);
+    const servers = (kind: ExercisedServer['kind'], statements: Counted, commits: Counted): ExercisedServer[] =>
+      this.after(workMark(statements, '')).map(([name, count]) => ({
+        name,
+        kind,
+        statements: count,
+        commits: this.count(commits, name),
+      }));
+    const counts = {
+      runs: this.runs,
+      routes: this.routeList(),
+      otherChanges: total('changes'),
+      operations: this.operations,
+      messages: total('messages'),
+      fileWrites: total('files'),
+      servers: [
+        ...servers('postgres', 'statements', 'commits'),
+        ...servers('redis', 'commands', 'writes'),
+        ...servers('outside', 'calls', 'writes'),
+      ],
+      faults: this.after('fault:')
+        .map(([kind, tookEffect]) => ({
+          kind,
+          tookEffect,
+          ...(total('runs') > 0 && { metWork: this.count('met', kind) }),
+        }))
+        .sort((one, other) => (other.metWork ?? other.tookEffect) - (one.metWork ?? one.tookEffect)),
+    };
+    return { ...counts, lines: exercisedLines(counts, 3) };
+  }
+
+  private count(counted: Counted, name: string): number {
+    return this.counts.get(workMark(counted, name)) ?? 0;
+  }
+
+  /** The counts whose names begin so, by the rest of their names, in an order that does not depend on that of the runs. */
+  private after(start: string): [name: string, count: number][] {
+    const names = [...this.counts.keys()].filter((mark) => mark.startsWith(start)).sort();
+    return names.map((mark) => [mark.slice(start.length), this.counts.get(mark)!]);
+  }
+
+  private routeList(): ExercisedRoute[] {
+    const routes = new Map<string, Record<string, number>>();
+    for (const [name, count] of this.after(workMark('request', ''))) {
+      const cut = name.indexOf(' ');
+      routes.set(name.slice(cut + 1), { ...routes.get(name.slice(cut + 1)), [name.slice(0, cut)]: count });
+    }
+    const list = [...routes].map(([route, statuses]) => {
+      const requests = sumOf(Object.values(statuses));
+      // A job in the background may happen to commit during a read, but not during most of them.
+      const changedData = this.count('changed', route) > (/^(GET|HEAD|OPTIONS) /.test(route) ? requests / 2 : 0);
+      return { route, requests, statuses, changedData };
+    });
+    return list.sort((one, other) => other.requests - one.requests);
+  }
+}
+
+const countText = (count: number, one: string): string => `${count} ${one}${count === 1 ? '' : 's'}`;
+const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);
+
+/** As in "95 2xx, 3 5xx, 2 unanswered". */
+function statusesText(statuses: ExercisedRoute['statuses']): string {
+  return Object.entries(statuses)
+    .map(([name, count]) => `${count} ${name === NO_ANSWER ? 'unanswered' : name}`)
+    .join(', ');
+}
+
+function serverText({ name, kind, statements, commits }: ExercisedServer): string {
+  if (kind === 'outside') return `${name} got ${countText(statements, 'call')}`;
+  return kind === 'postgres'
+    ? `${name} got ${countText(statements, 'statement')} and made ${countText(commits, 'commit')}`
+    : `${name} got ${countText(statements, 'command')}, ${commits} of them writes or scripts`;
+}
+
+/** Three lines: the work, the data and the faults. Each list names at most `most` items. A built-in model has no data. */
+export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number): string[] {
+  const { routes, operations, messages, fileWrites, servers, faults } = exercised;
+  if (exercised.runs === 0) return [];
+  const some = (items: readonly string[]): string =>
+    [...items.slice(0, most), ...(items.length > most ? [`and ${items.length - most} more`] : [])].join(', ');
+  const byRoute = some(routes.map(({ route, statuses }) => `${route} (${statusesText(statuses)})`));
+  const requests = countText(sumOf(routes.map((each) => each.requests)), 'request');
+  const work = [
+    ...(routes.length > 0 ? [`${requests} to ${countText(routes.length, 'route')}: ${byRoute}`] : []),
+    ...(operations > 0 ? [`${countText(operations, 'operation')} of clients`] : []),
+    ...(routes.length === 0 && messages > 0 ? [`${countText(messages, 'message')} between hosts`] : []),
+  ];
+  const changing = routes.filter(({ changedData }) => changedData).map(({ route }) => route);
+  const unnamed =
+    exercised.otherChanges > 0
+      ? 'changed, but by no route that could be told apart'
+      : 'no route was seen to change any';
+  const data = [
+    ...(routes.length === 0 ? [] : [changing.length > 0 ? `changed by ${some(changing)}` : unnamed]),
+    ...servers.map(serverText),
+    ...(fileWrites > 0 ? [`${countText(fileWrites, 'write')} to disks`] : []),
+  ];
+  return [
+    `Work: ${work.join('; ') || 'no request, operation or message was seen'}`,
+    ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
+    `Faults: ${faultsText(faults, some)}`,
+  ];
+}
+
+function faultsText(faults: Exercised['faults'], some: (items: readonly string[]) => string): string {
+  const all = sumOf(faults.map(({ tookEffect }) => tookEffect));
+  if (all === 0) return 'injected nothing, so these runs say nothing about faults';
+  if (faults[0]!.metWork === undefined)
+    return `${all} took effect: ${some(faults.map(({ kind, tookEffect }) => `${tookEffect} ${kind}`))}`;
+  const meeting = faults.filter(({ metWork }) => metWork !== 0);
+  if (meeting.length === 0) return `${all} took effect, and none met work in progress`;
+  const met = sumOf(meeting.map(({ metWork = 0 }) => metWork));
+  return `${all} took effect, and ${met} met work in progress: ${some(meeting.map(({ kind, metWork }) => `${metWork} ${kind}`))}`;
+}
