@@ -140,6 +140,37 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
     ]);
   });
 
+  it('calls a line wrong only when no system would take it', async () => {
+    const unsure = [
+      'psql -U aitbc -c "SELECT pg_cancel_backend([PID])"',
+      'curl "http://coordinator-0:8203/jobs/[job-id]"',
+      'echo text | jq .status',
+      'start http://example.com',
+      'until redis-cli -h redis-0 get done | grep -q 1; do sleep 5; done',
+      'redis-cli -h redis-0 get $(true)',
+    ];
+    const sure = ['curl "http://coordinator-0:8203/?q=rate(x[5m])"', 'redis-cli -h redis-0 get', 'sytemctl status'];
+    const text = [...unsure, ...sure].map((line) => fenced(line)).join('');
+    const { report } = await check(text, '--platform', 'systemd', '--timeout', '20s');
+    expect(report.problems.filter(({ verdict }) => verdict === 'wrong').map(({ command }) => command)).toEqual(sure);
+    expect(report.problems).toHaveLength(unsure.length + sure.length);
+    expect(fill('f([PID]) [OK]', new Map([['pid', '7']])).text).toMatch(/^f\(7\)/);
+  });
+
+  it('takes one missing name for a slip, and several for a system that is described in part', async () => {
+    const verdicts = async (...names) => {
+      const text = names.map((name) => fenced(`kubectl get deploy/${name}`)).join('');
+      return (await check(text, '--stand-ins', 'never')).report.problems.map(({ verdict }) => verdict);
+    };
+    expect(await verdicts('billing', 'billing')).toEqual(['wrong', 'wrong']);
+    expect(await verdicts('billing', 'search', 'coordinater')).toEqual(['not-checked', 'not-checked', 'wrong']);
+  });
+
+  it('looks for the process of a port on the host that has the port', async () => {
+    const { code, report } = await check(fenced('lsof -ti :6379 | xargs kill'), '--platform', 'systemd');
+    expect([code, report.moved]).toEqual([0, [{ line: 2, host: 'redis-0' }]]);
+  });
+
   it('reports the wrong names that the tools take without an error', async () => {
     const lines = ['get pods -n prod', 'logs -l app.kubernetes.io/name=x', 'get pods -n monitoring', 'get cm settings'];
     const { found } = await check(`aitbc\n${lines.map((line) => fenced(`kubectl ${line}`)).join('')}`);

@@ -8,6 +8,7 @@ import { systemReason, UserError } from '../../plan/user-error.ts';
 import { singleQuoted } from '../../platform/shell/text/quote.ts';
 import { findingText, hostNames } from '../../report/findings.ts';
 import { visit } from '../../scenarios/rehearsal/visit.ts';
+import { weighMissing } from '../../scenarios/runbook/certainty.ts';
 import { commandsOf, type RunbookCommand, sqlOf } from '../../scenarios/runbook/commands.ts';
 import { givenValue, type Values, variablesNeeded } from '../../scenarios/runbook/placeholders.ts';
 import { type Problem, Reader } from '../../scenarios/runbook/reader.ts';
@@ -56,6 +57,7 @@ export async function runbook(options: RunbookOptions, out: CommandOutput, engin
   let reading = readWith(options.standIns === 'always');
   if (options.standIns === 'auto' && describesAnotherSystem(text, reading)) reading = readWith(true);
   const { plan } = reading;
+  reading = { ...reading, problems: weighMissing(reading.problems, isMentioned(plan, text)) };
   if (reading.total === 0)
     throw new UserError(`${file} has no shell commands to run`, 'put them in a block that begins with ```sh');
   if (write !== null) writeNew(write, skeleton(basename(write, extname(write)), file, plan, reading.steps));
@@ -139,6 +141,10 @@ function stepsOf(
 
 const isBuiltIn = ({ system }: RunPlan): boolean => !addedSystems().some(({ id }) => id === system);
 
+/** A user's system may have a common word for its name. */
+const isMentioned = (plan: RunPlan, text: string): boolean =>
+  isBuiltIn(plan) && text.toLowerCase().includes(plan.system);
+
 /** Null where the plan or the system does not allow that platform. */
 function deployedOn(platform: DeploymentPlan['platform'], plan: RunPlan): RunPlan | null {
   if (plan.scenario !== 'healthy' || !isBuiltIn(plan)) return null;
@@ -174,11 +180,9 @@ function describesAnotherSystem(text: string, { plan, problems, namingItsParts }
     ({ kind, message }) =>
       (kind === 'unknown-resource' && !/column/.test(message)) || / host .* outside|^the namespace /.test(message),
   );
-  // A user's system may have a common word for its name.
-  const isMentioned = isBuiltIn(plan) && text.toLowerCase().includes(plan.system);
   // A placeholder without a value keeps its command from showing which names are missing.
   const hidden = missed.length < 2 ? [] : problems.filter(({ kind }) => kind === 'placeholder');
-  return missed.length + hidden.length / 3 > 2 + 5 * namingItsParts && !isMentioned;
+  return missed.length + hidden.length / 3 > 2 + 5 * namingItsParts && !isMentioned(plan, text);
 }
 
 function blocksOf(text: string, { file, section }: RunbookOptions): CodeBlock[] {

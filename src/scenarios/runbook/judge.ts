@@ -1,7 +1,7 @@
 /** Says what went wrong with a command, and whose problem it is. The runbook is blamed only where the run shows it. */
 import type { Complaint } from '../../platform/shell/language/shell.ts';
 import { programOf } from './commands.ts';
-import { KNOWN_TOOLS, misspelled } from './known-tools.ts';
+import { isNearMiss, KNOWN_TOOLS } from './known-tools.ts';
 
 /** `wrong`: the runbook's mistake. `not-modelled`: firedrill's gap. `not-checked`: the run cannot tell. */
 export type Verdict = 'wrong' | 'not-modelled' | 'not-checked';
@@ -136,7 +136,7 @@ function ofComplaint({ kind, command, printed }: Complaint, text: string, around
   if (KNOWN_TOOLS.has(name)) return judged('not-modelled', 'not-modelled', `this system has no ${name}`);
   if (!/^[A-Za-z./~][\w./~+-]*$/.test(name))
     return judged('not-checked', kind, 'this line does not look like a shell command');
-  const meant = misspelled(name, [...commands, ...KNOWN_TOOLS]);
+  const meant = [...commands, ...KNOWN_TOOLS].find((each) => isNearMiss(name, each));
   return meant === undefined
     ? judged('not-checked', kind, `unknown command ${name}; if it is your own, pass --stub ${name}`)
     : judged('wrong', kind, `unknown command ${name}; did you mean ${meant}?`);

@@ -16,18 +16,17 @@ const TOOLS = `curl df dmesg free iostat journalctl ping ps ss ssh systemctl top
 
 export const KNOWN_TOOLS: ReadonlySet<string> = new Set([...TOOLS.split(/\s+/), ...UNOFFERED_COMMANDS]);
 
-/** The command that `typed` differs from by one letter, or by two that changed places. Short names are too alike to tell. */
-export function misspelled(typed: string, commands: readonly string[]): string | undefined {
-  if (typed.length < 4) return undefined;
-  return commands.find((name) => {
-    if (name.length < 4 || name === typed) return false;
-    // Families of real tools differ in their first letter or a last digit: strace and ltrace, perf and iperf3.
-    if (name[0] !== typed[0] && name.slice(0, 2) !== `${typed[1]}${typed[0]}`) return false;
-    if (/\d$/.test(typed)) return false;
-    let at = 0;
-    while (name[at] === typed[at]) at++;
-    const [meant, found] = [name.slice(at), typed.slice(at)];
-    const swapped = `${meant[1]}${meant[0]}${meant.slice(2)}`;
-    return [meant.slice(1), swapped].includes(found) || [meant, meant.slice(1)].includes(found.slice(1));
-  });
+/** Whether `typed` differs from a name by one letter, or by two that changed places. Short names are too alike to tell. */
+export function isNearMiss(typed: string, name: string): boolean {
+  if (typed.length < 4 || name.length < 4 || name === typed) return false;
+  // Families of real tools differ in their first letter or a last digit: strace and ltrace, perf and iperf3.
+  if (name[0] !== typed[0] && name.slice(0, 2) !== `${typed[1]}${typed[0]}`) return false;
+  if (/\d$/.test(typed)) return false;
+  let at = 0;
+  while (name[at] === typed[at]) at++;
+  const [meant, found] = [name.slice(at), typed.slice(at)];
+  if (found === `${meant[1]}${meant[0]}${meant.slice(2)}`) return true;
+  // Many short words are one letter away from a command: start and stat, print and printf, dockerd and docker.
+  if (name.length < (meant === '' || found === '' ? 7 : 6)) return false;
+  return meant.slice(1) === found || [meant, meant.slice(1)].includes(found.slice(1));
 }

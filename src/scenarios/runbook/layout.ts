@@ -64,6 +64,15 @@ export class Layout {
     return this.fleet.unitOn?.(machine) ?? this.fleet.unit ?? '';
   }
 
+  /** The names of the system's hosts, units, workloads and namespace. */
+  names(): string[] {
+    const { kubernetes } = this.fleet;
+    return [
+      ...this.servers.flatMap(({ machine }) => [machine.name, this.unitOn(machine)]),
+      ...(kubernetes ? [kubernetes.naming.namespace, ...kubernetes.workloads.map(({ name }) => name)] : []),
+    ];
+  }
+
   /** `node4` beside `node1`, a pod with another generated name, or a workload that is of another type here. */
   isOfKind(name: string): boolean {
     const stem = (text: string): string | undefined => /^(.*?)-?\d+$/.exec(text)?.[1];

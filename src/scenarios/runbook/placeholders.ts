@@ -25,11 +25,15 @@ export function fill(
   standIn?: (name: string) => string,
 ): { text: string; unfilled: string[] } {
   const unfilled: string[] = [];
-  const filled = text.replace(PLACEHOLDER, (whole, angled, doubled, single, at: number) => {
+  // `[PID]` within SQL may as well be a pattern or an index, so it counts only where it has a value.
+  const bracketed = text.replace(/(?<![\w\]])\[([A-Za-z][\w-]+)\]/g, (whole, name) =>
+    /^[A-Z_-]+$|[_-]\w\w/.test(name) ? (givenValue(values, name) ?? whole) : whole,
+  );
+  const filled = bracketed.replace(PLACEHOLDER, (whole, angled, doubled, single, at: number) => {
     const name: string = angled ?? doubled ?? single;
     const value = givenValue(values, name);
     if (value !== undefined) return value;
-    const before = text.slice(text.lastIndexOf('\n', at) + 1, at);
+    const before = bracketed.slice(bracketed.lastIndexOf('\n', at) + 1, at);
     // In quotes, single brackets belong to jq, awk or a pattern.
     const isCode = single !== undefined && /['"]/.test(before.replace(/'[^']*'|"[^"]*"/g, ''));
     const isComment = /(?:^|\s)#/.test(before.replace(/'[^']*(?:'|$)|"[^"]*(?:"|$)/g, ''));

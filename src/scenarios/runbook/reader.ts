@@ -6,6 +6,7 @@ import { toBytes } from '../../platform/shell/text/bytes.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import { Terminal } from '../operator/terminal.ts';
 import type { Visit } from '../rehearsal/visit.ts';
+import { type Certain, ifCertain } from './certainty.ts';
 import { programOf, type RunbookCommand } from './commands.ts';
 import { FOLLOWS, type Judgement, judge, type Outcome } from './judge.ts';
 import { KNOWN_TOOLS } from './known-tools.ts';
@@ -13,7 +14,7 @@ import { Layout, PORTS } from './layout.ts';
 import { fill, givenValue, type Values, variablesNeeded } from './placeholders.ts';
 import { StandIns } from './stand-ins.ts';
 
-export interface Problem extends Judgement {
+export interface Problem extends Certain {
   readonly line: number;
   readonly command: string;
 }
@@ -134,7 +135,7 @@ export class Reader {
     if (this.isOver) return this.read(command, excuse);
     if (CONTAINER_LOGIN.test(text) && outcome.code === 0) this.type(`ssh ${outcome.stdout.trim()}`);
     if (host !== shell.host.name) this.moved.push({ line: command.line, host });
-    return judge(outcome, {
+    const judgement = judge(outcome, {
       isOwn: this.visit.engine.plan.cluster.operated === true,
       hasAny: (type) => this.layout.objects(type).length > 0,
       hasNamespace: (name) => this.layout.objects('namespaces').some(({ metadata }) => metadata.name === name),
@@ -152,6 +153,7 @@ export class Reader {
       excuse,
       disturbance: this.disturbance,
     });
+    return judgement && ifCertain(judgement, outcome, this.layout.names());
   }
 
   /** Types a command, and again as long as another host or a stand-in may help. */
@@ -166,7 +168,7 @@ export class Reader {
       if (
         tries === TRIES_MAX ||
         this.isOver ||
-        outcome.complaints.some(({ printed }) => !/the unit |does not exist/.test(printed))
+        outcome.complaints.some(({ printed }) => !/the unit |does not exist|^kill: /.test(printed))
       )
         return result;
       // Only the message tells whose failure it is.
@@ -212,6 +214,8 @@ export class Reader {
     const said = stderr + (code === 0 ? '' : stdout);
     const unit = /(?:Unit (?:file )?|No files found for |file state for |the unit )([\w@-]+)/.exec(said)?.[1];
     if (unit !== undefined) return this.layout.hostWithUnit(unit)?.name;
+    const asked = /\b(?:lsof|fuser)\b[^|;]*?[: ](\d{2,5})\b/.exec(text)?.[1];
+    if (asked !== undefined && code !== 0) return this.layout.hostWithPort(Number(asked))?.name;
     const path = /No such (?:file|device)/.test(said)
       ? /(?<=[\s'‘])\/(?!proc|sys|tmp|root)[^\s'’:]+/.exec(said)?.[0]
       : undefined;
