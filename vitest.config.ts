@@ -25,7 +25,7 @@ const LONG = [
   'test/examples/*.test.ts',
   'test/node/like-node.test.ts',
   'test/services/{accept,checks,examples,explore-loop}.test.ts',
-  'test/services/oncall/{containers,scenarios,servers}.test.ts',
+  'test/services/oncall/{containers,scenarios,servers,strictness}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{outside,redis-differential}.test.ts',
   'test/tutorial.test.ts',

@@ -21,6 +21,7 @@ export interface Ending {
   readonly alertToRecoveryUs: number;
   readonly alerts: RunResult['alerts'];
   readonly commands: RunResult['commands'];
+  readonly restsOn?: readonly string[];
 }
 
 /** A drawn plan: faults, then a healed core that must converge, then everybody, then the cold restart (R12, R10). */

@@ -19,6 +19,10 @@ export interface Operations {
   readonly offered?: { readonly names: ReadonlySet<string>; readonly problems: ReadonlyMap<string, string> };
   /** Where the user's code decides which marks there are: those known so far, each with what it means. */
   marks?(): readonly (readonly [mark: string, about: string])[];
+  /** Where services take time to start: whether they are up, so that the steps under `prepare` can begin. */
+  isUp?(): boolean;
+  /** Of a user's system: what the run has assumed or stood in for, in sentences. */
+  restsOn?(): readonly string[];
   /** What the monitor is to scrape now. A target that is listed no more has left its configuration. */
   targets(): readonly Target[];
   /**

@@ -162,6 +162,7 @@ function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean
     faultsSuppressed: nemesis.suppressed.map((entry) => entry.label),
     alerts: ending.alerts,
     commands: ending.commands,
+    ...(verdict === 'passed' && ending.restsOn?.length ? { restsOn: ending.restsOn } : {}),
     certificates: ending.excused,
     alertToRecoveryUs: ending.alertToRecoveryUs,
     ...(plan.alerts === null || nemesis.firstFiredUs < 0 ? {} : { firstFaultUs: nemesis.firstFiredUs }),

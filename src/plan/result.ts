@@ -73,6 +73,8 @@ export interface RunResult {
   readonly faultsSuppressed: readonly string[];
   readonly alerts: readonly AlertRecord[];
   readonly commands: readonly CommandRecord[];
+  /** Of a passed scenario of a user's system: the lines that failed and what the run assumed, in sentences. */
+  readonly restsOn?: readonly string[];
   readonly certificates: readonly Certificate[];
   /** Virtual time from the first alert (or first fault) to recovery; -1: not recovered or not applicable. */
   readonly alertToRecoveryUs: Us;

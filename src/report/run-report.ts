@@ -41,6 +41,8 @@ export interface RunReport extends Pick<JudgedRun, 'finding' | 'procedure'> {
   readonly reached: readonly string[];
   readonly alerts: readonly AlertRecord[];
   readonly commands: readonly CommandRecord[];
+  /** Of a passed scenario of a user's system: the lines that failed and what the run assumed. */
+  readonly restsOn?: readonly string[];
   readonly findings: readonly Finding[];
   readonly certificates: readonly Certificate[];
   readonly alertToRecoveryUs: number;
@@ -75,6 +77,7 @@ export function runReport({ result, expected, wallMs, bundle, again, finding, pr
     reached: result.reached.map(([name]) => name),
     alerts: result.alerts,
     commands: result.commands,
+    ...(result.restsOn && { restsOn: result.restsOn }),
     findings: result.findings,
     certificates: result.certificates,
     alertToRecoveryUs: result.alertToRecoveryUs,

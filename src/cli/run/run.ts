@@ -8,6 +8,7 @@ import { planWithout } from '../../plan/without.ts';
 import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { painter } from '../../report/paint.ts';
+import { restsOnLines } from '../../report/rests-on.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { runSummary } from '../../report/run-summary.ts';
 import { runTable } from '../../report/run-table.ts';
@@ -224,6 +225,7 @@ function report(
     return;
   }
   out.stdout((isBrief ? runSummary : runTable)(judged, painter(out.colour), columnsOf(out)), 'painted');
+  for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
   for (const { bundle, expected } of judged) {
     if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);
   }

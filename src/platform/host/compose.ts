@@ -13,6 +13,8 @@ export interface Wanted {
   readonly image: string | undefined;
   readonly env: ReadonlyMap<string, string>;
   readonly replicas: number | undefined;
+  readonly restart?: string | undefined;
+  readonly dependsOn?: readonly string[];
 }
 
 /** The files and variables of whoever runs `docker compose`. */

@@ -11,6 +11,8 @@ export interface Container {
   name: string;
   image: string;
   env?: ReadonlyMap<string, string>;
+  /** Its restart policy, such as `on-failure:3`. Without it, its machine's supervisor has the policy. */
+  restart?: string;
   isRemoved?: boolean;
   /** How many lives its machine had before the container was made. Their logs are gone. */
   livesBefore?: number;
@@ -32,5 +34,7 @@ export interface Container {
   /** It is made anew, from the files of its image and these: their texts by their paths in the container. */
   created?(mounted: ReadonlyMap<string, string>): void;
 }
+
+export const RESTART_POLICY = /^(?:no|always|unless-stopped|on-failure(?::\d+)?)$/;
 
 export const isRunning = ({ program, machine }: Container): boolean => (program ?? machine).isUp;

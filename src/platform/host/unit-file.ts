@@ -1,4 +1,4 @@
-import type { Supervisor } from '../../sim/host/journal.ts';
+import { restarts, type Supervisor } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { notModelled } from './command.ts';
@@ -69,19 +69,34 @@ export function variablesIn(text: string): Map<string, string> {
   return new Map([...text.matchAll(/^ *(\w+)=(.*?) *$/gm)].map(([, name = '', value = '']) => [name, unquoted(value)]));
 }
 
-/** A unit file and its drop-ins. Ends the calling tool at a line that is not modelled. */
-function settingsOf(texts: readonly string[]): UnitSettings {
+/** The assignments that systemd would read. It ignores one that stands in the wrong section, or before the first. */
+function assignmentsIn(text: string): { written: string; value: string; line: string }[] {
+  let section = '';
+  return text
+    .replaceAll('\\\n', ' ')
+    .split('\n')
+    .flatMap((line) => {
+      section = /^\s*\[(.*)\]\s*$/.exec(line)?.[1] ?? section;
+      const [, written, value = ''] = /^\s*(\w+) *= *(.*?)\s*$/.exec(line) ?? [];
+      if (written === undefined || section === '' || HARMLESS.test(written)) return [];
+      const isKnown = Object.hasOwn(READERS, written) && written !== 'StartLimitBurst';
+      if (isKnown && section !== (written === 'StartLimitIntervalSec' ? 'Unit' : 'Service')) return [];
+      return [{ written, value, line: line.trim() }];
+    });
+}
+
+const directiveOf = (written: string): Directive =>
+  ((Object.hasOwn(OLD_NAMES, written) && OLD_NAMES[written]) || written) as Directive;
+
+/** A unit file and its drop-ins. `unknown` hears of each line that is not modelled. */
+function settingsOf(texts: readonly string[], unknown: (line: string) => void): UnitSettings {
   let settings = DEFAULTS;
-  // systemd ignores what stands before the first section.
-  const lines = texts.flatMap((text) => (/^\[[\s\S]*/m.exec(text)?.[0] ?? '').replaceAll('\\\n', ' ').split('\n'));
-  for (const line of lines) {
-    const [, written, text = ''] = /^\s*(\w+) *= *(.*?)\s*$/.exec(line) ?? [];
-    if (written === undefined || HARMLESS.test(written)) continue;
-    const name = ((Object.hasOwn(OLD_NAMES, written) && OLD_NAMES[written]) || written) as Directive;
+  for (const { written, value: text, line } of texts.flatMap(assignmentsIn)) {
+    const name = directiveOf(written);
     const value = !Object.hasOwn(READERS, name) ? null : text === '' ? DEFAULTS[name] : READERS[name](text, settings);
     if (value !== null && !Number.isNaN(value)) settings = { ...settings, [name]: value };
     // A comment behind a value spoils it, and systemd then ignores the line.
-    else if (!text.includes('#')) throw new Ending(notModelled('systemctl', line.trim()));
+    else if (!text.includes('#')) unknown(line);
   }
   return settings;
 }
@@ -100,16 +115,39 @@ export class UnitFile {
   private readonly machine: Machine;
   private readonly shipped: string;
   private readonly effective: readonly Directive[];
-  private readonly startsUs: Us[] = [];
+  /** The lines of the first files that are not modelled. Only a later one ends the calling tool. */
+  private readonly tolerated: string[] = [];
   private files: Files | null = null;
+  /** systemd counts starts in a window that begins with the first of them. */
+  private window = { beginUs: 0, starts: 0 };
+  /** The incarnation after whose end a start was refused, and the one whose failure `reset-failed` has cleared. */
+  private refusedAfter = -1;
+  private clearedAfter = -1;
 
-  /** `lines`: those of `[Service]`. `effective`: the directives that the owner reads, or acts on by `onStart` and `onStop`. */
-  constructor(machine: Machine, name: string, lines: readonly string[], effective: readonly Directive[]) {
+  /**
+   * `lines`: those of `[Service]`. `effective`: the directives that the owner reads, or acts on by `onStart` and `onStop`.
+   * `own`: a team's unit file, which takes the place of `lines`, and its drop-ins.
+   */
+  constructor(
+    machine: Machine,
+    name: string,
+    lines: readonly string[],
+    effective: readonly Directive[],
+    own: { readonly text?: string | undefined; readonly dropIns?: readonly string[] } = {},
+  ) {
     this.machine = machine;
     this.path = `/etc/systemd/system/${name}.service`;
-    this.shipped = `${['[Service]', ...lines].join('\n')}\n`;
+    this.shipped = own.text ?? `${['[Service]', ...lines].join('\n')}\n`;
     this.effective = [...SUPERVISION, ...effective];
-    this.settings = settingsOf([this.shipped]);
+    this.settings = settingsOf([this.shipped, ...(own.dropIns ?? [])], (line) => this.tolerated.push(line));
+  }
+
+  /** The directives in the text of one of the first files that have no effect here. */
+  ignoredIn(text: string): string[] {
+    const ignored = assignmentsIn(text).filter(
+      ({ written, line }) => this.tolerated.includes(line) || !this.effective.includes(directiveOf(written)),
+    );
+    return [...new Set(ignored.map(({ written }) => written))];
   }
 
   /** Puts the file among those of the host's shells. */
@@ -127,7 +165,10 @@ export class UnitFile {
   /** `systemctl daemon-reload`. Returns the directives that have changed and have no effect on this program. */
   reload(): string[] {
     const before = this.settings;
-    this.settings = settingsOf(this.paths().map((path) => this.files?.read(path) ?? ''));
+    const texts = this.paths().map((path) => this.files?.read(path) ?? '');
+    this.settings = settingsOf(texts, (line) => {
+      if (!this.tolerated.includes(line)) throw new Ending(notModelled('systemctl', line));
+    });
     if (this.machine.isUp || !this.effective.includes('StartLimitBurst')) this.supervise();
     const changed = (name: Directive): boolean => `${before[name]}` !== `${this.settings[name]}`;
     return (namesOf(DEFAULTS) as Directive[]).filter((name) => changed(name) && !this.effective.includes(name));
@@ -148,24 +189,59 @@ export class UnitFile {
     );
     return [
       ['Environment', Environment.join(' ')],
+      ['StartLimitBurst', this.settings.StartLimitBurst],
       ['CPUQuotaPerSecUSec', quota === Infinity ? 'infinity' : quota < 100 ? `${quota * 10}ms` : `${quota / 100}s`],
       ...limits.map(([name, limit]) => [name, limit === Infinity ? 'infinity' : limit] as const),
     ];
   }
 
+  /** Whether the last start was refused for the start limit. */
+  get hasHitLimit(): boolean {
+    return this.refusedAfter === this.machine.incarnation;
+  }
+
+  /** Whether `reset-failed` has been run since the process ended. */
+  get isCleared(): boolean {
+    return this.clearedAfter === this.machine.incarnation;
+  }
+
+  get hasLimit(): boolean {
+    return this.settings.StartLimitBurst > 0 && this.settings.StartLimitIntervalSec > 0;
+  }
+
   onStart(nowUs: Us): void {
-    this.startsUs.push(nowUs);
+    if (this.isNewWindow(nowUs)) this.window = { beginUs: nowUs, starts: 0 };
+    this.window.starts++;
     this.supervise();
   }
 
-  /** Gives a service up that has been started too often. */
+  /** Gives a service up whose restart would exceed the start limit. */
   onStop(nowUs: Us): void {
-    const { machine, settings } = this;
-    const burstUs = this.startsUs[this.startsUs.length - settings.StartLimitBurst];
-    if (burstUs === undefined || nowUs - burstUs >= settings.StartLimitIntervalSec) return;
+    const { machine } = this;
+    if (machine.enabled && restarts(machine.supervisor, machine.stopCause))
+      this.admits(nowUs + this.settings.RestartSec);
+  }
+
+  /** Whether a start at that time is within the limit, which holds for starts by hand too. If not, the unit fails. */
+  admits(atUs: Us): boolean {
+    if (!this.hasLimit || this.isNewWindow(atUs) || this.window.starts < this.settings.StartLimitBurst) return true;
+    const { machine } = this;
+    [this.refusedAfter, this.clearedAfter] = [machine.incarnation, -1];
     machine.supervisor.policy = 'no';
     machine.log('error', () => 'Start request repeated too quickly.');
     machine.reached('start-limit-hit');
+    return false;
+  }
+
+  /** `systemctl reset-failed` forgets the failure and the starts. It starts nothing. */
+  resetFailed(): void {
+    this.window.starts = 0;
+    this.refusedAfter = -1;
+    if (!this.machine.isUp) this.clearedAfter = this.machine.incarnation;
+  }
+
+  private isNewWindow(atUs: Us): boolean {
+    return this.window.starts === 0 || atUs - this.window.beginUs > this.settings.StartLimitIntervalSec;
   }
 
   private supervise(): void {

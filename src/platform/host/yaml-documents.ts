@@ -14,7 +14,7 @@ export function yamlText(value: unknown): string {
 /** Undefined when the text is not one YAML document. */
 export function parseYaml(text: string): unknown {
   try {
-    return parse(text, { logLevel: 'error' });
+    return parse(text, { logLevel: 'error', merge: true });
   } catch {
     return undefined;
   }

@@ -230,13 +230,14 @@ function workloadOf({ load = {} }: Scenario): WorkloadPlan {
 function operatorOf(scenario: Scenario, chosen: ScenarioVariant): OperatorPlan | null {
   const operator = chosen.operator ?? scenario.operator ?? {};
   const { diagnose = scenario.diagnose, resolve = scenario.resolve } = chosen;
-  if (diagnose.length + resolve.length === 0) return null;
+  const prepare = chosen.prepare ?? scenario.prepare ?? [];
+  if (prepare.length + diagnose.length + resolve.length === 0) return null;
   return {
     onAlerts: operator.after_alert ?? [],
     startUs: operator.start ?? 0,
     reactionUs: operator.reaction ?? 0,
     steps: [
-      ...(chosen.prepare ?? scenario.prepare ?? []).map((step) => stepOf(step, 'prepare')),
+      ...prepare.map((step) => stepOf(step, 'prepare')),
       ...diagnose.map((step) => stepOf(step, 'diagnose')),
       ...resolve.map((step) => stepOf(step, 'resolve')),
     ],

@@ -93,7 +93,7 @@ function namesRefusal(pattern: string, { printed, command }: Complaint): boolean
 }
 
 /** What `ssh` or `bash -c` runs has the line of that call; where its own text stands further down, that line is meant. */
-export function lineOf(script: string, { line, inner }: Complaint): number {
+export function lineOf(script: string, { line, inner }: Pick<Complaint, 'line' | 'inner'>): number {
   const [begin = ''] = (inner ?? '').split('\n');
   return script.split('\n').findIndex((text, index) => index + 1 >= line && text.includes(begin)) + 1 || line;
 }

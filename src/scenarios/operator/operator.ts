@@ -6,11 +6,14 @@ import type { CommandRecord } from '../../plan/result.ts';
 import { startScript } from '../../platform/shell/run-script.ts';
 import type { Us } from '../../sim/time.ts';
 import { judgeJob, judgeStep } from './judge-step.ts';
+import { overlookedIn } from './overlooked.ts';
 import { type ShellClock, Shells } from './shells.ts';
 
 /** The operator of a scenario: works through the steps, one script after another, while the world goes on (R22). */
 export class Operator<Fleet> {
   readonly records: CommandRecord[] = [];
+  /** Sentences about what went wrong, or may go otherwise on a real host, within the steps. */
+  readonly overlooked: string[] = [];
   readonly shells: Shells<Fleet>;
   private readonly engine: Engine;
   /** When the jobs have their next turn; null while a step runs, which gives them theirs. */
@@ -81,6 +84,7 @@ export class Operator<Fleet> {
     });
     if (result === null) return false;
     const facts = judgeStep(step, result);
+    this.overlooked.push(...overlookedIn(step, result));
     this.records.push({
       step: step.id,
       on: step.on,

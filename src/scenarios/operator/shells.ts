@@ -4,7 +4,7 @@ import { createHost } from '../../platform/shell/create-host.ts';
 import { Kernel } from '../../platform/shell/kernel/kernel.ts';
 import type { Process } from '../../platform/shell/kernel/process.ts';
 import { SIGKILL, SIGTERM } from '../../platform/shell/kernel/signals.ts';
-import type { Command, Complaint, Shell, ShellHost } from '../../platform/shell/language/shell.ts';
+import type { Command, Complaint, Overlooked, Shell, ShellHost } from '../../platform/shell/language/shell.ts';
 import { loginShell, startScript } from '../../platform/shell/run-script.ts';
 import { toText } from '../../platform/shell/text/bytes.ts';
 import { Memo } from '../../platform/shell/text/memo.ts';
@@ -35,6 +35,8 @@ export interface ScriptResult {
   readonly code: number;
   readonly timedOut: boolean;
   readonly complaints: readonly Complaint[];
+  /** The first failure of each command whose exit code the script did not look at. */
+  readonly overlooked?: readonly Overlooked[];
 }
 
 /** Hears what a shell prints, as it comes. */
@@ -89,6 +91,11 @@ export class Shells<Fleet> {
     }
     let isOver = false;
     shell.complain = (complaint) => (isOver ? late?.(complaint) : complaints.push(complaint));
+    const failures = new Map<string, Overlooked>();
+    shell.overlook = (failure) => {
+      const key = `${failure.line} ${failure.command}`;
+      if (!isOver && !failures.has(key)) failures.set(key, failure);
+    };
     const process = startScript(shell, openSessions(script));
     if (!this.pass(() => process.done, this.clock.nowUs() + timeoutUs)) return null;
     const timedOut = !process.done;
@@ -96,7 +103,8 @@ export class Shells<Fleet> {
     if (process.status === CUT_OFF && this.bootedUs(host) !== bootedUs) shell.notice(`firedrill: ${host} went down`);
     isOver = true;
     const code = timedOut ? TIMED_OUT : process.status;
-    return { stdout: toText(printed[1]), stderr: toText(printed[2]), code, timedOut, complaints };
+    const overlooked = [...failures.values()];
+    return { stdout: toText(printed[1]), stderr: toText(printed[2]), code, timedOut, complaints, overlooked };
   }
 
   /** Lets processes and world take turns until `done` holds or it is `untilUs`; false when the run ended first. */

@@ -1,12 +1,12 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { MetricSample, Target } from '../../engine/operations.ts';
 import type { AlertRecord } from '../../plan/result.ts';
-import { labelsOf } from '../../platform/alerts/labels.ts';
-import { PromqlError } from '../../platform/alerts/promql/ast.ts';
-import { compilePromql } from '../../platform/alerts/promql/compile.ts';
+import { labelsOf, type Sample } from '../../platform/alerts/labels.ts';
+import { type Expr, PromqlError } from '../../platform/alerts/promql/ast.ts';
+import { compileExpr, compilePromql } from '../../platform/alerts/promql/compile.ts';
 import type { RuleSet } from '../../platform/alerts/rule.ts';
 import { RuleEngine } from '../../platform/alerts/rules.ts';
-import { ScrapeTarget } from '../../platform/alerts/scrape.ts';
+import { SCRAPE_INTERVAL_US, ScrapeTarget } from '../../platform/alerts/scrape.ts';
 import { LOOKBACK_US, SeriesStore } from '../../platform/alerts/series.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
@@ -87,6 +87,21 @@ export class Monitor {
       if (error instanceof PromqlError) return error.message;
       throw error;
     }
+  }
+
+  /** The results of an expression at each scrape since that time, as far as the series are kept. */
+  history(expr: Expr, sinceUs: Us): (readonly Sample[])[] {
+    const { store, epochUs } = this;
+    const results: (readonly Sample[])[] = [];
+    try {
+      const { evaluate } = compileExpr(expr);
+      const firstUs = Math.ceil(sinceUs / SCRAPE_INTERVAL_US) * SCRAPE_INTERVAL_US;
+      for (let timeUs = firstUs; timeUs <= this.world.nowUs; timeUs += SCRAPE_INTERVAL_US)
+        results.push([...evaluate({ store, epochUs, timeUs })]);
+    } catch (error) {
+      if (!(error instanceof PromqlError)) throw error;
+    }
+    return results;
   }
 
   /** First time at which one of `ids` fired (any alert for an empty list), or -1. */

@@ -6,6 +6,7 @@ import type { Property } from '../../engine/property.ts';
 import type { Finding } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { AlertRule, Rule, RuleSet } from '../../platform/alerts/rule.ts';
+import { type History, valueText } from './alert-values.ts';
 
 type Offered = NonNullable<Operations['offered']>;
 
@@ -18,8 +19,10 @@ const OF_SERVERS = /^(pg|redis)_/;
 export class RuleSources {
   private readonly all: readonly Rule[];
   private readonly offered: Offered;
+  private readonly history: History;
 
-  constructor({ groups }: RuleSet, offered: Offered) {
+  constructor({ groups }: RuleSet, offered: Offered, history: History) {
+    this.history = history;
     this.all = groups.flatMap(({ sequence }) => sequence);
     this.offered = offered;
   }
@@ -44,7 +47,7 @@ export class RuleSources {
         'choose an alert on another metric',
       );
     }
-    if (missing.length === 0) return { place };
+    if (missing.length === 0) return { place, value: valueText(rule, this.history) };
     const failed = [...this.offered.problems].map(([target, why]) => `; the scrape of ${target} failed: ${why}`);
     const hint = missing.some((name) => OF_SERVERS.test(name)) ? '; `reference metrics` lists what is simulated' : '';
     return { place, problem: `no target exports ${missing.join(' or ')}${failed.join('')}${hint}` };

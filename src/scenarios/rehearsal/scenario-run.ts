@@ -15,6 +15,9 @@ const UNALERTED_US: Us = 600 * SECOND;
 /** How long a run waits at its end for alerts to clear: at least this, and the longest range of a rule and a little. */
 const CLEAR_US: Us = 420 * SECOND;
 
+/** How long the steps under `prepare` wait for the services to come up. */
+const BOOT_US_MAX: Us = 30 * SECOND;
+
 const sliceOf = ({ subject }: Engine): Us => subject.sliceUs ?? 250_000;
 
 /**
@@ -27,7 +30,7 @@ export function runScenario(engine: Engine, watcher: Watcher | null): Ending {
 
 function rehearse(engine: Engine, watcher: Watcher | null): Ending {
   const staged = stage(engine, watcher);
-  const { monitor, operator, paging } = staged;
+  const { monitor, operator, paging, operations } = staged;
   prepare(staged);
   workThrough(staged);
   // Recovery is measured from the first alert, else from the first fault; -1 when there was neither.
@@ -43,6 +46,7 @@ function rehearse(engine: Engine, watcher: Watcher | null): Ending {
     alertToRecoveryUs,
     alerts: monitor.records(),
     commands: operator?.records ?? [],
+    ...(operations.restsOn && { restsOn: [...(operator?.overlooked ?? []), ...operations.restsOn()] }),
   });
   // A run in which the incident did not happen proves nothing, whatever its end would show (R17).
   if (!engine.running || vacuity(engine) !== '') return ending('');
@@ -52,9 +56,16 @@ function rehearse(engine: Engine, watcher: Watcher | null): Ending {
 }
 
 /** Sets the scene, before anything breaks. */
-export function prepare({ engine, operator }: Stage): void {
+export function prepare({ engine, operator, operations: { isUp } }: Stage): void {
   if (operator !== null) {
-    operator.work(stepsOf(engine, 'prepare'));
+    const steps = stepsOf(engine, 'prepare');
+    if (isUp !== undefined && steps.length > 0) {
+      // The steps keep at least half of the time before the first fault.
+      const halves = engine.plan.faults.flatMap(({ trigger }) => (trigger.kind === 'at' ? trigger.atUs / 2 : []));
+      const latestUs = Math.floor(Math.min(BOOT_US_MAX, ...halves));
+      if (engine.advance(Math.min(SECOND, latestUs))) engine.advanceUntil(isUp, sliceOf(engine), latestUs);
+    }
+    operator.work(steps);
     engine.world.mark('prepared', -1);
   }
   engine.tell({ kind: 'prepared' });

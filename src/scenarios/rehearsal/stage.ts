@@ -56,7 +56,9 @@ export function stage(engine: Engine, watcher: Watcher | null): Stage {
   const shown: Monitor = operations.offered
     ? new Monitor(engine, monitorHost, loadRuleSet(files), QUERIED_US)
     : monitor;
-  const sources = operations.offered && new RuleSources(rules, operations.offered);
+  const sources =
+    operations.offered &&
+    new RuleSources(rules, operations.offered, (expr) => shown.history(expr, engine.nemesis.firstFiredUs));
   engine.repeat(SCRAPE_INTERVAL_US, () => {
     const targets = operations.targets();
     if (shown !== monitor) shown.tick(targets);

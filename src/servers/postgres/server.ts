@@ -27,6 +27,8 @@ export interface Configuration {
   readonly settings: Settings;
 }
 
+const SUPERUSERS = `SELECT rolname FROM pg_roles WHERE rolsuper AND rolname <> 'postgres' AND oid >= 16384`;
+
 /** One PostgreSQL over all runs. It keeps the snapshot that each of them starts from. */
 export class Postgres implements Server {
   readonly product: string;
@@ -45,6 +47,9 @@ export class Postgres implements Server {
   /** The database that has the schema: `postgres`, unless a dump or a migration program has named another. */
   private database = 'postgres';
   private names: Names | null = null;
+  private readonly namesSuperuser: boolean;
+  /** The roles in the snapshot that firedrill has made superusers. */
+  private superusers: readonly string[] = [];
   private isMigrating = false;
   private adminSessions = 0;
 
@@ -57,6 +62,7 @@ export class Postgres implements Server {
     if (engine.isEmbedded)
       this.caveat = 'PGlite runs one transaction at a time, so races between transactions were not tested.';
     this.port = port;
+    this.namesSuperuser = scripts.some(({ text }) => /\bSUPERUSER\b/i.test(text));
     this.settings = settings;
     this.clock = { wallUs: startUnixMs * 1_000, monotonicUs: 0 };
     this.digest = hash('sha256', JSON.stringify([settings, scripts.map(({ text }) => text)]));
@@ -117,6 +123,11 @@ export class Postgres implements Server {
     }
   }
 
+  /** The roles that exist only because a login or a dump has named them, up to the present run. Each is a superuser. */
+  madeSuperusers(): string[] {
+    return [...this.superusers, ...(this.names?.created ?? []).flatMap(({ user }) => user ?? [])];
+  }
+
   private saveSchema(): void {
     if (!this.engine.isEmbedded) {
       this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
@@ -139,7 +150,12 @@ export class Postgres implements Server {
   }
 
   private freeze(): void {
-    this.logins = this.admin(ADMIN_DATABASE, existingLogins);
+    this.logins = this.admin(ADMIN_DATABASE, (admin) => {
+      // Loading a dump makes its owners superusers too. Where a script has the word, they may be meant to be.
+      const owners = this.namesSuperuser || this.names !== null ? [] : admin.query(SUPERUSERS);
+      this.superusers = [...this.madeSuperusers(), ...owners.map((row) => String(row['rolname']))];
+      return existingLogins(admin);
+    });
     // The first login to a database writes a cache file, and the first statements read its catalog. No run should pay for that.
     for (const name of new Set(this.logins.map(({ database }) => database)))
       this.admin(name, (admin) => admin.query(WARM_UP));

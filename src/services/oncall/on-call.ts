@@ -10,12 +10,14 @@ import { MINUTE, type Us } from '../../sim/time.ts';
 import { INJECTORS } from './fault-kinds.ts';
 import { Fleet } from './fleet.ts';
 import { INCIDENT_MARKS, inject } from './incidents.ts';
+import { OF_LATER_VERSIONS, POSTGRES_METRICS } from './monitoring/postgres-exporter.ts';
 import { Scraper } from './monitoring/scraper.ts';
 import { onServiceHosts } from './platforms/one-host.ts';
 import { platformOf } from './platforms/table.ts';
 import { POSTGRES_TOOLS } from './postgres/tools.ts';
 import { redisCli } from './redis/redis-cli.ts';
 import { releaseCommand } from './release-command.ts';
+import { restsOn } from './rests-on.ts';
 import { type Platform, type Site, serviceOn } from './site.ts';
 
 const WATCH_US_MIN = MINUTE;
@@ -83,6 +85,8 @@ export class OnCall {
       placeholders: site.values,
       offered: scraper,
       marks: () => this.marks(),
+      isUp: () => this.isUp(),
+      restsOn: () => [...restsOn(site, platform, this.log.commands()), ...this.exporterNotes()],
       targets: () => scraper.targets(),
       lack: () => {
         const pending = run.lack() || platform.lack?.() || this.firing();
@@ -94,6 +98,20 @@ export class OnCall {
       },
       finish: run.finish,
     };
+  }
+
+  /** Every instance listens on a port. A system with a worker that never does is taken to be up after a while. */
+  private isUp(): boolean {
+    const { site, platform } = this;
+    const machines = site.services.flatMap((service) => platform.instances(service));
+    return machines.every((machine) => (site.kernel(machine)?.sockets.ports.length ?? 0) > 0);
+  }
+
+  private exporterNotes(): string[] {
+    return this.log
+      .rules()
+      .metrics.filter((name) => OF_LATER_VERSIONS.test(name) && POSTGRES_METRICS.includes(name))
+      .map((name) => `An alert reads ${name}, which postgres_exporter has only in some versions and settings.`);
   }
 
   private programsShownOn(name: string): number[] {

@@ -13,7 +13,7 @@ export interface Service {
   readonly host: string;
   /** Its unit, container or deployment. */
   readonly name: string;
-  readonly kind: 'node' | 'postgres' | 'redis';
+  readonly kind: 'node' | 'postgres' | 'redis' | 'smtp';
   /** The machines that can run it. The first `replicas` do so from the start, and the others are empty. */
   readonly pool: readonly number[];
   readonly replicas: number;
@@ -23,6 +23,8 @@ export interface Service {
   /** What its supervisor does when it ends, and after how long. */
   readonly restart: 'no' | 'on-failure' | 'always';
   readonly restartMs: number;
+  /** The config does not say so, and `restart` is the default. */
+  readonly isRestartAssumed: boolean;
   /** The command line of its process. */
   readonly command: string;
   /** The variables of its first release, and those that only the shells on its hosts have. */
@@ -40,6 +42,11 @@ export interface Service {
 export interface Probe {
   readonly port: number;
   readonly path: string;
+  /** These four are those of a manifest, and default as they do there, to 0, 10, 1 and 3. */
+  readonly initialDelaySeconds?: number;
+  readonly periodSeconds?: number;
+  readonly timeoutSeconds?: number;
+  readonly failureThreshold?: number;
 }
 
 /** How a service runs under Docker and Kubernetes. */
@@ -52,6 +59,8 @@ export interface ContainerSettings {
   readonly name?: string;
   /** A stateful set where it has a volume, and else a deployment, unless given. */
   readonly workload?: 'Deployment' | 'StatefulSet';
+  /** Of a stateful set. The default is `OrderedReady`, under which one pod that is not ready holds up all changes. */
+  readonly podManagementPolicy?: 'OrderedReady' | 'Parallel';
   /** The name of a config map that holds its variables. */
   readonly configMap?: string;
   readonly readiness?: Probe;
@@ -76,6 +85,8 @@ export interface Setup {
   readonly values: Readonly<Record<string, string>>;
   /** Absolute paths with their bytes, one character each. Stubs are among them. */
   readonly files: readonly (readonly [path: string, bytes: string])[];
+  /** The names of the commands that `stubs` stand in for. */
+  readonly stubs: readonly string[];
   /** The numbers of the hosts of another application that faults run, of the operator, and of Prometheus. */
   readonly neighbour: number;
   readonly operator: number;
@@ -85,6 +96,17 @@ export interface Setup {
 /** A user's system in one run. A service runs on a machine exactly while that machine `isUp`. */
 export interface Site extends Setup {
   readonly engine: Engine;
+  /** Sentences about what this run has assumed so far. A pass lists them. */
+  readonly assumed: Set<string>;
+  /** Sentences about what the config puts in the place of the real thing. */
+  readonly standIns: readonly string[];
+  /**
+   * False while all services start together, at the beginning and the end of a run. No real system starts so, and a service
+   * that ends then is restarted whatever its platform would do.
+   */
+  isStrict(): boolean;
+  /** The roles that a PostgreSQL has made superusers, because a login named them and the set-up did not. */
+  madeSuperusers(service: Service): readonly string[];
   /** Undefined while the machine is not up. */
   kernel(machine: Machine): Kernel | undefined;
   /** From now on a start of the machine runs this release, with these variables on top of its own. */
@@ -109,6 +131,10 @@ export interface Platform {
   attach?(treeOf: (host: string) => HostTree): void;
   /** A machine of a service is about to start its programs. */
   starting?(machine: Machine): void;
+  /** A service's process has ended, and this sets its machine's supervisor. `quickEnds` in a row came soon after a start. */
+  stopped?(machine: Machine, quickEnds: number): void;
+  /** The keys of the team's own files that have no effect here. */
+  ignored?(): readonly (readonly [path: string, keys: readonly string[]])[];
   unitFile?(machine: Machine): UnitFile | undefined;
   /** The units of a host, where they differ from the `usual`. */
   units?(machine: Machine, usual: Unit[]): Unit[];
@@ -126,6 +152,8 @@ export interface Platform {
   labels?(machine: Machine): Readonly<Record<string, string>>;
   /** The platform's own metrics, such as those of kube-state-metrics. */
   samples?(): Sample[];
+  /** Those of its metrics that have series only at times. */
+  readonly passingMetrics?: readonly string[];
   /** What is not at rest, such as a rollout that is stuck; '' when all is. */
   lack?(): string;
 }

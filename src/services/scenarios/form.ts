@@ -12,12 +12,21 @@ export function operationsForm(entry: z.ZodType, program: z.ZodObject): z.ZodTyp
   const orFile = (form: z.ZodType) =>
     z.preprocess((value) => (entry.safeParse(value).success ? { entry: value } : value), form);
   const endpoint = z.strictObject({ port, path: z.string().startsWith('/'), job: z.string().min(1), labels }).partial();
-  const probe = z.strictObject({ port, path: z.string().startsWith('/') });
+  const positive = z.int().min(1).optional();
+  const probe = z.strictObject({
+    port,
+    path: z.string().startsWith('/'),
+    initialDelaySeconds: z.int().min(0).optional(),
+    periodSeconds: positive,
+    timeoutSeconds: positive,
+    failureThreshold: positive,
+  });
   const container = z.strictObject({
     image: z.string().regex(/^([\w.:-]+\/)*[\w.-]+$/, 'expected an image without its tag'),
     volume: z.boolean(),
     name,
     workload: z.enum(['Deployment', 'StatefulSet']),
+    podManagementPolicy: z.enum(['OrderedReady', 'Parallel']),
     configMap: name,
     readiness: probe,
     liveness: probe,

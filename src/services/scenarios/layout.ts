@@ -15,6 +15,7 @@ const POOL_SIZE_MAX = 12;
 const SERVERS = {
   postgres: { port: 5_432, exporter: 9_187, command: 'postgres -D /var/lib/postgresql/data' },
   redis: { port: 6_379, exporter: 9_121, command: 'redis-server /etc/redis/redis.conf' },
+  smtp: { port: 25, exporter: 0, command: 'smtpd' },
 } as const;
 
 /** A system whose programs are compiled and whose servers run. */
@@ -80,6 +81,7 @@ export function layoutOf(prepared: Prepared): Layout {
       env,
       values,
       files: filesOf(operations),
+      stubs: Object.keys(operations.stubs ?? {}),
       neighbour,
       operator,
       monitor,
@@ -97,6 +99,7 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
   const common = {
     restart,
     restartMs,
+    isRestartAssumed: program?.restart === undefined,
     host,
     name,
     pool: [],
@@ -128,7 +131,7 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
     command: SERVERS[kind].command,
     port,
     password: String(config?.requirepass ?? ''),
-    metrics: endpoint(SERVERS[kind].exporter, kind),
+    metrics: kind === 'smtp' ? null : endpoint(SERVERS[kind].exporter, kind),
   };
 }
 

@@ -7,9 +7,12 @@ import type { Unit } from '../../node/kernel/unit.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { markOf } from '../../servers/faults.ts';
 import type { ServerKernel } from '../../servers/host.ts';
+import type { Postgres } from '../../servers/postgres/server.ts';
+import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { MINUTE, MS, SECOND, type Us } from '../../sim/time.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { OnCall } from '../oncall/on-call.ts';
+import { backOffUs } from '../oncall/platforms/containers.ts';
 import { type Service, serviceOn } from '../oncall/site.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
 import { besideEntry } from '../programs/files.ts';
@@ -23,7 +26,7 @@ import { Traffic } from './traffic.ts';
 const PAUSE_MS = 5_000;
 /** The calm between the end of the load and the last restart, for work that is still queued. */
 const SETTLE_US = 30 * SECOND;
-/** A service counts as back when it has run for so long. A restart that comes sooner doubles the pause before the next. */
+/** A service counts as back when it has run for so long. */
 const STEADY_US = 10 * SECOND;
 /** A real server needs so long to shut down. By then PostgreSQL has every asynchronous commit on disk. */
 const SHUTDOWN_US = 300 * MS;
@@ -47,6 +50,14 @@ function widened({ definition, programs }: Prepared, { hosts, clients, setup }: 
   return { whole: { ...inner, auditors }, programs: outside?.served(own) ?? own, outside };
 }
 
+function standInsOf({ definition: { outside = {}, substitutes = {} }, servers }: Prepared): string[] {
+  return [
+    ...servers.flatMap(({ server }) => server.caveat ?? []),
+    ...Object.keys(outside).map((host) => `The outside API ${host} is a stand-in.`),
+    ...Object.keys(substitutes).map((name) => `A substitute is loaded in the place of the package ${name}.`),
+  ];
+}
+
 /** A run of a scenario on a user's system. The clients work all the time, and a platform supervises the services. */
 export class ScenarioSubject extends ProgramsSubject {
   readonly sliceUs = SECOND;
@@ -55,6 +66,7 @@ export class ScenarioSubject extends ProgramsSubject {
   private readonly layout: Layout;
   private readonly traffic: Traffic;
   private onCall!: OnCall;
+  private isFinishing = false;
   /** By host: when a client last failed, and how often a service has ended soon after its start. */
   private readonly failedUs = new Map<number, Us>();
   private readonly quickEnds = new Map<number, number>();
@@ -73,6 +85,13 @@ export class ScenarioSubject extends ProgramsSubject {
     this.onCall = new OnCall(log, {
       ...this.layout.setup,
       engine: this.engine,
+      assumed: new Set(),
+      standIns: standInsOf(this.prepared),
+      isStrict: () => this.isInService,
+      madeSuperusers: ({ host, kind }) =>
+        kind === 'postgres'
+          ? (this.prepared.servers.find(({ name }) => name === host)!.server as Postgres).madeSuperusers()
+          : [],
       kernel: (machine) => (machine.isUp ? this.kernels[machine.id] : undefined),
       install: (machine, release, env, unset = []) => this.installRelease(machine, release, env, unset),
       programEnv: ({ id }) => this.installations[id]!.units[0]?.env ?? {},
@@ -138,6 +157,17 @@ export class ScenarioSubject extends ProgramsSubject {
     super.crashed(host, unit, isRepeated ? error + hint : error, code, site);
   }
 
+  override onStop(machine: Machine, cause: StopCause): void {
+    super.onStop(machine, cause);
+    const service = this.serviceOn(machine.id);
+    if (service === undefined) return;
+    const isQuick = cause !== 'stop' && this.world.nowUs - machine.startedUs < STEADY_US;
+    const count = isQuick ? (this.quickEnds.get(machine.id) ?? 0) + 1 : 0;
+    this.quickEnds.set(machine.id, count);
+    if (this.isInService) this.onCall.platform.stopped?.(machine, count);
+    else machine.supervisor.delayUs = backOffUs(service, count);
+  }
+
   override failed(host: number): void {
     if (this.clients.includes(host)) this.failedUs.set(host, this.world.nowUs);
   }
@@ -164,6 +194,10 @@ export class ScenarioSubject extends ProgramsSubject {
     if (this.clients.includes(host)) return this.kernels[host]?.isWorking ? 'still runs' : '';
     if (this.serviceOn(host) === undefined) return super.lacks(host);
     return this.world.nowUs - this.machine(host).startedUs < STEADY_US ? 'has only just started' : '';
+  }
+
+  private get isInService(): boolean {
+    return !this.isFinishing && (this.world.nowUs >= STEADY_US || this.engine.nemesis.firstFiredUs >= 0);
   }
 
   private get clientUnits(): Unit[] {
@@ -223,8 +257,9 @@ export class ScenarioSubject extends ProgramsSubject {
     }
     (kernel as ServerKernel).actOnServer((server) => {
       try {
-        if (this.serviceOn(machine.id)!.kind === 'postgres') server.inject?.('postgres.terminate', {});
-        else server.query('SAVE');
+        const { kind } = this.serviceOn(machine.id)!;
+        if (kind === 'postgres') server.inject?.('postgres.terminate', {});
+        else if (kind === 'redis') server.query('SAVE');
       } catch (error) {
         // A Redis that is loading, or whose disk is full, ends without a snapshot.
         if (!isUserError(error)) throw error;
@@ -234,16 +269,9 @@ export class ScenarioSubject extends ProgramsSubject {
   }
 
   private stopSoon(machine: Machine, delayUs: Us, cause: 'exit' | 'crash'): void {
-    const { id, incarnation, supervisor, startedUs } = machine;
-    const isQuick = cause === 'crash' && this.world.nowUs - startedUs < STEADY_US;
-    const count = isQuick ? (this.quickEnds.get(id) ?? 0) + 1 : 0;
-    this.quickEnds.set(id, count);
+    const { incarnation } = machine;
     this.engine.appoint(this.world.nowUs + delayUs, () => {
-      if (machine.incarnation !== incarnation || !machine.isUp) return;
-      const usualUs = supervisor.delayUs;
-      supervisor.delayUs = Math.max(usualUs, Math.min(MINUTE, usualUs * 2 ** Math.max(0, count - 1)));
-      machine.stop(cause, true);
-      supervisor.delayUs = usualUs;
+      if (machine.incarnation === incarnation && machine.isUp) machine.stop(cause, true);
     });
   }
 
@@ -261,6 +289,7 @@ export class ScenarioSubject extends ProgramsSubject {
   private finish(): void {
     const { engine, world, atEnd } = this;
     const { operations, settleMs = 0 } = this.prepared.definition;
+    this.isFinishing = true;
     heal(engine);
     for (const unit of this.clientUnits) Object.assign(unit, { restart: 'no' });
     // A start that is already due still happens.

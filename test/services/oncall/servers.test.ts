@@ -39,6 +39,26 @@ resolve: [{id: repair, run: ${JSON.stringify(run)}}]\nrecovered: {within: 2m}`,
   expect((await resultOf(withoutResolve(plan))).findings[0]?.args['pending']).toBe(`the alert ${alert} still fires`);
 });
 
+it('says when a pass rests on a role that firedrill made a superuser', async () => {
+  const restsOn = async (user: string) => {
+    const steps = `psql -U postgres -c 'CREATE ROLE plain LOGIN'; psql -U ${user} -d postgres -c 'SELECT 1'`;
+    const yaml = `inject: [{label: it, fault: operator.mistake, target: operator, params: {script: 'true'}}]
+resolve: [{id: look, run: ${JSON.stringify(steps)}}]`;
+    const { verdict, restsOn = [] } = await resultOf(await planOn(STORES, yaml));
+    return [verdict, ...restsOn];
+  };
+  expect(await restsOn('shop')).toEqual([
+    'passed',
+    expect.stringContaining('role shop, which firedrill made a superuser'),
+  ]);
+  expect(await restsOn('plain')).toEqual(['passed']);
+});
+
+it('exports zeros for the empty databases of Redis, as redis_exporter does', async () => {
+  const run = await shellOn(STORES);
+  expect(run(`curl -s cache:9121/metrics | grep -c '^redis_db_keys{db="db[0-9]*"} 0'`).stdout).toBe('16\n');
+});
+
 it('keeps the data of a server that is restarted in order', async () => {
   const run = await shellOn(STORES);
   run('psql -c "INSERT INTO things VALUES (1)"; redis-cli -h cache SET a 1');

@@ -41,7 +41,11 @@ export interface CompiledExpr {
 
 /** Compiles PromQL text. Throws `PromqlError` for what is no PromQL or of the wrong type, `UnsupportedPromql` for what we lack. */
 export function compilePromql(text: string): CompiledExpr {
-  const expr = parsePromql(text);
+  return compileExpr(parsePromql(text));
+}
+
+/** The same for an expression that has been parsed, or for a part of one. */
+export function compileExpr(expr: Expr): CompiledExpr {
   const compiled = compile(expr);
   const needs = needsOf(expr);
   if (compiled.kind === 'vector') return { evaluate: compiled.run, ...needs };

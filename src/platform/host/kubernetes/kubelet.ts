@@ -8,7 +8,8 @@ const BACKOFF_US: Us = 10 * SECOND;
 const BACKOFF_US_MAX: Us = 300 * SECOND;
 const BACKOFF_FORGET_US: Us = 600 * SECOND;
 /** The control plane gives a silent node 50 s, and its pods tolerate that for 300 s more. */
-const NODE_LOST_US: Us = 350 * SECOND;
+const NODE_SILENT_US: Us = 50 * SECOND;
+const NODE_LOST_US: Us = NODE_SILENT_US + 300 * SECOND;
 /** Readiness: first after 5 s, lost after three failures 5 s apart. Liveness: three failures 10 s apart. */
 const USUAL_PROBES: Probes = { firstUs: 5 * SECOND, periodUs: 0, unreadyUs: 15 * SECOND, deadUs: 30 * SECOND };
 
@@ -20,9 +21,9 @@ export function tend(cluster: Kubernetes, pod: Pod): void {
   const { nowUs } = cluster.world;
   if (machine !== null && !machine.powered) {
     // A host that is gone confirms nothing, not even a deletion.
-    pod.ready &&= nowUs - pod.readyUs < probesOf(pod).unreadyUs;
+    pod.ready &&= nowUs - pod.readyUs < (pod.workload.isStrict === true ? NODE_SILENT_US : probesOf(pod).unreadyUs);
     const isNodeLost = pod.node?.machine === machine && nowUs - pod.readyUs >= NODE_LOST_US;
-    if (isNodeLost && pod.workload.kind === 'Deployment') cluster.deletePod(pod);
+    if (isNodeLost && pod.workload.kind === 'Deployment') cluster.losePod(pod);
   } else if (phase === 'Terminating') {
     if (machine?.isUp === true && nowUs < pod.dueUs) return;
     machine?.stop('stop');
@@ -54,11 +55,12 @@ function probe(cluster: Kubernetes, pod: Pod, machine: Machine): void {
   const { firstUs, periodUs, unreadyUs, deadUs } = probesOf(pod);
   if (nowUs < pod.dueUs) return;
   pod.dueUs = nowUs + periodUs;
-  if (!machine.paused && cluster.containers.isAlive?.(machine) !== false) pod.liveUs = nowUs;
+  const isSilent = machine.paused && pod.workload.isStrict !== true;
+  if (!isSilent && cluster.containers.isAlive?.(machine) !== false) pod.liveUs = nowUs;
   if (nowUs - pod.liveUs >= deadUs) {
     cluster.note(pod, 'Warning', 'Unhealthy', 'Liveness probe failed');
     machine.stop('crash');
-  } else if (!machine.paused && cluster.containers.isReady?.(machine) !== false) {
+  } else if (!isSilent && cluster.containers.isReady?.(machine) !== false) {
     pod.readyUs = nowUs;
     if (pod.ready || nowUs - machine.startedUs < firstUs) return;
     pod.ready = true;
@@ -82,7 +84,7 @@ function backOff(cluster: Kubernetes, pod: Pod, machine: Machine): void {
     pod.dueUs = machine.boot.answersUs;
     return;
   }
-  const doublings = pod.deaths++ - Number(pod.workload.restartsAtOnce === true);
+  const doublings = pod.deaths++ - Number(pod.workload.isStrict === true);
   pod.dueUs = nowUs + (doublings < 0 ? 0 : Math.min(BACKOFF_US * (1 << Math.min(doublings, 5)), BACKOFF_US_MAX));
   cluster.note(pod, 'Warning', 'BackOff', `Back-off restarting failed container ${pod.workload.container}`);
   machine.reached('pod-backs-off');

@@ -151,8 +151,10 @@ export class Kubernetes {
 
   /** Makes a template the newest revision; one that was there before leaves its old number. */
   revise(workload: Workload, template: Template): void {
-    const number = (workload.revisions.at(-1)?.number ?? 0) + 1;
-    const others = workload.revisions.filter((each) => each.template !== template);
+    const made = workload.hasHeldRevision === true ? workload.revisions.slice(0, -1) : workload.revisions;
+    const number = (made.at(-1)?.number ?? 0) + 1;
+    const others = made.filter((each) => each.template !== template);
+    workload.hasHeldRevision = workload.isPaused === true && others.length === made.length;
     if (workload.pods.every((pod) => pod.template === workload.template)) workload.settled = workload.template;
     workload.revisions = [...others.slice(-REVISIONS_KEPT), { number, template }];
     workload.template = template;
@@ -194,6 +196,15 @@ export class Kubernetes {
     };
     workload.pods = [...workload.pods, pod];
     return pod;
+  }
+
+  /** Deletes a pod that its controller still wants. A replica set replaces it, also where a rollout is stuck or paused. */
+  losePod(pod: Pod, isForced = false, command?: string): void {
+    const { workload, template, phase } = pod;
+    const isOld = template !== workload.template && workload.strategy === 'surge' && workload.isStrict === true;
+    this.deletePod(pod, isForced, command);
+    if (workload.kind === 'Deployment' && phase !== 'Terminating' && (isOld || workload.isPaused === true))
+      this.createPod(workload, template);
   }
 
   deletePod(pod: Pod, isForced = false, command = 'rolling update'): void {

@@ -43,8 +43,14 @@ export interface WorkloadSpec {
   readonly startUs: Us;
   /** What that takes longer on a host that does not have the image yet. */
   readonly pullUs?: Us;
-  /** A container's first death is followed by no back-off, as with a real kubelet. */
-  readonly restartsAtOnce?: boolean;
+  /**
+   * It runs real programs, and gets the real rules where the built-in models have simpler ones. `Containers` alone judge
+   * its probes. A container's first death is followed by no back-off. A deleted pod comes back with its own template, and
+   * `rollout status` does not wait for pods that terminate.
+   */
+  readonly isStrict?: boolean;
+  /** Of a stateful set: its pod management policy is `OrderedReady`, and not `Parallel`. */
+  readonly isOrdered?: boolean;
   /** More pods than hosts are a limit of the simulation, and not one of the cluster. */
   readonly isUnbounded?: boolean;
   readonly probes?: Probes;
@@ -64,6 +70,12 @@ export interface Workload extends WorkloadSpec {
   settled: Template;
   /** `rollout pause`: changes of the template wait. */
   isPaused?: boolean;
+  /** The newest revision was made during this pause, so that a further change belongs to it. */
+  hasHeldRevision?: boolean;
+  /** Of a deployment whose rollout is not complete: when it last came further, and how far it was at the last look. */
+  progress?: { readonly atUs: Us; readonly template: Template; readonly counts: readonly number[] } | undefined;
+  /** The template of its last complete rollout. */
+  completed?: Template | undefined;
 }
 
 type Phase =

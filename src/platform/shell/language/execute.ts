@@ -53,12 +53,18 @@ function* runList(shell: Shell, { pipelines, operators }: Statement): Steps<void
     if ((operator === '&&' && shell.status !== 0) || (operator === '||' && shell.status === 0)) continue;
     shell.statement = pipeline.text;
     if (index < last) shell.guarded++;
-    yield* runPipeline(shell, pipeline);
+    const isTested = shell.guarded > Number(index < last) || operators.slice(index).includes('||');
+    yield* runPipeline(shell, pipeline, isTested || (index < last && QUESTION.test(pipeline.text)));
     if (index < last) shell.guarded--;
   }
 }
 
-function* runPipeline(shell: Shell, pipeline: Pipeline): Steps<void> {
+/** Before `&&`, these are conditions. */
+const QUESTION = /^(?:\[|test |\(\()|\bgrep\b[^|]*$/;
+/** The code of a writer whose reader has seen enough. */
+const BROKEN_PIPE = 141;
+
+function* runPipeline(shell: Shell, pipeline: Pipeline, isTested: boolean): Steps<void> {
   const { commands, negated, timed } = pipeline;
   const startedUs = shell.kernel.nowUs;
   const [first] = commands;
@@ -84,6 +90,8 @@ function* runPipeline(shell: Shell, pipeline: Pipeline): Steps<void> {
     shell.unopened = false;
     if (counts) shell.pipeStatus = [shell.status];
   }
+  const code = counts ? shell.pipeStatus.find((each) => each !== 0 && each !== BROKEN_PIPE) : undefined;
+  if (code !== undefined && !negated && !isTested) shell.overlook({ line: shell.line, command: pipeline.text, code });
   if (shell.process?.pending.length !== 0) yield* pause(shell);
   if (timed) yield* shell.warn(timesText(parameter(shell, 'TIMEFORMAT') ?? TIMES, shell.kernel.nowUs - startedUs));
   if (negated) {

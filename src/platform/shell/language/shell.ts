@@ -38,6 +38,8 @@ export interface Complaint {
   readonly code: number;
 }
 
+export type Overlooked = Pick<Complaint, 'line' | 'inner' | 'command' | 'code'>;
+
 /** A simulated host as its shells see it. */
 export interface ShellHost {
   readonly name: string;
@@ -153,6 +155,8 @@ export class Shell {
   process: Process | null = null;
   /** Hears of each command that is wrong whatever the script makes of its exit code. */
   complain: (complaint: Complaint) => void = () => {};
+  /** Hears of each command that fails while its script does not look at the exit code. */
+  overlook: (failure: Overlooked) => void = () => {};
   /** Tells the reader of a step something of firedrill's own, past all redirections. */
   notice: (text: string) => void = () => {};
   /** Whether another script has started this one. */
@@ -200,6 +204,7 @@ export class Shell {
     Object.assign(child, { inherited: this.inherited, scriptInput: this.scriptInput, lastWord: this.lastWord });
     const { tables, ownLine, numbering, level, notice, command } = this;
     Object.assign(child, { tables, ownLine, numbering, level, notice, command, parentTraps: this.traps });
+    child.overlook = this.overlook;
     for (const key of this.inTrap) child.inTrap.add(key);
     child.depth = this.depth + 1;
     child.parentJobs = this.jobs.size > 0 ? this.jobs : this.parentJobs;
@@ -212,12 +217,13 @@ export class Shell {
   }
 
   /** Gives a fresh shell the open files of the script that starts it, which also hears its complaints. */
-  startedBy({ files, line, complain, notice }: Shell): void {
+  startedBy({ files, line, complain, notice, overlook, guarded }: Shell): void {
     this.notice = notice;
     this.files = files.slice();
     for (const file of files) file?.hold();
     this.isInner = true;
     this.complain = (complaint) => complain({ ...complaint, line });
+    if (guarded === 0) this.overlook = (failure) => overlook({ ...failure, line, inner: failure.command });
   }
 
   /** Waits for so long, also through signals that a trap is to see afterwards. */

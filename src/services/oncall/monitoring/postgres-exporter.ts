@@ -86,6 +86,9 @@ export const POSTGRES_METRICS: readonly string[] = [
   ...COLLECTORS.flatMap(({ prefix, values }) => values.map((value) => `${prefix}_${value}`)),
 ];
 
+/** The metrics that postgres_exporter 0.11 does not export. Later versions have them, some only behind an option. */
+export const OF_LATER_VERSIONS = /^pg_(?:long_running|postmaster|replication|stat_user_tables|database_connection)/;
+
 /** It keeps one session open, so it still reports on a server that takes no more connections. */
 export class PostgresExporter {
   private readonly site: Site;
@@ -131,6 +134,7 @@ export class PostgresExporter {
     return COLLECTORS.flatMap(({ prefix, labels, values }, at) =>
       results[at]!.rows.flatMap((row) => {
         const own = labels.flatMap((name, column) => (row[column] ? [[name, row[column]]] : []));
+        own.push(['server', `${this.service.host}:${this.service.port}`]);
         if (prefix === 'pg_stat_user_tables') own.push(['datname', this.database]);
         return values.map((value, column) =>
           sampleOf(`${prefix}_${value}`, Number(row[labels.length + column] ?? 0), Object.fromEntries(own)),

@@ -17,7 +17,7 @@ const FIELDS: ReadonlyMap<string, string> = new Map(
   total_connections_received=connections_received_total total_commands_processed=commands_processed_total
   rejected_connections=rejected_connections_total expired_keys=expired_keys_total evicted_keys=evicted_keys_total
   keyspace_hits=keyspace_hits_total keyspace_misses=keyspace_misses_total total_net_input_bytes=net_input_bytes_total
-  pubsub_channels pubsub_patterns total_error_replies
+  total_net_output_bytes=net_output_bytes_total pubsub_channels pubsub_patterns total_error_replies
   master_link_status=master_link_up master_last_io_seconds_ago`
     .split(/\s+/)
     .map((entry) => [entry.split('=')[0]!, `redis_${entry.split('=').at(-1)}`]),
@@ -40,6 +40,9 @@ const GROUPS: readonly (readonly [field: RegExp, label: string, parts: Readonly<
 
 /** Settings that the exporter reads with CONFIG GET. INFO has the same values. */
 const SETTINGS = ['maxmemory', 'maxclients'];
+
+/** Redis' default, which the exporter assumes where it may not ask. */
+const DATABASES = 16;
 
 export const REDIS_METRICS: readonly string[] = [
   'redis_up',
@@ -72,7 +75,14 @@ export function* redisSamples(site: Site, service: Service, machine: Machine, en
     const fields = new Map(
       [...info.matchAll(/^([^#:\r\n]+):([^\r]*)/gm)].map(([, name = '', text = '']) => [name, text]),
     );
-    const about = ['role', 'redis_version', 'maxmemory_policy'].map((name) => [name, fields.get(name) ?? '']);
+    // INFO leaves an empty database out, and the exporter gives it zeros.
+    const setting = yield* client.ask(['CONFIG', 'GET', 'databases'], endUs);
+    const databases = (Array.isArray(setting) && Number(setting[1])) || DATABASES;
+    for (let at = 0; at < databases; at++) if (!fields.has(`db${at}`)) fields.set(`db${at}`, 'keys=0,expires=0');
+    const about = ['role', 'redis_version', 'redis_mode', 'tcp_port', 'maxmemory_policy'].map((name) => [
+      name,
+      fields.get(name) ?? '',
+    ]);
     return [
       sampleOf('redis_up', 1),
       sampleOf('redis_instance_info', 1, Object.fromEntries(about)),

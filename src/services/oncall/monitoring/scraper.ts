@@ -36,6 +36,7 @@ export class Scraper {
     this.fleet = fleet;
     this.site = site;
     this.platform = platform;
+    for (const name of platform.passingMetrics ?? []) this.names.add(name);
   }
 
   start(): void {

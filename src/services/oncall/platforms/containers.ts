@@ -4,12 +4,17 @@ import { UserError } from '../../../plan/user-error.ts';
 import type { Runtime } from '../../../platform/host/runtime.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { DOMAIN, mix2 } from '../../../sim/mix.ts';
+import { MINUTE, MS, type Us } from '../../../sim/time.ts';
 import { machineAt, type Service, type Site, serviceOn } from '../site.ts';
 
 const repositoryOf = ({ container, kind, name }: Service): string => container.image ?? (kind === 'node' ? name : kind);
 export const imageOf = (service: Service, tag = service.release): string => `${repositoryOf(service)}:${tag}`;
 export const poolOf = (site: Site, { pool }: Service): Machine[] => pool.map((host) => machineAt(site, host));
 export const keepsFiles = ({ kind, container }: Service): boolean => kind !== 'node' || container.volume === true;
+
+/** Docker's pause before a restart. It doubles with each end in a row that comes soon after a start. */
+export const backOffUs = ({ restartMs }: Service, quickEnds: number): Us =>
+  Math.max(restartMs * MS, Math.min(MINUTE, restartMs * MS * 2 ** Math.max(0, quickEnds - 1)));
 
 /** The release that an image stands for. Its registry counts only where the config names one. */
 function releaseIn(service: Service, image: string): string | undefined {

@@ -14,9 +14,10 @@ import type { Unit } from '../../../platform/host/unit.ts';
 import { yamlText } from '../../../platform/host/yaml-documents.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { inBackground } from '../link.ts';
-import { machineAt, type Platform, type Service, type Site } from '../site.ts';
-import { besideFile, FILE_NAMES, readComposeFiles } from './compose-file.ts';
-import { balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
+import { noteAssumedRestart } from '../rests-on.ts';
+import { machineAt, type Platform, type Service, type Site, serviceOn } from '../site.ts';
+import { besideFile, FILE_NAMES, ignoredKeys, readComposeFiles } from './compose-file.ts';
+import { backOffUs, balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
 
 /** The first container has the service's name, and further ones are numbered. */
 function placesOf(site: Site, service: Service): ComposeService[] {
@@ -25,12 +26,29 @@ function placesOf(site: Site, service: Service): ComposeService[] {
     service: service.host,
     image: imageOf(service),
     command: service.command,
+    restart: service.restart,
     machine,
     ports: () => site.kernel(machine)?.sockets.ports ?? [],
     variables: () => Object.entries(site.programEnv(machine)),
     isRemoved: at >= service.replicas,
     ...(keepsFiles(service) ? {} : { created: () => site.resetFiles(machine) }),
   }));
+}
+
+const COMPOSE_FILE = /\/(?:docker-)?compose[\w.-]*\.ya?ml$/;
+
+function usualFile({ services }: Site): string {
+  const entries = services.map((each) => [
+    each.host,
+    { image: imageOf(each), restart: each.restart, scale: each.replicas },
+  ]);
+  return yamlText({ services: Object.fromEntries(entries) });
+}
+
+/** Compose merges `compose.override.yaml` into the file that it has found by itself. */
+function withOverride(file: string, readFile: (path: string) => string | null): string[] {
+  const override = file.replace(/\.(ya?ml)$/, '.override.$1');
+  return readFile(override) === null ? [file] : [file, override];
 }
 
 export class OnDocker implements Platform {
@@ -42,14 +60,23 @@ export class OnDocker implements Platform {
   private readonly file: string;
   private tree: HostTree | null = null;
   /** That file as it was at first. Its variables are those of the real hosts, so only changes of them count. */
-  private shipped = new Map<string, Wanted>();
+  private readonly shipped: ReadonlyMap<string, Wanted>;
+  /** The texts of the team's files by their paths, with the compose file that is written for a team without one. */
+  private readonly given: ReadonlyMap<string, string>;
 
   constructor(site: Site, fleet: PlainFleet) {
     const containers = site.services.flatMap((service) => placesOf(site, service));
     this.site = site;
     this.fleet = fleet;
     this.choose = balancer(site);
-    this.file = site.files.find(([path]) => FILE_NAMES.includes(path.replace(/.*\//, '')))?.[0] ?? '/root/compose.yaml';
+    const paths = site.files.map(([path]) => path);
+    this.file =
+      paths.find((path) => FILE_NAMES.includes(path.replace(/.*\//, ''))) ??
+      paths.find((path) => COMPOSE_FILE.test(path)) ??
+      '/root/compose.yaml';
+    this.given = new Map([[this.file, usualFile(site)], ...site.files]);
+    this.shipped = this.readFirst();
+    for (const each of containers) each.restart = this.shipped.get(each.service)?.restart ?? each.restart!;
     this.compose = new Compose(
       site.engine.world.network,
       machineAt(site, site.operator),
@@ -64,11 +91,14 @@ export class OnDocker implements Platform {
 
   attach(treeOf: (host: string) => HostTree): void {
     const tree = (this.tree = treeOf(this.compose.host.name));
-    const services = this.site.services.map((each) => [each.host, { image: imageOf(each), scale: each.replicas }]);
-    if (tree.read(this.file) === null) tree.write(this.file, yamlText({ services: Object.fromEntries(services) }));
+    if (tree.read(this.file) === null) tree.write(this.file, this.given.get(this.file)!);
+  }
+
+  private readFirst(): Map<string, Wanted> {
+    const readFile = (path: string): string | null => this.given.get(path) ?? null;
     try {
-      this.shipped = readComposeFiles([this.file], {
-        readFile: (path) => tree.read(path),
+      return readComposeFiles(withOverride(this.file, readFile), {
+        readFile,
         env: new Map(Object.entries(this.site.env)),
       });
     } catch (error) {
@@ -86,6 +116,30 @@ export class OnDocker implements Platform {
 
   starting(machine: Machine): void {
     endOutage(this.site, machine);
+    machine.startsAtBoot = true;
+  }
+
+  stopped(machine: Machine, quickEnds: number): void {
+    const { site } = this;
+    const {
+      restart = 'no',
+      livesAtStart = 1,
+      service,
+    } = this.compose.services.find((each) => each.machine === machine)!;
+    const [name, retries] = restart.split(':');
+    const isUsedUp = Number(retries) > 0 && machine.incarnation - livesAtStart >= Number(retries);
+    const policy = name === 'no' || isUsedUp ? 'no' : name === 'on-failure' ? name : 'always';
+    Object.assign(machine.supervisor, { policy, delayUs: backOffUs(serviceOn(site, machine)!, quickEnds) });
+    machine.startsAtBoot = policy !== 'no' && (machine.enabled || name === 'always');
+    if (!this.shipped.has(service) || site.files.every(([path]) => path !== this.file))
+      noteAssumedRestart(site, machine, 'give your compose file');
+  }
+
+  ignored(): [path: string, keys: string[]][] {
+    const known = this.site.services.map(({ host }) => host);
+    return this.site.files.flatMap(([path, text]) =>
+      COMPOSE_FILE.test(path) ? [[path, ignoredKeys(text, known)]] : [],
+    );
   }
 
   units(machine: Machine, usual: Unit[]): Unit[] {
@@ -149,7 +203,8 @@ export class OnDocker implements Platform {
   private read(around: ComposeCaller): Map<string, Wanted> {
     const resolve = (path: string): string => around.resolvePath?.(path) ?? path;
     const usual = FILE_NAMES.find((name) => around.readFile(name) !== null) ?? this.file;
-    const file = readComposeFiles((around.files?.length ? around.files : [usual]).map(resolve), around);
+    const paths = around.files?.length ? around.files : withOverride(usual, around.readFile);
+    const file = readComposeFiles(paths.map(resolve), around);
     return new Map(
       this.site.services.map((service) => {
         const [now, first] = [file.get(service.host), this.shipped.get(service.host)];
@@ -163,6 +218,8 @@ export class OnDocker implements Platform {
             image: isFirst ? imageOf(service) : now?.image,
             env: new Map(changed),
             replicas: now?.replicas ?? service.replicas,
+            restart: now?.restart,
+            dependsOn: now?.dependsOn?.filter((name) => this.site.services.some(({ host }) => host === name)) ?? [],
           },
         ];
       }),

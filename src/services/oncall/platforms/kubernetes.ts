@@ -1,7 +1,7 @@
 /** Each service is a deployment or a stateful set in one namespace. Each of its hosts is a node with room for one pod. */
 import { launch } from '../../../platform/host/kubernetes/controllers.ts';
 import { Kubernetes } from '../../../platform/host/kubernetes/kubernetes.ts';
-import { NO_LIMITS, type Workload, type WorkloadSpec } from '../../../platform/host/kubernetes/objects.ts';
+import { NO_LIMITS, type Probes, type Workload, type WorkloadSpec } from '../../../platform/host/kubernetes/objects.ts';
 import { isRolledOut } from '../../../platform/host/kubernetes/rollout.ts';
 import type { Sample } from '../../../platform/host/metrics-text.ts';
 import type { PlainFleet } from '../../../platform/host/plain-fleet.ts';
@@ -10,13 +10,14 @@ import { coresOf } from '../../../platform/host/tools/processes/cpu-reading.ts';
 import { memoryOf } from '../../../platform/host/tools/processes/process-table.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
 import { SECOND } from '../../../sim/time.ts';
-import { kubeSamples } from '../monitoring/kube-state.ts';
+import { kubeSamples, PASSING_METRICS } from '../monitoring/kube-state.ts';
 import { type Platform, type Service, type Site, serviceOn } from '../site.ts';
 import { balancer, endOutage, imageOf, installFirst, keepsFiles, poolOf, withImages } from './containers.ts';
 import { Prober } from './probes.ts';
 
-/** With Kubernetes' defaults, a probe has failed for good after three failures that are 10 s apart. */
-const FAILING_US = 30 * SECOND;
+/** The prober counts the failures, so the kubelet acts on its word at once. It first sees a container after a second. */
+const PROBES: Probes = { firstUs: SECOND, periodUs: 0, unreadyUs: 0, deadUs: 1 };
+const MANIFEST = /^kind: *["']?(?:Deployment|StatefulSet|DaemonSet|HorizontalPodAutoscaler|PodDisruptionBudget)\b/m;
 
 function specOf(site: Site, service: Service): WorkloadSpec {
   const { name, container, replicas } = service;
@@ -36,9 +37,10 @@ function specOf(site: Site, service: Service): WorkloadSpec {
     requestBytes: 0,
     priority: 0,
     startUs: SECOND,
-    restartsAtOnce: true,
+    isStrict: true,
+    isOrdered: container.podManagementPolicy !== 'Parallel',
     isUnbounded: true,
-    probes: { firstUs: SECOND, periodUs: 0, unreadyUs: FAILING_US, deadUs: container.liveness ? FAILING_US : Infinity },
+    probes: PROBES,
     replicas,
     template: { image: imageOf(service), limits: NO_LIMITS, env: new Map() },
   };
@@ -50,9 +52,13 @@ export class OnKubernetes implements Platform {
   private readonly prober: Prober;
   private readonly choose: ReturnType<typeof balancer>;
   private isLaunched = false;
+  readonly passingMetrics = PASSING_METRICS;
 
   constructor(site: Site, fleet: PlainFleet) {
-    const prober = new Prober(site);
+    const prober = new Prober(site, (machine) => {
+      const pod = this.cluster.podOn(machine);
+      if (pod !== undefined) this.cluster.note(pod, 'Warning', 'Unhealthy', 'Liveness probe failed');
+    });
     const nodes = site.services
       .flatMap((service) => poolOf(site, service))
       .map((machine) => ({
@@ -104,6 +110,21 @@ export class OnKubernetes implements Platform {
 
   starting(machine: Machine): void {
     endOutage(this.site, machine);
+  }
+
+  stopped(machine: Machine): void {
+    const { name, container } = serviceOn(this.site, machine)!;
+    const pod = this.cluster.podOn(machine);
+    const isHeldBack = pod?.ready === false && pod.workload.pods.some(({ template }) => template !== pod.template);
+    if (isHeldBack && machine.stopCause === 'crash' && container.readiness === undefined)
+      this.site.assumed.add(
+        `The new containers of ${name} ended within a second, so its rollout stopped. It has no readiness probe, and a container that lives longer would count as ready and replace the old pods.`,
+      );
+  }
+
+  /** The config describes the workloads, so their manifests are not read. */
+  ignored(): [path: string, keys: string[]][] {
+    return this.site.files.flatMap(([path, text]) => (MANIFEST.test(text) ? [[path, ['all keys']]] : []));
   }
 
   instances(service: Service): Machine[] {

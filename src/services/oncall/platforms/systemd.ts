@@ -6,9 +6,11 @@ import { lines, type Steps } from '../../../platform/host/tool.ts';
 import { serverProcess } from '../../../platform/host/tools/processes/process-table.ts';
 import { serviceUnit } from '../../../platform/host/tools/services/units.ts';
 import type { Unit } from '../../../platform/host/unit.ts';
-import { UnitFile, variablesIn } from '../../../platform/host/unit-file.ts';
+import { UnitFile } from '../../../platform/host/unit-file.ts';
 import type { Machine } from '../../../sim/host/machine.ts';
+import { SECOND } from '../../../sim/time.ts';
 import { inBackground } from '../link.ts';
+import { noteAssumedRestart } from '../rests-on.ts';
 import { machineAt, type Platform, type Service, type Site, serviceOn } from '../site.ts';
 
 const environmentText = ({ env }: Service): string =>
@@ -18,10 +20,26 @@ const environmentText = ({ env }: Service): string =>
     ),
   );
 
+/** A crash loop without a start limit is slowed down after so many starts, because each start costs real time. */
+const QUICK_STARTS_MAX = 20;
+const SLOW_RESTART_US = 2 * SECOND;
+
+/** The team's unit file among `files`, in any folder, and its drop-ins. */
+function ownFilesOf({ files }: Site, { name }: Service) {
+  return {
+    main: files.find(([path]) => path.endsWith(`/${name}.service`)),
+    dropIns: files
+      .filter(([path]) => path.startsWith(`/etc/systemd/system/${name}.service.d/`) && path.endsWith('.conf'))
+      .sort(([one], [other]) => (one < other ? -1 : 1)),
+  };
+}
+
 export class Systemd implements Platform {
   private readonly site: Site;
   private readonly fleet: HostFleet;
   private readonly files = new Map<Machine, UnitFile>();
+  /** The variables that each unit's files gave it at first. */
+  private readonly shipped = new Map<Machine, Map<string, string>>();
   private readonly trees = new Map<Machine, HostTree>();
   /** The release that a pipeline last deployed. It counts where a run has no shells, and so no files. */
   private readonly deployed = new Map<Service, string>();
@@ -38,10 +56,11 @@ export class Systemd implements Platform {
         `Restart=${restart}`,
         `RestartSec=${restartMs}ms`,
       ];
-      this.files.set(
-        machine,
-        new UnitFile(machine, name, directives, service.kind === 'node' ? ['Environment', 'EnvironmentFile'] : []),
-      );
+      const effective = ['StartLimitBurst', 'StartLimitIntervalSec'] as const;
+      const variables = service.kind === 'node' ? (['Environment', 'EnvironmentFile'] as const) : [];
+      const { main, dropIns } = ownFilesOf(site, service);
+      const own = { text: main?.[1], dropIns: dropIns.map(([, text]) => text) };
+      this.files.set(machine, new UnitFile(machine, name, directives, [...effective, ...variables], own));
     }
   }
 
@@ -60,6 +79,7 @@ export class Systemd implements Platform {
       const tree = treeOf(this.shownOn(machine).name);
       this.trees.set(machine, tree);
       tree.write(`/etc/default/${service.name}`, environmentText(service));
+      this.shipped.set(machine, this.files.get(machine)!.environment());
       for (const tag of service.releases) tree.write(`/opt/${service.name}/releases/${tag}/RELEASE`, `${tag}\n`);
       this.choose(service, service.release);
     }
@@ -69,11 +89,36 @@ export class Systemd implements Platform {
     const service = serviceOn(this.site, machine)!;
     const linked = this.trees.get(machine)?.read(`/opt/${service.name}/current/RELEASE`)?.trim();
     // A release has variables of its own, so only what an operator has changed is put on top of them.
-    const shipped = variablesIn(environmentText(service));
-    const changed = [...this.files.get(machine)!.environment()].filter(([name, value]) => shipped.get(name) !== value);
+    const now = this.files.get(machine)!.environment();
+    const shipped = this.shipped.get(machine) ?? now;
+    const changed = [...now].filter(([name, value]) => shipped.get(name) !== value);
     const added = new Map([...this.fleet.managerEnvironment(machine), ...changed]);
-    this.site.install(machine, linked ?? this.deployed.get(service) ?? service.release, added);
+    const removed = [...shipped.keys()].filter((name) => !now.has(name) && !added.has(name));
+    this.site.install(machine, linked ?? this.deployed.get(service) ?? service.release, added, removed);
+    if (this.site.isStrict()) this.files.get(machine)!.onStart(this.site.engine.world.nowUs);
     machine.keepLine(service.name, 'info', `Started ${service.name}.service.`);
+  }
+
+  stopped(machine: Machine, quickEnds: number): void {
+    const service = serviceOn(this.site, machine)!;
+    const file = this.files.get(machine)!;
+    const { Restart: policy, RestartSec } = file.settings;
+    const delayUs = !file.hasLimit && quickEnds > QUICK_STARTS_MAX ? Math.max(RestartSec, SLOW_RESTART_US) : RestartSec;
+    Object.assign(machine.supervisor, { policy, delayUs });
+    file.onStop(this.site.engine.world.nowUs);
+    if (file.hasHitLimit) machine.keepLine(service.name, 'error', 'Start request repeated too quickly.');
+    else if (ownFilesOf(this.site, service).main === undefined)
+      noteAssumedRestart(this.site, machine, `give its unit file ${service.name}.service`);
+  }
+
+  ignored(): [path: string, keys: string[]][] {
+    return [...this.files].flatMap(([machine, file]) => {
+      const { main, dropIns } = ownFilesOf(this.site, serviceOn(this.site, machine)!);
+      return [...(main === undefined ? [] : [main]), ...dropIns].map(([path, text]): [string, string[]] => [
+        path,
+        file.ignoredIn(text),
+      ]);
+    });
   }
 
   deploy(service: Service, release: string): void {

@@ -5,6 +5,7 @@ import { type Call, FOREVER_US, gap, type Steps, sleep } from '../../../platform
 import { MS, SECOND, type Us } from '../../../sim/time.ts';
 import type { Fleet } from '../fleet.ts';
 import { TIMED_OUT } from '../link.ts';
+import { noteRole } from '../rests-on.ts';
 import { serviceOn } from '../site.ts';
 import { type Login, PostgresClient } from './client.ts';
 
@@ -87,6 +88,7 @@ export function* connect({ fleet, machine, onHost }: Call<Fleet>, address: Addre
   const login = isMissing ? { ...address, user: 'postgres', database: 'postgres' } : address;
   const client = yield* PostgresClient.open(site, machine, to, port, login, world.nowUs + timeoutUs);
   if (client instanceof PostgresClient) {
+    if (!isMissing && isServer) noteRole(site, serviceOn(site, to)!, address.user, 'The operator');
     if (!isMissing) return client;
     client.close();
     return failure(`FATAL:  database "${database}" does not exist`, '3D000');

@@ -23,6 +23,7 @@ import {
   demandImage,
   differs,
   dockerOf,
+  EXIT_CODES,
   idOf,
   STOP_TIMEOUT_US,
   start,
@@ -73,23 +74,27 @@ function* up(call: Call): Steps {
       return [placesOf(call, [name])[0]!.service, Number(count)];
     }),
   );
-  const places = placesOf(call, isScale ? [...scales.keys()] : args.operands);
   const file = fileOf(call);
+  const named = new Set(isScale ? scales.keys() : args.operands);
+  if (!args.has('--no-deps'))
+    for (const name of named) for (const each of file?.get(name)?.dependsOn ?? []) named.add(each);
+  const places = placesOf(call, [...named]);
   const plans = places.map((container) => {
     const { service } = container;
-    const { image, env, replicas = 1 } = file?.get(service) ?? {};
+    const { image, env, restart, replicas = 1 } = file?.get(service) ?? {};
     const own = places.filter((each) => each.service === service);
     const count = scales.get(service) ?? replicas;
     if (count > own.length) gap(args, `more than ${own.length} containers of ${service}`);
     if (image !== undefined) demandImage(call, tagged(image), 1, container);
-    return { container, changes: { image: image && tagged(image), env }, isWanted: own.indexOf(container) < count };
+    const changes = { image: image && tagged(image), env, restart };
+    return { container, changes, isWanted: own.indexOf(container) < count };
   });
   if (args.has('--build')) yield* build(call);
   const done: [ComposeService, string][] = [];
   for (const { container, changes, isWanted } of plans) {
     const exists = containersOf(call).includes(container);
-    const isNew =
-      !exists || args.has('--force-recreate') || (differs(container, changes) && !args.has('--no-recreate'));
+    const isChanged = differs(container, changes) || (changes.restart ?? container.restart) !== container.restart;
+    const isNew = !exists || args.has('--force-recreate') || (isChanged && !args.has('--no-recreate'));
     if (exists || isWanted)
       done.push([container, !isWanted ? 'Removed' : isNew || !isRunning(container) ? 'Started' : 'Running']);
     if (exists && (isNew || !isWanted)) yield* stop(call, container, timeoutUsOf(call));
@@ -97,7 +102,12 @@ function* up(call: Call): Steps {
     if (isWanted && isNew) create(call, container, changes);
     if (isWanted) start(call, container);
   }
-  return progress(done);
+  if (!args.has('--wait')) return progress(done);
+  call.mayDiffer?.('up --wait, which runs no health check here,');
+  yield sleep(SECOND);
+  const dead = plans.find(({ container, isWanted }) => isWanted && !isRunning(container))?.container;
+  if (dead === undefined) return progress(done);
+  return failed(1, `${progress(done).stderr}container ${dead.name} exited (${EXIT_CODES[dead.machine.stopCause]})\n`);
 }
 
 const WORDS: ReadonlyMap<string, string> = new Map([
@@ -113,6 +123,8 @@ function* control(call: Call): Steps {
   const action = call.args.name.replace(/.* /, '');
   const word = WORDS.get(action) as string;
   const containers = existing(call).filter((each) => action !== 'rm' || call.args.has('-s') || !isRunning(each));
+  const gone = call.args.operands.find((name) => containers.every(({ service }) => service !== name));
+  if (action === 'start' && gone !== undefined) fail(1, `service "${gone}" has no container to start`);
   for (const container of containers) {
     if (action === 'kill') container.machine.stop('stop');
     if (action !== 'start') yield* stop(call, container, timeoutUsOf(call));

@@ -87,12 +87,9 @@ function* run(call: Call): Steps {
   create(
     call,
     container,
-    { image, env, name: name ?? container.name },
+    { image, env, name: name ?? container.name, restart: args.text('--restart') ?? 'no' },
     new Map(mounts.map(([outside = '', inside = '']) => [inside, readFile(outside) ?? ''])),
   );
-  const policy = args.text('--restart')?.replace('unless-stopped', 'always') ?? 'no';
-  container.machine.supervisor.policy =
-    policy === 'no' || policy === 'always' || policy === 'on-failure' ? policy : gap(args, `--restart ${policy}`);
   start(call, container);
   return ok(`${idOf(container.machine.name)}\n`);
 }

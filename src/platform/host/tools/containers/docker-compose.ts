@@ -2,13 +2,14 @@ import { SECOND, type Us } from '../../../../sim/time.ts';
 import { tabbed } from '../../columns.ts';
 import { ok } from '../../command.ts';
 import type { Compose } from '../../compose.ts';
+import type { Container } from '../../container.ts';
 import { documentText } from '../../documents.ts';
 import { addressOf, type HostFleet } from '../../host-fleet.ts';
 import { type Call, gap, lines, sleep, type Tool, tool } from '../../tool.ts';
 import type { Unit } from '../../unit.ts';
 import { MIB } from '../processes/process-table.ts';
 import { serviceUnit } from '../services/units.ts';
-import { containerOf, daemonError, dockerOf, idOf, STOP_TIMEOUT_US } from './docker-containers.ts';
+import { containerOf, daemonError, dockerOf, idOf, STOP_TIMEOUT_US, setRestart } from './docker-containers.ts';
 
 /** Our own round figure. */
 const DAEMON_US: Us = 20 * SECOND;
@@ -64,12 +65,14 @@ const network = tool(
 const update = tool(
   {
     name: 'docker update',
-    about: 'Changes the limits of a container while it runs. There is no swap.',
-    options: '-m,--memory= --memory-swap= --cpus=',
+    about: 'Changes the limits or the restart policy of a container while it runs. There is no swap.',
+    options: '-m,--memory= --memory-swap= --cpus= --restart=',
     operands: 'CONTAINER',
   },
   (call) => {
     const { args } = call;
+    for (const policy of args.all('--restart')) setRestart(call, containerOf(call), policy);
+    if (args.has('--restart') && !args.has('-m', '--cpus')) return ok(lines(args.operands));
     const limits = containerOf(call).limits ?? gap(args, 'a limit of this container');
     const [memory, cpus = limits.cpus] = [args.text('-m'), args.number('--cpus')];
     if (cpus === 0) gap(args, 'no limit');
@@ -87,9 +90,11 @@ export const COMPOSE_VERBS: readonly (readonly [string, Tool])[] = [
   ['update', update],
 ];
 
-/** For `systemctl restart docker`: endpoints are made anew, and all containers come back but those stopped by hand. */
+/** For `systemctl restart docker`: endpoints are made anew, and the containers come back as their restart policies say. */
 export function daemonUnit(fleet: HostFleet, compose: Compose): Unit {
-  const machines = compose.services.map(({ machine }) => machine);
+  const unitOf = ({ machine }: Container): Unit => serviceUnit(fleet, machine, STOP_TIMEOUT_US);
+  const comesBack = ({ restart, machine, isRemoved }: Container): boolean =>
+    restart === 'always' ? isRemoved !== true : machine.enabled && (restart ?? 'unless-stopped') === 'unless-stopped';
   return {
     name: 'docker',
     description: 'Docker Application Container Engine',
@@ -102,14 +107,14 @@ export function daemonUnit(fleet: HostFleet, compose: Compose): Unit {
     start() {},
     *stop(command) {
       if (!command.endsWith('restart')) gap({ name: 'systemctl' }, 'a stopped Docker daemon');
-      const units = machines.filter(({ enabled }) => enabled).map((each) => serviceUnit(fleet, each, STOP_TIMEOUT_US));
-      for (const unit of units) yield* unit.stop(command);
+      const returning = compose.services.filter(comesBack);
+      for (const each of compose.services.filter(({ machine }) => machine.enabled)) yield* unitOf(each).stop(command);
       yield sleep(DAEMON_US);
       for (const [machine, aliases] of [...compose.aliases]) {
         compose.disconnect(machine);
         compose.connect(machine, aliases);
       }
-      for (const unit of units) unit.start();
+      for (const each of returning) unitOf(each).start();
     },
   };
 }

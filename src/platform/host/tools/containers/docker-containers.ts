@@ -1,6 +1,6 @@
 import { mixString } from '../../../../sim/mix.ts';
 import { SECOND, type Us } from '../../../../sim/time.ts';
-import { type Container, isRunning } from '../../container.ts';
+import { type Container, isRunning, RESTART_POLICY } from '../../container.ts';
 import type { Docker } from '../../docker.ts';
 import { type Call, fail, gap, type Steps } from '../../tool.ts';
 import { serviceUnit } from '../services/units.ts';
@@ -28,7 +28,7 @@ export function containerOf(call: Call, word = call.args.operands[0] ?? ''): Con
   return containersOf(call).find(isMeant) ?? daemonError(`No such container: ${word}`);
 }
 
-type Changes = { readonly [Name in 'name' | 'image' | 'env']?: Container[Name] | undefined };
+type Changes = { readonly [Name in 'name' | 'image' | 'env' | 'restart']?: Container[Name] | undefined };
 
 export function start({ args, fleet }: Caller, container: Container): void {
   // A real container keeps its image; here every start takes the one that the unit names.
@@ -52,6 +52,13 @@ export function differs({ image, env = new Map() }: Container, changes: Changes)
   return plain(changes.image ?? image) !== plain(image) || `${[...(changes.env ?? env)]}` !== `${[...env]}`;
 }
 
+export function setRestart({ args }: Caller, container: Container, policy: string): void {
+  if (!RESTART_POLICY.test(policy)) daemonError(`invalid restart policy: unknown policy '${policy}'`);
+  if (container.restart !== undefined) container.restart = policy;
+  else if (policy.includes(':')) gap(args, `--restart ${policy}`);
+  else container.machine.supervisor.policy = policy === 'no' || policy === 'on-failure' ? policy : 'always';
+}
+
 /** Makes a container in a free place, or anew in its own. It then has the files of its image, and its alias. */
 export function create(
   call: Caller,
@@ -67,6 +74,7 @@ export function create(
   if (isChanged && runtime.install === undefined) gap(call.args, `another image or environment for ${container.name}`);
   if (changes.name !== undefined) container.name = changes.name;
   if (isChanged) Object.assign(container, { image, env });
+  if (changes.restart !== undefined) setRestart(call, container, changes.restart);
   container.isRemoved = false;
   container.livesBefore = machine.incarnation;
   images.add(image);

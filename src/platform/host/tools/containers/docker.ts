@@ -132,7 +132,7 @@ function documentOf(call: Call, container: Container): Document {
       NanoCpus: (limits?.cpus ?? 0) * 1e9,
       CpuPeriod: 0,
       CpuQuota: 0,
-      RestartPolicy: { Name: machine.supervisor.policy },
+      RestartPolicy: { Name: container.restart?.replace(/:.*/, '') ?? machine.supervisor.policy },
     },
   };
 }

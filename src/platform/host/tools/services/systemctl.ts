@@ -42,14 +42,29 @@ function* control(call: Call, words: readonly string[]): Steps {
     const main = mainProcess(call, unit);
     if (verb === 'kill' && main !== undefined) sendSignal(args, main);
     if (verb === (unit.enabled ? 'disable' : 'enable')) (unit.enable ?? gap(args, `${verb} ${word}`))(!unit.enabled);
-    if (/^(?:reload|edit|reset-failed)$/.test(verb ?? ''))
+    if (verb === 'reset-failed') unit.file?.resetFailed();
+    if (verb === 'reload' || verb === 'edit' || (verb === 'reset-failed' && unit.file === undefined))
       call.mayDiffer?.(`systemctl ${verb}, which changes nothing here,`);
     if (verb === 'reload' && main === undefined) fail(1, `${fileOf(word)} is not active, cannot reload.`);
     const restarts = /^(?:reload-or-)?restart$/.test(verb ?? '') || (verb === 'try-restart' && main !== undefined);
     if (verb === 'stop' || restarts || (verb === 'disable' && args.has('--now'))) yield* unit.stop(`systemctl ${verb}`);
-    if (verb === 'start' || restarts || (verb === 'enable' && args.has('--now'))) unit.start();
+    if (verb === 'start' || restarts || (verb === 'enable' && args.has('--now'))) start(unit);
   }
+  if (words.length === 0) for (const { file } of unitsOf(call.fleet, call.machine)) file?.resetFailed();
   return ok('');
+}
+
+function start(unit: Unit): void {
+  const name = fileOf(unit.name);
+  unit.start();
+  if (unit.file?.hasHitLimit !== true) return;
+  fail(
+    1,
+    `Job for ${name} failed because start of the service was attempted too often.
+See "systemctl status ${name}" and "journalctl -xeu ${name}" for details.
+To force a start use "systemctl reset-failed ${name}"
+followed by "systemctl start ${name}" again.`,
+  );
 }
 
 /** `is-active` and its kin: 0 when one of the units is as `wanted`. */

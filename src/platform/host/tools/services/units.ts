@@ -4,6 +4,7 @@ import { MS, SECOND, type Us } from '../../../../sim/time.ts';
 import { type HostFleet, processOn } from '../../host-fleet.ts';
 import { gap, sleep, until } from '../../tool.ts';
 import type { Unit } from '../../unit.ts';
+import type { UnitFile } from '../../unit-file.ts';
 import { CHRONYD_PID, SSHD_PID, serverPid } from '../processes/process-table.ts';
 
 const STOP_US: Us = 100 * MS;
@@ -31,10 +32,15 @@ export function unitName(word: string): string {
   return word.replace(/\.service$/, '').replace(/^(chrony|ssh)d$/, '$1');
 }
 
-function stateOf(machine: Machine): Unit['state'] {
+function stateOf(machine: Machine, file: UnitFile | undefined): Unit['state'] {
   if (machine.isUp) return 'active';
   if (machine.enabled && restarts(machine.supervisor, machine.stopCause)) return 'activating';
-  return RESULTS[machine.stopCause] === 'success' ? 'inactive' : 'failed';
+  return resultOf(machine, file) === 'success' ? 'inactive' : 'failed';
+}
+
+function resultOf({ stopCause }: Machine, file: UnitFile | undefined): string {
+  if (file?.isCleared === true) return 'success';
+  return RESULTS[stopCause] === 'success' && file?.hasHitLimit === true ? 'start-limit-hit' : RESULTS[stopCause];
 }
 
 /** The system under test. Once it is stopped, the supervisor leaves it alone until it is started. */
@@ -46,15 +52,15 @@ export function serviceUnit(fleet: HostFleet, machine: Machine, timeoutUs?: Us):
     name: fleet.unitOn?.(machine) ?? fleet.unit,
     description: processOn(fleet, machine).command,
     folder: '/etc/systemd/system',
-    state: stateOf(machine),
-    result: RESULTS[machine.stopCause],
+    state: stateOf(machine, file),
+    result: resultOf(machine, file),
     enabled: machine.startsAtBoot && (machine.enabled || machine.stoppedByHand),
-    restart: machine.supervisor.policy,
+    restart: file?.settings.Restart ?? machine.supervisor.policy,
     pid: machine.isUp ? serverPid(machine) : 0,
     start() {
       machine.enabled = true;
       machine.stoppedByHand = false;
-      machine.start();
+      if (machine.isUp || file?.admits(fleet.world.nowUs) !== false) machine.start();
     },
     enable(atBoot) {
       machine.startsAtBoot = atBoot;

@@ -34,7 +34,6 @@ export interface Resource {
   readonly cells: readonly string[];
   /** Of a pod, or of one pod of a workload, a ready one if there is any. */
   readonly container?: () => Container;
-  readonly isReady?: () => boolean;
   /** Its own lines in `kubectl describe`. */
   readonly describe?: () => readonly string[];
   /** Begins a measurement for `kubectl top`; its end gives the cells, or null without figures. */
@@ -47,10 +46,11 @@ export interface Resource {
   readonly setImage?: (container: string, image: string) => boolean;
   readonly setEnv?: (variables: ReadonlyMap<string, string | null>) => boolean;
   readonly restart?: () => void;
-  /** 0: the revision before the present one. */
-  readonly undo?: (revision: number) => void;
+  /** 0: the revision before the present one. The result is what kubectl says of it. */
+  readonly undo?: (revision: number) => string;
+  readonly pause?: (isPaused: boolean) => void;
   readonly history?: () => readonly (readonly [revision: number, cause: string])[];
-  /** The line of `rollout status`, which begins with "waiting" until all is done. */
+  /** The line of `rollout status`, which begins with "waiting" until all is done, or with "error". */
   readonly progress?: () => string;
   /** Makes a job of a cron job. */
   readonly runNow?: (name: string) => void;

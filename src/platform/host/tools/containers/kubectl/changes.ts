@@ -118,7 +118,8 @@ function* status(call: ApiCall): Steps {
   const endUs = world.nowUs + (timeoutUsOf(call) || FOREVER_US);
   for (;;) {
     const text = progress();
-    if (!/^waiting/i.test(text)) return ok(text);
+    if (text.startsWith('error: ')) return failed(1, text);
+    if (!/^waiting/i.test(text) || call.args.text('-w') === 'false') return ok(text);
     call.print(text);
     if (!(yield until(() => progress() !== text, endUs - world.nowUs)))
       return failed(1, 'error: timed out waiting for the condition\n');
@@ -195,7 +196,7 @@ export const CHANGES: readonly Verb[] = [
       {
         name: 'rollout status',
         about: 'Waits until all pods are changed and ready.',
-        options: '--timeout= -w,--watch',
+        options: '--timeout= -w,--watch=?',
         operands,
       },
       status,
@@ -203,9 +204,10 @@ export const CHANGES: readonly Verb[] = [
     verb({ name: 'rollout history', about: 'Lists the revisions.', options: '--revision=', operands }, history),
     ...['pause', 'resume'].map((word) =>
       verb({ name: `rollout ${word}`, about: 'Holds a rollout, or lets it go on.', operands }, (call) =>
-        change(call, (each) =>
-          ability(call, each, 'patch')({ spec: { paused: word === 'pause' } }) ? `${word}d` : '',
-        ),
+        change(call, (each) => {
+          ability(call, each, 'pause')(word === 'pause');
+          return `${word}d`;
+        }),
       ),
     ),
     verb({ name: 'rollout restart', about: 'Makes all pods out of date.', options: SELECTING, operands }, (call) =>
@@ -216,11 +218,7 @@ export const CHANGES: readonly Verb[] = [
     ),
     verb(
       { name: 'rollout undo', about: 'Goes back to an earlier template.', options: '--to-revision=', operands },
-      (call) =>
-        change(call, (each) => {
-          ability(call, each, 'undo')(call.args.number('--to-revision') ?? 0);
-          return 'rolled back';
-        }),
+      (call) => change(call, (each) => ability(call, each, 'undo')(call.args.number('--to-revision') ?? 0)),
     ),
   ]),
 ];

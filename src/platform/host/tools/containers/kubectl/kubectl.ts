@@ -149,10 +149,10 @@ function describe(call: ApiCall): CommandResult {
 }
 
 /** What `delete` and `wait` are about: never everything by default. */
-function chosen(call: ApiCall): Found {
+function chosen(call: ApiCall, mayBeGone = false): Found {
   const [file, more] = call.args.has('-f') ? manifestsOf(call) : [];
   if (more !== undefined) gap(call.args, 'a file of several objects');
-  const result = lookUp(call, file === undefined ? call.args.operands : [file.type, file.name]);
+  const result = lookUp(call, file === undefined ? call.args.operands : [file.type, file.name], mayBeGone);
   if (result.named === 0 && !call.args.has('-l', '--all', '--field-selector'))
     fail(1, 'error: resource(s) were provided, but no name was specified');
   return result;
@@ -178,24 +178,42 @@ function* remove(call: ApiCall): Steps {
   return gone ? ok('') : failed(1, 'error: timed out waiting for the condition\n');
 }
 
+/** What `--for` asks of an object. An object that has no condition of that name never meets it. */
+function conditionOf({ args }: ApiCall): (resource: Resource) => boolean {
+  const given = args.text('--for') ?? '';
+  const [, type, status = 'true'] = /^condition=([^=]+)(?:=(.*))?$/.exec(given.toLowerCase()) ?? [];
+  const [, path, value] = /^jsonpath=(\{.*\}|[^=]+)(?:=['"]?(.*?)['"]?)?$/.exec(given) ?? [];
+  if (type !== undefined)
+    return (resource) =>
+      (valuesAt(resource, 'status.conditions[*]') as Document[]).some(
+        (each) => `${each['type']}=${each['status']}`.toLowerCase() === `${type}=${status}`,
+      );
+  if (path !== undefined)
+    return (resource) => valuesAt(resource, path).some((each) => value === undefined || valueText(each) === value);
+  return given === 'create' ? gap(args, '--for create') : fail(1, `error: unrecognized condition: "${given}"`);
+}
+
+/** All objects share one timeout. They are watched by name, so the successor of a deleted pod counts only in a stateful set. */
 function* wait(call: ApiCall): Steps {
-  const condition = call.args.text('--for') ?? '';
-  if (!/^(condition=(ready|available)(=true)?|delete)$/i.test(condition)) gap(call.args, `--for ${condition}`);
-  const { kind, found } = chosen(call);
-  const isGone = (name: string) => () =>
-    kindOf({ ...call, api: apiOf(call) }, kind.names[0])
-      .list()
-      .every((each) => each.name !== name);
-  if (found.length === 0) return failed(1, 'error: no matching resources found\n');
-  for (const pod of found) {
-    if (
-      !(yield until(
-        condition === 'delete' ? isGone(pod.name) : ability(call, pod, 'isReady'),
-        timeoutUsOf(call) ?? 30 * SECOND,
-      ))
-    )
-      return failed(1, `error: timed out waiting for the condition on ${kind.names[1]}/${pod.name}\n`);
-    call.print(`${kind.names[0]}/${pod.name} condition met\n`);
+  const { world } = call.fleet;
+  const isDeletion = call.args.text('--for')?.toLowerCase() === 'delete';
+  const holds = isDeletion ? null : conditionOf(call);
+  const { kind, found } = chosen(call, isDeletion);
+  const endUs = world.nowUs + (timeoutUsOf(call) ?? 30 * SECOND);
+  const createdOf = (each?: Resource): unknown => valueAt(each?.document, 'metadata', 'creationTimestamp');
+  if (found.length === 0 && !isDeletion) return failed(1, 'error: no matching resources found\n');
+  for (const first of found) {
+    const isMet = (): boolean => {
+      const all = kindOf({ ...call, api: apiOf(call) }, kind.names[0]).list();
+      const now = all.find(({ name }) => name === first.name);
+      return holds === null ? createdOf(now) !== createdOf(first) : now !== undefined && holds(now);
+    };
+    if (!(yield until(isMet, endUs - world.nowUs))) {
+      if (call.args.text('--for')?.startsWith('jsonpath'))
+        call.mayDiffer?.('a wait for a field, because objects have only the fields that are modelled,');
+      return failed(1, `error: timed out waiting for the condition on ${kind.names[1]}/${first.name}\n`);
+    }
+    call.print(`${kind.names[0]}/${first.name} condition met\n`);
   }
   return ok('');
 }
@@ -292,7 +310,7 @@ const VERBS: readonly Verb[] = [
   verb(
     {
       name: 'wait',
-      about: 'Waits until objects are ready, available or deleted.',
+      about: 'Waits until objects have a condition or a value, or are deleted.',
       options: '--for=! -l,--selector= --all --timeout=',
       operands: 'TYPE [NAME...]',
     },

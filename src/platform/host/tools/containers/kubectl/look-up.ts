@@ -29,7 +29,11 @@ function isSelected({ args }: Call, { document }: Resource): boolean {
 }
 
 /** What `TYPE [NAME...]` or `TYPE/NAME...` and the selectors of a call stand for, and how many were asked for by name. */
-export function lookUp(call: ApiCall, words: readonly string[]): { kind: Kind; found: Resource[]; named: number } {
+export function lookUp(
+  call: ApiCall,
+  words: readonly string[],
+  mayBeGone = false,
+): { kind: Kind; found: Resource[]; named: number } {
   const { args, api, fleet } = call;
   const [type = '', name] = (words[0] ?? '').split('/');
   const kind = kindOf(call, type);
@@ -43,7 +47,7 @@ export function lookUp(call: ApiCall, words: readonly string[]): { kind: Kind; f
     const exact = all.filter((each) => each.name === wanted);
     const found =
       exact.length === 0 && args.name.endsWith('describe') ? all.filter((each) => each.name.startsWith(wanted)) : exact;
-    if (found.length > 0 || args.has('--ignore-not-found')) return found;
+    if (found.length > 0 || mayBeGone || args.has('--ignore-not-found')) return found;
     return fail(1, `Error from server (NotFound): ${kind.names[1]} "${wanted}" not found`);
   };
   return {

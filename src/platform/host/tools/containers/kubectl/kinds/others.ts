@@ -76,7 +76,6 @@ export function nodeOf(call: Call, cluster: Kubernetes, node: Node): Resource {
       `Allocated resources:\n  memory  ${mebibytes(pods.reduce((sum, pod) => sum + pod.workload.requestBytes, 0))}`,
     ],
     patch: (patch) => set(node, 'isCordoned', flag(soleAt(call, patch, 'spec', 'unschedulable'))),
-    isReady: () => machine.powered,
     measure: () => measureNode(call, cluster, node),
   };
 }

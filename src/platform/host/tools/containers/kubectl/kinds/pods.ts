@@ -71,7 +71,12 @@ function podDocument(call: Call, cluster: Kubernetes, pod: Pod): Document {
     ) as Document),
     spec: { containers: [container], nodeName: pod.node?.machine.name, volumes },
     status: {
-      conditions: [{ status: ready ? 'True' : 'False', type: 'Ready' }],
+      conditions: Object.entries({
+        Initialized: machine !== null,
+        Ready: ready,
+        ContainersReady: ready,
+        PodScheduled: machine !== null,
+      }).map(([type, holds]) => ({ status: holds ? 'True' : 'False', type })),
       containerStatuses: [
         { image: pod.template.image, lastState, name: workload.container, ready, restartCount: pod.restarts, state },
       ],
@@ -97,7 +102,6 @@ export function podOf(call: Call, cluster: Kubernetes, pod: Pod): Resource {
     document: podDocument(call, cluster, pod),
     cells: [name, pod.ready ? '1/1' : '0/1', pod.phase, restarts, age(call, pod.createdUs), ...place],
     container: () => containerOf(pod),
-    isReady: () => pod.ready,
     describe: () => description(call, cluster, pod),
     measure() {
       const usage = machine === null ? null : usageFromNow(call.fleet, machine);
@@ -107,7 +111,7 @@ export function podOf(call: Call, cluster: Kubernetes, pod: Pod): Resource {
       };
     },
     remove(isForced) {
-      cluster.deletePod(pod, isForced, `kubectl delete pod ${name}`);
+      cluster.losePod(pod, isForced, `kubectl delete pod ${name}`);
       return () => !workload.pods.includes(pod);
     },
   };

@@ -39,7 +39,7 @@ export function setProgress({
   revisions,
   update: { type, partition },
 }: Workload): string {
-  if (type === 'OnDelete') fail(1, 'error: rollout status is only available for RollingUpdate strategy type');
+  if (type === 'OnDelete') return 'error: rollout status is only available for RollingUpdate strategy type\n';
   const unready = replicas - pods.filter(({ ready }) => ready).length;
   const updated = pods.filter((pod) => pod.template === template).length;
   if (unready > 0) return `Waiting for ${unready} pods to be ready...\n`;

@@ -1,7 +1,7 @@
 import { valueAt } from '../../../../documents.ts';
 import type { Kubernetes } from '../../../../kubernetes/kubernetes.ts';
 import type { Autoscaler, Template, Workload } from '../../../../kubernetes/objects.ts';
-import { isActive, isRolledOut } from '../../../../kubernetes/rollout.ts';
+import { conditionsOf, isActive, isRolledOut } from '../../../../kubernetes/rollout.ts';
 import { type Call, fail, gap } from '../../../../tool.ts';
 import type { Resource } from '../api.ts';
 import { age, flag, head, invalid, metadataOf, only, quantity, replicaCount, set } from './fields.ts';
@@ -29,12 +29,19 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
     document: {
       ...head(call, kind, metadataOf(cluster.naming, name, workload.app)),
       spec: {
+        paused: workload.isPaused || undefined,
         replicas,
         selector: { matchLabels: { [cluster.naming.appLabel]: workload.app } },
         template: { spec: { containers: [containerDocument(container, template, workload)] } },
         updateStrategy: isSet ? updateDocument(workload) : undefined,
       },
-      status: { availableReplicas: ready.length, readyReplicas: ready.length, replicas: pods.length, updatedReplicas },
+      status: {
+        availableReplicas: ready.length,
+        conditions: isSet ? undefined : conditionsOf(workload, cluster.world.nowUs),
+        readyReplicas: ready.length,
+        replicas: pods.length,
+        updatedReplicas,
+      },
     },
     cells: [name, `${ready.length}/${replicas}`, ...counts, age(call, 0), container, template.image],
     container: () => containerOf(ready[0] ?? pods[0] ?? fail(1, 'error: timed out waiting for the condition')),
@@ -47,7 +54,6 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
       ...templateLines(template),
     ],
     scale: (count) => scale(call, workload, count),
-    isReady: () => workload.pods.filter((pod) => pod.ready).length >= workload.replicas,
     patch: (patch) => patchWorkload(call, workload, patch, revise),
     setEnv: (variables) =>
       revise({ env: withVariables(template, variables), unset: unsetAfter(call, workload, variables) }),
@@ -55,11 +61,43 @@ export function workloadOf(call: Call, cluster: Kubernetes, workload: Workload):
       wanted === container || wanted === '*'
         ? revise({ image })
         : fail(1, `error: unable to find container named "${wanted}"`),
-    restart: () => cluster.restart(workload),
-    undo: (revision) => void (cluster.undo(workload, revision) || fail(1, `error: ${noRevision(workload, revision)}`)),
-    history: () => workload.revisions.map((each) => [each.number, each.template.image]),
-    progress: () => (isSet ? setProgress(workload) : progress(workload)),
+    ...rolloutOf(cluster, workload),
   };
+}
+
+/** What the subcommands of `rollout` do. */
+function rolloutOf(cluster: Kubernetes, workload: Workload): Partial<Resource> {
+  const isSet = workload.kind === 'StatefulSet';
+  const refuse = (why: string): never =>
+    fail(1, `error: ${workload.kind.toLowerCase()}s.apps "${workload.name}" ${why}`);
+  return {
+    restart() {
+      if (workload.isPaused) refuse("can't restart paused deployment (run rollout resume first)");
+      cluster.restart(workload);
+    },
+    undo(revision) {
+      if (workload.isPaused)
+        fail(
+          1,
+          "error: you cannot rollback a paused deployment; resume it first with 'kubectl rollout resume' and try again",
+        );
+      if (revision === workload.revisions.at(-1)?.number)
+        return `skipped rollback (current template already matches revision ${revision})`;
+      return cluster.undo(workload, revision) ? 'rolled back' : fail(1, `error: ${noRevision(workload, revision)}`);
+    },
+    pause(isPaused) {
+      if (isSet) refuse(`${isPaused ? 'pausing' : 'resuming'} is not supported`);
+      if (!setPaused(workload, isPaused)) refuse(isPaused ? 'is already paused' : 'is not paused');
+    },
+    history: () => workload.revisions.map((each) => [each.number, each.template.image]),
+    progress: () => (isSet ? setProgress(workload) : progress(cluster, workload)),
+  };
+}
+
+function setPaused(workload: Workload, isPaused: boolean): boolean {
+  workload.isPaused ??= false;
+  workload.hasHeldRevision &&= isPaused;
+  return set(workload, 'isPaused', isPaused);
 }
 
 function scale(call: Call, workload: Workload, given: unknown): boolean {
@@ -115,8 +153,9 @@ function patchWorkload(
     ...(containers === undefined ? {} : patchedContainer(call, workload, containers)),
     ...(restarts && { restartedUs: call.fleet.world.nowUs }),
   };
-  workload.isPaused ??= false;
-  return [scale(call, workload, replicas), set(workload, 'isPaused', flag(paused)), revise(changes)].includes(true);
+  // A stateful set has no such field, and the API drops it.
+  const isPaused = flag(paused) && workload.kind === 'Deployment';
+  return [scale(call, workload, replicas), setPaused(workload, isPaused), revise(changes)].includes(true);
 }
 
 /** Containers are merged by their names: one of another name would be added, and lacks an image. */
@@ -148,12 +187,15 @@ function patchedContainer(call: Call, workload: Workload, given: unknown): Parti
   };
 }
 
-function progress(workload: Workload): string {
+function progress({ world }: Kubernetes, workload: Workload): string {
   const { name, replicas, pods, template } = workload;
   const subject = `deployment "${name}"`;
-  if (isRolledOut(workload)) return `${subject} successfully rolled out\n`;
+  const counted = pods.filter((pod) => (workload.isStrict === true ? isActive(pod) : pod.phase !== 'Evicted'));
+  if (isRolledOut({ ...workload, pods: counted })) return `${subject} successfully rolled out\n`;
+  if (conditionsOf(workload, world.nowUs).some(({ reason }) => reason === 'ProgressDeadlineExceeded'))
+    return `error: ${subject} exceeded its progress deadline\n`;
   const fresh = pods.filter((pod) => isActive(pod) && pod.template === template);
-  const old = pods.filter((pod) => pod.phase !== 'Evicted').length - fresh.length;
+  const old = counted.length - fresh.length;
   const waiting = (what: string): string => `Waiting for ${subject} rollout to finish: ${what}...\n`;
   if (fresh.length < replicas) return waiting(`${fresh.length} out of ${replicas} new replicas have been updated`);
   if (old > 0) return waiting(`${old} old replicas are pending termination`);
