@@ -163,6 +163,7 @@ describe('firedrill runbook', { timeout: 120_000 }, () => {
       return (await check(text, '--stand-ins', 'never')).report.problems.map(({ verdict }) => verdict);
     };
     expect(await verdicts('billing', 'billing')).toEqual(['wrong', 'wrong']);
+    expect(await verdicts('billing', '<app>')).toEqual(['not-checked', 'not-checked']);
     expect(await verdicts('billing', 'search', 'coordinater')).toEqual(['not-checked', 'not-checked', 'wrong']);
   });
 

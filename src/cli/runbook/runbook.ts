@@ -38,6 +38,8 @@ interface Result extends Reading {
   readonly steps: readonly SkeletonStep[];
   /** How many of the commands that worked name a service of the system. */
   readonly namingItsParts: number;
+  /** Whether any line does. */
+  readonly namesAPart: boolean;
 }
 
 const KUBECTL = /\bkubectl /;
@@ -57,7 +59,8 @@ export async function runbook(options: RunbookOptions, out: CommandOutput, engin
   let reading = readWith(options.standIns === 'always');
   if (options.standIns === 'auto' && describesAnotherSystem(text, reading)) reading = readWith(true);
   const { plan } = reading;
-  reading = { ...reading, problems: weighMissing(reading.problems, isMentioned(plan, text)) };
+  const mention = isMentioned(plan, text) ? 'system' : isBuiltIn(plan) && reading.namesAPart ? 'service' : 'none';
+  reading = { ...reading, problems: weighMissing(reading.problems, mention) };
   if (reading.total === 0)
     throw new UserError(`${file} has no shell commands to run`, 'put them in a block that begins with ```sh');
   if (write !== null) writeNew(write, skeleton(basename(write, extname(write)), file, plan, reading.steps));
@@ -104,6 +107,7 @@ function read(plan: RunPlan, blocks: readonly CodeBlock[], options: RunbookOptio
   return {
     plan,
     namingItsParts: reader.worked.filter((text) => reader.layout.isNamedIn(text)).length,
+    namesAPart: blocks.some(({ lines }) => lines.some((line) => reader.layout.isNamedIn(line))),
     total,
     problems: problems.sort((one, other) => one.line - other.line),
     skippedBlocks,

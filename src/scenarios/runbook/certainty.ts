@@ -68,18 +68,19 @@ function ofMissing(judgement: Judgement, stderr: string, names: readonly string[
   return { ...judgement, missing };
 }
 
+/** What else shows that a runbook is about a built-in system: it has the system's name, or that of one of its services. */
+export type Mention = 'system' | 'service' | 'none';
+
 /**
- * One missing name, in a runbook whose other hosts, files and objects all exist, is a slip or is out of date. With more, the
- * simulated system may just as well be a part of the real one. `isComplete`: the system is a model of this very runbook's.
+ * One missing name, in a runbook whose other commands all ran, is a slip or is out of date. Otherwise the simulated system may
+ * just as well be a part of the real one, or another system.
  */
-export function weighMissing<Problem extends Certain>(problems: readonly Problem[], isComplete: boolean): Problem[] {
-  const lacks = problems.flatMap(({ missing, kind, message }) => {
-    const isOutside = /outside the simulated|only some of a real one's files|^the service /.test(message);
-    return missing ?? (isOutside || (kind === 'unknown-resource' && !message.includes('did you mean')) ? message : []);
-  });
-  const isSure = isComplete || new Set(lacks).size === 1;
+export function weighMissing<Problem extends Certain>(problems: readonly Problem[], mention: Mention): Problem[] {
+  const isAlone = new Set(problems.flatMap(({ missing }) => missing ?? [])).size === 1;
+  const haveAllRun = problems.every(({ verdict, kind }) => verdict === 'wrong' || kind === 'never-ends');
+  const isSure = mention === 'system' || (isAlone && (haveAllRun || mention === 'service'));
   return problems.map(({ missing, ...problem }) => {
-    const doubt = 'the system lacks several things that the runbook names, so its config may be incomplete';
+    const doubt = 'the simulated system may have less than the one that the runbook describes';
     return (missing === undefined || isSure ? problem : { ...problem, ...doubted(problem, doubt) }) as Problem;
   });
 }

@@ -71,12 +71,10 @@ function podDocument(call: Call, cluster: Kubernetes, pod: Pod): Document {
     ) as Document),
     spec: { containers: [container], nodeName: pod.node?.machine.name, volumes },
     status: {
-      conditions: Object.entries({
-        Initialized: machine !== null,
-        Ready: ready,
-        ContainersReady: ready,
-        PodScheduled: machine !== null,
-      }).map(([type, holds]) => ({ status: holds ? 'True' : 'False', type })),
+      conditions: ['Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map((type) => ({
+        status: (type.endsWith('Ready') ? ready : machine !== null) ? 'True' : 'False',
+        type,
+      })),
       containerStatuses: [
         { image: pod.template.image, lastState, name: workload.container, ready, restartCount: pod.restarts, state },
       ],
