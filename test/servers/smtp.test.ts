@@ -21,7 +21,7 @@ describe('smtp()', () => {
   const auth = { user: 'shop', pass: 'secret' };
 
   it.each([
-    [{ port: 1025, ignoreTLS: true }, {}],
+    [{ port: 1025, ignoreTLS: true, auth: { user: '', pass: '' } }, {}],
     [{ port: 587, requireTLS: true, auth, authMethod: 'LOGIN' }, {}],
     [{ port: 465, auth }, {}],
     [

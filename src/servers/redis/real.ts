@@ -80,6 +80,12 @@ export class RealRedis {
     this.exchange(() => 'its end');
   }
 
+  /** Ends the process that servers are forked from. */
+  close(): void {
+    this.isUp = false;
+    this.daemon.stop();
+  }
+
   /** Why the server has ended by itself. */
   lastWords(): string {
     return this.data.logTail() || this.daemon.logTail();

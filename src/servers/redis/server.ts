@@ -67,6 +67,10 @@ export class RedisServer implements Server {
     this.real.kill();
   }
 
+  close(): void {
+    this.real.close();
+  }
+
   beginRun(): ServerRun {
     const { real, settings } = this;
     real.kill();

@@ -4,7 +4,8 @@ import type { StreamEnd, StreamEvents } from '../../node/syscalls.ts';
 const TLS_HELLO = 'FIREDRILL-TLS hello';
 const TLS_ACCEPT = 'FIREDRILL-TLS accept {}\n';
 const GREETING = '220 firedrill ESMTP';
-const EXTENSIONS = ['8BITMIME', 'SMTPUTF8', 'AUTH PLAIN LOGIN XOAUTH2'];
+/** On other ports no login is offered, because a sender that is set up for development has no password to give. */
+const LOGIN_PORTS = [465, 587, 2_525];
 
 export interface Envelope {
   readonly from: string;
@@ -83,11 +84,17 @@ export class Session implements StreamEvents {
     return `334 ${method === 'LOGIN' ? btoa(hasFirst ? 'Password:' : 'Username:') : ''}`;
   }
 
+  private extensions(): string {
+    const login = LOGIN_PORTS.includes(this.end.local.port) ? ['AUTH PLAIN LOGIN XOAUTH2'] : [];
+    const lines = ['firedrill', '8BITMIME', ...login, ...(this.isSecure ? [] : ['STARTTLS'])];
+    return `${lines.map((each) => `250-${each}\r\n`).join('')}250 SMTPUTF8`;
+  }
+
   private answer(verb: string | undefined, line: string): string {
     const address = /:\s*<?([^\s<>]*)/.exec(line)?.[1] ?? '';
     switch (verb) {
       case 'EHLO':
-        return `${['firedrill', ...EXTENSIONS].map((each) => `250-${each}\r\n`).join('')}250 ${this.isSecure ? 'HELP' : 'STARTTLS'}`;
+        return this.extensions();
       case 'STARTTLS':
         return '220 ready';
       case 'MAIL':

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { UserError } from '../../plan/user-error.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
 import type { Played } from './journey.ts';
@@ -7,7 +8,7 @@ const LOG_LINES = 8;
 
 /** What a service sent is shown as text, and cannot steer the terminal. */
 const printable = (text: string): string =>
-  text
+  stripVTControlCharacters(text)
     .replace(/\s+/g, ' ')
     .replace(/\p{Cc}/gu, '?')
     .trim();
@@ -35,7 +36,7 @@ export function checkFirstPlay(subject: ProgramsSubject): void {
     `${journey.file}:${step.line}: the journey fails without faults: ${what}`,
     ...(body === '' ? [] : [`body: ${body}`]),
     ...(ending === '' ? [] : [`the run ended with: ${printable(ending)}`]),
-    ...(isOfService ? stateOf(subject, status === 0) : []),
+    ...(isOfService ? stateOf(subject, status === 0 && ending === '') : []),
   ];
   const remedy = `correct the request or the service${status > 0 ? `, or put # @expect ${status} above the request` : ''}`;
   throw new UserError(lines.join('\n  '), remedy);
@@ -52,7 +53,9 @@ function stateOf(subject: ProgramsSubject, withPorts: boolean): string[] {
   return subject.servers.flatMap((host) => {
     const { name } = subject.world.machines[host]!;
     const ports = [...(subject.journeys!.known.ports.get(host) ?? [])].join(', ') || 'no port';
-    const logs = subject.evidence.logs(host).slice(-LOG_LINES);
+    // The frames of a stack would push the error itself out.
+    const lines = subject.evidence.logs(host).filter((line) => !/^(at .*|\W*)$/.test(printable(line)));
+    const logs = lines.slice(-LOG_LINES);
     return [
       ...(withPorts ? [`${name} listens on ${ports}`] : []),
       ...logs.map((line) => `${name} printed: ${printable(line).slice(0, 300)}`),

@@ -1,6 +1,7 @@
 /** One system for all journeys of a definition. Each journey has its own first run, and a plan names its journey. */
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
+import type { FirstRun } from '../../engine/first-run.ts';
 import type { System } from '../../engine/system.ts';
 import { collecting, type Diagnostic, InputError } from '../../plan/input/diagnostics.ts';
 import { readText } from '../../plan/input/text.ts';
@@ -71,6 +72,7 @@ export function joined(systems: ReadonlyMap<Journey, System>, definition: System
     ...first,
     digest: first.digest!.replace(/^\w+/, createHash('sha256').update(digests.join()).digest('hex').slice(0, 8)),
     settings: { ...first.settings, journey: journeys[0]!.name, users: 0 },
+    firstRun: firstRunOf(systems),
     draw(seed) {
       // Seeds take the journeys in turn, in an order that changes, so that no kind of seed always meets the same one.
       const round = stream(Math.floor((seed - 1) / journeys.length), 'journeys').shuffle(journeys);
@@ -87,6 +89,22 @@ export function joined(systems: ReadonlyMap<Journey, System>, definition: System
     },
   };
   return Object.assign(whole, { [JOURNEYS]: journeys });
+}
+
+/** The system does work if any of its journeys does. */
+function firstRunOf(systems: ReadonlyMap<Journey, System>): FirstRun {
+  const runs = [...systems].map(([{ file }, { firstRun }]) => ({ file, ...firstRun! }));
+  const { noWork, remedy, isFutile } = runs.find((run) => run.noWork === '') ?? runs[0]!;
+  const reached = new Map<string, number>();
+  for (const [mark, count] of runs.flatMap((run) => run.reached)) reached.set(mark, (reached.get(mark) ?? 0) + count);
+  return {
+    noWork,
+    remedy,
+    isFutile,
+    errors: runs.flatMap(({ file, errors }) => errors.map((line) => (runs.length > 1 ? `${file}: ${line}` : line))),
+    reached: [...reached],
+    acknowledged: runs.reduce((sum, run) => sum + run.acknowledged, 0),
+  };
 }
 
 function withFewerUsers(plan: RunPlan): RunPlan[] {

@@ -2,6 +2,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { OutsideRequest } from '../../servers/outside/protocol.ts';
 import type { OutsideRun } from '../../servers/outside/run.ts';
 import type { Server } from '../../servers/server.ts';
+import type { Mail } from '../../servers/smtp/mail.ts';
 
 /** The options of a system that also hold for a server's own programs, such as a migration. */
 export interface LoadingOptions {
@@ -35,6 +36,8 @@ export interface Queries {
   /** Runs a command on a `redis()` host and returns its reply. */
   // biome-ignore lint/suspicious/noExplicitAny: only the caller knows the reply
   command<Reply = any>(host: string, ...words: readonly (string | number)[]): Reply;
+  /** The messages that all `smtp()` hosts have accepted, or the one named, in order. */
+  mail(host?: string): Mail[];
 }
 
 /** What `atEnd` can ask the outside APIs. */

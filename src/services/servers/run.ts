@@ -25,7 +25,7 @@ export interface PlacedServer {
 /** The real servers of one run. */
 export class RunningServers {
   readonly faults: ServerFaults;
-  readonly queries: Queries & { mail(host?: string): Mail[] };
+  readonly queries: Queries;
   /** Gets the stops of all sessions, in a trial of the search for races. It must be set before the run starts. */
   steer: ((stop: Stop) => void) | undefined;
   private readonly world: World;
