@@ -37,6 +37,8 @@ interface ExercisedFault {
 /** What runs have exercised while their clients were at work. */
 export interface Exercised {
   readonly runs: number;
+  /** False for a built-in model, of which only operations and faults are known. */
+  readonly isCounted: boolean;
   /** The most frequent first. */
   readonly routes: readonly ExercisedRoute[];
   /** Changes of data while several routes were served, or none, so that no route is named for them. */
@@ -88,6 +90,7 @@ export class ExerciseSum {
       }));
     const counts = {
       runs: this.runs,
+      isCounted: total('runs') > 0,
       routes: this.routeList(),
       otherChanges: total('changes'),
       operations: this.operations,
@@ -176,7 +179,8 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
     ...(fileWrites > 0 ? [`${countText(fileWrites, 'write')} to disks`] : []),
   ];
   return [
-    `Work: ${work.join('; ') || 'no request, operation or message was seen'}`,
+    // Runs that an earlier release has stored did not count their work.
+    ...(work.length === 0 && !exercised.isCounted ? [] : [`Work: ${work.join('; ') || 'no request, operation or message was seen'}`]),
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
     `Faults: ${faultsText(faults, some)}`,
   ];

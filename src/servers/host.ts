@@ -175,6 +175,10 @@ class Host implements ServerHost, Owner {
     isInEvent = false;
   }
 
+  rejected(error: string): void {
+    this.faults.listener?.rejects(this.machine.id, error);
+  }
+
   inForce(kind: string): FaultParams | undefined {
     return this.faults.inForce(this.machine.id, kind);
   }

@@ -129,6 +129,8 @@ export interface ServerHost {
   readonly isSteered: boolean;
   /** A session of a steered server stands still, until the search lets it go on. That may be at once. */
   stop(stop: Stop): void;
+  /** The server has answered a statement with an error. Those of the run without faults are shown to the user. */
+  rejected(error: string): void;
   /** The parameters of a lasting fault while it is in force, also after a restart of the host. */
   inForce(kind: string): FaultParams | undefined;
   /** Whether the faults are over, so that a stop of the host is the last restart of all services. */

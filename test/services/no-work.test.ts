@@ -130,6 +130,14 @@ describe('with a database', () => {
     expect(firstRunErrors).toEqual(['GET /broken got 500: no such table']);
   });
 
+  it('counts the statements and commits of PostgreSQL, and shows those that it rejected', async () => {
+    const api = new URL('../fixtures/postgres/swallowing.mjs', import.meta.url);
+    const more = { services: { api, db: postgres({ setup: 'CREATE TABLE items (n int)' }) } };
+    const { exercised, firstRunErrors } = await run('', client(undefined, `{ method: 'POST' }`), more, 1);
+    expect(exercised.lines[1]).toBe('Data: changed by POST /items; db got 24 statements and made 12 commits');
+    expect(firstRunErrors).toEqual(['db rejected a statement: 42P01 relation "itmes" does not exist (12 times)']);
+  });
+
   it('a write after the answer reaches it', async () => {
     const api = REDIS + server(`answer(202); setTimeout(() => ask('INCR n'), 5)`);
     expect(await run(api, client(), { services: { cache: redis() } })).toMatchObject({ passed: 2 });
@@ -166,6 +174,7 @@ export default defineSystem({ services: { api: 'api.js' }, clients: { client: 'c
         code: 2,
         out: expect.stringContaining('all 12 requests got 401'),
       });
+    expect(readFileSync(join(cwd, 'reports/gate/summary.md'), 'utf8')).toContain('Subject: the code of app');
     expect(firedrillIn(cwd, 'report', 'reports/campaigns.db', '--format', 'markdown').out).toMatch(
       /^# Nothing was tested/,
     );

@@ -67,6 +67,7 @@ export class GateLedger {
     this.accepted = acceptedFailures.waivers;
     this.context = context;
     this.assembly = new ReportAssembly(context);
+    for (const { id, firstRun } of this.drawn) if (firstRun?.isFutile) this.assembly.concerns(id, 'intended');
     this.runs = [];
     this.plans = new Map();
     this.hashes = [];

@@ -47,6 +47,11 @@ export class ReportAssembly {
     this.signatures.add(run);
   }
 
+  /** Names a system in the subject, even if it gets no run. */
+  concerns(system: string, profile: string): void {
+    this.ran.set(`${system} ${profile}`, { system, profile });
+  }
+
   subject(): string {
     return `Subject: ${subjectOf([...this.ran.values()])}`;
   }

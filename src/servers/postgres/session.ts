@@ -282,7 +282,7 @@ export class Session {
     if (this.cancelKey.length === 0)
       this.cancelKey = messages.find((each) => typeOf(each) === 'K')?.subarray(5) ?? NO_BYTES;
     const answers = this.statements.received(messages);
-    if (host.isOperated) for (const each of messages) if (typeOf(each) === 'E') this.log(errorFields(each));
+    for (const each of messages) if (typeOf(each) === 'E') this.log(errorFields(each));
     this.narrator.follow(report, messages, answers);
     this.steering?.answered(answers);
     if (this.isReset) return false;
@@ -299,6 +299,7 @@ export class Session {
   /** As the server logs an error. */
   private log(fields: ReadonlyMap<string, string>): void {
     const { last } = this.statements;
+    this.host.rejected(`${fields.get('C')} ${fields.get('M')}`);
     this.host.log(`${fields.get('S')}:  ${fields.get('M')}`);
     if (fields.get('S') === 'ERROR' && last !== null) this.host.log(`STATEMENT:  ${shortened(last.sql)}`);
   }
