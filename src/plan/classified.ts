@@ -80,7 +80,8 @@ export interface LiteralFinding extends Classified, Judgement, Advice {
 
 /** A safe variant. */
 export interface Procedure {
-  readonly follows: 'text' | 'correction';
+  /** `own`: the scenario of a user's system has steps of its own, which no document is known to have. */
+  readonly follows: 'text' | 'correction' | 'own';
   /** `mend`: at least one step only tells the simulator to end a fault. `none`: there is no repair step. */
   readonly repair: 'commands' | 'mend' | 'none';
 }

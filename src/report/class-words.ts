@@ -110,7 +110,11 @@ export function controlText({ change, names, outcome, others }: Control, propert
 }
 
 export function procedureText({ follows, repair }: Procedure): string {
-  const whose = follows === 'text' ? "follows the document's text" : 'is a corrected procedure';
+  const whose = {
+    text: "follows the document's text",
+    correction: 'is a corrected procedure',
+    own: 'has steps that are not taken from a runbook',
+  }[follows];
   const how = {
     commands: 'repairs with real commands',
     mend: 'uses mend, which removes a fault without showing how',

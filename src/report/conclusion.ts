@@ -32,9 +32,10 @@ function proceduresText(runs: readonly JudgedRun[]): string {
   }
   const { procedures, passed, followText, corrected, useMend } = sumsOf('', runs);
   const head = `${passed === procedures ? '' : `${passed} of `}${procedures} procedures passed`;
-  if (followText + corrected === 0) return `${head}.`;
   const mended = ` ${useMend} ${useMend === 1 ? 'uses' : 'use'} mend, which removes a fault without showing how.`;
-  return `${head}: ${followText} as the document has them and ${corrected} corrected.${useMend === 0 ? '' : mended}`;
+  const kinds =
+    followText + corrected === 0 ? '' : `: ${followText} as the document has them and ${corrected} corrected`;
+  return `${head}${kinds}.${useMend === 0 ? '' : mended}`;
 }
 
 function findingsText(runs: readonly JudgedRun[]): string {

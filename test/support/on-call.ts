@@ -20,14 +20,18 @@ export async function shellOn(defined: DefinedSystem) {
 
 export const fixture = (name: string): URL => new URL(`../fixtures/oncall/${name}`, import.meta.url);
 
-/** Reads a scenario of the system as if it lay beside the fixtures, and gives its plan. */
-export async function planOn(defined: DefinedSystem, yaml: string, variant: Variant = 'safe'): Promise<RunPlan> {
+/** Reads a scenario of the system as if it lay beside the fixtures. */
+export async function scenarioOn(defined: DefinedSystem, yaml: string) {
   const system = (await prepared(defined))!;
   register(system);
   const known = knownNames([], () => [system]);
   const reading = readScenario(`id: x\nsystem: ${defined.name}\n${yaml}`, fileURLToPath(fixture('x.yaml')), known);
   if (!reading.ok) throw new InputError(reading.diagnostics);
-  return toPlan(reading.scenario, variant, 1);
+  return reading.scenario;
+}
+
+export async function planOn(defined: DefinedSystem, yaml: string, variant: Variant = 'safe'): Promise<RunPlan> {
+  return toPlan(await scenarioOn(defined, yaml), variant, 1);
 }
 
 export const resultOf = async (plan: RunPlan, recording = false) => (await runPlan(plan, { recording })).result;

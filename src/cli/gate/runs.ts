@@ -150,11 +150,11 @@ export function gatedRun({ result, wallMs }: PoolRun, second: PoolRun | null): G
 
 /** A failure that lies in one of the user's files is reported with that file and line. */
 function placedFinding({ findings, property }: RunResult): Pick<GateRun, 'placed'> {
-  const { place, step, alert, problem, printed, output } =
+  const { place, step, alert, problem, value, printed, output } =
     findings.find((each) => each.property === property)?.args ?? {};
   if (place === undefined) return {};
   const subject = step === undefined ? `the alert ${alert} does not fire` : `the step ${step} fails`;
-  const cause = String(printed ?? (step === undefined ? (problem ?? '') : `${problem}: ${output}`));
+  const cause = String(printed ?? (step === undefined ? (problem ?? value ?? '') : `${problem}: ${output}`));
   return { placed: [place, subject, cause.trim().replace(/\s+/g, ' ')].filter(Boolean).join(': ') };
 }
 

@@ -5,9 +5,10 @@ import type { RunPlan } from '../../../src/plan/plan.ts';
 import { withoutFaults, withoutResolve } from '../../../src/plan/without.ts';
 import { recordRun } from '../../../src/report/recording/record.ts';
 import { classify } from '../../../src/scenarios/controls/classify.ts';
+import { procedureOf } from '../../../src/scenarios/controls/procedure.ts';
 import { drillProcedure } from '../../../src/scenarios/drill/drill.ts';
 import { runPlan } from '../../../src/scenarios/run.ts';
-import { fixture, planOn, resultOf, shellOn } from '../../support/on-call.ts';
+import { fixture, planOn, resultOf, scenarioOn, shellOn } from '../../support/on-call.ts';
 
 const shop = (env = {}, more: OperationsDefinition = {}) =>
   defineSystem({
@@ -88,6 +89,14 @@ describe('a scenario of a system of programs', () => {
 signals: {must_fire: [{id: WebDown, within: 1m}]}`;
     const { verdict, alertToRecoveryUs } = await resultOf(await planOn(SHOP, text));
     expect([verdict, Math.round(alertToRecoveryUs / 60e6)]).toEqual(['passed', 3]);
+  });
+
+  it.each([
+    ['RUNBOOK.md#roll-back', 'text'],
+    ['deployctl web v1', 'own'],
+    ['RUNBOOK.md#roll-back\\ndeployctl web v1', 'own'],
+  ])('with the step %s follows: %s', async (step, follows) => {
+    expect(procedureOf(await scenarioOn(SHOP, incident('v2', 'WebErrors', step))).follows).toBe(follows);
   });
 
   it('names the line of a misspelled command', async () => {
