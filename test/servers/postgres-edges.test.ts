@@ -23,6 +23,7 @@ const run = (app: object, more: Partial<SystemDefinition> = {}, options?: Postgr
 const logsOf = async (...args: Parameters<typeof run>) => (await run(...args)).logs('app');
 
 it.each([
+  ["SELECT 't'::regclass::oid >= 16384", '[[true]]'],
   ['SHOW lock_timeout', '[["1234ms"]]'],
   ['SHOW max_prepared_transactions', '[["7"]]'],
   ['SELECT host(inet_client_addr()) AS a, inet_server_port()', '[["10.0.0.2",5432]]'],
@@ -37,6 +38,14 @@ it.each([
 it('ends a statement that polls the clock by statement_timeout', async () => {
   const loop = "DO $$ BEGIN WHILE clock_timestamp() < 'infinity' LOOP END LOOP; END $$";
   expect(await logsOf(asking('SET statement_timeout = 20', loop))).toEqual(['[]', '57014']);
+});
+
+it('has a long migration in the past of the run, with other random values', async () => {
+  const insert = 'INSERT INTO ids VALUES (gen_random_uuid(), now())';
+  const options = { setup: 'CREATE TABLE ids (id uuid PRIMARY KEY, at timestamptz)', migrate: asking('60000', insert) };
+  const app = asking('SELECT bool_and(at < now()) FROM ids', insert);
+  const system = defineSystem({ services: { db: postgres(options) }, clients: { app }, faults: [] });
+  expect((await replay(system, 0)).logs('app')).toEqual(['[[true]]', '[]']);
 });
 
 it('names the settings that have no effect', async () => {

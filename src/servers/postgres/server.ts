@@ -17,7 +17,7 @@ const microsecondsOf = (name: string): string =>
   `(extract(epoch FROM current_setting('${name}')::interval) * 1e6)::int8`;
 const TIMES = `SELECT ${microsecondsOf('wal_writer_delay')} AS "walWriterUs",
   ${microsecondsOf('authentication_timeout')} AS "authenticationUs"`;
-const NEED_PROCESSES: readonly string[] = [FAULT.crash, FAULT.slow];
+const NEED_PROCESSES: readonly string[] = [FAULT.crash, FAULT.slow, FAULT.failover];
 
 export interface Configuration {
   readonly version: string;
@@ -50,6 +50,7 @@ export class Postgres implements Server {
   private readonly namesSuperuser: boolean;
   /** The roles in the snapshot that firedrill has made superusers. */
   private superusers: readonly string[] = [];
+  private migrating: PostgresProcess | undefined;
   private isMigrating = false;
   private adminSessions = 0;
 
@@ -70,11 +71,17 @@ export class Postgres implements Server {
     this.saveSchema();
   }
 
+  /** How far the preparation has come, in milliseconds since 1970. */
+  get unixMs(): number {
+    return Math.ceil(this.clock.wallUs / 1_000);
+  }
+
   /** Takes what happens during `migration` into the snapshot. It makes one run on this server, and returns its digest. */
   async migrate(migration: () => Promise<string>): Promise<void> {
     this.isMigrating = true;
     this.digest = hash('sha256', this.digest + (await migration()));
     this.isMigrating = false;
+    this.clock = this.migrating?.clock() ?? this.clock;
     const used = [...(this.names?.used ?? [])];
     if (used.length === 0)
       throw new UserError(
@@ -95,7 +102,13 @@ export class Postgres implements Server {
     const counts = { starts: 0, sessions: 0, transactions: 0 };
     const run = { engine, names, ...listening, usualDatabase: this.database, counts, isMigration, isLatest };
     this.names = names;
-    return { start: (host) => new PostgresProcess(host, run) };
+    return {
+      start: (host) => {
+        const process = new PostgresProcess(host, run);
+        if (isMigration) this.migrating = process;
+        return process;
+      },
+    };
   }
 
   /** The first run has shown which users and databases the programs log in with. */

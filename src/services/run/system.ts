@@ -20,6 +20,9 @@ import { partsOf, type UserSubject } from './subject.ts';
 /** Events bound a run; time need not, and a definition may ask for days. */
 const LIMITS = { ...LIMITS_DEFAULT, virtualUsMax: 2_000 * HOUR };
 
+/** A key of definitions that firedrill makes itself. It gives their run without faults another seed than 0. */
+export const FIRST_SEED = Symbol('first seed');
+
 /** Runs a plan of this system, although other tests of the process may have one of the same name. */
 export async function runOn(system: System, plan: RunPlan, options: RunOptions) {
   let subject: UserSubject | undefined;
@@ -74,7 +77,9 @@ export async function systemFrom(
       return build(engine, options, baseline);
     },
   };
-  const { subject, result } = await runOn(system, blank(0), { recording: false });
+  const { subject, result } = await runOn(system, blank(Reflect.get(definition, FIRST_SEED) ?? 0), {
+    recording: false,
+  });
   baseline = subject.baseline;
   aimed = new Aimed(definition, baseline, traffic);
   const texts = [result.traceHash, definition.atEnd, ...code()];

@@ -6,8 +6,6 @@ import { endOf } from '../run/draw.ts';
 import { choicesOf, crashChoices, FAULT_MS_MAX, type Ground, on, wantedOf } from './choices.ts';
 import { Focused } from './focused.ts';
 
-export type { Suffering } from './choices.ts';
-
 /** Returns what adds the servers' faults to a plan of general faults. */
 export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan {
   const { definition, hosts, baseline } = ground;

@@ -10,7 +10,7 @@ import type { World } from '../../sim/world.ts';
 import type { OutsideApi, SystemDefinition } from '../programs/definition.ts';
 import { checkForm } from '../run/form.ts';
 import { partsOf } from '../run/subject.ts';
-import type { Suffering } from './draw.ts';
+import type { Suffering } from './choices.ts';
 
 /** The program that serves a handler, and where an outside host has it. It is TypeScript until firedrill is built. */
 const SERVE = new URL(`../../servers/outside/serve${extname(import.meta.url)}`, import.meta.url);

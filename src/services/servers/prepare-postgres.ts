@@ -2,17 +2,17 @@ import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { Cluster } from '../../servers/postgres/cluster.ts';
-import type { Engine } from '../../servers/postgres/engine.ts';
 import { install } from '../../servers/postgres/install.ts';
 import { PGliteEngine } from '../../servers/postgres/pglite/engine.ts';
 import { Instance } from '../../servers/postgres/pglite/instance.ts';
 import { Postgres } from '../../servers/postgres/server.ts';
 import { scriptsOf } from '../../servers/postgres/sql-files.ts';
 import type { Server } from '../../servers/server.ts';
+import { mixString } from '../../sim/mix.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
 import { preparePrograms } from '../programs/prepare.ts';
 import { checkForm } from '../run/form.ts';
-import { runOn } from '../run/system.ts';
+import { FIRST_SEED, runOn } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
 import type { PostgresOptions, SqlSource } from './postgres-options.ts';
 
@@ -33,6 +33,9 @@ const FORM = z
   .partial();
 /** Of a failed migration's output, so many last lines are shown. */
 const LOG_LINES = 15;
+/** Nearly all preparations take less virtual time than this. */
+const SETUP_MS = 1_000;
+const MIGRATION_MS = 10_000;
 
 export async function preparePostgres(
   host: string,
@@ -46,22 +49,28 @@ export async function preparePostgres(
   if (isProgram && options.migrate !== undefined) throw new UserError('postgres: migrate is given twice', 'keep one');
   const migrate = isProgram ? setup.migrate : options.migrate;
   const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
-  const setUp = async (engine: Engine, version: string): Promise<Server> => {
-    const server = new Postgres(engine, { port, version, startUnixMs: startMs - 1_000, settings }, scripts);
-    if (migrate !== undefined)
-      await server.migrate(() => runMigration(host, server, migrate, { ...loading, startTime: new Date(startMs) }));
+  const programs = [migrate ?? []].flat();
+  const installed = options.engine === 'pglite' ? undefined : install(options.bin, settings);
+  const setUp = async (startUnixMs: number): Promise<Postgres> => {
+    installed?.daemon.stop();
+    const engine = installed === undefined ? new PGliteEngine(await Instance.create(settings)) : new Cluster(installed);
+    const { version } = installed ?? (engine as PGliteEngine);
+    const server = new Postgres(engine, { port, version, startUnixMs, settings }, scripts);
+    for (const [index, program] of programs.entries()) {
+      // With a seed of its own, no run generates a migrated row's UUID again.
+      const own = { startTime: new Date(server.unixMs), [FIRST_SEED]: mixString(index, `migration of ${host}`) >>> 0 };
+      await server.migrate(() => runMigration(host, server, program, { ...loading, ...own }));
+    }
     return server;
   };
-  if (options.engine === 'pglite') {
-    const engine = new PGliteEngine(await Instance.create(settings));
-    return setUp(engine, engine.version);
-  }
-  const installed = install(options.bin, settings);
   try {
-    const server = await setUp(new Cluster(installed), installed.version);
-    return Object.assign(server, { close: () => installed.daemon.stop() });
+    // The preparation is the past of every run. One that lasts beyond their start is begun again, earlier.
+    const beganMs = startMs - SETUP_MS - programs.length * MIGRATION_MS;
+    const first = await setUp(beganMs);
+    const server = first.unixMs <= startMs ? first : await setUp(beganMs - 2 * (first.unixMs - startMs) - SETUP_MS);
+    return Object.assign(server, { close: () => installed?.daemon.stop() });
   } catch (error) {
-    installed.daemon.stop();
+    installed?.daemon.stop();
     throw error;
   }
 }
@@ -71,7 +80,7 @@ async function runMigration(
   host: string,
   server: Server,
   program: Entry | Program,
-  shared: Partial<SystemDefinition>,
+  shared: Partial<SystemDefinition> & { readonly [FIRST_SEED]: number },
 ): Promise<string> {
   const client = `${host}-migration`;
   let hasEnded = false;
@@ -85,7 +94,7 @@ async function runMigration(
     },
   });
   if (hasEnded) return system.digest ?? '';
-  const { result, subject } = await runOn(system, system.draw(0), { recording: false });
+  const { result, subject } = await runOn(system, system.draw(shared[FIRST_SEED]), { recording: false });
   const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
   const lines = subject.evidence.logs(subject.evidence.machine(client).id).slice(-LOG_LINES);
   throw new UserError(

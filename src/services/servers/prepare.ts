@@ -6,8 +6,9 @@ import type { Definition } from '../definition.ts';
 import type { Baseline } from '../run/draw.ts';
 import { startMsOf } from '../run/form.ts';
 import { storyLines } from '../run/story.ts';
+import type { Suffering } from './choices.ts';
 import { isServerPart, type LoadingOptions } from './definition.ts';
-import { type Suffering, serverFaultGenerator } from './draw.ts';
+import { serverFaultGenerator } from './draw.ts';
 import type { PlacedServer } from './run.ts';
 
 const isServerFault = (kind: unknown): boolean => /^(postgres|redis|outside)\./.test(String(kind));

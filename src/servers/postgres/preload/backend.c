@@ -155,6 +155,14 @@ static void on_transaction_event(int event, void *argument) {
     park(COMMITS, NEVER);
 }
 
+// A backend takes itself for one without a postmaster, and would then give users' objects the OIDs of built-in ones.
+static void skip_builtin_oids(void) {
+  enum { FIRST_NORMAL_OID = 16384 };
+  // The variable has a new name from version 17 on. It begins with the next OID, and how many more are reserved.
+  uint32_t *next = *(uint32_t **)(dlsym(RTLD_DEFAULT, "TransamVariables") ?: postgres_symbol("ShmemVariableCache"));
+  if (next[0] < FIRST_NORMAL_OID) next[0] = FIRST_NORMAL_OID, next[1] = 0;
+}
+
 void become_backend(int socket) {
   client = socket;
   extend(&output, sizeof(struct report));
@@ -165,6 +173,7 @@ void become_backend(int socket) {
   *POSTGRES(pid_t *, "PostmasterPid") = 1;
   on_exit(report_exit, NULL);
   prefault_heap();
+  skip_builtin_oids();
   POSTGRES(void (*)(void (*)(int, void *), void *), "RegisterXactCallback")(on_transaction_event, NULL);
   hook_statements();
 }
