@@ -16,7 +16,7 @@ import {
 export const STEP_PROPERTY = 'INV-STEP-AS-EXPECTED';
 
 /** Nothing fails under this id, so a run that ends only at it goes on to its end. */
-const NO_PROPERTY = 'INV-NONE';
+const NO_PROPERTY = 'none';
 
 /** All of a user's own checks share these properties, and each check's name is the finding's `site`. */
 const NAMED_BY_USERS: readonly string[] = ['INV-AT-END', 'INV-ALWAYS'];
