@@ -26,6 +26,7 @@ const LONG = [
   'test/node/like-node.test.ts',
   'test/services/{accept,checks,examples,explore-loop}.test.ts',
   'test/services/oncall/{containers,scenarios,servers,strictness}.test.ts',
+  'test/services/races/{search,commands}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{outside,redis-differential}.test.ts',
   'test/tutorial.test.ts',

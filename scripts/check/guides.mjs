@@ -28,6 +28,8 @@ function freshFolder() {
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }\n');
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true });
   symlinkSync(root, join(folder, 'node_modules/firedrill'));
+  for (const name of ['express', 'pg'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   symlinkSync('../firedrill/dist/cli/main.js', join(folder, 'node_modules/.bin/firedrill'));
   const env = { ...process.env, GIT_AUTHOR_DATE: '@0 +0000', GIT_COMMITTER_DATE: '@0 +0000' };
   const git = (line) => execFileSync('git', line.split(' '), { cwd: folder, env, stdio: 'ignore' });

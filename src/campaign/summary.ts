@@ -1,7 +1,7 @@
 import { isLost } from '../plan/result.ts';
 import { isWorkMark } from '../plan/work-marks.ts';
 import { NONDETERMINISM } from './run-row.ts';
-import type { CampaignStore } from './store/campaign-store.ts';
+import { type CampaignStore, FIRST_INDEX } from './store/campaign-store.ts';
 import type { RunRow } from './store/rows.ts';
 
 /** Shares of inconclusive runs above which a campaign proves too little (R19). A reason without a bar allows none. */
@@ -89,7 +89,7 @@ export function summarise(
   let failedLeftOut = 0;
   let accepted = 0;
   const firstUnexpected = new Map<string, number>();
-  for (let from = 0; from < storedTo; from += CHUNK) {
+  for (let from = FIRST_INDEX; from < storedTo; from += CHUNK) {
     for (const stored of store.runs(id, from, from + CHUNK - 1)) {
       const row = isAccepted(stored) ? { ...stored, expected: true } : stored;
       if (row !== stored && row.index < comparedTo) accepted++;

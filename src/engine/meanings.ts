@@ -9,5 +9,7 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-NO-EXCEPTION': 'a process died of an uncaught exception',
   'INV-ALWAYS': 'a condition that must always hold is false',
   'INV-CHECK': 'a built-in check found that a service does not recover after the faults have ended',
+  'INV-NO-RACE': 'two requests at once end in a way in which they never end one after the other',
+  'INV-ALL-OR-NOTHING': 'an interrupted request stays half done, even after the client has retried it',
   'INV-AT-END': 'the check at the end of the run found something wrong',
 };

@@ -34,5 +34,6 @@ export type OperatorStep = OperatorPlan['steps'][number];
 export type SchedulingPlan = Part<'scheduling'>;
 export type StandbyPlan = NonNullable<ClusterPlan['standbys']>;
 export type Target = FaultPlan['target'];
+export type TrialPlan = Part<'trial'>;
 export type Trigger = FaultPlan['trigger'];
 export type WorkloadPlan = Part<'workload'>;

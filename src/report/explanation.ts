@@ -11,6 +11,17 @@ export interface Explanation {
   readonly notes: readonly string[];
   /** What `firedrill why` found, where it was run. */
   readonly odds?: Odds;
+  /** Of a finding of the search for races. It stands before the steps. */
+  readonly comparison?: Comparison;
+}
+
+/** How a trial differs from the runs in which its requests came one after the other, or were not interrupted. */
+export interface Comparison {
+  /** The two requests, or a request and its retry. */
+  readonly lanes: readonly string[];
+  /** The trial first. Each has a status for each lane. */
+  readonly statuses: readonly { readonly label: string; readonly values: readonly string[] }[];
+  readonly differences: readonly { readonly against: string; readonly lines: readonly string[] }[];
 }
 
 export const STEPS_MAX = 10;
@@ -31,6 +42,8 @@ export interface Step {
   readonly source?: string;
   /** How the odds of the failure change at this step or just after it, in words. */
   readonly jump?: string;
+  /** The request of the `comparison` that it belongs to. */
+  readonly lane?: number;
 }
 
 /** How often the same failure follows when the run is kept up to a moment and continued at random. */
@@ -77,7 +90,8 @@ export function stepText({ actor, text, source }: Step): string {
 const ACTOR_WIDTH_MAX = 20;
 
 /** The explanation as lines for a terminal, a log or an error message. */
-export function explanationLines({ headline, steps, notes }: Explanation, paint: Painter = painter(false)): string[] {
+export function explanationLines(explanation: Explanation, paint: Painter = painter(false)): string[] {
+  const { headline, comparison, steps, notes } = explanation;
   const widthOf = (texts: readonly string[]): number => Math.max(0, ...texts.map(({ length }) => length));
   const timeWidth = widthOf(steps.map(({ atUs }) => secondsText(atUs)));
   const actorWidth = widthOf(steps.map(({ actor }) => actor).filter(({ length }) => length <= ACTOR_WIDTH_MAX));
@@ -92,7 +106,21 @@ export function explanationLines({ headline, steps, notes }: Explanation, paint:
       ...(step.jump === undefined ? [] : [`${indent}${paint.bad(`>>> ${step.jump}`)}`]),
     ];
   });
-  return [oneLine(headline), '', ...lines, ...(notes.length === 0 ? [] : ['']), ...notes.map(oneLine)];
+  const compared = comparison === undefined ? [] : [...comparisonLines(comparison), ''];
+  return [oneLine(headline), '', ...compared, ...lines, ...(notes.length === 0 ? [] : ['']), ...notes.map(oneLine)];
+}
+
+/** A table of the statuses, and then the cells that differ. */
+export function comparisonLines({ lanes, statuses, differences }: Comparison): string[] {
+  const columns = [['', ...lanes.map(oneLine)], ...statuses.map(({ label, values }) => [label, ...values])];
+  const padded = columns.map((cells) =>
+    cells.map((cell) => cell.padEnd(Math.max(...cells.map(({ length }) => length)))),
+  );
+  return [
+    ...padded[0]!.map((_, row) => `  ${padded.map((cells) => cells[row]).join('   ')}`.trimEnd()),
+    '',
+    ...differences.flatMap(({ against, lines }) => [`  ${against}:`, ...lines.map((line) => `    ${oneLine(line)}`)]),
+  ];
 }
 
 function tone({ kind }: Step, paint: Painter): (text: string) => string {

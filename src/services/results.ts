@@ -17,6 +17,8 @@ export interface ExploreOptions {
   readonly shrinkMs?: number;
   /** Goes on after a failure, and rejects at the end with each distinct failure once. */
   readonly all?: boolean;
+  /** Runs one part only: the search for races in the journeys, or the seeds. */
+  readonly only?: 'races' | 'seeds';
   /** Names of `sometimes` that some run must reach. */
   readonly mustReach?: readonly string[];
   /** The folder of kept failures (`firedrill corpus add`), which run first. The default is `corpus`. */
@@ -56,6 +58,33 @@ export interface FoundFailure {
   readonly bundle: string | null;
 }
 
+/** A difference that the search for races has seen, and that does not fail a run. */
+export interface RaceNote {
+  /** One of the grades in docs/reference/races.md. */
+  readonly grade: string;
+  readonly text: string;
+  /** Other requests that show the same. */
+  readonly alsoWith: readonly string[];
+}
+
+/** What the search for races and half-done requests has done. */
+export interface RaceSearch {
+  /** The requests of the journeys that change something. */
+  readonly writes: number;
+  readonly pairs: number;
+  readonly interleavings: number;
+  readonly interruptions: number;
+  /** Each with the requests that seem to show it. A fresh run has confirmed the first of them. */
+  readonly findings: readonly { readonly site: string; readonly requests: readonly string[] }[];
+  readonly notes: readonly RaceNote[];
+  /** What was not tried, with the reason. */
+  readonly leftOut: readonly string[];
+  /** Tables and columns that change by themselves, or differ between equal runs. */
+  readonly notCompared: readonly string[];
+  /** The entries of `races.ignore` that match nothing. */
+  readonly unknownIgnores: readonly string[];
+}
+
 /** The result of `explore` when nothing failed, except what is accepted. */
 export interface Explored {
   readonly passed: number;
@@ -76,6 +105,8 @@ export interface Explored {
   readonly unsupported: readonly UnsupportedUse[];
   /** What these runs could not test, in sentences. */
   readonly caveats: readonly string[];
+  /** Present if the search for races has run. */
+  readonly races?: RaceSearch;
   /** A hash of the traces of all runs. */
   readonly hash: string;
 }
@@ -97,6 +128,8 @@ export interface Replayed {
 /** The error with which `explore` rejects when a run fails. Its message has the steps of the shrunk failure. */
 export class RunFailure extends Error {
   override readonly name = 'RunFailure';
+  /** Present if the search for races has run. */
+  races?: RaceSearch;
   readonly seed: number;
   /** The name that was given to `fail` or `always`, or where a program crashed. */
   readonly failure: string;

@@ -48,6 +48,10 @@ const drawn = z
         'the system to generate plans for; by default the first of rehearsals.systems, else those of the config',
       ),
     strategies: z.array(z.enum(STRATEGIES)).min(1).default(['portfolio']),
+    races: z
+      .boolean()
+      .optional()
+      .describe('false leaves out the search for races, with which a system of journeys begins'),
   })
   .refine(({ seeds, time }) => (seeds === undefined) !== (time === undefined), {
     error: 'is without a size, or has two: give seeds or time',

@@ -14,6 +14,9 @@ import { decodeRun, type StoredRun } from './run-codec.ts';
 import { checkpoint, RunWriter } from './run-writer.ts';
 import { storeError } from './store-error.ts';
 
+/** The findings of the search for races are stored from this index on. The runs of seeds begin at 0. */
+export const FIRST_INDEX = -1_024;
+
 interface StoredCampaign {
   readonly id: number;
   readonly spec: string;
@@ -120,7 +123,10 @@ export class CampaignStore {
   /** What a resumed campaign need not run again. */
   storedIndexes(id: number): Set<number> {
     return this.guarded(
-      () => new Set(this.database.prepare('SELECT idx FROM run WHERE campaign = ?').pluck().all(id) as number[]),
+      () =>
+        new Set(
+          this.database.prepare('SELECT idx FROM run WHERE campaign = ? AND idx >= 0').pluck().all(id) as number[],
+        ),
     );
   }
 

@@ -15,6 +15,7 @@ export interface ExploreCommandOptions {
   readonly forUs: number | null;
   readonly reports: string | undefined;
   readonly all: boolean;
+  readonly only: 'races' | 'seeds' | undefined;
   readonly shrinkUs: number | null;
   readonly json: boolean;
 }
@@ -26,6 +27,7 @@ type Ended = { readonly system: string; readonly message: string } & (
       readonly seed: number;
       readonly failure: string;
       readonly failures: readonly FoundFailure[];
+      readonly races: RunFailure['races'];
     }
   | { readonly verdict: 'inconclusive' | 'nondeterministic' }
 );
@@ -52,9 +54,10 @@ export async function explore(options: ExploreCommandOptions, out: CommandOutput
       `use one of ${systems.map(({ name }) => name).join(', ')}`,
     );
   const ends: Ended[] = [];
-  const { reports, all, shrinkUs } = options;
+  const { reports, all, only, shrinkUs } = options;
   const how = {
     all,
+    ...(only !== undefined && { only }),
     ...(reports !== undefined && { reports }),
     ...(shrinkUs !== null && { shrinkMs: shrinkUs / 1_000 }),
   };
@@ -91,12 +94,15 @@ async function ended(system: string, exploring: Promise<Explored>): Promise<Ende
     const explored = await exploring;
     const idle = explored.vacuous === 0 ? '' : `; in ${explored.vacuous} more, no fault took effect`;
     const known = explored.accepted === 0 ? '' : `; ${explored.accepted} ended in an accepted failure`;
-    const lines = [`${explored.passed} seeds passed${idle}${known}`, ...explored.exercised.lines];
+    const hasSeeds = explored.races === undefined || explored.events > 0;
+    const lines = hasSeeds
+      ? [`${explored.passed} seeds passed${idle}${known}`, ...explored.exercised.lines]
+      : [`passed${explored.accepted === 0 ? '' : `, with ${explored.accepted} accepted`}; no seed was run`];
     return { system, verdict: 'passed', message: lines.join('\n  '), ...explored };
   } catch (error) {
     if (!(error instanceof Error) || isUserError(error)) throw error;
-    const { message, name, seed, failure, failures } = error as Error & Omit<RunFailure, 'name'>;
-    if (name === 'RunFailure') return { system, verdict: 'failed', message, seed, failure, failures };
+    const { message, name, seed, failure, failures, races } = error as Error & Omit<RunFailure, 'name'>;
+    if (name === 'RunFailure') return { system, verdict: 'failed', message, seed, failure, failures, races };
     if (name === 'NothingProved') return { system, verdict: 'inconclusive', message };
     if (name === 'NotRepeatable') return { system, verdict: 'nondeterministic', message };
     throw error;

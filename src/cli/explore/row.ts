@@ -5,13 +5,14 @@ import type { ExploreCommandOptions } from './explore.ts';
 export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreCommandOptions }> = {
   name: 'explore',
   usage: 'explore',
-  summary: 'run your system on many seeds until one fails, and shrink that failure',
+  summary: 'search your system for races, then run seeds until one fails, and shrink that failure',
   positionals: [],
   options: [
     value('system', 'only this system of the config'),
     value('seed', 'one seed'),
     value('seeds', 'how many seeds, or a range with both ends included (default: 100)'),
     value('for', 'run for this long, such as 30s or 10m'),
+    value('only', 'run only the search for races in the journeys, or only the seeds', ['races', 'seeds']),
     flag('all', 'go on after a failure, and list each distinct failure once'),
     value('shrink-for', 'the time that shrinking one failure may take (default: 60s)'),
     value('reports', 'folder for reports; the bundle of a failure goes into its subfolder runs (default: reports)'),
@@ -21,6 +22,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     ['$0 explore', 'run the failures that the corpus keeps, and then 100 seeds'],
     ['$0 explore --for 5m', 'run as many seeds as fit into five minutes'],
     ['$0 explore --all', 'list all distinct failures of 100 seeds'],
+    ['$0 explore --only races', 'send the requests of the journeys in pairs, and interrupt each'],
   ],
   notes: [
     'This command does what explore() does in a test, in one process. FIREDRILL_SEED, FIREDRILL_SEEDS and',
@@ -35,6 +37,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
       forUs: readTimeUs('--for', text(values, 'for')),
       reports: text(values, 'reports'),
       all: isSet(values, 'all'),
+      only: text(values, 'only') as ExploreCommandOptions['only'],
       shrinkUs: readTimeUs('--shrink-for', text(values, 'shrink-for')),
       json: isSet(values, 'json'),
     },

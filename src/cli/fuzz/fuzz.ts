@@ -11,7 +11,8 @@ import { type CampaignEnd, Coordinator } from '../../campaign/coordinator.ts';
 import { type KeptEntry, readCorpus } from '../../campaign/corpus.ts';
 import type { CampaignEngine } from '../../campaign/engine.ts';
 import { campaignName } from '../../campaign/resume.ts';
-import { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import { rowOf } from '../../campaign/run-row.ts';
+import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
 import type { RunRow } from '../../campaign/store/rows.ts';
 import { summarise } from '../../campaign/summary.ts';
 import { Triage } from '../../campaign/triage.ts';
@@ -24,6 +25,8 @@ import { ExerciseSum } from '../../report/exercised.ts';
 import { errorLines, noWorkText } from '../../report/first-run.ts';
 import { painter } from '../../report/paint.ts';
 import { UnsupportedUses } from '../../services/programs/unsupported-uses.ts';
+import { RACES_SHARE } from '../../services/races/summary.ts';
+import type { RaceSearch } from '../../services/results.ts';
 import type { Engine } from '../engine.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { FuzzBundles } from './bundles.ts';
@@ -36,6 +39,7 @@ import { keepReport } from './keep.ts';
 import { FuzzMeter } from './meter.ts';
 import type { FuzzOptions } from './options.ts';
 import { type FuzzProgress, fuzzProgressOn } from './progress.ts';
+import { searchFirst } from './races.ts';
 import { type FuzzReport, fuzzReport } from './report.ts';
 import { fuzzText } from './text.ts';
 
@@ -152,7 +156,9 @@ async function runAndReport(
   const total = options.forMs === null ? order.total : -1;
   const meter = new FuzzMeter(store, record.id, triage, total, startedMs, endsMs);
   try {
-    const end = await run(campaign, workers, { options, out, store, interrupt, bundles, meter, endsMs, accepted });
+    const setting = { options, out, store, interrupt, bundles, meter, endsMs, accepted };
+    const races = await runRaces(campaign, setting);
+    const end = await run(campaign, workers, setting);
     const session = meter.session(performance.now());
     const openEnd = record.spec.seedTo < 0;
     const interrupted = interrupt.signal.aborted || end.isAbandoned === true;
@@ -175,12 +181,13 @@ async function runAndReport(
       nondeterministic: oddRuns(store, record.id, summary.nondeterministic, bundles),
       session,
       exercised: exercised.result(),
+      ...(races && { races }),
       firstRunErrors: systemOf(record.spec.system).firstRun?.errors ?? [],
       nothingTested:
         noWorkText(drawnSystemOf(campaign)?.firstRun) || (end.isAbandoned && summary.runs === 0 ? NO_WORKER : ''),
       accepted: {
         counts: accepted.counts(record.spec.scenarios),
-        lines: accepted.lines(record.spec.scenarios, !interrupted && summary.runs > 0),
+        lines: accepted.lines(record.spec.scenarios, !interrupted && summary.runs > 0 && options.only === undefined),
       },
       scenarios: (await engine.source()).list(),
       problems: bundles.problem === null ? [] : [bundles.problem],
@@ -201,6 +208,23 @@ interface Session {
   readonly meter: FuzzMeter;
   readonly endsMs: number;
   readonly accepted: Accepted;
+}
+
+/** Each finding is stored as a run that comes before those of the seeds. A campaign whose seeds have begun is past this. */
+async function runRaces(campaign: OpenCampaign, session: Session): Promise<RaceSearch | undefined> {
+  const { options, out, store, interrupt, bundles, endsMs } = session;
+  const { id } = campaign.record;
+  const system = drawnSystemOf(campaign);
+  if (system === undefined || options.only === 'seeds' || store.storedIndexes(id).size > 0) return undefined;
+  const untilMs = options.only === 'races' ? endsMs : endsMs - (options.forMs ?? 0) * (1 - RACES_SHARE);
+  const isOver = (): boolean => interrupt.signal.aborted || performance.now() >= untilMs;
+  let index = FIRST_INDEX;
+  return searchFirst(system, out, isOver, (result) => {
+    const found = { result, wallMs: 0 };
+    const row = rowOf({ ...result.plan, index: index++ }, 'races', found, null);
+    store.putRuns(id, [row]);
+    bundles.heard(row, found);
+  });
 }
 
 /** Throughput points in the database; progress is shown more often. */
@@ -226,7 +250,7 @@ async function run(campaign: OpenCampaign, engine: CampaignEngine, session: Sess
       engine,
       plans,
       branching: system === undefined ? null : branchingOf(strategy, { ...plans, system }, seedFrom),
-      isOver: () => performance.now() >= endsMs || system?.firstRun?.isFutile === true,
+      isOver: () => performance.now() >= endsMs || options.only === 'races' || system?.firstRun?.isFutile === true,
       signal: interrupt.signal,
       stored: (found) => ({ ...found, result: withOpenFirst(found.result, (each) => !!accepted.waiverOf(each)) }),
       onRun: (row, found) => {

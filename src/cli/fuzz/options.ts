@@ -9,6 +9,8 @@ export interface FuzzOptions {
   /** Of drawn plans. */
   readonly profile?: string | undefined;
   readonly seeds: Seeds;
+  /** One part only: the search for races in the journeys, or the seeds. */
+  readonly only?: 'races' | 'seeds' | undefined;
   /** Wall time of this session; null: up to the last seed. */
   readonly forMs: number | null;
   /** Worker processes; null: as many as there are cores. */

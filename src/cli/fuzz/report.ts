@@ -8,6 +8,8 @@ import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import { subjectOf } from '../../report/subject.ts';
 import type { ScenarioEntry } from '../../scenarios/selection/scenario-source.ts';
+import { hasSearched } from '../../services/races/summary.ts';
+import type { RaceSearch } from '../../services/results.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { SessionFigures } from './meter.ts';
 
@@ -46,6 +48,8 @@ export interface FuzzReport {
   readonly summary: CampaignSummary;
   readonly features: number;
   readonly exercised?: Exercised;
+  /** Present if the search for races has run in this session. */
+  readonly races?: RaceSearch;
   /** The errors of the system's run without faults. */
   readonly firstRunErrors: readonly string[];
   /** Why the campaign proves nothing, however its runs ended; '' if there is no such reason. */
@@ -64,7 +68,7 @@ export interface FuzzReport {
 
 /** What a report is made from beside the store. */
 export interface ReportParts
-  extends Partial<Pick<FuzzReport, 'accepted' | 'exercised' | 'firstRunErrors' | 'nothingTested'>> {
+  extends Partial<Pick<FuzzReport, 'accepted' | 'exercised' | 'races' | 'firstRunErrors' | 'nothingTested'>> {
   readonly record: CampaignRecord;
   readonly db: string;
   readonly state: 'finished' | 'interrupted';
@@ -81,9 +85,9 @@ export interface ReportParts
 }
 
 export function fuzzReport(parts: ReportParts): FuzzReport {
-  const { record, summary, session, problems, exercised, firstRunErrors = [] } = parts;
-  const nothingTested =
-    parts.nothingTested || (summary.runs === 0 ? 'nothing was tested: the campaign has no run' : '');
+  const { record, summary, session, problems, exercised, races, firstRunErrors = [] } = parts;
+  const isEmpty = summary.runs === 0 && !(races !== undefined && hasSearched(races));
+  const nothingTested = parts.nothingTested || (isEmpty ? 'nothing was tested: the campaign has no run' : '');
   const { campaignSeed: _, ...spec } = record.spec;
   const seconds = Math.max(1, session.wallMs) / 1_000;
   const marks = systemDrawnAs(spec.scenarios[0] ?? '')?.marks ?? [];
@@ -93,6 +97,7 @@ export function fuzzReport(parts: ReportParts): FuzzReport {
     summary,
     features: parts.features,
     ...(exercised && { exercised }),
+    ...(races && { races }),
     firstRunErrors,
     nothingTested,
     bound: boundOf(summary),

@@ -5,6 +5,7 @@ import { durationText } from '../../report/duration.ts';
 import { fittedTable } from '../../report/fitted-table.ts';
 import type { Painter } from '../../report/paint.ts';
 import { plainText } from '../../report/plain-text.ts';
+import { summaryLines } from '../../services/races/summary.ts';
 import { countText } from './progress-text.ts';
 import type { FuzzReport, ReportedOdd } from './report.ts';
 
@@ -16,6 +17,7 @@ export function fuzzText(report: FuzzReport, paint: Painter, columns = Number.PO
     ...totalsLines(report, paint),
     ...(report.nothingTested === '' ? [] : [paint.doubtful(plainText(report.nothingTested))]),
     ...(report.exercised?.lines ?? []).map(plainText),
+    ...(report.races === undefined ? [] : summaryLines(report.races)).map(plainText),
     ...sizeLines(report, paint),
     sessionLine(report),
     ...signatureLines(report, paint, columns),

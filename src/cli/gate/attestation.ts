@@ -6,6 +6,7 @@ import { readText } from '../../plan/input/text.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Exercised } from '../../report/exercised.ts';
 import type { ReportTotals } from '../../report/model.ts';
+import type { RaceSearch } from '../../services/results.ts';
 
 /** Version of the attestation's form. */
 const ATTESTATION_VERSION = 1;
@@ -46,6 +47,8 @@ export interface Attestation {
   /** The work of all runs, and the errors of the runs without faults. Absent in attestations of 0.2.0 and earlier. */
   readonly exercised?: Exercised;
   readonly firstRunErrors?: readonly string[];
+  /** What the search for races has tried, for each system with journeys. */
+  readonly races?: readonly (RaceSearch & { readonly system: string })[];
   /** Faults that the budget did not let strike: how many, and in how many runs. */
   readonly suppressed: { readonly faults: number; readonly runs: number };
   readonly canaries: readonly {

@@ -8,12 +8,15 @@ import { type GateReason, type GateRule, gateReasons } from '../../campaign/gate
 import { withdrawAttestation } from '../../campaign/gate/withdraw.ts';
 import { Pool } from '../../campaign/pool.ts';
 import { checkFolder } from '../../plan/input/write-file.ts';
+import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { errorLines } from '../../report/first-run.ts';
 import type { ReportModel } from '../../report/model.ts';
+import { summaryLines } from '../../services/races/summary.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
+import { searchFirst } from '../fuzz/races.ts';
 import { reportContext } from '../report/context.ts';
 import type { CommandOutput } from '../terminal/output.ts';
 import { type Progress, progressOn } from '../terminal/progress.ts';
@@ -76,8 +79,9 @@ export async function gate(
   const startedMs = performance.now();
   const commit = options.commit ?? surroundings.commit.commit;
   const ledger = new GateLedger(context, inputs);
+  const { races, plans } = await searchRaces(inputs, out);
   const progress = await progressOn(out, options.json);
-  const ran = await tryAll(inputs, gateSeed(commit, SEEDS_ROOM), ledger, options, engine, progress);
+  const ran = await tryAll(inputs, gateSeed(commit, SEEDS_ROOM), ledger, { ...options, plans }, engine, progress);
   const evidence = {
     ...ledger.evidence(),
     today: surroundings.today,
@@ -108,6 +112,7 @@ export async function gate(
     ...ledger.attested(),
     totals,
     ...ledger.restsOn(),
+    ...(races.length > 0 && { races }),
     canaries: ran.canaries.map(({ id, killed, status, killingSeed }) => ({ id, killed, status, seed: killingSeed })),
     ...ledger.waived(),
     startedAt: surroundings.startedAt,
@@ -162,16 +167,34 @@ function acceptedOf({ accepted, policy: file }: GateOptions, { policy }: GateInp
   );
 }
 
+/** The plans of the findings run again among the gate's own, which judges, waives and reports them like any other. */
+async function searchRaces({ policy }: GateInputs, out: CommandOutput) {
+  const [races, plans] = [[] as NonNullable<Attestation['races']>[number][], [] as RunPlan[]];
+  for (const system of policy.drawn === undefined || policy.drawn.races === false ? [] : drawnSystems(policy)) {
+    const search = await searchFirst(
+      system,
+      out,
+      () => false,
+      ({ plan }) => void plans.push(plan),
+    );
+    if (search !== undefined) races.push({ system: system.id, ...search });
+  }
+  return { races, plans };
+}
+
 async function tryAll(
   inputs: GateInputs,
   from: number,
   ledger: GateLedger,
-  { jobs }: GateOptions,
+  { jobs, plans: found }: GateOptions & { readonly plans: readonly RunPlan[] },
   engine: Engine,
   progress: Progress,
 ): Promise<{ readonly canaries: Awaited<ReturnType<typeof huntCanaries>>; readonly seeds: Attestation['seeds'] }> {
   const { policy, source } = inputs;
-  const plans = rehearsalPlans(requiredGroups(policy, source), from, policy.rehearsals?.seeds ?? 0, source);
+  const plans = [
+    ...found,
+    ...rehearsalPlans(requiredGroups(policy, source), from, policy.rehearsals?.seeds ?? 0, source),
+  ];
   // Second runs and canaries come on top, so the count goes past the total, silently.
   const total =
     plans.length + (policy.drawn?.seeds ?? 0) * (policy.drawn?.strategies.length ?? 0) * drawnSystems(policy).length;
@@ -252,6 +275,7 @@ function gateText(attestation: Attested, written: readonly string[]): string {
       (canaries.length === 0 ? '' : `${killed} of ${canaries.length} canaries found; `) +
       `seeds from ${seeds.from}, of commit ${seeds.commit}`,
     ...attestation.exercised!.lines,
+    ...(attestation.races ?? []).flatMap(summaryLines),
     ...errorLines(attestation.firstRunErrors!),
     ...attestation.waived.map(({ signature, runs, reason }) => `waived in ${runs} of them: ${signature}: ${reason}`),
     ...(attestation.acceptedButAbsent ?? []).map((failure) => absenceText(failure)),

@@ -5,7 +5,7 @@ import { activeConfig } from '../../campaign/active-config.ts';
 import { builtBy } from '../../campaign/bundles/built-by.ts';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { RARE_SHARE } from '../../campaign/rare-marks.ts';
-import { CampaignStore } from '../../campaign/store/campaign-store.ts';
+import { CampaignStore, FIRST_INDEX } from '../../campaign/store/campaign-store.ts';
 import type { CampaignRecord, RunRow } from '../../campaign/store/rows.ts';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import type { FirstRun } from '../../engine/first-run.ts';
@@ -49,7 +49,7 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
     const notes = new Map<string, string>();
     const exercised = new ExerciseSum();
     const last = lastIndex(store, record.id);
-    for (let from = 0; from <= last; from += CHUNK) {
+    for (let from = FIRST_INDEX; from <= last; from += CHUNK) {
       for (const row of store.runs(record.id, from, from + CHUNK - 1)) {
         const run = runOfRow(row, record, context);
         if (run.signature !== '') indexOf.set(run.id, row.index);
@@ -60,7 +60,7 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
       }
     }
     const firstRun = firstRunOf(record, context);
-    const problems = shortfalls(record, last + 1, firstRun);
+    const problems = shortfalls(record, Math.max(last + 1, indexOf.size), firstRun);
     const parts = {
       kind: 'campaign',
       title: `campaign ${record.id} of ${options.db}`,

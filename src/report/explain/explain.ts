@@ -8,6 +8,7 @@ import { type Explanation, type Odds, type OddsJump, oddsText, type Step, second
 import { type Chosen, choose } from './choose.ts';
 import { commandMoments } from './commands.ts';
 import { type FaultMoment, faultMoments } from './fault-moments.ts';
+import { givenExplanation } from './given.ts';
 import { ruleLines, violationOf } from './violation.ts';
 import { countText, cut, listText } from './words.ts';
 import { decisionMoments, mutantMoments, worldMoments } from './world-moments.ts';
@@ -77,6 +78,8 @@ export function explain(
   odds?: Odds,
   check?: FaultCheck,
 ): Explanation {
+  const given = givenExplanation(recorded.records);
+  if (given !== undefined) return given;
   const { run, moments, dropped, chosen } = chosenOf(system, recorded, finding, check?.needless ?? new Set(), odds);
   const faults = check?.isUnsure ? ['several faults'] : faultPhrases(leadingFaults(chosen, moments));
   const [sentence, facts] = violationOf(system, finding, run.nameOf);

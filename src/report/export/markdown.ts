@@ -1,5 +1,5 @@
 import { durationText } from '../duration.ts';
-import { secondsText } from '../explanation.ts';
+import { comparisonLines, secondsText } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
 import { shortfallOf } from '../shortfall.ts';
@@ -93,14 +93,23 @@ function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {
 
 function stepsPart({ signature, detail }: ReportSignature): string {
   if (detail?.explanation === undefined) return '';
-  const { headline, steps, notes } = detail.explanation;
+  const { headline, comparison, steps, notes } = detail.explanation;
+  // An indented block shows its text as it is, whatever signs the data has.
+  const compared =
+    comparison === undefined
+      ? []
+      : [
+          comparisonLines(comparison)
+            .map((line) => `    ${line}`)
+            .join('\n'),
+        ];
   const items = steps.map(({ atUs, actor, text, source, details, jump }, index) => {
     const first = `${index + 1}. ${secondsText(atUs)} **${safe(actor)}**: ${safe(text)}${source === undefined ? '' : ` ${code(source)}`}`;
     return [first, ...details.map(code), ...(jump === undefined ? [] : [`**${safe(jump)}**`])].join('<br>');
   });
   const { scenario, seed } = detail.run;
   const title = `## ${safe(signature)} (${safe(scenario)}, seed ${seed})`;
-  return [title, safe(headline), items.join('\n'), ...notes.map(safe)].join('\n\n');
+  return [title, safe(headline), ...compared, items.join('\n'), ...notes.map(safe)].join('\n\n');
 }
 
 function signaturesPart({ signatures }: ReportModel): string {

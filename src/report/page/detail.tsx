@@ -1,4 +1,5 @@
 import type { ReportDetail, ReportModel, ReportSignature } from '../model.ts';
+import { Comparison } from './comparison.tsx';
 import { type Chosen, cursorOf, failedUsOf } from './cursor.ts';
 import { Events } from './events.tsx';
 import { Commands, Logs, States } from './logs.tsx';
@@ -90,6 +91,14 @@ function Panels({ detail, chosen, onChoose }: Omit<ShownProps, 'signature'>) {
   const onEvent = (event: number) => onChoose({ event, step: -1 });
   return (
     <>
+      {explanation?.comparison === undefined ? null : (
+        <Comparison
+          comparison={explanation.comparison}
+          steps={explanation.steps}
+          current={cursor.step}
+          onChoose={(step) => onChoose({ step, event: -1 })}
+        />
+      )}
       {trace.spans.length === 0 && explanation === undefined ? null : (
         <Section title="Timeline">
           <Timeline detail={detail} cursor={cursor} onStep={(step) => onChoose({ step, event: -1 })} />

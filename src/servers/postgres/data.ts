@@ -15,7 +15,7 @@ const [RANGE, SKIP] = [1_000_000, 2_000];
 const USERS_OWN = `relnamespace::regnamespace::text !~ '^(pg_|information_schema)'`;
 /** Creating, altering or dropping a relation writes its row of pg_class. */
 const CATALOG_VERSION = `SELECT pg_current_snapshot()::text AS commits, count(*) || ' ' || coalesce(sum(xmin::text::bigint), 0) AS catalog
-  FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'S') AND relpersistence <> 't'`;
+  FROM pg_class WHERE relnamespace <> 'pg_catalog'::regnamespace AND relkind IN ('r', 'p', 'v', 'S') AND relpersistence <> 't'`;
 const CATALOG = `SELECT c.oid::int8 AS oid, format('%s.%I', relnamespace::regnamespace, relname) AS path, relname::text AS bare, relkind::text AS kind,
   (SELECT coalesce(json_agg(json_build_array(attname, attgenerated = '') ORDER BY attnum), '[]') FROM pg_attribute
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,

@@ -31,6 +31,11 @@ export interface Program {
   readonly restartMs?: number;
   /** The next version. Each run upgrades such services in turn: SIGTERM, SIGKILL 10 s later, and then this file starts. */
   readonly upgradeTo?: Entry;
+  /**
+   * How many instances of this service run in production. With more than one, a second host runs it, called `NAME-2`. The
+   * search for races then sends two requests to two instances, because a lock in memory protects only one.
+   */
+  readonly instances?: number;
 }
 
 /** A stand-in for somebody else's HTTP API. */
@@ -57,6 +62,11 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
   readonly users?: number;
   /** What the clocks show when a run begins, as a date or in ISO 8601. The default is 2026-02-06T10:00:00Z. */
   readonly startTime?: Date | string;
+  /** Settings of the search for races in the `journeys` (docs/reference/races.md). */
+  readonly races?: {
+    /** Tables and columns that are not compared, such as `audit_log` and `users.last_seen`. `*` stands for any text. */
+    readonly ignore?: readonly string[];
+  };
   /** Turns on the built-in checks, which need no invariant (docs/guides/checks.md). */
   readonly checks?: boolean | Checks;
   /** Alert rules, unit names, releases and scripts, for scenarios and runbooks. */

@@ -13,6 +13,8 @@ import type { Journey } from '../journeys/journey.ts';
 import { KnownJourney } from '../journeys/run.ts';
 import { checkSetups } from '../journeys/setup.ts';
 import { joined, readJourneys, userHostsOf, withUserHosts } from '../journeys/system.ts';
+import { secondsOf, withInstances } from '../races/instances.ts';
+import { RACES, withTrials } from '../races/system.ts';
 import type { Baseline } from '../run/draw.ts';
 import { withEpisodes } from '../run/episodes.ts';
 import { checkForm, formOf, milliseconds, START_TIME } from '../run/form.ts';
@@ -48,6 +50,7 @@ const PROGRAM = z.strictObject({
   restart: z.enum(['no', 'on-failure', 'always']).optional(),
   restartMs: milliseconds.min(1).optional(),
   upgradeTo: ENTRY.optional(),
+  instances: z.int().min(1).optional(),
 });
 /** A server checks its own options. */
 const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }] : programsOf(part));
@@ -60,6 +63,7 @@ const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
   episodes: z.int().min(1).max(100),
   writeBack: z.boolean(),
   checks: CHECKS,
+  races: RACES,
   operations: z.lazy(() => operationsForm(ENTRY, PROGRAM)),
   outside: z.undefined(),
   failOnCrash: z.enum(['any', 'unexpected', 'none']),
@@ -78,7 +82,7 @@ export type Parts = Awaited<ReturnType<typeof partsFor>>;
 
 /** Checks a definition, compiles its programs and starts its servers. `hasUsers` adds the hosts of a journey's users. */
 export async function partsFor(name: string, given: SystemDefinition, hasUsers: boolean) {
-  const whole = hasUsers ? withUserHosts(given) : given;
+  const whole = withInstances(hasUsers ? withUserHosts(given) : given);
   const outside =
     whole?.outside === undefined ? undefined : new (await import('../servers/outside.ts')).OutsideHosts(whole);
   const definition = outside?.definition ?? whole;
@@ -162,5 +166,11 @@ export async function preparePrograms(name: string, given: SystemDefinition): Pr
   const whole = journeys.length > 0 ? joined(systems, given) : await systemOf(parts);
   const kept = withColdReplays(whole, definition.keep ?? [], await Promise.all(images.values()));
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
-  return withScenarios(kept, given, { programs: byHost, servers, compiled, pathOf });
+  const settings = { ignore: given.races?.ignore ?? [], seconds: secondsOf(given) };
+  return withScenarios(journeys.length > 0 ? withTrials(kept, settings) : kept, given, {
+    programs: byHost,
+    servers,
+    compiled,
+    pathOf,
+  });
 }

@@ -18,6 +18,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
 import { JourneyRun, type KnownJourney } from '../journeys/run.ts';
+import type { Steerable } from '../races/bench.ts';
 import { needsCodePoints } from '../run/branches.ts';
 import type { Baseline } from '../run/draw.ts';
 import { UserSubject } from '../run/subject.ts';
@@ -69,6 +70,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   private readonly steadyFromUs = new Map<Unit, number>();
   private readonly upgradeUs: number;
   private readonly checks: BuiltInChecks | undefined;
+  /** Set in a trial of the search for races, which judges the run itself. */
+  private deaths: string[] | undefined;
 
   constructor(
     engine: Engine,
@@ -187,6 +190,23 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     }
   }
 
+  /** Hands a run of a journey to the search for races, before it starts. */
+  steered(): Steerable {
+    this.deaths = [];
+    this.upgrades.length = 0;
+    return {
+      engine: this.engine,
+      journeys: this.journeys!,
+      servers: this.realServers,
+      outside: [...this.outside.values()],
+      programs: this.servers.filter((host) => this.installations[host]!.units.length > 0),
+      deaths: this.deaths,
+      kernel: (host) => this.kernels[host],
+      mail: () => this.realServers.queries.mail(),
+      watched: (action) => this.watched(action, undefined),
+    };
+  }
+
   onStop(machine: Machine, cause: StopCause): void {
     this.kernels[machine.id]?.halt(cause !== 'power-loss');
     this.realServers.stop(machine.id, this.keepsUnsynced ? 'crash' : cause);
@@ -218,6 +238,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
     const isBorne = this.crashes.isBorne(code);
+    if (!isBorne) this.deaths?.push(error);
+    if (this.deaths !== undefined) return;
     if ((isBorne || this.journeys?.isLearning) && unit.restart !== 'no') return;
     if (code === 'ENOENT') error += "; a host has only the project's folder, `files` and what programs wrote";
     this.engine.report('INV-NO-EXCEPTION', `crash at ${site || unit.image.name}`, {
@@ -228,7 +250,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
 
   failed(host: number, unit: Unit, code: number): void {
     this.steadyFromUs.set(unit, this.world.nowUs + this.kernels[host]!.restartUs(unit) + STEADY_US);
-    if (unit.restart !== 'no' || !this.engine.running) return;
+    if (unit.restart !== 'no' || !this.engine.running || this.deaths !== undefined) return;
     this.engine.report('INV-RECOVERS', `${unit.image.name} exits with ${code}`, { on: this.machine(host).name });
   }
 
@@ -246,6 +268,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   violated(host: number, name: string, detail: string, site: string): void {
+    // An assertion may compare the program's memory with data that the search has put back.
+    if (this.deaths !== undefined) return;
     this.engine.report('INV-ALWAYS', name, { on: this.machine(host).name, at: site, ...(detail && { detail }) });
   }
 

@@ -15,6 +15,7 @@ const OPTIONS = z
     shrinkRuns: SEED,
     shrinkMs: z.number().min(0),
     all: z.boolean(),
+    only: z.enum(['races', 'seeds']),
     mustReach: z.array(z.string()),
     corpus: z.union([z.string(), z.instanceof(URL), z.literal(false)]),
     reports: z.union([z.string(), z.instanceof(URL), z.literal(false)]),

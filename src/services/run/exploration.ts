@@ -1,4 +1,4 @@
-/** The loop of `explore`: the project's corpus first, then seed after seed. */
+/** The loop of `explore`: the project's corpus first, then the search for races, then seed after seed. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,16 @@ import { explanation } from '../../report/findings.ts';
 import { errorLines, noWorkText } from '../../report/first-run.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { DefinedSystem } from '../definition.ts';
-import { type Explored, type ExploreOptions, type FoundFailure, NothingProved, RunFailure } from '../results.ts';
+import { journeysOf } from '../journeys/system.ts';
+import { hasSearched, RACES_SHARE, summaryLines } from '../races/summary.ts';
+import {
+  type Explored,
+  type ExploreOptions,
+  type FoundFailure,
+  NothingProved,
+  type RaceSearch,
+  RunFailure,
+} from '../results.ts';
 import { stemSeedOf } from './branches.ts';
 import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { isDebugged } from './evidence.ts';
@@ -55,7 +64,8 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   const exploration = new Exploration(system, options, { ...caller, config, budget, isStepped, accepted });
   exploration.begin();
   for (const path of budget.isReplay ? [] : keptFiles(system, options.corpus, config)) await exploration.runKept(path);
-  await exploration.runSeeds();
+  if (options.only === 'races' || (options.only === undefined && !budget.isReplay)) await exploration.runRaces();
+  if (options.only !== 'races') await exploration.runSeeds();
   return exploration.end();
 }
 
@@ -76,7 +86,10 @@ class Exploration {
   private readonly accepted: Accepted;
   private readonly all: boolean;
   private readonly beganMs = performance.now();
+  private readonly only: ExploreOptions['only'];
+  private readonly isTest: boolean;
   private shownMs = 0;
+  private races: RaceSearch | undefined;
 
   constructor(system: System, options: ExploreOptions, setting: Setting) {
     const { config, test, isStepped, variables = process.env } = setting;
@@ -88,6 +101,8 @@ class Exploration {
     this.budget = setting.budget;
     this.accepted = setting.accepted;
     this.all = options.all ?? false;
+    this.only = options.only;
+    this.isTest = setting.watcher === undefined;
     this.watcher = watcher;
     this.tally = new Tally(options.mustReach ?? []);
     this.findings = new Findings(system, this.accepted, { origin, watcher, shrinkRuns, shrinkMs, isStepped });
@@ -122,6 +137,25 @@ class Exploration {
       this.watcher.progress(`${path} proves nothing any more: ${explanation(result)}`);
   }
 
+  /** It lists all its distinct findings, each as soon as a fresh run has confirmed it. */
+  async runRaces(): Promise<void> {
+    const { system, only } = this;
+    const hasJourneys = journeysOf(system).length > 0;
+    if (!hasJourneys && only === 'races')
+      throw new UserError(
+        `the search for races needs a journey, and ${system.id} has none`,
+        'list an .http file under `journeys`, as docs/guides/races.md shows',
+      );
+    if (!hasJourneys || this.mustStop) return;
+    const timeMs = this.budget.timeMs * (only === 'races' ? 1 : RACES_SHARE);
+    this.races = await (await import('../races/search.ts')).searchRaces(system, {
+      isOver: () => this.isInterrupted || this.elapsedMs >= timeMs,
+      onFinding: (recorded) => this.findings.add(recorded.result, { shrink: false, recorded }, true),
+      pause: (done) => this.pause(done),
+    });
+    this.watcher.tell(summaryLines(this.races).join('\n  '));
+  }
+
   async runSeeds(): Promise<void> {
     const { firstSeed, seeds, timeMs } = this.budget;
     for (let done = 0; !this.mustStop && (done === 0 || (done < seeds && this.elapsedMs < timeMs)); done++) {
@@ -146,19 +180,22 @@ class Exploration {
   }
 
   end(): Explored {
-    const { tally, findings, accepted, budget } = this;
+    const { tally, findings, accepted, budget, races } = this;
     const scenarios = [`${this.system.id}-swarm`];
-    const notes = accepted.lines(scenarios, !this.mustStop && !budget.isReplay);
+    const notes = accepted.lines(scenarios, !this.mustStop && !budget.isReplay && this.only === undefined);
     const [first, ...others] = findings.list;
     if (first !== undefined) {
-      const message = this.all || others.length > 0 ? this.listText(findings.list) : first.message;
-      throw new RunFailure([message, ...notes].join('\n'), first.seed, first.failure, findings.list);
+      const message =
+        this.all || others.length > 0 || this.isRace(first) ? this.listText(findings.list) : first.message;
+      const failure = new RunFailure([message, ...notes].join('\n'), first.seed, first.failure, findings.list);
+      throw Object.assign(failure, races && { races });
     }
     if (this.isInterrupted)
       throw new NothingProved(`interrupted after ${countText(tally.runs, 'run')}, with no failure so far`);
     const { firstRun } = this.system;
     if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
-    const sums = tally.end(budget.isReplay);
+    if (this.only === 'races' && !hasSearched(races!)) throw new NothingProved('the search for races tried nothing');
+    const sums = { ...tally.end(budget.isReplay || this.only === 'races'), ...(races && { races }) };
     for (const line of [...tally.uses.warning(), ...notes]) this.watcher.progress(line);
     const acceptedFailures = accepted
       .counts(scenarios)
@@ -166,11 +203,23 @@ class Exploration {
     return { ...sums, accepted: findings.acceptedRuns, acceptedFailures, firstRunErrors: firstRun?.errors ?? [] };
   }
 
+  private isRace({ failure }: FoundFailure): boolean {
+    return this.races?.findings.some(({ site }) => site === failure) === true;
+  }
+
   /** The explanations have been printed by now, so each failure gets only a line and its bundle. */
   private listText(failures: readonly FoundFailure[]): string {
-    const runs = `${countText(this.tally.runs, 'run')}${this.isInterrupted ? ', when the search was interrupted' : ''}`;
-    const rows = failures.map(({ signature, runs, seed, bundle }, at) => {
-      const where = `${countText(runs, 'run')}, first seed ${seed}${bundle === null ? '' : `: ${bundle}`}`;
+    const parts = [
+      ...(this.races ? ['the search for races'] : []),
+      ...(this.races && this.tally.runs === 0 ? [] : [countText(this.tally.runs, 'run')]),
+    ];
+    const runs = `${parts.join(' and ')}${this.isInterrupted ? ', when the search was interrupted' : ''}`;
+    const rows = failures.map((failure, at) => {
+      const { signature, runs, seed, bundle, message } = failure;
+      // A test runner may show nothing but the error.
+      if (this.isRace(failure) && this.isTest) return `\n${at + 1}. ${message}`;
+      const origin = this.isRace(failure) ? 'the search for races' : `${countText(runs, 'run')}, first seed ${seed}`;
+      const where = `${origin}${bundle === null ? '' : `: ${bundle}`}`;
       return `  ${at + 1}. ${signature}\n     ${where}`;
     });
     return [`${countText(failures.length, 'distinct failure')} in ${runs}:`, ...rows].join('\n');

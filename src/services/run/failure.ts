@@ -4,6 +4,7 @@ import { failureAt } from '../../campaign/shrink/failure.ts';
 import type { Attempt } from '../../campaign/shrink/search.ts';
 import { type Shrunk, shrink } from '../../campaign/shrink/shrink.ts';
 import { type KeyedFailure, keyText } from '../../campaign/waivers.ts';
+import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { explain } from '../../report/explain/explain.ts';
@@ -43,6 +44,8 @@ export interface Source {
   readonly kept?: string;
   /** False for a plan that is minimal already. */
   readonly shrink?: boolean;
+  /** The run with its trace, where it has been recorded already. */
+  readonly recorded?: RunOutcome;
 }
 
 interface Failed {
@@ -67,7 +70,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
     watcher.tell(`${first}\n${saved.bundle === null ? 'It' : `Saved as ${saved.bundle}. It`} is being shrunk now.`);
   const shrunk = source.shrink === false ? undefined : await shrunkOf(system, failed, saved, options);
   const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
-  const recorded = shrunk === null ? null : await runOn(system, plan, { recording: true });
+  const recorded = shrunk === null ? null : (source.recorded ?? (await runOn(system, plan, { recording: true })));
   if (recorded === null || (shrunk === undefined && recorded.result.traceHash !== result.traceHash))
     throw new NotRepeatable(
       `${who} failed, and ended differently when it ran again: does a check or a process keep something between runs?`,
@@ -75,7 +78,7 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   saved.write(recorded.result);
   const before = result.plan.faults.length;
   const lines = [
-    `${who} fails: ${headline(finding)}`,
+    plan.trial === undefined ? `${who} fails: ${headline(finding)}` : finding.site,
     ...explanationLines(explain(system, recorded, finding)),
     '',
     ...(plan.faults.length < before ? [`Shrunk from ${countText(before, 'fault')} to ${plan.faults.length}.`] : []),

@@ -49,7 +49,7 @@ export class Tally {
     if (this.undecided !== '') throw new NothingProved(this.undecided);
     const missed = [...sometimes].filter(([, count]) => count === 0).map(([name]) => `"${name}"`);
     if (missed.length > 0 && !isReplay) throw new NothingProved(`none of ${runs} runs reached ${missed.join(', ')}`);
-    if (vacuous === runs)
+    if (runs > 0 && vacuous === runs)
       throw new NothingProved(
         `no fault took effect in any of ${runs} runs: give the clients more to do, or set durationMs`,
       );

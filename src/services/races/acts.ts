@@ -1,0 +1,117 @@
+/** The statements and outside calls that requests cause, apart from the background work of the services. */
+import type { TrialPlan } from '../../plan/plan.ts';
+import type { Access, SteeredStatement, Stop } from '../../servers/data.ts';
+import type { OutsideRequest } from '../../servers/outside/protocol.ts';
+import type { Bench } from './bench.ts';
+import { changesNothing, shapeOfCall } from './effects.ts';
+import type { Lessons } from './lessons.ts';
+
+export type Place = TrialPlan['at'];
+
+/** A plan has only the beginning of a longer shape, and its digest. */
+const SHAPE_LENGTH_MAX = 120;
+
+export interface Act {
+  readonly statement: SteeredStatement;
+  readonly call: OutsideRequest | undefined;
+  readonly place: Place;
+  /** When it began, and the position in the trace. */
+  atUs: number;
+  event: number;
+  /** The request that has caused it: 0, 1, or -1 if that is not known. */
+  who: number;
+  /** It came after the answer, or from another service. */
+  isLate: boolean;
+}
+
+export const isSamePlace = (one: Place, other: Place): boolean =>
+  one.shape === other.shape && one.earlier === other.earlier;
+
+const NO_ACCESS: Access = { reads: [], writes: [], removes: [], refersTo: [], columns: [], filters: [], namespace: '' };
+
+function asStatement(call: OutsideRequest): SteeredStatement {
+  const { client, method, url, body, response } = call;
+  const text = (): string => `${method} ${url.replace(/^\w+:\/\//, '')} ${body.replace(/\s+/g, ' ')}`.trim();
+  const facts = { kind: 'work', isInTransaction: false, site: '', hasWaited: false, leavesIdle: true } as const;
+  return {
+    ...facts,
+    session: call,
+    client,
+    shape: shapeOfCall(call),
+    text,
+    access: () => NO_ACCESS,
+    outcome: `${response?.status}`,
+  };
+}
+
+export interface Handlers {
+  /** It must let the session go on, at once or later. */
+  stop?(act: Act, stop: Stop): void;
+  /** True loses the answer. */
+  call?(act: Act): boolean;
+}
+
+/** Takes down the acts of one stretch of time. Places count from its beginning. */
+export class Watch {
+  readonly acts: Act[] = [];
+  private readonly bench: Bench;
+  private readonly lessons: Lessons;
+  private readonly counts = new Map<string, number>();
+  private readonly byStatement = new Map<SteeredStatement, Act>();
+  /** Sessions whose open transaction has an act, so that its end is one too. */
+  private readonly atWork = new Set<object>();
+
+  constructor(bench: Bench, lessons: Lessons, handlers: Handlers = {}) {
+    this.bench = bench;
+    this.lessons = lessons;
+    bench.onStop = (stop) => {
+      const { when, statement } = stop;
+      if (when === 'before' && this.isAct(statement)) this.byStatement.set(statement, this.add(statement, undefined));
+      const act = this.byStatement.get(statement);
+      if (act === undefined || handlers.stop === undefined) stop.go();
+      else handlers.stop(act, stop);
+    };
+    bench.onCall = (call) => {
+      if (changesNothing(call) || lessons.isBackground(shapeOfCall(call))) return false;
+      const act = this.add(asStatement(call), call);
+      return handlers.call?.(act) ?? false;
+    };
+  }
+
+  /** An act that was held begins only now, and so comes last. */
+  release(act: Act): void {
+    this.acts.splice(this.acts.indexOf(act), 1);
+    this.acts.push(Object.assign(act, this.now));
+  }
+
+  end(): readonly Act[] {
+    this.bench.onStop = null;
+    this.bench.onCall = null;
+    return this.acts;
+  }
+
+  private get now(): Pick<Act, 'atUs' | 'event'> {
+    const { nowUs, trace } = this.bench.run.engine.world;
+    return { atUs: nowUs, event: trace.records.at(-1)?.index ?? 0 };
+  }
+
+  private isAct({ session, kind, shape, isInTransaction }: SteeredStatement): boolean {
+    if (!isInTransaction) this.atWork.delete(session);
+    const counts = kind === 'end' ? this.atWork.has(session) : kind === 'work' && !this.lessons.isBackground(shape);
+    if (counts) this.atWork.add(session);
+    return counts;
+  }
+
+  private add(statement: SteeredStatement, call: OutsideRequest | undefined): Act {
+    const whole = statement.shape;
+    const shape =
+      whole.length <= SHAPE_LENGTH_MAX
+        ? whole
+        : `${whole.slice(0, SHAPE_LENGTH_MAX - 12)}... ${this.lessons.digestOf(whole)}`;
+    const earlier = this.counts.get(shape) ?? 0;
+    this.counts.set(shape, earlier + 1);
+    const act = { statement, call, place: { shape, earlier }, ...this.now, who: -1, isLate: false };
+    this.acts.push(act);
+    return act;
+  }
+}

@@ -1,0 +1,85 @@
+/** The run of a plan that has a trial. Nothing is restored before the trial, so what it shows can really happen. */
+import type { TrialPlan } from '../../plan/plan.ts';
+import type { Bench } from './bench.ts';
+import { isSerious, type Verdict } from './grades.ts';
+import { interleaved } from './interleave.ts';
+import { Interruption } from './interruption.ts';
+import { Lab, type Sending, SKEW_MS, type State } from './lab.ts';
+import { Lessons } from './lessons.ts';
+import { Race } from './race.ts';
+
+/** The verdict, which is null when all is well, or why the trial could not take place. */
+export function runTrial(bench: Bench, trial: TrialPlan, ignored: readonly RegExp[]): Verdict | null | string {
+  if (!bench.boot()) return 'the service does not start';
+  const lab = new Lab(bench, Lessons.from(trial.lessons), ignored);
+  const state = lab.stateAfter(trial.before);
+  const sent = lab.prepare(state, trial.requests);
+  if (sent === undefined)
+    return `the journey no longer leads to ${trial.requests.map(({ route }) => route).join(' and ')}`;
+  const verdict = sent.length === 2 ? race(lab, state, sent, trial) : interruption(lab, state, sent[0]!, trial);
+  return verdict === undefined
+    ? `${trial.requests[0]!.route} no longer sends ${trial.at.shape}; explore --only races tries its new statements`
+    : verdict;
+}
+
+/**
+ * The runs for comparison come after the trial, in services that remember it. If they begin with other statements than
+ * the trial did, that memory matters, and the services are restarted before each of them.
+ */
+function needsRestart(trial: readonly string[], reference: readonly string[]): boolean {
+  return trial.some((shape) => !reference.includes(shape));
+}
+
+const tableShapes = (acts: Verdict['acts']): string[] =>
+  acts
+    .filter(({ statement }) => statement.access().reads.length + statement.access().writes.length > 0)
+    .map(({ place }) => place.shape);
+
+function race(
+  lab: Lab,
+  state: State,
+  sent: readonly Sending[],
+  { action, at, holdMs }: TrialPlan,
+): Verdict | null | undefined {
+  lab.bench.note(`${sent.map(({ step }) => step.route).join(' and ')} are sent at once`);
+  const trial = interleaved(
+    lab,
+    state,
+    sent,
+    { action: action === 'hold-commit' ? action : 'hold', at, holdMs },
+    { isThorough: true },
+  );
+  if (trial.held === undefined) return undefined;
+  const begun = trial.acts.filter(
+    (act, index) => act === trial.held || index < trial.acts.findIndex(({ who }) => who !== 0),
+  );
+  const judged = (isCold: boolean): [Race, Verdict | null] => {
+    const test = new Race(lab, state, sent, isCold);
+    test.beThorough();
+    // A random choice among few values can come out the same twice.
+    if (isSerious(test.judge(trial, 0)?.grade)) test.runOrders({ skewMs: 2 * SKEW_MS });
+    return [test, test.judge(trial, 0)];
+  };
+  const [warm, verdict] = judged(false);
+  const { parts, statuses } = warm.beginningWith(0);
+  if (!isSerious(verdict?.grade) || !needsRestart(tableShapes(begun), tableShapes(parts[0]!.acts))) return verdict;
+  const [cold, second] = judged(true);
+  // A restart that ends the logins shows nothing.
+  return cold.beginningWith(0).statuses[0] === 401 && statuses[0] !== 401 ? verdict : second;
+}
+
+function interruption(lab: Lab, state: State, sending: Sending, { action, at }: TrialPlan): Verdict | null | undefined {
+  if (action === 'hold' || action === 'hold-commit') return undefined;
+  const fault = { action, at };
+  const warm = new Interruption(lab, state, sending, false);
+  const trial = warm.try(fault, { isThorough: true }, true);
+  if (trial.hit === undefined) return undefined;
+  warm.beThorough();
+  const verdict = warm.judge(trial, fault);
+  const begun = trial.acts.slice(0, trial.acts.indexOf(trial.hit) + 1);
+  if (!isSerious(verdict?.grade) || !needsRestart(tableShapes(begun), tableShapes(warm.reference.parts[0]!.acts)))
+    return verdict;
+  const cold = new Interruption(lab, state, sending, true);
+  cold.beThorough();
+  return cold.reference.statuses[0] === 401 ? null : cold.judge(trial, fault);
+}

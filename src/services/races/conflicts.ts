@@ -1,0 +1,90 @@
+/** Where stopping one request can change what another one does. */
+import type { Access } from '../../servers/data.ts';
+import type { Act, Place } from './acts.ts';
+import type { Effects } from './effects.ts';
+
+/** What is kept of an act beyond its run. */
+export interface Footprint extends Access {
+  readonly place: Place;
+  readonly client: string;
+  readonly isCall: boolean;
+  readonly isLate: boolean;
+  /** It ends a transaction, and it makes a write last. */
+  readonly ends: boolean;
+  readonly commits: boolean;
+  readonly hasQuery: boolean;
+}
+
+const meet = (one: readonly string[], other: readonly string[]): boolean => one.some((each) => other.includes(each));
+
+/** The tables that have changed reveal what triggers and functions write. */
+export function footprintsOf(acts: readonly Act[], { changes }: Effects): Footprint[] {
+  const accesses = acts.map(({ statement }) => statement.access());
+  const changed = new Set(changes.filter(({ of }) => of === 'row').map(({ table }) => table));
+  const hidden = [...changed].filter((table) => !accesses.some(({ writes }) => writes.includes(table)));
+  const writing = new Set<object>();
+  return acts.map(({ statement, call, place, isLate }, at) => {
+    const access = accesses[at]!;
+    const { session, client, kind, leavesIdle, shape } = statement;
+    const isFunction = call === undefined && access.reads.length === 0 && /^(SELECT|CALL)\b/i.test(shape);
+    const writes = access.writes.length > 0 || isFunction ? [...access.writes, ...hidden] : [];
+    if (writes.length > 0) writing.add(session);
+    const commits = leavesIdle && writing.delete(session) && !/^ROLLBACK/i.test(shape);
+    return {
+      ...access,
+      writes,
+      place,
+      client,
+      isCall: call !== undefined,
+      isLate,
+      ends: kind === 'end',
+      commits,
+      hasQuery: /\b(SELECT|CALL)\b/i.test(shape),
+    };
+  });
+}
+
+function conflicts(one: Footprint, other: Footprint): boolean {
+  return (
+    meet(one.writes, other.writes) ||
+    meet(one.writes, other.reads) ||
+    meet(one.reads, other.writes) ||
+    meet(one.removes, other.refersTo) ||
+    meet(one.refersTo, other.removes)
+  );
+}
+
+const ownOf = (prints: readonly Footprint[]): Footprint[] => prints.filter(({ isLate, isCall }) => !isLate && !isCall);
+
+/** A stop is worthwhile only between two statements that conflict with the other request. */
+export function stopsOf(held: readonly Footprint[], other: readonly Footprint[]): Place[] {
+  const others = ownOf(other);
+  const own = ownOf(held).map((print) => ({ print, isInConflict: others.some((each) => conflicts(print, each)) }));
+  const first = own.findIndex(({ isInConflict }) => isInConflict);
+  const rest = first < 0 ? [] : own.slice(first + 1);
+  return rest.filter(({ print, isInConflict }) => isInConflict || print.ends).map(({ print }) => print.place);
+}
+
+/** One statement that checks with a subquery or a function does not see what another writes before it commits. */
+export function commitsToHold(held: readonly Footprint[], other: readonly Footprint[]): Place[] {
+  const isWanted = (print: Footprint): boolean =>
+    print.commits && !print.ends && print.hasQuery && ownOf(other).some((each) => conflicts(print, each));
+  return ownOf(held)
+    .filter(isWanted)
+    .map(({ place }) => place);
+}
+
+export const allStopsOf = (held: readonly Footprint[]): Place[] => ownOf(held).map(({ place }) => place);
+
+/** How likely two requests are to race. A table that one reads and then writes, and that the other writes, counts most. */
+export function conflictOf(one: readonly Footprint[], other: readonly Footprint[]): number {
+  const weigh = (held: readonly Footprint[], second: readonly Footprint[]): number => {
+    const written = second.flatMap(({ writes }) => writes);
+    const updates = held.filter(({ writes }, at) =>
+      held.slice(0, at).some(({ reads }) => reads.some((table) => writes.includes(table) && written.includes(table))),
+    );
+    const stops = stopsOf(held, second).length;
+    return stops === 0 ? 0 : 10 * Math.min(3, updates.length) + Math.min(9, stops);
+  };
+  return weigh(one, other) + weigh(other, one);
+}

@@ -1,0 +1,144 @@
+import type { Stop } from '../../servers/data.ts';
+import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
+import { ANSWER_MS, type How, type Lab, type Observed, PAUSE_MS, type Sending, type State } from './lab.ts';
+
+/** The first request stands still before a statement, or between a statement and its own commit. */
+export interface Hold {
+  readonly action: 'hold' | 'hold-commit';
+  readonly at: Place;
+  /** How long the second request may take meanwhile. */
+  readonly holdMs: number;
+}
+
+export interface Interleaved extends Observed {
+  readonly acts: readonly Act[];
+  /** The statement at which the first request stood still. Undefined if it never came. */
+  readonly held: Act | undefined;
+  /** The second request got stuck without waiting for a server, as it does behind a shared connection. */
+  readonly wasStarved: boolean;
+}
+
+/**
+ * The first request runs up to its place, then the second as far as it can, and then they finish in that order. Only one
+ * of them moves at a time, so a statement belongs to the one that was let go last.
+ */
+class Interleaving {
+  held: Act | undefined;
+  wasStarved = false;
+  readonly watch: Watch;
+  private readonly lab: Lab;
+  private readonly hold: Hold;
+  private readonly hosts: readonly string[];
+  /** The request that may move. With -1 both may. */
+  private active = 0;
+  private readonly stopped: [Act, Stop][][] = [[], []];
+  private readonly inFlight = new Set<Act>();
+  private readonly owners = new Map<object, number>();
+  private stops = 0;
+
+  constructor(lab: Lab, hosts: readonly string[], hold: Hold) {
+    this.lab = lab;
+    this.hosts = hosts;
+    this.hold = hold;
+    this.watch = new Watch(lab.bench, lab.lessons, {
+      stop: (act, stop) => this.onStop(act, stop),
+      call: (act) => {
+        act.who = this.senderOf(act);
+        return false;
+      },
+    });
+  }
+
+  run(sent: readonly Sending[]): Observed['responses'] {
+    const { lab } = this;
+    const { bench } = lab;
+    const first = lab.send(sent[0]!);
+    bench.wait(ANSWER_MS, () => this.held !== undefined || first.response !== undefined);
+    // It may have sent several statements at once, and the others run meanwhile. Work after its answer may come too.
+    bench.wait(PAUSE_MS);
+    this.active = 1;
+    const second = lab.send(sent[1]!);
+    this.runAlone(1, () => second.response !== undefined);
+    this.wasStarved = second.response === undefined && !this.waits(1);
+    this.activate(this.wasStarved ? -1 : 0);
+    if (!this.wasStarved) this.runAlone(0, () => first.response !== undefined);
+    this.activate(first.response === undefined ? -1 : 1);
+    this.release(0);
+    return [lab.answerTo(first), lab.answerTo(second)];
+  }
+
+  /** Lets everything go, also what comes later. */
+  free(): void {
+    this.activate(-1);
+  }
+
+  private waits(who: number): boolean {
+    return [...this.inFlight].some((act) => act.who === who && act.statement.hasWaited);
+  }
+
+  /** Until the request has answered or waits for a lock, and nothing has come for a moment. */
+  private runAlone(who: number, hasAnswered: () => boolean): void {
+    const { bench } = this.lab;
+    const untilMs = bench.nowMs + this.hold.holdMs;
+    for (let stops = -1; stops !== this.stops && bench.nowMs < untilMs; ) {
+      bench.wait(untilMs - bench.nowMs, () => hasAnswered() || this.waits(who));
+      stops = this.stops;
+      bench.wait(PAUSE_MS);
+    }
+  }
+
+  private activate(who: number): void {
+    this.active = who;
+    for (const each of who < 0 ? [0, 1] : [who]) this.release(each);
+  }
+
+  private release(who: number): void {
+    for (const [act, stop] of this.stopped[who]!.splice(0)) {
+      if (stop.when !== 'after') this.watch.release(act);
+      this.go(act, stop);
+    }
+  }
+
+  private go(act: Act, stop: Stop): void {
+    if (stop.when === 'before') this.inFlight.add(act);
+    stop.go();
+  }
+
+  private senderOf({ statement: { client } }: Act): number {
+    if (!this.hosts.includes(client)) return -1;
+    return this.hosts[0] === this.hosts[1] ? this.active : this.hosts.indexOf(client);
+  }
+
+  private onStop(act: Act, stop: Stop): void {
+    const { when, statement } = stop;
+    if (when === 'before') {
+      act.who = (statement.isInTransaction ? this.owners.get(statement.session) : undefined) ?? this.senderOf(act);
+      this.owners.set(statement.session, act.who);
+    }
+    if (when === 'after' && statement.leavesIdle) this.owners.delete(statement.session);
+    if (when === 'after') this.inFlight.delete(act);
+    if (act.who >= 0) this.stops++;
+    const isHere =
+      when === (this.hold.action === 'hold' ? 'before' : 'committing') && isSamePlace(act.place, this.hold.at);
+    const isHeld = isHere && this.held === undefined && act.who === 0 && this.active === 0;
+    if (isHeld) this.held = act;
+    if (isHeld || (act.who >= 0 && this.active >= 0 && act.who !== this.active))
+      this.stopped[act.who]!.push([act, stop]);
+    else this.go(act, stop);
+  }
+}
+
+export function interleaved(lab: Lab, state: State, sent: readonly Sending[], hold: Hold, how: How): Interleaved {
+  return lab.trial(state, how, ({ look, end }) => {
+    const trial = new Interleaving(
+      lab,
+      sent.map((each) => lab.hostOf(each)),
+      hold,
+    );
+    const responses = trial.run(sent);
+    trial.free();
+    const effects = look(lab.waitMsOf(sent, how));
+    const acts = trial.watch.end();
+    return { ...end(sent, responses, effects), acts, held: trial.held, wasStarved: trial.wasStarved };
+  });
+}

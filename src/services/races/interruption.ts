@@ -1,0 +1,258 @@
+/** One request is interrupted. Its data must be "not done" or "done", and after the client's retry "done once" or "done twice". */
+import type { Stop } from '../../servers/data.ts';
+import type { HttpResponse } from '../journeys/journey.ts';
+import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
+import { differencesOf, type Entry, type Hides, learnColumns, nearest } from './compare.ts';
+import type { Footprint } from './conflicts.ts';
+import type { Effects } from './effects.ts';
+import { type Grade, graded, type Verdict } from './grades.ts';
+import {
+  ANSWER_MS,
+  type How,
+  isFailure,
+  isOk,
+  type Lab,
+  type Observed,
+  PAUSE_MS,
+  type Sending,
+  type Serial,
+  SKEW_MS,
+  type State,
+  type Trying,
+} from './lab.ts';
+import type { Reading } from './reads.ts';
+
+/** A lease or a lock that keeps the retry out may end by itself. The client tries again after these times. */
+const LATER_MS = [11 * 60_000, 61 * 60_000];
+
+export interface Fault {
+  readonly action: 'reset-before' | 'reset-after' | 'crash-after' | 'lose-answer';
+  readonly at: Place;
+}
+
+export interface Interrupted extends Observed {
+  /** The acts of the request have `who` 0, and those of its first retry 1. */
+  readonly acts: readonly Act[];
+  /** Undefined if the place never came. */
+  readonly hit: Act | undefined;
+  /** The effects after each retry. `effects` are those before the first. */
+  readonly retried: readonly Effects[];
+}
+
+/** Lost answers come first, because they show which calls are best effort. Crashes cost a boot, and come last. */
+export function faultsOf(prints: readonly Footprint[]): (Fault & { readonly isLate: boolean })[] {
+  const where = (action: Fault['action'], isWanted: (print: Footprint) => boolean) =>
+    prints.filter(isWanted).map(({ place, isLate }) => ({ action, at: place, isLate }));
+  return [
+    ...where('lose-answer', ({ isCall }) => isCall),
+    ...where('reset-before', ({ isCall }) => !isCall),
+    ...where('reset-after', ({ commits }) => commits),
+    ...where('crash-after', ({ isCall, commits }) => isCall || commits),
+  ];
+}
+
+/** "Done once" and "done twice" for one request in one state, and the judging of interrupted trials against them. */
+export class Interruption {
+  private readonly lab: Lab;
+  private readonly state: State;
+  private readonly sending: Sending;
+  private readonly how: How;
+  /** Each has the request twice, so its first part is "done once". */
+  private readonly twice: Serial[] = [];
+  private once: Serial | undefined;
+  private nothing: Reading | undefined;
+
+  constructor(lab: Lab, state: State, sending: Sending, isCold: boolean) {
+    this.lab = lab;
+    this.state = state;
+    this.sending = sending;
+    this.how = { isCold };
+  }
+
+  get reference(): Serial {
+    return this.twice[0] ?? this.runTwice({});
+  }
+
+  runTwice(how: How): Serial {
+    const { lab, sending } = this;
+    lab.bench.note('for comparison, the request is sent twice without a fault');
+    const serial = lab.serial(this.state, [sending, sending], { ...this.how, ...how });
+    if (this.twice.length > 0) learnColumns(lab.lessons, this.twice[0]!.effects, serial.effects);
+    this.twice.push(serial);
+    return serial;
+  }
+
+  beThorough(): void {
+    if (this.once !== undefined) return;
+    const { parts } = this.reference;
+    this.runTwice({ isThorough: true, skewMs: SKEW_MS });
+    this.lab.bench.note('for comparison, the request is sent once without a fault');
+    this.once = this.lab.serial(this.state, [this.sending], { ...this.how, isThorough: true, skewMs: 2 * SKEW_MS });
+    learnColumns(this.lab.lessons, parts[0]!.effects, this.once.effects);
+  }
+
+  /** With `recovers` it waits until background work that the fault has broken off is taken up again. */
+  try(fault: Fault, how: How, recovers: boolean): Interrupted {
+    const { lab, sending } = this;
+    const { bench, lessons } = lab;
+    const waitMs = lab.waitMsOf([sending], how);
+    return lab.trial(this.state, { ...this.how, ...how }, (trying) => {
+      const { watch, hit, response } = this.interrupt(fault, waitMs);
+      const effects = trying.look(recovers || how.isThorough ? Math.max(waitMs, lessons.recoveryMs) : waitMs);
+      for (const act of watch.acts) act.who = 0;
+      const retries = isOk(response.status) ? [] : [this.retry(trying, waitMs)];
+      const acts = watch.end();
+      for (const act of acts) if (act.who < 0) act.who = 1;
+      // A service may never get over a lost connection. That is no half-done work, and it must not spoil the next trial.
+      const isBroken =
+        retries.some(({ response }) => isFailure(response.status)) && !isFailure(this.twice[0]?.statuses[1] ?? 200);
+      if (isBroken) bench.restart();
+      if (how.isThorough) this.retryLater(trying, waitMs, retries, isBroken);
+      const responses = [response, ...retries.map((each) => each.response)];
+      return {
+        ...trying.end(
+          responses.map(() => sending),
+          responses,
+          effects,
+        ),
+        acts,
+        hit,
+        retried: retries.map((each) => each.effects),
+      };
+    });
+  }
+
+  judge(trial: Interrupted, { action }: Fault): Verdict | null {
+    const { lab } = this;
+    const { hit } = trial;
+    if (hit === undefined) return null;
+    const whole = this.compare(trial, hit, action);
+    const isLacking = (table: string): boolean =>
+      whole?.differences.some((each) => each.table === table && each.got !== undefined) === false;
+    const excuse = ({ of, table }: Omit<Entry, 'cells'>): string => {
+      if (of === 'mail') return 'no service can send a mail exactly once';
+      return of === 'call' && lab.lessons.bestEffort.has(table) && isLacking(table)
+        ? `the service also goes on when ${table} fails`
+        : '';
+    };
+    return graded(lab, (hides) => (hides === undefined ? whole : this.compare(trial, hit, action, hides)), {
+      reading: trial.reading,
+      allowed: [this.once, ...(trial.retried.length > 0 ? this.twice : [])].flatMap((each) => each?.reading ?? []),
+      nothing: () => (this.nothing ??= lab.serial(this.state, [], { isThorough: true }).reading!),
+      excuse,
+    });
+  }
+
+  private interrupt(
+    { action, at }: Fault,
+    waitMs: number,
+  ): { watch: Watch; hit: Act | undefined; response: HttpResponse } {
+    const { lab, sending } = this;
+    const { bench } = lab;
+    let hit: Act | undefined;
+    let held: Stop | undefined;
+    const takes = (act: Act): boolean => hit === undefined && isSamePlace(act.place, at) && (hit = act) === act;
+    const watch = new Watch(bench, lab.lessons, {
+      stop(act, stop) {
+        if (stop.when === (action === 'reset-before' ? 'before' : 'after') && takes(act)) held = stop;
+        else stop.go();
+      },
+      call: takes,
+    });
+    const call = lab.send(sending);
+    bench.wait(ANSWER_MS, () => hit !== undefined || call.response !== undefined);
+    const answeredMs = call.response === undefined ? Infinity : bench.nowMs;
+    if (bench.wait(waitMs, () => hit !== undefined)) {
+      const { client } = hit!.statement;
+      hit!.isLate = client !== lab.hostOf(sending) || bench.nowMs > answeredMs + PAUSE_MS;
+      bench.note(`${faultText(action, client)} ${action === 'reset-before' ? 'before' : 'after'} ${at.shape}`);
+      if (action === 'crash-after') bench.crash(client);
+      held?.cut();
+    }
+    const response = lab.answerTo(call);
+    bench.wait(PAUSE_MS);
+    bench.awaitServices();
+    return { watch, hit, response };
+  }
+
+  private retry({ look }: Trying, waitMs: number): { response: HttpResponse; effects: Effects } {
+    const { lab } = this;
+    lab.bench.note('the client sends its request again');
+    lab.bench.awaitServices();
+    const response = lab.answerTo(lab.send(this.sending));
+    return { response, effects: look(waitMs) };
+  }
+
+  private retryLater(
+    trying: Trying,
+    waitMs: number,
+    retries: ReturnType<Interruption['retry']>[],
+    isRestarted: boolean,
+  ): void {
+    const { bench } = this.lab;
+    let aheadMs = 0;
+    for (const laterMs of isRestarted ? [0, ...LATER_MS] : LATER_MS) {
+      if (retries.length === 0 || isOk(retries.at(-1)!.response.status)) break;
+      bench.note(`the clocks are now ${laterMs / 60_000} minutes ahead`);
+      bench.unixMs += laterMs - aheadMs;
+      aheadMs = laterMs;
+      retries.push(this.retry(trying, waitMs));
+    }
+    // The reads that follow need logins that have not expired.
+    bench.unixMs -= aheadMs;
+  }
+
+  private compare(trial: Interrupted, at: Act, action: Fault['action'], hides?: Hides): Verdict | null {
+    const { lab, reference } = this;
+    const { statuses, acts, death } = trial;
+    const allowedAs = (label: string, effects: Effects, given: readonly number[]) => ({
+      label,
+      outcome: lab.outcome(effects, hides),
+      statuses: given,
+    });
+    const once = [this.once?.effects ?? [], ...this.twice.map(({ parts }) => parts[0]!.effects)]
+      .flat()
+      .map((each) => allowedAs('done once', each, reference.statuses.slice(0, 1)));
+    const twice = this.twice.toReversed().map((each) => allowedAs('done twice', each.effects, each.statuses));
+    const first = lab.outcome(trial.effects, hides);
+    const retried = trial.retried.map((each) => lab.outcome(each, hides));
+    const isAmong =
+      (all: typeof once) =>
+      ({ digest }: typeof first): boolean =>
+        all.some(({ outcome }) => outcome.digest === digest);
+    const isWhole = isAmong(once)(first) || first.entries.length === 0;
+    const verdict = (grade: Grade, got: typeof first, among: typeof once, reason?: string): Verdict => {
+      const allowed = among === once ? [once[0]!] : [once[0]!, twice[0]!];
+      const differences = differencesOf(got, nearest(got, among).outcome);
+      return {
+        grade,
+        got,
+        statuses: statuses.slice(0, 2),
+        allowed,
+        differences,
+        acts,
+        at,
+        death,
+        ...(reason && { reason }),
+      };
+    };
+    if (retried.length === 0)
+      return isAmong(once)(first) ? null : verdict(first.entries.length === 0 ? 'lost' : 'half', first, once);
+    if (retried.some(isAmong([...once, ...twice]))) return isWhole ? null : verdict('mended', first, once);
+    const isLoggedOut =
+      action === 'crash-after' && [401, 403].includes(statuses[1]!) && statuses[1] !== reference.statuses[1];
+    if (isLoggedOut)
+      return isWhole
+        ? null
+        : verdict('mended', first, once, 'the crash ends the login, so the retry could not be tried');
+    if (retried.every(({ entries }) => entries.length === 0) && !statuses.some(isOk))
+      return verdict('error', retried[0]!, once);
+    const shown = statuses.slice(1).findIndex(isOk);
+    return verdict('half', retried[Math.max(0, shown)]!, [...once, ...twice]);
+  }
+}
+
+export function faultText(action: Fault['action'], client: string): string {
+  if (action === 'lose-answer') return 'the answer is lost';
+  return action === 'crash-after' ? `${client} crashes` : `${client} loses its connection`;
+}

@@ -1,0 +1,295 @@
+import type { TrialPlan } from '../../plan/plan.ts';
+import type { HttpRequest, HttpResponse, Step } from '../journeys/journey.ts';
+import { MissingValue, type Player } from '../journeys/player.ts';
+import { type Act, Watch } from './acts.ts';
+import type { Bench } from './bench.ts';
+import { type Hides, type Outcome, outcomeOf } from './compare.ts';
+import { callsAsChanges, changesBetween, type Effects, mailAsChanges } from './effects.ts';
+import { type Isolation, type Saved, SharedSystem } from './isolation.ts';
+import type { Lessons } from './lessons.ts';
+import { linesOf, type Reading } from './reads.ts';
+
+export type Move = TrialPlan['before'][number];
+
+const READS_MAX = 16;
+/** A client gives up after so long. */
+export const ANSWER_MS = 60_000;
+/** After so long without a statement, a request that has answered or waits for a lock has nothing left to do. */
+export const PAUSE_MS = 50;
+/** Most requests have done all their work so long after their answer. */
+export const PROMPT_MS = 200;
+/** More than a second, so that timestamps in whole seconds differ too. */
+export const SKEW_MS = 1_500;
+
+export const isOk = (status: number | undefined): boolean => status !== undefined && status >= 200 && status < 400;
+export const isFailure = (status: number): boolean => status === 0 || status >= 500;
+
+/** The system after some requests, and what its users know then. */
+export interface State {
+  readonly saved: Saved;
+  readonly players: readonly Player[];
+}
+
+/** A move with its bytes. */
+export interface Sending {
+  readonly move: Move;
+  readonly step: Step;
+  readonly request: HttpRequest;
+}
+
+/** What every kind of trial ends with. */
+export interface Observed {
+  readonly responses: readonly HttpResponse[];
+  readonly statuses: readonly number[];
+  readonly effects: Effects;
+  /** The uncaught error of a program during the trial, or ''. */
+  readonly death: string;
+  /** What the journey's reads returned afterwards, in a thorough trial. */
+  readonly reading: Reading | undefined;
+}
+
+export interface Serial extends Observed {
+  /** Request by request. The effects are those up to then. */
+  readonly parts: readonly Part[];
+}
+
+interface Part {
+  readonly acts: readonly Act[];
+  readonly effects: Effects;
+  /** The effects just after the answer, where they were asked for. */
+  readonly early: Effects | undefined;
+  /** In true time. */
+  readonly answeredMs: number;
+  readonly durationMs: number;
+}
+
+export interface How {
+  /** It waits until every poller has had its turn, and then sends the journey's reads. */
+  readonly isThorough?: boolean;
+  /** The next request does not wait for the background work of the last. */
+  readonly isHasty?: boolean;
+  readonly skewMs?: number;
+  readonly looksEarly?: boolean;
+  /** The services are restarted first. */
+  readonly isCold?: boolean;
+  /** The keys go on as they would in the journey itself. */
+  readonly keepsKeys?: boolean;
+}
+
+/** What a trial can do while it runs. */
+export interface Trying {
+  /** Lets time pass, and returns the effects so far. */
+  look(ms: number): Effects;
+  /** Ends the trial, whose answers belong to these requests. */
+  end(sent: readonly Sending[], responses: readonly HttpResponse[], effects: Effects): Observed;
+}
+
+/** Runs trials from saved states. */
+export class Lab {
+  trials = 0;
+  readonly bench: Bench;
+  readonly lessons: Lessons;
+  readonly isolation: Isolation;
+  private readonly ignored: readonly RegExp[];
+  private readonly first: State;
+  /** By the moves that lead to them. */
+  private readonly states = new Map<string, State>();
+  /** The state in which the system still is. */
+  private current: State | null;
+
+  /** The system must have started. `ignored` matches the tables and columns that the user does not want compared. */
+  constructor(bench: Bench, lessons: Lessons, ignored: readonly RegExp[]) {
+    this.bench = bench;
+    this.lessons = lessons;
+    this.ignored = ignored;
+    this.isolation = new SharedSystem(bench);
+    this.first = this.current = {
+      saved: this.isolation.save(),
+      players: [0, 1].map((user) => bench.run.journeys.player(user)),
+    };
+  }
+
+  outcome(effects: Effects, hides?: Hides): Outcome {
+    return outcomeOf(effects, this.lessons, (entry, path) => {
+      const name = path === undefined ? entry.table : `${entry.table}.${path}`;
+      return this.ignored.some((pattern) => pattern.test(name)) || hides?.(entry, path) === true;
+    });
+  }
+
+  /** A move that needs a value which nobody has got is left out. `onPlayed` hears the moves that were not played before. */
+  stateAfter(moves: readonly Move[], onPlayed?: (sending: Sending, serial: Serial) => void): State {
+    let [state, key, isUnbroken] = [this.first, '', true];
+    for (const move of moves) {
+      key += `${move.user}.${move.step} `;
+      if (this.states.has(key)) isUnbroken = false;
+      else if (!isUnbroken && this.prepare(state, [move])?.some((each) => !this.isForService(each))) {
+        // The mail server is not restored, so its latest message may be that of another trial.
+        this.forgetStates();
+        return this.stateAfter(moves, onPlayed);
+      } else this.states.set(key, this.play(state, move, onPlayed));
+      state = this.states.get(key)!;
+    }
+    return state;
+  }
+
+  isForService(sending: Sending): boolean {
+    const { programs, engine } = this.bench.run;
+    return programs.includes(engine.world.machine(this.hostOf(sending))?.id ?? -1);
+  }
+
+  /** The system is no longer in the state that was played last. */
+  leaveState(): void {
+    this.current = null;
+  }
+
+  /** States rely on the memory of the services if that holds the logins. After this, they are played again. */
+  forgetStates(): void {
+    this.states.clear();
+  }
+
+  stepOf({ step, route }: Move): Step | undefined {
+    const { steps } = this.bench.run.journeys.journey;
+    return steps[step]?.route === route ? steps[step] : steps.find((each) => each.route === route);
+  }
+
+  /** Equal moves get equal bytes, as from a double click. Undefined if a move needs a value that the state lacks. */
+  prepare(state: State, moves: readonly Move[]): Sending[] | undefined {
+    const players = state.players.map((player) => player.copy());
+    const all: Sending[] = [];
+    for (const move of moves) {
+      const [step, player] = [this.stepOf(move), players[move.user]];
+      if (step === undefined || player === undefined) return undefined;
+      const same = all.find((each) => each.step === step && each.move.user === move.user && each.move.as === move.as);
+      try {
+        all.push({ move, step, request: same?.request ?? player.request(step, players[move.as ?? move.user]) });
+      } catch (error) {
+        if (error instanceof MissingValue) return undefined;
+        throw error;
+      }
+    }
+    return all;
+  }
+
+  send({ move: { user, as = user, to }, step, request }: Sending) {
+    return this.bench.run.journeys.send(request, { user: as, step, ...(to !== undefined && { to }) });
+  }
+
+  /** The answer to a request that is under way. */
+  answerTo(call: ReturnType<Lab['send']>, ms = ANSWER_MS): HttpResponse {
+    if (!this.bench.wait(ms, () => call.response !== undefined)) call.abort();
+    return call.response!;
+  }
+
+  /** The host that a request goes to. */
+  hostOf({ move, request }: Sending): string {
+    const { journeys, engine } = this.bench.run;
+    const { hostname, port, protocol } = new URL(request.url);
+    const listener = journeys.known.listeners.get(Number(port || (protocol === 'https:' ? 443 : 80)));
+    return move.to ?? engine.world.machine(hostname)?.name ?? engine.world.machines[listener ?? -1]?.name ?? '';
+  }
+
+  waitMsOf(sent: readonly Sending[], { isThorough }: How): number {
+    return Math.max(isThorough ? this.lessons.patientMs : 0, ...sent.map(({ move }) => move.waitMs));
+  }
+
+  trial<Result extends Observed>(state: State, how: How, action: (trying: Trying) => Result): Result {
+    const { bench } = this;
+    if (how.isCold) bench.restart();
+    else bench.awaitServices();
+    const isUntouched = state === this.current;
+    if (!isUntouched) bench.note('the data and the clocks are put back');
+    // Where nothing has happened since the state was saved, this only makes the keys fresh ones.
+    if (!isUntouched || !how.keepsKeys) state.saved.restore(how.keepsKeys ? 'same' : 'fresh', how.skewMs ?? 0);
+    this.current = null;
+    this.trials++;
+    const result = action(this.begin(state, how));
+    // A rate limiter in memory has counted the earlier trials.
+    const isLimited = result.statuses.includes(429) && !how.isCold && !isUntouched;
+    return isLimited ? this.trial(state, { ...how, isCold: true }, action) : result;
+  }
+
+  /** One request after the other. */
+  serial(state: State, sent: readonly Sending[], how: How = {}): Serial {
+    const { bench } = this;
+    return this.trial(state, how, ({ look, end }) => {
+      const responses: HttpResponse[] = [];
+      const parts = sent.map((sending, at) => {
+        const [watch, sentMs, host] = [new Watch(bench, this.lessons), bench.nowMs, this.hostOf(sending)];
+        responses.push(this.answerTo(this.send(sending)));
+        const answeredMs = bench.nowMs;
+        const early = how.looksEarly ? look(PROMPT_MS) : undefined;
+        const effects = look(how.isHasty && at < sent.length - 1 ? 0 : this.waitMsOf(sent, how));
+        const acts = watch.end();
+        for (const act of acts)
+          act.isLate = act.statement.client !== host || act.atUs > (answeredMs + PAUSE_MS) * 1_000;
+        return { acts, effects, early, answeredMs, durationMs: answeredMs - sentMs };
+      });
+      return { ...end(sent, responses, parts.at(-1)?.effects ?? look(0)), parts };
+    });
+  }
+
+  private begin(state: State, how: How): Trying {
+    const { bench } = this;
+    const { run } = bench;
+    const [fromMs, calls, mail, deaths] = [
+      bench.unixMs,
+      bench.calls.map(({ length }) => length),
+      run.mail().length,
+      run.deaths.length,
+    ];
+    const look: Trying['look'] = (ms) => {
+      bench.wait(ms);
+      const before = state.saved.contents;
+      const changes = [
+        ...changesBetween(before, this.isolation.read()),
+        ...callsAsChanges(bench.calls.flatMap((each, api) => each.slice(calls[api]))),
+        ...mailAsChanges(run.mail().slice(mail)),
+      ];
+      return { changes, before, fromMs, untilMs: bench.unixMs };
+    };
+    const end: Trying['end'] = (sent, responses, effects) => ({
+      responses,
+      statuses: responses.map(({ status }) => status),
+      effects,
+      death: run.deaths[deaths] ?? '',
+      reading: how.isThorough ? this.readBack(state, sent, responses) : undefined,
+    });
+    return { look, end };
+  }
+
+  /** Each user who took part sends all reads for which that user has the values. */
+  private readBack(state: State, sent: readonly Sending[], responses: readonly HttpResponse[]): Reading {
+    const { bench } = this;
+    const players = state.players.map((player) => player.copy());
+    for (const [at, { move, step, request }] of sent.entries())
+      if (isOk(responses[at]?.status) && move.as === undefined)
+        players[move.user]!.accept(step, request, responses[at]!);
+    const reads = new Map<string, Sending>();
+    for (const user of new Set([0, ...sent.map(({ move }) => move.as ?? move.user)]))
+      for (const { index, route } of bench.run.journeys.journey.steps.filter(({ isWrite }) => !isWrite)) {
+        const [read] = this.prepare({ ...state, players }, [{ step: index, route, user, waitMs: 0 }]) ?? [];
+        if (read !== undefined && this.isForService(read))
+          reads.set(JSON.stringify([read.request.url, read.request.headers]), read);
+      }
+    if (reads.size > 0) bench.note("the journey's reads are sent");
+    bench.awaitServices();
+    const watch = new Watch(bench, this.lessons);
+    const lines = [...reads.values()]
+      .slice(0, READS_MAX)
+      .flatMap((read) => linesOf(read.step.route, this.answerTo(this.send(read))));
+    return { lines, tables: new Set(watch.end().flatMap(({ statement }) => statement.access().reads)) };
+  }
+
+  private play(state: State, move: Move, onPlayed?: (sending: Sending, serial: Serial) => void): State {
+    const players = state.players.map((player) => player.copy());
+    const [sending] = this.prepare(state, [move]) ?? [];
+    if (sending === undefined) return state;
+    // The user's generated values go on from here, as they do in the journey.
+    players[move.user]!.request(sending.step);
+    const serial = this.serial(state, [sending], { keepsKeys: true });
+    players[move.user]!.accept(sending.step, sending.request, serial.responses[0]!);
+    onPlayed?.(sending, serial);
+    this.current = { saved: this.isolation.save(), players };
+    return this.current;
+  }
+}

@@ -1,0 +1,272 @@
+/** The search begins by watching the system: while it is idle, and while it does each request of the journey twice. */
+import type { Access, SteeredStatement } from '../../servers/data.ts';
+import { isExpected } from '../journeys/journey.ts';
+import type { Bench } from './bench.ts';
+import { changedCells, columnOf, learnColumns, leavesOf } from './compare.ts';
+import { type Footprint, footprintsOf } from './conflicts.ts';
+import { type Change, changesBetween, shapeOfCall } from './effects.ts';
+import { type Isolation, SharedSystem } from './isolation.ts';
+import { isOk, type Lab, type Move, PROMPT_MS, type Sending, type Serial, SKEW_MS } from './lab.ts';
+import type { Lessons } from './lessons.ts';
+
+/** Pollers with up to this period are waited for. Slower timers are only kept apart. */
+const POLL_MS_MAX = 65_000;
+/** After the journey the system is watched twice for so long. */
+const SLOW_MS = 310_000;
+const RECOVERY_MS_MIN = 30_000;
+/** The usual names of tables that record what has happened. */
+const LOG_NAME =
+  /(^|[_.:])(audits?|logs?|history|histories|events?|activity|activities|revisions?|attempts?|metrics?|stats?)($|[_.:])/;
+
+/** A request of the journey, as the search has got to know it. */
+export interface KnownStep {
+  readonly move: Move;
+  /** A `read` changes at most data that expires, such as a cache. A step that is `other` takes no part in trials. */
+  readonly role: 'write' | 'read' | 'other';
+  readonly prints: readonly Footprint[];
+  readonly durationMs: number;
+  readonly succeeds: boolean;
+  /** It ends in the same way again only if the services are restarted. */
+  readonly isCold: boolean;
+  /** The tables and columns that it changes. */
+  readonly names: readonly string[];
+  /** Why a write cannot be searched, or ''. */
+  readonly problem: string;
+}
+
+interface Poller {
+  readonly statement: SteeredStatement | undefined;
+  lastMs: number;
+  periodMs: number;
+}
+
+/** What the services do by themselves. */
+export class Idle {
+  private readonly pollers = new Map<string, Poller>();
+  private readonly bench: Bench;
+  private readonly lessons: Lessons;
+  private readonly isolation: Isolation;
+
+  /** Watches the system that has just started. */
+  constructor(bench: Bench, lessons: Lessons) {
+    this.bench = bench;
+    this.lessons = lessons;
+    this.isolation = new SharedSystem(bench);
+    for (const name of this.watch(POLL_MS_MAX)) lessons.restless.add(name);
+    const periodMs = Math.max(0, ...[...this.pollers.values()].map((each) => each.periodMs));
+    lessons.patientMs = Math.ceil(periodMs) + 2_000;
+    lessons.recoveryMs = Math.max(RECOVERY_MS_MIN, 3 * lessons.patientMs);
+  }
+
+  /** Some timers are slow, and some have work only after a request. */
+  watchAfterJourney(): void {
+    const { lessons } = this;
+    this.bench.wait(POLL_MS_MAX);
+    const [first, second] = [this.watch(SLOW_MS), this.watch(SLOW_MS)];
+    for (const name of [...first, ...second])
+      (first.includes(name) && second.includes(name) ? lessons.restless : lessons.unsettled).add(name);
+  }
+
+  get accesses(): Access[] {
+    return [...this.pollers.values()].flatMap(({ statement }) => statement?.access() ?? []);
+  }
+
+  /** The shortest period of a poller that looks at one of these tables, or undefined. */
+  periodMsFor(tables: readonly string[]): number | undefined {
+    const looks = ({ statement, periodMs }: Poller): boolean =>
+      periodMs > 0 &&
+      periodMs <= POLL_MS_MAX &&
+      statement?.access().reads.some((table) => tables.includes(table)) === true;
+    const periods = [...this.pollers.values()].filter(looks).map(({ periodMs }) => periodMs);
+    return periods.length === 0 ? undefined : Math.ceil(Math.min(...periods));
+  }
+
+  /** Returns the tables and columns that have changed. */
+  private watch(ms: number): string[] {
+    const { bench, lessons, pollers } = this;
+    const before = this.isolation.read();
+    const fromMs = bench.nowMs;
+    const see = (shape: string, statement?: SteeredStatement): void => {
+      const poller = pollers.get(shape) ?? { statement, lastMs: -1, periodMs: 0 };
+      if (poller.lastMs >= fromMs) poller.periodMs = Math.max(poller.periodMs, bench.nowMs - poller.lastMs);
+      pollers.set(shape, Object.assign(poller, { lastMs: bench.nowMs }));
+      lessons.background.add(lessons.digestOf(shape));
+    };
+    bench.onStop = ({ when, statement, go }) => {
+      if (when === 'before' && statement.kind === 'work') see(statement.shape, statement);
+      go();
+    };
+    bench.onCall = (call) => {
+      see(shapeOfCall(call));
+      lessons.restless.add(shapeOfCall(call));
+      return false;
+    };
+    bench.wait(ms);
+    [bench.onStop, bench.onCall] = [null, null];
+    const changes = changesBetween(before, this.isolation.read());
+    // The keys of a queue are its own business. Its jobs are judged by what they do.
+    for (const { namespace } of this.accesses) if (namespace !== '') lessons.restless.add(namespace);
+    return changes.flatMap((change) =>
+      change.sign === 'changed' ? changedCells(change).map(({ path }) => columnOf(change.table, path)) : [change.table],
+    );
+  }
+}
+
+/** Returns what is known of each step, or why the journey does not work here. */
+export function learnJourney(lab: Lab, idle: Idle): KnownStep[] | string {
+  const { steps } = lab.bench.run.journeys.journey;
+  const waitMs = PROMPT_MS + Math.min(10_000, lab.lessons.patientMs - 2_000);
+  const moves = steps.map(({ index, route }) => ({ step: index, route, user: 0, waitMs }));
+  const played = new Map<number, [Sending, Serial]>();
+  lab.stateAfter(moves, (sending, serial) => played.set(sending.step.index, [sending, serial]));
+  const failing = steps.find(
+    (step) => !played.has(step.index) || !isExpected(step, played.get(step.index)![1].responses[0]!),
+  );
+  if (failing !== undefined) {
+    const response = played.get(failing.index)?.[1].responses[0];
+    return `${failing.route} in line ${failing.line} fails when the search plays it (${response?.error ?? response?.status ?? 'a value is missing'})`;
+  }
+  lab.leaveState();
+  idle.watchAfterJourney();
+  const seen = moves.map((move, at) => learnStep(lab, idle, moves.slice(0, at), move, played.get(at)![1]));
+  const known = seen.map(({ known }) => known);
+  if (known.some(({ move }) => move.waitMs > waitMs)) lab.forgetStates();
+  learnUse(
+    lab,
+    idle,
+    known,
+    seen.map(({ serial }) => serial),
+  );
+  return known;
+}
+
+function learnStep(
+  lab: Lab,
+  idle: Idle,
+  before: readonly Move[],
+  move: Move,
+  first: Serial,
+): { known: KnownStep; serial: Serial } {
+  const { lessons } = lab;
+  const actsOf = ({ parts }: Serial) =>
+    parts[0]!.acts.filter(({ statement }) => !lessons.isBackground(statement.shape));
+  const prints = footprintsOf(actsOf(first), first.effects);
+  const names = first.effects.changes.flatMap(({ table, now }) => [
+    table,
+    ...leavesOf(now).map(([path]) => `${table}.${path}`),
+  ]);
+  const facts = {
+    prints,
+    durationMs: first.parts[0]!.durationMs,
+    succeeds: isOk(first.statuses[0]),
+    isCold: false,
+    names,
+    problem: '',
+  };
+  const { entries } = lab.outcome(first.effects);
+  const isWrite = lab.stepOf(move)!.isWrite
+    ? entries.length > 0 || prints.some(({ writes }) => writes.length > 0)
+    : entries.some(({ expires }) => !expires);
+  const prompt = { ...move, waitMs: PROMPT_MS };
+  if (!isWrite && entries.length === 0)
+    return { known: { ...facts, move: prompt, role: lab.stepOf(move)!.isWrite ? 'other' : 'read' }, serial: first };
+  const [twin, isCold] = repeated(lab, before, move, first);
+  if (twin === undefined) {
+    const problem =
+      'it ends differently when it is repeated on the same data, so it depends on state outside the stores';
+    return { known: { ...facts, move, role: 'other', problem }, serial: first };
+  }
+  learnColumns(lessons, twin.effects, first.effects);
+  // What only one of the two has sent is the setting up of a connection or the filling of a cache.
+  const shapes = new Set(actsOf(first).map(({ place }) => place.shape));
+  const acts = actsOf(twin).filter(({ place, isLate }) => isLate || shapes.has(place.shape));
+  const waitMs = waitMsOf(
+    lab,
+    idle,
+    twin,
+    [first, twin].flatMap((each) => actsOf(each).map(({ atUs }) => atUs / 1_000 - each.parts[0]!.answeredMs)),
+  );
+  const role = isWrite ? 'write' : 'read';
+  return {
+    known: {
+      ...facts,
+      prints: isWrite ? footprintsOf(acts, twin.effects) : prints,
+      move: { ...move, waitMs },
+      role,
+      isCold,
+    },
+    serial: twin,
+  };
+}
+
+/** The request once more from the state before it, and whether that took a restart of the services. */
+function repeated(lab: Lab, before: readonly Move[], move: Move, first: Serial): [Serial | undefined, isCold: boolean] {
+  const doesSomething = ({ effects }: Serial): boolean => lab.outcome(effects).entries.length > 0;
+  const again = (isCold: boolean): Serial | undefined => {
+    const state = lab.stateAfter(before);
+    const sent = lab.prepare(state, [{ ...move, waitMs: POLL_MS_MAX }]);
+    const twin = sent && lab.serial(state, sent, { skewMs: SKEW_MS, looksEarly: true, isCold });
+    const isAlike = twin !== undefined && twin.statuses[0] === first.statuses[0];
+    return isAlike && (doesSomething(twin) || !doesSomething(first)) ? twin : undefined;
+  };
+  for (const isCold of [false, true]) {
+    const twin = again(isCold);
+    if (twin !== undefined) return [twin, isCold];
+  }
+  // The login may be in the memory of the service, where a later request of the journey has ended it.
+  lab.forgetStates();
+  return [again(false), false];
+}
+
+/** `lateMs` says how long after the answer each act came. */
+function waitMsOf(lab: Lab, idle: Idle, twin: Serial, lateMs: readonly number[]): number {
+  const lastMs = Math.ceil(Math.max(0, ...lateMs));
+  const { early, effects } = twin.parts[0]!;
+  const isSettled = lab.outcome(early!).digest === lab.outcome(effects).digest;
+  if (isSettled && lastMs < PROMPT_MS) return PROMPT_MS + lastMs;
+  const periodMs = idle.periodMsFor(effects.changes.map(({ table }) => table));
+  // Data that has only expired meanwhile is nothing to wait for.
+  const expiresOnly =
+    lab.outcome(early!, ({ expires }) => expires).digest === lab.outcome(effects, ({ expires }) => expires).digest;
+  return Math.max(lastMs, periodMs ?? (lastMs > 0 || expiresOnly ? 0 : lab.lessons.patientMs)) + 2 * PROMPT_MS;
+}
+
+/** Which of the data that the journey changes is ever read, and which tables are logs. */
+function learnUse(lab: Lab, idle: Idle, known: readonly KnownStep[], serials: readonly Serial[]): void {
+  const { lessons } = lab;
+  const changes: Change[] = serials.flatMap(({ effects }) => effects.changes.filter(({ of }) => of === 'row'));
+  const prints = known.flatMap((step) => step.prints);
+  const accesses = [...prints, ...idle.accesses];
+  const tables = new Set([...changes.map(({ table }) => table), ...prints.flatMap(({ writes }) => writes)]);
+  const matters = (column: string): boolean => [...tables].some((table) => column.startsWith(`${table}.`));
+  for (const { columns, filters } of accesses) {
+    for (const column of columns.filter(matters)) lessons.read.add(column);
+    for (const column of filters.filter(matters)) lessons.filters.add(column);
+  }
+  const named = new Set(
+    serials.flatMap(({ parts }) => parts[0]!.acts.flatMap(({ statement }) => statement.access().writes)),
+  );
+  const linked = new Set(
+    serials.flatMap(({ effects }) =>
+      lab
+        .outcome(effects)
+        .entries.filter(({ cells }) => cells.some(({ link }) => link))
+        .map(({ table }) => table),
+    ),
+  );
+  const decisive = new Set(
+    known.flatMap((step) =>
+      step.role === 'read' ? [] : step.prints.flatMap(({ reads, isLate }) => (isLate ? [] : reads)),
+    ),
+  );
+  for (const table of tables) {
+    // What a trigger or a function writes, it may read too.
+    if (!named.has(table)) lessons.read.add(`${table}.*`);
+    const own = changes.filter((change) => change.table === table);
+    const isNamedSo = LOG_NAME.test(table.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toLowerCase());
+    const isUnread = named.has(table) && !accesses.some(({ reads }) => reads.includes(table));
+    // A row that is linked to another new row is a part of it, as the lines of an order are.
+    const isLog = isNamedSo ? !decisive.has(table) : isUnread && !linked.has(table);
+    if (isLog && own.length > 0 && own.every(({ sign }) => sign === 'new')) lessons.logs.add(table);
+  }
+}

@@ -1,0 +1,177 @@
+/** Two requests at once. Their outcome must be that of a serial order, and a refused request may count as absent. */
+import type { Act } from './acts.ts';
+import { changedCells, differencesOf, type Hides, isDistinct, learnColumns, leavesOf, nearest } from './compare.ts';
+import { type Effects, parsed } from './effects.ts';
+import { type Grade, graded, type Verdict } from './grades.ts';
+import type { Interleaved } from './interleave.ts';
+import {
+  type How,
+  isFailure,
+  isOk,
+  type Lab,
+  type Observed,
+  type Sending,
+  type Serial,
+  SKEW_MS,
+  type State,
+} from './lab.ts';
+import type { Reading } from './reads.ts';
+
+/** A serial order. Its statuses and responses are in the order of the pair, and its parts in the order of time. */
+interface Order extends Serial {
+  readonly first: number;
+}
+
+const reversed = (order: Order): Order => ({
+  ...order,
+  first: 1 - order.first,
+  statuses: order.statuses.toReversed(),
+  responses: order.responses.toReversed(),
+});
+
+/** The serial orders of one pair of requests in one state, and the judging of concurrent trials against them. */
+export class Race {
+  readonly state: State;
+  readonly sent: readonly Sending[];
+  /** The two requests are the same bytes. */
+  readonly isDouble: boolean;
+  readonly how: How;
+  private readonly lab: Lab;
+  private readonly orders: Order[] = [];
+  private isThorough = false;
+  private nothing: Reading | undefined;
+
+  constructor(lab: Lab, state: State, sent: readonly Sending[], isCold: boolean) {
+    this.lab = lab;
+    this.state = state;
+    this.sent = sent;
+    this.isDouble = sent[0]!.request === sent[1]!.request;
+    this.how = { isCold };
+  }
+
+  /** The order in which this request comes first. */
+  beginningWith(who: number): Order {
+    if (this.orders.length === 0) this.runOrders({});
+    return this.orders[who]!;
+  }
+
+  /** Runs both orders once more. Whatever differs from their first run is generated or arbitrary. */
+  runOrders(how: How): void {
+    const { lab, state, sent } = this;
+    const run = (first: number): Order => {
+      lab.bench.note(`for comparison, the requests run one after the other, with ${'AB'[first]} first`);
+      const serial = lab.serial(state, first === 0 ? sent : sent.toReversed(), { ...this.how, ...how });
+      return first === 0 ? { ...serial, first } : reversed({ ...serial, first: 0 });
+    };
+    const forth = run(0);
+    const both = [forth, this.isDouble ? reversed(forth) : run(1)];
+    for (const [at, order] of this.orders.length === 0 || how.isHasty ? [] : both.entries())
+      learnColumns(lab.lessons, this.orders[at]!.effects, order.effects);
+    this.orders.push(...both);
+  }
+
+  /** Before a suspicion counts, the orders run with other clocks and with all background work, and without waiting for it. */
+  beThorough(): void {
+    if (this.isThorough) return;
+    this.isThorough = true;
+    const hasLateWork = [0, 1].some((who) => this.beginningWith(who).parts[0]!.acts.some(({ isLate }) => isLate));
+    this.runOrders({ isThorough: true, skewMs: SKEW_MS });
+    if (hasLateWork) this.runOrders({ isThorough: true, isHasty: true });
+  }
+
+  /** `first` is the request that the trial has sent first and held. The verdict calls that one A. */
+  judge(trial: Interleaved, first: number): Verdict | null {
+    const { lab, state } = this;
+    this.beginningWith(0);
+    if (trial.held === undefined) return null;
+    const orders = first === 0 ? this.orders : this.orders.map(reversed);
+    const sent = first === 0 ? this.sent : this.sent.toReversed();
+    return graded(lab, (hides) => judge(lab, sent, { ...trial, held: trial.held! }, orders, hides), {
+      reading: trial.reading,
+      allowed: orders.flatMap(({ reading }) => reading ?? []),
+      nothing: () => (this.nothing ??= lab.serial(state, [], { isThorough: true }).reading!),
+    });
+  }
+}
+
+function judge(
+  lab: Lab,
+  sent: readonly Sending[],
+  trial: Interleaved & { held: Act },
+  orders: readonly Order[],
+  hides?: Hides,
+): Verdict | null {
+  const { statuses, death, effects } = trial;
+  const got = lab.outcome(effects, hides);
+  const all = orders.map((order) => ({
+    ...order,
+    label: order.first === 0 ? 'A then B' : 'B then A',
+    outcome: lab.outcome(order.effects, hides),
+  }));
+  const same = all.filter(({ outcome }) => outcome.digest === got.digest);
+  const oks = statuses.map(isOk);
+  const isLeftOf = (alone: Effects): boolean => lab.outcome(alone, hides).digest === got.digest;
+  const isRefusal =
+    !oks.every(Boolean) &&
+    (oks.includes(true)
+      ? all.some(({ first, parts }) => oks[first] && isLeftOf(parts[0]!.effects))
+      : got.entries.length === 0);
+  const gradeOf = (): Grade | undefined => {
+    if (same.length === 0 && !isRefusal) return 'data';
+    if (death !== '' && all.every((each) => each.death === '')) return 'dies';
+    if (same.some((each) => `${each.statuses}` === `${statuses}`)) return undefined;
+    const isLost = (who: number): boolean => {
+      const confirming = same.filter((each) => isOk(each.statuses[who]));
+      return (
+        confirming.every((each) => storesWhatItHandsOut(each, who)) &&
+        (confirming.length === 0 || !storesWhatItHandsOut(trial, who))
+      );
+    };
+    if (!isRefusal && oks.some((ok, who) => ok && sent[who]!.step.isWrite && isLost(who))) return 'lost';
+    if (statuses.some((status, who) => isFailure(status) && all.every((each) => each.statuses[who] !== status)))
+      return 'error';
+    return isRefusal ? undefined : 'answers';
+  };
+  const grade = gradeOf();
+  if (grade === undefined) return null;
+  const allowed = [0, 1].map(
+    (first) =>
+      all.findLast((each) => each.first === first && each.reading !== undefined) ??
+      all.find((each) => each.first === first)!,
+  );
+  const differences = isRefusal ? [] : differencesOf(got, nearest(got, all).outcome);
+  return { grade, got, statuses, allowed, differences, acts: attributed(trial.acts, all), at: trial.held, death };
+}
+
+/** Whether a value in the answer, such as a new token or id, is in the data. A signed token counts by its content too. */
+function storesWhatItHandsOut({ responses, effects }: Observed, who: number): boolean {
+  const { body, headers } = responses[who]!;
+  const text = `${body} ${headers.filter(([name]) => name === 'set-cookie').map(([, value]) => value)}`;
+  const signed = [...text.matchAll(/\beyJ[\w-]+\.([\w-]+)\./g)].map(([, payload]) =>
+    Buffer.from(payload!, 'base64url').toString(),
+  );
+  const handedOut = [text, ...signed.flatMap((each) => leavesOf(parsed(each)).map(([, value]) => String(value)))].join(
+    ' ',
+  );
+  const stored = effects.changes.flatMap(changedCells).map(({ value }) => String(value));
+  return stored.some((value) => isDistinct(value) && !/^\d{4}-\d\d-/.test(value) && handedOut.includes(value));
+}
+
+/** When both requests move at once, a statement goes to the one that sends it in a serial order and has waited longer. */
+function attributed(acts: readonly Act[], orders: readonly Order[]): Act[] {
+  const expected = [0, 1].map((who) =>
+    orders
+      .find(({ first }) => first === who)!
+      .parts[0]!.acts.flatMap(({ isLate, place }) => (isLate ? [] : [place.shape])),
+  );
+  let last = 0;
+  return acts.map((act) => {
+    const who =
+      act.who >= 0 ? act.who : ([1 - last, last].find((each) => expected[each]!.includes(act.place.shape)) ?? -1);
+    if (who < 0) return act;
+    const at = expected[who]!.indexOf(act.place.shape);
+    if (at >= 0) expected[who]!.splice(at, 1);
+    last = who;
+    return Object.assign(act, { who });
+  });
+}

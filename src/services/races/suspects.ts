@@ -1,0 +1,126 @@
+import type { RaceNote } from '../results.ts';
+import { type Grade, isSerious, type Verdict } from './grades.ts';
+import type { Attempt, Listener } from './trials.ts';
+import { harmOf, isRace, repeatsCall, requestsText, routesText, siteOf, tablesOf } from './words.ts';
+
+/** So many trials of one suspected bug get a fresh run, until one of them shows it. */
+const CONFIRMATIONS_MAX = 3;
+
+/** The trials that seem to show one bug. */
+interface Suspect {
+  readonly keys: Set<string>;
+  /** The routes of each. */
+  readonly requests: Set<string>;
+  readonly harm: string;
+  /** The trials that wait for their fresh run. */
+  readonly waiting: Attempt[];
+  tried: number;
+  /** The signature of its finding, once it is confirmed. */
+  site: string | undefined;
+}
+
+/** Two trials show one bug if they share a key: the same request on the same table, or the same statement at fault. */
+function keysOf(attempt: Attempt, verdict: Verdict): string[] {
+  const { acts, at, grade } = verdict;
+  const tables = tablesOf(verdict);
+  const [route, other] = attempt.requests.map((each) => each.route);
+  const own = acts.filter(({ who }) => who === 0);
+  const position = own.indexOf(at);
+  const writesOf = ({ statement, call }: (typeof acts)[number]): readonly string[] =>
+    call === undefined ? statement.access().writes : [statement.shape];
+  if (!isRace(attempt)) {
+    const lasting = own
+      .slice(0, position + Number(attempt.action !== 'reset-before'))
+      .findLast((act) => writesOf(act).length > 0);
+    return [
+      siteOf(attempt, verdict),
+      ...(lasting === undefined ? [] : [`half ${repeatsCall(verdict)} ${lasting.place.shape} ${tables[0]}`]),
+    ];
+  }
+  if (grade === 'dies') return [`dies ${verdict.death}`];
+  const isCulprit = (act: (typeof acts)[number]): boolean => writesOf(act).some((table) => tables.includes(table));
+  const culprit = own.slice(position).find(isCulprit) ?? own.findLast(isCulprit);
+  // An ORM sends one INSERT for many purposes, so the read that it relies on belongs to the key.
+  const check = own
+    .slice(0, position)
+    .findLast(({ statement }) => statement.access().reads.some((table) => tables.includes(table)));
+  return [
+    ...tables.flatMap((table) => [`${route} on ${table}`, `${[route, other].sort()} on ${table}`]),
+    ...(culprit === undefined ? [] : [`race ${check?.place.shape} ${culprit.place.shape}`]),
+  ];
+}
+
+/** Groups what the trials show, so that one bug is examined and reported once, however many routes have it. */
+export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
+  readonly all: Suspect[] = [];
+  private readonly noted = new Map<string, { grade: Grade; text: string; requests: Set<string> }>();
+  /** By what a quick trial showed, the note that came of it. */
+  private readonly examined = new Map<string, Set<string>>();
+
+  get notes(): RaceNote[] {
+    // A request that a retry does not always mend has a finding, which says it all.
+    const isCovered = (key: string): boolean =>
+      this.all.some(({ site }) => `mended ${site}` === `${key} is left half done`);
+    return [...this.noted]
+      .flatMap(([key, note]) => (isCovered(key) ? [] : [note]))
+      .map(({ grade, text, requests }) => ({
+        grade,
+        text,
+        alsoWith: [...requests].slice(1),
+      }));
+  }
+
+  isKnown(attempt: Attempt, verdict: Verdict): boolean {
+    const suspect = isSerious(verdict.grade) ? this.find(attempt, verdict) : undefined;
+    if (
+      suspect !== undefined &&
+      (suspect.site !== undefined || suspect.tried + suspect.waiting.length >= CONFIRMATIONS_MAX)
+    ) {
+      suspect.requests.add(routesText(attempt));
+      return true;
+    }
+    return this.examined.get(lookOf(attempt, verdict))?.add(routesText(attempt)) !== undefined;
+  }
+
+  onVerdict(attempt: Attempt, verdict: Verdict | null, quick: Verdict): void {
+    if (verdict === null) return;
+    if (!isSerious(verdict.grade)) {
+      this.examined.set(lookOf(attempt, quick), this.note(attempt, verdict));
+      return;
+    }
+    const known = this.find(attempt, verdict);
+    const suspect = known ?? {
+      keys: new Set(),
+      requests: new Set(),
+      harm: harmOf(attempt, verdict),
+      waiting: [],
+      tried: 0,
+      site: undefined,
+    };
+    if (known === undefined) this.all.push(suspect);
+    for (const key of keysOf(attempt, verdict)) suspect.keys.add(key);
+    suspect.requests.add(routesText(attempt));
+    if (suspect.site === undefined && suspect.tried + suspect.waiting.length < CONFIRMATIONS_MAX)
+      suspect.waiting.push(attempt);
+  }
+
+  /** Returns the requests that show it. */
+  note(attempt: Attempt, verdict: Verdict): Set<string> {
+    const { grade, reason } = verdict;
+    const key =
+      reason === undefined ? `${grade} ${isRace(attempt) ? tablesOf(verdict)[0] : attempt.requests[0]!.route}` : reason;
+    if (!this.noted.has(key)) this.noted.set(key, { grade, text: harmOf(attempt, verdict), requests: new Set() });
+    return this.noted.get(key)!.requests.add(routesText(attempt));
+  }
+
+  private find(attempt: Attempt, verdict: Verdict): Suspect | undefined {
+    const keys = keysOf(attempt, verdict);
+    return this.all.find((each) => keys.some((key) => each.keys.has(key)));
+  }
+}
+
+/** Trials with the same look have the same requests and statuses, and differ in the same cells. */
+function lookOf(attempt: Attempt, { grade, statuses, differences }: Verdict): string {
+  const cells = differences.map(({ table, paths, got, allowed }) => `${table} ${paths} ${!got} ${!allowed}`);
+  return JSON.stringify([requestsText(attempt), grade, statuses, [...new Set(cells)].sort()]);
+}

@@ -1,0 +1,163 @@
+/** The trials of one case, in the system that all trials share. */
+import type { TrialPlan } from '../../plan/plan.ts';
+import type { Case } from './cases.ts';
+import { allStopsOf, commitsToHold, footprintsOf, stopsOf } from './conflicts.ts';
+import { isSerious, type Verdict } from './grades.ts';
+import { type Hold, interleaved } from './interleave.ts';
+import { faultsOf, Interruption } from './interruption.ts';
+import { isOk, type Lab, type Move, type Sending } from './lab.ts';
+import { Race } from './race.ts';
+
+/** A held request waits so much longer than the other one takes alone. Locks with a timeout usually last longer. */
+const HOLD_MS = 400;
+
+/** A trial without what the search has learnt. */
+export type Attempt = Omit<TrialPlan, 'lessons'>;
+
+export interface Listener {
+  /** Whether a verdict like this one has been examined before. It is then counted with that one. */
+  isKnown(attempt: Attempt, verdict: Verdict): boolean;
+  /** `quick` is what the trial showed at first, and `verdict` what remained when it was repeated thoroughly. */
+  onVerdict(attempt: Attempt, verdict: Verdict | null, quick: Verdict): void;
+  /** A trial did not come to its statement, so it shows nothing. */
+  onMiss(): void;
+  /** Called before each trial. False ends the case. */
+  goesOn(): boolean;
+}
+
+/** How many trials of a case have come to their place. */
+export function tryCase(lab: Lab, each: Case, listener: Listener): number {
+  return each.requests.length === 1 ? tryInterruptions(lab, each, listener) : tryPair(lab, each, listener);
+}
+
+const haveSameHeaders = ([one, other]: readonly Sending[]): boolean =>
+  `${one!.request.headers}` === `${other!.request.headers}`;
+const isSame = (sent: readonly Sending[]): boolean =>
+  haveSameHeaders(sent) &&
+  sent[0]!.request.url === sent[1]!.request.url &&
+  sent[0]!.request.body.equals(sent[1]!.request.body);
+
+function raceOf(lab: Lab, { requests, steps }: Case, before: readonly Move[]): Race | undefined {
+  const state = lab.stateAfter(before);
+  const sent = lab.prepare(state, requests);
+  const { user, as } = requests[1]!;
+  if (sent === undefined) return undefined;
+  // Another case has tried it, if the other user's request has the same bytes, no credentials, or only shared objects.
+  const own = as === undefined ? undefined : lab.prepare(state, [{ ...requests[1]!, user: as }, requests[1]!]);
+  if ((user > 0 && isSame(sent)) || (as !== undefined && haveSameHeaders(sent)) || (own !== undefined && isSame(own)))
+    return undefined;
+  return new Race(
+    lab,
+    state,
+    sent,
+    steps.some(({ isCold }) => isCold),
+  );
+}
+
+function tryPair(lab: Lab, each: Case, listener: Listener): number {
+  const statusesOf = (race: Race): number[] => [0, 1].map((who) => race.beginningWith(who).statuses[who]!);
+  let chosen: [Race, readonly Move[]] | undefined;
+  for (const [at, before] of each.befores.entries()) {
+    // A request about an object that the other one creates cannot come at the same time.
+    if (at > 0 && chosen === undefined && each.steps[1]!.role === 'write') break;
+    let race = raceOf(lab, each, before);
+    if (race !== undefined && statusesOf(race)[0] === 401 && each.steps[0]!.succeeds) {
+      lab.forgetStates();
+      race = raceOf(lab, each, before);
+    }
+    if (race === undefined) continue;
+    const works = statusesOf(race).every(isOk);
+    if (works || chosen === undefined) chosen = [race, before];
+    if (works) break;
+  }
+  if (chosen === undefined) return 0;
+  const [race, before] = chosen;
+  return (race.isDouble ? [0] : [0, 1]).reduce((sum, first) => sum + tryHolds(lab, race, first, before, listener), 0);
+}
+
+function tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], listener: Listener): number {
+  const parts = [first, 1 - first].map((who) => race.beginningWith(who).parts[0]!);
+  const own = footprintsOf(parts[0]!.acts, parts[0]!.effects);
+  // The other request may do more when it comes second, as when it finds what the first one has made.
+  const {
+    parts: [, after],
+  } = race.beginningWith(first);
+  const other = [
+    ...footprintsOf(parts[1]!.acts, parts[1]!.effects),
+    ...footprintsOf(after!.acts, { ...after!.effects, changes: [] }),
+  ];
+  const sent = first === 0 ? race.sent : race.sent.toReversed();
+  const holdMs = Math.ceil(parts[1]!.durationMs) + HOLD_MS;
+  const places = stopsOf(own, other);
+  const holds: Hold[] = [
+    ...places.map((at) => ({ action: 'hold', at, holdMs }) as const),
+    ...commitsToHold(own, other).map((at) => ({ action: 'hold-commit', at, holdMs }) as const),
+  ];
+  let [reached, isWidened] = [0, false];
+  for (const hold of holds) {
+    if (!listener.goesOn()) break;
+    const trial = interleaved(lab, race.state, sent, hold, race.how);
+    if (trial.held === undefined) listener.onMiss();
+    else reached++;
+    // Behind a shared connection the second request cannot overtake. It gets in between only if it starts early enough.
+    if (trial.wasStarved && !isWidened)
+      holds.push(
+        ...allStopsOf(own)
+          .filter((at) => !places.includes(at))
+          .map((at) => ({ action: 'hold', at, holdMs }) as const),
+      );
+    isWidened ||= trial.wasStarved;
+    examine({ before, requests: sent.map(({ move }) => move), ...hold }, race.judge(trial, first), listener, () => {
+      race.beThorough();
+      return race.judge(interleaved(lab, race.state, sent, hold, { ...race.how, isThorough: true }), first);
+    });
+  }
+  return reached;
+}
+
+function tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before] }: Case, listener: Listener): number {
+  const begin = (): Interruption | undefined => {
+    const state = lab.stateAfter(before!);
+    const [sending] = lab.prepare(state, requests) ?? [];
+    const test = sending && new Interruption(lab, state, sending, step!.isCold);
+    if (isOk(test?.reference.statuses[0])) return test;
+    lab.forgetStates();
+    return undefined;
+  };
+  let test = begin() ?? begin();
+  let reached = 0;
+  const hasLateWork = step!.prints.some(({ isLate }) => isLate);
+  for (const { isLate, ...fault } of faultsOf(step!.prints)) {
+    if (test === undefined || !listener.goesOn()) break;
+    const recovers = isLate || (hasLateWork && fault.action === 'crash-after');
+    let trial = test.try(fault, {}, recovers);
+    // An earlier trial may have ended the login, or left the service without its connection.
+    if (trial.hit === undefined && !isOk(trial.statuses[0])) {
+      lab.bench.restart();
+      test = begin() ?? begin();
+      if (test === undefined) break;
+      trial = test.try(fault, {}, recovers);
+    }
+    if (trial.hit === undefined) listener.onMiss();
+    else reached++;
+    const calls = trial.acts.filter(({ place }) => place.shape === fault.at.shape);
+    const isPassedOver =
+      isOk(trial.statuses[0]) &&
+      !isLate &&
+      calls.length === step!.prints.filter(({ place }) => place.shape === fault.at.shape).length;
+    if (fault.action === 'lose-answer' && trial.hit !== undefined && isPassedOver)
+      lab.lessons.bestEffort.add(fault.at.shape);
+    const current = test;
+    examine({ before: before!, requests, holdMs: 0, ...fault }, test.judge(trial, fault), listener, () => {
+      current.beThorough();
+      return current.judge(current.try(fault, { isThorough: true }, true), fault);
+    });
+  }
+  return reached;
+}
+
+/** Most trials are right at a quick look. The others are repeated with more patience and with the journey's reads. */
+function examine(attempt: Attempt, quick: Verdict | null, listener: Listener, thoroughly: () => Verdict | null): void {
+  if (quick === null || listener.isKnown(attempt, quick)) return;
+  listener.onVerdict(attempt, isSerious(quick.grade) || quick.grade === 'unseen' ? thoroughly() : quick, quick);
+}

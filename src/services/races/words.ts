@@ -1,0 +1,160 @@
+/** A verdict in words: its signature, its harm in one sentence, and the cells that differ. */
+import { countText, cut } from '../../report/explain/words.ts';
+import { type Difference, differencesOf, type Entry, lineOf, textAt } from './compare.ts';
+import type { Verdict } from './grades.ts';
+import { type Fault, faultText } from './interruption.ts';
+import { isFailure } from './lab.ts';
+import type { Attempt } from './trials.ts';
+
+export const RACE = 'INV-NO-RACE';
+export const HALF_DONE = 'INV-ALL-OR-NOTHING';
+
+const VALUE_LENGTH_MAX = 40;
+const CELLS_MAX = 4;
+const DIFFERENCES_MAX = 6;
+
+export const isRace = ({ requests }: Attempt): boolean => requests.length === 2;
+export const statusText = (status: number): string => (status === 0 ? 'no answer' : `${status}`);
+const valueText = (text: string | undefined): string => cut(text ?? 'unchanged', VALUE_LENGTH_MAX);
+
+/** A repeated call does the most harm, because no later fix of the data takes it back. */
+export function mainDifference({ differences }: Verdict): Difference | undefined {
+  const rank = ({ got, allowed, paths }: Difference): number => {
+    const { of } = (got ?? allowed)!;
+    const isSurplus = allowed === undefined && got!.sign === 'new';
+    if (of !== 'row') return isSurplus ? 0 : allowed !== undefined && got === undefined ? 3 : 5;
+    return isSurplus ? 1 : paths.length > 0 ? (of === 'row' && (got ?? allowed)!.sign === 'changed' ? 2 : 4) : 2;
+  };
+  return differences.toSorted((one, other) => rank(one) - rank(other))[0];
+}
+
+export const repeatsCall = (verdict: Verdict): boolean => {
+  const main = mainDifference(verdict);
+  return main?.got?.of === 'call' && main.allowed === undefined;
+};
+
+/** The tables that a verdict is about, the main one first. */
+export function tablesOf(verdict: Verdict): string[] {
+  const { differences, got, at } = verdict;
+  const main = mainDifference(verdict);
+  if (main !== undefined) return [...new Set([main, ...differences].map(({ table }) => table))];
+  const { writes, reads } = at.statement.access();
+  return [...new Set([...writes, ...got.entries.map(({ table }) => table), ...reads])].slice(0, 1);
+}
+
+/** What tells this finding from others. It has no values and no line numbers, so that an accepted one survives edits. */
+export function siteOf(attempt: Attempt, verdict: Verdict): string {
+  const { route } = attempt.requests[0]!;
+  const [table = 'its data'] = tablesOf(verdict);
+  if (isRace(attempt)) return verdict.grade === 'dies' ? `${route} dies of a race` : `${route} races on ${table}`;
+  const who = verdict.at.isLate ? `the background work of ${route}` : route;
+  return repeatsCall(verdict) ? `${who} repeats ${table}` : `${who} is left half done`;
+}
+
+export const routesText = ({ requests }: Attempt): string =>
+  [...new Set(requests.map(({ route }) => route))].sort().join(' with ');
+
+export function requestsText({ requests: [one, other] }: Pick<Attempt, 'requests'>): string {
+  if (other === undefined) return one!.route;
+  const where = one!.to === other.to ? '' : ' on two instances';
+  if (one!.step !== other.step) return `${one!.route} and ${other.route} at once${where}`;
+  const isOneUser = (one!.as ?? one!.user) === (other.as ?? other.user);
+  return `two ${one!.route} at once${isOneUser ? '' : ' by two users'}${where}`;
+}
+
+function cellsText({ cells }: Entry): string {
+  // Texts say more about a row than numbers and flags, which are often defaults.
+  const plain = [
+    ...cells.filter(({ text }) => text.startsWith('"')),
+    ...cells.filter(({ text }) => !/^["<]/.test(text)),
+  ];
+  const shown = plain.slice(0, CELLS_MAX).map(({ path, text }) => `${path} = ${valueText(text)}`);
+  return `${shown.join(', ')}${plain.length > shown.length ? ', ...' : ''}`;
+}
+
+const withCells = (entry: Entry): string => (cellsText(entry) === '' ? '' : ` with ${cellsText(entry)}`);
+const nounOf = ({ of, table }: Entry, count: number): string =>
+  of === 'row'
+    ? `${countText(count, 'row')} in ${table}`
+    : of === 'mail'
+      ? countText(count, 'mail')
+      : `${countText(count, 'call')} of ${table}`;
+
+/** What there is, against what there should be. */
+function stateText({ got, allowed, table, paths }: Difference, outcome: Verdict['got']): string {
+  const entry = (got ?? allowed)!;
+  const row = entry.id === '' ? '' : ` (${cut(entry.id, VALUE_LENGTH_MAX)})`;
+  const absent = entry.sign === 'changed' ? undefined : 'null';
+  if (paths.length > 0) {
+    // A cell with a plain value says more than a time.
+    const path = paths.find((each) => !(textAt(got, each) ?? textAt(allowed, each))!.startsWith('<')) ?? paths[0]!;
+    return `${table}.${path}${row} = ${valueText(textAt(got, path) ?? absent)} instead of ${valueText(textAt(allowed, path) ?? absent)}`;
+  }
+  if (entry.sign === 'deleted')
+    return `the row of ${table}${row} ${got === undefined ? 'in place instead of deleted' : 'deleted instead of in place'}`;
+  const count = outcome.entries.filter((each) => lineOf(each) === lineOf(entry)).length;
+  const due = count + (got === undefined ? 1 : -1);
+  return `${nounOf(entry, count)}${withCells(entry)} instead of ${due === 0 ? 'none' : due}`
+    .replace(/^0 (\w+)s/, 'no $1')
+    .replace(/^(no .*) instead of 1$/, '$1');
+}
+
+function resultText(attempt: Attempt, verdict: Verdict): string {
+  const main = mainDifference(verdict);
+  if (main !== undefined) return stateText(main, verdict.got);
+  return isRace(attempt) ? 'rows that are linked as in no serial order' : 'rows that are linked to the wrong ones';
+}
+
+function raceHarm(attempt: Attempt, verdict: Verdict): string {
+  const { grade, statuses, death } = verdict;
+  const who = requestsText(attempt);
+  const answers = statuses.map(statusText).join(' and ');
+  if (grade === 'dies') return `${who} end the process with ${cut(death, 120)}`;
+  if (grade === 'lost')
+    return `${who} are answered with ${answers}, but ${tablesOf(verdict)[0] ?? 'the data'} lacks a write that was confirmed`;
+  if (grade === 'error')
+    return `${who} leave correct data, but one fails with ${statusText(statuses.find(isFailure)!)}`;
+  if (grade === 'answers') return `${who} leave correct data, but no serial order answers ${answers}`;
+  return `${who} ${mainDifference(verdict)?.got?.of === 'row' || mainDifference(verdict)?.allowed?.of === 'row' ? 'leave' : 'cause'} ${resultText(attempt, verdict)}`;
+}
+
+function interruptionHarm(attempt: Attempt, verdict: Verdict): string {
+  const { grade, statuses, at, reason } = verdict;
+  const route = requestsText(attempt);
+  const when = `when ${faultText(attempt.action as Fault['action'], at.statement.client).replace('the answer', `the answer of ${at.place.shape}`)}`;
+  if (grade === 'error') return `${when}, ${route} does nothing, and its retry gets ${statusText(statuses[1]!)}`;
+  if (grade === 'lost') return `${when}, ${route} answers ${statuses[0]} although it has done nothing`;
+  if (grade === 'mended')
+    return `${when}, ${route} is half done${reason === undefined ? ' until the client retries' : ''}: ${resultText(attempt, verdict)}`;
+  const how = statuses.length === 1 ? `answers ${statuses[0]}, but leaves` : 'and its retry leave';
+  return `${when}, ${route} ${how} ${resultText(attempt, verdict)}`;
+}
+
+export function harmOf(attempt: Attempt, verdict: Verdict): string {
+  const harm = isRace(attempt) ? raceHarm(attempt, verdict) : interruptionHarm(attempt, verdict);
+  return verdict.reason === undefined ? harm : `${harm} (${verdict.reason})`;
+}
+
+/** Only the cells that differ, against each allowed outcome. Outcomes with the same differences share their lines. */
+export function differenceLines({
+  got,
+  allowed,
+  seenBy,
+}: Verdict): { readonly against: string; readonly lines: readonly string[] }[] {
+  const linesOf = (difference: Difference): string[] =>
+    difference.paths.length === 0
+      ? [stateText(difference, got)]
+      : difference.paths.map((path) => stateText({ ...difference, paths: [path] }, got));
+  const all = allowed.map(({ label, outcome }) => {
+    const lines = [...new Set(differencesOf(got, outcome).flatMap(linesOf))];
+    const more =
+      lines.length > DIFFERENCES_MAX ? [`and ${countText(lines.length - DIFFERENCES_MAX, 'further difference')}`] : [];
+    const same = outcome.digest === got.digest ? 'the data is the same' : 'the rows are linked differently';
+    return { label, lines: lines.length === 0 ? [same] : [...lines.slice(0, DIFFERENCES_MAX), ...more] };
+  });
+  const groups = [...Map.groupBy(all, ({ lines }) => lines.join()).values()].map((same) => ({
+    against: `Compared with ${same.map(({ label }) => `"${label}"`).join(' and ')}`,
+    lines: same[0]!.lines,
+  }));
+  return seenBy === undefined ? groups : [...groups, { against: 'Afterwards', lines: [cut(seenBy, 200)] }];
+}
