@@ -180,7 +180,9 @@ export function exercisedLines(exercised: Omit<Exercised, 'lines'>, most: number
   ];
   return [
     // Runs that an earlier release has stored did not count their work.
-    ...(work.length === 0 && !exercised.isCounted ? [] : [`Work: ${work.join('; ') || 'no request, operation or message was seen'}`]),
+    ...(work.length === 0 && !exercised.isCounted
+      ? []
+      : [`Work: ${work.join('; ') || 'no request, operation or message was seen'}`]),
     ...(data.length === 0 ? [] : [`Data: ${data.join('; ')}`]),
     `Faults: ${faultsText(faults, some)}`,
   ];

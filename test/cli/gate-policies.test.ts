@@ -13,7 +13,7 @@ import { fakeEngine, fakeSource, listen } from './kit.ts';
 
 // Each policy goes through the whole command: read, run by worker processes (gate-worker.ts), judged, attested.
 
-const ENDS = ['good', 'loses', 'broken', 'passes', 'lost', 'drifts', 'excused', 'half', 'stuck'];
+const ENDS = ['calm', 'good', 'loses', 'broken', 'passes', 'lost', 'drifts', 'excused', 'half', 'stuck'];
 const [loses] = fakeSource.list();
 const ACK = { property: 'INV-DURABLE-ACK', seeds: 'every', pinned: 0, reason: '' } as const;
 
@@ -94,6 +94,7 @@ describe('policies that open the gate', () => {
         'canaries: {mutants: [ack-before-sync], seeds_max: 1}',
     ],
     ['a waived failure that still fails', `${safe('broken')}\n${waiver('2026-11-21')}`],
+    ['no fault, where the policy wants none', `${safe('calm')}\nfaults: none`],
     ['some inconclusive runs', `${safe('half', 2)}\nallow: [vacuous]\ninconclusive_max: 50%`],
   ])('%s', async (_, policy) => {
     const { code, rules, said } = await tryGate(policy);
@@ -105,7 +106,7 @@ describe('policies that open the gate', () => {
     const waived = { scenario: 'gate-stuck', signature: 'INV-RECOVERS @ not-converged', owner: 'ops' };
     const waivers = JSON.stringify([{ ...waived, reason: 'a ticket', expires: '2026-11-21' }]);
     const { code, attestation } = await tryGate(`${safe('stuck')}\nwaivers: ${waivers}`);
-    expect([code, readAttestation(attestation).waived]).toEqual([0, [{ ...waived, runs: 1 }]]);
+    expect([code, readAttestation(attestation).waived]).toEqual([0, [{ ...waived, reason: 'a ticket', runs: 1 }]]);
     expect(readFileSync(join(attestation, '../report.json'), 'utf8')).toContain('waived by ops');
   });
 
@@ -122,6 +123,7 @@ describe('policies that keep it shut, each rule once', () => {
     ['unexpected-failure', 1, safe('broken')],
     ['unexpected-pass', 1, 'rehearsals: {scenarios: [gate-passes], variants: [literal]}'],
     ['required-run-missing', 1, `${safe('excused')}\ninconclusive_max: 100%`],
+    ['no-fault', 2, safe('calm')],
     ['canary-survived', 1, `${safe('good')}\ncanaries: {mutants: [sessions-lost], seeds_max: 1}`],
     ['waiver-expired', 1, `${safe('broken')}\n${waiver('2026-11-20')}`],
     ['waiver-unused', 1, `${safe('good')}\n${waiver('2026-11-21')}`],
@@ -143,7 +145,8 @@ describe('policies that keep it shut, each rule once', () => {
   ];
 
   it('are one for each rule', () => {
-    expect(cases.map(([rule]) => rule)).toEqual([...GATE_RULES]);
+    // Only a user's system can do no work: test/services/no-work.test.ts has that case.
+    expect(cases.map(([rule]) => rule)).toEqual(GATE_RULES.filter((rule) => rule !== 'no-work'));
   });
 
   it.each(cases)('%s: exit code %i', async (rule, wanted, policy, changes) => {

@@ -50,6 +50,8 @@ function resultOf(plan: RunPlan): RunResult {
       const findings = [{ property: 'INV-RECOVERS', site: 'not-converged:no-view', atUs: 1, args: {} }];
       return failedResult(['INV-RECOVERS'], { plan, findings });
     }
+    case 'gate-calm':
+      return { ...good(plan), faultsFired: [] };
     case 'gate-excused':
       return vague(plan, 'excused');
     case 'gate-half':
