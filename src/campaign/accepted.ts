@@ -12,7 +12,7 @@ export interface AcceptedCount extends Waiver {
 }
 
 /** The nearest file from the config, or else from the working folder, up to the project's root. A new one goes beside the config. */
-export function acceptedPath(config: string | undefined): string {
+function acceptedPath(config: string | undefined): string {
   const folder = resolve(config === undefined ? '.' : dirname(config));
   const paths = [...projectFolders(folder), ...projectFolders(resolve('.'))].map((each) => join(each, FILE_NAME));
   return relative('.', paths.find(existsSync) ?? paths[0]!);

@@ -187,7 +187,13 @@ class Exploration {
     if (first !== undefined) {
       const message =
         this.all || others.length > 0 || this.isRace(first) ? this.listText(findings.list) : first.message;
-      const failure = new RunFailure([message, ...notes].join('\n'), first.seed, first.failure, findings.list);
+      const exercised = this.all ? tally.exercised.result().lines : [];
+      const failure = new RunFailure(
+        [message, ...exercised, ...notes].join('\n'),
+        first.seed,
+        first.failure,
+        findings.list,
+      );
       throw Object.assign(failure, races && { races });
     }
     if (this.isInterrupted)
@@ -196,7 +202,8 @@ class Exploration {
     if (firstRun?.noWork) throw new NothingProved(noWorkText(firstRun));
     if (this.only === 'races' && !hasSearched(races!)) throw new NothingProved('the search for races tried nothing');
     const sums = { ...tally.end(budget.isReplay || this.only === 'races'), ...(races && { races }) };
-    for (const line of [...tally.uses.warning(), ...notes]) this.watcher.progress(line);
+    for (const line of tally.uses.warning()) this.watcher.progress(line);
+    for (const line of notes) this.watcher.tell(line);
     const acceptedFailures = accepted
       .counts(scenarios)
       .map((each) => ({ signature: keyText(each), reason: each.reason, runs: each.runs }));

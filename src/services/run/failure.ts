@@ -66,8 +66,9 @@ export async function explainFailure(system: System, failed: Failed, options: Fi
   const first = `${who} fails: ${headline(failure.finding)}`;
   if (options.isStepped) return { ...found, message: first, bundle: null };
   const saved = new SavedFailure(system, origin, failure.key, result, taken);
+  const next = options.shrinkRuns > 0 && options.shrinkMs > 0 ? 'It is being shrunk now.' : 'Its steps follow.';
   if (source.shrink !== false)
-    watcher.tell(`${first}\n${saved.bundle === null ? 'It' : `Saved as ${saved.bundle}. It`} is being shrunk now.`);
+    watcher.tell(`${first}\n${saved.bundle === null ? '' : `Saved as ${saved.bundle}. `}${next}`);
   const shrunk = source.shrink === false ? undefined : await shrunkOf(system, failed, saved, options);
   const { plan, finding } = shrunk?.minimal ?? { plan: result.plan, finding: failure.finding };
   const recorded = shrunk === null ? null : (source.recorded ?? (await runOn(system, plan, { recording: true })));

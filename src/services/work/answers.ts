@@ -15,7 +15,7 @@ export interface Failed {
 }
 
 /** Requests, or only the probes among them. */
-export class Outcomes {
+class Outcomes {
   succeeded = 0;
   readonly failed = new Map<string, Failed>();
 
