@@ -29,6 +29,7 @@ const LONG = [
   'test/services/races/{search,commands}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{outside,redis-differential}.test.ts',
+  'test/services/record/record.test.ts',
   'test/tutorial.test.ts',
 ];
 

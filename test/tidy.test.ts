@@ -57,7 +57,7 @@ describe('layers', () => {
   it('the library loads no model, shell or alerts, not through other files either', () => {
     const loaded = new Map(
       ours
-        .filter(({ path }) => /^src\/(library|node|services(?!\/(oncall|init)\/))\//.test(path))
+        .filter(({ path }) => /^src\/(library|node|services(?!\/(oncall|init|record)\/))\//.test(path))
         .map(({ path }) => [path, '']),
     );
     for (const [path] of loaded) {

@@ -15,7 +15,11 @@ const read = (path) => readFileSync(join(root, path), 'utf8');
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** These pages also ask the reader to edit files or to install packages, so each has a test of its own. */
-const TESTED_ELSEWHERE = ['docs/guides/your-services.md', 'docs/guides/rehearse-your-system.md'];
+const TESTED_ELSEWHERE = [
+  'docs/guides/first-bug.md',
+  'docs/guides/your-services.md',
+  'docs/guides/rehearse-your-system.md',
+];
 
 export function guides() {
   return readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);

@@ -3,6 +3,7 @@ import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
 import { DEFAULT_SEED } from '../scenarios/selection/select.ts';
 import type { InitOptions } from '../services/init/answers.ts';
+import type { RecordOptions } from '../services/record/record.ts';
 import type { AcceptOptions } from './accept/accept.ts';
 import { ACCEPT } from './accept/row.ts';
 import { readInteger, readJobs, readNode, readSeeds, readTimeUs } from './argument-values.ts';
@@ -28,6 +29,7 @@ import type { LintOptions } from './lint/lint.ts';
 import { LINT } from './lint/row.ts';
 import type { ListOptions } from './list/list.ts';
 import type { MutantsOptions } from './mutants/mutants.ts';
+import { RECORD } from './record/row.ts';
 import type { ReferenceOptions } from './reference/reference.ts';
 import { REFERENCE } from './reference/row.ts';
 import type { ReplayOptions } from './replay/replay.ts';
@@ -58,6 +60,7 @@ const COMPARE_EVENTS_MAX = 25_000_000;
 /** A command with its options, read and checked. */
 export type Command =
   | { readonly name: 'init'; readonly options: InitOptions }
+  | { readonly name: 'record'; readonly options: RecordOptions }
   | { readonly name: 'explore'; readonly options: ExploreCommandOptions }
   | { readonly name: 'accept'; readonly options: AcceptOptions }
   | { readonly name: 'list'; readonly options: ListOptions }
@@ -304,7 +307,7 @@ const BENCH: CommandRow = {
 };
 
 /** These never run a system of the user's. */
-const WITHOUT_CONFIG: readonly string[] = ['mutants', 'bench', 'check-history', 'bisect', 'init'];
+const WITHOUT_CONFIG: readonly string[] = ['mutants', 'bench', 'check-history', 'bisect', 'init', 'record'];
 
 function withConfig(row: CommandRow): CommandRow {
   if (WITHOUT_CONFIG.includes(row.name)) return row;
@@ -315,6 +318,7 @@ function withConfig(row: CommandRow): CommandRow {
 /** Every command, in the order of the help. */
 export const COMMANDS: readonly CommandRow[] = [
   INIT,
+  RECORD,
   EXPLORE,
   ACCEPT,
   LIST,

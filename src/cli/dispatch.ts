@@ -59,6 +59,8 @@ async function runCommand(command: Command, out: CommandOutput, engine: ReturnTy
   switch (command.name) {
     case 'init':
       return (await import('./init/init.ts')).init(command.options, out);
+    case 'record':
+      return (await import('./record/record.ts')).record(command.options, out);
     case 'explore':
       return (await import('./explore/explore.ts')).explore(command.options, out);
     case 'accept':

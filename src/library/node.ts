@@ -22,6 +22,7 @@ export {
   USUAL_FAULTS,
   type World,
 } from '../services/definition.ts';
+export { dotenvOf, secretsIn } from '../services/dotenv.ts';
 export { explore, replay } from '../services/explore.ts';
 export type {
   Entry,

@@ -75,6 +75,8 @@ const BEGINS = [
   'src/services/bench/teller.ts',
   'src/services/bench/service.ts',
   'src/services/bench/buyer.ts',
+  'src/services/record/hook/hook.ts',
+  'src/services/record/hook/redis-dump.ts',
   'src/servers/outside/serve.ts',
 ];
 
