@@ -17,6 +17,7 @@ import { load, setupsFor } from './setup.ts';
 const LOCAL = /^(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])$/;
 /** A service gets two minutes to begin listening. */
 const BOOT_LOOKS_MAX = 1_200;
+const BOOTS_MAX = 8;
 const BOOT_LOOK_US = 100 * MS;
 /** Some services listen before they have connected to their database, or migrated it. */
 const WARM_UP_US = SECOND;
@@ -130,6 +131,15 @@ export class JourneyRun {
     return { fromUs, untilUs: fromUs + Math.ceil(1.25 * busyUs) };
   }
 
+  /** In the first run, learns the fresh values. Call it when the work is over, so that rejected attempts are not counted as work. */
+  learn(): void {
+    const { played, fresh } = this.known;
+    if (!this.isFirst || !played.every(({ isExpected }) => isExpected)) return;
+    this.isLearning = true;
+    this.finish(paced(learnFreshPlaces(played, [this.player(1), this.player(2)], fresh)));
+    this.isLearning = false;
+  }
+
   /** Whether the user of a host has not finished yet. */
   isPlaying(host: number): boolean {
     return this.playing.has(host);
@@ -172,20 +182,17 @@ export class JourneyRun {
   private *firstPlay(): Script<void> {
     const { known } = this;
     const player = this.player(0);
-    yield* this.untilListening();
+    const connectsMax = (yield* this.untilListening()) ? undefined : 0;
     known.fromUs = this.nowUs;
     for (const step of this.journey.steps) {
       const beganUs = this.nowUs;
-      const played = yield* playStep(player, step);
+      const played = yield* playStep(player, step, 0, connectsMax);
       known.played.push(played);
       known.busyUs += this.nowUs - beganUs;
       for (const host of this.around.services) known.ports.set(host, this.around.kernel(host)?.sockets.ports ?? []);
       yield BETWEEN_STEPS_US;
       if (!played.isExpected) return;
     }
-    this.isLearning = true;
-    yield* paced(learnFreshPlaces(known.played, [this.player(1), this.player(2)], known.fresh));
-    this.isLearning = false;
   }
 
   /** In half of the seeds the users keep in step, so that they send the same request at once. In the others they drift. */
@@ -201,7 +208,7 @@ export class JourneyRun {
     if (this.nowUs <= HEAD_START_US && !this.around.kernel(this.hostOf(0))) yield HEAD_START_US + MS - this.nowUs;
     if (request instanceof MissingValue) return false;
     const url = new URL(request.url);
-    for (let looks = 0; looks < BOOT_LOOKS_MAX; looks++) {
+    for (let looks = 0; looks < BOOT_LOOKS_MAX && !this.isCrashLoop(); looks++) {
       const to = this.route(url);
       if (typeof to === 'string' && !to.startsWith(NOT_CONNECTED)) return false;
       const isThere = typeof to !== 'string' && this.listens(to.host, to.port);
@@ -209,6 +216,12 @@ export class JourneyRun {
       if (isThere) return true;
     }
     return false;
+  }
+
+  /** Without faults, a service that fails again and again at its start will not come up, and each boot is costly. */
+  private isCrashLoop(): boolean {
+    const units = this.around.services.flatMap((host) => this.around.kernel(host)?.units ?? []);
+    return this.isFirst && units.some(({ lives }) => lives > BOOTS_MAX);
   }
 
   private listens(host: number, port: number): boolean {

@@ -21,10 +21,10 @@ const RETRIES_MAX = 2;
 const isUnsent = ({ error }: HttpResponse): boolean => error?.startsWith(NOT_CONNECTED) === true;
 
 /** Sends a request, and again for as long as it cannot even connect. */
-export function* deliver(sending: Sending): Script<HttpResponse> {
+export function* deliver(sending: Sending, connectsMax = CONNECTS_MAX): Script<HttpResponse> {
   for (let attempt = 0; ; attempt++) {
     const response = yield sending;
-    if (!isUnsent(response) || attempt >= CONNECTS_MAX) return response;
+    if (!isUnsent(response) || attempt >= connectsMax) return response;
     yield Math.min(PAUSE_US_MAX, (100 * MS) << attempt);
   }
 }
@@ -39,11 +39,11 @@ export function attempted(make: () => HttpRequest): HttpRequest | MissingValue {
   }
 }
 
-export function* playStep(player: Player, step: Step, retries = 0): Script<Played> {
+export function* playStep(player: Player, step: Step, retries = 0, connectsMax?: number): Script<Played> {
   const request = attempted(() => player.request(step));
   if (request instanceof MissingValue) return { step, response: noAnswer(request.message), isExpected: false };
   const sending = { request, user: player.user, step };
-  let response = yield* deliver(sending);
+  let response = yield* deliver(sending, connectsMax);
   for (let retry = 1; retry <= retries && isWorthRetrying(step, response); retry++) {
     yield retry * SECOND;
     response = yield* deliver(sending);

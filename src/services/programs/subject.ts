@@ -145,8 +145,9 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   protected override converges(): boolean {
     // No fault comes during the checks, so none must be aimed at a statement that only they cause.
     const { passages } = this.realServers.faults;
-    const before = this.checks && structuredClone(passages);
-    const goesOn = this.checks?.atRest() ?? true;
+    const before = (this.checks ?? this.journeys) && structuredClone(passages);
+    this.journeys?.learn();
+    const goesOn = this.checks?.atRest() ?? this.engine.running;
     if (before !== undefined) passages.clear();
     for (const [key, passage] of before ?? []) passages.set(key, passage);
     return goesOn;

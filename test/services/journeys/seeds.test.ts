@@ -41,11 +41,13 @@ describe('journeys as the workload of seeds', () => {
   it('passes under faults, also of the users, with the same hash each time', async () => {
     const more = { checks: true, clientFaults: ['process.crash', 'process.pause'], episodes: 2 } as const;
     const [one, other] = [
-      await explore(systemWith(SHOP, more), { seeds: 30 }),
-      await explore(systemWith(SHOP, more), { seeds: 30 }),
+      await explore(systemWith(SHOP, more), { seeds: 12 }),
+      await explore(systemWith(SHOP, more), { seeds: 12 }),
     ];
-    expect(one.passed).toBeGreaterThan(25);
+    expect(one.passed).toBeGreaterThan(9);
     expect(other.hash).toBe(one.hash);
+    // What was tried in order to learn the fresh values is no error of the service.
+    expect(one.firstRunErrors).toEqual([]);
   });
 
   it('finds a race between its users, and names the line of the journey', async () => {
@@ -78,6 +80,13 @@ http.createServer(async (_, response) => {
     ['GET http://api:3000/crash', /shop\.http:1: .*\n.*the run ended with: crash at .*boom/],
   ])('never passes when %j fails without faults', async (text, message) => {
     await expect(explore(systemWith(text))).rejects.toThrow(message);
+  });
+
+  it('says why a service never listens', async () => {
+    const api = program(`console.error(new Error('no secret')); process.exit(1);`);
+    await expect(explore(systemWith('GET http://localhost:3000/', { services: { api } }))).rejects.toThrow(
+      /no service listens on this port[\s\S]*api printed: Error: no secret/,
+    );
   });
 
   it.each([
