@@ -75,6 +75,12 @@ export interface SteeredStatement {
   text(): string;
   /** It may ask the real server, so it must not be called during an event. */
   access(): Access;
+  /** Where the server can stop inside statements: how many such points it has passed, and before how many it wrote a row. */
+  readonly inside?: {
+    points: number;
+    writes: number /** The search sets this before it runs, to get a stop at that point. */;
+    stopAt: number;
+  };
   /** It has had to wait, as for a lock. */
   hasWaited: boolean;
   /** Its session has no open transaction afterwards. */
@@ -84,11 +90,11 @@ export interface SteeredStatement {
 }
 
 /**
- * A session that stands still: before a statement runs, before a statement outside a transaction commits, or before its
+ * A session that stands still: before a statement runs, inside it, before a statement outside a transaction commits, or before its
  * answer leaves. Call one of the two functions once.
  */
 export interface Stop {
-  readonly when: 'before' | 'committing' | 'after';
+  readonly when: 'before' | 'inside' | 'committing' | 'after';
   readonly statement: SteeredStatement;
   go(): void;
   /** Resets the connection instead. */

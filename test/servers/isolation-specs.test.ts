@@ -40,8 +40,12 @@ function interleavings(piles) {
   );
 }
 
+/** libpq adds this, and the server does not send it. */
+const OF_LIBPQ = /server closed the connection unexpectedly\n.*\n.*/g;
+
 const withoutLayout = (text: string): string[] =>
   text
+    .replace(OF_LIBPQ, '')
     .split('\n')
     .map((line) => line.replace(/ *\| */g, '|').trim())
     .filter((line) => !/^([-+]*|Parsed test spec .*|unused step name: .*)$/.test(line));
@@ -50,13 +54,18 @@ const names = FOLDER === undefined ? [] : readdirSync(join(FOLDER, 'specs')).map
 
 it.skipIf(names.length > 0)("PostgreSQL's isolation specs", ({ skip }) => skip('FIREDRILL_ISOLATION_SPECS is not set'));
 
-it.each(names)('%s gives its expected output', { timeout: 1_800_000 }, async (name) => {
-  const SPEC = JSON.stringify({ name, ...parse(readFileSync(join(FOLDER!, 'specs', `${name}.spec`), 'utf8')) });
-  const app = { entry: new URL('../fixtures/postgres/isolation.mjs', import.meta.url), env: { SPEC } };
-  const { logs } = await replay(defineSystem({ services: { db }, clients: { app }, faults: [] }), 1);
-  const printed = withoutLayout(logs('app').join('\n'));
-  const variants = readdirSync(join(FOLDER!, 'expected'))
-    .filter((file) => file.replace(/(_\d)?\.out$/, '') === name)
-    .map((file) => withoutLayout(readFileSync(join(FOLDER!, 'expected', file), 'utf8')));
-  expect(printed).toEqual(variants.find((each) => each.join() === printed.join()) ?? variants[0]);
-});
+// The simulation has no parallel workers, which one spec needs.
+it.each(names.filter((name) => name !== 'deadlock-parallel'))(
+  '%s gives its expected output',
+  { timeout: 1_800_000 },
+  async (name) => {
+    const SPEC = JSON.stringify({ name, ...parse(readFileSync(join(FOLDER!, 'specs', `${name}.spec`), 'utf8')) });
+    const app = { entry: new URL('../fixtures/postgres/isolation.mjs', import.meta.url), env: { SPEC } };
+    const { logs } = await replay(defineSystem({ services: { db }, clients: { app }, faults: [] }), 1);
+    const printed = withoutLayout(logs('app').join('\n'));
+    const variants = readdirSync(join(FOLDER!, 'expected'))
+      .filter((file) => file.replace(/(_\d)?\.out$/, '') === name)
+      .map((file) => withoutLayout(readFileSync(join(FOLDER!, 'expected', file), 'utf8')));
+    expect(printed).toEqual(variants.find((each) => each.join() === printed.join()) ?? variants[0]);
+  },
+);

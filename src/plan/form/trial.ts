@@ -22,11 +22,13 @@ const move = z.strictObject({
 export const trial = z.strictObject({
   before: z.array(move),
   requests: z.array(move).min(1).max(2),
-  /** What happens to the first request. With `hold` and `hold-commit` it stands still while the second one runs, for at most `holdMs`. */
-  action: z.enum(['hold', 'hold-commit', 'reset-before', 'reset-after', 'crash-after', 'lose-answer']),
+  /** What happens to the first request. With `hold`, `hold-inside` and `hold-commit` it stands still while the second one runs, for at most `holdMs`. */
+  action: z.enum(['hold', 'hold-inside', 'hold-commit', 'reset-before', 'reset-after', 'crash-after', 'lose-answer']),
   holdMs: milliseconds,
   /** Where it happens: at a statement or outside call of this shape, after so many earlier ones. */
   at: z.strictObject({ shape: z.string(), earlier: count }),
+  /** With `hold-inside`, at which point inside that statement, from 1. */
+  point: z.int().min(1).exactOptional(),
   /** What the search had learnt about the system (src/services/races/lessons.ts). */
   lessons: z.strictObject({
     patientMs: milliseconds,

@@ -9,7 +9,7 @@ import { NO_BYTES } from './wire.ts';
 export const SIGNAL = { hangUp: 1, interrupt: 2, terminate: 15 } as const;
 
 const ORDER_BYTES = 80;
-const REPORT_BYTES = 56;
+const REPORT_BYTES = 64;
 const FLAG = { isClientGone: 1, freeze: 2, namesBlockers: 4, isReset: 8, isFull: 16, isStandby: 32 } as const;
 const REASONS = ['reads', 'waits', 'commits', 'exits', 'unsupported', 'pauses', 'writes'] as const;
 const WORD = 2 ** 32;
@@ -52,6 +52,9 @@ export interface Report {
   readonly probing?: Probing;
   /** It has written something that a restart treats otherwise than the end of all sessions does. */
   readonly needsRecovery?: boolean;
+  /** The points inside statements that it has passed, and how many of them were before writing a row. */
+  readonly points?: number;
+  readonly writes?: number;
 }
 
 /** What a backend is told when it is forked. */
@@ -140,5 +143,7 @@ function decode(bytes: Buffer): Report {
     },
     elapsedUs: bytes.readUInt32LE(48),
     needsRecovery: bytes.readUInt32LE(52) !== 0,
+    points: bytes.readUInt32LE(56),
+    writes: bytes.readUInt32LE(60),
   };
 }

@@ -270,7 +270,7 @@ export class Session {
 
   /** Half of the turns may stop inside a statement. Early points are likelier, because most statements have few. */
   private choosePause(): number {
-    if (this.steering !== undefined) return 0;
+    if (this.steering !== undefined) return this.steering.pauseAt;
     if (!this.postmaster.hasSeveralSessions || this.postmaster.isEmbedded || this.statements.last === null) return 0;
     const draw = this.host.random();
     return draw & 1 ? 0 : 1 + ((draw >>> 4) % [2, 4, 4, 4, 8, 8, 16, 64][(draw >>> 1) & 7]!);

@@ -30,6 +30,7 @@ export class Steering {
       site: statement.site,
       text: () => textOf(statement),
       access: () => this.accessOf(shape),
+      inside: { points: 0, writes: 0, stopAt: 0 },
       hasWaited: false,
       leavesIdle: false,
       outcome: '',
@@ -37,13 +38,27 @@ export class Steering {
     this.host.stop({ when: 'before', statement: this.running, go, cut });
   }
 
+  /** At which of its further points the running statement is to stop, or 0. */
+  get pauseAt(): number {
+    const { stopAt = 0, points = 0 } = this.running?.inside ?? {};
+    return Math.max(0, stopAt - points);
+  }
+
   answered(answers: readonly Answer[]): void {
     if (this.running !== null && answers.length > 0) this.running.outcome = answers.at(-1)!.outcome;
   }
 
   /** A turn of the backend is over. A statement stops after its last turn, and before a commit of its own. */
-  after({ reason }: Report, go: () => void, cut: () => void): void {
+  after({ reason, points = 0, writes = 0 }: Report, go: () => void, cut: () => void): void {
     const statement = this.running;
+    if (statement?.inside !== undefined) {
+      statement.inside.points += points;
+      statement.inside.writes += writes;
+    }
+    if (statement !== null && reason === 'pauses') {
+      this.host.stop({ when: 'inside', statement, go, cut });
+      return;
+    }
     if (statement !== null && reason === 'waits') statement.hasWaited = true;
     const commitsItself = reason === 'commits' && statement?.isInTransaction === false;
     if (statement === null || (reason !== 'reads' && !commitsItself)) {

@@ -1,5 +1,5 @@
 /** What the search tries, in the order in which it does. */
-import { commitsToHold, conflictOf } from './conflicts.ts';
+import { commitsToHold, conflictOf, pointsToHold } from './conflicts.ts';
 import type { Move } from './lab.ts';
 import type { KnownStep } from './learn.ts';
 
@@ -18,7 +18,8 @@ const distinct = (steps: readonly KnownStep[]): KnownStep[] =>
 
 function weightOf(one: KnownStep, other: KnownStep): number {
   const inside = commitsToHold(one.prints, other.prints).length + commitsToHold(other.prints, one.prints).length;
-  return conflictOf(one.prints, other.prints) + inside;
+  const points = pointsToHold(one.prints, other.prints).length + pointsToHold(other.prints, one.prints).length;
+  return conflictOf(one.prints, other.prints) + inside + Math.min(1, points);
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { TrialPlan } from '../../plan/plan.ts';
 import type { Bench } from './bench.ts';
 import { isSerious, type Verdict } from './grades.ts';
-import { interleaved } from './interleave.ts';
+import { interleaved, isHold } from './interleave.ts';
 import { Interruption } from './interruption.ts';
 import { Lab, type Sending, SKEW_MS, type State } from './lab.ts';
 import { Lessons } from './lessons.ts';
@@ -39,14 +39,14 @@ function race(
   lab: Lab,
   state: State,
   sent: readonly Sending[],
-  { action, at, holdMs }: TrialPlan,
+  { action, at, holdMs, point }: TrialPlan,
 ): Verdict | null | undefined {
   lab.bench.note(`${sent.map(({ step }) => step.route).join(' and ')} are sent at once`);
   const trial = interleaved(
     lab,
     state,
     sent,
-    { action: action === 'hold-commit' ? action : 'hold', at, holdMs },
+    { action: isHold(action) ? action : 'hold', at, holdMs, ...(point !== undefined && { point }) },
     { isThorough: true },
   );
   if (trial.held === undefined) return undefined;
@@ -69,7 +69,7 @@ function race(
 }
 
 function interruption(lab: Lab, state: State, sending: Sending, { action, at }: TrialPlan): Verdict | null | undefined {
-  if (action === 'hold' || action === 'hold-commit') return undefined;
+  if (isHold(action)) return undefined;
   const fault = { action, at };
   const warm = new Interruption(lab, state, sending, false);
   const trial = warm.try(fault, { isThorough: true }, true);

@@ -1,5 +1,5 @@
 /** Where stopping one request can change what another one does. */
-import type { Access } from '../../servers/data.ts';
+import type { Access, SteeredStatement } from '../../servers/data.ts';
 import type { Act, Place } from './acts.ts';
 import type { Effects } from './effects.ts';
 
@@ -13,7 +13,14 @@ export interface Footprint extends Access {
   readonly ends: boolean;
   readonly commits: boolean;
   readonly hasQuery: boolean;
+  /** It calls a function, so its text does not say what it reads. */
+  readonly isFunction: boolean;
+  /** The points inside it at which a stop is worthwhile. */
+  readonly points: readonly number[];
 }
+
+/** Later points of a statement mostly repeat these, for further rows. */
+const POINTS_MAX = 4;
 
 const meet = (one: readonly string[], other: readonly string[]): boolean => one.some((each) => other.includes(each));
 
@@ -40,8 +47,22 @@ export function footprintsOf(acts: readonly Act[], { changes }: Effects): Footpr
       ends: kind === 'end',
       commits,
       hasQuery: /\b(SELECT|CALL)\b/i.test(shape),
+      isFunction,
+      points: pointsOf(statement, isFunction),
     };
   });
+}
+
+/**
+ * The first point is the start of the statement. Those of one row and its foreign keys are left out, because nearly every
+ * write has them. An upsert is stopped between its check and its row.
+ */
+function pointsOf({ inside, shape }: SteeredStatement, isFunction: boolean): number[] {
+  const { points = 0, writes = 0 } = inside ?? {};
+  const hasSteps = writes > 1 || isFunction || /;\s*\S|\bFOR (UPDATE|SHARE)\b/i.test(shape);
+  const last =
+    hasSteps && points > 2 ? Math.min(points, POINTS_MAX) : /\bON CONFLICT\b/i.test(shape) ? Math.min(points, 2) : 0;
+  return Array.from({ length: Math.max(0, last - 1) }, (_, index) => index + 2);
 }
 
 function conflicts(one: Footprint, other: Footprint): boolean {
@@ -72,6 +93,15 @@ export function commitsToHold(held: readonly Footprint[], other: readonly Footpr
   return ownOf(held)
     .filter(isWanted)
     .map(({ place }) => place);
+}
+
+/** Another request may get between two rows of a statement, or between two statements of a function. */
+export function pointsToHold(held: readonly Footprint[], other: readonly Footprint[]): { at: Place; point: number }[] {
+  const isWanted = (print: Footprint): boolean =>
+    ownOf(other).some((each) => conflicts(print, each) || (print.isFunction && each.writes.length > 0));
+  return ownOf(held)
+    .filter(isWanted)
+    .flatMap(({ place, points }) => points.map((point) => ({ at: place, point })));
 }
 
 export const allStopsOf = (held: readonly Footprint[]): Place[] => ownOf(held).map(({ place }) => place);

@@ -73,7 +73,8 @@ function stepsOf(attempt: Attempt, { statement, who, atUs, event, call }: Act, i
   const answer = `${hasWaited ? 'waits, then ' : ''}${cut(outcome, OUTCOME_LENGTH_MAX)}`;
   const result = isHere && action === 'reset-before' ? 'never runs' : answer;
   const isEcho = kind === 'end' && said.toUpperCase().replace(/;$/, '') === result;
-  const late = isHere && action === 'hold-commit' ? ' (it began first, and commits only now)' : '';
+  const rest = action === 'hold-inside' ? 'stood still in its middle' : 'commits only now';
+  const late = isHere && action.startsWith('hold-') ? ` (it began first, and ${rest})` : '';
   const source = site.split(/ via | from /)[0]!;
   const step: Step = {
     ...common,

@@ -2,10 +2,15 @@ import type { Stop } from '../../servers/data.ts';
 import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
 import { ANSWER_MS, type How, type Lab, type Observed, PAUSE_MS, type Sending, type State } from './lab.ts';
 
-/** The first request stands still before a statement, or between a statement and its own commit. */
+const STOP_OF = { hold: 'before', 'hold-inside': 'inside', 'hold-commit': 'committing' } as const;
+
+export const isHold = (action: string): action is Hold['action'] => Object.hasOwn(STOP_OF, action);
+
+/** The first request stands still before a statement, inside one, or between a statement and its own commit. */
 export interface Hold {
-  readonly action: 'hold' | 'hold-commit';
+  readonly action: keyof typeof STOP_OF;
   readonly at: Place;
+  readonly point?: number;
   /** How long the second request may take meanwhile. */
   readonly holdMs: number;
 }
@@ -119,8 +124,9 @@ class Interleaving {
     if (when === 'after') this.inFlight.delete(act);
     if (act.who >= 0) this.stops++;
     const isHere =
-      when === (this.hold.action === 'hold' ? 'before' : 'committing') && isSamePlace(act.place, this.hold.at);
-    const isHeld = isHere && this.held === undefined && act.who === 0 && this.active === 0;
+      isSamePlace(act.place, this.hold.at) && this.held === undefined && act.who === 0 && this.active === 0;
+    if (isHere && when === 'before' && statement.inside !== undefined) statement.inside.stopAt = this.hold.point ?? 0;
+    const isHeld = isHere && when === STOP_OF[this.hold.action];
     if (isHeld) this.held = act;
     if (isHeld || (act.who >= 0 && this.active >= 0 && act.who !== this.active))
       this.stopped[act.who]!.push([act, stop]);

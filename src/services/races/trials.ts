@@ -1,7 +1,7 @@
 /** The trials of one case, in the system that all trials share. */
 import type { TrialPlan } from '../../plan/plan.ts';
 import type { Case } from './cases.ts';
-import { allStopsOf, commitsToHold, footprintsOf, stopsOf } from './conflicts.ts';
+import { allStopsOf, commitsToHold, footprintsOf, pointsToHold, stopsOf } from './conflicts.ts';
 import { isSerious, type Verdict } from './grades.ts';
 import { type Hold, interleaved } from './interleave.ts';
 import { faultsOf, Interruption } from './interruption.ts';
@@ -92,6 +92,7 @@ function tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], 
   const holds: Hold[] = [
     ...places.map((at) => ({ action: 'hold', at, holdMs }) as const),
     ...commitsToHold(own, other).map((at) => ({ action: 'hold-commit', at, holdMs }) as const),
+    ...pointsToHold(own, other).map((each) => ({ action: 'hold-inside', ...each, holdMs }) as const),
   ];
   let [reached, isWidened] = [0, false];
   for (const hold of holds) {

@@ -105,7 +105,9 @@ static void send_report(enum stop_reason reason, int64_t due_us) {
       .probing = probing,
       .elapsed_us = order.monotonic_us - turn_began_us,
       .needs_recovery = needs_recovery,
+      .passed = passed,
   };
+  passed = (struct passed){0};
   set_in_recovery(false);
   append(&output, signals.data, signals.length);
   append(&output, blockers.data, blockers.length);

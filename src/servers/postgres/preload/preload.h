@@ -52,6 +52,11 @@ struct order {
 
 enum stop_reason { READS, WAITS, COMMITS, EXITS, UNSUPPORTED, PAUSES, WRITES };
 
+// The points inside statements that a turn has passed, and how many of them were before writing a row.
+struct passed {
+  uint32_t points, writes;
+};
+
 // The options of the connection that decide when a silent client counts as dead.
 struct probing {
   uint32_t idle_s, interval_s, count, user_timeout_ms;
@@ -65,6 +70,7 @@ struct report {
   struct probing probing;
   uint32_t elapsed_us;     // How far the clock has moved during the turn.
   uint32_t needs_recovery; // Whether it has written a file that only a real restart deals with.
+  struct passed passed;
 };
 
 #pragma GCC visibility push(hidden)
@@ -74,6 +80,7 @@ extern int client;        // The socket of a backend; -1 in every other process.
 extern int64_t alarm_us;  // When SIGALRM is due.
 extern int64_t stall_us;  // How long the next statement is slowed.
 extern bool needs_recovery;
+extern struct passed passed;
 extern struct probing probing;
 extern uint64_t random_state;
 extern pid_t frozen_pid;  // In a frozen postmaster and its copies, the pid that PostgreSQL takes for its own; else 0.

@@ -14,6 +14,7 @@ typedef uintptr_t word;
 typedef word (*function)(PARAMETERS);
 
 int64_t stall_us;
+struct passed passed;
 
 // Holding a lightweight lock holds off interrupts. Another backend would wait for such a lock outside of lock-step.
 bool may_stop(void) {
@@ -21,23 +22,26 @@ bool may_stop(void) {
          *POSTGRES(volatile uint32_t *, "CritSectionCount") == 0;
 }
 
-static void pass_point(void) {
-  if (may_stop() && order.pause_at > 0 && --order.pause_at == 0) park(PAUSES, NEVER);
+static void pass_point(bool is_write) {
+  if (!may_stop()) return;
+  passed.points++;
+  passed.writes += is_write;
+  if (order.pause_at > 0 && --order.pause_at == 0) park(PAUSES, NEVER);
 }
 
-#define STOPS_BEFORE(name) \
+#define STOPS_BEFORE(name, is_write) \
   static function next_##name; \
   static word name(PARAMETERS) { \
-    pass_point(); \
+    pass_point(is_write); \
     return next_##name(ARGUMENTS); \
   }
 
-STOPS_BEFORE(insert_row)
-STOPS_BEFORE(upsert_row)
-STOPS_BEFORE(delete_row)
-STOPS_BEFORE(update_row)
-STOPS_BEFORE(lock_row)
-STOPS_BEFORE(run_utility)
+STOPS_BEFORE(insert_row, true)
+STOPS_BEFORE(upsert_row, true)
+STOPS_BEFORE(delete_row, true)
+STOPS_BEFORE(update_row, true)
+STOPS_BEFORE(lock_row, false)
+STOPS_BEFORE(run_utility, false)
 
 static function next_executor;
 
@@ -49,7 +53,7 @@ static word run_executor(PARAMETERS) {
     park(WAITS, due_us);
     if (*POSTGRES(volatile sig_atomic_t *, "InterruptPending")) POSTGRES(void (*)(void), "ProcessInterrupts")();
   }
-  pass_point();
+  pass_point(false);
   return next_executor(ARGUMENTS);
 }
 
