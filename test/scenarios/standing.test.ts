@@ -79,6 +79,20 @@ describe('the standing', () => {
   });
 });
 
+it("a user's scenario needs no grounds if an alert calls the operator and all repairs are read from a runbook", async () => {
+  const fails = { property: 'INV-MARGIN', adversary: [], seeds: 'every' };
+  const literal = { operator: { after_alert: ['ServiceDown'] }, resolve: [restart], fails };
+  const [failed] = await runPlans([toPlan(smallScenario({ variants: { literal } }), 'literal', 1)]);
+  const found = await classify(failed!, runPlans);
+  const standingWith = (places: string[]) => {
+    const { plan } = failed!;
+    const operator = { ...plan.operator!, steps: plan.operator!.steps.map((step) => ({ ...step, places })) };
+    const own = { ...plan, operator, cluster: { ...plan.cluster, operated: true as const } };
+    return judge({}, { ...failed!, plan: own }, found).standing;
+  };
+  expect([standingWith(['RUNBOOK.md:7']), standingWith([''])]).toEqual(['finding', 'what-if']);
+});
+
 const source = ownScenarios();
 const shipped = source.list().flatMap(({ id, literal }) => (literal === undefined ? [] : [{ id, ...literal }]));
 

@@ -16,7 +16,7 @@ import { PlatformSubject } from './subject.ts';
 /** A compute marketplace with a chain, on Kubernetes or systemd: docs/models/aitbc.md. */
 export const AITBC: System = {
   id: 'aitbc',
-  about: 'a marketplace with a blockchain',
+  about: 'a blockchain marketplace',
   subject: (profiles) =>
     `firedrill's model of the AITBC platform, ${profiles}, at commit a4d4be4a1; not the shipped software`,
   promise: 'no accepted job, acknowledged row, final block or session is lost, and verifications tell the truth',

@@ -31,7 +31,7 @@ const DRAWN_MARKS: readonly string[] = [
 /** A pipeline that moves trades from ClickHouse to Iceberg every 15 minutes, by a watermark in PostgreSQL. */
 export const OFFLOAD: System = {
   id: 'offload',
-  about: 'a pipeline that archives trades',
+  about: 'a pipeline to archive trades',
   subject: (profiles) =>
     `firedrill's model of the Iceberg offload of k2-market-data-platform, ${profiles}, as read from its commit d132fe9`,
   promise: 'every row reaches the cold table once, no watermark goes back or passes a row, and one scheduler acts',

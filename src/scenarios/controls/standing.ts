@@ -116,9 +116,10 @@ function undocumented(grounds: Grounds, plan: RunPlan): string[] {
   ];
 }
 
-/** Whether every command of the step was read from a Markdown runbook. */
+/** Whether every command of the step was read from a Markdown runbook. A line `NAME=VALUE` only fills a placeholder. */
 function isPublished({ script, places = [] }: OperatorStep): boolean {
-  return script.split('\n').every((line, index) => wordsOf(line).length === 0 || Boolean(places[index]));
+  const isOwn = (line: string): boolean => wordsOf(line).length > 0 && !/^\s*\w+=("[^"]*"|'[^']*'|\S*)\s*$/.test(line);
+  return places.length > 0 && script.split('\n').every((line, index) => Boolean(places[index]) || !isOwn(line));
 }
 
 /** Faults that wait for a step of the operator, unless a control shows that the failure does not need them. */
