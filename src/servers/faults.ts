@@ -85,6 +85,14 @@ export class ServerFaults {
     return this.nemesis().hasStopped;
   }
 
+  /** How often the faults that are to come several times have still to hit. */
+  get repetitionsLeft(): number {
+    const left = [...this.armed].map(({ fault, hits }) =>
+      Number(fault.params['times']) > 1 ? Number(fault.params['times']) - hits : 0,
+    );
+    return left.reduce((sum, each) => sum + each, 0);
+  }
+
   /** See `ServerHost.pass`. */
   pass(host: number, point: string, what: string, peer: number): FaultPlan | undefined {
     this.listener?.passes(host, point, what, peer);

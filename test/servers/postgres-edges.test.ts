@@ -1,5 +1,12 @@
 import { expect, it } from 'vitest';
-import { defineSystem, type PostgresOptions, postgres, replay, type SystemDefinition } from '../../src/library/node.ts';
+import {
+  defineSystem,
+  explore,
+  type PostgresOptions,
+  postgres,
+  replay,
+  type SystemDefinition,
+} from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
 import { sharedServer, skipWithout } from '../support/servers.ts';
 
@@ -46,6 +53,19 @@ it('has a long migration in the past of the run, with other random values', asyn
   const app = asking('SELECT bool_and(at < now()) FROM ids', insert);
   const system = defineSystem({ services: { db: postgres(options) }, clients: { app }, faults: [] });
   expect((await replay(system, 0)).logs('app')).toEqual(['[[true]]', '[]']);
+});
+
+it('repeats a fault until a leak has exhausted the pool, although the client sends one request', async () => {
+  const entry = fixture('leaking.mjs');
+  const clients = { app: { entry, args: ['client'] } };
+  const system = defineSystem({
+    services: { db: shared, api: entry },
+    clients,
+    faults: ['postgres.reset-before'],
+    checks: true,
+  });
+  const options = { firstSeed: 16, seeds: 40, shrinkRuns: 0, reports: false, corpus: false } as const;
+  await expect(explore(system, options)).rejects.toThrow('GET / is never answered');
 });
 
 it('names the settings that have no effect', async () => {

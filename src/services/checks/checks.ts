@@ -71,6 +71,20 @@ export class BuiltInChecks {
     return this.run.engine.world.nowUs;
   }
 
+  /** The clients may have sent too few requests for a fault that is to come many times. Those that meet it are sent again. */
+  feedRepeatedFaults(left: () => number): void {
+    const { engine } = this.run;
+    if (left() === 0 || !(this.isOn('requestsAnswered') || this.isOn('requestsRecover'))) return;
+    for (const request of this.requestsToRepeat()) {
+      // The fault may let the first occasion pass.
+      for (let misses = 0; misses < 2 && left() > 0 && engine.running; ) {
+        const before = left();
+        if (this.repeat(request, QUICK_US).outcome === null) return;
+        if (left() === before) misses++;
+      }
+    }
+  }
+
   /** The faults have ended. From now on, requests are watched while the clients finish. */
   healed(): void {
     this.healedUs = this.nowUs;

@@ -132,6 +132,10 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     return { ...super.baseline, ...this.journeys?.span, exposed: this.faults.exposed };
   }
 
+  protected override beforeHealing(): void {
+    this.checks?.feedRepeatedFaults(() => this.realServers.faults.repetitionsLeft);
+  }
+
   override quiet(): void {
     super.quiet();
     this.checks?.healed();

@@ -157,6 +157,9 @@ export abstract class UserSubject implements Subject, Judging {
     return undefined;
   }
 
+  /** The last faults are about to end. */
+  protected beforeHealing(): void {}
+
   /** Waits for what must come about after the faults. */
   protected converges(): boolean {
     return true;
@@ -204,6 +207,7 @@ export abstract class UserSubject implements Subject, Judging {
       ({ trigger, durationUs }) => (trigger.kind === 'at' ? trigger.atUs : beganUs + faultPhaseUs) + durationUs,
     );
     this.waitFor(() => this.pending(clients) === '', Math.max(beganUs + faultPhaseUs, ...ends));
+    if (engine.running && isLast) this.beforeHealing();
     if (engine.running && isLast) heal(engine);
     else if (engine.running) for (const { fault } of [...nemesis.inForce]) engine.mend(fault.label);
     const haveEnded = this.demand(clients, 'client-does-not-end');
