@@ -30,6 +30,7 @@ const LONG = [
   'test/scenarios/drill.test.ts',
   'test/servers/{outside,redis-differential}.test.ts',
   'test/services/record/record.test.ts',
+  'test/services/init/journey.test.ts',
   'test/tutorial.test.ts',
 ];
 

@@ -134,7 +134,7 @@ function placesOf({ scenarios, options }: CommandRow, values: Record<string, unk
   };
 }
 
-const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files', 'set', 'stub'];
+const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files', 'set', 'stub', 'env', 'header'];
 
 /** An option that is given twice arrives as a list. Only positionals and the options named here may be lists. */
 function single(values: Record<string, unknown>): Record<string, unknown> {

@@ -46,6 +46,7 @@ export { postgres } from '../services/servers/postgres.ts';
 export type { PostgresOptions, SqlSource } from '../services/servers/postgres-options.ts';
 export { type RedisOptions, redis } from '../services/servers/redis.ts';
 export { smtp } from '../services/servers/smtp.ts';
+export { unreachable } from '../services/servers/unreachable.ts';
 export { always, operation, sometimes } from './probes.ts';
 
 /** A system of ordinary Node programs. The files are read and validated on the first run. */

@@ -3,18 +3,20 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { serviceVariables } from '../../src/services/init/environment.ts';
+import { composeOf, declaredVariables, serviceVariables } from '../../src/services/init/environment.ts';
+import { bodiesOf } from '../../src/services/init/openapi.ts';
 import { Package } from '../../src/services/init/project.ts';
-import { documentedRequests } from '../../src/services/init/requests.ts';
 import { serviceOf } from '../../src/services/init/scripts.ts';
-import { migrationsOf } from '../../src/services/init/stores.ts';
+import { migrationsOf, storesOf } from '../../src/services/init/stores.ts';
 import { example } from '../../src/services/init/templates.ts';
 import { firedrillIn } from '../support/firedrill.ts';
 import { userProject } from '../support/user-project.ts';
 
 const SERVER = `require('node:http').createServer((request, response) => {
-  response.statusCode = request.method === 'GET' && request.url === '/notes' ? 200 : 404;
-  response.end();
+  response.statusCode = request.url === '/notes' ? 200 : 404;
+  const isWrite = request.method === 'POST' && response.statusCode === 200;
+  if (isWrite) require('node:fs').appendFile('notes', 'a', () => response.end());
+  else response.end();
 }).listen(process.env.PORT || 8080);`;
 const manifest = (fields: object) => JSON.stringify(fields);
 const init = (cwd: string, ...flags: string[]) => {
@@ -34,6 +36,7 @@ describe('init', () => {
     expect(first).toMatchObject({ code: 0, firstRun: 'passed', missing: [], kept: [] });
     expect(first.read('firedrill.config.ts')).not.toContain("real'");
     expect(first.read('firedrill.client.mjs').match(/ {2}await call\(.*/g)).toEqual(["  await call('GET', '/notes');"]);
+    expect(first.read('firedrill.http').match(/^[A-Z]+ .*/gm)).toEqual(['POST {{base}}/notes', 'GET {{base}}/notes']);
     for (const name of ['nightly', 'gate'])
       expect(first.read(`.github/workflows/firedrill-${name}.yml`)).toBe(example(`github-${name}.yml`));
     const env = { FIREDRILL_SEEDS: '3' };
@@ -82,6 +85,11 @@ describe('init', () => {
     expect(init(cwd)).toMatchObject({ code: 0, firstRun: 'passed' });
   });
 
+  it('does not say passed for a service that writes nothing', () => {
+    const cwd = userProject({ 'package.json': '{}', 'server.js': SERVER.replace('if (isWrite)', 'if (false)') });
+    expect(init(cwd)).toMatchObject({ code: 2, firstRun: 'no write', next: 'npx firedrill record -- npm start' });
+  });
+
   it('writes nothing where it cannot tell what the service is', () => {
     const cwd = userProject();
     expect(init(cwd)).toMatchObject({ code: 64, err: expect.stringContaining('--entry') });
@@ -116,7 +124,10 @@ it('finds the service in a Dockerfile', () => {
 it('finds migrations', () => {
   const of = (fields: object, files: Record<string, string>) => {
     const own = new Package(userProject({ 'package.json': manifest(fields), ...files }));
-    return JSON.stringify(migrationsOf(own, { images: [], env: {}, initSql: undefined })).replace(`${own.folder}/`, '');
+    return JSON.stringify(migrationsOf(own, { images: [], env: {}, initSql: undefined })[0]).replace(
+      `${own.folder}/`,
+      '',
+    );
   };
   expect(of({ dependencies: { prisma: '7' } }, { 'prisma/migrations/1_a/migration.sql': '' })).toBe(
     '{"sql":"prisma/migrations/"}',
@@ -126,6 +137,26 @@ it('finds migrations', () => {
   expect(of({ dependencies: { knex: '3' } }, knex)).toContain(
     '"node_modules/knex/bin/cli.js","args":["migrate:latest"]',
   );
+  const typeorm = { 'node_modules/typeorm/cli.js': '', 'source.js': '' };
+  const scripts = {
+    typeorm: 'env-cmd -- ts-node -r tsconfig-paths/register ./node_modules/typeorm/cli.js',
+    'migration:run': 'npm run typeorm -- --dataSource=source.js migration:run',
+  };
+  expect(of({ scripts }, typeorm)).toContain(
+    'typeorm/cli.js","args":["--dataSource=source.js","migration:run"],"env":{}',
+  );
+  const unscripted = {
+    'node_modules/typeorm/package.json': manifest({ bin: { typeorm: 'cli.js' } }),
+    'src/migrations/1.ts': '',
+    'src/db.ts': 'export default new DataSource({});',
+  };
+  expect(of({ dependencies: { typeorm: '0' } }, unscripted)).toContain('"args":["migration:run","-d","src/db.ts"]');
+  const dbMigrate = {
+    'node_modules/db-migrate/package.json': manifest({ bin: { 'db-migrate': 'bin/db-migrate' } }),
+    'migrations/1-a.js': '',
+    'migrations/sqls/1-a-up.sql': '',
+  };
+  expect(of({ dependencies: { 'db-migrate': '0' } }, dbMigrate)).toContain('bin/db-migrate","args":["up"]');
 });
 
 it('turns addresses to the simulated hosts', () => {
@@ -143,14 +174,36 @@ it('turns addresses to the simulated hosts', () => {
   });
 });
 
-it('makes requests from an OpenAPI document', () => {
-  const note = { type: 'object', properties: { id: { readOnly: true }, by: { type: 'string', format: 'email' } } };
-  const paths = {
-    '/notes/{id}': { get: { parameters: [{ name: 'id', in: 'path', schema: { type: 'integer', minimum: 7 } }] } },
-    '/notes': { post: { requestBody: { content: { 'application/json': { schema: { $ref: '#/components/note' } } } } } },
+it('takes the built file where the source needs Babel', () => {
+  const fields = { scripts: { start: 'node dist/index.js', build: 'babel src -d dist' } };
+  const own = new Package(userProject({ 'package.json': manifest(fields), 'src/index.js': '' }));
+  expect(serviceOf(own)?.entry).toBe(own.path('dist/index.js'));
+});
+
+it('chooses PostgreSQL where the example file or a compose file shows it, and merges keys as Compose does', () => {
+  const read = (files: Record<string, string>) => {
+    const own = new Package(userProject(files));
+    const compose = composeOf(own, own.folder);
+    const declared = declaredVariables(own, compose);
+    return { declared, ...storesOf(own, compose, declared) };
   };
-  expect(documentedRequests({ servers: [{ url: 'https://x.test/v1/' }], paths, components: { note } })).toEqual([
-    { method: 'POST', path: '/v1/notes', body: { by: 'user@example.com' } },
-    { method: 'GET', path: '/v1/notes/7' },
-  ]);
+  expect(read({ '.env.example': 'DB_CLIENT=pg' }).postgres).toBe(true);
+  const compose = `x-env: &env { SHOP: corner, DB_CLIENT: mysql }
+services: { app: { build: ., environment: { <<: *env, DB_CLIENT: pg } }, db: { image: postgres } }`;
+  const files = {
+    '.env.example': 'DB_CLIENT=better-sqlite3',
+    'compose.yaml': 'services: {}',
+    'docker-compose.postgres.yml': compose,
+  };
+  expect(read(files)).toEqual({ declared: { SHOP: 'corner', DB_CLIENT: 'pg' }, postgres: true, redis: false });
+});
+
+it('makes small bodies from schemas that refer to each other', () => {
+  const names = [...'abcdefgh'];
+  const properties = {
+    name: { type: 'string' },
+    ...Object.fromEntries(names.map((name) => [name, { $ref: `#/schemas/${name}` }])),
+  };
+  const schemas = Object.fromEntries(names.map((name) => [name, { type: 'object', properties }]));
+  expect(bodiesOf({ $ref: '#/schemas/a' }, { schemas }).bodies).toEqual([{ name: 'string' }]);
 });

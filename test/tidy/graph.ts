@@ -77,7 +77,9 @@ const BEGINS = [
   'src/services/bench/buyer.ts',
   'src/services/record/hook/hook.ts',
   'src/services/record/hook/redis-dump.ts',
+  'src/services/init/observer.ts',
   'src/servers/outside/serve.ts',
+  'src/servers/outside/unreachable.ts',
 ];
 
 export function deadFiles(paths: readonly string[], imports: readonly Import[]): Finding[] {

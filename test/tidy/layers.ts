@@ -65,6 +65,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   { name: /^(dayjs(\/plugin\/utc\.js)?|jsonpath-plus)$/, from: [/^src\/services\/journeys\//] },
   { name: /^letterparser$/, from: [/^src\/servers\/smtp\//] },
   { name: /^(acorn|bcryptjs|diff|esbuild|ioredis)$/, from: [/^src\/services\/record\//] },
+  { name: /^openapi-sampler$/, from: [/^src\/services\/init\//] },
   { name: /^seedrandom$/, from: [/^src\/sim\//] },
   { name: /^fast-check$/, from: [/^src\/(faults|campaign(?!\/(store|selfcheck)\/))\//] },
   {

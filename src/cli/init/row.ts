@@ -1,6 +1,7 @@
+import { UserError } from '../../plan/user-error.ts';
 import type { InitOptions } from '../../services/init/answers.ts';
 import { readInteger } from '../argument-values.ts';
-import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
+import { flag, isSet, JSON_FLAG, list, type Row, text, value } from '../row.ts';
 
 const YES_OR_NO = ['yes', 'no'];
 
@@ -17,7 +18,9 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
     value('postgres', 'whether it needs PostgreSQL', YES_OR_NO),
     value('redis', 'whether it needs Redis', YES_OR_NO),
     value('migrations', 'an SQL file, a folder of SQL files, a migration program, or none'),
-    value('openapi', "the OpenAPI document for the client's requests, or none"),
+    value('openapi', 'the OpenAPI document for the journey (default: the one that the service serves), or none'),
+    value('env', 'NAME=VALUE: a variable of the service; may be repeated'),
+    value('header', "'Name: value': a header for every request of the journey, such as a key; may be repeated"),
     value('runner', 'the test runner', ['vitest', 'jest', 'node']),
     value('ci', 'the CI service to write files for', ['github', 'gitlab', 'none']),
     value('package-manager', 'the package manager that the CI files use', ['npm', 'pnpm', 'yarn']),
@@ -29,13 +32,15 @@ export const INIT: Row<{ readonly name: 'init'; readonly options: InitOptions }>
     ['$0 init --entry server.ts --port 8080 --redis no --ci none', 'answer with flags'],
   ],
   notes:
-    'It writes a config, a client, a test, a gate policy and CI files, and overwrites nothing. It then runs one seed without faults. It exits 0 if that passes, and 2 if something is still missing for it.',
+    'It boots the service in the simulation until it answers, and generates a journey from its routes. It writes a config, the journey, a test, a gate policy and CI files, and overwrites only its own unedited drafts. It exits 0 if one seed without faults passes and changes data, and 2 if something is still missing for that.',
   read: (values) => ({ name: 'init', options: readInit(values) }),
 };
 
 function readInit(values: Record<string, unknown>): InitOptions {
   const wanted = (name: string): boolean | undefined => (name in values ? values[name] === 'yes' : undefined);
   const port = text(values, 'port');
+  const variables = pairsOf(values, 'env', /^([\w.-]+)=(.*)$/s, 'NAME=VALUE');
+  const headers = pairsOf(values, 'header', /^([\w-]+):\s*((?!.*\{\{)[ -~]+)$/, "'Name: value'");
   return {
     name: text(values, 'name'),
     package: text(values, 'package'),
@@ -45,10 +50,20 @@ function readInit(values: Record<string, unknown>): InitOptions {
     redis: wanted('redis'),
     migrations: text(values, 'migrations'),
     openapi: text(values, 'openapi'),
+    env: variables.length === 0 ? undefined : Object.fromEntries(variables),
+    headers: headers.length === 0 ? undefined : headers,
     runner: text(values, 'runner') as InitOptions['runner'],
     ci: text(values, 'ci') as InitOptions['ci'],
     manager: text(values, 'package-manager') as InitOptions['manager'],
     yes: isSet(values, 'yes'),
     json: isSet(values, 'json'),
   };
+}
+
+function pairsOf(values: Record<string, unknown>, option: string, form: RegExp, usage: string): [string, string][] {
+  return list(values, option).map((given) => {
+    const [, name, content = ''] = form.exec(given) ?? [];
+    if (name === undefined) throw new UserError(`--${option} ${given} cannot be used`, `write --${option} ${usage}`);
+    return [name, content];
+  });
 }

@@ -115,8 +115,9 @@ function reset({ socket }: IncomingMessage): void {
 const [file, ...ports] = process.argv.slice(2);
 const exported = await import(file!);
 const handler = handlerIn(exported.default) ?? handlerIn(exported.handlers) ?? handlerIn(exported.fetch);
-if (handler === undefined) ask({ step: 'no-handler' });
-else {
+if (handler === undefined) {
+  if (exported.isUnreachable !== true) ask({ step: 'no-handler' });
+} else {
   const options = { keepAliveTimeout: KEEP_ALIVE_MS };
   for (const port of [80, ...ports.map(Number)])
     http.createServer(options, (incoming, outgoing) => serve(handler, 'http', incoming, outgoing)).listen(port);

@@ -2,11 +2,12 @@
 import { existsSync } from 'node:fs';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { composeOf, declaredVariables, portOf, serviceVariables, usedVariables } from './environment.ts';
+import type { Header } from '../journeys/journey.ts';
+import { composeOf, declaredVariables, portOf, sendsMail, serviceVariables, usedVariables } from './environment.ts';
 import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
-import { documentedRequests, guessedRequests, openApiFile, type Request } from './requests.ts';
+import { comparedPaths, type RouteHints } from './routes.ts';
 import { type Launch, scriptedService, serviceOf } from './scripts.ts';
-import { type Migrations, migrationsAt, migrationsOf, storesOf } from './stores.ts';
+import { type Migrations, migrationsAt, migrationsOf, seedOf, storesOf } from './stores.ts';
 
 export interface InitOptions {
   readonly name: string | undefined;
@@ -18,6 +19,9 @@ export interface InitOptions {
   /** A path, or `none`; so is `openapi`. */
   readonly migrations: string | undefined;
   readonly openapi: string | undefined;
+  /** Variables of the service, and headers of every request, that the project's files do not show. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly headers?: readonly Header[] | undefined;
   readonly runner: Answers['runner'] | undefined;
   readonly ci: Answers['ci'] | undefined;
   readonly manager: Tooling['manager'] | undefined;
@@ -26,6 +30,7 @@ export interface InitOptions {
 }
 
 export interface Answers {
+  readonly options: InitOptions;
   readonly own: Package;
   readonly tooling: Tooling;
   readonly name: string;
@@ -33,9 +38,11 @@ export interface Answers {
   readonly port: number;
   readonly postgres: boolean;
   readonly redis: boolean;
-  readonly migrations: Migrations | undefined;
-  readonly openapi: string | undefined;
-  readonly requests: readonly Request[];
+  readonly mail: boolean;
+  /** The ways to make the schema, the most likely first. */
+  readonly migrations: readonly Migrations[];
+  readonly seed: Launch | undefined;
+  readonly hints: RouteHints;
   readonly runner: 'vitest' | 'jest' | 'node';
   readonly ci: 'github' | 'gitlab' | 'none';
   /** Variables that the sources read and that have no value. */
@@ -58,16 +65,17 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
   const compose = composeOf(own, tooling.root);
   const declared = { ...declaredVariables(own, compose), ...launch.env };
   const used = usedVariables(own);
-  const found = storesOf(own, compose, declared);
+  const found = storesOf(own, compose, { ...declared, ...options.env });
   const { postgres = found.postgres, redis = found.redis } = options;
-  const readsPort = used.includes('PORT') || launch.entry.includes('node_modules/');
-  const port = options.port ?? portOf(own, declared) ?? (readsPort ? 3_000 : await askedPort(ask));
-  const env = serviceVariables(declared, used, { postgres, redis, port });
-  const openapi = pathOf('openapi', options.openapi ?? openApiFile(own));
-  const documented = documentedRequests((openapi && own.data(openapi)) ?? {});
+  const mail = sendsMail(own, [...Object.keys(declared), ...used]);
+  // The first boot shows where the service really listens.
+  const port = options.port ?? portOf(own, declared) ?? 3_000;
+  const env = { ...serviceVariables(declared, used, { postgres, redis, mail, port }), ...options.env };
   const given = pathOf('migrations', options.migrations);
+  const isFound = options.migrations === undefined && postgres;
   const runner = own.uses('vitest', 'jest') ?? here.uses('vitest', 'jest') ?? 'node';
   return {
+    options,
     own,
     tooling,
     name: nameOf(options.name, own),
@@ -75,17 +83,24 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     port,
     postgres,
     redis,
-    migrations:
-      options.migrations === undefined && postgres
-        ? migrationsOf(own, compose)
-        : given === undefined
-          ? undefined
-          : migrationsAt(given),
-    openapi: documented.length > 0 ? openapi : undefined,
-    requests: documented.length > 0 ? documented : guessedRequests(own),
+    mail,
+    migrations: isFound ? migrationsOf(own, compose) : given === undefined ? [] : [migrationsAt(given)],
+    seed: isFound ? seedOf(own) : undefined,
+    hints: hintsOf(own, options),
     runner: options.runner ?? (runner as Answers['runner']),
     ci: options.ci ?? (existsSync(`${tooling.root}/.gitlab-ci.yml`) ? 'gitlab' : 'github'),
-    unset: used.filter((name) => !(name in env) && name !== 'NODE_ENV'),
+    unset: used.filter((name) => !env[name]),
+  };
+}
+
+function hintsOf(own: Package, { openapi }: InitOptions): RouteHints {
+  const usual = '**/{openapi,swagger,*.openapi,*.swagger,openapi-*,swagger[-_]*,api-spec}.{json,yaml,yml}';
+  const file = pathOf('openapi', openapi ?? own.find(usual)[0]);
+  const value = file === undefined ? undefined : own.data(file);
+  return {
+    document: value && { file: file!, value, isChosen: openapi !== undefined },
+    usesDocuments: openapi !== 'none',
+    comparedPaths: comparedPaths(own),
   };
 }
 
@@ -123,11 +138,6 @@ async function launchFor(own: Package, options: InitOptions, ask: Ask): Promise<
       : `there is no file ${entry}`,
     'name the file with --entry FILE',
   );
-}
-
-async function askedPort(ask: Ask): Promise<number> {
-  const port = Number(await ask('On which port does the service listen (3000)?'));
-  return Number.isInteger(port) && port > 0 && port < 65_536 ? port : 3_000;
 }
 
 function nameOf(given: string | undefined, { manifest }: Package): string {

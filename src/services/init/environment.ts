@@ -1,4 +1,5 @@
 /** The variables of the service, with addresses turned to the simulated hosts. `.env` is never read: it holds secrets. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { parseEnv } from 'node:util';
 import { readText } from '../../plan/input/text.ts';
@@ -8,18 +9,28 @@ type Variables = Record<string, string>;
 
 const POSTGRES_URL = 'postgres://postgres:postgres@db:5432/postgres';
 
-const EXAMPLES = [
-  '.env.example',
-  '.env.sample',
-  '.env.template',
-  '.env.dist',
-  '.env-example',
-  '.example.env',
-  'example.env',
-  'env.example',
-  '.env.defaults',
-];
-const COMPOSE = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
+export const POSTGRES_IMAGE = /postgres|postgis|pgvector|timescale/;
+const OTHER_STORE = /^(better-)?sqlite|^(mysql|maria|mongo|mssql|libsql|file:)/i;
+
+/** `.env.example`, `env-sample-postgres`, `example.env` and their like. */
+const EXAMPLE =
+  /^\.?env([._-]\w+)?[._-](example|sample|template|tpl|dist|defaults?)([._-][\w.-]+)?$|^\.?(example|sample|template)[._-]env$/i;
+const COMPOSE = /^(docker-)?compose([.-][\w.-]+)?\.ya?ml$/;
+
+/** Of the files with such a name, one that is about PostgreSQL comes first, and then the one with the plainest name. */
+function bestFile(folders: readonly string[], name: RegExp): string | undefined {
+  const isAboutPostgres = (file: string): boolean => /^[^#\n]*(postgres|5432)/im.test(readFileSync(file, 'utf8'));
+  const files = folders
+    .map((folder) =>
+      readdirSync(folder)
+        .filter((each) => name.test(each))
+        .sort((left, right) => left.length - right.length || (left < right ? -1 : 1))
+        .map((each) => posix.join(folder, each))
+        .filter(isFile),
+    )
+    .find(({ length }) => length > 0);
+  return files?.find(isAboutPostgres) ?? files?.[0];
+}
 
 export interface Compose {
   readonly images: readonly string[];
@@ -37,7 +48,7 @@ interface ComposeService {
 }
 
 export function composeOf(own: Package, root: string): Compose {
-  const file = [own.folder, root].flatMap((folder) => COMPOSE.map((name) => posix.join(folder, name))).find(isFile);
+  const file = bestFile([own.folder, root], COMPOSE);
   const services = Object.values(Object(file && own.data(file)?.['services'])).map(
     (each): ComposeService => Object(each),
   );
@@ -56,11 +67,14 @@ export function composeOf(own: Package, root: string): Compose {
 
 /** What the project's example file and compose file say, with `${NAME}` and `${NAME:-default}` filled in. */
 export function declaredVariables(own: Package, compose: Compose): Variables {
-  const file = [own.folder, '.'].flatMap((folder) => EXAMPLES.map((name) => posix.join(folder, name))).find(isFile);
+  const file = bestFile([own.folder, '.'], EXAMPLE);
   const example = (file === undefined ? {} : parseEnv(readText(file, 'environment'))) as Variables;
   const filled = (text: string): string =>
     text.replace(/\$\{(\w+)(?::?-([^}]*))?\}/g, (_, name, fallback = '') => example[name] || fallback);
-  return Object.fromEntries(Object.entries({ ...compose.env, ...example }).map(([name, text]) => [name, filled(text)]));
+  // An example file often starts with SQLite, and a compose file shows how to choose PostgreSQL instead.
+  const chosen = Object.entries(compose.env).filter(([name]) => OTHER_STORE.test(example[name] ?? ''));
+  const all = { ...compose.env, ...example, ...Object.fromEntries(chosen) };
+  return Object.fromEntries(Object.entries(all).map(([name, text]) => [name, filled(text)]));
 }
 
 /** The names that the sources read from `process.env`, or declare in a schema of convict, Joi, zod or envalid. */
@@ -78,37 +92,73 @@ export function usedVariables(own: Package): string[] {
 const DB = '^(?:\\w+_)?(?:DB|DATABASE|PG|POSTGRES|POSTGRESQL|PSQL|SQL|TYPEORM)_?';
 const named = (pattern: string): RegExp => new RegExp(`${pattern}$`);
 
+const MAIL = '^(?:\\w+_)?(?:SMTP|E?MAIL|MAILER)_';
+const PLACEHOLDER = 'a-placeholder-secret-for-simulated-runs';
+
+type Server = 'postgres' | 'redis' | 'mail';
+
 /** For a variable's name: the value that it always gets, or the one that it gets where it has none. */
-const RULES: readonly (readonly [name: RegExp, needs: 'postgres' | 'redis' | '', value: string, always?: true])[] = [
+const RULES: readonly (readonly [name: RegExp, needs: Server | '', value: string, always?: true])[] = [
   [/^(\w+_)?(REDIS|VALKEY)\w*_HOST(NAME)?$/, 'redis', 'cache', true],
   [/^(\w+_)?(REDIS|VALKEY)\w*_PORT$/, 'redis', '6379', true],
   [/^(\w+_)?(REDIS|VALKEY)\w*_PASS(WORD)?$/, 'redis', '', true],
   [/^(\w+_)?(REDIS|VALKEY)\w*_UR[LI]$/, 'redis', 'redis://cache:6379'],
   [named(`${DB}HOST(NAME)?`), 'postgres', 'db', true],
-  [named(`${DB}(DIALECT|TYPE)`), 'postgres', 'postgres', true],
+  [named(`${DB}(DIALECT|TYPE|DRIVER|ENGINE)`), 'postgres', 'postgres'],
+  [named(`${DB}CLIENT`), 'postgres', 'pg'],
   [named(`${DB}PORT`), 'postgres', '5432', true],
   [named(`${DB}((MIGRATION|DIRECT|ADMIN)_)?(UR[LI]|CONNECTION(_STRING)?)`), 'postgres', POSTGRES_URL],
   [named(`${DB}(USER(NAME)?|PASS(WORD)?|NAME|DB|DATABASE)(_NAME)?`), 'postgres', 'postgres'],
+  [named(`${MAIL}HOST(NAME)?`), 'mail', 'mail', true],
+  [named(`${MAIL}(AUTH_)?(USER(NAME)?|PASS(WORD)?)`), 'mail', 'service@example.com'],
+  [named(`${MAIL}PORT`), 'mail', '587'],
   [/^((APP|SERVER|HTTP|API|LISTEN|FASTIFY)_)?(HOST|ADDRESS)$/, '', '0.0.0.0', true],
-  [/(^|_)SECRET(_KEY)?$/, '', 'a-placeholder-secret-for-simulated-runs'],
+  [/(^|_)SECRET(_KEY)?$/, '', PLACEHOLDER],
 ];
 
 const PORT_NAME = /^((APP|SERVER|HTTP|API|NODE)_)?PORT$/;
 
-export function serviceVariables(
-  declared: Variables,
-  used: readonly string[],
-  wanted: { readonly postgres: boolean; readonly redis: boolean; readonly port: number },
-): Variables {
+export type Wanted = Readonly<Partial<Record<Server, boolean>>> & { readonly port: number };
+
+const ruleFor = (name: string, wanted: Wanted) =>
+  RULES.find(([rule, needs]) => rule.test(name) && (needs === '' || wanted[needs]));
+
+/** Values for variables that a service turns out to need. A variable that switches something on has none. */
+const PLACEHOLDERS: readonly (readonly [name: RegExp, value: string])[] = [
+  [/^NODE_ENV$/, 'development'],
+  [/ROUNDS?$|SALT$|_COST$/, '4'],
+  [/_(MINUTES|HOURS|DAYS)$/, '30'],
+  [/(_MS|SECONDS|_TTL|MAX_AGE|TIMEOUT)$/, '3600000'],
+  [/EXPIR|LIFE(TIME)?$|_AGE$/, '1d'],
+  [/(E?MAIL|_FROM|SENDER)$/, 'service@example.com'],
+  [/(SECRET|KEY|TOKEN|PASS(WORD)?|PEPPER|CLIENT_?ID|_SID)(_|$)/, PLACEHOLDER],
+  [/(UR[LI]|ORIGINS?|CALLBACK)$/, 'http://localhost'],
+];
+
+export function placeholderFor(name: string, wanted: Wanted): string | undefined {
+  if (PORT_NAME.test(name)) return String(wanted.port);
+  return ruleFor(name, wanted)?.[2] ?? PLACEHOLDERS.find(([pattern]) => pattern.test(name))?.[1];
+}
+
+/** Whether the project sends mail through a server that a variable names. */
+export function sendsMail(own: Package, names: readonly string[]): boolean {
+  const host = named(`${MAIL}HOST(NAME)?`);
+  return (
+    own.uses('nodemailer', '@nestjs-modules/mailer', 'emailjs') !== undefined && names.some((name) => host.test(name))
+  );
+}
+
+export function serviceVariables(declared: Variables, used: readonly string[], wanted: Wanted): Variables {
   const variables: Variables = {};
   for (const name of new Set([...Object.keys(declared), ...used])) {
     const given = declared[name] ?? '';
-    const [, , value, always] = RULES.find(([rule, needs]) => rule.test(name) && (needs === '' || wanted[needs])) ?? [];
+    const [, needs, value, always] = ruleFor(name, wanted) ?? [];
+    const isUnusable = given === '' || /^<.*>$/.test(given) || (needs === 'postgres' && OTHER_STORE.test(given));
     if (wanted.postgres && /^postgres(ql)?:\/\//.test(given)) variables[name] = atHost(given, 'db:5432', POSTGRES_URL);
     else if (wanted.redis && /^rediss?:\/\//.test(given))
       variables[name] = `redis://cache:6379${/\/\d+$/.exec(given) ?? ''}`;
     else if (PORT_NAME.test(name)) variables[name] = String(wanted.port);
-    else if (value !== undefined && (always || given === '' || /^<.*>$/.test(given))) variables[name] = value;
+    else if (value !== undefined && (always || isUnusable)) variables[name] = value;
     else if (name in declared) variables[name] = given;
   }
   const mentions = (host: RegExp): boolean => Object.values(variables).some((each) => host.test(each));
@@ -130,11 +180,4 @@ export function portOf(own: Package, declared: Variables): number | undefined {
     /\blisten\(\s*(?:\{[^}]*port:\s*)?(\d{2,5})\b/.exec(texts) ??
     /\b(?:env\.PORT\W*(?:\|\||\?\?)|(?:const|let|var) (?:port|PORT)\s*=)\s*['"]?(\d{2,5})\b/.exec(texts);
   return Number(given ?? written?.[1]) || undefined;
-}
-
-/** Fastify and hapi listen only on localhost unless they are told otherwise. A wrong yes does no harm. */
-export function mayListenLocally(own: Package): boolean {
-  const texts = [...own.sources().values()].join('\n');
-  if (/\b(listen|serve)\([^)]*['"](localhost|127\.0\.0\.1)['"]/.test(texts)) return true;
-  return own.uses('fastify', '@nestjs/platform-fastify', '@hapi/hapi') !== undefined && !texts.includes('0.0.0.0');
 }

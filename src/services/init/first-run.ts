@@ -1,58 +1,72 @@
 /** The run without faults with which `init` ends. */
 import { readConfig } from '../../campaign/config.ts';
+import type { RunResult } from '../../plan/result.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { ExerciseSum } from '../../report/exercised.ts';
 import { explanation } from '../../report/findings.ts';
+import { definitionOf } from '../journeys/defined.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import { headline, systemOf } from '../run/seeds.ts';
 import { runOn } from '../run/system.ts';
+import { isServerPart } from '../servers/definition.ts';
+import { SERVICE } from './setup.ts';
 
 export interface FirstRun {
+  /** `no write` stands for a run without a failure in which no request changed data. Such a system tests next to nothing. */
+  readonly verdict: 'passed' | 'failed' | 'no write';
   /** What kept it from passing; empty when it passed. */
   readonly problems: readonly string[];
   /** Calls that are not simulated, and without which the programs went on. */
   readonly warnings: readonly string[];
-  /** The statuses that the client printed, by method and path. */
-  readonly statuses: ReadonlyMap<string, readonly number[]>;
+  /** The routes that changed data. */
+  readonly writes: readonly string[];
 }
 
 const LOG_LINES = 8;
 
 export async function firstRun(config: string): Promise<FirstRun> {
-  const statuses = new Map<string, number[]>();
   try {
-    const system = await systemOf((await readConfig(config))[0]!);
+    const [defined] = await readConfig(config);
+    const system = await systemOf(defined!);
+    const parts = Object.values(definitionOf(defined!)?.services ?? {});
+    const hasStore = parts.some((part) => isServerPart(part) && part.server !== 'smtp');
     const { result, subject } = await runOn(
       system,
       { ...system.draw(1), faults: [], rarities: false },
       { recording: true },
     );
-    const logsOf = (name: string): string[] => {
-      const machine = subject.world.machine(name);
-      return machine === null ? [] : subject.evidence.logs(machine.id);
-    };
-    for (const line of logsOf('client')) {
-      const [, status, request] = /^(\d+) ([A-Z]+ \S+)/.exec(line) ?? [];
-      if (request !== undefined) statuses.set(request, [...(statuses.get(request) ?? []), Number(status)]);
-    }
     const lines = new UnsupportedUses().addMarked(result.reached).warning();
     const warnings = lines.length === 0 ? [] : [lines.join('\n')];
-    if (result.verdict === 'passed') return { problems: [], warnings, statuses };
+    if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings };
     const [finding] = result.findings;
-    const isUnreached = statuses.size === 1 && statuses.get('HEAD /')?.every((status) => status === 0);
-    const what =
-      isUnreached && finding?.site === 'client-does-not-end'
-        ? 'The client never reached the service. Check that it listens on the port of BASE_URL in the config. If it listens only on localhost, give the client the option `localhost` (docs/reference/node-runtime.md).'
-        : `The run fails even without faults: ${finding === undefined ? explanation(result) : headline(finding)}`;
-    const printed = logsOf('api')
+    const host = subject.world.machine(SERVICE);
+    const printed = (host === null ? [] : subject.evidence.logs(host.id))
       .slice(-LOG_LINES)
       .map((line) => `  ${line.slice(0, 200)}`);
-    return {
-      problems: [[what, ...(printed.length > 0 ? ['The service last printed:', ...printed] : [])].join('\n')],
-      warnings,
-      statuses,
-    };
+    const problem = [
+      `The run fails even without faults: ${finding === undefined ? explanation(result) : headline(finding)}`,
+      ...(printed.length > 0 ? ['The service last printed:', ...printed] : []),
+    ];
+    return { verdict: 'failed', problems: [problem.join('\n')], warnings, writes: [] };
   } catch (error) {
     if (!isUserError(error)) throw error;
-    return { problems: [error.message], warnings: [], statuses };
+    return { verdict: 'failed', problems: [error.message], warnings: [], writes: [] };
   }
+}
+
+function writesIn(result: RunResult, hasStore: boolean): Omit<FirstRun, 'warnings'> {
+  const { routes, servers, otherChanges } = new ExerciseSum().add(result).result();
+  const succeeding = routes.filter(
+    ({ route, statuses }) => !/^(GET|HEAD|OPTIONS) /.test(route) && (statuses['2xx'] ?? statuses['3xx']),
+  );
+  const writes = succeeding.filter(({ changedData }) => changedData).map(({ route }) => route);
+  // A service with a database may write its log to a file, which is not its data.
+  const isStored = !hasStore || servers.some(({ kind, commits }) => kind !== 'outside' && commits > 0);
+  // Clients that speak no HTTP, and requests at the same time, leave changes that belong to no route.
+  const hasOthers = otherChanges > 0 && (routes.length === 0 || succeeding.length > 0);
+  if (isStored && (writes.length > 0 || hasOthers)) return { verdict: 'passed', problems: [], writes };
+  const problem = !hasStore
+    ? 'No request changed a database or a file, so a search could find no lost or duplicated data. Changes in memory are not seen.'
+    : 'No request wrote to the database, so a search could find no lost or duplicated data.';
+  return { verdict: 'no write', problems: [problem], writes: [] };
 }

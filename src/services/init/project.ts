@@ -25,6 +25,16 @@ export const isFile = (path: string): boolean => existsSync(path) && statSync(pa
 
 const SKIPPED = /(^|\/)(node_modules|dist|build|coverage|\.[^/]+)$/;
 
+/** Applies YAML's merge key `<<`, as Compose does: a map's own keys win, and then those of the earlier merged map. */
+function merged(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(merged);
+  if (!isRecord(value)) return value;
+  const { '<<': others = [], ...own } = value;
+  const maps = [others].flat().map(merged).filter(isRecord).reverse();
+  const entries = Object.entries(own).map(([key, each]) => [key, merged(each)]);
+  return Object.fromEntries([...maps.flatMap((map) => Object.entries(map)), ...entries]);
+}
+
 /** A folder with a package.json. */
 export class Package {
   readonly folder: string;
@@ -71,9 +81,7 @@ export class Package {
   sources(): ReadonlyMap<string, string> {
     this.texts ??= new Map(
       this.find('**/*.{js,mjs,cjs,ts,mts,cts}')
-        .filter(
-          (path) => !/(^|\/)(tests?|__tests__|e2e|public|firedrill\.\w+)[/.]|[.-](test|spec|min|d)\.\w+$/.test(path),
-        )
+        .filter((path) => !/(^|\/)(tests?|__tests__|e2e|public|firedrill)[/.]|[.-](test|spec|min|d)\.\w+$/.test(path))
         .slice(0, 3_000)
         .map((path) => [path, readFileSync(path, 'utf8')]),
     );
@@ -84,7 +92,7 @@ export class Package {
   data(path: string): Record<string, unknown> | undefined {
     try {
       const { value } = (path.endsWith('.json') ? parseJson : parseYaml)(readText(path, 'project'), path);
-      return isRecord(value) ? value : undefined;
+      return isRecord(value) ? (merged(value) as Record<string, unknown>) : undefined;
     } catch (error) {
       if (!isUserError(error)) throw error;
       this.problems.push(`${path} was left out, because it cannot be read: ${error.message.split('\n')[0]}`);

@@ -7,9 +7,18 @@ export interface Launch {
   readonly entry: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** The built file that the script names, if `entry` is its source. */
+  readonly built?: string;
 }
 
 const RUNNERS = /^(node|nodemon|tsx|ts-node(-dev|-esm)?|tsnd|babel-node|node-dev|esno|pm2(-runtime)?|forever|bun)$/;
+/** These take their own options after the file too, so the words there are not the program's. */
+const SUPERVISORS = /^(nodemon|pm2(-runtime)?|forever)$/;
+/** Commands that build, watch or fork. They are never the service itself. */
+const BUILDERS =
+  /^(nest|next|nuxt|vite|tsc(-watch)?|tsup|swc|babel|webpack|esbuild|rimraf|concurrently|run-[sp]|npm-run-all|turbo|nx|prisma|drizzle-kit|dbmate|serverless|sls|wrangler|react-scripts)$/;
+/** Preloads that compile, which the loader does itself, or that read `.env`, which programs do not see. */
+const NEEDLESS_PRELOADS = /ts-node|tsx|tsconfig-paths|babel|swc|esbuild|^esm$|dotenv|source-map/;
 const WRAPPERS = /^(cross-env|npx|exec|env|dotenv|dotenvx|env-cmd|--)$/;
 /** Options whose value is a file, but not the program. */
 const VALUED =
@@ -17,14 +26,32 @@ const VALUED =
 const EXTENSIONS = ['', '.ts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js'];
 const USUAL_ENTRIES = ['src/main', 'src/server', 'src/index', 'server', 'index', 'bin/www', 'src/app', 'app'];
 
-/** The source of a file that a script names: a build may be absent or stale. */
-function sourceOf(own: Package, given: string): string | undefined {
-  const name = given === '.' ? (own.manifest.main ?? 'index') : posix.normalize(given);
-  const built = /^(?:dist|build|out|lib)\/(?:src\/)?(.*?)(\.[cm]?js)?$/.exec(name)?.[1];
-  const sources = built === undefined ? [] : [`src/${built}`, built];
-  return [...sources, name, name.replace(/\.js$/, '')]
+const fileAmong = (own: Package, names: readonly string[]): string | undefined =>
+  names
     .flatMap((each) => EXTENSIONS.map((extension) => own.path(each + extension)))
     .find((path) => isFile(path) && /(\.[cm]?[jt]sx?|\/[^./]+)$/.test(path));
+
+const usesBabel = (own: Package): boolean =>
+  own.uses('@babel/cli', 'babel-cli') !== undefined ||
+  /\bbabel\s/.test(Object.values(own.manifest.scripts ?? {}).join());
+
+/** The file to run for one that a script names. That is its source, because a build may be absent or stale, unless it needs Babel. */
+function programOf(own: Package, given: string): Pick<Launch, 'entry' | 'built'> | undefined {
+  const name = given === '.' ? (own.manifest.main ?? 'index') : posix.normalize(given);
+  const named = fileAmong(own, [name, name.replace(/\.js$/, '')]);
+  const stem = /^(?:dist|build|out|lib)\/(?:src\/)?(.*?)(\.[cm]?js)?$/.exec(name)?.[1];
+  const source = stem === undefined ? undefined : fileAmong(own, [`src/${stem}`, stem]);
+  const isTyped = /\.[cm]?tsx?$/.test(source ?? '');
+  if (source === undefined || (named !== undefined && !isTyped))
+    return named === undefined ? undefined : { entry: named };
+  const built =
+    named ??
+    own.path(
+      /\.[cm]?js$/.test(name)
+        ? name
+        : `${name}${/index\.\w+$/.test(source) && !name.endsWith('index') ? '/index' : ''}.js`,
+    );
+  return !isTyped && usesBabel(own) ? { entry: built } : { entry: source, built };
 }
 
 /** The file behind a command that a dependency installs. */
@@ -39,53 +66,73 @@ export function binOf(own: Package, command: string): string | undefined {
   return undefined;
 }
 
-/** What the last command of a script runs. `commands` are those of dependencies that count as programs. */
-export function launchOf(own: Package, script: string, commands: RegExp, depth = 0): Launch | undefined {
-  if (depth > 5) return undefined;
-  for (const command of script
+/** Says which commands of dependencies count as programs. */
+type Commands = Pick<RegExp, 'test'>;
+
+export const ANY_PROGRAM: Commands = { test: (name) => !BUILDERS.test(name) && !RUNNERS.test(name) };
+
+/** What the commands of a script run, in their order. */
+export function launchesOf(own: Package, script: string, commands: Commands, depth = 0): Launch[] {
+  if (depth > 5) return [];
+  return script
     .replace(/^\s*#.*|\\\r?\n/gm, '')
     .split(/&&|;|\r?\n/)
-    .reverse()) {
-    const words = [...command.split(' | ')[0]!.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"']+)+/g)].map(([word]) =>
-      word.replace(/["']/g, ''),
-    );
-    const env = Object.fromEntries(
-      words.flatMap((word) => [/^([A-Z_]\w*)=([^$]*)$/.exec(word)?.slice(1) ?? []]).filter(({ length }) => length > 0),
-    );
-    const plain = words.slice(words.indexOf('--') > 0 && /^(dotenv|env-cmd)/.test(words[0]!) ? words.indexOf('--') : 0);
-    const [first = '', ...rest] = plain.slice(plain.findIndex((word) => !WRAPPERS.test(word) && !/^\w+=/.test(word)));
-    const launch = launchOfWords(own, first, rest, commands, depth);
-    if (launch !== undefined) return { ...launch, env: { ...env, ...launch.env } };
-  }
-  return undefined;
+    .flatMap((command) => {
+      const words = [...command.split(' | ')[0]!.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"']+)+/g)].map(([word]) =>
+        word.replace(/["']/g, ''),
+      );
+      const env = Object.fromEntries(
+        words
+          .flatMap((word) => [/^([A-Z_]\w*)=([^$]*)$/.exec(word)?.slice(1) ?? []])
+          .filter(({ length }) => length > 0),
+      );
+      const [first = '', ...rest] = unwrapped(words);
+      const launches = launchesOfWords(own, first.replace(/^(\.\/)?node_modules\/\.bin\//, ''), rest, commands, depth);
+      return launches.map((launch) => ({ ...launch, env: { ...env, ...launch.env } }));
+    });
 }
 
-function launchOfWords(
-  own: Package,
-  first: string,
-  rest: string[],
-  commands: RegExp,
-  depth: number,
-): Launch | undefined {
+/** The words from the real command on, without variables, and without wrappers and their options. */
+function unwrapped(words: readonly string[]): string[] {
+  const isOfWrapper = (word: string, at: number): boolean =>
+    WRAPPERS.test(word) ||
+    /^(\w+=|-)/.test(word) ||
+    (/^(-[efvc]|--file|--env-file)$/.test(words[at - 1] ?? '') && word !== '--' && !RUNNERS.test(word)) ||
+    (word === 'run' && words[at - 1] === 'dotenvx');
+  const from = words.findIndex((word, at) => !isOfWrapper(word, at));
+  return from < 0 ? [] : words.slice(from);
+}
+
+function launchesOfWords(own: Package, first: string, rest: string[], commands: Commands, depth: number): Launch[] {
   if (/^(npm|pnpm|yarn)$/.test(first)) {
-    const [name = '', ...more] = rest.filter((word) => !/^(run|exec|--|-s|--silent)$/.test(word));
-    return launchOf(own, [own.manifest.scripts?.[name] ?? name, ...more].join(' '), commands, depth + 1);
+    const [name = '', ...more] = rest.filter((word) => !/^(run|run-script|exec|--|-s|--silent)$/.test(word));
+    return launchesOf(own, [own.manifest.scripts?.[name] ?? name, ...more].join(' '), commands, depth + 1);
   }
   const shellScript = /^(ba)?sh$/.test(first) ? (rest[0] ?? '') : first;
-  if (shellScript.endsWith('.sh')) return launchOf(own, textOf(own, shellScript), commands, depth + 1);
-  if (commands.test(first)) {
-    const entry = binOf(own, first);
-    return entry === undefined ? undefined : { entry, args: rest, env: {} };
+  if (shellScript.endsWith('.sh')) return launchesOf(own, textOf(own, shellScript), commands, depth + 1);
+  if (!RUNNERS.test(first) && !first.startsWith('./')) {
+    // These variants of TypeORM's command only register ts-node, or start a child process that does.
+    const command = first.replace(/^typeorm-ts-node-\w+$/, 'typeorm');
+    const entry = command !== '' && commands.test(command) ? binOf(own, command) : undefined;
+    return entry === undefined ? [] : [{ entry, args: rest, env: {} }];
   }
-  if (!RUNNERS.test(first) && !first.startsWith('./')) return undefined;
   const words = first.startsWith('./') ? [first, ...rest] : rest;
   for (const [at, word] of words.entries()) {
     const isValue = VALUED.test(words[at - 1] ?? '') || (first === 'nodemon' && words[at - 1] === '--watch');
-    const entry = word.startsWith('-') || isValue ? undefined : sourceOf(own, word.split(' ').at(-1)!);
-    if (entry !== undefined)
-      return { entry, args: first === 'node' || first === 'tsx' ? words.slice(at + 1) : [], env: {} };
+    const program = word.startsWith('-') || isValue ? undefined : programOf(own, word.split(' ').at(-1)!);
+    if (program === undefined) continue;
+    return [
+      { ...program, args: SUPERVISORS.test(first) ? [] : words.slice(at + 1), env: preloadsIn(words.slice(0, at)) },
+    ];
   }
-  return undefined;
+  return [];
+}
+
+function preloadsIn(options: readonly string[]): Launch['env'] {
+  const preloads = [...options.join(' ').matchAll(/(?:^| )(-r|--require|--import)[ =](\S+)/g)]
+    .filter(([, , name]) => !NEEDLESS_PRELOADS.test(name!))
+    .map(([, flag, name]) => `${flag} ${name}`);
+  return preloads.length === 0 ? {} : { NODE_OPTIONS: preloads.join(' ') };
 }
 
 const textOf = (own: Package, name: string): string =>
@@ -95,25 +142,26 @@ const textOf = (own: Package, name: string): string =>
 function deployedService(own: Package): Launch | undefined {
   const web = /^web:(.*)/m.exec(textOf(own, 'Procfile'))?.[1];
   const command = [...textOf(own, 'Dockerfile').matchAll(/^CMD (.*)/gm)].at(-1)?.[1]?.replace(/[[\],]/g, ' ');
-  return launchOf(own, web ?? command ?? '', /^fastify$/);
+  return launchesOf(own, web ?? command ?? '', /^fastify$/).at(-1);
 }
 
 /** The service that a package's scripts start. */
-export function scriptedService(own: Package): Launch | undefined {
+export function scriptedService(own: Package, commands: Commands = /^fastify$/): Launch | undefined {
   const { scripts = {} } = own.manifest;
-  for (const name of ['start', 'start:prod', 'serve', 'dev', 'start:dev', 'server']) {
-    const launch = launchOf(own, scripts[name] ?? '', /^fastify$/);
-    if (launch !== undefined) return launch;
-  }
-  return undefined;
+  const names = ['start', 'start:prod', 'serve', 'dev', 'start:dev', 'server'];
+  // A script may run a migration and then a command that is not known here, such as `nest start`.
+  const isService = ({ entry }: Launch): boolean => !/migrat|seed/i.test(entry);
+  return names.flatMap((name) => launchesOf(own, scripts[name] ?? '', commands).findLast(isService) ?? [])[0];
 }
 
-/** The same, or else the deployed one, or else the first file with a usual name that listens. */
+/** The same, or else the deployed one, the first file with a usual name that listens, or a dependency's command. */
 export function serviceOf(own: Package): Launch | undefined {
-  const entry = [own.manifest.main ?? 'index', ...USUAL_ENTRIES]
-    .map((name) => sourceOf(own, name))
-    .find((path) => path !== undefined && /\blisten\s*\(|\bserve\s*\(/.test(own.sources().get(path) ?? ''));
+  const usual = [own.manifest.main ?? 'index', ...USUAL_ENTRIES]
+    .map((name) => programOf(own, name))
+    .find((each) => each !== undefined && /\blisten\s*\(|\bserve\s*\(/.test(own.sources().get(each.entry) ?? ''));
   return (
-    scriptedService(own) ?? deployedService(own) ?? (entry === undefined ? undefined : { entry, args: [], env: {} })
+    scriptedService(own) ??
+    deployedService(own) ??
+    (usual === undefined ? scriptedService(own, ANY_PROGRAM) : { ...usual, args: [], env: {} })
   );
 }

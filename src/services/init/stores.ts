@@ -2,12 +2,15 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
-import type { Compose } from './environment.ts';
+import { type Compose, POSTGRES_IMAGE } from './environment.ts';
 import type { Package } from './project.ts';
-import { binOf, type Launch, launchOf } from './scripts.ts';
+import { ANY_PROGRAM, binOf, type Launch, launchesOf } from './scripts.ts';
 
 /** SQL in a file or folder, or a program. */
 export type Migrations = { readonly sql: string } | Launch;
+
+export const nameOfMigration = (each: Migrations): string =>
+  'sql' in each ? each.sql : [each.entry, ...each.args].join(' ');
 
 const POSTGRES = [
   'pg',
@@ -50,7 +53,7 @@ export function storesOf(own: Package, compose: Compose, declared: Readonly<Reco
     Object.values(declared).some((each) => url.test(each));
   const isPrisma = own.find('**/*.prisma').some((file) => /provider\s*=\s*"postgres/.test(readText(file, 'schema')));
   return {
-    postgres: isPrisma || has(POSTGRES, /postgres|postgis|pgvector|timescale/, /^postgres(ql)?:/),
+    postgres: isPrisma || has(POSTGRES, POSTGRES_IMAGE, /^(postgres(ql)?(:|$)|pg$|5432$)/),
     redis: has(REDIS, /redis|valkey/, /^rediss?:/),
   };
 }
@@ -65,46 +68,103 @@ export function unsupportedStores({ manifest }: Package): string[] {
   });
 }
 
-const TOOLS = /^(knex|sequelize(-cli)?|node-pg-migrate|db-migrate|typeorm|postgrator|mikro-orm)$/;
-const SCRIPTS = /^((db|knex|typeorm)[:-])?migrat(e|ions?)([:-](up|run|latest|deploy|db))?$/;
+/** Whether the package is the client of a store. No stand-in can replace one. */
+export const isStoreClient = (name: string): boolean =>
+  /prisma|libsql/.test(name) || Object.values(NOT_SIMULATED).some((clients) => clients.includes(name));
+
+const MIGRATION_SCRIPTS =
+  /^(\w+[:-])?(run[:-])?migrat(e|ions?)([:-](up|run|latest|deploy|db|all|apply|dev|prod))*$|^(db[:-](init|setup)|(init|setup)[:-]db|bootstrap)$/;
+const MIGRATION_COMMANDS = /^(db:migrate|migrate:latest|migration:(run|up))$/;
+const SEED_SCRIPTS = /^(\w+[:-])?seeds?([:-](run|all|db|up|dev|relational))*$/;
+/** What a tool does before or after it migrates. The simulated database is there already, and empty. */
+const OTHER_COMMANDS =
+  /^(db:(create|drop|seed.*)|seed:.*|.*:(undo.*|rollback|revert|generate|make|create|drop)|down|reset|create)$/;
 const DEFAULT_ARGS: Readonly<Record<string, readonly string[]>> = {
   knex: ['migrate:latest'],
   sequelize: ['db:migrate'],
   'node-pg-migrate': ['up'],
+  'db-migrate': ['up'],
 };
 
-/** Plain SQL comes first, because Prisma's and Drizzle's own tools need native programs. */
-export function migrationsOf(own: Package, compose: Compose): Migrations | undefined {
+/** The ways in which the project may make its schema, the most likely first. */
+export function migrationsOf(own: Package, compose: Compose): Migrations[] {
+  // db-migrate's `sqls` folder holds only the parts that its JavaScript migrations read.
   const folder = own
     .find('**/{migrations,migration,drizzle,flyway,patches}/**/*.sql')
+    .filter((file) => !/\/sqls\//.test(file))
     .map((file) => /^(.*?(^|\/)(migrations?|drizzle|flyway|patches)(\/migrations)?)\//.exec(file)?.[1])[0];
+  const plain = folder === undefined ? [] : [{ sql: `${folder}/` }];
+  // Prisma's and Drizzle's own tools need native programs.
   const isGenerated = own.uses('prisma', '@prisma/client', 'drizzle-kit', 'drizzle-orm') !== undefined;
-  if (folder !== undefined && isGenerated) return { sql: `${folder}/` };
-  for (const [name, script] of Object.entries(own.manifest.scripts ?? {})) {
-    const launch = SCRIPTS.test(name) ? launchOf(own, script, TOOLS) : undefined;
-    if (launch === undefined) continue;
+  const mounted = compose.initSql !== undefined && existsSync(compose.initSql) ? [compose.initSql] : [];
+  const schema = own.find('**/{schema,*[-_.]schema,init,structure,database,db,tables,create*}.sql');
+  const all = [
+    ...(isGenerated ? plain : []),
+    ...scriptedMigrations(own),
+    ...migrationPrograms(own).map(migrationsAt),
+    ...plain,
+    ...toolMigrations(own),
+    ...[...mounted, ...schema.filter((file) => !file.startsWith(`${folder}/`)).slice(0, 1)].map(migrationsAt),
+  ];
+  return [...Map.groupBy(all, nameOfMigration).values()].map(([first]) => first!);
+}
+
+function scriptedMigrations(own: Package): Launch[] {
+  const scripts = Object.entries(own.manifest.scripts ?? {}).filter(([name]) => !/test/.test(name));
+  const isMigration = ({ entry, args }: Launch): boolean =>
+    !args.some((arg) => OTHER_COMMANDS.test(arg)) && !/seed/i.test(posix.basename(entry));
+  const named = scripts
+    .filter(
+      ([name]) =>
+        MIGRATION_SCRIPTS.test(name) && !/^(create|make|new|gen|generate|undo|add|revert|rollback)\b/.test(name),
+    )
+    .flatMap(([, script]) => launchesOf(own, script, ANY_PROGRAM).findLast(isMigration) ?? []);
+  const others = scripts
+    .flatMap(([, script]) => launchesOf(own, script, ANY_PROGRAM))
+    .filter(({ args }) => args.some((arg) => MIGRATION_COMMANDS.test(arg)));
+  return (named.length > 0 ? named : others).slice(0, 2).map((launch) => {
     const usual = Object.entries(DEFAULT_ARGS).find(([tool]) => launch.entry.includes(`node_modules/${tool}`))?.[1];
     return launch.args.length === 0 && usual !== undefined ? { ...launch, args: usual } : launch;
-  }
+  });
+}
+
+function migrationPrograms(own: Package): string[] {
   const texts = [...own.sources().values()];
   const isImported = (file: string): boolean => {
     const request = new RegExp(`['"]\\.[./\\w-]*/${posix.parse(file).name}(\\.\\w+)?['"]`);
     return texts.some((text) => request.test(text));
   };
-  const program = own
+  return own
     .find('**/{migrate,run-migration,run-migrations}.{js,mjs,cjs,ts}')
-    .find((file) => !isImported(file));
-  if (program !== undefined) return migrationsAt(program);
-  if (folder !== undefined) return { sql: `${folder}/` };
-  for (const [tool, args] of Object.entries(DEFAULT_ARGS)) {
-    const entry = own.find('**/migrations/*').length > 0 ? binOf(own, tool) : undefined;
-    const knexfile = tool === 'knex' ? own.find('*/**/knexfile.*')[0] : undefined;
-    const where = knexfile === undefined ? [] : ['--knexfile', posix.relative(own.folder, knexfile)];
-    if (entry !== undefined) return { entry, args: [...args, ...where], env: {} };
-  }
-  const mounted = compose.initSql !== undefined && existsSync(compose.initSql) ? compose.initSql : undefined;
-  const sql = mounted ?? own.find('**/{schema,init,structure,database,db,tables}.sql')[0];
-  return sql === undefined ? undefined : migrationsAt(sql);
+    .filter((file) => !isImported(file))
+    .slice(0, 1);
+}
+
+/** Installed tools that no script calls. */
+function toolMigrations(own: Package): Launch[] {
+  const [first] = own.find('**/migrations/*');
+  if (first === undefined) return [];
+  const from = (path: string): string => posix.relative(own.folder, path);
+  const [knexfile] = own.find('*/**/knexfile.*');
+  const folder = from(posix.dirname(first));
+  const places: Readonly<Record<string, readonly string[]>> = {
+    knex: knexfile === undefined ? [] : ['--knexfile', from(knexfile)],
+    'db-migrate': folder === 'migrations' ? [] : ['--migrations-dir', folder],
+  };
+  const [source] = [...own.sources()].find(([, text]) => /\bnew DataSource\(/.test(text)) ?? [];
+  const tools = { ...DEFAULT_ARGS };
+  if (source !== undefined) tools['typeorm'] = ['migration:run', '-d', from(source)];
+  return Object.entries(tools).flatMap(([tool, args]) => {
+    const entry = binOf(own, tool);
+    return entry === undefined ? [] : { entry, args: [...args, ...(places[tool] ?? [])], env: {} };
+  });
+}
+
+/** The program that fills the tables with their first rows, such as roles. */
+export function seedOf(own: Package): Launch | undefined {
+  return Object.entries(own.manifest.scripts ?? {})
+    .filter(([name]) => SEED_SCRIPTS.test(name) && !/^(create|make|new|gen|generate|undo|add|test)\b/.test(name))
+    .flatMap(([, script]) => launchesOf(own, script, ANY_PROGRAM).at(-1) ?? [])[0];
 }
 
 export function migrationsAt(path: string): Migrations {

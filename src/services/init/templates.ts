@@ -3,77 +3,34 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { shellWord } from '../../plan/shell-word.ts';
 import type { Answers } from './answers.ts';
-import { mayListenLocally } from './environment.ts';
-import { near, type Package } from './project.ts';
-import type { Request } from './requests.ts';
-import type { Launch } from './scripts.ts';
+import { near } from './project.ts';
 
 export const CONFIG = 'firedrill.config.ts';
 export const CLIENT = 'firedrill.client.mjs';
+export const JOURNEY = 'firedrill.http';
+export const STAND_IN = 'firedrill.stand-in.cts';
 export const POLICY = 'firedrill.gate.yaml';
 
 export const example = (name: string): string =>
   readFileSync(new URL(`../../../examples/ci/${name}`, import.meta.url), 'utf8');
 
-const quoted = (text: string): string =>
+export const quoted = (text: string): string =>
   `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
-const file = (path: string): string => `file(${quoted(`./${path.replace(/[%#?]/g, encodeURIComponent)}`)})`;
 
-function program({ entry, args }: Launch, { folder }: Package, env: string): string {
-  // A script runs in its package's folder, even if the tool that it starts is installed above.
-  const root = posix.relative(folder, entry).startsWith('../') ? `root: ${file(`${folder}/`)}, ` : '';
-  return `{ entry: ${file(entry)}, ${root}${args.length === 0 ? '' : `args: [${args.map(quoted).join(', ')}], `}${env} }`;
-}
-
-export function configText({ own, name, service, port, postgres, redis, migrations }: Answers): string {
-  const forwarded = [...(postgres ? ["5432: 'db'"] : []), ...(redis ? ["6379: 'cache'"] : [])];
-  const settings = forwarded.length === 0 ? 'env' : `env, localhost: { ${forwarded.join(', ')} }`;
-  const reach = mayListenLocally(own)
-    ? `env: { BASE_URL: 'http://localhost:${port}' }, localhost: { ${port}: 'api' }`
-    : `env: { BASE_URL: 'http://api:${port}' }`;
-  const schema =
-    migrations &&
-    ('sql' in migrations
-      ? `{ setup: ${file(migrations.sql)} }`
-      : `{ migrate: ${program(migrations, own, "env, localhost: { 5432: 'db' }")} }`);
-  const variables = Object.entries(service.env).map(
-    ([key, value]) => `  ${/^[A-Z_]\w*$/.test(key) ? key : quoted(key)}: ${quoted(value)},`,
-  );
-  const services = [
-    ...(postgres ? [`db: postgres(${schema ?? ''}),`] : []),
-    ...(redis ? ["cache: redis({ persist: 'everysec' }),"] : []),
-    `api: ${program(service, own, settings)},`,
-  ];
-  return `import { defineSystem${postgres ? ', postgres' : ''}${redis ? ', redis' : ''} } from 'firedrill/node';
-
-const file = (path: string) => new URL(path, import.meta.url);
-
-// This is all of the service's environment. Neither .env nor the real environment gets in.
-const env = {
-${variables.join('\n')}
-};
-
-export default defineSystem({
-  name: ${quoted(name)},
-  // Each key is a host, and the hosts reach each other by these names.
-  // A program's option \`localhost\` redirects its connections to localhost, in case an address is fixed in its code.
-  services: {
-${services.map((line) => `    ${line}`).join('\n')}
-  },
-  clients: {
-    client: { entry: ${file(CLIENT)}, ${reach} },
-  },
-  // These checks need no invariant; docs/guides/checks.md of firedrill explains them. Add your own as atEnd.
-  checks: true,
+export const STAND_IN_TEXT = `// @ts-nocheck
+// Stands in for packages that cannot run in the simulation. Whatever a program asks of it, it does nothing and returns itself.
+const nothing = new Proxy(function standIn() {}, {
+  get: (_, key) => (key === 'then' ? undefined : key === Symbol.toPrimitive ? () => '' : nothing),
+  apply: () => nothing,
+  construct: () => nothing,
 });
-`;
-}
 
-export function clientText(requests: readonly Request[]): string {
-  const calls = requests.map(
-    ({ method, path, body }) =>
-      `  await call(${quoted(method)}, ${quoted(path)}${body === undefined ? '' : `, ${JSON.stringify(body)}`});`,
-  );
+module.exports = nothing;
+`;
+
+/** A client to begin with, which only reads these paths. */
+export function clientText(paths: readonly string[]): string {
+  const calls = (paths.length > 0 ? paths : ['/']).map((path) => `  await call('GET', ${quoted(path)});`);
   return `// What your users do. firedrill runs this on a simulated host while it injects faults into the service.
 // Edit it: log in, create data, read it back, and use node:assert on the answers.
 import { setTimeout as sleep } from 'node:timers/promises';

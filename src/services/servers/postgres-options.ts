@@ -7,8 +7,8 @@ export type SqlSource = string | URL;
 export interface PostgresOptions {
   /** SQL that creates the state from which every run starts. It runs once, and a list runs in order. */
   readonly setup?: SqlSource | readonly SqlSource[] | { readonly migrate: Entry | Program };
-  /** The project's own migration program. It runs once after `setup`, as a client in a simulation without faults. */
-  readonly migrate?: Entry | Program;
+  /** The project's own migration program. It runs once after `setup`, as a client in a simulation without faults. A list runs in order. */
+  readonly migrate?: Entry | Program | readonly (Entry | Program)[];
   /** Lines of `postgresql.conf`, such as `{ max_connections: 20 }`. */
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
   /** The default is 5432. */

@@ -24,7 +24,7 @@ const FORM = z
       [SOURCE, z.array(SOURCE), z.strictObject({ migrate: MIGRATE })],
       'expected SQL, the URL of a file or folder, a list of these, or { migrate }',
     ),
-    migrate: MIGRATE,
+    migrate: z.union([MIGRATE, z.array(MIGRATE)], 'expected a file, { entry, args, env }, or a list of these'),
     settings: z.record(z.string().regex(/^[\w.]+$/), z.union([z.string(), z.number(), z.boolean()])),
     port: z.int().min(1).max(65_535),
     bin: z.string(),

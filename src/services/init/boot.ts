@@ -1,0 +1,198 @@
+/** Boots a system once with the observer in its service, and tries the service's routes if it answers. */
+import { readFileSync } from 'node:fs';
+import { extname } from 'node:path';
+import { isUserError } from '../../plan/user-error.ts';
+import { MS, SECOND } from '../../sim/time.ts';
+import { earlyEndOf } from '../journeys/failure.ts';
+import { type HttpRequest, type HttpResponse, noAnswer } from '../journeys/journey.ts';
+import { type OpenSystem, openSystem } from '../journeys/play.ts';
+import type { JourneyRun } from '../journeys/run.ts';
+import type { Program, SystemDefinition } from '../programs/definition.ts';
+import type { ProgramsSubject } from '../programs/subject.ts';
+import { isServerPart, type ServerPart } from '../servers/definition.ts';
+import type { Answers } from './answers.ts';
+import { Line } from './line.ts';
+import { type Observed, readLog } from './observed.ts';
+import { routesOf } from './routes.ts';
+import { SERVICE } from './setup.ts';
+import { Tour, type Visit } from './tour.ts';
+
+export interface Boot {
+  readonly reached: 'no schema' | 'no answer' | 'answers';
+  /** Why it got no further; '' if the service answered to the end. */
+  readonly failure: string;
+  readonly observed: readonly Observed[];
+  /** What the service printed. */
+  readonly printed: readonly string[];
+  readonly listens?: Observed['listens'];
+  readonly source?: string;
+  readonly visits: readonly Visit[];
+  readonly values: Line['values'];
+}
+
+/** What a boot has got to, also if the run then ends with an error. */
+interface Progress {
+  watched: Watched;
+  tour: Tour;
+  line: Line;
+  source: string;
+  failure: string;
+}
+
+/** It is TypeScript until firedrill is built. In the project's folder it finds the project's packages. */
+const OBSERVER = new URL(`./observer${extname(import.meta.url)}`, import.meta.url);
+const OBSERVER_PATH = `/app/firedrill-observer.m${extname(import.meta.url).slice(1)}`;
+const BOOT_US_MAX = 120 * SECOND;
+/** Some services listen before they have connected to their database, and some work on after an answer. */
+const [WARM_UP_US, PAUSE_US] = [SECOND, 50 * MS];
+
+/** Opens systems that share their real servers, because a migration may take longer than all boots. */
+export class Systems {
+  private readonly servers = new Map<string, ReturnType<ServerPart['prepare']>>();
+  /** Whether the latest system failed while its servers were set up. */
+  hasNoSchema = false;
+
+  open(definition: SystemDefinition): Promise<OpenSystem> {
+    const services = Object.entries(definition.services).map(([host, part]) => [
+      host,
+      isServerPart(part) ? this.shared(part) : part,
+    ]);
+    this.hasNoSchema = false;
+    return openSystem({ ...definition, services: Object.fromEntries(services) });
+  }
+
+  async close(): Promise<void> {
+    for (const each of await Promise.allSettled(this.servers.values()))
+      if (each.status === 'fulfilled') each.value.close?.();
+  }
+
+  private shared(part: ServerPart): ServerPart {
+    const prepare: ServerPart['prepare'] = (host, ...rest) => {
+      const key = JSON.stringify([host, part.server, part.options]);
+      if (!this.servers.has(key)) this.servers.set(key, part.prepare(host, ...rest));
+      return this.servers.get(key)!.catch((error) => {
+        this.hasNoSchema = part.server === 'postgres';
+        this.servers.delete(key);
+        throw error;
+      });
+    };
+    return { ...part, prepare };
+  }
+}
+
+/** The host of the service: the one that `init` has named, or else the first that runs a program. */
+export function serviceHostOf({ services }: SystemDefinition): string {
+  return SERVICE in services
+    ? SERVICE
+    : (Object.keys(services).find((host) => !isServerPart(services[host])) ?? SERVICE);
+}
+
+export async function boot(systems: Systems, definition: SystemDefinition, answers: Answers): Promise<Boot> {
+  const host = serviceHostOf(definition);
+  const [first, ...others] = [definition.services[host]].flat();
+  const program = (typeof first === 'string' || first instanceof URL ? { entry: first } : first) as Program;
+  const { env = {}, files } = program;
+  const observed = {
+    ...program,
+    env: { ...env, NODE_OPTIONS: `--import ${OBSERVER_PATH} ${env['NODE_OPTIONS'] ?? ''}` },
+    files: { ...files, [OBSERVER_PATH]: readFileSync(OBSERVER) },
+  };
+  const services = { ...definition.services, [host]: [observed, ...(others as Program[])] };
+  const mailHost = Object.keys(services).find((name) => Object(services[name]).server === 'smtp');
+  let { watched, tour, line, source, failure } = {} as Partial<Progress>;
+  try {
+    // A request that crashes the service must not end the tour.
+    const system = await systems.open({ ...definition, services, failOnCrash: 'none' });
+    await system.drive((run, subject) => {
+      watched = new Watched(run, subject, host, answers.port);
+      failure = watched.awaitService();
+      if (failure !== '') return;
+      line = new Line(watched);
+      const routes = routesOf(line, answers.hints);
+      source = routes.source;
+      tour = new Tour(line, routes, { headers: answers.options.headers ?? [], env, mailHost });
+      tour.run();
+    });
+    failure = watched!.subject.evidence.mistake?.message || earlyEndOf(watched!.subject) || failure;
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    failure = error.message;
+  }
+  const reached = systems.hasNoSchema ? 'no schema' : tour === undefined ? 'no answer' : 'answers';
+  const visits = [...(tour?.visits.values() ?? [])];
+  return {
+    reached,
+    failure: (failure ?? '').replace(/firedrill-observer\.\w+:\d+( via |: )/g, ''),
+    ...readLog(watched?.logs() ?? []),
+    listens: watched?.listens,
+    ...(source && { source }),
+    visits,
+    values: line?.values ?? new Map(),
+  };
+}
+
+/** The service in a run, as the observer shows it. */
+class Watched {
+  readonly subject: ProgramsSubject;
+  listens: Observed['listens'];
+  port: number;
+  private readonly run: JourneyRun;
+  private readonly host: number;
+
+  constructor(run: JourneyRun, subject: ProgramsSubject, host: string, port: number) {
+    this.run = run;
+    this.subject = subject;
+    this.host = subject.evidence.machine(host).id;
+    this.port = port;
+  }
+
+  logs(): string[] {
+    return this.subject.evidence.logs(this.host);
+  }
+
+  unixMs(): number {
+    return this.run.player(0).unixMs();
+  }
+
+  /** Lets time pass until the service has listened for a moment. Returns why it does not, or ''. */
+  awaitService(from = 0): string {
+    const { engine } = this.run;
+    const untilUs = engine.world.nowUs + BOOT_US_MAX;
+    for (let sinceUs = Infinity; engine.world.nowUs < untilUs && engine.advance(engine.world.nowUs + PAUSE_US); ) {
+      const { observed } = readLog(this.logs().slice(from));
+      const ending = endingIn(observed);
+      if (ending !== undefined) return ending;
+      const all = observed.flatMap(({ listens }) => (listens?.isHttp ? listens : []));
+      if (all.length > 0) sinceUs = Math.min(sinceUs, engine.world.nowUs);
+      if (engine.world.nowUs < sinceUs + WARM_UP_US) continue;
+      // Ports from 9000 on are mostly those of metrics.
+      this.listens = all.find(({ port }) => port === this.port) ?? all.find(({ port }) => port < 9_000) ?? all[0]!;
+      this.port = this.listens.port;
+      return '';
+    }
+    return `the service has not listened for HTTP after ${BOOT_US_MAX / SECOND} s`;
+  }
+
+  ask(request: HttpRequest): HttpResponse {
+    const { engine } = this.run;
+    if (!engine.running) return noAnswer('the run has ended');
+    const from = this.logs().length;
+    const response = this.run.ask(request);
+    engine.advance(engine.world.nowUs + PAUSE_US);
+    const lines = this.logs();
+    const ending = endingIn(readLog(lines.slice(from)).observed);
+    if (ending === undefined) return response;
+    this.awaitService(lines.findLastIndex((line) => line.includes('{"exits":')) + 1);
+    return noAnswer(ending);
+  }
+}
+
+function endingIn(observed: readonly Observed[]): string | undefined {
+  const code = observed.find(({ exits }) => exits !== undefined)?.exits;
+  if (code === undefined) return undefined;
+  const crash = observed.findLast((each) => each.crash)?.crash;
+  if (crash === undefined) return `the service exits with ${code}`;
+  const site = /\/app\/((?!node_modules|firedrill-observer)[^\s():]+:\d+)/.exec(crash)?.[1];
+  const message = crash.replace(/\n\s+at .*/g, '').slice(0, 2_000);
+  return `the service crashes${site === undefined ? '' : ` at ${site}`}: ${message}`;
+}

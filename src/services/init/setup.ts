@@ -1,0 +1,211 @@
+/** The system that `init` writes, as plain data. It becomes a definition for trying it out, and at last the text of the config. */
+import { posix } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Program, SystemDefinition } from '../programs/definition.ts';
+import { postgres } from '../servers/postgres.ts';
+import { redis } from '../servers/redis.ts';
+import { smtp } from '../servers/smtp.ts';
+import { unreachable } from '../servers/unreachable.ts';
+import type { Answers } from './answers.ts';
+import type { Launch } from './scripts.ts';
+import type { Migrations } from './stores.ts';
+import { CLIENT, JOURNEY, quoted, STAND_IN } from './templates.ts';
+
+export const SERVERS = {
+  postgres: { host: 'db', port: 5_432 },
+  redis: { host: 'cache', port: 6_379 },
+  mail: { host: 'mail', port: 587 },
+} as const;
+
+export type ServerKind = keyof typeof SERVERS;
+
+export interface Place {
+  readonly host: string;
+  readonly port: number;
+  /** Whether the service looks for it on localhost. */
+  readonly isLocal?: boolean;
+}
+
+export interface Setup {
+  readonly name: string;
+  /** The folder of the service's package. */
+  readonly folder: string;
+  readonly service: Launch;
+  readonly port: number;
+  readonly listensLocally: boolean;
+  readonly servers: Readonly<Partial<Record<ServerKind, Place>>>;
+  /** What makes the schema, and then what adds the first rows. */
+  readonly migrations: readonly Migrations[];
+  /** Files that the programs insist on, such as `.env`. They are given empty. */
+  readonly emptyFiles: readonly string[];
+  readonly unreachable: readonly string[];
+  /** Packages that cannot run in the simulation. */
+  readonly standIns: readonly string[];
+  readonly turnSeconds?: number;
+}
+
+export const SERVICE = 'api';
+
+export function firstSetup(answers: Answers): Setup {
+  const { name, own, service, port } = answers;
+  const kinds = (Object.keys(SERVERS) as ServerKind[]).filter((kind) => answers[kind]);
+  const servers = Object.fromEntries(kinds.map((kind) => [kind, { ...SERVERS[kind], isLocal: kind !== 'mail' }]));
+  const migrations = answers.migrations.slice(0, 1);
+  return {
+    name,
+    folder: own.folder,
+    service,
+    port,
+    listensLocally: false,
+    servers,
+    migrations,
+    emptyFiles: [],
+    unreachable: [],
+    standIns: [],
+  };
+}
+
+const SMTP_PORTS = [25, 465, 587, 1_025, 2_525];
+export const isMailPort = (port: number): boolean => SMTP_PORTS.includes(port);
+
+const portOption = (kind: ServerKind, { port }: Place): { port?: number } =>
+  port === SERVERS[kind].port || (kind === 'mail' && isMailPort(port)) ? {} : { port };
+
+const forwards = (places: readonly (Place | undefined)[]): [number, string][] =>
+  places.flatMap((place): [number, string][] => (place?.isLocal ? [[place.port, place.host]] : []));
+
+/** A script runs in its package's folder, even if the tool that it starts is installed above. */
+const needsRoot = ({ folder }: Setup, { entry }: Launch): boolean => posix.relative(folder, entry).startsWith('../');
+
+/** The variables that a migration's script sets, beside the service's. */
+const ownVariables = ({ service }: Setup, { env }: Launch): [string, string][] =>
+  Object.entries(env).filter(
+    ([name, value]) => service.env[name] !== value && (name === 'NODE_OPTIONS' || !(name in service.env)),
+  );
+
+/** `standIn` is the path of the file that takes the place of `standIns`. */
+export function definitionFor(setup: Setup, standIn: string): SystemDefinition {
+  const { postgres: db, redis: cache, mail } = setup.servers;
+  const program = (launch: Launch, places: readonly (Place | undefined)[]): Program => ({
+    entry: launch.entry,
+    args: launch.args,
+    env: { ...setup.service.env, ...Object.fromEntries(ownVariables(setup, launch)) },
+    localhost: Object.fromEntries(forwards(places)),
+    files: Object.fromEntries(setup.emptyFiles.map((name) => [name, ''])),
+    ...(needsRoot(setup, launch) && { root: setup.folder }),
+  });
+  const sql = setup.migrations.flatMap((each) => ('sql' in each ? pathToFileURL(each.sql) : []));
+  const migrate = setup.migrations.flatMap((each) => ('sql' in each ? [] : program(each, [db])));
+  return {
+    name: setup.name,
+    services: {
+      ...(db && { [db.host]: postgres({ setup: sql, migrate, ...portOption('postgres', db) }) }),
+      ...(cache && { [cache.host]: redis({ persist: 'everysec', ...portOption('redis', cache) }) }),
+      ...(mail && { [mail.host]: smtp(portOption('mail', mail)) }),
+      [SERVICE]: program(setup.service, [db, cache, mail]),
+    },
+    outside: Object.fromEntries(setup.unreachable.map((host) => [host, unreachable()])),
+    substitutes: Object.fromEntries(setup.standIns.map((name) => [name, standIn])),
+  };
+}
+
+const file = (path: string): string => `file(${quoted(`./${path.replace(/[%#?]/g, encodeURIComponent)}`)})`;
+const key = (name: string): string => (/^([A-Za-z_]\w*|\d+)$/.test(name) ? name : quoted(name));
+const object = (members: readonly string[]): string => (members.length === 0 ? '' : `{ ${members.join(', ')} }`);
+const when = (condition: unknown, ...texts: string[]): string[] => (condition ? texts : []);
+const pairs = (entries: readonly (readonly [string | number, string])[]): string[] =>
+  entries.map(([name, value]) => `${key(String(name))}: ${quoted(value)}`);
+
+function programText(setup: Setup, launch: Launch, places: readonly (Place | undefined)[]): string {
+  const [own, local] = [pairs(ownVariables(setup, launch)), pairs(forwards(places))];
+  return object([
+    `entry: ${file(launch.entry)}`,
+    ...when(needsRoot(setup, launch), `root: ${file(`${setup.folder}/`)}`),
+    ...when(launch.args.length, `args: [${launch.args.map(quoted).join(', ')}]`),
+    own.length === 0 ? 'env' : `env: ${object(['...env', ...own])}`,
+    ...when(local.length, `localhost: ${object(local)}`),
+    ...when(setup.emptyFiles.length, `files: ${object(pairs(setup.emptyFiles.map((name) => [name, ''])))}`),
+  ]);
+}
+
+function serviceLines(setup: Setup): string[] {
+  const { postgres: db, redis: cache, mail } = setup.servers;
+  const port = (kind: ServerKind, place: Place): string[] => when(portOption(kind, place).port, `port: ${place.port}`);
+  const sql = setup.migrations.flatMap((each) => ('sql' in each ? `setup: ${file(each.sql)}` : []));
+  const programs = setup.migrations.flatMap((each) => ('sql' in each ? [] : programText(setup, each, [db])));
+  const migrate = programs.length > 1 ? `[\n${programs.map((each) => `      ${each},\n`).join('')}    ]` : programs[0];
+  return [
+    ...(db
+      ? [
+          `${key(db.host)}: postgres(${object([...sql, ...when(migrate, `migrate: ${migrate}`), ...port('postgres', db)])}),`,
+        ]
+      : []),
+    ...(cache ? [`${key(cache.host)}: redis(${object(["persist: 'everysec'", ...port('redis', cache)])}),`] : []),
+    ...(mail ? [`${key(mail.host)}: smtp(${object(port('mail', mail))}),`] : []),
+    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mail])},`,
+  ];
+}
+
+const block = (name: string, lines: readonly string[]): string[] => [
+  `  ${name}: {`,
+  ...lines.map((line) => `    ${line}`),
+  '  },',
+];
+
+/** What comes from the project enters the text as a string literal, never as code. */
+export function configText(setup: Setup, hasClient: boolean): string {
+  const { servers, port, standIns, turnSeconds } = setup;
+  const imported = [
+    'defineSystem',
+    ...when(servers.postgres, 'postgres'),
+    ...when(servers.redis, 'redis'),
+    ...when(servers.mail, 'smtp'),
+    ...when(setup.unreachable.length, 'unreachable'),
+  ];
+  const reach = setup.listensLocally
+    ? `env: { BASE_URL: 'http://localhost:${port}' }, localhost: { ${port}: '${SERVICE}' }`
+    : `env: { BASE_URL: 'http://${SERVICE}:${port}' }`;
+  return [
+    `import { ${imported.join(', ')} } from 'firedrill/node';`,
+    '',
+    'const file = (path: string) => new URL(path, import.meta.url);',
+    '',
+    ...when(
+      turnSeconds,
+      '// The boot takes longer than firedrill lets a program keep the processor by default.',
+      `process.env.FIREDRILL_TURN_SECONDS ??= '${turnSeconds}';`,
+      '',
+    ),
+    "// This is all of the service's environment. Neither .env nor the real environment gets in.",
+    'const env = {',
+    ...pairs(Object.entries(setup.service.env)).map((line) => `  ${line},`),
+    '};',
+    '',
+    'export default defineSystem({',
+    `  name: ${quoted(setup.name)},`,
+    '  // Each key is a host, and the hosts reach each other by these names.',
+    "  // A program's option `localhost` redirects its connections to localhost, in case an address is fixed in its code.",
+    ...block('services', serviceLines(setup)),
+    ...when(
+      setup.unreachable.length,
+      ...block('outside', [
+        '// The service calls these hosts, and here they refuse every connection. To let one answer, name a file with a',
+        '// handler in the place of unreachable(), as docs/guides/outside-apis.md of firedrill explains.',
+        ...setup.unreachable.map((host) => `${quoted(host)}: unreachable(),`),
+      ]),
+    ),
+    ...when(
+      standIns.length,
+      ...block('substitutes', [
+        '// These packages cannot run in the simulation. Their stand-in does nothing, so code that needs them is not tested.',
+        ...standIns.map((name) => `${key(name)}: ${file(STAND_IN)},`),
+      ]),
+    ),
+    `  journeys: [${file(JOURNEY)}],`,
+    ...when(hasClient, ...block('clients', [`client: { entry: ${file(CLIENT)}, ${reach} },`])),
+    '  // These checks need no invariant; docs/guides/checks.md of firedrill explains them. Add your own as atEnd.',
+    '  checks: true,',
+    '});',
+    '',
+  ].join('\n');
+}

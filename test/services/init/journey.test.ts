@@ -1,0 +1,153 @@
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { POSTGRES } from '../../../src/servers/postgres/install.ts';
+import { firedrillIn } from '../../support/firedrill.ts';
+import { skipWithout } from '../../support/servers.ts';
+import { userProject } from '../../support/user-project.ts';
+
+skipWithout(POSTGRES);
+
+const START = `const express = require('express');
+const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL });
+pool.on('error', () => {});
+const one = async (text, ...values) => (await pool.query(text, values)).rows[0];
+const app = express().use(express.json());
+`;
+const SCHEMA = `CREATE TABLE users (id serial PRIMARY KEY, email text UNIQUE NOT NULL, password text NOT NULL);
+CREATE TABLE lists (id serial PRIMARY KEY, title text NOT NULL, kind text NOT NULL);
+CREATE TABLE items (id serial PRIMARY KEY, list_id int NOT NULL REFERENCES lists ON DELETE CASCADE, effort int NOT NULL);`;
+
+function project(server, files = {}, scripts = {}) {
+  const manifest = { scripts: { start: 'node server.js', ...scripts }, dependencies: { express: '5', pg: '8' } };
+  const cwd = userProject({
+    'package.json': JSON.stringify(manifest),
+    'server.js': START + server,
+    'schema.sql': SCHEMA,
+    ...files,
+  });
+  for (const name of ['express', 'pg'])
+    symlinkSync(join(import.meta.dirname, '../../../node_modules', name), join(cwd, 'node_modules', name));
+  const read = (path) => readFileSync(join(cwd, path), 'utf8');
+  const init = (...flags) => {
+    const { code, out, err } = firedrillIn(cwd, 'init', '--json', '--ci', 'none', ...flags);
+    return { code, err, ...JSON.parse(out || '{}') };
+  };
+  return { cwd, read, init };
+}
+
+it('registers, logs in and passes ids on, from nothing but the router and the answers', () => {
+  const { init, read } = project(`const api = express.Router();
+const lists = express.Router();
+api.post('/signup', async ({ body: { user } }, res) => {
+  const { id } = await one('INSERT INTO users (email, password) VALUES ($1, $2) RETURNING id', user.email, user.password);
+  res.status(201).json({ id });
+});
+api.post('/login', async ({ body }, res) => {
+  const user = await one('SELECT id FROM users WHERE email = $1 AND password = $2', body.email, body.password);
+  user ? res.json({ data: { accessToken: 'token-of-' + user.id } }) : res.sendStatus(401);
+});
+api.use((req, res, next) => (/^Token token-of-/.test(req.headers.authorization) ? next() : res.sendStatus(401)));
+lists.post('/', async ({ body: { title, kind } }, res) => {
+  if (kind !== 'work') return res.status(400).json({ message: ['kind must be one of the following values: work, home'] });
+  res.status(201).json(await one('INSERT INTO lists (title, kind) VALUES ($1, $2) RETURNING *', title, kind));
+});
+lists.post('/:listId/items', async ({ params, body }, res) =>
+  res.status(201).json(await one('INSERT INTO items (list_id, effort) VALUES ($1, $2) RETURNING *', params.listId, body.effort)));
+lists.delete('/:id', async ({ params }, res) => res.json(await one('DELETE FROM lists WHERE id = $1 RETURNING id', params.id)));
+api.post('/reports', (req, res) => res.status(403).send('for admins\\n### only'));
+api.post('/imports', () => setImmediate(() => { throw new Error('no parser'); }));
+app.use('/api/' + 'v1', api.use('/lists', lists)).listen(4567);`);
+  const made = init();
+  expect(made).toMatchObject({ code: 0, firstRun: 'passed', next: 'npx firedrill explore' });
+  expect(made.writes.toSorted()).toEqual([
+    'DELETE /api/v1/lists/:id',
+    'POST /api/v1/lists',
+    'POST /api/v1/lists/:id/items',
+    'POST /api/v1/signup',
+  ]);
+  expect(made.missing.join('\n')).toMatch(
+    /POST \/api\/v1\/reports \(403\).*imports got no answer: .*server.js:\d+: Error: no parser/s,
+  );
+  const journey = read('firedrill.http');
+  expect(journey).toContain('@base = http://localhost:4567');
+  expect(journey).toContain(
+    'POST {{base}}/api/v1/lists/{{list.response.body.$.id}}/items\nAuthorization: Token {{login.response.body.$.data.accessToken}}',
+  );
+  expect(journey).toContain(
+    '### POST /api/v1/reports answered 403 for admins ### only\n# POST {{base}}/api/v1/reports',
+  );
+  expect(init('--header', 'X-Other: 1')).toMatchObject({ code: 0, written: [] });
+});
+
+it('takes bodies from the served document, and does not pass until a request writes', () => {
+  const body = {
+    type: 'object',
+    required: ['title', 'kind'],
+    properties: { title: { type: 'string', example: '{{my}} list' }, kind: { enum: ['home'] } },
+  };
+  const post = { requestBody: { content: { 'application/json': { schema: body } } } };
+  const document = JSON.stringify({
+    openapi: '3.0.0',
+    servers: [{ url: 'https://example.com/proxy' }],
+    paths: { '/lists': { post } },
+  });
+  const { init, read } = project(`app.get('/docs-json', (req, res) => res.json(${document}));
+app.post('/v2/lists', async ({ headers, body }, res) => {
+  if (headers['x-key'] !== 'k') return res.sendStatus(401);
+  res.status(201).json(await one('INSERT INTO lists (title, kind) VALUES ($1, $2) RETURNING *', body.title, body.kind));
+}).listen(3000);`);
+  const first = init('--name', 'lists');
+  expect(first).toMatchObject({ code: 2, firstRun: 'no write', next: 'npx firedrill record -- npm start' });
+  expect(first.routes).toEqual([{ route: 'POST /v2/lists', status: 401, inJourney: false }]);
+  expect(first.found.requests).toContain('the OpenAPI document at /docs-json');
+  expect(init('--header', 'X-Key: k')).toMatchObject({ code: 0, writes: ['POST /v2/lists'] });
+  expect(read('firedrill.http')).toContain('"title": "{ {my}} list",\n  "kind": "home"');
+  expect(read('firedrill.config.ts')).toMatch(/name: 'lists'.*\}\);\n$/s);
+});
+
+const WRITES = `app.post('/lists', async (req, res) => res.json(await one("INSERT INTO lists (title, kind) VALUES ('a', 'b') RETURNING id")));`;
+
+it('follows up on each boot until the service answers', () => {
+  const server = `process.loadEnvFile('.env');
+if (!process.env.SIGNING_KEY) throw new Error('SIGNING_KEY is required');
+require('pictures').cache(false);
+for (const host of ['version.example.com', 'usage.example.com']) fetch('https://' + host).catch(() => {});
+${WRITES}
+new (require('pg').Client)({ host: 'my-postgres', user: 'postgres' }).on('error', () => {}).connect().then(() => app.listen(3000));`;
+  const addon = {
+    'node_modules/pictures/index.js': "module.exports = require('./pictures.node');",
+    'node_modules/pictures/pictures.node': '',
+  };
+  const { init, read } = project(server, addon);
+  const made = init();
+  expect(made).toMatchObject({ code: 0, writes: ['POST /lists'] });
+  expect(made.changes.join('\n')).toMatch(/empty \.env.*SIGNING_KEY.*pictures has a stand-in.*my-postgres:5432/s);
+  expect(read('firedrill.config.ts')).toMatch(
+    /\/\/ The service calls these hosts.*'usage.example.com': unreachable\(\)/s,
+  );
+});
+
+it('reports all obstacles at once, and goes on from a config that was edited', () => {
+  const server = `if (process.env.MODE !== 'api') { console.error('unknown mode'); process.exit(3); }\n${WRITES} app.listen(3000);`;
+  const files = { 'migrate.js': "throw new Error('the migration is broken');" };
+  const { cwd, init, read } = project(server, files);
+  const first = init('--migrations', 'migrate.js');
+  expect(first).toMatchObject({ code: 2, firstRun: 'failed', next: 'npx firedrill init' });
+  expect(first.missing.join('\n')).toMatch(/the migration is broken.*exits with 3.*unknown mode.*does not set: MODE/s);
+  const edited = read('firedrill.config.ts')
+    .replace('const env = {', "$& MODE: 'api',")
+    .replace(/postgres\(.*/, "postgres({ setup: file('./schema.sql') }),");
+  writeFileSync(join(cwd, 'firedrill.config.ts'), edited);
+  expect(init()).toMatchObject({ code: 0, written: ['firedrill.http'], writes: ['POST /lists'] });
+  expect(read('firedrill.config.ts')).toBe(edited);
+});
+
+it('runs the seed script where a request needs its rows', () => {
+  const seed = `${START} one("INSERT INTO lists (title, kind) VALUES ('a', 'b')").then(() => pool.end());`;
+  const migrate = `${START} pool.query(require('node:fs').readFileSync('schema.sql', 'utf8')).then(() => pool.end());`;
+  const server =
+    "app.post('/items', async (req, res) => res.json(await one('INSERT INTO items (list_id, effort) VALUES (1, 1) RETURNING id'))).listen(3000);";
+  const { init } = project(server, { 'rows.js': seed, 'migrate.js': migrate }, { seed: 'node rows.js' });
+  expect(init()).toMatchObject({ code: 0, found: { postgres: 'yes, schema from migrate.js and rows.js' } });
+});
