@@ -1,4 +1,4 @@
-import { rejects } from 'node:assert/strict';
+import { deepEqual, rejects } from 'node:assert/strict';
 import { test } from 'node:test';
 import { explore } from 'firedrill/node';
 import { orders } from './system.js';
@@ -18,3 +18,22 @@ for (const [bug, failure] of Object.entries(FAILURES)) {
 }
 
 test('the fixed service passes', () => explore(orders('')));
+
+// No invariant and no client: the journey is enough.
+const fromJourney = { clients: {}, atEnd: undefined, journeys: [new URL('./orders.http', import.meta.url)] };
+
+test('the search for races finds all three bugs', () =>
+  rejects(explore(orders('stock,charge,jobs', fromJourney), { only: 'races' }), ({ failures }) => {
+    deepEqual(
+      failures.map(({ failure }) => failure),
+      [
+        'PUT /orders/{{guid}} races on products',
+        'the background work of PUT /orders/{{guid}} repeats POST api.stripe.com/v1/payment_intents',
+        'PUT /orders/{{guid}} is left half done',
+      ],
+    );
+    return true;
+  }));
+
+test('the search for races finds nothing in the fixed service', () =>
+  explore(orders('', fromJourney), { only: 'races' }));

@@ -44,7 +44,7 @@ function asStatement(call: OutsideRequest): SteeredStatement {
   };
 }
 
-export interface Handlers {
+interface Handlers {
   /** It must let the session go on, at once or later. */
   stop?(act: Act, stop: Stop): void;
   /** True loses the answer. */

@@ -9,7 +9,7 @@ const YEAR_MS = 365 * 86_400_000;
 const DISTINCT_MIN = 1_000_000;
 const DISTINCT_LENGTH_MIN = 8;
 
-export interface Cell {
+interface Cell {
   readonly path: string;
   readonly text: string;
   /** A generated value that also stands in another column, which links the two rows. */
@@ -30,7 +30,7 @@ export interface Outcome {
 /** Whether a cell, or without `path` a whole entry, is left out. */
 export type Hides = (entry: Omit<Entry, 'cells'>, path?: string) => boolean;
 
-export const GENERATED = '<generated>';
+const GENERATED = '<generated>';
 
 /** The leaves of a value by their paths, so that JSON is treated like columns. */
 export function leavesOf(value: unknown, path = ''): [path: string, value: unknown][] {

@@ -5,11 +5,9 @@ import type { Verdict } from './grades.ts';
 import type { Attempt } from './trials.ts';
 import { isRace, mainDifference, repeatsCall, tablesOf } from './words.ts';
 
-/** Only statements of SQL name single columns or begin with these words. */
+/** The commands of Redis begin with none of these words. */
 const isSql = ({ place }: Act): boolean =>
-  /^(SELECT \S+.* FROM|SELECT FROM|INSERT INTO|UPDATE \S+.* SET|DELETE FROM|WITH|COMMIT|SELECT|CALL)\b/i.test(
-    place.shape,
-  );
+  /^\(?(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH|CALL|CREATE|TRUNCATE|COMMIT)\b/i.test(place.shape);
 
 /** '' where no pattern is clear. */
 export function cureOf(attempt: Attempt, verdict: Verdict): string {
@@ -28,6 +26,7 @@ function raceCure(verdict: Verdict): string {
   const check = (table: string): Act | undefined =>
     own.find(
       ({ statement }, at) =>
+        !/^CREATE\b/i.test(statement.shape) &&
         statement.access().reads.includes(table) &&
         own.slice(at + (verdict.at === own[at] ? 0 : 1)).some((each) => each.statement.access().writes.includes(table)),
     );

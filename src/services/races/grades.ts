@@ -11,7 +11,7 @@ export type Grade = (typeof GRADES)[number];
 export const isSerious = (grade: Grade | undefined): boolean => grade !== undefined && GRADES.indexOf(grade) < 4;
 
 /** An outcome that is correct by definition: that of a serial order, or of a request that nothing interrupts. */
-export interface Allowed {
+interface Allowed {
   readonly label: string;
   readonly outcome: Outcome;
   readonly statuses: readonly number[];
@@ -34,7 +34,7 @@ export interface Verdict {
   readonly seenBy?: string;
 }
 
-export interface Evidence {
+interface Evidence {
   /** The reads after the trial, after each allowed outcome, and without any request. */
   readonly reading: Reading | undefined;
   readonly allowed: readonly Reading[];
@@ -103,10 +103,12 @@ function firstDifference(reading: Reading, others: readonly Reading[]): string |
       theirs[0];
     if (line === undefined) return { size: 0, text: '' };
     const partner = theirs.find(({ route, field }) => route === line.route && field === line.field);
+    const cell = `${line.field.replaceAll('*.', '')} = ${line.text}`;
+    const count = own.length === 0 ? 'one entry less' : 'one more entry';
     const how =
-      own.length === 0
-        ? `lacks ${line.field} = ${line.text}`
-        : `has ${line.field} = ${line.text}${partner ? ` instead of ${partner.text}` : ' in addition'}`;
+      partner === undefined || partner === line
+        ? `has ${count}, with ${cell}`
+        : `has ${cell} instead of ${partner.text}`;
     return { size: own.length + theirs.length, text: `the answer to ${line.route} ${how}` };
   });
   return differences.sort((one, other) => one.size - other.size)[0]?.text || undefined;

@@ -30,7 +30,7 @@ export interface Fault {
   readonly at: Place;
 }
 
-export interface Interrupted extends Observed {
+interface Interrupted extends Observed {
   /** The acts of the request have `who` 0, and those of its first retry 1. */
   readonly acts: readonly Act[];
   /** Undefined if the place never came. */

@@ -25,7 +25,7 @@ const TRIALS_PER_RUN = 1_500;
 const TRIALS_BEFORE_CONFIRMING = 25;
 const NAMED_MAX = 5;
 
-export interface SearchOptions {
+interface SearchOptions {
   /** Asked before each trial. */
   isOver(): boolean;
   /** Hears each finding when a fresh run has confirmed it. */

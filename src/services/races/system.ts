@@ -16,7 +16,7 @@ import { HALF_DONE, harmOf, isRace, RACE, siteOf } from './words.ts';
 export const RACES = z.strictObject({ ignore: z.array(z.string().min(1)).optional() });
 
 /** What the search needs of a definition. */
-export interface RaceSettings {
+interface RaceSettings {
   /** Tables and columns, in which `*` stands for any text. */
   readonly ignore: readonly string[];
   /** By service, the host of its second instance. */

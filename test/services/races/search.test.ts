@@ -56,10 +56,14 @@ describe('the search for races', () => {
   });
 
   it('has only notes for imperfections that teams accept, and none for what is ignored', async () => {
-    const { races } = await explore(systemOf('tolerant', { races: { ignore: ['leases.until', 'nowhere'] } }), options);
-    expect(races!.notes.map(({ grade, text }) => `${grade}: ${/\((.*)\)$/.exec(text)?.[1]}`).sort()).toEqual([
+    const { races } = await explore(systemOf('tolerant', { races: { ignore: ['items.place', 'nowhere'] } }), options);
+    expect(
+      races!.notes
+        .map(({ grade, text }) => `${grade}: ${(/\((.*)\)$/.exec(text) ?? /(POST \S+)/.exec(text))![1]}`)
+        .sort(),
+    ).toEqual([
+      'mended: POST /exports',
       'unseen: attempts only records what has happened',
-      'unseen: no request of the journey reads items.place',
       'unseen: the service also goes on when POST mail.example/messages fails',
     ]);
     expect(races).toMatchObject({ notCompared: ['tickets.agent'], unknownIgnores: ['nowhere'], leftOut: [] });
@@ -91,7 +95,7 @@ describe('the search for races', () => {
         'the answer to GET /price has cents = 100 instead of 120',
       );
       expect(found.races!.notes.map(({ text }) => text).join()).toMatch(
-        /pages\.views .* the journey's reads return the same/,
+        /pages\.views .*the journey's reads return the same/,
       );
       expect(found.races!.notCompared).toEqual(['pages.elapsed', 'snapshots']);
     });
