@@ -10,7 +10,7 @@ import { parseJourney } from './parse.ts';
 import type { JourneyRun } from './run.ts';
 import { readJourneys } from './system.ts';
 
-export interface PlayedJourney {
+interface PlayedJourney {
   readonly journey: Journey;
   /** It is shorter than the journey only if the run ended early. */
   readonly played: readonly Played[];

@@ -10,7 +10,7 @@ import { requestOf } from './request.ts';
 export class MissingValue extends Error {}
 
 /** By the index of a step, the places of the fields that differ for each user but the first. */
-export type FreshPlaces = readonly (readonly string[] | undefined)[];
+type FreshPlaces = readonly (readonly string[] | undefined)[];
 
 export interface Stage {
   readonly journey: Journey;

@@ -25,7 +25,7 @@ export function patternOf(path: string): RegExp | undefined {
 export const OF_ENVIRONMENT = /^\$(processEnv|dotenv)\s+([\w.-]+)$/;
 
 /** What generated values are made from. Both come from the simulation. */
-export interface Surroundings {
+interface Surroundings {
   unixMs(): number;
   /** 32 bits. */
   random(): number;

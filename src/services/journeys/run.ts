@@ -57,7 +57,7 @@ export interface Around {
   waitFor(isOver: () => boolean, untilUs: Us): void;
 }
 
-export interface SendOptions {
+interface SendOptions {
   /** Whose host sends it. The default is user 0. */
   readonly user?: number;
   /** The name of a host that gets it in the place of the URL's, such as another instance of the service. */

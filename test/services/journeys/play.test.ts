@@ -111,6 +111,15 @@ setTimeout(() => https.createServer((_, response) => {
     expect(played[0]!.response.body).toHaveLength(1e6);
   });
 
+  it('lets the localhost of a service lead to an outside host', async () => {
+    const entry = program(`import http from 'node:http';
+http.createServer(async (_, response) => response.end(await (await fetch('http://localhost:9000/rate')).text())).listen(80);`);
+    const outside = { bank: { entry: program(`export default () => new Response('1.5');`), ports: [9_000] } };
+    const api = { entry, localhost: { 9000: 'bank' } };
+    const { played } = await play('GET http://api/', { services: { api }, outside });
+    expect(played[0]!.response.body).toBe('1.5');
+  });
+
   it('goes on after a failure, and says why a request was not sent or the run ended', async () => {
     const { played, failure, logs } = await play(`# @name a
 GET http://api:3000/broken
