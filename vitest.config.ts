@@ -24,7 +24,7 @@ const LONG = [
   'test/cli/{config,examples-ci}.test.ts',
   'test/examples/*.test.ts',
   'test/node/like-node.test.ts',
-  'test/services/{accept,checks,examples,explore-loop}.test.ts',
+  'test/services/{accept,no-work,checks,examples,explore-loop}.test.ts',
   'test/services/oncall/{containers,scenarios,servers,strictness}.test.ts',
   'test/services/races/{search,commands}.test.ts',
   'test/scenarios/drill.test.ts',

@@ -36,7 +36,7 @@ export interface UnsupportedUse {
 }
 
 /** A failure in `firedrill.accepted.yaml`. */
-export interface AcceptedFailure {
+interface AcceptedFailure {
   readonly signature: string;
   readonly reason: string;
   /** How many runs had it. With 0 it may be fixed. */
