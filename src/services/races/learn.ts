@@ -266,7 +266,9 @@ function learnUse(lab: Lab, idle: Idle, known: readonly KnownStep[], serials: re
     const isNamedSo = LOG_NAME.test(table.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toLowerCase());
     const isUnread = named.has(table) && !accesses.some(({ reads }) => reads.includes(table));
     // A row that is linked to another new row is a part of it, as the lines of an order are.
-    const isLog = isNamedSo ? !decisive.has(table) : isUnread && !linked.has(table);
-    if (isLog && own.length > 0 && own.every(({ sign }) => sign === 'new')) lessons.logs.add(table);
+    const isLog = isNamedSo
+      ? !decisive.has(table)
+      : isUnread && !linked.has(table) && own.every(({ sign }) => sign === 'new');
+    if (isLog && own.length > 0) lessons.logs.add(table);
   }
 }
