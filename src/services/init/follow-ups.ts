@@ -209,5 +209,5 @@ function lacksRows({ observed, visits }: Boot): boolean {
 /** Whether the service has asked for a table that is not there. */
 export function lacksTables(boot: Boot): boolean {
   const errors = [complaintOf(boot), ...boot.observed.map(({ sqlError }) => sqlError)];
-  return !hasWrite(boot) && /relation \\?"[^"]+" does not exist/.test(errors.join());
+  return /relation \\?"[^"]+" does not exist/.test(errors.join());
 }

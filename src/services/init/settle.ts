@@ -3,6 +3,7 @@ import type { SystemDefinition } from '../programs/definition.ts';
 import type { Answers } from './answers.ts';
 import { type Boot, boot, type Systems } from './boot.ts';
 import { type Change, hasWrite, lacksTables, neededChanges, possibleChanges } from './follow-ups.ts';
+import { notGenerated } from './obstacles.ts';
 import { firstSetup, type Setup } from './setup.ts';
 import { nameOfMigration } from './stores.ts';
 
@@ -61,17 +62,18 @@ export async function settle(
     else if (possible !== undefined) {
       const next = await after(state, [possible]);
       if (isFurther(next.boot, state.boot)) state = next;
-    } else if (hasFailed || (lacksTables(state.boot) && others.length > 0)) {
+    } else if (hasFailed || (lacksTables(state.boot) && !hasWrite(state.boot) && others.length > 0)) {
       // At last it goes on without a schema, to see what else is in the way.
       if (hasFailed) failed ??= state;
       const next = await after({ ...state, setup: { ...state.setup, migrations: others.splice(0, 1) } }, []);
       if (hasFailed || (next.boot.reached !== 'no schema' && !lacksTables(next.boot))) state = next;
     } else break;
   }
-  return settled(state, failed);
+  return settled(state, failed, notGenerated(answers).length > 0);
 }
 
-function settled({ setup: last, boot: seen, changes }: State, failed: State | undefined): Settled {
+/** A migration that fails is left out only if the service does without it, and if it does not just wait for a build. */
+function settled({ setup: last, boot: seen, changes }: State, failed: State | undefined, needsBuild: boolean): Settled {
   const { listens } = seen;
   const setup =
     listens === undefined
@@ -79,7 +81,11 @@ function settled({ setup: last, boot: seen, changes }: State, failed: State | un
       : { ...last, port: listens.port, listensLocally: /^(127\.|::1$)/.test(listens.address) };
   if (failed === undefined) return { setup, boot: seen, changes, obstacles: [] };
   const { migrations } = failed.setup;
-  if (!hasWrite(seen) && (setup.migrations.length === 0 || lacksTables(seen)))
+  if (
+    setup.migrations.length === 0
+      ? needsBuild || !hasWrite(seen) || lacksTables(seen)
+      : !hasWrite(seen) && lacksTables(seen)
+  )
     return { setup: { ...setup, migrations }, boot: seen, changes, obstacles: [failed.boot.failure] };
   const text = `${nameOfMigration(migrations[0]!)} is left out, because it fails: ${failed.boot.failure.split('\n')[0]}`;
   return { setup, boot: seen, changes: [...changes, text], obstacles: [] };
