@@ -80,6 +80,8 @@ const EXEC = { npm: 'npx', pnpm: 'pnpm exec', yarn: 'yarn run' } as const;
 export const commandOf = ({ tooling }: Answers): string => `${EXEC[tooling.manager]} firedrill`;
 
 const ABOUT = '// FIREDRILL_SEED=17 replays one seed. FIREDRILL_SEEDS=5000 or FIREDRILL_FOR=30m searches for longer.';
+/** `firedrill record -- npm test` runs this test too, and must not wait for a search. */
+const UNLESS_RECORDED = '  if (process.env.FIREDRILL_RECORD) return; // firedrill record is watching the other tests.';
 const TITLE = "'the service survives faults'";
 
 /** Beside the project's own tests and named like them, because its runner may look nowhere else. */
@@ -102,6 +104,7 @@ import { explore } from 'firedrill/node';
 
 ${ABOUT}
 test(${TITLE}, { timeout: ${runner === 'vitest' ? '0' : 'Infinity'} }, async () => {
+${UNLESS_RECORDED}
   await explore(new URL(${quoted(config.startsWith('.') ? config : `./${config}`)}, import.meta.url), { seeds: 50 });
 });
 `,
@@ -114,6 +117,7 @@ function jestText(answers: Answers, hasImports: boolean): string {
 // Jest loads modules in a sandbox of its own, so firedrill runs in a child process.
 ${ABOUT}
 test(${TITLE}, () => {
+${UNLESS_RECORDED}
   const { status, stdout, stderr } = spawnSync('${commandOf(answers)} explore --config ${CONFIG}', {
     shell: true,
     encoding: 'utf8',

@@ -85,12 +85,9 @@ export class ConfigText {
     const pair = `${keyCode(key)}: ${code.replaceAll('\n', `\n${indent}`)}`;
     if (property !== undefined) {
       if (this.get(path) !== code) this.splice(property.start, property.end, pair);
-    } else if (last === undefined)
-      this.splice(
-        object.start,
-        object.start + 1,
-        this.text[object.start + 1] === '}' ? `{ ${pair} ` : `{\n${indent}  ${pair},`,
-      );
+    } else if (/^\{ *\}$/.test(this.text.slice(object.start, object.end)))
+      this.splice(object.start, object.end, `{ ${pair} }`);
+    else if (last === undefined) this.splice(object.start, object.start + 1, `{\n${indent}  ${pair},`);
     else if (!isTall) this.splice(last.end, last.end, `, ${pair}`);
     else {
       // The new line goes behind the comment that ends the last one.

@@ -39,6 +39,14 @@ it('spreads a value that is no object literal', () => {
   );
 });
 
+it('keeps an object on one line when its only key is replaced', () => {
+  const text = edited("defineSystem({ localhost: { 5432: 'db' } })", (config) => {
+    config.remove(['localhost', '5432']);
+    config.set(['localhost', '5433'], "'db'");
+  });
+  expect(text).toBe("defineSystem({ localhost: { 5433: 'db' } })");
+});
+
 it('writes any text as a string', () => {
   for (const text of ["it's", 'a\\', '\\"', '"); evil("', 'a\nb'])
     expect(new Function(`return ${quoted(text)}`)()).toBe(text);
