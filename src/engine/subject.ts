@@ -53,8 +53,8 @@ export interface Subject {
    * counts their operations. Returns why the run proves nothing; '' when it does.
    */
   drive?(): string;
-  /** Wraps the whole course of a scenario, where real processes have to be watched and ended. */
-  guarded?<Ending>(drive: () => Ending): Ending;
+  /** Wraps the whole course of a scenario, where real processes have to be watched and ended. A run that is stopped in an endless loop ends as `looping`. */
+  guarded?<Ending>(drive: () => Ending, looping?: Ending): Ending;
   /** Whether a server is still an empty machine, which nobody starts. */
   isSpare?(server: number): boolean;
   /** For how long nobody else must come to lead before a healed system counts as calm. Absent: nobody is elected. */

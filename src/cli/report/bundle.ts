@@ -9,7 +9,7 @@ import { type TracedRun, traceRun } from '../../report/recording/trace-of-run.ts
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import type { ReportContext } from './context.ts';
-import { detailOfTrace } from './detail.ts';
+import { checkedDetail } from './detail.ts';
 import { runOfResult } from './run.ts';
 
 /** Reads a bundle and makes its run again, with its whole trace. */
@@ -38,7 +38,7 @@ export async function bundleModel(
     title: `${scenario} ${variant} seed ${seed}`,
     source: path,
     mutants,
-    shown: run.signature === '' ? await detailOfTrace(traced, run, context) : null,
+    shown: run.signature === '' ? await checkedDetail(traced, run, context) : null,
     problems: [
       ...parted.map((each) => `NOT REPRODUCED (bundle and this replay): ${each}`),
       ...(parted.length > 0 && isOtherBuild(bundle, context.engine.versions)
@@ -46,7 +46,7 @@ export async function bundleModel(
         : []),
     ],
   } as const;
-  return assembly.model(parts, () => detailOfTrace(traced, run, context));
+  return assembly.model(parts, () => checkedDetail(traced, run, context));
 }
 
 function runOfBundle(path: string, { result }: TracedRun): ReportRun {

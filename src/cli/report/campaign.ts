@@ -23,7 +23,7 @@ import { requireSystem } from '../../scenarios/format/plan-names.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import { againOf, type ReportContext } from './context.ts';
-import { detailOfTrace } from './detail.ts';
+import { checkedDetail } from './detail.ts';
 import { runId } from './run.ts';
 
 const CHUNK = 1_024;
@@ -45,6 +45,7 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
     const record = campaignOf(store, options);
     requireSystem(record.spec.system, options.db);
     const assembly = new ReportAssembly(context);
+    if (store.totals(record.id).runs === 0) assembly.concerns(record.spec.system, record.spec.profile);
     const indexOf = new Map<string, number>();
     const notes = new Map<string, string>();
     const exercised = new ExerciseSum();
@@ -174,7 +175,7 @@ async function detailOfRow(
   }
   const bundle = bundlePath(context.reports, traced.result);
   writeBundle(bundle, bundleOf(traced.result, context.engine.versions));
-  return detailOfTrace(traced, { ...run, bundle, replay: `npx firedrill replay ${targetWords(bundle)}` }, context);
+  return checkedDetail(traced, { ...run, bundle, replay: `npx firedrill replay ${targetWords(bundle)}` }, context);
 }
 
 function storedFinding({ detail, property }: RunRow): string {

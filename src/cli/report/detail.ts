@@ -1,7 +1,7 @@
 import { systemOf } from '../../cluster/registry/registry.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
-import { mainFinding } from '../../report/explain/explain.ts';
+import { explainRun, mainFinding } from '../../report/explain/explain.ts';
 import { explainChecked } from '../../report/explain/needless.ts';
 import { findingText } from '../../report/findings.ts';
 import { DETAIL_EVENTS_MAX, type ReportDetail, type ReportRun } from '../../report/model.ts';
@@ -14,23 +14,32 @@ import type { ReportContext } from './context.ts';
 
 /** Makes a run again and shows what happened around its failure, or at its end. */
 export async function detailOfPlan(plan: RunPlan, run: ReportRun, context: ReportContext): Promise<ReportDetail> {
-  return detailOfTrace(await traceRun(plan, await context.engine.runPlan()), run, context);
+  return checkedDetail(await traceRun(plan, await context.engine.runPlan()), run, context);
 }
 
-export async function detailOfTrace(
-  { result, recorded, trace, applied }: TracedRun,
+/** The detail of a run, after the faults of its headline have been checked by further runs. */
+export async function checkedDetail(
+  traced: TracedRun,
   run: ReportRun,
   { engine }: ReportContext,
 ): Promise<ReportDetail> {
+  const { plan, traceHash } = traced.result;
+  const odds = savedOdds(run.bundle, traceHash);
+  return detailOfTrace(
+    traced,
+    run,
+    await explainChecked(systemOf(plan.system), traced.recorded, await engine.runPlan(), odds),
+  );
+}
+
+export function detailOfTrace(
+  { result, recorded, trace, applied }: TracedRun,
+  run: ReportRun,
+  explanation = explainRun(systemOf(result.plan.system), recorded),
+): ReportDetail {
   const system = systemOf(result.plan.system);
   const reported = mainFinding(system, result);
   const atUs = reported?.atUs ?? result.virtualUs;
-  const explanation = await explainChecked(
-    system,
-    recorded,
-    await engine.runPlan(),
-    savedOdds(run.bundle, result.traceHash),
-  );
   const steps = explanation?.steps ?? [];
   // The timers of a Node program are numbers that mean nothing to its author.
   const records =

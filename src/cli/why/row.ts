@@ -11,7 +11,7 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
   summary: 'find the moment at which a failure became inevitable',
   positionals: [['bundle', 'the bundle of a failed run (default: the newest)']],
   options: [
-    value('for', 'the limit of real time, such as 30s or 5m (default: 60s)'),
+    value('for', 'the limit of real time, such as 30s or 5m (default: 60s, and up to 10m until there is a result)'),
     value('runs', `the most runs to try (default: ${RUNS_MAX}); the same number gives the same result`),
     JSON_FLAG,
   ],
@@ -29,7 +29,15 @@ export const WHY: Row<{ readonly name: 'why'; readonly options: WhyOptions }> = 
     const us = readTimeUs('--for', given) ?? 0;
     if (us === 0) throw new UserError(`--for ${given} leaves no time to search`, 'give more, such as --for 60s');
     const runsMax = readInteger('--runs', text(values, 'runs') ?? String(RUNS_MAX), 1, 10_000_000);
-    const options = { bundle: text(values, 'bundle') ?? '', runsMax, seconds: us / 1e6, json: isSet(values, 'json') };
+    // A run with real servers takes most of a second, and a result takes over a hundred runs.
+    const secondsMax = text(values, 'for') === undefined ? 600 : us / 1e6;
+    const options = {
+      bundle: text(values, 'bundle') ?? '',
+      runsMax,
+      seconds: us / 1e6,
+      secondsMax,
+      json: isSet(values, 'json'),
+    };
     return { name: 'why', options };
   },
 };

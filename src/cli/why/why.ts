@@ -26,6 +26,8 @@ export interface WhyOptions {
   readonly bundle: string;
   readonly runsMax: number;
   readonly seconds: number;
+  /** The limit while there is no result yet. */
+  readonly secondsMax: number;
   readonly json: boolean;
 }
 
@@ -76,22 +78,22 @@ export async function why(given: WhyOptions, out: CommandOutput, engine: Engine)
 async function search(
   recorded: Recorded,
   finding: Finding,
-  { runsMax, seconds, json }: WhyOptions,
+  { runsMax, seconds, secondsMax, json }: WhyOptions,
   out: CommandOutput,
   engine: Engine,
 ): Promise<{ odds: Odds; runs: number }> {
   const progress = await progressOn(out, json);
   const failure = failureAt(finding);
-  const endMs = performance.now() + seconds * 1_000;
+  const beganMs = performance.now();
   let runs = 0;
   try {
     const odds = await findOdds(systemOf(recorded.result.plan.system), recorded, finding, {
       run: await engine.runPlan(),
       failsAlike: (result) => result.verdict === 'failed' && findingOf(result, failure) !== null,
-      async mayGoOn() {
+      async mayGoOn(hasResult) {
         progress.show({ label: 'continuing the run', total: runsMax, done: runs, latest: '' });
         await setImmediate();
-        if (runs >= runsMax || performance.now() >= endMs) return false;
+        if (runs >= runsMax || performance.now() - beganMs >= (hasResult ? seconds : secondsMax) * 1_000) return false;
         runs++;
         return true;
       },

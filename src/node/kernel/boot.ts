@@ -24,6 +24,8 @@ export class Boot {
   private activeUs: Us = -1;
   /** When it first accepted a connection. Requests keep a service busy, but they are no part of its boot. */
   private servesFromUs: Us = Infinity;
+  /** The connections that it has asked for, and that are neither open nor refused yet. */
+  private readonly dialing = new Set<StreamEvents>();
   private isCutOff = false;
   private isOver = false;
 
@@ -57,8 +59,13 @@ export class Boot {
     this.step();
     if (this.isOver) return events;
     let answers = 0;
+    this.dialing.add(events);
     return {
-      onOpen: () => events.onOpen(),
+      onOpen: () => {
+        this.step();
+        this.dialing.delete(events);
+        events.onOpen();
+      },
       onDrain: () => events.onDrain(),
       onData: (bytes, site, sites) => {
         if (!this.isOver) this.hears(bytes, ++answers);
@@ -70,17 +77,21 @@ export class Boot {
       },
       onError: (code) => {
         this.fails();
+        this.dialing.delete(events);
         events.onError(code);
       },
     };
   }
 
   private hears(bytes: Uint8Array, answers: number): void {
-    const wasCutOff = this.isCutOff;
     this.step();
     if (NOT_READY.test(String.fromCharCode(...bytes.subarray(0, 64)))) this.isCutOff = true;
     // A retry has got through, so the boot goes on from here.
-    else if (wasCutOff && answers === 1) this.isCutOff = false;
+    else if (answers === 1) {
+      this.isCutOff = false;
+      // Earlier attempts that the program has given up get no further event.
+      this.dialing.clear();
+    }
   }
 
   private step(): void {
@@ -97,6 +108,7 @@ export class Boot {
   }
 
   private isHeldUp(): boolean {
-    return this.isCutOff || this.hadFault(this.activeUs, Math.min(this.world.nowUs, this.endUs));
+    const isUnanswered = this.dialing.size > 0 && this.world.nowUs > this.endUs;
+    return this.isCutOff || isUnanswered || this.hadFault(this.activeUs, Math.min(this.world.nowUs, this.endUs));
   }
 }

@@ -17,6 +17,22 @@ export function isJump(from: OddsPoint, to: OddsPoint): boolean {
   return riseOf(from, to) >= RISE_MIN && luckOf(from, to) <= LUCK_MAX;
 }
 
+/** The significant jumps between two neighbours among the candidate times. More runs would not place them more exactly. */
+export function locatedJumps(points: readonly OddsPoint[], times: readonly number[]): OddsPoint[] {
+  return points.slice(1).filter((to, index) => {
+    const from = points[index] as OddsPoint;
+    return isJump(from, to) && !times.some((atUs) => atUs > from.atUs && atUs < to.atUs);
+  });
+}
+
+/** The two closest points between which the odds rise significantly, whatever lies between them. */
+export function narrowestRise(points: readonly OddsPoint[]): readonly [from: OddsPoint, to: OddsPoint] | undefined {
+  const rises = points.flatMap((from, at) =>
+    points.slice(at + 1).flatMap((to) => (isJump(from, to) ? [[from, to] as const] : [])),
+  );
+  return rises.sort(([from, to], [otherFrom, otherTo]) => to.atUs - from.atUs - (otherTo.atUs - otherFrom.atUs))[0];
+}
+
 /** Fisher's exact test, one-sided: the probability of at least so many failures at `to` if both points had the same odds. */
 export function luckOf(from: OddsPoint, to: OddsPoint): number {
   const failures = from.failures + to.failures;
@@ -40,7 +56,12 @@ const RUNS_MAX = 48;
 const RISE_NOTICED = 0.2;
 
 /** Gives the runs from `first` on at one of the candidate times, and counts the failures. Null when the budget is spent. */
-export type Sample = (atUs: number, first: number, count: number) => Promise<Omit<OddsPoint, 'atUs'> | null>;
+export type Sample = (
+  atUs: number,
+  first: number,
+  count: number,
+  hasResult: boolean,
+) => Promise<Omit<OddsPoint, 'atUs'> | null>;
 
 export interface Searched {
   readonly points: readonly OddsPoint[];
@@ -60,7 +81,7 @@ export async function searchOdds(times: readonly number[], sample: Sample): Prom
   const triedAt = ({ atUs }: OddsPoint): number => measured.get(atUs)?.tried ?? 0;
   const measure = async (atUs: number): Promise<boolean> => {
     const { runs, failures, tried } = measured.get(atUs) ?? { runs: 0, failures: 0, tried: 0 };
-    const more = await sample(atUs, tried, BATCH);
+    const more = await sample(atUs, tried, BATCH, locatedJumps(points(), times).length > 0);
     if (more === null) return false;
     measured.set(atUs, { atUs, runs: runs + more.runs, failures: failures + more.failures, tried: tried + BATCH });
     return true;

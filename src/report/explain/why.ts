@@ -9,7 +9,16 @@ import { type Odds, type OddsJump, type OddsPoint, oddsText, secondsText } from 
 import { continuation, type Fired } from './continuation.ts';
 import { failedRun, momentsOf, type Recorded } from './explain.ts';
 import type { FaultMoment } from './fault-moments.ts';
-import { isJump, RISE_MIN, type Sample, type Searched, searchOdds, shareOf } from './odds.ts';
+import {
+  isJump,
+  locatedJumps,
+  narrowestRise,
+  RISE_MIN,
+  type Sample,
+  type Searched,
+  searchOdds,
+  shareOf,
+} from './odds.ts';
 import { cut } from './words.ts';
 import { mutantActs } from './world-moments.ts';
 
@@ -17,8 +26,8 @@ export interface WhyTools {
   run(plan: RunPlan, options: RunOptions): Promise<RunOutcome>;
   /** Whether a continuation ended in the failure that is explained. */
   failsAlike(result: RunResult): boolean;
-  /** Is asked before each run. */
-  mayGoOn(): Promise<boolean>;
+  /** Is asked before each run. `hasResult` says whether a jump has been placed, so that further runs only look for others. */
+  mayGoOn(hasResult: boolean): Promise<boolean>;
 }
 
 /** Besides faults, commands and defects, so many of the weightiest moments are tried. */
@@ -41,10 +50,10 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
   const act: NonNullable<RunOptions['pauses']>['act'] = ({ world }, atUs) => void hashes.set(atUs, world.trace.hash());
   await tools.run(plan, { recording: false, stopAt, pauses: { atUs: times, act } });
   let discarded = 0;
-  const sample: Sample = async (atUs, first, count) => {
+  const sample: Sample = async (atUs, first, count, hasResult) => {
     let [runs, failures] = [0, 0];
     for (let variant = first; variant < first + count; variant++) {
-      if (!(await tools.mayGoOn())) return null;
+      if (!(await tools.mayGoOn(hasResult))) return null;
       let hash: string | undefined;
       const next = continuation(plan, fired, atUs, variant, (atFork) => (hash = atFork));
       const { result } = await tools.run(next.plan, { recording: false, stopAt, pauses: next.pauses });
@@ -59,8 +68,15 @@ export async function findOdds(system: System, recorded: Recorded, finding: Find
     const from = points[index] as OddsPoint;
     return isJump(from, to) ? [{ from, to, what: whatHappened(run, suspects, from, to) }] : [];
   });
-  const [isClear, summary] = summaryOf({ ...searched, points }, jumps);
   const doubt = discarded === 0 ? '' : ` ${discarded} runs differed before their time and were not counted.`;
+  // A race is often decided in several small steps, none of which is significant alone.
+  const [from, to] = (searched.isDone && jumps.length === 0 && narrowestRise(points)) || [];
+  if (from !== undefined && to !== undefined) {
+    const rise = { from, to, what: whatHappened(run, suspects, from, to) };
+    const summary = `No single moment decides this failure. Its odds rise in several steps, and significantly ${spanText(rise)}.${certainText(points)}`;
+    return { points, jumps: [rise], isClear: true, summary: `${summary}${doubt}`, untilUs };
+  }
+  const [isClear, summary] = summaryOf({ ...searched, points }, jumps, locatedJumps(points, times)[0]);
   return { points, jumps, isClear, summary: `${summary}${doubt}`, untilUs };
 }
 
@@ -115,9 +131,22 @@ function spanText({ from, to }: OddsJump): string {
   return fromText === toText ? `at ${toText}` : `between ${fromText} and ${toText}`;
 }
 
-function summaryOf({ points, isDone }: Searched, jumps: readonly OddsJump[]): [isClear: boolean, text: string] {
+function certainText(points: readonly OddsPoint[]): string {
+  const certain = points.find((_, index) => points.slice(index).every(({ runs, failures }) => runs === failures));
+  return certain === undefined ? '' : ` From ${secondsText(certain.atUs)} on, every continuation failed.`;
+}
+
+function summaryOf(
+  { points, isDone }: Searched,
+  jumps: readonly OddsJump[],
+  located: OddsPoint | undefined,
+): [isClear: boolean, text: string] {
   const [start] = points;
   const [first] = jumps;
+  if (!isDone && located !== undefined) {
+    const more = 'The budget ended before other jumps were ruled out. Allow more with --for or --runs.';
+    return [true, `The odds of this failure jump at ${secondsText(located.atUs)}.${certainText(points)} ${more}`];
+  }
   if (!isDone || start === undefined) {
     const so =
       first === undefined
@@ -128,11 +157,8 @@ function summaryOf({ points, isDone }: Searched, jumps: readonly OddsJump[]): [i
       `The result is unclear, because the budget ended before the search did.${so} Allow more with --for or --runs.`,
     ];
   }
-  if (first !== undefined) {
-    const certain = points.find((_, index) => points.slice(index).every(({ runs, failures }) => runs === failures));
-    const after = certain === undefined ? '' : ` From ${secondsText(certain.atUs)} on, every continuation failed.`;
-    return [true, `The odds of this failure first jump at ${secondsText(first.to.atUs)}.${after}`];
-  }
+  if (first !== undefined)
+    return [true, `The odds of this failure first jump at ${secondsText(first.to.atUs)}.${certainText(points)}`];
   if (shareOf(start) > 1 - RISE_MIN) {
     return [true, `No moment decides this failure: it follows in ${oddsText(start)} from the very start.`];
   }

@@ -2,6 +2,7 @@ import { durationText } from '../duration.ts';
 import { comparisonLines, secondsText } from '../explanation.ts';
 import { errorLines } from '../first-run.ts';
 import type { ReportGroup, ReportModel, ReportScenario, ReportSignature } from '../model.ts';
+import { plainText, withoutOrders } from '../plain-text.ts';
 import { shortfallOf } from '../shortfall.ts';
 
 /** A step summary may have 1 MiB; what is longer is refused as a whole. */
@@ -29,7 +30,8 @@ export function markdownReport(model: ReportModel): string {
     mutantsPart(model),
     marksPart(model),
   ].filter((part) => part !== '');
-  return fitting(parts);
+  // CI prints this file, and not every text in it has passed through `safe`.
+  return fitting(parts.map((part) => withoutOrders(plainText(part))));
 }
 
 /** Parts in their order, as long as they fit. */
@@ -231,6 +233,6 @@ function code(value: string): string {
 }
 
 function clipped(value: string): string {
-  const line = value.replace(/\s+/g, ' ').trim();
+  const line = plainText(value.replace(/\s+/g, ' ').trim());
   return line.length <= CELL_CHARACTERS_MAX ? line : `${line.slice(0, CELL_CHARACTERS_MAX)}...`;
 }

@@ -25,7 +25,8 @@ const sliceOf = ({ subject }: Engine): Us => subject.sliceUs ?? 250_000;
  * the runbook's own commands; recovery; then what every run ends with (R10, R12).
  */
 export function runScenario(engine: Engine, watcher: Watcher | null): Ending {
-  return engine.subject.guarded?.(() => rehearse(engine, watcher)) ?? rehearse(engine, watcher);
+  const looping = { pending: '', excused: [], vacuous: '', alertToRecoveryUs: -1, alerts: [], commands: [] };
+  return engine.subject.guarded?.<Ending>(() => rehearse(engine, watcher), looping) ?? rehearse(engine, watcher);
 }
 
 function rehearse(engine: Engine, watcher: Watcher | null): Ending {

@@ -10,7 +10,7 @@ const COMES_BACK_US = 60 * SECOND;
 export class Crashes {
   private readonly engine: Engine;
   private readonly failOnCrash: NonNullable<SystemDefinition['failOnCrash']>;
-  private readonly faults: { isOfNetwork: boolean; hosts: readonly number[]; fromUs: Us; untilUs: Us }[] = [];
+  private readonly faults: { isDelay: boolean; hosts: readonly number[]; fromUs: Us; untilUs: Us }[] = [];
 
   constructor(engine: Engine, { failOnCrash = 'unexpected' }: SystemDefinition) {
     this.engine = engine;
@@ -22,19 +22,17 @@ export class Crashes {
     const { nemesis, world } = this.engine;
     const { onFire } = nemesis;
     nemesis.onFire = (fault, hosts) => {
-      const isOfNetwork = /^(net|dns)\./.test(fault.kind);
-      this.faults.push({ isOfNetwork, hosts, fromUs: world.nowUs, untilUs: world.nowUs + fault.durationUs });
+      const isDelay = /^(net\.|dns\.|process\.(pause|slow-cpu)|disk\.stall)/.test(fault.kind);
+      this.faults.push({ isDelay, hosts, fromUs: world.nowUs, untilUs: world.nowUs + fault.durationUs });
       onFire?.(fault, hosts);
     };
   }
 
-  /** Whether a fault of the network, or of a host other than this one, was in effect at some moment between two times. */
+  /** Whether a fault that delays a boot, or one of a host other than this one, was in effect at some moment between two times. */
   hadFault(host: number, fromUs: Us, untilUs: Us): boolean {
     return this.faults.some(
       (each) =>
-        each.fromUs <= untilUs &&
-        each.untilUs >= fromUs &&
-        (each.isOfNetwork || each.hosts.some((hit) => hit !== host)),
+        each.fromUs <= untilUs && each.untilUs >= fromUs && (each.isDelay || each.hosts.some((hit) => hit !== host)),
     );
   }
 

@@ -122,8 +122,8 @@ export class ScenarioSubject extends ProgramsSubject {
     for (const host of [setup.neighbour, setup.operator, setup.monitor]) this.machine(host).scheduleStart(0);
   }
 
-  override guarded<Ending>(drive: () => Ending): Ending {
-    const ending = super.guarded(drive);
+  override guarded<Ending>(drive: () => Ending, looping?: Ending): Ending {
+    const ending = super.guarded(drive, looping);
     if (this.evidence.mistake !== null) throw this.evidence.mistake;
     return ending;
   }
