@@ -1,7 +1,7 @@
 /** The contents of the stores at the start of a scene: reading a dump, joining two, and writing them as files. */
 import { UNCOMMITTED } from './events.ts';
 
-export interface Table {
+interface Table {
   /** As COPY takes them: `(id, "firstName")`. */
   readonly columns: string;
   /** Lines in the text format of COPY. */

@@ -54,7 +54,7 @@ export interface Peer {
 
 export type Protocol = 'postgres' | 'redis' | 'smtp' | 'http' | 'unknown';
 
-export interface SeenCall {
+interface SeenCall {
   readonly kind: 'call';
   readonly method: string;
   readonly url: string;
@@ -65,7 +65,7 @@ export interface SeenCall {
   readonly answer: string;
 }
 
-export interface SeenProcess {
+interface SeenProcess {
   readonly kind: 'process';
   readonly atUs: number;
   readonly env: Readonly<Record<string, string>>;

@@ -12,7 +12,7 @@ export interface Launch {
   readonly args: readonly string[];
 }
 
-export interface OutsideHost {
+interface OutsideHost {
   readonly host: string;
   /** The port of a mock on this machine, or an unusual one of a real host. */
   readonly ports: readonly number[];
