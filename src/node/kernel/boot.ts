@@ -48,8 +48,7 @@ export class Boot {
     };
   }
 
-  /** A lookup or a connection to another host has failed. */
-  fails(): void {
+  private fails(): void {
     this.step();
     this.isCutOff = true;
   }
@@ -94,7 +93,8 @@ export class Boot {
     }
   }
 
-  private step(): void {
+  /** The program has business with another host. */
+  step(): void {
     if (this.isOver) return;
     const nowUs = this.world.nowUs;
     const isLate = this.activeUs >= 0 && nowUs > this.endUs;

@@ -22,7 +22,7 @@ export class Crashes {
     const { nemesis, world } = this.engine;
     const { onFire } = nemesis;
     nemesis.onFire = (fault, hosts) => {
-      const isDelay = /^(net\.|dns\.|process\.(pause|slow-cpu)|disk\.stall)/.test(fault.kind);
+      const isDelay = /^(net\.|dns\.|process\.(pause|stall|slow-cpu)|disk\.stall)/.test(fault.kind);
       this.faults.push({ isDelay, hosts, fromUs: world.nowUs, untilUs: world.nowUs + fault.durationUs });
       onFire?.(fault, hosts);
     };
