@@ -22,7 +22,9 @@ if (sources.every(({ parentPath, name }) => statSync(join(parentPath, name)).mti
 const LONG = [
   'test/campaign/bullmq.test.ts',
   'test/cli/{config,examples-ci}.test.ts',
+  'test/cli/users-bundles.test.ts',
   'test/examples/*.test.ts',
+  'test/services/correct-services.test.ts',
   'test/node/like-node.test.ts',
   'test/services/{accept,no-work,checks,examples,explore-loop}.test.ts',
   'test/services/oncall/{containers,scenarios,servers,strictness}.test.ts',
