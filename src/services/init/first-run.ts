@@ -30,11 +30,10 @@ export async function firstRun(config: string): Promise<FirstRun> {
     const system = await systemOf(defined!);
     const parts = Object.values(definitionOf(defined!)?.services ?? {});
     const hasStore = parts.some((part) => isServerPart(part) && part.server !== 'smtp');
-    const { result, subject } = await runOn(
-      system,
-      { ...system.draw(1), faults: [], rarities: false },
-      { recording: true },
-    );
+    const plan = { ...system.draw(1), faults: [], rarities: false };
+    // With several users at once, a change of data could not be put down to one route.
+    const alone = plan.settings?.['users'] === undefined ? plan : { ...plan, settings: { ...plan.settings, users: 1 } };
+    const { result, subject } = await runOn(system, alone, { recording: true });
     const lines = new UnsupportedUses().addMarked(result.reached).warning();
     const warnings = lines.length === 0 ? [] : [lines.join('\n')];
     if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings };
