@@ -44,7 +44,8 @@ it('a headline names only a fault that the failure needs, and a replay on anothe
     expect(readFileSync(join(cwd, 'reports/gate', name), 'utf8'), name).not.toMatch(/[^\P{Cc}\n\t]/u);
   expect(readFileSync(join(cwd, 'reports/gate/summary.md'), 'utf8')).toContain('31mred');
 
-  const { bundle: path, explanation } = JSON.parse(firedrillIn(cwd, 'replay', '--json').out);
+  const path = join('reports/gate/runs', readdirSync(join(cwd, 'reports/gate/runs'))[0]!);
+  const { explanation } = JSON.parse(firedrillIn(cwd, 'replay', path, '--json').out);
   expect(explanation.headline).toMatch(/^After the disk.full fault on api, /);
 
   const file = join(cwd, path);
