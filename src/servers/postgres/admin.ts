@@ -38,18 +38,13 @@ export function asAdmin<Result>(
   action: (admin: Admin) => Result,
   seed = 0,
 ): Result {
-  const admin = openAdmin(engine, database, clock, seed);
+  const admin = new Admin(engine.connect({ pid: ADMIN_PID, seed, startedWallUs: clock.wallUs }), clock);
+  admin.ask(startupMessage('postgres', database), 'connecting');
   try {
     return action(admin);
   } finally {
     admin.close();
   }
-}
-
-export function openAdmin(engine: Engine, database: string, clock: Clock, seed: number): Admin {
-  const admin = new Admin(engine.connect({ pid: ADMIN_PID, seed, startedWallUs: clock.wallUs }), clock);
-  admin.ask(startupMessage('postgres', database), 'connecting');
-  return admin;
 }
 
 export class Admin {

@@ -19,7 +19,7 @@ export const SERVERS = {
 
 export type ServerKind = keyof typeof SERVERS;
 
-export interface Place {
+interface Place {
   readonly host: string;
   readonly port: number;
   /** Whether the service looks for it on localhost. */

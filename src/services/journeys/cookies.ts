@@ -1,6 +1,6 @@
 import type { Header } from './journey.ts';
 
-export interface Cookie {
+interface Cookie {
   readonly name: string;
   readonly value: string;
   readonly host: string;
