@@ -51,7 +51,10 @@ function raceCure(verdict: Verdict): string {
       .access()
       .filters.filter((each) => each.startsWith(`${table}.`))
       .map((each) => each.slice(table.length + 1));
-    const key = columns.filter((column) => row.cells.some(({ path }) => path === column));
+    // The two rows differ in a generated value, such as their id, so an index on it would keep both.
+    const key = columns.filter((column) =>
+      row.cells.some(({ path, text }) => path === column && !text.startsWith('<')),
+    );
     const isTwin = got.entries.filter((each) => lineOf(each) === lineOf(row)).length > 1;
     if (!isTwin || /\b(count|sum|max)\(/i.test(read.place.shape) || (key.length === 0 && read !== verdict.at))
       return 'lock a row that both requests share (SELECT ... FOR UPDATE) before the check, in one transaction with the write.';

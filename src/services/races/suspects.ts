@@ -34,6 +34,8 @@ function keysOf(attempt: Attempt, verdict: Verdict): string[] {
       .findLast((act) => writesOf(act).length > 0);
     return [
       siteOf(attempt, verdict),
+      // Routes share the code that commits, so ignoring its error is one bug for all of them.
+      ...(grade === 'lost' && at.statement.kind === 'end' ? [`lost commit of ${at.statement.client}`] : []),
       ...(lasting === undefined ? [] : [`half ${repeatsCall(verdict)} ${lasting.place.shape} ${tables[0]}`]),
     ];
   }
