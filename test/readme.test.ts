@@ -13,8 +13,8 @@ it.skipIf(!process.version.startsWith('v24.'))(
   { timeout: 300_000 },
   async () => {
     const { code, out, err } = firedrillIn(exampleProject('shop'), 'explore', '--config', 'firedrill.config.ts');
-    // The lines that follow name a file of this run.
-    const [shown] = /^shop: seed [\s\S]*?^Shrunk .*\n/m.exec(out + err) ?? [];
+    // The lines before and after these name a file of this run.
+    const [shown] = /^shop: seed .*\nAfter [\s\S]*?^Shrunk .*\n/m.exec(out + err) ?? [];
     const fresh = readFileSync(README, 'utf8').replace(
       /^(\$ npx firedrill explore .*\n)[\s\S]*?(?=^```)/m,
       (_, line) => line + shown,
