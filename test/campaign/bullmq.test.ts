@@ -81,10 +81,13 @@ describe('what lies in the queue', () => {
   it('is code that nobody loads who does not ask for it', () => {
     const folder = fileURLToPath(new URL('../../src/', import.meta.url));
     const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.ts'));
-    const others = files.filter((path) => !path.startsWith(join('campaign', 'bullmq')));
+    // `record` starts this file as a program of its own, so it counts as the queue's code does: nobody may import it.
+    const ownProgram = join('services', 'record', 'hook', 'redis-dump.ts');
+    const others = files.filter((path) => !path.startsWith(join('campaign', 'bullmq')) && path !== ownProgram);
     expect(others.length).toBeGreaterThan(100);
     // (The digest of the sources needs no library; a campaign stores it, whatever its engine.)
-    const loads = /^(import|export) (?!type )[^;]*from '([^']*\/bullmq\/(?!build\.ts)[^']*|bullmq|ioredis)'/m;
+    const loads =
+      /^(import|export) (?!type )[^;]*from '([^']*\/bullmq\/(?!build\.ts)[^']*|[^']*\/redis-dump\.ts|bullmq|ioredis)'/m;
     expect(others.filter((path) => loads.test(readFileSync(join(folder, path), 'utf8')))).toEqual([]);
     expect(loads.test(readFileSync(join(folder, 'campaign/bullmq/engine-bullmq.ts'), 'utf8'))).toBe(true);
   });
