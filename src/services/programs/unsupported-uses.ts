@@ -1,11 +1,9 @@
-import { LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../node/sources.ts';
+import { CAVEAT, LOOSE_FORMS, LOOSE_MARK, type LooseForm } from '../../node/sources.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { UnsupportedUse } from '../results.ts';
 
 /** The start of the mark that a run sets for each use of something that is not simulated. The site and the use follow. */
 const MARK = 'unsupported:';
-/** The start of the mark that carries a sentence about what a run has not tested. */
-export const CAVEAT = 'caveat:';
 const DO_WITHOUT =
   'do without it under test, or name a stand-in under `substitutes` for the package or the built-in module; docs/reference/node-runtime.md lists what is simulated';
 

@@ -1,6 +1,7 @@
 import type { Engine } from '../../engine/engine.ts';
 import type { Installation } from '../../node/kernel/kernel.ts';
 import type { RunContext } from '../../node/kernel/unit.ts';
+import { CAVEAT } from '../../node/sources.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ServerData, Stop } from '../../servers/data.ts';
 import { ServerFaults } from '../../servers/faults.ts';
@@ -10,7 +11,6 @@ import type { Mail } from '../../servers/smtp/mail.ts';
 import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { World } from '../../sim/world.ts';
-import { CAVEAT } from '../programs/unsupported-uses.ts';
 import type { Queries } from './definition.ts';
 
 /** A real server with the host that it stands behind. */
