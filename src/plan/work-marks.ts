@@ -9,6 +9,7 @@ export type Counted =
   | 'commands'
   | 'writes'
   | 'calls'
+  | 'store'
   | 'met'
   | 'total';
 

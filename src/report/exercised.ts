@@ -20,7 +20,8 @@ interface ExercisedRoute {
 /** A real server or an outside API. */
 interface ExercisedServer {
   readonly name: string;
-  readonly kind: 'postgres' | 'redis' | 'outside';
+  /** The function that defined the server, such as `postgres` or `redis`, or `outside`. */
+  readonly kind: string;
   /** Statements, commands of Redis, or calls of an outside API. */
   readonly statements: number;
   /** Commits that wrote, or commands of Redis that write or run a script. */
@@ -81,10 +82,11 @@ export class ExerciseSum {
 
   result(): Exercised {
     const total = (name: string): number => this.count('total', name);
-    const servers = (kind: ExercisedServer['kind'], statements: Counted, commits: Counted): ExercisedServer[] =>
+    // Runs that an earlier release has stored do not name the kind of a server.
+    const servers = (usual: string, statements: Counted, commits: Counted): ExercisedServer[] =>
       this.after(workMark(statements, '')).map(([name, count]) => ({
         name,
-        kind,
+        kind: this.after(workMark('store', `${name} `))[0]?.[0] ?? usual,
         statements: count,
         commits: this.count(commits, name),
       }));
@@ -150,9 +152,9 @@ function statusesText(statuses: ExercisedRoute['statuses']): string {
 
 function serverText({ name, kind, statements, commits }: ExercisedServer): string {
   if (kind === 'outside') return `${name} got ${countText(statements, 'call')}`;
-  return kind === 'postgres'
-    ? `${name} got ${countText(statements, 'statement')} and made ${countText(commits, 'commit')}`
-    : `${name} got ${countText(statements, 'command')}, ${commits} of them writes or scripts`;
+  return kind === 'redis'
+    ? `${name} got ${countText(statements, 'command')}, ${commits} of them writes or scripts`
+    : `${name} got ${countText(statements, 'statement')} and made ${countText(commits, 'commit')}`;
 }
 
 /** Three lines: the work, the data and the faults. Each list names at most `most` items. A built-in model has no data. */

@@ -2,6 +2,7 @@
 import { InputError } from '../../plan/input/diagnostics.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { ServerProcess } from '../../servers/server.ts';
+import { storeNamed } from '../../servers/stores.ts';
 import type { PlacedServer } from '../servers/run.ts';
 import type { Journey, Setup } from './journey.ts';
 
@@ -12,11 +13,13 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 const hostOf = ({ host }: Setup): string => host.replace(/\/.*/, '');
 
 export function checkSetups({ file, setups }: Journey, servers: readonly PlacedServer[]): void {
-  const names = servers.filter(({ definedBy }) => /^(postgres|redis)$/.test(definedBy)).map(({ name }) => name);
+  const stores = servers.filter(({ definedBy }) => storeNamed(definedBy) !== undefined);
+  const names = stores.map(({ name }) => name);
+  const kinds = [...new Set(['postgres', 'redis', ...stores.map(({ definedBy }) => definedBy)])].join('() or ');
   const remedy = names.length === 0 ? 'add one to the services' : `name one of ${names.join(', ')}`;
   const errors = setups
     .filter((setup) => !names.includes(hostOf(setup)))
-    .map(({ line, host }) => ({ line, problem: `${host} is not a postgres() or redis() host` }));
+    .map(({ line, host }) => ({ line, problem: `${host} is not a ${kinds}() host` }));
   if (errors.length > 0) throw new InputError(errors.map((each) => ({ ...each, file, column: 1, path: '', remedy })));
 }
 

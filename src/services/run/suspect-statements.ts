@@ -1,3 +1,4 @@
+import { STORES } from '../../servers/stores.ts';
 import type { StatementData, TraceRecord } from '../../sim/trace.ts';
 
 /** A statement that was answered, with the position of its record. */
@@ -7,14 +8,11 @@ interface Answered {
   readonly data: StatementData;
   readonly table: string;
   readonly writes: boolean;
+  readonly mixesSessions: boolean;
 }
 
 /** A read and a write this many statements apart are no longer taken for one piece of work. */
 const APART_MAX = 60;
-
-const SQL = /^\s*(?:(insert\s+into|update|delete\s+from)\s+|select\b.*?\bfrom\s+)(?:"?\w+"?\.)?"?(\w+)/is;
-const REDIS =
-  /^(?:(get|hget|hgetall|exists|sismember|zscore)|(set|hset|del|incr|incrby|decr|decrby|[lr]push|sadd|zadd))\s+"?([^\s"]+)/i;
 
 /**
  * The positions of statements that show one of two common patterns: two requests read the same thing and then both write,
@@ -23,13 +21,13 @@ const REDIS =
 export function suspectStatements(records: readonly TraceRecord[], isClue: (text: string) => boolean): Set<number> {
   const all = records.flatMap(({ host, data }, place): Answered[] => {
     if (data === undefined || data.waitsFor !== undefined || /^(ERROR|FATAL|-)/.test(data.outcome)) return [];
-    const [, sqlWrite, sqlTable] = SQL.exec(data.text) ?? [];
-    const [, , redisWrite, key] = REDIS.exec(data.text) ?? [];
-    const table = sqlTable ?? key;
-    const writes = (sqlWrite ?? redisWrite) !== undefined;
-    if (table === undefined || (/(^| )0$/.test(data.outcome) && /^(ins|upd|del)/i.test(sqlWrite ?? redisWrite ?? '')))
-      return [];
-    return [{ place, session: `${host} ${data.session}`, data, table, writes }];
+    for (const store of Object.values(STORES)) {
+      const touched = store.touched(data.text, data.outcome);
+      const { mixesSessions } = store;
+      if (touched !== undefined)
+        return [{ place, session: `${host} ${data.session}`, data, mixesSessions, ...touched }];
+    }
+    return [];
   });
   const rolledBack = new Set(
     records.flatMap(({ data }) =>
@@ -68,7 +66,7 @@ function races(all: readonly Answered[]): Answered[][] {
 /** All requests of a service share its one connection to Redis, so there a race is two equal reads and then two writes. */
 function racesInOneSession(all: readonly Answered[]): Answered[][] {
   return all.flatMap((first, at) => {
-    if (first.writes || !REDIS.test(first.data.text)) return [];
+    if (first.writes || !first.mixesSessions) return [];
     const following = all.slice(at + 1, at + APART_MAX).filter(({ session }) => session === first.session);
     const second = following.find(({ table }) => table === first.table);
     if (second?.data.text !== first.data.text || second.data.outcome !== first.data.outcome) return [];

@@ -9,30 +9,25 @@ import { Postgres } from '../../servers/postgres/server.ts';
 import { scriptsOf } from '../../servers/postgres/sql-files.ts';
 import type { Server } from '../../servers/server.ts';
 import { mixString } from '../../sim/mix.ts';
-import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
-import { preparePrograms } from '../programs/prepare.ts';
 import { checkForm } from '../run/form.ts';
-import { FIRST_SEED, runOn } from '../run/system.ts';
+import { FIRST_SEED } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
+import { MIGRATE, MIGRATIONS, runMigration, SOURCE } from './migration.ts';
 import type { PostgresOptions, SqlSource } from './postgres-options.ts';
 
-const SOURCE = z.union([z.string(), z.instanceof(URL)]);
-const MIGRATE = z.union([SOURCE, z.looseObject({ entry: SOURCE })], 'expected a file, or { entry, args, env }');
 const FORM = z
   .strictObject({
     setup: z.union(
       [SOURCE, z.array(SOURCE), z.strictObject({ migrate: MIGRATE })],
       'expected SQL, the URL of a file or folder, a list of these, or { migrate }',
     ),
-    migrate: z.union([MIGRATE, z.array(MIGRATE)], 'expected a file, { entry, args, env }, or a list of these'),
+    migrate: MIGRATIONS,
     settings: z.record(z.string().regex(/^[\w.]+$/), z.union([z.string(), z.number(), z.boolean()])),
     port: z.int().min(1).max(65_535),
     bin: z.string(),
     engine: z.enum(['server', 'pglite']),
   })
   .partial();
-/** Of a failed migration's output, so many last lines are shown. */
-const LOG_LINES = 15;
 /** Nearly all preparations take less virtual time than this. */
 const SETUP_MS = 1_000;
 const MIGRATION_MS = 10_000;
@@ -50,6 +45,7 @@ export async function preparePostgres(
   const migrate = isProgram ? setup.migrate : options.migrate;
   const scripts = isProgram ? [] : [setup].flat().flatMap((source: SqlSource) => scriptsOf(source));
   const programs = [migrate ?? []].flat();
+  const migrated = { definedBy: 'postgres', host, url: `postgres://postgres@${host}/postgres` };
   const installed = options.engine === 'pglite' ? undefined : install(options.bin, settings);
   const setUp = async (startUnixMs: number): Promise<Postgres> => {
     installed?.daemon.stop();
@@ -59,7 +55,7 @@ export async function preparePostgres(
     for (const [index, program] of programs.entries()) {
       // With a seed of its own, no run generates a migrated row's UUID again.
       const own = { startTime: new Date(server.unixMs), [FIRST_SEED]: mixString(index, `migration of ${host}`) >>> 0 };
-      await server.migrate(() => runMigration(host, server, program, { ...loading, ...own }));
+      await server.migrate(() => runMigration(migrated, server, program, { ...loading, ...own }));
     }
     return server;
   };
@@ -73,32 +69,4 @@ export async function preparePostgres(
     installed?.daemon.stop();
     throw error;
   }
-}
-
-/** Preparing a system runs it once without faults. Here that run is the migration. Returns the digest of its code and trace. */
-async function runMigration(
-  host: string,
-  server: Server,
-  program: Entry | Program,
-  shared: Partial<SystemDefinition> & { readonly [FIRST_SEED]: number },
-): Promise<string> {
-  const client = `${host}-migration`;
-  let hasEnded = false;
-  const system = await preparePrograms('migration', {
-    services: { [host]: { server: 'postgres', prepare: async () => server } },
-    clients: { [client]: program },
-    faults: [],
-    ...shared,
-    atEnd() {
-      hasEnded = true;
-    },
-  });
-  if (hasEnded) return system.digest ?? '';
-  const { result, subject } = await runOn(system, system.draw(shared[FIRST_SEED]), { recording: false });
-  const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
-  const lines = subject.evidence.logs(subject.evidence.machine(client).id).slice(-LOG_LINES);
-  throw new UserError(
-    [`postgres: the migration of ${host} fails: ${[site, ...Object.values(args)].join(', ')}`, ...lines].join('\n  '),
-    `correct it; it reaches the database as postgres://postgres@${host}/postgres, and must end by itself`,
-  );
 }

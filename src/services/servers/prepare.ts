@@ -2,6 +2,7 @@ import type { System } from '../../engine/system.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { faultKindOf, type Passage } from '../../servers/faults.ts';
 import { requireSpace } from '../../servers/space.ts';
+import { STORES } from '../../servers/stores.ts';
 import type { Definition } from '../definition.ts';
 import type { Baseline } from '../run/draw.ts';
 import { startMsOf } from '../run/form.ts';
@@ -11,7 +12,8 @@ import { isServerPart, type LoadingOptions } from './definition.ts';
 import { serverFaultGenerator } from './draw.ts';
 import type { PlacedServer } from './run.ts';
 
-const isServerFault = (kind: unknown): boolean => /^(postgres|redis|outside)\./.test(String(kind));
+const isServerFault = (kind: unknown): boolean =>
+  [...Object.keys(STORES), 'outside'].some((name) => String(kind).startsWith(`${name}.`));
 
 /** The definition with only the faults that any host can suffer. Its form has not been checked yet. */
 export function withGeneralFaults<Given extends Definition<unknown>>(definition: Given): Given {

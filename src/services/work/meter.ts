@@ -83,7 +83,8 @@ export class Meter {
 
   /** A real server or an outside API passes a point. `peer` is the host of its client. */
   passes(host: number, point: string, what: string, peer: number): void {
-    const work = workAt(point, what);
+    const definedBy = this.programs?.servers.find((server) => server.host === host)?.definedBy;
+    const work = workAt(definedBy, point, what);
     // The exporters and the operator of a scenario are not the system's work.
     if (work === undefined || (peer >= this.services && !this.clients.includes(peer))) return;
     const key = `${host} ${point} ${what}`;
@@ -96,9 +97,11 @@ export class Meter {
     if (!this.isCounting) return;
     if (isAsked || otherSinceUs < Infinity) this.reached.add(host);
     else if (open.length > 0) this.probed.add(host);
+    const { name } = this.world.machines[host]!;
+    if (!this.used.has(host) && definedBy !== undefined) this.count('store', `${name} ${definedBy}`);
     this.used.add(host);
     this.hasEffects ||= host >= this.services;
-    for (const counted of work.counted) this.count(counted, this.world.machines[host]!.name);
+    for (const counted of work.counted) this.count(counted, name);
     if (work.changesData) this.changed(open);
   }
 

@@ -1,0 +1,14 @@
+import { POSTGRES_STORE } from './postgres/store.ts';
+import { REDIS_STORE } from './redis/store.ts';
+import type { Store } from './store.ts';
+
+/** Each database by the name of the function that defines it. The names of its faults begin with the same word. */
+export const STORES = {
+  postgres: POSTGRES_STORE,
+  redis: REDIS_STORE,
+} as const;
+
+export type StoreName = keyof typeof STORES;
+
+export const storeNamed = (name: string | undefined): Store | undefined =>
+  name !== undefined && Object.hasOwn(STORES, name) ? STORES[name as StoreName] : undefined;
