@@ -25,6 +25,14 @@ drawn: {seeds: 20}
 inconclusive_max: 100%
 `;
 
+/**
+ * `--for` begins at a random seed, and how many seeds fit into a time depends on the machine. One inconclusive run among
+ * a few is more than a campaign allows, so the tests name their seeds.
+ */
+function withSeeds(script: string, seeds: string): string {
+  return script.replace('--for "$FIREDRILL_FOR"', `--seeds ${seeds}`);
+}
+
 describe('examples/ci in a project that only depends on firedrill', () => {
   let project = '';
 
@@ -70,10 +78,10 @@ describe('examples/ci in a project that only depends on firedrill', () => {
 
   it('the nightly workflow of GitHub', () => {
     const summary = join(project, 'step-summary.md');
-    const env = { FIREDRILL_FOR: '2s', GITHUB_STEP_SUMMARY: summary };
+    const env = { GITHUB_STEP_SUMMARY: summary };
     const wanted = scripts(yaml('github-nightly.yml') as Workflow);
     expect(wanted).toHaveLength(4);
-    for (const script of wanted) run(script, env);
+    for (const script of wanted) run(withSeeds(script, '1..10'), env);
     expect(readFileSync(summary, 'utf8')).toContain('campaign 1 of reports/campaigns.db');
     for (const file of ['junit.xml', 'report.json']) expect(existsSync(join(project, 'reports', file))).toBe(true);
   }, 900_000);
@@ -93,8 +101,7 @@ describe('examples/ci in a project that only depends on firedrill', () => {
   it('both workflows end red for the bank that charges twice', () => {
     const env = { BANK: './bank.ts', POLICY: 'firedrill.gate.yaml', ACCEPTED: '', GITHUB_SHA: 'abc' };
     for (const name of ['github-nightly.yml', 'github-gate.yml']) {
-      // How many seeds fit into a time depends on the machine.
-      const script = scripts(yaml(name) as Workflow)[0]!.replace('--for "$FIREDRILL_FOR"', '--seeds 1..100');
+      const script = withSeeds(scripts(yaml(name) as Workflow)[0]!, '1..100');
       expect(run(script, env, 1)).toContain('charged twice');
     }
   }, 900_000);
@@ -103,11 +110,11 @@ describe('examples/ci in a project that only depends on firedrill', () => {
     type Job = { readonly script?: readonly string[]; readonly after_script?: readonly string[] };
     const jobs = yaml('gitlab.yml') as Readonly<Record<string, Job>>;
     const sha = '0123abcd'.repeat(5);
-    const env = { FIREDRILL_FOR: '2s', POLICY: 'small.yaml', CI_COMMIT_SHA: sha };
+    const env = { POLICY: 'small.yaml', CI_COMMIT_SHA: sha };
     for (const name of ['firedrill-nightly', 'firedrill-gate']) {
       const { script = [], after_script: after = [] } = jobs[name] ?? {};
       expect(script.length).toBeGreaterThan(0);
-      for (const line of [...script, ...after]) run(line, env);
+      for (const line of [...script, ...after]) run(withSeeds(line, '1..10'), env);
     }
   }, 900_000);
 });
