@@ -49,11 +49,11 @@ export function foundInstructions(runs: readonly JudgedRun[]): FoundRun[] {
 
 /** Each safe variant that was held to pass, with whether all its runs did. */
 export function proceduresOf(runs: readonly JudgedRun[]): { procedure: Procedure | undefined; passed: boolean }[] {
-  const safe = runs.filter(({ result: { plan, verdict }, expected, observed }) => {
-    // A run without its faults or steps must not end well. It says nothing about the procedure.
-    const isControl =
+  const safe = runs.filter(({ result: { plan, verdict }, expected, observed, isControl }) => {
+    // Stored reports do not mark their controls, but only a control is expected to end badly.
+    const endsAsControl =
       expected && (verdict === 'inconclusive' || (verdict === 'failed' && plan.expectedFailure === null));
-    return plan.variant === 'safe' && observed !== true && !isControl;
+    return plan.variant === 'safe' && observed !== true && isControl !== true && !endsAsControl;
   });
   return [...Map.groupBy(safe, ({ result: { plan } }) => `${plan.scenario} ${plan.profile}`).values()].map((group) => ({
     procedure: group[0]!.procedure,

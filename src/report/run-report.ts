@@ -10,6 +10,8 @@ export interface JudgedRun {
   readonly expected: boolean;
   /** Nothing is declared for this run (R30): it shows what happens. */
   readonly observed?: boolean;
+  /** It ran without its faults or its steps, so even a pass says nothing about its procedure. */
+  readonly isControl?: boolean;
   readonly wallMs: number;
   /** The bundle that was written for it; null for none. */
   readonly bundle: string | null;

@@ -220,6 +220,8 @@ describe('--without', () => {
       'fake-sometimes safe 1 failed',
       'fake-raft safe 1 passed',
     ]);
+    // An incident that heals alone shows nothing about the procedure that was left out.
+    expect(document.systems).toMatchObject([{ procedures: 0, passed: 0 }]);
   });
 });
 

@@ -76,7 +76,7 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
     progress.end();
   }
   const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
-  const judged = plain.map((each, index) => ({ ...each, ...described[index] }));
+  const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
   report(judged, divergences, { json: options.json, isBrief }, out);
   if (isBrief) {
     const { writeOwnReport } = await import('../report/of-runs.ts');
