@@ -14,7 +14,7 @@ const PARENT_LENGTH_MAX = 40;
  * This shell waits until its standard input closes, which it does however this process ends. It then removes our folders,
  * and what we were writing to the cache. It does so several times, because servers and `initdb` may still be writing.
  */
-const CLEANER = `read -r _; for _ in 1 2 3; do rm -rf "$1"* \${2:+"$2"/postgresql-*."$3" "$2"/*.so."$3"}; sleep 1; done`;
+const CLEANER = `read -r _; for _ in 1 2 3; do rm -rf "$1"* \${2:+"$2"/database-*."$3" "$2"/library-*."$3"}; sleep 1; done`;
 
 const own: string[] = [];
 

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
 import { findBinary } from '../../src/servers/binaries.ts';
@@ -75,6 +76,19 @@ describe('the real machine', () => {
     second.owner.kill('SIGINT');
     expect(existsSync(first.folder)).toBe(false);
     await vi.waitFor(() => expect([existsSync(second.folder), worksIn(second.folder)]).toEqual([false, []]), 20_000);
+  });
+
+  it.runIf(process.platform === 'linux')('keeps no half-written entry of the cache after kill -9', async () => {
+    const cache = join(daemon.options.folder, 'cache');
+    vi.stubEnv('FIREDRILL_CACHE', cache);
+    const { owner } = await startOwner();
+    for (const name of ['database-15.1-key', 'library-link-key.so'])
+      for (const end of ['', `.${owner.pid}`]) mkdirSync(join(cache, name + end), { recursive: true });
+    owner.kill('SIGKILL');
+    await vi.waitFor(
+      () => expect(readdirSync(cache).sort()).toEqual(['database-15.1-key', 'library-link-key.so']),
+      20_000,
+    );
   });
 
   it('says how to install a missing server or compiler', () => {

@@ -18,6 +18,7 @@ const setup = `CREATE TABLE t (n int); CREATE EXTENSION pg_stat_statements;
   CREATE TABLE born AS SELECT now() AS at;
   ALTER DATABASE postgres SET lock_timeout = 1234;
   ALTER SYSTEM SET max_prepared_transactions = 7;
+  ALTER ROLE postgres SET log_min_duration_statement = 100;
   ALTER SYSTEM SET autovacuum = on;`;
 const settings = { shared_preload_libraries: 'pg_stat_statements', checkpoint_timeout: '1min' };
 
@@ -36,6 +37,7 @@ it.each([
   ['SELECT host(inet_client_addr()) AS a, inet_server_port()', '[["10.0.0.2",5432]]'],
   ['SELECT count(DISTINCT clock_timestamp())::int FROM generate_series(1, 50)', '[[50]]'],
   ["SELECT at < '2026-02-06 10:00Z' FROM born", '[[true]]'],
+  ["SELECT bool_and(modification BETWEEN now() - interval '1s' AND now()) FROM pg_ls_waldir()", '[[true]]'],
   ['SELECT sum(total_exec_time) > 0 FROM pg_stat_statements', '[[true]]'],
   ["SELECT name FROM pg_settings WHERE setting || coalesce(sourcefile, '') LIKE '%firedrill-%'", '[]'],
 ])('%s', async (statement, answer) => {
@@ -69,13 +71,17 @@ it('repeats a fault until a leak has exhausted the pool, although the client sen
 });
 
 it('names the settings that have no effect', async () => {
-  expect((await shared.prepare('db', {})).caveat).toMatch(/not simulated: autovacuum, checkpoint_timeout\.$/);
+  expect((await shared.prepare('db', {})).caveat).toMatch(
+    /not simulated: autovacuum, checkpoint_timeout, log_min_duration_statement\.$/,
+  );
 });
 
 it.each([
   ['slowReader', ['[["active","ClientWrite"]]', '[["idle","ClientRead"]]']],
   ['terminatedCopy', ['[]']],
   ['goneClient', ['[]']],
+  ['goneAfterPipelining', ['[]']],
+  ['awaitedTermination', ['[[true]]']],
 ])('%s', async (name, logs) => {
   expect(await logsOf({ entry: fixture('edges.mjs'), args: [name] })).toEqual(logs);
 });
@@ -113,6 +119,14 @@ it('empties an unlogged table that the program has created at the last restart',
   let rows: unknown;
   await run(asking('CREATE UNLOGGED TABLE u AS SELECT 1'), { atEnd: ({ sql }) => void (rows = sql('db', 'TABLE u')) });
   expect(rows).toEqual([]);
+});
+
+it('also empties an unlogged table that was created before an earlier crash of the host', async () => {
+  let rows: unknown;
+  const app = asking('CREATE UNLOGGED TABLE u (n int)', '3000', 'connect', 'INSERT INTO u VALUES (1)');
+  const strikes = [{ fault: 'process.crash', host: 'db', atMs: 500 }] as const;
+  const logs = await logsOf(app, { strikes, atEnd: ({ sql }) => void (rows = sql('db', 'TABLE u')) });
+  expect([logs, rows]).toEqual([['[]', '[]'], []]);
 });
 
 it('loses in a failover what was committed after the replica fell behind, and the next run starts afresh', async () => {

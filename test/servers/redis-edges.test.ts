@@ -30,9 +30,21 @@ it('drops a client that has vanished after twice tcp-keepalive', async () => {
   expect(await logsOf('countClients', more, { config: { 'tcp-keepalive': 9 } })).toEqual(['2', '1']);
 });
 
+// By its default rules Redis takes a snapshot after five minutes and 100 changes.
+it.each([
+  ['process.crash', 299_000, ':0'],
+  ['process.crash', 302_000, ':100'],
+  ['redis.down', 302_000, ':100'],
+] as const)('has the snapshot that was due when %s hits an idle server at %d ms', async (fault, atMs, keys) => {
+  const strikes = [{ fault, host: 'cache', atMs }];
+  expect(await logsOf('hundredKeys', { strikes }, { persist: 'rdb' })).toEqual([keys]);
+});
+
 it('names the settings that have no effect', async () => {
-  const part = redis({ config: { 'slowlog-log-slower-than': 10, hz: 20 } });
-  expect((await part.prepare('cache', { cache: part })).caveat).toMatch(/not simulated: slowlog-log-slower-than\.$/);
+  const part = redis({ config: { 'slowlog-log-slower-than': 10, hz: 20, 'aof-load-truncated': 'no' } });
+  expect((await part.prepare('cache', { cache: part })).caveat).toMatch(
+    /not simulated: slowlog-log-slower-than, aof-load-truncated\.$/,
+  );
 });
 
 it('aims runs at an expiry, at a reconnect and at a repeated fault, and fails over only on request', async () => {

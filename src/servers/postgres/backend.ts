@@ -8,9 +8,20 @@ import { NO_BYTES } from './wire.ts';
 
 export const SIGNAL = { hangUp: 1, interrupt: 2, terminate: 15 } as const;
 
+/** Files that a restart treats otherwise than the end of all sessions does. */
+export const WRITTEN = { unloggedTable: 1, settings: 2 } as const;
+
 const ORDER_BYTES = 80;
 const REPORT_BYTES = 64;
-const FLAG = { isClientGone: 1, freeze: 2, namesBlockers: 4, isReset: 8, isFull: 16, isStandby: 32 } as const;
+const FLAG = {
+  isClientGone: 1,
+  freeze: 2,
+  namesBlockers: 4,
+  isReset: 8,
+  isFull: 16,
+  isStandby: 32,
+  hasHungUp: 64,
+} as const;
 const REASONS = ['reads', 'waits', 'commits', 'exits', 'unsupported', 'pauses', 'writes'] as const;
 const WORD = 2 ** 32;
 
@@ -25,6 +36,8 @@ export interface Order extends Clock {
   /** A bit for each signal. */
   readonly signals?: number;
   readonly isClientGone?: boolean;
+  /** The client has closed its end. Unlike with `isClientGone`, some of its messages may still be unread. */
+  readonly hasHungUp?: boolean;
   readonly isReset?: boolean;
   /** The client has not read what it was sent, so a backend that writes more must wait. */
   readonly isFull?: boolean;
@@ -50,8 +63,8 @@ export interface Report {
   readonly elapsedUs?: number;
   /** The socket's options, as the session's settings have made them. */
   readonly probing?: Probing;
-  /** It has written something that a restart treats otherwise than the end of all sessions does. */
-  readonly needsRecovery?: boolean;
+  /** The bits of `WRITTEN`. */
+  readonly written?: number;
   /** The points inside statements that it has passed, and how many of them were before writing a row. */
   readonly points?: number;
   readonly writes?: number;
@@ -106,6 +119,7 @@ function encode({ pid, seed, startedWallUs, isStandby, ends = [LOCAL, LOCAL] }: 
   const flags =
     (order.isClientGone ? FLAG.isClientGone : 0) |
     (order.namesBlockers ? FLAG.namesBlockers : 0) |
+    (order.hasHungUp ? FLAG.hasHungUp : 0) |
     (order.isReset ? FLAG.isReset : 0) |
     (order.isFull ? FLAG.isFull : 0) |
     (isStandby ? FLAG.isStandby : 0);
@@ -142,7 +156,7 @@ function decode(bytes: Buffer): Report {
       userTimeoutUs: bytes.readUInt32LE(44) * MS,
     },
     elapsedUs: bytes.readUInt32LE(48),
-    needsRecovery: bytes.readUInt32LE(52) !== 0,
+    written: bytes.readUInt32LE(52),
     points: bytes.readUInt32LE(56),
     writes: bytes.readUInt32LE(60),
   };

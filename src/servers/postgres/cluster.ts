@@ -1,4 +1,5 @@
-import { globSync } from 'node:fs';
+import { globSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
 import type { Link } from '../daemon.ts';
 import { type Backend, exchange, freezeOrder, type Identity } from './backend.ts';
@@ -60,12 +61,22 @@ export class Cluster implements Engine {
       this.parent = null;
     });
     this.isJournaling = false;
-    this.hasUnloggedTables = globSync('data/base/*/*_init', { cwd: daemon.options.folder }).length > 0;
+    this.hasUnloggedTables = this.unloggedMarks().length > 0;
   }
 
   /** Kills every process. The next connection finds a server that has gone through real crash recovery. */
   crash(): void {
     this.step(() => this.kill());
+  }
+
+  /** A clean shutdown needs the checkpointer. So the server recovers, while nothing marks a table as unlogged. */
+  restart(): void {
+    this.step(() => {
+      const marks = this.unloggedMarks();
+      for (const path of marks) renameSync(path, `${path}-hidden`);
+      this.start(this.recovery);
+      for (const path of marks) renameSync(`${path}-hidden`, path);
+    });
   }
 
   replicate(): () => void {
@@ -91,6 +102,11 @@ export class Cluster implements Engine {
         });
       },
     };
+  }
+
+  private unloggedMarks(): string[] {
+    const { folder } = this.installed.daemon.options;
+    return globSync('data/base/*/*_init', { cwd: folder }).map((name) => join(folder, name));
   }
 
   private newLink(): Link {

@@ -14,6 +14,8 @@ export interface Engine {
   freeze(): void;
   /** Ends every session at once. The next connection finds a server that has recovered. */
   crash(): void;
+  /** Starts the server anew without emptying unlogged tables. All pages must have been written. */
+  restart?(): void;
   /** Copies the files, as a replica has them. The result crashes the server, and puts the copy in their place. */
   replicate?(): () => void;
   connect(identity: Identity): Backend;

@@ -3,7 +3,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';
 import { asAdmin, type Row, SqlError, shortened } from './admin.ts';
-import { type Clock, type Report, SIGNAL } from './backend.ts';
+import { type Clock, type Report, SIGNAL, WRITTEN } from './backend.ts';
 import { PostgresData } from './data.ts';
 import type { Engine } from './engine.ts';
 import { FAULT, POINT } from './faults.ts';
@@ -21,8 +21,6 @@ const POSTMASTER_PID = 1;
 const RECOVERY_US_MAX = 50 * MS;
 const STARTING_UP = ['57P03', 'the database system is starting up'] as const;
 const TOO_MANY = ['53300', 'sorry, too many clients already'] as const;
-/** PostgreSQL's default `superuser_reserved_connections`. Every user is a superuser here, so the operator's tools get them. */
-const RESERVED_SLOTS = 3;
 const RESERVED = [
   '53300',
   'remaining connection slots are reserved for non-replication superuser connections',
@@ -46,6 +44,10 @@ export interface RunState {
   readonly walWriterUs: Us;
   /** `authentication_timeout`: a connection that has not asked for a session by then is closed. */
   readonly authenticationUs: Us;
+  /** `superuser_reserved_connections`. Every user is a superuser here, so the operator's tools get them. */
+  readonly reservedSlots: number;
+  /** The bits of `WRITTEN` that any backend of the run has reported. */
+  written: number;
   /** The database that `sql()` asks when no program has connected. */
   readonly usualDatabase: string;
   readonly counts: { starts: number; sessions: number; transactions: number };
@@ -69,7 +71,6 @@ export class PostgresProcess implements ServerProcess, Postmaster {
   /** The end of the latest asynchronous commit that is not on disk yet, or 0. */
   private unflushedLsn = 0;
   private hasReloaded = false;
-  private needsRecovery = false;
   /** The latest time that a backend has seen, on the monotonic clock. A long statement takes it ahead of the host's. */
   private seenUs: Us = 0;
 
@@ -106,9 +107,9 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     return ++this.run.counts.transactions;
   }
 
-  reported({ signals, unflushedLsn, elapsedUs = 0, needsRecovery = false }: Report): void {
+  reported({ signals, unflushedLsn, elapsedUs = 0, written = 0 }: Report): void {
     this.seenUs = this.clock().monotonicUs + elapsedUs;
-    this.needsRecovery ||= needsRecovery;
+    this.run.written |= written;
     for (const [pid, signal] of signals) {
       if (pid === POSTMASTER_PID && signal === SIGNAL.hangUp) this.reload();
       else if (signal > 0) this.open.get(this.numberOf(pid))?.signal(signal);
@@ -146,10 +147,14 @@ export class PostgresProcess implements ServerProcess, Postmaster {
       return;
     }
     // With every commit on disk, recovery gives the same data as ending all sessions, and costs more than a whole run.
-    const hasNothingToLose = this.unflushedLsn === 0 && !this.needsRecovery && !this.run.engine.hasUnloggedTables;
-    const sessions = [...this.open.values()];
-    const maySkipRecovery = this.run.isMigration || (this.host.isHealed && hasNothingToLose);
-    if (!maySkipRecovery || !sessions.every((session) => session.dismiss())) this.crash();
+    const { written, engine, isMigration } = this.run;
+    const hasNothingToLose = this.unflushedLsn === 0 && written === 0 && !engine.hasUnloggedTables;
+    // A server that exits by itself was shut down in order. It loses nothing, and its next start needs no recovery.
+    const isClean = cause === 'exit' && !this.isEmbedded;
+    const maySkipRecovery = isMigration || isClean || (this.host.isHealed && hasNothingToLose);
+    const hasEnded = maySkipRecovery && [...this.open.values()].every((session) => session.dismiss());
+    if (isClean && this.unflushedLsn > 0) this.flushAsAdmin(this.unflushedLsn);
+    if (!hasEnded || (isClean && written & WRITTEN.settings)) this.crash();
   }
 
   load(script: Script, database?: string): void {
@@ -220,7 +225,11 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     if (unflushedLsn === 0) return;
     const idle = [...this.open.values()].find(({ reason, cancelKey }) => reason === 'reads' && cancelKey.length > 0);
     if (idle !== undefined) idle.flush(unflushedLsn);
-    else asAdmin(this.run.engine, ADMIN_DATABASE, this.clock(), (admin) => admin.flush(unflushedLsn));
+    else this.flushAsAdmin(unflushedLsn);
+  }
+
+  private flushAsAdmin(lsn: number): void {
+    asAdmin(this.run.engine, ADMIN_DATABASE, this.clock(), (admin) => admin.flush(lsn));
   }
 
   private crash(): void {
@@ -283,7 +292,8 @@ export class PostgresProcess implements ServerProcess, Postmaster {
     if (rejection !== undefined) return this.reject(end, rejection[0], rejection[1]);
     if (this.open.size >= run.connectionsMax) return this.reject(end, ...TOO_MANY);
     const mayUseReserved = !host.isOperated || OPERATORS_TOOLS.test(options.get('application_name') ?? '');
-    if (!mayUseReserved && this.open.size >= run.connectionsMax - RESERVED_SLOTS) return this.reject(end, ...RESERVED);
+    if (!mayUseReserved && this.open.size >= run.connectionsMax - run.reservedSlots)
+      return this.reject(end, ...RESERVED);
     if (!/^(false|off|no|0|)$/.test(options.get('replication') ?? '')) {
       host.unsupported('a replication connection to PostgreSQL', '', 'do without it under test');
       return null;

@@ -13,6 +13,12 @@ const TRANSACTION_CONTROL = /^(BEGIN|START|COMMIT|END|ROLLBACK(?!\s+TO)|ABORT)\b
 const NEEDS_OWN_TRANSACTION = ['25001', '55P04', '2D000', '55006'];
 /** What a newer pg_dump writes for the session or the planner, and an older server does not know. */
 const OF_NEWER_DUMPS = /^SET transaction_timeout = 0;|^SELECT \* FROM pg_catalog\.pg_restore_\w+_stats\(/;
+/** For each sequence that the session may set, a query that returns the statement which sets it to its present value. */
+const SEQUENCE_READS = `SELECT format(
+    'SELECT format(''SELECT setval(%s, %%s, %%L)'', last_value, is_called) AS sql FROM %s', oid, oid::regclass) AS sql
+  FROM pg_class WHERE CASE WHEN relkind = 'S' THEN has_schema_privilege(relnamespace, 'USAGE')
+    AND has_sequence_privilege(oid, 'SELECT') AND has_sequence_privilege(oid, 'UPDATE') END`;
+const NAMED_DATABASE = /^(?:ALTER|(?:GRANT|REVOKE|COMMENT)\b[^;]*?\bON)\s+DATABASE\s+(?:"([^"]+)"|(\w+))/i;
 
 /** A part of a script that runs in one session. `database` is the one that psql's `\connect` has named. */
 export interface Section {
@@ -32,6 +38,17 @@ export function sectionsOf({ text }: Script): Section[] {
   return sections;
 }
 
+/**
+ * The database that a script configures without creating it. The file is then written for a container that has made this
+ * database, and runs in it.
+ */
+export function assumedDatabase(sections: readonly Section[]): string | undefined {
+  const texts = sections.flatMap(({ pieces }) => pieces.map(({ text }) => text));
+  if (sections.length > 1 || texts.some((text) => /^CREATE\s+DATABASE\b/i.test(text))) return undefined;
+  const [, name, word] = texts.map((text) => NAMED_DATABASE.exec(text)).find(Boolean) ?? [];
+  return name ?? word?.toLowerCase();
+}
+
 export function runScript(
   admin: Admin,
   script: Script,
@@ -41,9 +58,13 @@ export function runScript(
   const own = (text: string): Piece => ({ from: script.text.trimEnd().length, text, copyData: '' });
   let list = mayWrap ? [own('BEGIN'), ...pieces, own('COMMIT')] : [...pieces];
   // After an error that can be dealt with, the transaction in which it came is run again.
-  for (let at = 0, beganAt = 0; at < list.length; at++) {
+  const mayUseSequences = /\b(INSERT|COPY|nextval)\b/i.test(script.text);
+  for (let at = 0, beganAt = 0, rewind = ''; at < list.length; at++) {
     const piece = list[at]!;
-    if (!admin.isInTransaction) beganAt = at;
+    if (!admin.isInTransaction) {
+      beganAt = at;
+      rewind = mayUseSequences && /^(BEGIN|START)\b/i.test(piece.text) ? rewindingSequences(admin) : '';
+    }
     const error = attempt(admin, script, piece);
     if (error === null) continue;
     if (admin.isInTransaction) admin.query('ROLLBACK');
@@ -51,8 +72,18 @@ export function runScript(
       list = list.slice(1, -1);
     else if (isNeedless(piece, error)) list = list.with(at, { ...piece, text: '' });
     else if (!createsMissingRole(admin, script, error)) throw rejection(script, piece, error);
+    if (rewind !== '') admin.query(rewind);
     at = beganAt - 1;
   }
+}
+
+/** The SQL that sets all sequences back to where they are now. A rollback does not, so rows would get other ids. */
+function rewindingSequences(admin: Admin): string {
+  const reads = admin.query(SEQUENCE_READS).map((row) => row['sql']);
+  return admin
+    .query(reads.join(' UNION ALL '))
+    .map((row) => row['sql'])
+    .join(';');
 }
 
 function attempt(admin: Admin, script: Script, piece: Piece): SqlError | null {
@@ -113,6 +144,8 @@ function rejection(script: Script, piece: Piece, error: SqlError): UserError {
 function remedyFor(script: Script, { text }: Piece, { sqlState }: SqlError): string {
   if (/^CREATE EXTENSION\b/i.test(text) && /^(0A000|58P01)$/.test(sqlState))
     return 'install the extension for the PostgreSQL of this machine';
+  if (/\$\{[\w:.-]+\}/.test(text) && sqlState.startsWith('42'))
+    return 'placeholders are not filled in; put the value in, or read the file and give `setup` the finished text';
   const version = /^-- Dumped (?:from database|by pg_dump) version (\d+)/m.exec(script.text)?.[1];
   if (version === undefined) return 'correct the statement';
   if (/^(DROP|ALTER .* DROP)\b/i.test(text)) return 'dump it without --clean, or add --if-exists';

@@ -1,22 +1,25 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import type { Server, ServerFault, ServerRun } from '../server.ts';
-import { type Admin, asAdmin, SqlError } from './admin.ts';
+import { type Admin, asAdmin, quoted, SqlError } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
 import { FAULT, FAULTS } from './faults.ts';
 import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate } from './names.ts';
 import { PostgresProcess } from './process.ts';
-import { runScript, sectionsOf } from './scripts.ts';
+import { assumedDatabase, runScript, sectionsOf } from './scripts.ts';
 import { connectionsMax, notSimulated, type Settings } from './settings.ts';
 import type { Script } from './sql-files.ts';
 
 const WARM_UP = 'EXPLAIN SELECT count(*) + 1 FROM pg_class JOIN pg_index ON indrelid = oid WHERE relname = now()::text';
 const ALTERED = "SELECT name, setting FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf'";
+const OF_ROLES_AND_DATABASES = `SELECT DISTINCT split_part(line, '=', 1) AS name, '' AS setting
+  FROM pg_db_role_setting, unnest(setconfig) AS line ORDER BY 1`;
 const microsecondsOf = (name: string): string =>
   `(extract(epoch FROM current_setting('${name}')::interval) * 1e6)::int8`;
 const TIMES = `SELECT ${microsecondsOf('wal_writer_delay')} AS "walWriterUs",
-  ${microsecondsOf('authentication_timeout')} AS "authenticationUs"`;
+  ${microsecondsOf('authentication_timeout')} AS "authenticationUs",
+  current_setting('superuser_reserved_connections')::int - 1 AS "reservedSlots"`;
 const NEED_PROCESSES: readonly string[] = [FAULT.crash, FAULT.slow, FAULT.failover];
 
 export interface Configuration {
@@ -40,7 +43,7 @@ export class Postgres implements Server {
   private readonly engine: Engine;
   private readonly port: number;
   private readonly settings: Settings;
-  private times = { walWriterUs: 0, authenticationUs: 0 };
+  private times = { walWriterUs: 0, authenticationUs: 0, reservedSlots: 0 };
   /** It moves on with the work of the preparation. */
   private clock: Clock;
   private logins: readonly Login[] = [];
@@ -100,7 +103,16 @@ export class Postgres implements Server {
     const names = new Names(engine, this.logins);
     const isLatest = (): boolean => this.names === names;
     const counts = { starts: 0, sessions: 0, transactions: 0 };
-    const run = { engine, names, ...listening, usualDatabase: this.database, counts, isMigration, isLatest };
+    const run = {
+      engine,
+      names,
+      ...listening,
+      usualDatabase: this.database,
+      counts,
+      isMigration,
+      isLatest,
+      written: 0,
+    };
     this.names = names;
     return {
       start: (host) => {
@@ -125,7 +137,10 @@ export class Postgres implements Server {
   private setUp(given: Script): void {
     // PGlite cannot undo SET with a transaction, so there each statement runs alone.
     const script = this.engine.isEmbedded ? { ...given, isAtomic: false } : given;
-    for (const { database = this.database, pieces } of sectionsOf(script)) {
+    const sections = sectionsOf(script);
+    const assumed = this.engine.isEmbedded || this.database !== 'postgres' ? undefined : assumedDatabase(sections);
+    if (assumed !== undefined) this.moveTo(assumed);
+    for (const { database = this.database, pieces } of sections) {
       try {
         this.admin(database, (admin) => runScript(admin, script, pieces));
       } catch (error) {
@@ -134,6 +149,15 @@ export class Postgres implements Server {
       }
       if (database !== 'postgres' && database !== ADMIN_DATABASE) this.database = database;
     }
+  }
+
+  /** Unless the database exists, it becomes a copy of what has been set up so far, and the set-up goes on there. */
+  private moveTo(database: string): void {
+    this.admin(ADMIN_DATABASE, (admin) => {
+      if (admin.query('SELECT FROM pg_database WHERE datname = $1::name', [database]).length > 0) return;
+      admin.query(`CREATE DATABASE ${quoted(database)} TEMPLATE postgres STRATEGY file_copy`);
+      this.database = database;
+    });
   }
 
   /** The roles that exist only because a login or a dump has named them, up to the present run. Each is a superuser. */
@@ -155,10 +179,13 @@ export class Postgres implements Server {
   private applySettings(): void {
     const rows = this.admin(ADMIN_DATABASE, (admin) => admin.query(ALTERED));
     if (rows.length > 0) {
+      // Copying the template has written the pages of unlogged tables, which a checkpoint leaves out.
       this.admin(ADMIN_DATABASE, (admin) => admin.query('CHECKPOINT'));
-      this.engine.crash();
+      this.engine.restart?.();
     }
-    const ignored = notSimulated(this.settings, Object.fromEntries(rows.map((row) => [row['name'], row['setting']])));
+    const ofSessions = this.admin(ADMIN_DATABASE, (admin) => admin.query(OF_ROLES_AND_DATABASES));
+    const altered = Object.fromEntries([...rows, ...ofSessions].map((row) => [row['name'], row['setting']]));
+    const ignored = notSimulated(this.settings, altered);
     if (ignored.length > 0) this.caveat = `These settings of PostgreSQL are not simulated: ${ignored.join(', ')}.`;
   }
 

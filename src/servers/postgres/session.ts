@@ -234,6 +234,7 @@ export class Session {
       stallUs,
       flushLsn,
       isClientGone,
+      hasHungUp: this.hasClientEnded,
       isReset: this.isReset,
       isFull: this.end.isFull,
       pauseAt: this.choosePause(),

@@ -48,9 +48,11 @@ const DEFAULTS: Readonly<Record<string, string>> = {
 const OF_THE_MACHINE =
   /^(data_directory|(hba|ident|config|external_pid)_file|include(_dir|_if_exists)?|log_destination|syslog_\w+|ssl_\w+|krb_\w+|unix_socket_\w+|bonjour\w*)$/;
 
-/** These steer background processes, replication or the writes to a real disk, none of which a simulation has. */
+/** These steer background processes, replication, the writes to a real disk or the server's own log, none of which a simulation has. */
 const WITHOUT_EFFECT =
-  /^(autovacuum_\w+|bgwriter_\w+|checkpoint_\w+|archive_\w+|restore_command|recovery_\w+|primary_\w+|hot_standby\w*|max_standby_\w+|wal_(sender|receiver|retrieve|summary)_\w+|summarize_wal|idle_replication_slot_timeout|max_parallel_\w+|io_workers|commit_(delay|siblings)|wal_sync_method|wal_writer_flush_after|backend_flush_after|full_page_writes|data_sync_retry|min_wal_size|restart_after_crash|log_hostname|reserved_connections)$/;
+  /^(autovacuum_\w+|bgwriter_\w+|checkpoint_\w+|archive_\w+|restore_command|recovery_\w+|primary_\w+|hot_standby\w*|max_standby_\w+|wal_(sender|receiver|retrieve|summary)_\w+|summarize_wal|idle_replication_slot_timeout|max_parallel_\w+|io_workers|commit_(delay|siblings)|wal_sync_method|wal_writer_flush_after|backend_flush_after|full_page_writes|data_sync_retry|min_wal_size|restart_after_crash|log_(?!timezone)\w+|reserved_connections|(synchronized_standby|sync_replication)_slots|promote_trigger_file|max_sync_workers_per_subscription)$/;
+
+const SLOTS = /^(max|superuser_reserved)_connections$/;
 
 /** The libraries of PostgreSQL itself that need no background worker. */
 const WORKS_IN_BACKENDS = /^(pg_stat_statements|auto_explain|passwordcheck|auth_delay|plpgsql|)$/;
@@ -88,9 +90,9 @@ export function configText(settings: Settings): string {
     .join('');
 }
 
-/** The names of the settings that change nothing in a simulation. `altered` are those of ALTER SYSTEM. */
+/** The names of the settings that change nothing in a simulation. `altered` are those of ALTER SYSTEM, ROLE and DATABASE. */
 export function notSimulated(settings: Settings, altered: Settings): string[] {
-  const overridden = Object.keys(altered).filter((name) => Object.hasOwn(FIXED, name) || name === 'max_connections');
+  const overridden = Object.keys(altered).filter((name) => Object.hasOwn(FIXED, name) || SLOTS.test(name));
   const idle = [...entriesOf(settings), ...entriesOf(altered)].flatMap(([name, value]) => {
     if (name !== 'shared_preload_libraries') return OF_THE_MACHINE.test(name) || WITHOUT_EFFECT.test(name) ? name : [];
     const others = value.split(/[\s,"]+/).filter((library) => !WORKS_IN_BACKENDS.test(library));

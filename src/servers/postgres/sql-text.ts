@@ -12,6 +12,9 @@ export interface Piece {
 const TOKEN =
   /--.*|\/\*|[eE]'(?:[^'\\]|\\[\s\S]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\w]*)?\$)[\s\S]*?\1|\\.*|[\p{L}\w][\p{L}\w$]*|\S/gmu;
 
+/** The rest of the statement's line, and then the data. As in psql, the end of the file ends it too. */
+const COPY_DATA = /^.*\r?\n([\s\S]*?)(?:^\\\.\r?$|(?![\s\S]))/m;
+
 export function piecesOf(text: string): Piece[] {
   const tokens = new RegExp(TOKEN);
   const pieces: Piece[] = [];
@@ -19,6 +22,11 @@ export function piecesOf(text: string): Piece[] {
   for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
     const token = match[0].toUpperCase();
     if (token === '/*') tokens.lastIndex = endOfComment(text, tokens.lastIndex);
+    // drizzle-kit splits a file at this comment, so the statement before it needs no semicolon.
+    if (token.startsWith('--> STATEMENT-BREAKPOINT') && from >= 0 && depth === 0) {
+      pieces.push({ from, text: text.slice(from, match.index), copyData: '' });
+      from = -1;
+    }
     if (token === '/*' || token.startsWith('--')) continue;
     if (token.startsWith('\\')) {
       pieces.push({ from: match.index, text: match[0].trim(), copyData: '' });
@@ -31,7 +39,7 @@ export function piecesOf(text: string): Piece[] {
     if (token !== ';' || depth > 0) continue;
     const statement = text.slice(from, tokens.lastIndex);
     const isCopy = /^COPY\b.*\bFROM\s+stdin\b/is.test(statement);
-    const data = isCopy ? /^.*\r?\n([\s\S]*?)^\\\.\r?$/m.exec(text.slice(tokens.lastIndex)) : null;
+    const data = isCopy ? COPY_DATA.exec(text.slice(tokens.lastIndex)) : null;
     tokens.lastIndex += data?.[0].length ?? 0;
     pieces.push({ from, text: statement, copyData: data?.[1] ?? '' });
     from = -1;

@@ -47,6 +47,12 @@ export class Alarm {
     });
   }
 
+  /** Whether the server sleeps through timers that would have taken a snapshot, had one been due. */
+  get maySkipSnapshot(): boolean {
+    const { persist, config } = this.settings;
+    return (persist === 'rdb' || 'save' in config) && !this.isExact && this.dueUs > this.host.monotonicUs();
+  }
+
   cancel(): void {
     this.timer?.close();
     this.dueUs = Infinity;

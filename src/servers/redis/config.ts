@@ -8,9 +8,9 @@ export const PORT = 6379;
 export const FIXED_SETTINGS =
   /^(port|bind|unixsocket.*|tls-.*|rdma-.*|dir|logfile|pidfile|dbfilename|append(dir|file)name|aclfile|include|loadmodule|rename-command|daemonize|supervised|syslog-.*|enable-.*|cluster-.*|io-threads.*|activedefrag|jemalloc-bg-thread|oom-score-adj.*|.*cpulist|watchdog-period|repl-diskless-.*|.*rdb-channel|dual-channel.*|set-proc-title|locale-collate)$/i;
 
-/** Commands take no time, and the simulated network has no queue of connections or marks. So these change nothing. */
+/** These change nothing: commands take no time, the network has no queue or marks, and the server gets no signal. */
 const WITHOUT_EFFECT =
-  /^(slowlog-.*|commandlog-execution-.*|latency-.*|busy-reply-threshold|lua-time-limit|tcp-backlog|socket-mark-id|bind-source-addr|repl-disable-tcp-nodelay|no-appendfsync-on-rewrite|.*-incremental-fsync|rdb-key-save-delay|key-load-delay)$/;
+  /^(slowlog-.*|commandlog-execution-.*|latency-.*|busy-reply-threshold|lua-time-limit|tcp-backlog|socket-mark-id|bind-source-addr|repl-disable-tcp-nodelay|no-appendfsync-on-rewrite|.*-incremental-fsync|shutdown-.*|loglevel|active-defrag-.*|mptcp|repl-mptcp|rdb-key-save-delay|key-load-delay)$/;
 
 /** Settings that have an option of their own. */
 const OWN_OPTION = /^(appendonly|appendfsync|replicaof|slaveof)$/i;
@@ -62,14 +62,22 @@ export function settingsOf(host: string, options: RedisOptions): Settings {
   throw new UserError(lines.join('\n'), 'docs/guides/redis.md lists the options');
 }
 
+/** With this line the server would stay down after a power loss, until somebody repairs its file. So it is left out. */
+const needsRepair = ([name, value]: [string, unknown]): boolean =>
+  name === 'aof-load-truncated' && /no/i.test(`${value}`);
+
 export function notSimulated({ config }: Settings): string[] {
-  return Object.keys(config).filter((name) => WITHOUT_EFFECT.test(name));
+  return Object.entries(config).flatMap((entry) =>
+    WITHOUT_EFFECT.test(entry[0]) || needsRepair(entry) ? entry[0] : [],
+  );
 }
 
 /** The text of redis.conf. `primaryPort` is the port of the service that `replicaOf` names. */
 export function configText({ persist, replicaOf, port, config }: Settings, primaryPort: number): string {
   const replication = replicaOf === undefined ? [] : [`replicaof ${replicaOf} ${primaryPort}`];
   const persistence = PERSISTENCE[persist].filter((line) => !('save' in config && line.startsWith('save')));
-  const own = Object.entries(config).map(([name, value]) => `${name} ${value === '' ? '""' : value}`);
+  const own = Object.entries(config)
+    .filter((entry) => !needsRepair(entry))
+    .map(([name, value]) => `${name} ${value === '' ? '""' : value}`);
   return `${[`port ${port}`, ...COMMON, ...persistence, ...replication, ...own].join('\n')}\n`;
 }

@@ -104,13 +104,19 @@ export class Front {
 
   /** Kills the real server. Its clients' connections are reset, and new ones are refused until `listen`. */
   kill(): void {
-    this.real.kill();
+    this.killProcess();
     this.alarm.cancel();
     this.listener?.close();
     this.listener = null;
     this.undelivered = [];
     for (const { end } of this.connections.values()) end.reset();
     this.connections.clear();
+  }
+
+  /** A snapshot that the server would have taken by now is taken first, so that its sleep does not change what survives. */
+  killProcess(): void {
+    if (this.real.isUp && this.alarm.maySkipSnapshot) this.real.run(this.host, () => 'its timers');
+    this.real.kill();
   }
 
   /** Lets the server do what is queued, at the present time. */

@@ -43,7 +43,8 @@ export class RedisProcess implements ServerProcess {
   stop(cause: StopCause | 'end-of-run'): void {
     const { real } = this.state;
     this.isRunning = false;
-    real.kill();
+    if (cause === 'end-of-run') real.kill();
+    else this.front.killProcess();
     if (cause !== 'power-loss') return;
     // Half of the time nothing unsynced survives. Otherwise the file ends anywhere, and the server drops a torn command.
     const lostBytes = real.data.losePower((bytes) =>

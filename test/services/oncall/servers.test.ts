@@ -59,6 +59,18 @@ it('exports zeros for the empty databases of Redis, as redis_exporter does', asy
   expect(run(`curl -s cache:9121/metrics | grep -c '^redis_db_keys{db="db[0-9]*"} 0'`).stdout).toBe('16\n');
 });
 
+it('keeps unlogged rows, asynchronous commits and sequences when PostgreSQL is restarted in order', async () => {
+  const run = await shellOn(STORES);
+  run('psql -c "CREATE UNLOGGED TABLE u AS SELECT 1; CREATE TABLE s (id serial); INSERT INTO s DEFAULT VALUES"');
+  const steps = [
+    'psql -qc "SET synchronous_commit = off" -c "INSERT INTO s DEFAULT VALUES"',
+    'systemctl restart db',
+    'sleep 1',
+    'psql -Atqc "INSERT INTO s DEFAULT VALUES" -c "TABLE u" -c "TABLE s"',
+  ];
+  expect(run(steps.join('; '), 'db').stdout).toBe('1\n1\n2\n3\n');
+});
+
 it('keeps the data of a server that is restarted in order', async () => {
   const run = await shellOn(STORES);
   run('psql -c "INSERT INTO things VALUES (1)"; redis-cli -h cache SET a 1');

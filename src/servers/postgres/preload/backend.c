@@ -104,7 +104,7 @@ static void send_report(enum stop_reason reason, int64_t due_us) {
       .blocker_count = blockers.length / sizeof(int32_t),
       .probing = probing,
       .elapsed_us = order.monotonic_us - turn_began_us,
-      .needs_recovery = needs_recovery,
+      .written = written,
       .passed = passed,
   };
   passed = (struct passed){0};
@@ -231,7 +231,7 @@ int epoll_wait(int set, struct epoll_event *events, int capacity, int timeout_ms
   if (client < 0) return REAL(epoll_wait)(set, events, capacity, timeout_ms);
   int ready = REAL(epoll_wait)(set, events, capacity, 0);
   // With this setting PostgreSQL polls whether its client is still there, which the real socket cannot tell.
-  if (timeout_ms == 0 && order.flags & CLIENT_IS_GONE && *POSTGRES(int *, "client_connection_check_interval") > 0)
+  if (timeout_ms == 0 && order.flags & HAS_HUNG_UP && *POSTGRES(int *, "client_connection_check_interval") > 0)
     *POSTGRES(volatile sig_atomic_t *, "ClientConnectionLost") = true;
   if (ready != 0 || timeout_ms == 0) return ready;
   int64_t due_us = timeout_ms < 0 ? NEVER : order.monotonic_us + timeout_ms * 1000LL;

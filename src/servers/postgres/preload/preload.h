@@ -34,7 +34,10 @@
 #define NEVER INT64_MAX
 
 // Orders and reports travel on the backend's client socket. src/servers/postgres/backend.ts is the other end.
-enum order_flag { CLIENT_IS_GONE = 1, FREEZE = 2, NAME_BLOCKERS = 4, IS_RESET = 8, IS_FULL = 16, IS_STANDBY = 32 };
+enum order_flag {
+  CLIENT_IS_GONE = 1, FREEZE = 2, NAME_BLOCKERS = 4, IS_RESET = 8, IS_FULL = 16, IS_STANDBY = 32, HAS_HUNG_UP = 64
+};
+enum written_file { UNLOGGED_TABLE = 1, SETTINGS = 2 };
 
 struct endpoint {
   uint32_t address, port;
@@ -69,7 +72,7 @@ struct report {
   uint32_t reason, output_length, signal_count, blocker_count;
   struct probing probing;
   uint32_t elapsed_us;     // How far the clock has moved during the turn.
-  uint32_t needs_recovery; // Whether it has written a file that only a real restart deals with.
+  uint32_t written;        // The files that it has written, of those that only a real restart deals with.
   struct passed passed;
 };
 
@@ -79,7 +82,7 @@ extern struct order order;
 extern int client;        // The socket of a backend; -1 in every other process.
 extern int64_t alarm_us;  // When SIGALRM is due.
 extern int64_t stall_us;  // How long the next statement is slowed.
-extern bool needs_recovery;
+extern uint32_t written;
 extern struct passed passed;
 extern struct probing probing;
 extern uint64_t random_state;

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/select.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -25,7 +26,7 @@
 #define MONOTONIC_START_US 1000000
 
 uint64_t random_state;
-bool needs_recovery;
+uint32_t written;
 
 // ---- Time ----
 
@@ -77,6 +78,20 @@ int select(int count, fd_set *reads, fd_set *writes, fd_set *errors, struct time
 int nanosleep(const struct timespec *delay, struct timespec *left) {
   if (client < 0) return REAL(nanosleep)(delay, left);
   park(WAITS, order.monotonic_us + delay->tv_sec * 1000000LL + delay->tv_nsec / 1000);
+  return 0;
+}
+
+// VACUUM VERBOSE sends these figures to its client.
+int getrusage(__rusage_who_t who, struct rusage *usage) {
+  (void)who;
+  *usage = (struct rusage){0};
+  return 0;
+}
+
+// `pg_stat_file` and `pg_ls_waldir` show the times of real files.
+int stat(const char *path, struct stat *status) {
+  if (fstatat(AT_FDCWD, path, status, 0) != 0) return -1;
+  if (client >= 0) status->st_atim = status->st_mtim = status->st_ctim = (struct timespec){order.wall_us / 1000000, 0};
   return 0;
 }
 
@@ -139,6 +154,11 @@ pid_t getpid(void) { return client >= 0 ? (pid_t)order.pid : frozen_pid != 0 ? f
 int kill(pid_t pid, int signal) {
   if (client < 0) return REAL(kill)(pid == getpid() ? REAL(getpid)() : pid, signal);
   if (abs(pid) == getpid()) return raise(signal);
+  // `pg_terminate_backend` with a timeout asks in this way whether the backend has ended.
+  if (signal == 0 && pid > 1 && POSTGRES(void *(*)(int), "BackendPidGetProc")(pid) == NULL) {
+    errno = ESRCH;
+    return -1;
+  }
   send_virtual_signal(abs(pid), signal);
   return 0;
 }
@@ -157,8 +177,8 @@ static void check_write(const char *path) {
   if (path[0] == '/' || strstr(path, "../") != NULL) forbid("writing a file of the real machine");
   note_opened(path);
   // A start empties the unlogged tables, each of which has such a file, and reads what ALTER SYSTEM has written.
-  needs_recovery |= strstr(path, "_init") != NULL;
-  needs_recovery |= strstr(path, "postgresql.auto.conf") != NULL;
+  if (strstr(path, "_init") != NULL) written |= UNLOGGED_TABLE;
+  if (strstr(path, "postgresql.auto.conf") != NULL) written |= SETTINGS;
 }
 
 int open(const char *path, int flags, ...) {
