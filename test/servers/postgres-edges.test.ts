@@ -123,7 +123,7 @@ it('empties an unlogged table that the program has created at the last restart',
 
 it('also empties an unlogged table that was created before an earlier crash of the host', async () => {
   let rows: unknown;
-  const app = asking('CREATE UNLOGGED TABLE u (n int)', '3000', 'connect', 'INSERT INTO u VALUES (1)');
+  const app = asking('CREATE UNLOGGED TABLE u (n int)', '3000', 'connect', 'INSERT INTO u VALUES (1)', '1000');
   const strikes = [{ fault: 'process.crash', host: 'db', atMs: 500 }] as const;
   const logs = await logsOf(app, { strikes, atEnd: ({ sql }) => void (rows = sql('db', 'TABLE u')) });
   expect([logs, rows]).toEqual([['[]', '[]'], []]);
