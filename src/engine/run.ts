@@ -6,6 +6,7 @@ import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
 import { type Ending, runDrawn } from './drawn-run.ts';
 import { Engine } from './engine.ts';
+import { sharedBootOf } from './shared-boot.ts';
 import type { Subject } from './subject.ts';
 import type { Observer, System } from './system.ts';
 
@@ -88,8 +89,9 @@ export function begin(system: System, plan: RunPlan, options: RunOptions, decisi
   return engine;
 }
 
-function decisionsOf({ decisions }: RunPlan, record: boolean): Decisions | null {
-  return decisions === undefined && !record ? null : new Decisions(decisions ?? null);
+function decisionsOf(plan: RunPlan, record: boolean): Decisions | null {
+  if (plan.decisions === undefined && !record) return null;
+  return new Decisions(sharedBootOf(plan) === undefined ? (plan.decisions ?? null) : null);
 }
 
 /**

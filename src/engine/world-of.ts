@@ -2,6 +2,7 @@ import { diskOf } from '../plan/hardware.ts';
 import type { RunPlan } from '../plan/plan.ts';
 import { PERFECT_CLOCK } from '../sim/clock.ts';
 import { type MachineSpec, World, type WorldOptions } from '../sim/world.ts';
+import { sharedBootOf } from './shared-boot.ts';
 
 /** A host by its name, and the program that it runs. */
 export type HostProgram = Pick<MachineSpec, 'name' | 'factory'>;
@@ -13,17 +14,18 @@ export function worldOf(
   hosts: readonly HostProgram[],
   unit = plan.system,
 ): World {
-  const { seed, rarities, clock, scheduling = null } = plan;
+  const { clock, scheduling = null } = plan;
+  const boot = sharedBootOf(plan);
   const machines = hosts.map((host, id) => ({
     ...host,
     disk: diskOf(plan, id),
     clock: { ...PERFECT_CLOCK, driftPpm: clock.driftPpm[id] ?? 0, wallOffsetUs: clock.wallOffsetUs[id] ?? 0 },
   }));
   return new World({
-    seed,
+    seed: boot?.seed ?? plan.seed,
     recording,
     logging,
-    rarities,
+    rarities: plan.rarities && boot === undefined,
     decisions,
     scheduling,
     machines,

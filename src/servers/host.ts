@@ -112,7 +112,7 @@ class Host implements ServerHost, Owner {
   }
 
   random(): number {
-    const draw = mix2(this.key, DOMAIN.program, 0, this.draws++);
+    const draw = mix2(this.key ^ this.kernel.world.salt, DOMAIN.program, 0, this.draws++);
     this.kernel.world.trace.foldDraw(draw);
     return draw >>> 0;
   }

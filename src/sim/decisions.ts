@@ -78,13 +78,18 @@ interface PacketIdentity {
 export class Decisions {
   /** Deviations that happened, in their order. A listed decision that nothing asked for is not among them. */
   readonly taken: TakenDecision[];
-  private packets: ReadonlyMap<number, readonly PacketDecision[]> | null;
-  private others: ReadonlyMap<string, Decision>;
+  private packets: ReadonlyMap<number, readonly PacketDecision[]> | null = null;
+  private others: ReadonlyMap<string, Decision> = new Map();
 
   constructor(listed: readonly Decision[] | null) {
     this.taken = [];
-    this.packets = listed === null ? null : byPacket(listed);
-    this.others = new Map((listed ?? []).map((decision) => [keyOf(decision), decision]));
+    if (listed !== null) this.follow(listed);
+  }
+
+  /** From now on, the list stands. */
+  follow(listed: readonly Decision[]): void {
+    this.packets = byPacket(listed);
+    this.others = new Map(listed.map((decision) => [keyOf(decision), decision]));
   }
 
   /** From now on, what is drawn stands. */

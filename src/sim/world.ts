@@ -8,7 +8,7 @@ import type { EventQueue } from './event-queue.ts';
 import type { JournalLine, StopCause } from './host/journal.ts';
 import type { Machine } from './host/machine.ts';
 import type { Ledger } from './ledger.ts';
-import { DOMAIN, hi32, mixOn3, mixStem } from './mix.ts';
+import { DOMAIN, hi32, mix1, mixOn3, mixStem } from './mix.ts';
 import type { LinkOptions } from './network/link.ts';
 import type { Network } from './network/network.ts';
 import { Topology } from './network/topology.ts';
@@ -53,6 +53,8 @@ export type ControlHandler = (a: number, b: number, ref: unknown) => void;
  */
 export class World implements WorldCore {
   seed: number;
+  /** 0 until a shared boot is over. Whoever has made a key of the seed earlier mixes this into it. */
+  salt = 0;
   nowUs: Us;
   readonly trace: Trace;
   readonly ledger: Ledger;
@@ -64,7 +66,7 @@ export class World implements WorldCore {
   readonly unit: string;
   readonly topology: Topology;
   readonly logging: boolean;
-  readonly rarities: boolean;
+  rarities: boolean;
   readonly scheduling: Scheduling | null;
   /** Deliveries, disk completions and timers that fired while armed (R29). */
   events: number;
@@ -146,6 +148,13 @@ export class World implements WorldCore {
       disk.reseed(seed);
       for (const other of this.machines) this.network.link(id, other.id).latencyStem = 0;
     }
+  }
+
+  /** The boot that many runs share is over, and from now on this run has a seed of its own. */
+  leaveSharedBoot(seed: number, rarities: boolean): void {
+    this.reseed(seed);
+    this.salt = mix1(this.seed, DOMAIN.tie, 0);
+    this.rarities = rarities;
   }
 
   /** An appointment of the engine's: `onControl(a, b, ref)` at `atUs`. */

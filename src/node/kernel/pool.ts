@@ -16,13 +16,13 @@ type Job = (release: () => void) => void;
 export class Pool {
   private readonly host: Host;
   private readonly agenda: Agenda;
-  private readonly key: number;
+  private readonly key: () => number;
   private readonly counts = new Map<string, number>();
   private readonly waiting: (() => void)[] = [];
   private first = 0;
   private idle = THREADS;
 
-  constructor(host: Host, agenda: Agenda, key: number) {
+  constructor(host: Host, agenda: Agenda, key: () => number) {
     this.host = host;
     this.agenda = agenda;
     this.key = key;
@@ -32,7 +32,7 @@ export class Pool {
   run(what: string, costUs: Us, job: Job): void {
     const count = this.counts.get(what) ?? 0;
     this.counts.set(what, count + 1);
-    const draw = mix2(this.key, DOMAIN.program, mixString(0, what), count);
+    const draw = mix2(this.key(), DOMAIN.program, mixString(0, what), count);
     let delayUs = scale(draw, ...WAKE_US);
     if (costUs >= 1) delayUs += Math.floor((costUs * scale(mix1(draw, DOMAIN.program, 0), 50, 150)) / 100);
     if (this.host.may('late-thread', draw | 0)) delayUs += scale(mix1(draw, DOMAIN.program, 1), 1, LATE_US_MAX);

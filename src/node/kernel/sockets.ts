@@ -24,13 +24,13 @@ const UNIX_PORT = 0;
 /** The ports and connections of a host. They outlast its programs, but not its power. */
 export class Sockets implements Wire {
   readonly host: Machine;
-  readonly seed: number;
   readonly agenda: Agenda;
   readonly due: Connection[] = [];
   readonly readable = new Set<Connection>();
   readonly connections = new Map<number, Connection>();
   hasConnected = false;
   private readonly world: World;
+  private readonly firstSeed: number;
   private readonly clock: TurnClock;
   private readonly listening = new Ports();
   private readonly bound = new Ports();
@@ -42,11 +42,15 @@ export class Sockets implements Wire {
 
   constructor(world: World, host: Machine, agenda: Agenda, clock: TurnClock, accepted: Set<number>) {
     this.world = world;
-    this.seed = world.seed;
+    this.firstSeed = world.seed;
     this.host = host;
     this.agenda = agenda;
     this.clock = clock;
     this.accepted = accepted;
+  }
+
+  get seed(): number {
+    return this.firstSeed ^ this.world.salt;
   }
 
   /** The TCP ports on which something listens. */

@@ -198,8 +198,8 @@ export class JourneyRun {
   /** In half of the seeds the users keep in step, so that they send the same request at once. In the others they drift. */
   private *usualPlay(user: number): Script<void> {
     const { steps } = this.journey;
-    const drifts = mix2(this.engine.world.seed, DOMAIN.program, -1, -1) & 1;
     yield* this.untilListening();
+    const drifts = mix2(this.engine.world.seed, DOMAIN.program, -1, -1) & 1;
     yield* playAmongOthers(this.player(user), steps, drifts * Math.ceil(this.known.busyUs / steps.length));
   }
 

@@ -77,9 +77,14 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
   readonly clientFaults?: readonly (typeof CLIENT_FAULTS)[number][];
   /**
    * How often the clients do their work in one run, each time under new faults, while the services keep running. The
-   * default is 6 if the boot is costly and the clients can run several times (docs/reference/service-faults.md), and otherwise 1.
+   * default is 6 if the boot is costly and not shared, and the clients can run several times (docs/reference/service-faults.md), and otherwise 1.
    */
   readonly episodes?: number;
+  /**
+   * Whether seven of eight seeds share a boot without faults, which a snapshot can then replace. The default is true
+   * if the services load 400 files or more (docs/reference/snapshots.md).
+   */
+  readonly shareBoots?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */
   readonly writeBack?: boolean;
   /**

@@ -30,6 +30,7 @@ import { PROGRAM_FAULTS } from './faults.ts';
 import { givenFiles } from './files.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
+import { sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
 import { withSources } from './sources.ts';
 import { type Compiled, ProgramsSubject } from './subject.ts';
 
@@ -61,6 +62,7 @@ const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
   http: z.enum(['portable', 'node']),
   clientFaults: z.array(z.enum(CLIENT_FAULTS)),
   episodes: z.int().min(1).max(100),
+  shareBoots: z.boolean(),
   writeBack: z.boolean(),
   checks: CHECKS,
   races: RACES,
@@ -146,14 +148,20 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
   const passages = [...first!.realServers.faults.passages.values()];
   const scripts = () =>
     hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade].flatMap((each) => each?.code.scripts() ?? []));
+  const shown = { baseline: first!.baseline, passages };
   const faulty = withServers(
-    { ...withSources(system, hosts), scripts, faults: PROGRAM_FAULTS },
+    withBootSettings({ ...withSources(system, hosts), scripts, faults: PROGRAM_FAULTS }),
     definition,
     servers,
-    { baseline: first!.baseline, passages },
+    shown,
     outside?.hosts,
   );
-  return withEpisodes(faulty, await episodesFor(faulty, definition, hosts));
+  if (!sharesBoots(definition, hosts)) return withEpisodes(faulty, await episodesFor(faulty, definition, hosts));
+  const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
+  // The hosts of outside APIs are listed among the auditors.
+  const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
+  const mustRestart = first!.judging !== undefined || hasAuditors;
+  return withSharedBoots(faulty, general, ground, mustRestart);
 }
 
 export async function preparePrograms(name: string, given: SystemDefinition): Promise<System> {

@@ -32,9 +32,8 @@ import { ProgramFaults } from './faults.ts';
 import { besideEntry, type GivenFile } from './files.ts';
 import { runawayAssumption, runawayError, runawayPlace, watchdog } from './runaway.ts';
 import { UnsupportedUses } from './unsupported-uses.ts';
+import { type Upgrade, upgradeInTurn } from './upgrades.ts';
 
-/** How often a rolling upgrade looks whether it may go on. */
-const UPGRADE_STEP_US = 100 * MS;
 /** A service that has failed counts as back when it has stayed up for so long. */
 const STEADY_US = 500 * MS;
 
@@ -42,14 +41,6 @@ export interface Compiled extends Program {
   readonly image: Image;
   readonly upgrade: Image | null;
   readonly given: readonly GivenFile[];
-}
-
-interface Upgrade {
-  readonly host: number;
-  readonly unit: Unit;
-  readonly image: Image;
-  /** The last life of the old program, once that has been told to stop. */
-  lastLife?: number;
 }
 
 /** A run whose hosts run Node programs. */
@@ -141,6 +132,12 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.checks?.healed();
   }
 
+  protected override statelessServices(): readonly number[] {
+    const hosts = this.servers.filter((host) => this.installations[host]!.units.length > 0 && !this.outside.has(host));
+    const hasWritten = hosts.some((host) => this.machine(host).disk.counters.writes > 0);
+    return hasWritten || this.world.marks.has('file-changed') ? [] : hosts;
+  }
+
   protected override programHosts(): ProgramHosts {
     const ports = (host: number) => this.kernels[host]?.sockets.ports ?? [];
     return { servers: this.placed, faults: this.realServers.faults, ports };
@@ -165,7 +162,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     super.start();
     this.crashes.watch();
     for (const host of this.outside.keys()) this.machine(host).scheduleStart(0);
-    if (this.upgrades.length > 0) this.engine.appoint(this.upgradeUs, () => this.upgrade());
+    if (this.upgrades.length > 0)
+      this.engine.appoint(this.upgradeUs, () => upgradeInTurn(this.engine, this.upgrades, this.kernels));
   }
 
   override drive(): string {
@@ -306,7 +304,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     return paths.find((path) => this.installations.some(({ inodes }) => inodes.used.has(path))) ?? paths[0]!;
   }
 
-  private watched<Ending>(drive: () => Ending, looping: Ending | undefined): Ending {
+  /** Drives a part of the run under the watchdog, and leaves the programs running. */
+  watched<Ending>(drive: () => Ending, looping: Ending | undefined): Ending {
     const { seed } = this.engine.plan;
     const ending = watchdog().watch(
       seed,
@@ -368,20 +367,6 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       `localhost of ${from} names ${name}, which is not a service or an outside host`,
       `name one of ${hosts.map((each) => each.name).join(', ')}`,
     );
-  }
-
-  /** Takes the next program when the one before it runs again. */
-  private upgrade(): void {
-    const [next] = this.upgrades;
-    if (next === undefined) return;
-    const { unit, host } = next;
-    const machine = this.machine(host);
-    if (next.lastLife === undefined && machine.isUp && !machine.paused) {
-      next.lastLife = unit.lives;
-      unit.image = next.image;
-      machine.act(() => this.kernels[host]?.replace(unit));
-    } else if (unit.lives > (next.lastLife ?? Infinity)) this.upgrades.shift();
-    this.engine.appoint(this.world.nowUs + UPGRADE_STEP_US, () => this.upgrade());
   }
 
   /** A host whose programs were killed still refuses connections. */

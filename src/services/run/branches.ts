@@ -1,3 +1,4 @@
+import { sharedBootOf } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
 import { CODE_MARK, isCoveragePoint } from '../../faults/rare-points.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -15,7 +16,10 @@ const CANDIDATES = 3;
 export const isStemSeed = (seed: number): boolean => seed % BLOCK === 0;
 
 /** To report the points of code takes time, and changes nothing in a run unless a fault waits for one. */
-export function needsCodePoints({ seed, faults }: RunPlan): boolean {
+export function needsCodePoints(plan: RunPlan): boolean {
+  const { seed, faults } = plan;
+  // A program that starts in a shared boot cannot know which plan it will serve.
+  if (sharedBootOf(plan) !== undefined) return true;
   return isStemSeed(seed) || faults.some(({ trigger }) => trigger.kind === 'on' && trigger.mark.startsWith(CODE_MARK));
 }
 

@@ -107,9 +107,16 @@ export class Evidence {
     };
   }
 
+  /** Whether `atEnd` is content with the present state. What it finds is not reported. */
+  passesAtEnd(definition: Definition<unknown>, world: World): boolean {
+    let passes = true;
+    const judging = this.atEnd(definition, world, () => void (passes = false));
+    judging?.catch(() => {});
+    return passes && judging === undefined;
+  }
+
   /** Returns a promise only where `atEnd` does. */
-  atEnd(definition: Definition<unknown>, world: World): Promise<void> | undefined {
-    const fail = this.failing('INV-AT-END');
+  atEnd(definition: Definition<unknown>, world: World, fail = this.failing('INV-AT-END')): Promise<void> | undefined {
     const outcome: Outcome = {
       ...world,
       fail,

@@ -96,9 +96,10 @@ export abstract class UserSubject implements Subject, Judging {
 
   drive(): string {
     const { engine, evidence } = this;
+    engine.finishSharedBoot();
     const hasWorked = this.work();
     this.endWork();
-    if (hasWorked && this.converges() && this.restart()) this.judging = evidence.atEnd(this.definition, this.view);
+    if (hasWorked && this.converges()) this.end();
     if (evidence.mistake !== null) throw evidence.mistake;
     return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
       ? 'no fault took effect before the clients had ended'
@@ -165,6 +166,11 @@ export abstract class UserSubject implements Subject, Judging {
     return true;
   }
 
+  /** The services that have nothing on their disks, if all others are real servers. Otherwise none. */
+  protected statelessServices(): readonly number[] {
+    return [];
+  }
+
   /** Starts a client that has ended. Only systems of programs have several episodes. */
   protected startAgain(_host: number): void {}
 
@@ -217,8 +223,22 @@ export abstract class UserSubject implements Subject, Judging {
     return haveEnded && this.demand(this.servers, 'service-stays-down');
   }
 
-  protected restart(): boolean {
-    const { engine, world } = this;
+  /**
+   * The last restart and `atEnd`. Starting a service that has nothing on its disk costs a boot, so a plan may put that off
+   * until `atEnd` finds fault with the data. The service may repair that when it starts, so only a second call counts.
+   */
+  private end(): void {
+    const { engine, evidence, definition, view } = this;
+    const later = engine.plan.settings?.['lastRestart'] === 'if-needed' ? this.statelessServices() : [];
+    if (later.length > 0 && definition.atEnd === undefined) return;
+    if (!this.restart(later)) return;
+    if (later.length > 0 && (evidence.passesAtEnd(definition, view) || !this.powerOn(later))) return;
+    this.judging = evidence.atEnd(definition, view);
+  }
+
+  /** The hosts in `leftOff` are stopped like the others, but not started again. */
+  protected restart(leftOff: readonly number[] = []): boolean {
+    const { world } = this;
     const losesPower = (this.definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
     const text = `at the end all services ${losesPower ? 'lose power' : 'are killed'} and start again`;
     if (world.trace.recording) world.trace.record(world.nowUs, RECORD.operator, -1, 0, 0, 0, text);
@@ -226,12 +246,21 @@ export abstract class UserSubject implements Subject, Judging {
     for (const machine of this.servers.map((host) => this.machine(host))) {
       if (!losesPower) machine.disk.syncAll();
       machine.powerLoss('epilogue', 'mix');
-      machine.powerOn(HEAD_START_US);
+      if (!leftOff.includes(machine.id)) machine.powerOn(HEAD_START_US);
     }
-    if (!engine.advance(world.nowUs + RECOVERY_US) || !this.demand(this.servers, 'service-stays-down')) return false;
+    if (!this.recover(this.servers.filter((host) => !leftOff.includes(host)))) return false;
     const auditors = this.surface.clientHosts.slice(this.clients.length);
     for (const host of auditors) this.machine(host).scheduleStart(0);
     return this.demand(auditors, 'client-does-not-end');
+  }
+
+  private powerOn(hosts: readonly number[]): boolean {
+    for (const host of hosts) this.machine(host).powerOn(HEAD_START_US);
+    return this.recover(hosts);
+  }
+
+  private recover(hosts: readonly number[]): boolean {
+    return this.engine.advance(this.world.nowUs + RECOVERY_US) && this.demand(hosts, 'service-stays-down');
   }
 
   protected demand(hosts: readonly number[], site: string): boolean {
