@@ -6,6 +6,9 @@ export const NOT_SIMULATED = 'ERR_NOT_SIMULATED';
 /** Requests that resolve to this prefix name one of firedrill's stand-ins for addons and workers. */
 export const STAND_IN = 'firedrill:';
 
+/** The global through which the runtime of Prisma 5 and 6 reaches the stand-in for its engine. */
+export const PRISMA_HOOK = '$fdPrisma';
+
 export type How = 'require' | 'import';
 
 /** The module forms that bundlers or tsx accept and Node rejects. They run unless the definition has `strictModules`. */
@@ -130,6 +133,8 @@ export interface Sources {
   compile(path: string, text: string): Compiled | Failure;
   /** A function that makes the value of a valid JSON text several times faster than parsing it. Null if none can. */
   compileJson(text: string): (() => unknown) | null;
+  /** The compiled WebAssembly module in a file of the project; undefined if there is no such file. */
+  wasm(path: string): object | undefined;
   commonNames(path: string, text: string): CommonNames;
   /** Code for `eval` or `Function` in which each `import(` has become a call of `callee`. */
   withImports(code: string, callee: string): string;

@@ -3,6 +3,7 @@ import { type Context, compileFunction } from 'node:vm';
 import { isInPackage } from '../loading/code.ts';
 import { HASHERS } from '../loading/hashers.ts';
 import { memo } from '../loading/memo.ts';
+import { compileWasm, withPrismaStandIn } from '../loading/prisma.ts';
 import { withImports } from '../loading/rewrite.ts';
 import type { Compiled, Sources } from '../sources.ts';
 import type { Image } from './image.ts';
@@ -23,7 +24,7 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     resolveLoosely: (request, parent, how) => code.resolver.resolveLoosely(request, parent, how),
     text: project.text,
     compile(path, text) {
-      const made = code.translated(path, text);
+      const made = code.translated(path, withPrismaStandIn(text));
       if ('code' in made) return made;
       const { linkage, isRewritten, isTyped, loose } = made;
       try {
@@ -38,8 +39,12 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
       if (JSON.stringify(JSON.parse(text)).includes('"__proto__"')) return null;
       return compileFunction(`return (${text})`, [], { parsingContext: context }) as () => unknown;
     },
+    wasm(path) {
+      const file = project.at(path);
+      return file === null ? undefined : compileWasm(file.path);
+    },
     commonNames(path, text) {
-      const made = code.translated(path, text);
+      const made = code.translated(path, withPrismaStandIn(text));
       return 'code' in made ? { exports: [], reexports: [] } : made.commonNames();
     },
   };

@@ -4,6 +4,7 @@ import { watchCalls } from './calls.ts';
 import { watchEnvironment } from './environment.ts';
 import { watchHono, withAnnouncement } from './hono.ts';
 import { settings } from './log.ts';
+import { watchPrisma } from './prisma.ts';
 import { watchRequests } from './requests.ts';
 import { watchSockets } from './sockets.ts';
 
@@ -12,5 +13,6 @@ if (settings.folder !== undefined) {
   watchRequests();
   watchHono();
   watchSockets();
+  watchPrisma();
   watchCalls();
 }

@@ -52,7 +52,7 @@ export class PostgresConnection implements Store {
     }
   }
 
-  private onLogin(fields: readonly string[]): void {
+  onLogin(fields: readonly string[]): void {
     const field = (name: string) => fields.find((_, at) => at % 2 === 1 && fields[at - 1] === name);
     const user = field('user') ?? 'postgres';
     this.login = { user, database: field('database') ?? user };
@@ -68,7 +68,7 @@ export class PostgresConnection implements Store {
     else this.onStatement(this.prepared.get(second) ?? '', valuesOf(body, Buffer.byteLength(first + second) + 2));
   }
 
-  private onStatement(text: string, values: readonly (string | null)[]): void {
+  onStatement(text: string, values: readonly (string | null)[]): void {
     const code = text.replace(LITERAL_OR_COMMENT, ' ');
     const [, verb, table] = WRITE.exec(code)?.filter(Boolean) ?? [];
     const request = currentRequest(true);

@@ -1,0 +1,36 @@
+import { readFileSync } from 'node:fs';
+import { PRISMA_HOOK } from '../sources.ts';
+import { memo } from './memo.ts';
+
+/** Only the runtime of Prisma 5 and 6 that loads the native query engine has this name in it. */
+const SIGN = 'PrismaLibraryEngineCache';
+
+/**
+ * The runtime has no option for another engine, and it lies in a package, in a generated folder or in a bundle. So its text
+ * is edited, within its lines, at methods whose names are the same in all releases.
+ */
+const EDITS: readonly (readonly [RegExp, string])[] = [
+  [
+    /async loadLibrary\(\w*\)\s*\{(?=\s*(?:let|const) \w+\s*=\s*await )/,
+    `$& return ${PRISMA_HOOK}.library(arguments[0] ?? this.config);`,
+  ],
+  // The search for the machine's OpenSSL, which only chooses the native file, runs shell commands.
+  [/async get(?:CurrentBinaryTarget|Platform)\(\)\s*\{/, '$& return "debian-openssl-3.0.x";'],
+  // These two carry the line of a call to its statements. A query starts only when it is awaited, and runs in a later tick.
+  [/(?<![\w$.])([\w$]+\._createPrismaPromise)\(/g, `${PRISMA_HOOK}.lazily($1)(`],
+  [/this\.dataloader\.request\((\w+)\)/, `this.dataloader.request(${PRISMA_HOOK}.asked($1))`],
+];
+
+const edited = memo((text) => EDITS.reduce((each, [pattern, by]) => each.replace(pattern, by), text));
+
+/** The text of a module, changed to load firedrill's stand-in if it would load Prisma's native query engine. */
+export const withPrismaStandIn = (text: string): string => (text.includes(SIGN) ? edited(text) : text);
+
+/** Compiles a real file once for all contexts. Later releases of Prisma 6 keep the bytes as base64 in a script. */
+export const compileWasm = memo((path): object => {
+  const file = readFileSync(path);
+  const bytes = path.endsWith('.wasm')
+    ? file
+    : Buffer.from(/["'](AGFzbQ[^"']*)/.exec(String(file))?.[1] ?? '', 'base64');
+  return new (Reflect.get(globalThis, 'WebAssembly').Module)(bytes);
+});
