@@ -86,6 +86,19 @@ it.each([
   expect(await logsOf({ entry: fixture('edges.mjs'), args: [name] })).toEqual(logs);
 });
 
+it.each([
+  ['postgres.fragments', ['[[1]]']],
+  ['postgres.reset-midway', ['[[1]]', 'ECONNRESET']],
+] as const)('%s gives a client whole answers or a reset', async (fault, answers) => {
+  const app = asking('SELECT 1', '500', ...Array(30).fill('SELECT 1'));
+  const logs = await logsOf(app, { strikes: [{ fault, host: 'db', atMs: 300 }] });
+  expect([...new Set(logs)]).toEqual(answers);
+});
+
+it('lets another session in between the late rows of a long statement', async () => {
+  expect(await logsOf({ entry: fixture('edges.mjs'), args: ['longStatement'] })).toEqual(['true']);
+});
+
 it('is in recovery as a standby, and refuses every way to write', async () => {
   const writes = ['BEGIN READ WRITE', 'ROLLBACK', "SELECT pg_notify('a', 'b')", 'SELECT txid_current()'];
   const steps = asking(

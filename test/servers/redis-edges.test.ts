@@ -47,6 +47,14 @@ it('names the settings that have no effect', async () => {
   );
 });
 
+it.each([
+  ['redis.fragments', 'pieces', ['split, and whole']],
+  ['redis.reset-midway', 'pieces', ['reset after a part']],
+  ['redis.reset-midway', 'message', ['reset after a part']],
+] as const)('%s hits the middle of what the server sends (%s)', async (fault, name, logs) => {
+  expect(await logsOf(name, { strikes: [{ fault, host: 'cache', atMs: 500, forMs: 5_000 }] })).toEqual(logs);
+});
+
 it('aims runs at an expiry, at a reconnect and at a repeated fault, and fails over only on request', async () => {
   const { draw } = await prepared(defineSystem({ services: { cache: redis() }, clients: { app: program('lock') } }))!;
   const plans = Array.from({ length: 200 }, (_, seed) => draw(seed + 1).faults);
@@ -56,5 +64,9 @@ it('aims runs at an expiry, at a reconnect and at a repeated fault, and fails ov
   expect(some((faults) => faults.length > 0 && outlastsLock(faults))).toBeGreaterThan(3);
   expect(some(([, second]) => second?.trigger.mark === 'struck:f101')).toBeGreaterThan(3);
   expect(some(([first]) => Number(first?.params['times']) >= 12)).toBeGreaterThan(3);
+  for (const aim of ['redis.fragments', 'redis.reset-midway']) {
+    expect(some(([first]) => first?.kind === aim)).toBeGreaterThan(1);
+    expect(plans.findIndex(([first]) => first?.kind === aim) + 1).toBeGreaterThanOrEqual(64);
+  }
   expect(some((faults) => faults.some(({ kind }) => kind === 'redis.failover'))).toBe(0);
 });

@@ -1,5 +1,6 @@
 import { number } from '../../faults/kind.ts';
 import type { Stream } from '../../sim/random.ts';
+import { midMessageFaults } from '../mid-message.ts';
 import type { ServerFault } from '../server.ts';
 
 export const POINT = {
@@ -53,4 +54,5 @@ export const FAULTS: readonly ServerFault[] = [
     when: 'lasting',
     isOptIn: true,
   },
+  ...midMessageFaults('postgres'),
 ];

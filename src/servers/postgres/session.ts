@@ -1,8 +1,9 @@
 import type { Closable, Site, StreamEnd } from '../../node/syscalls.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Access } from '../data.ts';
+import { sendMessages } from '../mid-message.ts';
 import type { ServerHost } from '../server.ts';
-import { setProbing, writeMessages } from '../sockets.ts';
+import { setProbing } from '../sockets.ts';
 import { shortened } from './admin.ts';
 import type { Backend, Clock, Report } from './backend.ts';
 import { FAULT, POINT } from './faults.ts';
@@ -18,6 +19,8 @@ const STEP_US = [20, 320] as const;
 const COMMIT_US = [100, 1_000] as const;
 /** A backend that stops inside a statement does so for up to one of these times, as when it loses its processor. */
 const PAUSE_US_MAX = [200, 1_000, 5_000] as const;
+/** A statement that writes many rows also stops after so many of them. */
+const DEEP_POINTS = [128, 2_048] as const;
 /** These statements go through the executor, where a backend can be slowed from within. */
 const EXECUTED = /^(SELECT|INSERT|UPDATE|DELETE|MERGE|WITH)\b/;
 
@@ -269,12 +272,13 @@ export class Session {
     else this.steering.after(report, go, cut);
   }
 
-  /** Half of the turns may stop inside a statement. Early points are likelier, because most statements have few. */
+  /** Half of the turns stop at an early point of a statement, because most have few. The others stop only deep in a long one. */
   private choosePause(): number {
     if (this.steering !== undefined) return this.steering.pauseAt;
     if (!this.postmaster.hasSeveralSessions || this.postmaster.isEmbedded || this.statements.last === null) return 0;
     const draw = this.host.random();
-    return draw & 1 ? 0 : 1 + ((draw >>> 4) % [2, 4, 4, 4, 8, 8, 16, 64][(draw >>> 1) & 7]!);
+    if (draw & 1) return DEEP_POINTS[0] + ((draw >>> 4) % (DEEP_POINTS[1] - DEEP_POINTS[0]));
+    return 1 + ((draw >>> 4) % [2, 4, 4, 4, 8, 8, 16, 64][(draw >>> 1) & 7]!);
   }
 
   /** Reads the backend's answers. True when a fault loses them. */
@@ -309,7 +313,7 @@ export class Session {
     this.isBusy = false;
     if (probing !== undefined && this.probing !== (this.probing = Object.values(probing).join()))
       setProbing(this.end, probing);
-    if (!this.isReset) writeMessages(this.end, messages);
+    if (!this.isReset && !sendMessages(this.host, 'postgres', this.end, messages)) this.reset();
     if (reason === 'exits') {
       this.postmaster.exited(this);
       this.end.close();

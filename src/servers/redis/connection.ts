@@ -1,5 +1,7 @@
 import type { StreamEnd } from '../../node/syscalls.ts';
 import { SECOND } from '../../sim/time.ts';
+import { sendMessages } from '../mid-message.ts';
+import type { ServerHost } from '../server.ts';
 import { setProbing, writeMessages } from '../sockets.ts';
 import type { Command } from './commands.ts';
 import { Conversation } from './conversation.ts';
@@ -8,6 +10,9 @@ import type { Steering } from './steering.ts';
 /** The simulated TLS is one line in each direction. Plain bytes follow. */
 const TLS_HELLO = 'FIREDRILL-TLS hello ';
 const TLS_ACCEPT = 'FIREDRILL-TLS accept {}\n';
+
+const buffersOf = (replies: readonly string[]): Buffer[] =>
+  replies.filter((bytes) => bytes !== '').map((bytes) => Buffer.from(bytes, 'latin1'));
 
 /** A simulated TCP connection of the real server. */
 export class Connection {
@@ -53,10 +58,12 @@ export class Connection {
 
   /** The kernel takes all bytes of a server, however full its buffer is. */
   send(replies: readonly string[]): void {
-    writeMessages(
-      this.end,
-      replies.filter((bytes) => bytes !== '').map((bytes) => Buffer.from(bytes, 'latin1')),
-    );
+    writeMessages(this.end, buffersOf(replies));
+  }
+
+  /** As `send`, for what a fault may hit midway. False means that the connection must be reset. */
+  answer(host: ServerHost, replies: readonly string[]): boolean {
+    return sendMessages(host, 'redis', this.end, buffersOf(replies));
   }
 
   /** `text` is that of the record KEEP_ALIVE. */

@@ -1,5 +1,6 @@
 import { choice, number } from '../../faults/kind.ts';
 import type { Stream } from '../../sim/random.ts';
+import { midMessageFaults } from '../mid-message.ts';
 import type { ServerFault } from '../server.ts';
 import type { Settings } from './config.ts';
 
@@ -68,6 +69,7 @@ export function faultsOf(settings: Settings, hasReplica: boolean): ServerFault[]
       when: 'lasting',
       isOptIn: !hasReplica,
     },
+    ...midMessageFaults('redis'),
   ];
   return rows.filter((row) => row !== false);
 }

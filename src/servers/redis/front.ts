@@ -315,7 +315,10 @@ export class Front {
     if (connection.isReplica) {
       connection.withheld += passed.join('');
       this.feedReplicas();
-    } else connection.send(passed);
+    } else if (!connection.answer(host, passed)) {
+      this.cut(connection, {});
+      return false;
+    }
     this.tellFullness(connection);
     if (fault !== undefined) this.cut(connection, fault.params);
     return fault === undefined;

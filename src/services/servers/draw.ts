@@ -29,7 +29,7 @@ export function serverFaultGenerator(ground: Ground): (plan: RunPlan) => RunPlan
     const outage = longOutage(ground, stream(plan.seed, 'outage'));
     const mixed = outage === null ? [...(mix === 1 && count > 0 ? [] : general), ...own] : [outage];
     const mayBeFocused = plan.seed >= FIRST_AIMED_SEED && mixed.length > 0 && outage === null;
-    const drawn = (mayBeFocused ? focused.draw(stream(plan.seed, 'focused'), general) : null) ?? mixed;
+    const drawn = (mayBeFocused ? focused.draw(plan.seed, stream(plan.seed, 'focused'), general) : null) ?? mixed;
     const strikes = strikesOf(ground, stream(plan.seed, 'server-strikes'));
     const phaseUs =
       count === 0 && outage === null ? 0 : baseline.untilUs + 2 * (definition.faultMsMax ?? FAULT_MS_MAX) * MS;

@@ -6,6 +6,7 @@ import { IO_MARK } from '../../faults/rare-points.ts';
 import { following, next } from '../../faults/script.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { markOf, type Passage } from '../../servers/faults.ts';
+import { isMidMessage } from '../../servers/mid-message.ts';
 import type { Stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { USUAL_FAULTS } from '../definition.ts';
@@ -16,6 +17,8 @@ const SILENCE_US = 250 * MS;
 /** The same event comes a little earlier or later under another seed. */
 const JITTER_US = 30 * MS;
 const REPETITIONS = [12, 64] as const;
+/** Faults inside a message find only bugs of drivers. Those are rare, so the first seeds go to the user's own code. */
+const FIRST_MID_MESSAGE_SEED = 64;
 
 type Aim = (random: Stream, general: readonly FaultPlan[]) => Drawn[];
 
@@ -30,6 +33,7 @@ export class Focused {
   private readonly schedules: readonly (readonly Us[])[];
   /** Points at which something began whose end a fault can outlast. */
   private readonly expiring: readonly Passage[];
+  private readonly midMessage: readonly Pick<Drawn, 'kind' | 'target'>[];
 
   constructor(ground: Ground, choices: readonly Choice[]) {
     this.ground = ground;
@@ -38,10 +42,15 @@ export class Focused {
     this.breaks = choices.filter((choice) => choice.occasions > 0 && !choice.isDelay);
     this.schedules = schedulesOf(ground);
     this.expiring = ground.passages.filter(({ expiries }) => expiries.some(({ inUs }) => this.outlasts(inUs)));
+    const isWanted = (kind: string): boolean => ground.definition.faults?.some((each) => each === kind) ?? true;
+    this.midMessage = ground.hosts
+      .filter(({ host }) => ground.passages.some((each) => each.host === host))
+      .flatMap(({ host, server }) => server.faults.map(({ kind }) => ({ kind, target: on(host) })))
+      .filter(({ kind }) => isMidMessage(kind) && isWanted(kind));
   }
 
   /** The faults of a run that has an aim, or null for an ordinary run. `general` are the faults that it would have. */
-  draw(random: Stream, general: readonly FaultPlan[]): FaultPlan[] | null {
+  draw(seed: number, random: Stream, general: readonly FaultPlan[]): FaultPlan[] | null {
     const hasClients = Object.keys(this.ground.definition.clients ?? {}).length > 0;
     // In twentieths of all runs. Without clients, timers are all the work that there is.
     const aims: [share: number, aim: Aim][] = [
@@ -50,6 +59,7 @@ export class Focused {
       [1, (...args) => this.duringRecovery(...args)],
       [this.breaks.length === 0 ? 0 : 1, () => this.duringHandshake(random)],
       [this.breaks.length === 0 ? 0 : 2, () => this.repeated(random)],
+      [this.midMessage.length === 0 || seed < FIRST_MID_MESSAGE_SEED ? 0 : 2, () => this.insideMessages(random)],
     ];
     let lot = random.int(0, 19);
     const faults = aims.find(([share]) => (lot -= share) < 0)?.[1](random, general) ?? [];
@@ -136,6 +146,15 @@ export class Focused {
     return [
       { ...first, params: { ...first.params, what: '', nth: random.int(1, choice.occasions) } },
       { ...soonAfter(second, random), trigger: following(labelOf(0)) },
+    ];
+  }
+
+  /** It begins early and lasts as long as it may, so that it meets many messages. */
+  private insideMessages(random: Stream): Drawn[] {
+    const { fromUs, untilUs } = this.ground.baseline;
+    const atUs = random.int(0, Math.max(fromUs, untilUs - this.faultUsMax));
+    return [
+      { ...random.pick(this.midMessage), trigger: { kind: 'at', atUs }, durationUs: this.faultUsMax, params: {} },
     ];
   }
 
