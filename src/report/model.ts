@@ -25,6 +25,8 @@ export interface ReportModel {
   /** Of a campaign or a gate: the work of all runs, and the errors of the runs without faults. Missing in reports of former releases. */
   readonly exercised?: Exercised;
   readonly firstRunErrors?: readonly string[];
+  /** What the search for races has tried, noted and left out, in lines. Missing if it has not run. */
+  readonly races?: readonly string[];
   /** Scenario, variant and profile together, in the order of the scenarios; all runs count in them. */
   readonly groups: readonly ReportGroup[];
   /** Single runs, worst first; at most `RUN_ROWS_MAX` of them. */

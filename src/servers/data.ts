@@ -19,6 +19,8 @@ export interface Table {
   readonly unique: readonly (readonly string[])[];
   /** Declared references: the table that each column points to. */
   readonly references: Readonly<Record<string, string>>;
+  /** A statement has to create it before it can be used, so a program may remember that it has done so. */
+  readonly isDeclared?: boolean;
 }
 
 /** By name. A table that has not changed between two readings is the same object in both. */

@@ -83,6 +83,8 @@ export interface RaceSearch {
   readonly notCompared: readonly string[];
   /** The entries of `races.ignore` that match nothing. */
   readonly unknownIgnores: readonly string[];
+  /** The requests and statements of all trials, in lines. */
+  readonly exercised: readonly string[];
 }
 
 /** The result of `explore` when nothing failed, except what is accepted. */

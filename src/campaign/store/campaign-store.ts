@@ -106,6 +106,15 @@ export class CampaignStore {
     return row === undefined ? null : readCampaign(row);
   }
 
+  /** The summary of the campaign's search for races. It is empty if there was none. */
+  racesOf(id: number): string[] {
+    return JSON.parse(this.all<{ races: string }>('SELECT races FROM campaign WHERE id = ?', id)[0]?.races ?? '[]');
+  }
+
+  setRaces(id: number, lines: readonly string[]): void {
+    this.run('UPDATE campaign SET races = ? WHERE id = ?', JSON.stringify(lines), id);
+  }
+
   /** `running` clears the end, the other two set it to now. */
   setState(id: number, state: CampaignState): void {
     const endedMs = state === 'running' ? 0 : Date.now();

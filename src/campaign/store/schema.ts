@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3';
 export const APPLICATION_ID = 0x4644524c;
 
 /** The schema that this firedrill writes and the newest that it reads: the number of migrations. */
-export const SCHEMA_VERSION = 3;
+export const SCHEMA_VERSION = 4;
 
 /**
  * Version 1. `observed`, `plan` and `failure` stand apart from `run`, so that totals over a million runs read none of
@@ -100,8 +100,11 @@ CREATE INDEX failure_by_signature ON failure (signature, campaign, idx);
 /** Version 3: how long recovery took, for distributions against targets; -1: it did not recover, or had nothing to. */
 const RECOVERY = `ALTER TABLE run ADD COLUMN recovery_us INTEGER NOT NULL DEFAULT -1;`;
 
+/** Version 4: the summary of the search for races, as a JSON list of lines. Its notes are in no run. */
+const RACES = `ALTER TABLE campaign ADD COLUMN races TEXT NOT NULL DEFAULT '[]';`;
+
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
-const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY];
+const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES];
 
 /**
  * How a reader sees a table that a migration changed, in a database from before: entry n stands for migration n. The
@@ -111,6 +114,7 @@ const SEEN_AS: readonly string[] = [
   '',
   `CREATE TEMP VIEW signature AS SELECT *, 0 AS known, '' AS note FROM main.signature;`,
   'CREATE TEMP VIEW run AS SELECT *, -1 AS recovery_us FROM main.run;',
+  `CREATE TEMP VIEW campaign AS SELECT *, '[]' AS races FROM main.campaign;`,
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */

@@ -25,7 +25,7 @@ import { ExerciseSum } from '../../report/exercised.ts';
 import { errorLines, noWorkText } from '../../report/first-run.ts';
 import { painter } from '../../report/paint.ts';
 import { UnsupportedUses } from '../../services/programs/unsupported-uses.ts';
-import { RACES_SHARE } from '../../services/races/summary.ts';
+import { RACES_SHARE, reportLines } from '../../services/races/summary.ts';
 import type { RaceSearch } from '../../services/results.ts';
 import type { Engine } from '../engine.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
@@ -158,6 +158,7 @@ async function runAndReport(
   try {
     const setting = { options, out, store, interrupt, bundles, meter, endsMs, accepted };
     const races = await runRaces(campaign, setting);
+    if (races !== undefined) store.setRaces(record.id, reportLines(races));
     const end = await run(campaign, workers, setting);
     const session = meter.session(performance.now());
     const openEnd = record.spec.seedTo < 0;

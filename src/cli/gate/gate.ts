@@ -12,7 +12,7 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { errorLines } from '../../report/first-run.ts';
 import type { ReportModel } from '../../report/model.ts';
-import { summaryLines } from '../../services/races/summary.ts';
+import { reportLines, summaryLines } from '../../services/races/summary.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT, worstExit } from '../exit-codes.ts';
 import type { ScenarioPages } from '../explain/scenario-pages.ts';
@@ -120,7 +120,8 @@ export async function gate(
   };
   const model = await gateModel({ inputs, ledger, canaries: ran.canaries, verdict, reasons }, context);
   const made = { ...model.made, commit: attestation.commit, dirty: attestation.dirty };
-  return tell(attestation, { ...model, made, ...ledger.restsOn() }, options, out);
+  const searches = races.length > 0 && { races: races.flatMap(reportLines) };
+  return tell(attestation, { ...model, made, ...ledger.restsOn(), ...searches }, options, out);
 }
 
 /** Reads all input. Whether or not that works, no attestation of an earlier gate is left in the folder. */

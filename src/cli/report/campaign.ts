@@ -20,6 +20,7 @@ import type { MutantFate } from '../../report/mutant-table.ts';
 import { traceRun } from '../../report/recording/trace-of-run.ts';
 import { NOTHING_TESTED, PARTIAL } from '../../report/shortfall.ts';
 import { requireSystem } from '../../scenarios/format/plan-names.ts';
+import { TRIED_NOTHING } from '../../services/races/summary.ts';
 import { targetWords } from '../terminal/shell-word.ts';
 import { ReportAssembly } from './assemble.ts';
 import { againOf, type ReportContext } from './context.ts';
@@ -61,7 +62,9 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
       }
     }
     const firstRun = firstRunOf(record, context);
-    const problems = shortfalls(record, Math.max(last + 1, indexOf.size), firstRun);
+    const races = store.racesOf(record.id);
+    const hasTested = last >= 0 || indexOf.size > 0 || races[0]?.startsWith(TRIED_NOTHING) === false;
+    const problems = shortfalls(record, hasTested, firstRun);
     const parts = {
       kind: 'campaign',
       title: `campaign ${record.id} of ${options.db}`,
@@ -77,7 +80,8 @@ export async function campaignModel(options: CampaignReportOptions, context: Rep
     const signatures = model.signatures.map((row) =>
       row.unexpected || !notes.has(row.signature) ? row : { ...row, known: true, note: notes.get(row.signature)! },
     );
-    return { ...model, signatures, exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
+    const restsOn = { exercised: exercised.result(), firstRunErrors: firstRun?.errors ?? [] };
+    return { ...model, signatures, ...restsOn, ...(races.length > 0 && { races }) };
   } finally {
     store.close();
   }
@@ -89,8 +93,8 @@ function firstRunOf({ spec }: CampaignRecord, { engine }: ReportContext): FirstR
   return isSame ? systemDrawnAs(spec.scenarios[0] ?? '')?.firstRun : undefined;
 }
 
-function shortfalls({ state }: CampaignRecord, runs: number, firstRun: FirstRun | undefined): string[] {
-  const untested = firstRun?.noWork || (runs === 0 ? 'the campaign has no run' : '');
+function shortfalls({ state }: CampaignRecord, hasTested: boolean, firstRun: FirstRun | undefined): string[] {
+  const untested = firstRun?.noWork || (hasTested ? '' : 'the campaign has no run');
   return [
     ...(state === 'finished' ? [] : [`${PARTIAL}: the campaign is ${state}`]),
     ...(untested === '' ? [] : [`${NOTHING_TESTED}: ${untested}`]),

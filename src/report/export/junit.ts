@@ -17,7 +17,7 @@ const LOST: readonly string[] = ['crashed', 'hung', 'nondeterminism'];
 export function junitReport(model: ReportModel): string {
   const scenarios = [...new Set(model.groups.map(({ scenario }) => scenario))];
   const suites = scenarios.map((scenario) => scenarioSuite(model, scenario));
-  const all = [...(model.gate === null ? shortfallSuite(model) : [gateSuite(model)]), ...suites];
+  const all = [...(model.gate === null ? shortfallSuite(model) : [gateSuite(model)]), ...suites, ...racesSuite(model)];
   return xmlText(element('testsuites', { name: 'firedrill', ...sumOf(all) }, all));
 }
 
@@ -28,6 +28,13 @@ function shortfallSuite(model: ReportModel): XmlElement[] {
   const mark = element(shortfall.heading === 'Partial' ? 'skipped' : 'error', { message: shortfall.text });
   const cases = [testCase('campaign', 'runs to its end and tests something', '0.000', [mark])];
   return [element('testsuite', { name: 'campaign', ...countsOf(cases) }, cases)];
+}
+
+/** It has no test case, because a note neither passes nor fails. The findings are among the runs. */
+function racesSuite({ races }: ReportModel): XmlElement[] {
+  if (races === undefined) return [];
+  const out = element('system-out', {}, [races.join('\n')]);
+  return [element('testsuite', { name: 'the search for races', ...countsOf([]) }, [out])];
 }
 
 /** These are about all runs of the report. */

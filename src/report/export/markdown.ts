@@ -17,6 +17,7 @@ export function markdownReport(model: ReportModel): string {
     headPart(model),
     gatePart(model),
     problemsPart(model),
+    racesPart(model),
     exercisedPart(model),
     ...model.signatures
       .filter((each, place) => each.unexpected || place === 0)
@@ -84,6 +85,10 @@ function gatePart({ gate }: ReportModel): string {
 
 function problemsPart({ problems }: ReportModel): string {
   return problems.length === 0 ? '' : ['## Problems', '', ...problems.map((each) => `- ${safe(each)}`)].join('\n');
+}
+
+function racesPart({ races }: ReportModel): string {
+  return races === undefined ? '' : `## The search for races\n\n${races.map((line) => `- ${safe(line)}`).join('\n')}`;
 }
 
 function exercisedPart({ exercised, firstRunErrors }: ReportModel): string {

@@ -2,6 +2,19 @@ import type { ReportModel } from '../model.ts';
 import { Section, Table } from './parts.tsx';
 import { grouped } from './words.ts';
 
+export function RacesPart({ model: { races } }: { model: ReportModel }) {
+  if (races === undefined) return null;
+  return (
+    <Section title="The search for races">
+      <ul>
+        {races.map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </ul>
+    </Section>
+  );
+}
+
 /** What the verdicts rest on. */
 export function ExercisedPart({ model: { exercised, firstRunErrors = [] } }: { model: ReportModel }) {
   if (exercised === undefined) return null;

@@ -1,5 +1,5 @@
 import type { ReportGroup, ReportModel } from '../model.ts';
-import { ExercisedPart } from './exercised.tsx';
+import { ExercisedPart, RacesPart } from './exercised.tsx';
 import { SignatureTable } from './failures.tsx';
 import { useKept } from './kept.ts';
 import { Figures, Search, Section, ShellLine, Table } from './parts.tsx';
@@ -40,6 +40,7 @@ export function Overview({ model }: { model: ReportModel }) {
           ) : null}
         </Section>
       ) : null}
+      <RacesPart model={model} />
       <ExercisedPart model={model} />
       <Section title="By scenario">
         <Groups model={model} />

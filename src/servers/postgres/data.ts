@@ -12,11 +12,13 @@ const SMALL_ROWS = 200;
 /** Each sequence gets a range of this size for fresh keys, and each return to that range skips so many. */
 const [RANGE, SKIP] = [1_000_000, 2_000];
 
-const USERS_OWN = `relnamespace::regnamespace::text !~ '^(pg_|information_schema)'`;
+/** A table that only other saved states have waits in a schema whose name begins so. */
+const ASIDE = 'firedrill_aside_';
+const USERS_OWN = `relnamespace::regnamespace::text !~ '^(pg_|information_schema|${ASIDE})'`;
 /** Creating, altering or dropping a relation writes its row of pg_class. */
 const CATALOG_VERSION = `SELECT pg_current_snapshot()::text AS commits, count(*) || ' ' || coalesce(sum(xmin::text::bigint), 0) AS catalog
   FROM pg_class WHERE relnamespace <> 'pg_catalog'::regnamespace AND relkind IN ('r', 'p', 'v', 'S') AND relpersistence <> 't'`;
-const CATALOG = `SELECT c.oid::int8 AS oid, format('%s.%I', relnamespace::regnamespace, relname) AS path, relname::text AS bare, relkind::text AS kind,
+const CATALOG = `SELECT c.oid::int8 AS oid, format('%s.%I', relnamespace::regnamespace, relname) AS path, relname::text AS bare, relnamespace::regnamespace::text AS schema, relkind::text AS kind,
   (SELECT coalesce(json_agg(json_build_array(attname, attgenerated = '') ORDER BY attnum), '[]') FROM pg_attribute
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS columns,
   (SELECT coalesce(json_agg(json_build_array(indisprimary, ARRAY(SELECT attname FROM pg_attribute
@@ -34,6 +36,7 @@ interface Described {
   readonly oid: number;
   readonly path: string;
   readonly bare: string;
+  readonly schema: string;
   readonly kind: 'r' | 'p' | 'v';
   readonly columns: readonly [name: string, isStored: boolean][];
   readonly indexes: readonly [isPrimary: boolean, columns: string[]][];
@@ -46,6 +49,12 @@ interface Sequence {
   readonly last: string | null;
   readonly start: string;
   readonly wide: boolean;
+}
+
+/** What a database had at some moment, besides its rows. */
+interface Structure {
+  readonly tables: readonly Described[];
+  readonly sequences: readonly Sequence[];
 }
 
 interface Stored extends Relation {
@@ -75,6 +84,9 @@ class Database {
   private catalogs = 0;
   private skips = 0;
   private isFresh = false;
+  /** The oids of the tables that some saved state has, and of those among them that are set aside. */
+  private readonly kept = new Set<number>();
+  private readonly aside = new Set<number>();
 
   constructor(engine: Engine, name: string, prefix: string, clock: Clock) {
     this.admin = new Admin(engine.connect({ pid: PID, seed: 0, startedWallUs: clock.wallUs }), clock);
@@ -95,19 +107,20 @@ class Database {
     else if (this.seen.commits === before.commits) return;
     if (this.stored.length === 0) return;
     const versions = this.admin.query(this.checkTables)[0]!['versions'] as string[];
-    for (const [at, each] of this.stored.entries())
-      if (each.version !== versions[at]) this.readTable(each, versions[at]!);
+    const changed = this.stored.filter((each, at) => each.version !== versions[at]);
+    for (const [at, each] of this.stored.entries()) each.version = versions[at]!;
+    this.readTables(changed);
   }
 
-  sequences(): Sequence[] {
-    return this.admin.query(SEQUENCES) as unknown as Sequence[];
+  save(): Structure {
+    const tables = this.stored.map(({ described }) => described);
+    for (const { oid } of tables) this.kept.add(oid);
+    return { tables, sequences: this.admin.query(SEQUENCES) as unknown as Sequence[] };
   }
 
-  /** A table that did not exist then is emptied, because the program may remember that it has created it. */
-  restore(contents: Contents, sequences: readonly Sequence[], keys: 'same' | 'fresh'): void {
-    const changed = this.stored.filter(
-      ({ name, table }) => table !== contents.get(name) && (contents.has(name) || table.rows.length > 0),
-    );
+  restore(contents: Contents, { tables, sequences }: Structure, keys: 'same' | 'fresh'): void {
+    this.restoreTables(tables);
+    const changed = this.stored.filter(({ name, table }) => table !== contents.get(name));
     const statements = changed.flatMap((each) => rewriting(each, contents.get(each.name)?.rows ?? []));
     if (keys === 'same' || !this.isFresh) statements.push(...this.numbering(sequences, keys));
     if (statements.length === 0) return;
@@ -116,6 +129,26 @@ class Database {
       each.table = contents.get(each.name) ?? { ...each.table, rows: [] };
       each.version = (last!['versions'] as string[])[this.stored.indexOf(each)]!;
     }
+  }
+
+  /** A table that did not exist then goes away. If a later state has it, it is moved, so that it can come back with its indexes. */
+  private restoreTables(tables: readonly Described[]): void {
+    const wanted = new Set(tables.map(({ oid }) => oid));
+    const statements: string[] = [];
+    for (const { oid, path } of this.stored.map(({ described }) => described).filter(({ oid }) => !wanted.has(oid))) {
+      if (!this.kept.has(oid)) statements.push(`DROP TABLE IF EXISTS ${path} CASCADE`);
+      else {
+        const schema = ASIDE + oid;
+        statements.push(`DELETE FROM ${path}`, `CREATE SCHEMA ${schema}`, `ALTER TABLE ${path} SET SCHEMA ${schema}`);
+        this.aside.add(oid);
+      }
+    }
+    for (const { oid, bare, schema } of tables.filter(({ oid }) => this.aside.delete(oid)))
+      statements.push(`ALTER TABLE ${ASIDE}${oid}.${quoted(bare)} SET SCHEMA ${schema}`, `DROP SCHEMA ${ASIDE}${oid}`);
+    if (statements.length === 0) return;
+    this.admin.query(statements.join(';'));
+    this.isFresh = false;
+    this.refresh();
   }
 
   private numbering(sequences: readonly Sequence[], keys: 'same' | 'fresh'): string[] {
@@ -144,7 +177,7 @@ class Database {
       const references = Object.fromEntries(
         Object.entries(parents).flatMap(([column, oid]) => (byOid.has(oid) ? [[column, nameOf(byOid.get(oid)!)]] : [])),
       );
-      const table = { name, rows: [], unique: indexes.map(([, each]) => each), references };
+      const table = { name, rows: [], unique: indexes.map(([, each]) => each), references, isDeclared: true };
       const from = kind === 'r' ? `ONLY ${path}` : path;
       return {
         name,
@@ -158,7 +191,9 @@ class Database {
         table,
       };
     });
-    this.relations = relations;
+    // The statements of an earlier trial may name a table that is gone.
+    const gone = this.relations.filter(({ name }) => relations.every((each) => each.name !== name));
+    this.relations = [...relations, ...gone];
     this.stored = relations.filter(({ described }) => described.kind !== 'v');
     const versions = this.stored.map(
       ({ from }) => `(SELECT count(*) || ' ' || coalesce(sum(xmin::text::bigint), 0) FROM ${from})`,
@@ -169,20 +204,27 @@ class Database {
     );
   }
 
-  private readTable(stored: Stored, version: string): void {
-    const key = stored.described.indexes.find(([isPrimary]) => isPrimary)?.[1];
-    const id = key?.map((column) => `${literal(`${column}=`)} || _row.${quoted(column)}::text`).join(` || ' ' || `);
-    const found = version.startsWith('0 ')
-      ? []
-      : this.admin.query(
-          `SELECT ${id ?? 'NULL'} AS id, _row::text AS text, to_json(_row)::text AS json FROM ${stored.from} AS _row`,
-        );
-    const rows = (found as { id: string | null; text: string; json: string }[]).map(({ id, text, json }) => ({
-      id: id ?? text,
-      text,
-      cells: () => JSON.parse(json, exactly),
-    }));
-    Object.assign(stored, { version, table: { ...stored.table, rows } });
+  /** One statement reads them all, because a statement costs more than its rows. */
+  private readTables(tables: readonly Stored[]): void {
+    const selects = tables.flatMap(({ described, from, version }, at) => {
+      const key = described.indexes.find(([isPrimary]) => isPrimary)?.[1];
+      const id = key?.map((column) => `${literal(`${column}=`)} || _row.${quoted(column)}::text`).join(` || ' ' || `);
+      const columns = `${at} AS at, ${id ?? 'NULL::text'} AS id, _row::text AS text, to_json(_row)::text AS json`;
+      return version.startsWith('0 ') ? [] : [`SELECT ${columns} FROM ${from} AS _row`];
+    });
+    const found = selects.length === 0 ? [] : this.admin.query(selects.join(' UNION ALL '));
+    const byTable = Map.groupBy(
+      found as { at: number; id: string | null; text: string; json: string }[],
+      ({ at }) => at,
+    );
+    for (const [at, stored] of tables.entries()) {
+      const rows = (byTable.get(at) ?? []).map(({ id, text, json }) => ({
+        id: id ?? text,
+        text,
+        cells: () => JSON.parse(json, exactly),
+      }));
+      stored.table = { ...stored.table, rows };
+    }
   }
 
   private prepared(name: string, text: string): string {
@@ -259,10 +301,10 @@ export class PostgresData implements ServerData {
 
   save(): SavedData {
     const contents = this.read();
-    const sequences = new Map([...this.databases.values()].map((each) => [each, each.sequences()]));
+    const structures = new Map([...this.databases.values()].map((each) => [each, each.save()]));
     const restore: SavedData['restore'] = (keys) => {
       this.read();
-      for (const [each, saved] of sequences) each.restore(contents, saved, keys);
+      for (const [each, saved] of structures) each.restore(contents, saved, keys);
     };
     return { contents, restore };
   }

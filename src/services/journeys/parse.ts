@@ -84,23 +84,37 @@ function stepIn(source: Source, block: readonly Line[], index: number): Step[] {
   const { name, expected, flags } = tags;
   if (name !== undefined) source.names.add(name);
   const hasKey = headers.some(([each]) => /idempotency-key$/i.test(each));
+  const body = bodyIn(source, lines.slice(1), headers);
+  const operation = operationOf(headers, body);
   return [
     {
       index,
       line: first.number,
       name,
       method,
-      route: `${method} ${pathOf(source, url)}`,
-      isWrite: !READS.includes(method),
+      route: `${method} ${pathOf(source, url)}${operation === undefined ? '' : ` (${operation.field})`}`,
+      isWrite: operation?.isMutation ?? !READS.includes(method),
       expected,
       url,
       headers,
-      body: bodyIn(source, lines.slice(1), headers),
+      body,
       followsRedirects: !flags.has('no-redirect') && !expected.some((each) => each.startsWith('3')),
       usesCookies: !flags.has('no-cookie-jar'),
       isRetried: flags.has('retry') || hasKey || IDEMPOTENT.includes(method),
     },
   ];
+}
+
+/** All operations of GraphQL have one method and one path, so the first field tells them apart. */
+function operationOf(
+  headers: readonly Header[],
+  body: Step['body'],
+): { field: string; isMutation: boolean } | undefined {
+  const text = body.join('\n');
+  const isGraphQl = headerOf(headers, 'x-request-type')?.toLowerCase() === 'graphql';
+  const query = isGraphQl ? text : /"query"\s*:\s*"(.*)/.exec(text)?.[1]?.replace(/\\[nt]/g, ' ');
+  const [, kind, field] = /^\s*(?:(query|mutation)\b[^{"]*)?\{\s*(?:\w+\s*:\s*)?(\w+)/.exec(query ?? '') ?? [];
+  return field === undefined ? undefined : { field, isMutation: kind === 'mutation' };
 }
 
 function tagsIn(source: Source, block: readonly Line[]) {

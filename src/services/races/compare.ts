@@ -14,12 +14,16 @@ interface Cell {
   readonly text: string;
   /** A generated value that also stands in another column, which links the two rows. */
   link?: string | undefined;
+  /** The request has sent this value. */
+  readonly isGiven?: boolean;
 }
 
 /** A change as it is compared and shown. */
 export interface Entry extends Pick<Change, 'of' | 'table' | 'sign' | 'id'> {
   readonly cells: readonly Cell[];
   readonly expires: boolean;
+  /** The row as it was before. */
+  readonly was: Change['was'];
 }
 
 export interface Outcome {
@@ -116,13 +120,15 @@ export function lineOf({ table, sign, id, cells }: Entry, names?: ReadonlyMap<st
 }
 
 function entryOf(change: Change, effects: Effects, lessons: Lessons, hides: Hides): Entry[] {
-  const { of, table, sign, id } = change;
-  const head = { of, table, sign, id, expires: (sign === 'deleted' ? change.was : change.now)[EXPIRES] === true };
+  const { of, table, sign, id, was } = change;
+  const head = { of, table, sign, id, was, expires: (sign === 'deleted' ? was : change.now)[EXPIRES] === true };
   if (lessons.isRestless(table) || hides(head)) return [];
   const cells = changedCells(change).flatMap(({ path, value, old }): Cell[] => {
     const column = columnOf(table, path);
     if (lessons.restless.has(column) || hides(head, path)) return [];
     if (value === null) return [{ path, text: 'null' }];
+    // A column may hold the client's value in one row, and a generated one in the next.
+    if (effects.given.has(value as string)) return [{ path, text: JSON.stringify(value), isGiven: true }];
     const [isGenerated, isArbitrary] = [lessons.generated.has(column), lessons.arbitrary.has(column)];
     const time = timeOf(value, effects.fromMs);
     const isClock = time !== undefined && (isGenerated || (time >= effects.fromMs - 1_000 && time <= effects.untilMs));

@@ -8,6 +8,8 @@ import { Lab, type Sending, SKEW_MS, type State } from './lab.ts';
 import { Lessons } from './lessons.ts';
 import { Race } from './race.ts';
 
+const THOROUGHLY = { isThorough: true, isPatient: true };
+
 /** The verdict, which is null when all is well, or why the trial could not take place. */
 export function runTrial(bench: Bench, trial: TrialPlan, ignored: readonly RegExp[]): Verdict | null | string {
   if (!bench.boot()) return 'the service does not start';
@@ -47,7 +49,7 @@ function race(
     state,
     sent,
     { action: isHold(action) ? action : 'hold', at, holdMs, ...(point !== undefined && { point }) },
-    { isThorough: true },
+    THOROUGHLY,
   );
   if (trial.held === undefined) return undefined;
   const begun = trial.acts.filter(
@@ -62,7 +64,8 @@ function race(
   };
   const [warm, verdict] = judged(false);
   const { parts, statuses } = warm.beginningWith(0);
-  if (!isSerious(verdict?.grade) || !needsRestart(tableShapes(begun), tableShapes(parts[0]!.acts))) return verdict;
+  const remembers = lab.lacksTables(state) || needsRestart(tableShapes(begun), tableShapes(parts[0]!.acts));
+  if (!isSerious(verdict?.grade) || !remembers) return verdict;
   const [cold, second] = judged(true);
   // A restart that ends the logins shows nothing.
   return cold.beginningWith(0).statuses[0] === 401 && statuses[0] !== 401 ? verdict : second;
@@ -72,13 +75,14 @@ function interruption(lab: Lab, state: State, sending: Sending, { action, at }: 
   if (isHold(action)) return undefined;
   const fault = { action, at };
   const warm = new Interruption(lab, state, sending, false);
-  const trial = warm.try(fault, { isThorough: true }, true);
+  const trial = warm.try(fault, THOROUGHLY, true);
   if (trial.hit === undefined) return undefined;
   warm.beThorough();
   const verdict = warm.judge(trial, fault);
   const begun = trial.acts.slice(0, trial.acts.indexOf(trial.hit) + 1);
-  if (!isSerious(verdict?.grade) || !needsRestart(tableShapes(begun), tableShapes(warm.reference.parts[0]!.acts)))
-    return verdict;
+  const remembers =
+    lab.lacksTables(state) || needsRestart(tableShapes(begun), tableShapes(warm.reference.parts[0]!.acts));
+  if (!isSerious(verdict?.grade) || !remembers) return verdict;
   const cold = new Interruption(lab, state, sending, true);
   cold.beThorough();
   return cold.reference.statuses[0] === 401 ? null : cold.judge(trial, fault);

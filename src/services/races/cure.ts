@@ -1,6 +1,6 @@
 /** The usual cure of a finding, where its pattern is clear. */
 import type { Act } from './acts.ts';
-import { lineOf } from './compare.ts';
+import { type Entry, lineOf } from './compare.ts';
 import type { Verdict } from './grades.ts';
 import type { Attempt } from './trials.ts';
 import { isRace, mainDifference, repeatsCall, tablesOf } from './words.ts';
@@ -13,6 +13,9 @@ const isSql = ({ place }: Act): boolean =>
 export function cureOf(attempt: Attempt, verdict: Verdict): string {
   return isRace(attempt) ? raceCure(verdict) : interruptionCure(verdict);
 }
+
+const indexCure = (table: string, key: readonly string[]): string =>
+  `add a unique index on ${table}${key.length === 0 ? '' : ` (${key.join(', ')})`}, and handle its violation or write INSERT ... ON CONFLICT.`;
 
 function raceCure(verdict: Verdict): string {
   const { acts, got, grade } = verdict;
@@ -34,6 +37,13 @@ function raceCure(verdict: Verdict): string {
     .filter((each) => (each.got ?? each.allowed)!.sign === 'changed')
     .map(({ table }) => table);
   const table = [...changed, ...tablesOf(verdict)].find(check);
+  const isTwin = (row: Entry): boolean => got.entries.filter((each) => lineOf(each) === lineOf(row)).length > 1;
+  const surplus = main?.allowed === undefined && main?.got?.sign === 'new' ? main.got : undefined;
+  // The check may be in a trigger. The text of the request is then the only key that is known.
+  const given = surplus?.cells.filter(({ isGiven }) => isGiven).map(({ path }) => path) ?? [];
+  const writer = own.find(({ statement }) => statement.access().writes.includes(main?.table ?? ''));
+  if (given.length > 0 && isTwin(surplus!) && !check(main!.table) && writer !== undefined && isSql(writer))
+    return indexCure(main!.table, given.length === 1 ? given : []);
   if (table === undefined) {
     const writes = own.filter(({ statement }) => statement.access().writes.length > 0);
     const areApart =
@@ -45,7 +55,7 @@ function raceCure(verdict: Verdict): string {
   const read = check(table)!;
   if (!isSql(read))
     return `change ${table} with one atomic command (INCR, SET NX, a Lua script), or guard the read with WATCH and MULTI.`;
-  const row = main?.table === table && main.allowed === undefined && main.got!.sign === 'new' ? main.got! : undefined;
+  const row = main?.table === table ? surplus : undefined;
   if (row !== undefined && !changed.includes(table)) {
     const columns = read.statement
       .access()
@@ -55,10 +65,11 @@ function raceCure(verdict: Verdict): string {
     const key = columns.filter((column) =>
       row.cells.some(({ path, text }) => path === column && !text.startsWith('<')),
     );
-    const isTwin = got.entries.filter((each) => lineOf(each) === lineOf(row)).length > 1;
-    if (!isTwin || /\b(count|sum|max)\(/i.test(read.place.shape) || (key.length === 0 && read !== verdict.at))
+    if (!isTwin(row) || /\b(count|sum|max)\(/i.test(read.place.shape) || (key.length === 0 && read !== verdict.at))
       return 'lock a row that both requests share (SELECT ... FOR UPDATE) before the check, in one transaction with the write.';
-    return `add a unique index on ${table}${key.length === 0 ? '' : ` (${key.join(', ')})`}, and handle its violation or write INSERT ... ON CONFLICT.`;
+    // Without a part of the key that is not compared, the index would reject rows that are right.
+    const isWhole = !row.cells.some(({ path, text }) => columns.includes(path) && text === '<any>');
+    return indexCure(table, isWhole ? key : []);
   }
   if (read === verdict.at)
     return 'lock a row that both requests share first, or use the isolation level SERIALIZABLE and retry.';

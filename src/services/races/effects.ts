@@ -22,6 +22,8 @@ export interface Effects {
   readonly before: Contents;
   readonly fromMs: number;
   readonly untilMs: number;
+  /** The texts that the requests have sent. */
+  readonly given: ReadonlySet<string>;
 }
 
 export function parsed(text: string): unknown {

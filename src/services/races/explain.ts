@@ -20,7 +20,7 @@ const brief = (sql: string): string =>
       .replace(/\bpublic\./g, '')
       .replace(/^SELECT .{30,}? FROM /i, 'SELECT ... FROM ')
       .replace(/^(INSERT INTO \S+) ?\(.{40,}?\) ?VALUES/i, '$1 (...) VALUES')
-      .replace(/ RETURNING .*/i, ''),
+      .replace(/ RETURNING [^()]*$/i, ''),
     SQL_LENGTH_MAX,
   );
 
@@ -63,10 +63,28 @@ function lanesOf({ requests }: Attempt): string[] {
   );
 }
 
+/** A line that sends statements about different tables is a shared helper, so its caller says more. */
+function sourceOf({ statement }: Act, all: readonly Act[]): string {
+  const lineOf = (site: string): string => site.split(/ via | from /)[0]!;
+  const isShared = all.some(
+    (each) =>
+      lineOf(each.statement.site) === lineOf(statement.site) &&
+      `${each.statement.access().reads}` !== `${statement.access().reads}` &&
+      each.statement.site !== statement.site,
+  );
+  return (isShared && statement.site.split(' from ')[1]) || lineOf(statement.site);
+}
+
 /** The step of an act. Where the request is interrupted, the fault is a step too. */
-function stepsOf(attempt: Attempt, { statement, who, atUs, event, call }: Act, isHere: boolean, host: number): Step[] {
+function stepsOf(
+  attempt: Attempt,
+  { statement, who, atUs, event, call }: Act,
+  isHere: boolean,
+  host: number,
+  source: string,
+): Step[] {
   const { action } = attempt;
-  const { client, site, hasWaited, outcome, kind } = statement;
+  const { client, hasWaited, outcome, kind } = statement;
   const actor = isRace(attempt) ? ('AB'[who] ?? client) : who === 1 ? `${client}, retry` : client;
   const common = { atUs, event, host, actor, details: [], ...(who >= 0 && { lane: who }) };
   const said = call === undefined ? brief(statement.text()) : cut(statement.text(), SQL_LENGTH_MAX);
@@ -75,7 +93,6 @@ function stepsOf(attempt: Attempt, { statement, who, atUs, event, call }: Act, i
   const isEcho = kind === 'end' && said.toUpperCase().replace(/;$/, '') === result;
   const rest = action === 'hold-inside' ? 'stood still in its middle' : 'commits only now';
   const late = isHere && action.startsWith('hold-') ? ` (it began first, and ${rest})` : '';
-  const source = site.split(/ via | from /)[0]!;
   const step: Step = {
     ...common,
     kind: 'event',
@@ -89,7 +106,9 @@ function stepsOf(attempt: Attempt, { statement, who, atUs, event, call }: Act, i
 
 export function explanationOf(attempt: Attempt, verdict: Verdict, hostOf: (name: string) => number): Explanation {
   const shown = chosen(verdict);
-  const steps = shown.flatMap((act) => stepsOf(attempt, act, act === verdict.at, hostOf(act.statement.client)));
+  const steps = shown.flatMap((act) =>
+    stepsOf(attempt, act, act === verdict.at, hostOf(act.statement.client), sourceOf(act, verdict.acts)),
+  );
   const { atUs, event } = shown.at(-1)!;
   const text = isRace(attempt)
     ? `${RACE} fails: no serial order ends like this`

@@ -1,11 +1,13 @@
 /** How bad a difference is. Teams accept some imperfections, and general evidence tells many of those from bugs. */
 import type { Act } from './acts.ts';
 import { columnOf, type Difference, type Entry, type Hides, type Outcome, without } from './compare.ts';
-import type { Lab } from './lab.ts';
-import { plainName, type Reading } from './reads.ts';
+import type { Effects } from './effects.ts';
+import { LATER_MS, type Lab } from './lab.ts';
+import { isSecret, plainName, type Reading } from './reads.ts';
+import { byRelevance } from './relevance.ts';
 
 /** From the worst to the mildest. The first four fail a run, and the others are notes. */
-const GRADES = ['data', 'lost', 'half', 'dies', 'unseen', 'mended', 'error', 'answers'] as const;
+const GRADES = ['data', 'lost', 'half', 'dies', 'unseen', 'mended', 'delayed', 'error', 'answers'] as const;
 export type Grade = (typeof GRADES)[number];
 
 export const isSerious = (grade: Grade | undefined): boolean => grade !== undefined && GRADES.indexOf(grade) < 4;
@@ -24,7 +26,7 @@ export interface Verdict {
   readonly got: Outcome;
   readonly statuses: readonly number[];
   readonly allowed: readonly Allowed[];
-  /** From the nearest allowed outcome. */
+  /** From the nearest allowed outcome, the most telling first. */
   readonly differences: readonly Difference[];
   readonly acts: readonly Act[];
   /** The act at which the request was held or interrupted. */
@@ -35,12 +37,15 @@ export interface Verdict {
 }
 
 interface Evidence {
+  readonly routes: readonly string[];
+  /** The effects when slow timers have fired, if the trial has waited for them. */
+  readonly later: readonly Effects[];
   /** The reads after the trial, after each allowed outcome, and without any request. */
   readonly reading: Reading | undefined;
   readonly allowed: readonly Reading[];
   nothing(): Reading;
-  /** Further entries that do not count, with the reason. */
-  excuse?(entry: Omit<Entry, 'cells'>): string;
+  /** Further entries and cells that do not count, with the reason. */
+  readonly excuse?: Excuse;
 }
 
 type Excuse = (entry: Omit<Entry, 'cells'>, path?: string) => string;
@@ -48,8 +53,6 @@ type Excuse = (entry: Omit<Entry, 'cells'>, path?: string) => string;
 /** Two rows with one place in a list are only shown in either order. */
 const isForSorting = (path: string): boolean =>
   /^(sort(order|index|key)?|displayorder|orderindex)$/.test(plainName(path));
-/** No read returns these, and yet every user depends on them. */
-const isSecret = (path: string): boolean => /pass|secret|hash|token/.test(plainName(path));
 const topColumn = (table: string, path: string): string => `${table}.${path.split('.')[0]}`;
 
 /** Data that nothing depends on, as far as the journey's statements show. */
@@ -59,8 +62,8 @@ function unused({ lessons }: Lab, evidence: Evidence): Excuse {
     if (path === undefined && lessons.logs.has(table)) return `${table} only records what has happened`;
     if (lessons.unsettled.has(path === undefined ? table : columnOf(table, path)))
       return `a slow timer also changes ${table}`;
-    if (path === undefined) return evidence.excuse?.(entry) ?? '';
-    if (of !== 'row') return '';
+    const further = evidence.excuse?.(entry, path) ?? '';
+    if (further !== '' || path === undefined || of !== 'row') return further;
     if (isForSorting(path)) return `${table}.${path} only sorts a list`;
     const isRead = lessons.read.has(`${table}.*`) || lessons.read.has(topColumn(table, path));
     return isRead ? '' : `no request of the journey reads ${topColumn(table, path)}`;
@@ -77,7 +80,11 @@ function unseen({ lessons }: Lab, { reading, allowed, nothing }: Evidence, diffe
     .filter(({ table, paths }) => paths.length === 0 && queried(table))
     .map(({ table }) => table);
   // Reads that do not even notice the requests look at other rows, so their silence means nothing.
-  const seeRows = counted.length > 0 && allowed.every((each) => firstDifference(each, [nothing()]) !== undefined);
+  const seeRows =
+    counted.length > 0 &&
+    allowed.every(
+      (each) => each.lines.length !== nothing().lines.length || firstDifference(each, [nothing()]) !== undefined,
+    );
   return ({ table, expires }, path) => {
     const reason = `the journey's reads return the same, although they query ${table}`;
     if (path === undefined)
@@ -89,33 +96,63 @@ function unseen({ lessons }: Lab, { reading, allowed, nothing }: Evidence, diffe
 
 /** Undefined if the reading equals one of the others. */
 function firstDifference(reading: Reading, others: readonly Reading[]): string | undefined {
-  const linesOf = ({ lines }: Reading): Reading['lines'] => lines.filter(({ field }) => !isForSorting(field));
+  // A user who has not got an id or a login cannot send the reads that need it.
+  const linesOf = ({ lines }: Reading, other: Reading): Reading['lines'] => {
+    const sent = new Set(other.lines.map(({ read }) => read));
+    return lines.filter(({ read, field }) => sent.has(read) && !isForSorting(field));
+  };
   const keyOf = ({ route, field, text }: Reading['lines'][number]): string => `${route} ${field} ${text}`;
   const differences = others.map((other) => {
-    const [own, theirs] = [
-      without(linesOf(reading), linesOf(other), keyOf),
-      without(linesOf(other), linesOf(reading), keyOf),
-    ];
-    const line =
-      own.find(({ field }) => field === 'HTTP status') ??
-      own.find(({ text }) => !text.includes('*')) ??
-      own[0] ??
-      theirs[0];
+    const [one, two] = [linesOf(reading, other), linesOf(other, reading)];
+    const [own, theirs] = [without(one, two, keyOf), without(two, one, keyOf)];
+    const telling = (lines: Reading['lines']) =>
+      lines.find(({ field }) => field === 'HTTP status') ?? lines.find(({ text }) => !text.includes('*')) ?? lines[0];
+    const line = telling(own) ?? telling(theirs);
     if (line === undefined) return { size: 0, text: '' };
-    const partner = theirs.find(({ route, field }) => route === line.route && field === line.field);
-    const cell = `${line.field.replaceAll('*.', '')} = ${line.text}`;
+    const partner =
+      own.length === 0 ? undefined : theirs.find((each) => each.route === line.route && each.field === line.field);
+    const field = line.field.replaceAll('*.', '').replace(/\.?\*$/, '') || 'its list';
+    const isMasked = `${line.text}${partner?.text}`.includes('*');
     const count = own.length === 0 ? 'one entry less' : 'one more entry';
     const how =
-      partner === undefined || partner === line
-        ? `has ${count}, with ${cell}`
-        : `has ${cell} instead of ${partner.text}`;
-    return { size: own.length + theirs.length, text: `the answer to ${line.route} ${how}` };
+      partner === undefined
+        ? `${count}${isMasked ? '' : `, with ${field} = ${line.text}`}`
+        : isMasked
+          ? `another value in ${field}`
+          : `${field} = ${line.text} instead of ${partner.text}`;
+    return { size: own.length + theirs.length, text: `the answer to ${line.route} has ${how}` };
   });
   return differences.sort((one, other) => one.size - other.size)[0]?.text || undefined;
 }
 
-/** Judges a trial, and judges it again without the data that does not matter. `judge` returns null when all is well. */
-export function graded(lab: Lab, judge: (hides?: Hides) => Verdict | null, evidence: Evidence): Verdict | null {
+/** Returns null when all is well. With `effects`, it judges those in the place of the trial's last ones. */
+type Judge = (hides?: Hides, effects?: Effects) => Verdict | null;
+
+export function graded(lab: Lab, judge: Judge, evidence: Evidence): Verdict | null {
+  const found = withoutNoise(lab, judge, evidence);
+  if (found === null) return null;
+  const verdict = { ...found, differences: byRelevance(found.differences, evidence.routes, lab.lessons) };
+  const afterMs = isSerious(found.grade) ? mendedAfterMs(lab, judge, evidence, found) : undefined;
+  if (afterMs === undefined) return verdict;
+  return { ...verdict, grade: 'delayed', reason: `background work puts this right within ${afterMs / 60_000} minutes` };
+}
+
+/** Slow timers also do their own work, so only the tables of the requests count. That a stale key expires is no repair. */
+function mendedAfterMs(lab: Lab, judge: Judge, evidence: Evidence, verdict: Verdict): number | undefined {
+  const { got, allowed, differences } = verdict;
+  if (differences.some((each) => (each.got ?? each.allowed)!.expires)) return undefined;
+  const tables = new Set(
+    [got, ...allowed.map(({ outcome }) => outcome)].flatMap(({ entries }) => entries.map(({ table }) => table)),
+  );
+  const excuse = unused(lab, evidence);
+  const hides: Hides = (entry, path) => !tables.has(entry.table) || excuse(entry, path) !== '';
+  // Where only the reads have made it serious, the data proves no repair.
+  if (evidence.later.length === 0 || !isSerious(judge(hides)?.grade)) return undefined;
+  return LATER_MS.find((_, at) => !isSerious(judge(hides, evidence.later[at])?.grade));
+}
+
+/** Judges a trial, and judges it again without the data that does not matter. */
+function withoutNoise(lab: Lab, judge: Judge, evidence: Evidence): Verdict | null {
   const whole = judge();
   if (whole === null || whole.grade === 'dies') return whole;
   const first = unused(lab, evidence);

@@ -1,5 +1,6 @@
 import type { Stop } from '../../servers/data.ts';
 import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
+import { leavesTraces } from './conflicts.ts';
 import { ANSWER_MS, type How, type Lab, type Observed, PAUSE_MS, type Sending, type State } from './lab.ts';
 
 const STOP_OF = { hold: 'before', 'hold-inside': 'inside', 'hold-commit': 'committing' } as const;
@@ -21,6 +22,8 @@ export interface Interleaved extends Observed {
   readonly held: Act | undefined;
   /** The second request got stuck without waiting for a server, as it does behind a shared connection. */
   readonly wasStarved: boolean;
+  /** The second request had only read when it came to wait for a lock. */
+  readonly wasKeptOut: boolean;
 }
 
 /**
@@ -30,6 +33,8 @@ export interface Interleaved extends Observed {
 class Interleaving {
   held: Act | undefined;
   wasStarved = false;
+  /** What the second request had done when it came to wait for a lock. */
+  beforeWaiting: readonly Act[] | undefined;
   readonly watch: Watch;
   private readonly lab: Lab;
   private readonly hold: Hold;
@@ -65,6 +70,7 @@ class Interleaving {
     const second = lab.send(sent[1]!);
     this.runAlone(1, () => second.response !== undefined);
     this.wasStarved = second.response === undefined && !this.waits(1);
+    if (this.waits(1)) this.beforeWaiting = this.watch.acts.filter((act) => act.who === 1 && !this.inFlight.has(act));
     this.activate(this.wasStarved ? -1 : 0);
     if (!this.wasStarved) this.runAlone(0, () => first.response !== undefined);
     this.activate(first.response === undefined ? -1 : 1);
@@ -145,6 +151,8 @@ export function interleaved(lab: Lab, state: State, sent: readonly Sending[], ho
     trial.free();
     const effects = look(lab.waitMsOf(sent, how));
     const acts = trial.watch.end();
-    return { ...end(sent, responses, effects), acts, held: trial.held, wasStarved: trial.wasStarved };
+    const { held, wasStarved, beforeWaiting } = trial;
+    const wasKeptOut = beforeWaiting?.some(leavesTraces) === false;
+    return { ...end(sent, responses, effects), acts, held, wasStarved, wasKeptOut };
   });
 }

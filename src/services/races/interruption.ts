@@ -2,6 +2,7 @@
 import type { Stop } from '../../servers/data.ts';
 import type { HttpResponse } from '../journeys/journey.ts';
 import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
+import { loginsOf } from './answers.ts';
 import { differencesOf, type Entry, type Hides, learnColumns, nearest } from './compare.ts';
 import type { Footprint } from './conflicts.ts';
 import type { Effects } from './effects.ts';
@@ -11,6 +12,7 @@ import {
   type How,
   isFailure,
   isOk,
+  LATER_MS,
   type Lab,
   type Observed,
   PAUSE_MS,
@@ -20,10 +22,10 @@ import {
   type State,
   type Trying,
 } from './lab.ts';
-import type { Reading } from './reads.ts';
+import { plainName, type Reading } from './reads.ts';
 
-/** A lease or a lock that keeps the retry out may end by itself. The client tries again after these times. */
-const LATER_MS = [11 * 60_000, 61 * 60_000];
+/** Columns in which a service takes down that an attempt has failed. */
+const ABOUT_FAILURES = /attempt|tries|retry|fail|error/;
 
 export interface Fault {
   readonly action: 'reset-before' | 'reset-after' | 'crash-after' | 'lose-answer';
@@ -129,13 +131,25 @@ export class Interruption {
     const whole = this.compare(trial, hit, action);
     const isLacking = (table: string): boolean =>
       whole?.differences.some((each) => each.table === table && each.got !== undefined) === false;
-    const excuse = ({ of, table }: Omit<Entry, 'cells'>): string => {
+    const { responses, parts } = this.reference;
+    const logins = isOk(trial.statuses[0]) ? undefined : loginsOf(responses[0]!, parts[0]!.effects.changes);
+    const excuse = ({ of, table }: Omit<Entry, 'cells'>, path?: string): string => {
+      const name = path === undefined ? table : `${table}.${path}`;
+      if (logins?.has(name)) return `${name} holds a login that the client never got, so it logs in again`;
+      if (path !== undefined)
+        return of === 'row' && ABOUT_FAILURES.test(plainName(path)) ? `${name} only records the failure` : '';
       if (of === 'mail') return 'no service can send a mail exactly once';
       return of === 'call' && lab.lessons.bestEffort.has(table) && isLacking(table)
         ? `the service also goes on when ${table} fails`
         : '';
     };
-    return graded(lab, (hides) => (hides === undefined ? whole : this.compare(trial, hit, action, hides)), {
+    const judged = (hides?: Hides, effects?: Effects): Verdict | null => {
+      const late = effects && (trial.retried.length === 0 ? { effects } : { retried: [effects] });
+      return hides === undefined ? whole : this.compare({ ...trial, ...late }, hit, action, hides);
+    };
+    return graded(lab, judged, {
+      routes: [this.sending.step.route],
+      later: trial.later,
       reading: trial.reading,
       allowed: [this.once, ...(trial.retried.length > 0 ? this.twice : [])].flatMap((each) => each?.reading ?? []),
       nothing: () => (this.nothing ??= lab.serial(this.state, [], { isThorough: true }).reading!),
@@ -183,6 +197,7 @@ export class Interruption {
     return { response, effects: look(waitMs) };
   }
 
+  /** A lease or a lock that keeps the retry out may end by itself. */
   private retryLater(
     trying: Trying,
     waitMs: number,

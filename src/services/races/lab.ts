@@ -2,6 +2,7 @@ import type { TrialPlan } from '../../plan/plan.ts';
 import type { HttpRequest, HttpResponse, Step } from '../journeys/journey.ts';
 import { MissingValue, type Player } from '../journeys/player.ts';
 import { type Act, Watch } from './acts.ts';
+import { asReceived, textsOf, withRefusal } from './answers.ts';
 import type { Bench } from './bench.ts';
 import { type Hides, type Outcome, outcomeOf } from './compare.ts';
 import { callsAsChanges, changesBetween, type Effects, mailAsChanges } from './effects.ts';
@@ -20,6 +21,10 @@ export const PAUSE_MS = 50;
 export const PROMPT_MS = 200;
 /** More than a second, so that timestamps in whole seconds differ too. */
 export const SKEW_MS = 1_500;
+/** Leases end and failed jobs are tried again within these times. */
+export const LATER_MS = [11 * 60_000, 61 * 60_000];
+/** Waiting is free except for what the pollers send. After so many statements the clocks are set forward instead. */
+const POLLS_MAX = 300;
 
 export const isOk = (status: number | undefined): boolean => status !== undefined && status >= 200 && status < 400;
 export const isFailure = (status: number): boolean => status === 0 || status >= 500;
@@ -46,6 +51,8 @@ export interface Observed {
   readonly death: string;
   /** What the journey's reads returned afterwards, in a thorough trial. */
   readonly reading: Reading | undefined;
+  /** The effects at each of `LATER_MS`, in a patient trial. */
+  readonly later: readonly Effects[];
 }
 
 export interface Serial extends Observed {
@@ -66,6 +73,8 @@ interface Part {
 export interface How {
   /** It waits until every poller has had its turn, and then sends the journey's reads. */
   readonly isThorough?: boolean;
+  /** At last it waits for slow timers. */
+  readonly isPatient?: boolean;
   /** The next request does not wait for the background work of the last. */
   readonly isHasty?: boolean;
   readonly skewMs?: number;
@@ -94,8 +103,11 @@ export class Lab {
   private readonly first: State;
   /** By the moves that lead to them. */
   private readonly states = new Map<string, State>();
+  private readonly created = new Set<string>();
   /** The state in which the system still is. */
   private current: State | null;
+  /** The texts that the requests of the present trial have sent. */
+  private given = new Set<string>();
 
   /** The system must have started. `ignored` matches the tables and columns that the user does not want compared. */
   constructor(bench: Bench, lessons: Lessons, ignored: readonly RegExp[]) {
@@ -137,6 +149,11 @@ export class Lab {
     return programs.includes(engine.world.machine(this.hostOf(sending))?.id ?? -1);
   }
 
+  /** Whether some request has created a table that the state does not have. */
+  lacksTables({ saved }: State): boolean {
+    return [...this.created].some((table) => !saved.contents.has(table));
+  }
+
   /** The system is no longer in the state that was played last. */
   leaveState(): void {
     this.current = null;
@@ -171,13 +188,14 @@ export class Lab {
   }
 
   send({ move: { user, as = user, to }, step, request }: Sending) {
+    for (const text of textsOf(request)) this.given.add(text);
     return this.bench.run.journeys.send(request, { user: as, step, ...(to !== undefined && { to }) });
   }
 
   /** The answer to a request that is under way. */
   answerTo(call: ReturnType<Lab['send']>, ms = ANSWER_MS): HttpResponse {
     if (!this.bench.wait(ms, () => call.response !== undefined)) call.abort();
-    return call.response!;
+    return withRefusal(call.response!);
   }
 
   /** The host that a request goes to. */
@@ -237,15 +255,18 @@ export class Lab {
       run.mail().length,
       run.deaths.length,
     ];
+    this.given = new Set();
     const look: Trying['look'] = (ms) => {
       bench.wait(ms);
       const before = state.saved.contents;
+      const now = this.isolation.read();
+      for (const [name, { isDeclared }] of now) if (isDeclared && !before.has(name)) this.created.add(name);
       const changes = [
-        ...changesBetween(before, this.isolation.read()),
+        ...changesBetween(before, now),
         ...callsAsChanges(bench.calls.flatMap((each, api) => each.slice(calls[api]))),
         ...mailAsChanges(run.mail().slice(mail)),
       ];
-      return { changes, before, fromMs, untilMs: bench.unixMs };
+      return { changes, before, fromMs, untilMs: bench.unixMs, given: new Set(this.given) };
     };
     const end: Trying['end'] = (sent, responses, effects) => ({
       responses,
@@ -253,8 +274,28 @@ export class Lab {
       effects,
       death: run.deaths[deaths] ?? '',
       reading: how.isThorough ? this.readBack(state, sent, responses) : undefined,
+      later: how.isPatient ? this.lookLater(look) : [],
     });
     return { look, end };
+  }
+
+  /** A timer in memory needs the time to pass. For a time that is stored with a job, it is enough that the clocks show it. */
+  private lookLater(look: Trying['look']): Effects[] {
+    const { bench } = this;
+    const fromMs = bench.unixMs;
+    let polls = 0;
+    bench.onStop = ({ when, go }) => {
+      polls += Number(when === 'before');
+      go();
+    };
+    const all = LATER_MS.map((laterMs) => {
+      bench.wait(fromMs + laterMs - bench.unixMs, () => polls >= POLLS_MAX);
+      bench.unixMs = Math.max(bench.unixMs, fromMs + laterMs);
+      bench.note(`${laterMs / 60_000} minutes have passed`);
+      return look(this.lessons.patientMs);
+    });
+    bench.onStop = null;
+    return all;
   }
 
   /** Each user who took part sends all reads for which that user has the values. */
@@ -276,7 +317,9 @@ export class Lab {
     const watch = new Watch(bench, this.lessons);
     const lines = [...reads.values()]
       .slice(0, READS_MAX)
-      .flatMap((read) => linesOf(read.step.route, this.answerTo(this.send(read))));
+      .flatMap((read) =>
+        linesOf(`${read.move.user} ${read.move.step}`, read.step.route, this.answerTo(this.send(read))),
+      );
     return { lines, tables: new Set(watch.end().flatMap(({ statement }) => statement.access().reads)) };
   }
 
@@ -286,8 +329,12 @@ export class Lab {
     if (sending === undefined) return state;
     // The user's generated values go on from here, as they do in the journey.
     players[move.user]!.request(sending.step);
-    const serial = this.serial(state, [sending], { keepsKeys: true });
-    players[move.user]!.accept(sending.step, sending.request, serial.responses[0]!);
+    const isFirst = state === this.current;
+    let serial = this.serial(state, [sending], { keepsKeys: true });
+    // The service may remember that it has created a table, which this state does not have.
+    if (!isFirst && isFailure(serial.statuses[0]!) && this.lacksTables(state))
+      serial = this.serial(state, [sending], { keepsKeys: true, isCold: true });
+    players[move.user]!.accept(sending.step, sending.request, asReceived(serial.responses[0]!));
     onPlayed?.(sending, serial);
     this.current = { saved: this.isolation.save(), players };
     return this.current;

@@ -1,6 +1,7 @@
 /** The search begins by watching the system: while it is idle, and while it does each request of the journey twice. */
 import type { Access, SteeredStatement } from '../../servers/data.ts';
 import { isExpected } from '../journeys/journey.ts';
+import { asReceived } from './answers.ts';
 import type { Bench } from './bench.ts';
 import { changedCells, columnOf, learnColumns, leavesOf } from './compare.ts';
 import { type Footprint, footprintsOf } from './conflicts.ts';
@@ -120,7 +121,7 @@ export function learnJourney(lab: Lab, idle: Idle): KnownStep[] | string {
   const played = new Map<number, [Sending, Serial]>();
   lab.stateAfter(moves, (sending, serial) => played.set(sending.step.index, [sending, serial]));
   const failing = steps.find(
-    (step) => !played.has(step.index) || !isExpected(step, played.get(step.index)![1].responses[0]!),
+    (step) => !played.has(step.index) || !isExpected(step, asReceived(played.get(step.index)![1].responses[0]!)),
   );
   if (failing !== undefined) {
     const response = played.get(failing.index)?.[1].responses[0];
@@ -131,6 +132,9 @@ export function learnJourney(lab: Lab, idle: Idle): KnownStep[] | string {
   const seen = moves.map((move, at) => learnStep(lab, idle, moves.slice(0, at), move, played.get(at)![1]));
   const known = seen.map(({ known }) => known);
   if (known.some(({ move }) => move.waitMs > waitMs)) lab.forgetStates();
+  const prints = known.flatMap((step) => step.prints);
+  for (const { place, isLate } of prints) if (isLate) lab.lessons.late.add(place.shape);
+  for (const { place, isLate } of prints) if (!isLate) lab.lessons.late.delete(place.shape);
   learnUse(
     lab,
     idle,
@@ -150,7 +154,7 @@ function learnStep(
   const { lessons } = lab;
   const actsOf = ({ parts }: Serial) =>
     parts[0]!.acts.filter(({ statement }) => !lessons.isBackground(statement.shape));
-  const prints = footprintsOf(actsOf(first), first.effects);
+  const prints = footprintsOf(actsOf(first), first.effects, lessons);
   const names = first.effects.changes.flatMap(({ table, now }) => [
     table,
     ...leavesOf(now).map(([path]) => `${table}.${path}`),
@@ -180,6 +184,9 @@ function learnStep(
   // What only one of the two has sent is the setting up of a connection or the filling of a cache.
   const shapes = new Set(actsOf(first).map(({ place }) => place.shape));
   const acts = actsOf(twin).filter(({ place, isLate }) => isLate || shapes.has(place.shape));
+  // A poller may happen to take up the work while the request is still open, but hardly both times.
+  const prompts = new Set(actsOf(first).flatMap(({ place, isLate }) => (isLate ? [] : [place.shape])));
+  for (const act of acts) act.isLate ||= !prompts.has(act.place.shape);
   const waitMs = waitMsOf(
     lab,
     idle,
@@ -190,7 +197,7 @@ function learnStep(
   return {
     known: {
       ...facts,
-      prints: isWrite ? footprintsOf(acts, twin.effects) : prints,
+      prints: isWrite ? footprintsOf(acts, twin.effects, lessons) : prints,
       move: { ...move, waitMs },
       role,
       isCold,

@@ -25,6 +25,8 @@ export class Lessons {
   readonly filters = new Set<string>();
   /** Outside calls whose failure the service passes over. */
   readonly bestEffort = new Set<string>();
+  /** Statements that only come after an answer. They decide where to hold a request, so a plan does not need them. */
+  readonly late = new Set<string>();
   private readonly digests = new Map<string, string>();
 
   static from(stored: Stored): Lessons {

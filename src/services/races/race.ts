@@ -1,7 +1,8 @@
 /** Two requests at once. Their outcome must be that of a serial order, and a refused request may count as absent. */
 import type { Act } from './acts.ts';
-import { changedCells, differencesOf, type Hides, isDistinct, learnColumns, leavesOf, nearest } from './compare.ts';
-import { type Effects, parsed } from './effects.ts';
+import { storesWhatItHandsOut } from './answers.ts';
+import { differencesOf, type Hides, learnColumns, nearest } from './compare.ts';
+import type { Effects } from './effects.ts';
 import { type Grade, graded, type Verdict } from './grades.ts';
 import type { Interleaved } from './interleave.ts';
 import {
@@ -86,7 +87,11 @@ export class Race {
     if (trial.held === undefined) return null;
     const orders = first === 0 ? this.orders : this.orders.map(reversed);
     const sent = first === 0 ? this.sent : this.sent.toReversed();
-    return graded(lab, (hides) => judge(lab, sent, { ...trial, held: trial.held! }, orders, hides), {
+    const judged = (hides?: Hides, effects = trial.effects): Verdict | null =>
+      judge(lab, sent, { ...trial, effects, held: trial.held! }, orders, hides);
+    return graded(lab, judged, {
+      routes: sent.map(({ step }) => step.route),
+      later: trial.later,
       reading: trial.reading,
       allowed: orders.flatMap(({ reading }) => reading ?? []),
       nothing: () => (this.nothing ??= lab.serial(state, [], { isThorough: true }).reading!),
@@ -122,10 +127,9 @@ function judge(
     if (same.some((each) => `${each.statuses}` === `${statuses}`)) return undefined;
     const isLost = (who: number): boolean => {
       const confirming = same.filter((each) => isOk(each.statuses[who]));
-      return (
-        confirming.every((each) => storesWhatItHandsOut(each, who)) &&
-        (confirming.length === 0 || !storesWhatItHandsOut(trial, who))
-      );
+      const stores = ({ responses, effects }: Observed): boolean =>
+        storesWhatItHandsOut(responses[who]!, effects.changes);
+      return confirming.every(stores) && (confirming.length === 0 || !stores(trial));
     };
     if (!isRefusal && oks.some((ok, who) => ok && sent[who]!.step.isWrite && isLost(who))) return 'lost';
     if (statuses.some((status, who) => isFailure(status) && all.every((each) => each.statuses[who] !== status)))
@@ -141,20 +145,6 @@ function judge(
   );
   const differences = isRefusal ? [] : differencesOf(got, nearest(got, all).outcome);
   return { grade, got, statuses, allowed, differences, acts: attributed(trial.acts, all), at: trial.held, death };
-}
-
-/** Whether a value in the answer, such as a new token or id, is in the data. A signed token counts by its content too. */
-function storesWhatItHandsOut({ responses, effects }: Observed, who: number): boolean {
-  const { body, headers } = responses[who]!;
-  const text = `${body} ${headers.filter(([name]) => name === 'set-cookie').map(([, value]) => value)}`;
-  const signed = [...text.matchAll(/\beyJ[\w-]+\.([\w-]+)\./g)].map(([, payload]) =>
-    Buffer.from(payload!, 'base64url').toString(),
-  );
-  const handedOut = [text, ...signed.flatMap((each) => leavesOf(parsed(each)).map(([, value]) => String(value)))].join(
-    ' ',
-  );
-  const stored = effects.changes.flatMap(changedCells).map(({ value }) => String(value));
-  return stored.some((value) => isDistinct(value) && !/^\d{4}-\d\d-/.test(value) && handedOut.includes(value));
 }
 
 /** When both requests move at once, a statement goes to the one that sends it in a serial order and has waited longer. */

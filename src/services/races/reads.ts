@@ -8,7 +8,13 @@ const VOLATILE = /\d{4}-\d\d-\d\d[T ][\d:.]+(Z|[+-][\d:]+)?|(?=[\w-]*\d)[\w-]{7,
 
 export interface Reading {
   /** A line for the status of each read, and one for each field of its body. The order of lists does not count. */
-  readonly lines: readonly { readonly route: string; readonly field: string; readonly text: string }[];
+  readonly lines: readonly {
+    /** Tells the user and the step. */
+    readonly read: string;
+    readonly route: string;
+    readonly field: string;
+    readonly text: string;
+  }[];
   /** The tables that the reads have queried. */
   readonly tables: ReadonlySet<string>;
 }
@@ -17,11 +23,15 @@ export interface Reading {
 export const plainName = (path: string): string =>
   (path.split('.').findLast((part) => !/^(\d+|\*)$/.test(part)) ?? '').replace(/[_-]/g, '').toLowerCase();
 
-export function linesOf(route: string, { status, body }: HttpResponse): Reading['lines'] {
+/** No read returns these, and yet every user depends on them. */
+export const isSecret = (path: string): boolean => /pass|secret|hash|token/.test(plainName(path));
+
+export function linesOf(read: string, route: string, { status, body }: HttpResponse): Reading['lines'] {
   const fields = leavesOf(parsed(body) ?? body).map(([path, value]) => ({
+    read,
     route,
     field: path.replace(/(^|\.)\d+(?=\.|$)/g, '$1*') || 'body',
     text: JSON.stringify(value).replace(VOLATILE, '*'),
   }));
-  return [{ route, field: 'HTTP status', text: `${status}` }, ...fields];
+  return [{ read, route, field: 'HTTP status', text: `${Math.abs(status)}` }, ...fields];
 }

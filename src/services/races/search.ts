@@ -2,6 +2,8 @@
 import type { RunOutcome } from '../../engine/run.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
+import type { RunResult } from '../../plan/result.ts';
+import { ExerciseSum } from '../../report/exercised.ts';
 import { countText, listText } from '../../report/explain/words.ts';
 import { explanation } from '../../report/findings.ts';
 import type { Journey } from '../journeys/journey.ts';
@@ -45,6 +47,8 @@ export async function searchRaces(system: System, options: SearchOptions): Promi
     ({ site }) => site!,
   );
   const unconfirmed = suspects.all.filter(({ site }) => site === undefined);
+  const exercised = new ExerciseSum();
+  for (const run of searches.flatMap(({ runs }) => runs)) exercised.add(run);
   const tables = searches.flatMap(({ names }) => names);
   const unknown = raceSettingsOf(system).ignore.filter(
     (name) => tables.length > 0 && !tables.some((each) => patternOf(name).test(each)),
@@ -69,6 +73,8 @@ export async function searchRaces(system: System, options: SearchOptions): Promi
     leftOut: searches.flatMap((each) => each.leftOut),
     notCompared: [...new Set(searches.flatMap(({ lessons }) => [...lessons.restless, ...lessons.arbitrary]))].sort(),
     unknownIgnores: unknown,
+    // The search injects its faults by itself, and has counted them above.
+    exercised: exercised.result().lines.filter((line) => !line.startsWith('Faults')),
   };
 }
 
@@ -77,6 +83,8 @@ class JourneySearch {
   readonly lessons = new Lessons();
   readonly tried = { pairs: 0, interleavings: 0, interruptions: 0 };
   readonly leftOut: string[] = [];
+  /** The shared runs. */
+  readonly runs: RunResult[] = [];
   writes = 0;
   /** The tables and columns that the journey has changed or could change. */
   names: readonly string[] = [];
@@ -144,7 +152,7 @@ class JourneySearch {
       return subject;
     };
     try {
-      await runOn({ ...this.system, build }, this.plan, { recording: false });
+      this.runs.push((await runOn({ ...this.system, build }, this.plan, { recording: false })).result);
     } catch (error) {
       if (!(error instanceof RunEnded)) throw error;
       return `the run ended early (${error.message})`;

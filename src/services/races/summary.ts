@@ -4,6 +4,8 @@ import type { RaceSearch } from '../results.ts';
 /** The part of a time limit that the search may use when seeds follow. */
 export const RACES_SHARE = 0.75;
 
+export const TRIED_NOTHING = 'The search for races tried nothing';
+
 const NOTES_MAX = 12;
 const OTHERS_MAX = 4;
 
@@ -13,7 +15,12 @@ const some = (all: readonly string[]): string =>
 export const hasSearched = ({ interleavings, interruptions }: RaceSearch): boolean => interleavings + interruptions > 0;
 
 /** What the search has tried, what it has only noted, and what it has left out. */
-export function summaryLines(search: RaceSearch): string[] {
+export const summaryLines = (search: RaceSearch): string[] => linesOf(search, NOTES_MAX);
+
+/** A report has room for all notes. */
+export const reportLines = (search: RaceSearch): string[] => linesOf(search, Infinity);
+
+function linesOf(search: RaceSearch, notesMax: number): string[] {
   const { writes, pairs, interleavings, interruptions, findings, notes, leftOut, notCompared, unknownIgnores } = search;
   const tried = `${countText(interleavings, 'interleaving')} of ${countText(pairs, 'pair')} and ${countText(interruptions, 'interruption')} of ${countText(writes, 'write')}`;
   const nothing =
@@ -23,17 +30,18 @@ export function summaryLines(search: RaceSearch): string[] {
   return [
     hasSearched(search)
       ? `The search for races tried ${tried}: ${countText(findings.length, 'finding')}, ${countText(notes.length, 'note')}.`
-      : `The search for races tried nothing: ${nothing}.`,
+      : `${TRIED_NOTHING}: ${nothing}.`,
+    ...search.exercised,
     ...findings.flatMap(({ site, requests }) =>
       requests.length > 1 ? [`"${site}" also seems to show with ${some(requests.slice(1))}.`] : [],
     ),
     ...notes
-      .slice(0, NOTES_MAX)
+      .slice(0, notesMax)
       .map(
         ({ text, alsoWith }) =>
           `Note: ${cut(text, 400)}.${alsoWith.length === 0 ? '' : ` Also with ${some(alsoWith)}.`}`,
       ),
-    ...(notes.length > NOTES_MAX ? [`${countText(notes.length - NOTES_MAX, 'further note')}; --json lists all.`] : []),
+    ...(notes.length > notesMax ? [`${countText(notes.length - notesMax, 'further note')}; --json lists all.`] : []),
     ...leftOut.map((each) => `Left out: ${each}.`),
     ...(notCompared.length === 0
       ? []

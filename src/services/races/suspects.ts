@@ -40,7 +40,8 @@ function keysOf(attempt: Attempt, verdict: Verdict): string[] {
     ];
   }
   if (grade === 'dies') return [`dies ${verdict.death}`];
-  const isCulprit = (act: (typeof acts)[number]): boolean => writesOf(act).some((table) => tables.includes(table));
+  // Many routes write one side table with the same statement, so only the main table can show that they share a bug.
+  const isCulprit = (act: (typeof acts)[number]): boolean => writesOf(act).includes(tables[0]!);
   const culprit = own.slice(position).find(isCulprit) ?? own.findLast(isCulprit);
   // An ORM sends one INSERT for many purposes, so the read that it relies on belongs to the key.
   const check = own

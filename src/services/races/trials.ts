@@ -1,11 +1,12 @@
 /** The trials of one case, in the system that all trials share. */
 import type { TrialPlan } from '../../plan/plan.ts';
+import { isSamePlace } from './acts.ts';
 import type { Case } from './cases.ts';
 import { allStopsOf, commitsToHold, footprintsOf, pointsToHold, stopsOf } from './conflicts.ts';
 import { isSerious, type Verdict } from './grades.ts';
 import { type Hold, interleaved } from './interleave.ts';
 import { faultsOf, Interruption } from './interruption.ts';
-import { isOk, type Lab, type Move, type Sending } from './lab.ts';
+import { type How, isOk, type Lab, type Move, type Sending } from './lab.ts';
 import { Race } from './race.ts';
 
 /** A held request waits so much longer than the other one takes alone. Locks with a timeout usually last longer. */
@@ -77,14 +78,14 @@ function tryPair(lab: Lab, each: Case, listener: Listener): number {
 
 function tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], listener: Listener): number {
   const parts = [first, 1 - first].map((who) => race.beginningWith(who).parts[0]!);
-  const own = footprintsOf(parts[0]!.acts, parts[0]!.effects);
+  const own = footprintsOf(parts[0]!.acts, parts[0]!.effects, lab.lessons);
   // The other request may do more when it comes second, as when it finds what the first one has made.
   const {
     parts: [, after],
   } = race.beginningWith(first);
   const other = [
-    ...footprintsOf(parts[1]!.acts, parts[1]!.effects),
-    ...footprintsOf(after!.acts, { ...after!.effects, changes: [] }),
+    ...footprintsOf(parts[1]!.acts, parts[1]!.effects, lab.lessons),
+    ...footprintsOf(after!.acts, { ...after!.effects, changes: [] }, lab.lessons),
   ];
   const sent = first === 0 ? race.sent : race.sent.toReversed();
   const holdMs = Math.ceil(parts[1]!.durationMs) + HOLD_MS;
@@ -95,11 +96,17 @@ function tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], 
     ...pointsToHold(own, other).map((each) => ({ action: 'hold-inside', ...each, holdMs }) as const),
   ];
   let [reached, isWidened] = [0, false];
+  /** By transaction, the statement from which on its locks keep the other request out. Later holds would all end alike. */
+  const lockedFrom = new Map<number, number>();
   for (const hold of holds) {
+    const position = own.findIndex(({ place }) => isSamePlace(place, hold.at));
+    const { transaction } = own[position]!;
+    if (position >= (lockedFrom.get(transaction) ?? Infinity)) continue;
     if (!listener.goesOn()) break;
     const trial = interleaved(lab, race.state, sent, hold, race.how);
     if (trial.held === undefined) listener.onMiss();
     else reached++;
+    if (trial.wasKeptOut && transaction >= 0 && hold.action === 'hold') lockedFrom.set(transaction, position);
     // Behind a shared connection the second request cannot overtake. It gets in between only if it starts early enough.
     if (trial.wasStarved && !isWidened)
       holds.push(
@@ -108,9 +115,9 @@ function tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], 
           .map((at) => ({ action: 'hold', at, holdMs }) as const),
       );
     isWidened ||= trial.wasStarved;
-    examine({ before, requests: sent.map(({ move }) => move), ...hold }, race.judge(trial, first), listener, () => {
+    examine({ before, requests: sent.map(({ move }) => move), ...hold }, race.judge(trial, first), listener, (how) => {
       race.beThorough();
-      return race.judge(interleaved(lab, race.state, sent, hold, { ...race.how, isThorough: true }), first);
+      return race.judge(interleaved(lab, race.state, sent, hold, { ...race.how, ...how }), first);
     });
   }
   return reached;
@@ -149,16 +156,26 @@ function tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before]
     if (fault.action === 'lose-answer' && trial.hit !== undefined && isPassedOver)
       lab.lessons.bestEffort.add(fault.at.shape);
     const current = test;
-    examine({ before: before!, requests, holdMs: 0, ...fault }, test.judge(trial, fault), listener, () => {
+    examine({ before: before!, requests, holdMs: 0, ...fault }, test.judge(trial, fault), listener, (how) => {
       current.beThorough();
-      return current.judge(current.try(fault, { isThorough: true }, true), fault);
+      return current.judge(current.try(fault, how, true), fault);
     });
   }
   return reached;
 }
 
-/** Most trials are right at a quick look. The others are repeated with more patience and with the journey's reads. */
-function examine(attempt: Attempt, quick: Verdict | null, listener: Listener, thoroughly: () => Verdict | null): void {
+/**
+ * Most trials are right at a quick look. The others are repeated with the pollers' work and the journey's reads. What is
+ * still serious then is repeated once more, to see whether a slow timer puts it right.
+ */
+function examine(
+  attempt: Attempt,
+  quick: Verdict | null,
+  listener: Listener,
+  again: (how: How) => Verdict | null,
+): void {
   if (quick === null || listener.isKnown(attempt, quick)) return;
-  listener.onVerdict(attempt, isSerious(quick.grade) || quick.grade === 'unseen' ? thoroughly() : quick, quick);
+  const thorough = isSerious(quick.grade) || quick.grade === 'unseen' ? again({ isThorough: true }) : quick;
+  const isNew = isSerious(thorough?.grade) && !listener.isKnown(attempt, thorough!);
+  listener.onVerdict(attempt, isNew ? again({ isThorough: true, isPatient: true }) : thorough, quick);
 }

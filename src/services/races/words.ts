@@ -1,6 +1,6 @@
 /** A verdict in words: its signature, its harm in one sentence, and the cells that differ. */
 import { countText, cut } from '../../report/explain/words.ts';
-import { type Difference, differencesOf, type Entry, lineOf, textAt } from './compare.ts';
+import { type Difference, differencesOf, type Entry, leavesOf, lineOf, textAt } from './compare.ts';
 import type { Verdict } from './grades.ts';
 import { type Fault, faultText } from './interruption.ts';
 import { isFailure } from './lab.ts';
@@ -14,19 +14,11 @@ const CELLS_MAX = 4;
 const DIFFERENCES_MAX = 6;
 
 export const isRace = ({ requests }: Attempt): boolean => requests.length === 2;
-export const statusText = (status: number): string => (status === 0 ? 'no answer' : `${status}`);
-const valueText = (text: string | undefined): string => cut(text ?? 'unchanged', VALUE_LENGTH_MAX);
+export const statusText = (status: number): string =>
+  status === 0 ? 'no answer' : status < 0 ? `${-status} with an error` : `${status}`;
+const valueText = (text: string): string => cut(text, VALUE_LENGTH_MAX);
 
-/** A repeated call does the most harm, because no later fix of the data takes it back. */
-export function mainDifference({ differences }: Verdict): Difference | undefined {
-  const rank = ({ got, allowed, paths }: Difference): number => {
-    const { of } = (got ?? allowed)!;
-    const isSurplus = allowed === undefined && got!.sign === 'new';
-    if (of !== 'row') return isSurplus ? 0 : allowed !== undefined && got === undefined ? 3 : 5;
-    return isSurplus ? 1 : paths.length > 0 ? (of === 'row' && (got ?? allowed)!.sign === 'changed' ? 2 : 4) : 2;
-  };
-  return differences.toSorted((one, other) => rank(one) - rank(other))[0];
-}
+export const mainDifference = ({ differences }: Verdict): Difference | undefined => differences[0];
 
 export const repeatsCall = (verdict: Verdict): boolean => {
   const main = mainDifference(verdict);
@@ -37,7 +29,7 @@ export const repeatsCall = (verdict: Verdict): boolean => {
 export function tablesOf(verdict: Verdict): string[] {
   const { differences, got, at } = verdict;
   const main = mainDifference(verdict);
-  if (main !== undefined) return [...new Set([main, ...differences].map(({ table }) => table))];
+  if (main !== undefined) return [...new Set(differences.map(({ table }) => table))];
   const { writes, reads } = at.statement.access();
   return [...new Set([...writes, ...got.entries.map(({ table }) => table), ...reads])].slice(0, 1);
 }
@@ -65,7 +57,8 @@ export function requestsText({ requests: [one, other] }: Pick<Attempt, 'requests
 function cellsText({ cells }: Entry): string {
   // Texts say more about a row than numbers and flags, which are often defaults.
   const plain = [
-    ...cells.filter(({ text }) => text.startsWith('"')),
+    ...cells.filter(({ isGiven }) => isGiven),
+    ...cells.filter(({ text, isGiven }) => text.startsWith('"') && !isGiven),
     ...cells.filter(({ text }) => !/^["<]/.test(text)),
   ];
   const shown = plain.slice(0, CELLS_MAX).map(({ path, text }) => `${path} = ${valueText(text)}`);
@@ -84,11 +77,12 @@ const nounOf = ({ of, table }: Entry, count: number): string =>
 function stateText({ got, allowed, table, paths }: Difference, outcome: Verdict['got']): string {
   const entry = (got ?? allowed)!;
   const row = entry.id === '' ? '' : ` (${cut(entry.id, VALUE_LENGTH_MAX)})`;
-  const absent = entry.sign === 'changed' ? undefined : 'null';
   if (paths.length > 0) {
     // A cell with a plain value says more than a time.
     const path = paths.find((each) => !(textAt(got, each) ?? textAt(allowed, each))!.startsWith('<')) ?? paths[0]!;
-    return `${table}.${path}${row} = ${valueText(textAt(got, path) ?? absent)} instead of ${valueText(textAt(allowed, path) ?? absent)}`;
+    const old = JSON.stringify(new Map(leavesOf(entry.was)).get(path) ?? null);
+    const [is, due] = [got, allowed].map((each) => valueText(textAt(each, path) ?? old));
+    return `${table}.${path}${row} = ${is} instead of ${due}`;
   }
   if (entry.sign === 'deleted')
     return `the row of ${table}${row} ${got === undefined ? 'in place instead of deleted' : 'deleted instead of in place'}`;
@@ -136,17 +130,17 @@ export function harmOf(attempt: Attempt, verdict: Verdict): string {
 }
 
 /** Only the cells that differ, against each allowed outcome. Outcomes with the same differences share their lines. */
-export function differenceLines({
-  got,
-  allowed,
-  seenBy,
-}: Verdict): { readonly against: string; readonly lines: readonly string[] }[] {
+export function differenceLines(verdict: Verdict): { readonly against: string; readonly lines: readonly string[] }[] {
+  const { got, allowed, seenBy } = verdict;
+  const tables = tablesOf(verdict);
+  const rankOf = ({ table }: Difference): number => (tables.includes(table) ? tables.indexOf(table) : tables.length);
   const linesOf = (difference: Difference): string[] =>
     difference.paths.length === 0
       ? [stateText(difference, got)]
       : difference.paths.map((path) => stateText({ ...difference, paths: [path] }, got));
   const all = allowed.map(({ label, outcome }) => {
-    const lines = [...new Set(differencesOf(got, outcome).flatMap(linesOf))];
+    const sorted = differencesOf(got, outcome).sort((one, other) => rankOf(one) - rankOf(other));
+    const lines = [...new Set(sorted.flatMap(linesOf))];
     const more =
       lines.length > DIFFERENCES_MAX ? [`and ${countText(lines.length - DIFFERENCES_MAX, 'further difference')}`] : [];
     const same = outcome.digest === got.digest ? 'the data is the same' : 'the rows are linked differently';

@@ -84,6 +84,7 @@ X-Request-Type: GraphQL
 query Q { a }
 
 {"v": 1}`);
+    expect(played.at(-1)!.step).toMatchObject({ route: 'POST /echo (a)', isWrite: false });
     expect(played.map(({ response }) => JSON.parse(response.body).body)).toEqual([
       'a=%C3%A9%201&b=%41%25',
       '--B\r\nContent-Disposition: form-data; name="f"; filename="f"\r\n\r\n{{raw}}\r\né 1\r\n--B--\r\n',

@@ -51,6 +51,13 @@ describe('a finding of the search for races', () => {
     expect(explanation.steps.map(({ lane }) => lane)).toEqual([0, 1, 1, 0, undefined]);
   });
 
+  it.each(['html', 'junit', 'markdown'])('has the notes beside it in the report as %s', (format) => {
+    firedrill(`report reports/campaigns.db --format ${format} --out notes.${format}`);
+    expect(readFileSync(join(folder, `notes.${format}`), 'utf8')).toContain(
+      'at once leave correct data, but one fails',
+    );
+  });
+
   it('replays with an equal hash in a new process, and shrinks to the requests that it needs', () => {
     const stored = JSON.parse(readFileSync(join(folder, bundle), 'utf8'));
     const replayed = firedrill(`replay ${bundle}`);
@@ -69,5 +76,6 @@ describe('a finding of the search for races', () => {
     write('buggy.js', `// A new first line.\n${readFileSync(join(folder, 'buggy.js'), 'utf8')}`);
     const open = firedrill('gate --policy gate.yaml --commit a --jobs 1 --json');
     expect(JSON.parse(open.out)).toMatchObject({ verdict: 'passed', waived: [{ runs: 1 }], races: [{ writes: 2 }] });
+    expect(readFileSync(join(folder, 'reports/gate/junit.xml'), 'utf8')).toContain('Note: two PUT /tags/news at once');
   });
 });

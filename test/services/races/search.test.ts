@@ -1,25 +1,39 @@
-import { describe, expect, it } from 'vitest';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { explore, RunFailure } from '../../../src/library/node.ts';
 import { POSTGRES } from '../../../src/servers/postgres/install.ts';
 import { REDIS } from '../../../src/servers/redis/server.ts';
 import { systemOf } from '../../fixtures/races/firedrill.config.ts';
+import { firedrillIn } from '../../support/firedrill.ts';
 import { skipWithout } from '../../support/servers.ts';
 
 skipWithout(POSTGRES);
 
 const options = { only: 'races', reports: false, corpus: false } as const;
 
-async function failureOf(system): Promise<RunFailure> {
-  const error = await explore(system, options).catch((thrown) => thrown);
+const ROOT = join(import.meta.dirname, '../../..');
+const fixture = (name: string) => join(ROOT, 'test/fixtures/races', name);
+
+function projectFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'firedrill-races-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+  return folder;
+}
+
+async function failureOf(system, more = {}): Promise<RunFailure> {
+  const error = await explore(system, { ...options, ...more }).catch((thrown) => thrown);
   if (error instanceof RunFailure) return error;
   throw error instanceof Error ? error : new Error('nothing was found');
 }
 
 const messageOf = ({ failures }: RunFailure, site: string) => failures.find(({ failure }) => failure === site)!.message;
 
-describe('the search for races', () => {
-  it('finds each mistake of the buggy service once, and notes the mild ones', async () => {
-    const found = await failureOf(systemOf('buggy'));
+describe('the search for races', { timeout: 900_000 }, () => {
+  it('finds each mistake of the buggy service once, notes the mild ones, and replays each in a new process', async () => {
+    const found = await failureOf(systemOf('buggy'), { reports: projectFolder() });
     expect(found.failures.map(({ failure }) => failure).sort()).toEqual([
       'POST /orders races on products',
       'POST /payments/1/refund races on POST bank.example/refunds',
@@ -53,6 +67,14 @@ describe('the search for races', () => {
     expect(messageOf(found, 'POST /payments/1/refund repeats POST bank.example/refunds')).toContain('idempotency key');
     // A test runner may show only the error.
     expect(found.message).toContain(users);
+
+    for (const { bundle } of found.failures) {
+      const { code, out } = firedrillIn(ROOT, 'replay', bundle!, '--config', fixture('firedrill.config.ts'));
+      expect([code, out]).toEqual([
+        1,
+        expect.stringContaining(JSON.parse(readFileSync(bundle!, 'utf8')).expected.hash),
+      ]);
+    }
   });
 
   it('has only notes for imperfections that teams accept, and none for what is ignored', async () => {
@@ -69,13 +91,33 @@ describe('the search for races', () => {
     expect(races).toMatchObject({ notCompared: ['tickets.agent'], unknownIgnores: ['nowhere'], leftOut: [] });
   });
 
-  it('finds nothing in a correct shop, and holds nearly every request where it meant to', async () => {
+  it('finds nothing in a correct shop, and holds every request where it meant to', async () => {
     const { races } = await explore(systemOf('control'), options);
-    expect(races).toMatchObject({ writes: 11, findings: [], notes: [] });
-    // A few trials do not come to their statement. No case may be left out.
-    expect(races!.leftOut.filter((each) => !/^[1-5] trials? of /.test(each))).toEqual([]);
+    expect(races).toMatchObject({ writes: 12, findings: [], notes: [], leftOut: [] });
     expect(races!.interleavings).toBeGreaterThan(200);
     expect(races!.interruptions).toBeGreaterThan(60);
+    expect(races!.exercised[0]).toMatch(/^Work: \d+ requests to 7 routes/);
+  });
+
+  it('bears with the habits of large products, and names the lines of a service that is a package', async () => {
+    const folder = projectFolder();
+    mkdirSync(join(folder, 'lib/node_modules/product'), { recursive: true });
+    cpSync(fixture('product.js'), join(folder, 'lib/node_modules/product/index.mjs'));
+    const entry = join(folder, 'lib/main.mjs');
+    writeFileSync(entry, `import 'product/index.mjs';`);
+    const found = await failureOf(systemOf('product', { api: { entry }, root: folder }));
+    expect(found.failures.map(({ failure }) => failure).sort()).toEqual([
+      'POST /members races on members',
+      'the background work of POST /exports is left half done',
+    ]);
+    expect(messageOf(found, 'POST /members races on members')).toMatch(
+      /SELECT 0 +\[\S*product\/index\.mjs:28\].*a unique index on members \(email\)/s,
+    );
+    const notes = found.races!.notes.map(({ grade, text }) => `${grade}: ${text}`).join('\n');
+    expect(notes).toMatch(/^unseen: .*POST \/signups .*sessions holds a login that the client never got/m);
+    expect(notes).toMatch(/^delayed: .*POST \/reports .*within 11 minutes/m);
+    // The request that creates a table would be left out if the table stayed.
+    expect(found.races).toMatchObject({ writes: 7, leftOut: [] });
   });
 
   describe('with Redis and mail', () => {

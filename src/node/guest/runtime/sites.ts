@@ -146,9 +146,29 @@ export function originHere(): Origin {
   const site = siteOf(frames);
   if (isOwn(site)) return originOf(site, frames);
   const cause = causeOfJob();
-  if (cause === undefined) return life.origin.site === '' ? { site, statement: site } : life.origin;
+  if (cause === undefined) return originInPackages(site, frames);
   const line = siteOf(cause).split(' via ')[0]!;
   return originOf(site === '' ? line : `${line} via ${site}`, cause);
+}
+
+/** The drivers, pools, query builders and ORMs of stores, which only pass on what their caller asks for. */
+const STORE_LIBRARY =
+  /node_modules\/(pg(-(pool|promise|cursor|query-stream|protocol))?|postgres|knex|tarn|generic-pool|bluebird|objection|bookshelf|sequelize|retry-as-promised|typeorm|drizzle-orm|kysely|slonik|ioredis|redis|mongodb|mongoose|kareem|@(redis|prisma|mikro-orm|sequelize)\/[^/]+)\/(?!.*node_modules\/)/;
+
+/** No line of the user's leads here, as when the whole service is a package. A statement is then named after the driver's caller. */
+function originInPackages(site: string, frames: readonly Frame[]): Origin {
+  const { origin } = life;
+  if (isOwn(origin.site)) return origin;
+  let line = callerAmong(frames);
+  for (let job = life.job, count = 0; line === '' && job !== undefined && count < JOBS_MAX; job = job.cause, count++)
+    line = callerAmong(framesOf(job));
+  return { site: origin.site || site, statement: line || origin.statement || site };
+}
+
+function callerAmong(frames: readonly Frame[]): string {
+  const lines = frames.map((frame) => siteOf([frame])).filter((line) => line !== '' && !STORE_LIBRARY.test(line));
+  const caller = lines.find((line) => line !== lines[0]);
+  return caller === undefined ? (lines[0] ?? '') : `${lines[0]} from ${caller}`;
 }
 
 /** Most origins never lead to a statement, so its frames are looked at only when it is asked for. */
