@@ -108,11 +108,11 @@ export class CampaignStore {
 
   /** The summary of the campaign's search for races. It is empty if there was none. */
   racesOf(id: number): string[] {
-    return JSON.parse(this.all<{ races: string }>('SELECT races FROM campaign WHERE id = ?', id)[0]?.races ?? '[]');
+    return JSON.parse(this.all<{ lines: string }>('SELECT lines FROM races WHERE campaign = ?', id)[0]?.lines ?? '[]');
   }
 
   setRaces(id: number, lines: readonly string[]): void {
-    this.run('UPDATE campaign SET races = ? WHERE id = ?', JSON.stringify(lines), id);
+    this.run('INSERT OR REPLACE INTO races VALUES (?, ?)', id, JSON.stringify(lines));
   }
 
   /** `running` clears the end, the other two set it to now. */

@@ -101,7 +101,7 @@ CREATE INDEX failure_by_signature ON failure (signature, campaign, idx);
 const RECOVERY = `ALTER TABLE run ADD COLUMN recovery_us INTEGER NOT NULL DEFAULT -1;`;
 
 /** Version 4: the summary of the search for races, as a JSON list of lines. Its notes are in no run. */
-const RACES = `ALTER TABLE campaign ADD COLUMN races TEXT NOT NULL DEFAULT '[]';`;
+const RACES = 'CREATE TABLE races (campaign INTEGER PRIMARY KEY REFERENCES campaign (id), lines TEXT NOT NULL) STRICT;';
 
 /** Migration n leads from version n to n + 1. What has been released is never edited, only followed by another. */
 const MIGRATIONS: readonly string[] = [CAMPAIGNS, TRIAGE, RECOVERY, RACES];
@@ -114,7 +114,7 @@ const SEEN_AS: readonly string[] = [
   '',
   `CREATE TEMP VIEW signature AS SELECT *, 0 AS known, '' AS note FROM main.signature;`,
   'CREATE TEMP VIEW run AS SELECT *, -1 AS recovery_us FROM main.run;',
-  `CREATE TEMP VIEW campaign AS SELECT *, '[]' AS races FROM main.campaign;`,
+  'CREATE TEMP VIEW races AS SELECT NULL AS campaign, NULL AS lines WHERE false;',
 ];
 
 /** Lets statements for the present schema read a database of an older one, without a change of it. */

@@ -53,6 +53,8 @@ type Excuse = (entry: Omit<Entry, 'cells'>, path?: string) => string;
 /** Two rows with one place in a list are only shown in either order. */
 const isForSorting = (path: string): boolean =>
   /^(sort(order|index|key)?|displayorder|orderindex)$/.test(plainName(path));
+const isAboutLastUse = (path: string): boolean =>
+  /^(last(seen|used|access|activ|login)|(seen|accessed)at$)/.test(plainName(path));
 const topColumn = (table: string, path: string): string => `${table}.${path.split('.')[0]}`;
 
 /** Data that nothing depends on, as far as the journey's statements show. */
@@ -65,6 +67,7 @@ function unused({ lessons }: Lab, evidence: Evidence): Excuse {
     const further = evidence.excuse?.(entry, path) ?? '';
     if (further !== '' || path === undefined || of !== 'row') return further;
     if (isForSorting(path)) return `${table}.${path} only sorts a list`;
+    if (isAboutLastUse(path)) return `${table}.${path} only records the last use`;
     const isRead = lessons.read.has(`${table}.*`) || lessons.read.has(topColumn(table, path));
     return isRead ? '' : `no request of the journey reads ${topColumn(table, path)}`;
   };

@@ -1,6 +1,7 @@
 /** The search begins by watching the system: while it is idle, and while it does each request of the journey twice. */
 import type { Access, SteeredStatement } from '../../servers/data.ts';
 import { isExpected } from '../journeys/journey.ts';
+import type { Act } from './acts.ts';
 import { asReceived } from './answers.ts';
 import type { Bench } from './bench.ts';
 import { changedCells, columnOf, learnColumns, leavesOf } from './compare.ts';
@@ -181,12 +182,7 @@ function learnStep(
     return { known: { ...facts, move, role: 'other', problem }, serial: first };
   }
   learnColumns(lessons, twin.effects, first.effects);
-  // What only one of the two has sent is the setting up of a connection or the filling of a cache.
-  const shapes = new Set(actsOf(first).map(({ place }) => place.shape));
-  const acts = actsOf(twin).filter(({ place, isLate }) => isLate || shapes.has(place.shape));
-  // A poller may happen to take up the work while the request is still open, but hardly both times.
-  const prompts = new Set(actsOf(first).flatMap(({ place, isLate }) => (isLate ? [] : [place.shape])));
-  for (const act of acts) act.isLate ||= !prompts.has(act.place.shape);
+  const acts = sharedActs(actsOf(first), actsOf(twin));
   const waitMs = waitMsOf(
     lab,
     idle,
@@ -204,6 +200,16 @@ function learnStep(
     },
     serial: twin,
   };
+}
+
+/** What only one of two runs has sent is the setting up of a connection or the filling of a cache. */
+function sharedActs(first: readonly Act[], twin: readonly Act[]): Act[] {
+  const shapes = new Set(first.map(({ place }) => place.shape));
+  const acts = twin.filter(({ place, isLate }) => isLate || shapes.has(place.shape));
+  // A poller may happen to take up the work while the request is still open, but hardly both times.
+  const prompts = new Set(first.flatMap(({ place, isLate }) => (isLate ? [] : [place.shape])));
+  for (const act of acts) act.isLate ||= !prompts.has(act.place.shape);
+  return acts;
 }
 
 /** The request once more from the state before it, and whether that took a restart of the services. */

@@ -25,6 +25,8 @@ import { requestsText } from './words.ts';
 const TRIALS_PER_RUN = 1_500;
 /** Coming back from a confirmation costs a boot. So each suspicion but the first waits for so many trials, and for others. */
 const TRIALS_BEFORE_CONFIRMING = 25;
+/** After so many events, a long case pauses between two trials. */
+const EVENTS_PER_TURN = 5_000;
 const NAMED_MAX = 5;
 
 interface SearchOptions {
@@ -32,7 +34,7 @@ interface SearchOptions {
   isOver(): boolean;
   /** Hears each finding when a fresh run has confirmed it. */
   onFinding(recorded: RunOutcome): Promise<void> | void;
-  /** Called between two cases, with how far the search is. */
+  /** Called between two cases and within long ones, with how far the search is. */
   pause(progress: string): Promise<void> | void;
 }
 
@@ -161,17 +163,16 @@ class JourneySearch {
   }
 
   private async drive(subject: ProgramsSubject, bench: Bench): Promise<string> {
-    const { options, suspects } = this;
+    const { suspects } = this;
     await undefined;
     try {
       const lab = bench.run.watched(() => this.begin(bench));
       if (typeof lab === 'string') return lab;
       const patience = suspects.all.some(({ site }) => site !== undefined) ? TRIALS_BEFORE_CONFIRMING : 0;
       for (let trialsMax = TRIALS_PER_RUN; this.goesOn && lab.trials < trialsMax; ) {
-        bench.run.watched(() => this.tryNext(lab));
+        await this.tryNext(lab);
         if (suspects.all.some(({ waiting }) => waiting.length > 0))
           trialsMax = Math.min(trialsMax, lab.trials + patience);
-        await options.pause(`${this.done} of ${countText(this.cases!.length, 'case')} of ${this.journey.file}`);
       }
       return '';
     } catch (error) {
@@ -198,16 +199,27 @@ class JourneySearch {
     return lab;
   }
 
-  private tryNext(lab: Lab): void {
+  private async tryNext(lab: Lab): Promise<void> {
     const { suspects, options, tried } = this;
     const next = this.cases![this.done]!;
     let isCut = false;
-    const reached = tryCase(lab, next, {
+    const trials = tryCase(lab, next, {
       isKnown: (attempt, verdict) => suspects.isKnown(attempt, verdict),
       onVerdict: (attempt, verdict, quick) => suspects.onVerdict(attempt, verdict, quick),
       onMiss: () => void this.missed++,
       goesOn: () => !(isCut ||= options.isOver()),
     });
+    let step: IteratorResult<void, number> | undefined;
+    const goOn = (): void => {
+      const untilEvent = lab.bench.run.engine.world.events + EVENTS_PER_TURN;
+      do step = trials.next();
+      while (!step.done && lab.bench.run.engine.world.events < untilEvent);
+    };
+    while (step?.done !== true) {
+      lab.bench.run.watched(goOn);
+      await options.pause(`${this.done} of ${countText(this.cases!.length, 'case')} of ${this.journey.file}`);
+    }
+    const reached = step.value;
     if (next.requests.length === 1) {
       tried.interruptions += reached;
       if (reached === 0 && !isCut) this.leftOut.push(`${nameOf(next)}, because it does not run in the same way again`);

@@ -36,6 +36,8 @@ function keysOf(attempt: Attempt, verdict: Verdict): string[] {
       siteOf(attempt, verdict),
       // Routes share the code that commits, so ignoring its error is one bug for all of them.
       ...(grade === 'lost' && at.statement.kind === 'end' ? [`lost commit of ${at.statement.client}`] : []),
+      // Many routes start the same background work.
+      ...(at.isLate ? [`late ${tables[0]}`] : []),
       ...(lasting === undefined ? [] : [`half ${repeatsCall(verdict)} ${lasting.place.shape} ${tables[0]}`]),
     ];
   }

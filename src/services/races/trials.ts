@@ -26,8 +26,10 @@ export interface Listener {
   goesOn(): boolean;
 }
 
-/** How many trials of a case have come to their place. */
-export function tryCase(lab: Lab, each: Case, listener: Listener): number {
+/** It pauses after each trial, and returns how many of them have come to their place. */
+export type Trials = Generator<void, number>;
+
+export function tryCase(lab: Lab, each: Case, listener: Listener): Trials {
   return each.requests.length === 1 ? tryInterruptions(lab, each, listener) : tryPair(lab, each, listener);
 }
 
@@ -55,7 +57,7 @@ function raceOf(lab: Lab, { requests, steps }: Case, before: readonly Move[]): R
   );
 }
 
-function tryPair(lab: Lab, each: Case, listener: Listener): number {
+function* tryPair(lab: Lab, each: Case, listener: Listener): Trials {
   const statusesOf = (race: Race): number[] => [0, 1].map((who) => race.beginningWith(who).statuses[who]!);
   let chosen: [Race, readonly Move[]] | undefined;
   for (const [at, before] of each.befores.entries()) {
@@ -73,10 +75,11 @@ function tryPair(lab: Lab, each: Case, listener: Listener): number {
   }
   if (chosen === undefined) return 0;
   const [race, before] = chosen;
-  return (race.isDouble ? [0] : [0, 1]).reduce((sum, first) => sum + tryHolds(lab, race, first, before, listener), 0);
+  const reached = yield* tryHolds(lab, race, 0, before, listener);
+  return race.isDouble ? reached : reached + (yield* tryHolds(lab, race, 1, before, listener));
 }
 
-function tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], listener: Listener): number {
+function* tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], listener: Listener): Trials {
   const parts = [first, 1 - first].map((who) => race.beginningWith(who).parts[0]!);
   const own = footprintsOf(parts[0]!.acts, parts[0]!.effects, lab.lessons);
   // The other request may do more when it comes second, as when it finds what the first one has made.
@@ -119,11 +122,12 @@ function tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], 
       race.beThorough();
       return race.judge(interleaved(lab, race.state, sent, hold, { ...race.how, ...how }), first);
     });
+    yield;
   }
   return reached;
 }
 
-function tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before] }: Case, listener: Listener): number {
+function* tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before] }: Case, listener: Listener): Trials {
   const begin = (): Interruption | undefined => {
     const state = lab.stateAfter(before!);
     const [sending] = lab.prepare(state, requests) ?? [];
@@ -160,6 +164,7 @@ function tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before]
       current.beThorough();
       return current.judge(current.try(fault, how, true), fault);
     });
+    yield;
   }
   return reached;
 }

@@ -1,6 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from 'vitest';
 import { POSTGRES } from '../../../src/servers/postgres/install.ts';
 import { firedrillIn } from '../../support/firedrill.ts';
@@ -53,9 +54,10 @@ describe('a finding of the search for races', () => {
 
   it.each(['html', 'junit', 'markdown'])('has the notes beside it in the report as %s', (format) => {
     firedrill(`report reports/campaigns.db --format ${format} --out notes.${format}`);
-    expect(readFileSync(join(folder, `notes.${format}`), 'utf8')).toContain(
-      'at once leave correct data, but one fails',
-    );
+    const text = readFileSync(join(folder, `notes.${format}`), 'utf8');
+    const packed = /id="report"[^>]*>([^<]*)</.exec(text)?.[1];
+    const content = packed === undefined ? text : gunzipSync(Buffer.from(packed, 'base64')).toString();
+    expect(content).toContain('at once leave correct data, but one fails');
   });
 
   it('replays with an equal hash in a new process, and shrinks to the requests that it needs', () => {

@@ -158,11 +158,12 @@ const STORE_LIBRARY =
 /** No line of the user's leads here, as when the whole service is a package. A statement is then named after the driver's caller. */
 function originInPackages(site: string, frames: readonly Frame[]): Origin {
   const { origin } = life;
-  if (isOwn(origin.site)) return origin;
   let line = callerAmong(frames);
   for (let job = life.job, count = 0; line === '' && job !== undefined && count < JOBS_MAX; job = job.cause, count++)
     line = callerAmong(framesOf(job));
-  return { site: origin.site || site, statement: line || origin.statement || site };
+  // The origin of a callback may be as old as the start of the program, so a caller says more.
+  if (line !== '') return { site: origin.site || site, statement: line };
+  return origin.site === '' ? { site, statement: site } : origin;
 }
 
 function callerAmong(frames: readonly Frame[]): string {
