@@ -31,6 +31,7 @@ const SOURCES = [
   'standby.c',
   'world.c',
   'files.c',
+  'shared-memory.c',
   'preload.h',
 ];
 const NOBODY = { uid: 65_534, gid: 65_534 };
@@ -74,9 +75,13 @@ export function install(bin: string | undefined, settings: Settings): Installed 
   const env = { LD_PRELOAD: [library(...SOURCES), ...disguise].join(':'), LD_BIND_NOW: '1' };
   const command = [binary, '-D', '/proc/self/cwd', ...options];
   const daemon = new Daemon({ title: 'PostgreSQL', folder, command, env, user, readyFiles: ['control'] });
-  const how = { ...user, cwd: folder, env: { LD_PRELOAD: disguise.join() } };
+  const forInitdb = () => ({
+    ...user,
+    cwd: folder,
+    env: { LD_PRELOAD: [library('shared-memory.c', 'preload.h'), ...disguise].join(':') },
+  });
   const wipeAndConfigure = (): void => {
-    wipe(binary, version, how, isRoot);
+    wipe(binary, version, folder, forInitdb, isRoot);
     appendFileSync(join(folder, 'data/postgresql.conf'), configText(settings));
     appendFileSync(join(folder, 'data/pg_hba.conf'), 'host all all all trust\n');
   };
@@ -88,9 +93,15 @@ function worksForNobody(binary: string, folder: string): boolean {
 }
 
 /** `initdb` takes a second, so its result is cached. */
-function wipe(binary: string, version: string, how: SpawnSyncOptions & { cwd: string }, isRoot: boolean): void {
-  const data = join(how.cwd, 'data');
-  for (const name of ['data', 'saved', 'clients']) rmSync(join(how.cwd, name), { recursive: true, force: true });
+function wipe(
+  binary: string,
+  version: string,
+  folder: string,
+  forInitdb: () => SpawnSyncOptions,
+  isRoot: boolean,
+): void {
+  const data = join(folder, 'data');
+  for (const name of ['data', 'saved', 'clients']) rmSync(join(folder, name), { recursive: true, force: true });
   const key = hash('sha256', JSON.stringify([binary, statSync(binary).mtimeMs, INITDB])).slice(0, 16);
   const cached = `database-${version}-${key}`;
   const isCached = restoreCached(cached, data);
@@ -100,6 +111,7 @@ function wipe(binary: string, version: string, how: SpawnSyncOptions & { cwd: st
     chownSync(join(data, name), NOBODY.uid, NOBODY.gid);
   if (isCached) return;
   const initdb = join(dirname(binary), 'initdb');
+  const how = forInitdb();
   const run = (locale: string) => spawnSync(initdb, ['-D', data, `--locale=${locale}`, ...INITDB], how);
   const first = run('C.UTF-8');
   const { status, error, stderr } = first.status === 0 ? first : run('C');

@@ -11,7 +11,6 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/un.h>
@@ -163,13 +162,6 @@ int bind(int fd, __CONST_SOCKADDR_ARG address, socklen_t length) {
 int listen(int fd, int backlog) {
   if (listener < 0) return REAL(listen)(fd, backlog);
   return dup2(listener, fd) < 0 ? -1 : 0;
-}
-
-// A System V segment would outlive a killed server. Marked like this, it goes with its last process.
-void *shmat(int id, const void *address, int flags) {
-  void *attached = REAL(shmat)(id, address, flags);
-  shmctl(id, IPC_RMID, NULL);
-  return attached;
 }
 
 // ---- Before main() ----

@@ -8,6 +8,7 @@
 //   world.c       gives it the simulator's clock and randomness, and keeps it from the real machine
 //   postmaster.c  starts and kills postmasters, and freezes one as the snapshot that every run starts from
 //   files.c       saves and restores the data folder
+//   shared-memory.c  keeps shared memory from outliving a killed server
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
