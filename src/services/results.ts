@@ -15,6 +15,8 @@ export interface ExploreOptions {
   readonly shrinkRuns?: number;
   /** The real time after which shrinking a failure ends with its best result. The default is 60,000. */
   readonly shrinkMs?: number;
+  /** How many processes run the seeds. The default is 1. More need a system from a config, and give the same result. */
+  readonly jobs?: number;
   /** Goes on after a failure, and rejects at the end with each distinct failure once. */
   readonly all?: boolean;
   /** Runs one part only: the search for races in the journeys, or the seeds. */

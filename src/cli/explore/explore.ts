@@ -14,6 +14,7 @@ export interface ExploreCommandOptions {
   readonly seeds: Seeds;
   readonly forUs: number | null;
   readonly reports: string | undefined;
+  readonly jobs: number | null;
   readonly all: boolean;
   readonly only: 'races' | 'seeds' | undefined;
   readonly shrinkUs: number | null;
@@ -54,9 +55,10 @@ export async function explore(options: ExploreCommandOptions, out: CommandOutput
       `use one of ${systems.map(({ name }) => name).join(', ')}`,
     );
   const ends: Ended[] = [];
-  const { reports, all, only, shrinkUs } = options;
+  const { reports, jobs, all, only, shrinkUs } = options;
   const how = {
     all,
+    ...(jobs !== null && { jobs }),
     ...(only !== undefined && { only }),
     ...(reports !== undefined && { reports }),
     ...(shrinkUs !== null && { shrinkMs: shrinkUs / 1_000 }),
@@ -66,7 +68,7 @@ export async function explore(options: ExploreCommandOptions, out: CommandOutput
     for (const system of chosen) {
       const progress = (text: string): void => out.stderr(`firedrill: ${system.name}: ${text}\n`);
       const tell = options.json ? progress : (text: string): void => out.stdout(`${system.name}: ${text}\n`);
-      const caller = { variables: variablesOf(options), watcher: { tell, progress, signal } };
+      const caller = { variables: variablesOf(options), watcher: { tell, progress, signal }, usesAllCores: true };
       ends.push(await ended(system.name, exploreSeeds(system, how, caller)));
       if (!options.json) tell(ends.at(-1)!.message);
     }

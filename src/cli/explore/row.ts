@@ -1,4 +1,4 @@
-import { readSeeds, readTimeUs } from '../argument-values.ts';
+import { readJobs, readSeeds, readTimeUs } from '../argument-values.ts';
 import { flag, isSet, JSON_FLAG, type Row, text, value } from '../row.ts';
 import type { ExploreCommandOptions } from './explore.ts';
 
@@ -13,6 +13,10 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     value('seeds', 'how many seeds, or a range with both ends included (default: 100)'),
     value('for', 'run for this long, such as 30s or 10m'),
     value('only', 'run only the search for races in the journeys, or only the seeds', ['races', 'seeds']),
+    value(
+      'jobs',
+      'processes that run seeds (default: one for each core, in a long search); the results do not depend on it',
+    ),
     flag('all', 'go on after a failure, and list each distinct failure once'),
     value('shrink-for', 'the time that shrinking one failure may take (default: 60s)'),
     value('reports', 'folder for reports; the bundle of a failure goes into its subfolder runs (default: reports)'),
@@ -25,8 +29,8 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
     ['$0 explore --only races', 'send the requests of the journeys in pairs, and interrupt each'],
   ],
   notes: [
-    'This command does what explore() does in a test, in one process. FIREDRILL_SEED, FIREDRILL_SEEDS and',
-    'FIREDRILL_FOR apply where no option is given. For a long search on all cores, use fuzz. A failure is saved before',
+    'This command does what explore() does in a test. FIREDRILL_SEED, FIREDRILL_SEEDS and',
+    'FIREDRILL_FOR apply where no option is given. For a campaign that is stored and can be resumed, use fuzz. A failure is saved before',
     'it is shrunk, and Ctrl-C keeps the best result. Failures in firedrill.accepted.yaml are counted apart.',
   ].join(' '),
   read: (values) => ({
@@ -36,6 +40,7 @@ export const EXPLORE: Row<{ readonly name: 'explore'; readonly options: ExploreC
       seeds: readSeeds(text(values, 'seed'), text(values, 'seeds')?.replace(/^[1-9]\d*$/, '1..$&')),
       forUs: readTimeUs('--for', text(values, 'for')),
       reports: text(values, 'reports'),
+      jobs: readJobs(text(values, 'jobs')),
       all: isSet(values, 'all'),
       only: text(values, 'only') as ExploreCommandOptions['only'],
       shrinkUs: readTimeUs('--shrink-for', text(values, 'shrink-for')),

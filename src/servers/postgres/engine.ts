@@ -1,3 +1,4 @@
+import type { ServerRecording } from '../server.ts';
 import type { Backend, Identity } from './backend.ts';
 
 /** What runs the SQL: the processes of a real PostgreSQL, or PGlite. */
@@ -18,5 +19,7 @@ export interface Engine {
   restart?(): void;
   /** Copies the files, as a replica has them. The result crashes the server, and puts the copy in their place. */
   replicate?(): () => void;
+  /** See `Server.record`. */
+  record?(): ServerRecording;
   connect(identity: Identity): Backend;
 }

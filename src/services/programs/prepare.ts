@@ -24,6 +24,7 @@ import { operationsForm } from '../scenarios/form.ts';
 import { withScenarios } from '../scenarios/system.ts';
 import { isServerPart } from '../servers/definition.ts';
 import { prepareServers, withGeneralFaults, withServers } from '../servers/prepare.ts';
+import { withSnapshots } from '../snapshots/snapshots.ts';
 import { withColdReplays } from './cold-replays.ts';
 import type { Entry, Program, SystemDefinition } from './definition.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
@@ -160,8 +161,10 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
   const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
-  const mustRestart = first!.judging !== undefined || hasAuditors;
-  return withSharedBoots(faulty, general, ground, mustRestart);
+  const isAsync = first!.judging !== undefined;
+  const sharing = withSharedBoots(faulty, general, ground, isAsync || hasAuditors);
+  // A copy of the process has no event loop, so it cannot wait for `atEnd`.
+  return isAsync ? sharing : withSnapshots(sharing, servers);
 }
 
 export async function preparePrograms(name: string, given: SystemDefinition): Promise<System> {

@@ -186,11 +186,15 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       if (isNoSpace(error)) requireSpace(error);
       throw error;
     } finally {
-      for (const kernel of this.kernels) kernel?.halt(false);
+      this.haltPrograms();
       // An async `atEnd` may still query the servers.
       if (this.judging === undefined) this.realServers.endRun();
       else this.judging = this.judging.finally(() => this.realServers.endRun());
     }
+  }
+
+  haltPrograms(): void {
+    for (const kernel of this.kernels) kernel?.halt(false);
   }
 
   /** Hands a run of a journey to the search for races, before it starts. */

@@ -14,6 +14,7 @@ const OPTIONS = z
     timeMs: z.number().positive(),
     shrinkRuns: SEED,
     shrinkMs: z.number().min(0),
+    jobs: z.int().min(1).max(256),
     all: z.boolean(),
     only: z.enum(['races', 'seeds']),
     mustReach: z.array(z.string()),

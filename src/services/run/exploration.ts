@@ -30,13 +30,16 @@ import { type Budget, budgetOf, type Variables } from './budget.ts';
 import { isDebugged } from './evidence.ts';
 import type { Watcher } from './failure.ts';
 import { Findings } from './findings.ts';
-import { runSeed, systemOf } from './seeds.ts';
+import { Jobs } from './jobs.ts';
+import { systemOf } from './seeds.ts';
 import { runOn } from './system.ts';
 import { Tally } from './tally.ts';
 
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
 const UNBROKEN_MS = 30_000;
 const PROGRESS_MS = 10_000;
+/** The first seeds are slow, because V8 has compiled little and no snapshot exists yet. */
+const PACE_SEEDS = 4;
 
 const pathOf = (place: string | URL): string => (typeof place === 'string' ? place : fileURLToPath(place));
 
@@ -47,25 +50,38 @@ export interface Caller {
   readonly variables?: Variables;
   /** By default everything goes to stderr. */
   readonly watcher?: Watcher;
+  /** Without the option `jobs`, as many cores are used as pay. Otherwise there is one job. */
+  readonly usesAllCores?: boolean;
 }
 
 export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptions, caller: Caller): Promise<Explored> {
   const budget = budgetOf(options, caller.variables ?? process.env);
   const isStepped = budget.isReplay && isDebugged();
   if (isStepped) process.stderr.write('firedrill: first comes a run without faults, which also stops at breakpoints\n');
+  const config = configOf(defined);
+  if ((options.jobs ?? 1) > 1 && config === undefined)
+    throw new UserError(
+      'explore: with `jobs`, further processes must load the system, and it does not come from a config',
+      'export it from a firedrill.config.js and import it from there, or leave `jobs` out',
+    );
+  const beganMs = performance.now();
   const system = await systemOf(defined);
+  const prepareMs = performance.now() - beganMs;
   if (isStepped) process.stderr.write(`firedrill: seed ${budget.firstSeed} begins\n`);
   if (isStepped && stemSeedOf(budget.firstSeed) !== undefined)
     process.stderr.write(
       'firedrill: this seed branches from an earlier run, so only the last of three runs is its own\n',
     );
-  const config = configOf(defined);
   const accepted = await Accepted.read(config);
   const exploration = new Exploration(system, options, { ...caller, config, budget, isStepped, accepted });
   exploration.begin();
   for (const path of budget.isReplay ? [] : keptFiles(system, options.corpus, config)) await exploration.runKept(path);
   if (options.only === 'races' || (options.only === undefined && !budget.isReplay)) await exploration.runRaces();
-  if (options.only !== 'races') await exploration.runSeeds();
+  if (options.only !== 'races')
+    await exploration.runSeeds(
+      new Jobs(system, config, budget),
+      options.jobs ?? (caller.usesAllCores ? { prepareMs } : 1),
+    );
   return exploration.end();
 }
 
@@ -156,14 +172,25 @@ class Exploration {
     this.watcher.tell(summaryLines(this.races).join('\n  '));
   }
 
-  async runSeeds(): Promise<void> {
+  /** Without a number of jobs, the pace of the first seeds and the time that preparing took decide it. */
+  async runSeeds(jobs: Jobs, count: number | { readonly prepareMs: number }): Promise<void> {
     const { firstSeed, seeds, timeMs } = this.budget;
-    for (let done = 0; !this.mustStop && (done === 0 || (done < seeds && this.elapsedMs < timeMs)); done++) {
-      const seed = (firstSeed + done) >>> 0;
-      const { result } = await runSeed(this.system, seed, false);
-      this.tally.add(result, `seed ${seed}`);
-      if (result.verdict === 'failed') await this.findings.add(result, { seed }, this.all);
-      if (!this.mustStop) await this.pause(`${done + 1}${ofLimit(seeds)} seeds`);
+    const fromMs = this.elapsedMs;
+    if (typeof count === 'number' && !this.mustStop) void jobs.start(count);
+    try {
+      for (let done = 0; !this.mustStop && (done === 0 || (done < seeds && this.elapsedMs < timeMs)); done++) {
+        if (typeof count !== 'number' && done >= PACE_SEEDS) {
+          const bySeeds = ((seeds - done) * (this.elapsedMs - fromMs)) / done;
+          jobs.startIfItPays(count.prepareMs, Math.min(bySeeds, timeMs - this.elapsedMs));
+        }
+        const seed = (firstSeed + done) >>> 0;
+        const result = await jobs.next();
+        this.tally.add(result, `seed ${seed}`);
+        if (result.verdict === 'failed') await this.findings.add(result, { seed }, this.all);
+        if (!this.mustStop) await this.pause(`${done + 1}${ofLimit(seeds)} seeds`);
+      }
+    } finally {
+      jobs.stop();
     }
   }
 

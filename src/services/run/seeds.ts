@@ -11,7 +11,7 @@ import { branchOf, isStemSeed, stemSeedOf } from './branches.ts';
 import { SEED } from './budget.ts';
 import { hastened } from './draw.ts';
 import { checkForm } from './form.ts';
-import { runOn } from './system.ts';
+import { outcomeOn, runOn, type WorkedOutcome } from './system.ts';
 
 export function systemOf(defined: DefinedSystem): Promise<System> {
   const system = prepared(defined);
@@ -32,17 +32,30 @@ async function planOf(system: System, seed: number): Promise<RunPlan> {
     usualMarks.set(system, new Set(result.reached.map(([mark]) => mark)));
   }
   const known = stems.get(system);
-  const stem = known?.plan.seed === stemSeed ? known : (await runSeed(system, stemSeed, false)).result;
+  const stem = known?.plan.seed === stemSeed ? known : await resultOfSeed(system, stemSeed);
   return branchOf(system, stem, usualMarks.get(system)!, seed) ?? system.draw(seed);
 }
 
 /** Clients that draw their own pauses may be done before the first fault. Then the seed runs again, with earlier ones. */
-export async function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
-  let run = await runOn(system, await planOf(system, seed), { recording });
+async function seedBy<Run extends WorkedOutcome>(system: System, seed: number, runOf: (plan: RunPlan) => Promise<Run>) {
+  let run = await runOf(await planOf(system, seed));
   const { reason, plan } = run.result;
-  if (reason === 'vacuous') run = await runOn(system, hastened(plan, run.subject.baseline), { recording });
+  if (reason === 'vacuous') run = await runOf(hastened(plan, run.worked));
   if (isStemSeed(seed)) stems.set(system, run.result);
   return run;
+}
+
+/** The run of a seed from its start, with its subject. */
+export function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
+  return seedBy(system, seed, async (plan) => {
+    const run = await runOn(system, plan, { recording });
+    return { ...run, worked: run.subject.baseline };
+  });
+}
+
+/** The same result as that of {@link runSeed}, from a snapshot where there is one. */
+export async function resultOfSeed(system: System, seed: number): Promise<RunResult> {
+  return (await seedBy(system, seed, (plan) => outcomeOn(system, plan, { recording: false }))).result;
 }
 
 export async function replaySeed(defined: DefinedSystem, seed: number): Promise<Replayed> {

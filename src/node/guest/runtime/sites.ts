@@ -5,6 +5,8 @@ import { life, type Origin } from './life.ts';
 const GUEST = 'node:firedrill';
 /** V8 counts the frames of firedrill and of its caller too. With so many, those of `await` still fit in behind them. */
 const FRAMES = 100;
+/** A site is a part of a result, and must not depend on how many frames the caller of the simulation has. */
+const FRAMES_OF_SITE = 1_000;
 /** As many as Node shows. */
 const FRAMES_SHOWN = 10;
 
@@ -98,7 +100,7 @@ export function resetStacks(): void {
 /** The frames of the program and of Node's library that are on the stack now. */
 export function framesHere(): Frame[] {
   const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = FRAMES;
+  Error.stackTraceLimit = FRAMES_OF_SITE;
   const error = new Error();
   Error.stackTraceLimit = limit;
   return framesOf(error);
