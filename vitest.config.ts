@@ -31,6 +31,8 @@ const LONG = [
   'test/services/races/{search,commands,inside}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential}.test.ts',
+  'test/servers/mongodb{,-differential}.test.ts',
+  'test/services/snapshots/copies.test.ts',
   'test/services/record/record.test.ts',
   'test/services/init/journey.test.ts',
   'test/tutorial.test.ts',

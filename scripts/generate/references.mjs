@@ -5,6 +5,7 @@ import { COMMANDS } from '../../src/cli/command-table.ts';
 import { allSystems } from '../../src/cluster/registry/registry.ts';
 import { MEANINGS } from '../../src/engine/meanings.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
+import { FAULTS as MONGODB_FAULTS } from '../../src/servers/mongodb/faults.ts';
 import { OUTSIDE_FAULTS } from '../../src/servers/outside/faults.ts';
 import { FAULTS as POSTGRES_FAULTS } from '../../src/servers/postgres/faults.ts';
 import { faultsOf as redisFaults } from '../../src/servers/redis/faults.ts';
@@ -50,6 +51,7 @@ function faults() {
     ['Node services', PROGRAM_FAULTS],
     ['PostgreSQL', POSTGRES_FAULTS],
     ['Redis', redisFaults({ persist: 'always', config: {} }, true)],
+    ['MongoDB', MONGODB_FAULTS],
     ['Outside APIs', OUTSIDE_FAULTS],
     ...allSystems().map(({ id, faults = [] }) => [`The system ${id}`, faults]),
   ];

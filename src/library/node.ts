@@ -42,6 +42,8 @@ export {
   type Replayed,
   RunFailure,
 } from '../services/results.ts';
+export { mongodb } from '../services/servers/mongodb.ts';
+export type { MongoOptions, MongoSource } from '../services/servers/mongodb-options.ts';
 export { postgres } from '../services/servers/postgres.ts';
 export type { PostgresOptions, SqlSource } from '../services/servers/postgres-options.ts';
 export { type RedisOptions, redis } from '../services/servers/redis.ts';

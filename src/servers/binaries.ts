@@ -14,7 +14,8 @@ export interface Wanted {
   readonly variable: string;
   /** Where packages put it outside `PATH`. These are glob patterns, and the highest version wins. */
   readonly folders?: readonly string[];
-  readonly packages: { readonly apt: string; readonly dnf: string; readonly brew: string; readonly conda: string };
+  /** Where the system's own package manager lacks it, conda is recommended. */
+  readonly packages: { readonly apt?: string; readonly dnf?: string; readonly brew?: string; readonly conda: string };
 }
 
 const USUAL_FOLDERS = ['/usr/bin', '/usr/local/bin', '/opt/homebrew/bin', '/home/linuxbrew/.linuxbrew/bin'];
@@ -84,9 +85,10 @@ function isExecutable(path: string): boolean {
 }
 
 function installCommand({ packages }: Wanted): string {
-  if (process.platform === 'darwin') return `run \`brew install ${packages.brew}\``;
-  if (process.platform === 'win32') return `run the tests in WSL, after \`sudo apt-get install ${packages.apt}\``;
-  if (existsSync('/etc/debian_version')) return `run \`sudo apt-get install ${packages.apt}\``;
-  if (existsSync('/etc/redhat-release')) return `run \`sudo dnf install ${packages.dnf}\``;
+  if (process.platform === 'darwin' && packages.brew) return `run \`brew install ${packages.brew}\``;
+  if (process.platform === 'win32' && packages.apt)
+    return `run the tests in WSL, after \`sudo apt-get install ${packages.apt}\``;
+  if (existsSync('/etc/debian_version') && packages.apt) return `run \`sudo apt-get install ${packages.apt}\``;
+  if (existsSync('/etc/redhat-release') && packages.dnf) return `run \`sudo dnf install ${packages.dnf}\``;
   return `run \`conda install -c conda-forge ${packages.conda}\``;
 }

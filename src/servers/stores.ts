@@ -1,3 +1,4 @@
+import { MONGODB_STORE } from './mongodb/store.ts';
 import { POSTGRES_STORE } from './postgres/store.ts';
 import { REDIS_STORE } from './redis/store.ts';
 import type { Store } from './store.ts';
@@ -6,6 +7,7 @@ import type { Store } from './store.ts';
 export const STORES = {
   postgres: POSTGRES_STORE,
   redis: REDIS_STORE,
+  mongodb: MONGODB_STORE,
 } as const;
 
 export type StoreName = keyof typeof STORES;

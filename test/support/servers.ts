@@ -2,7 +2,10 @@ import { beforeEach } from 'vitest';
 import { findBinary, type Wanted } from '../../src/servers/binaries.ts';
 import type { ServerPart } from '../../src/services/servers/definition.ts';
 
-/** Skips the file's tests, with the reason, where a real server cannot run. `.ci/run` sets the variable that makes them fail instead. */
+/**
+ * Skips the file's tests, with the reason, where a real server cannot run. `.ci/run` sets the variable that makes them fail
+ * instead, for the servers that Debian has.
+ */
 export function skipWithout(server: Wanted): void {
   let reason = process.platform === 'linux' ? '' : `${server.title} is simulated only on Linux`;
   try {
@@ -12,7 +15,7 @@ export function skipWithout(server: Wanted): void {
     reason ||= Object(error).problem;
   }
   beforeEach(({ skip }) => {
-    if (reason !== '' && process.env['FIREDRILL_NEEDS_SERVERS']) throw new Error(reason);
+    if (reason !== '' && server.packages.apt && process.env['FIREDRILL_NEEDS_SERVERS']) throw new Error(reason);
     skip(reason !== '', reason);
   });
 }

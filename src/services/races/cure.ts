@@ -1,4 +1,5 @@
 /** The usual cure of a finding, where its pattern is clear. */
+import { mongoCure } from '../../servers/mongodb/cures.ts';
 import type { Act } from './acts.ts';
 import { type Entry, lineOf } from './compare.ts';
 import type { Verdict } from './grades.ts';
@@ -11,6 +12,17 @@ const isSql = ({ place }: Act): boolean =>
 
 /** '' where no pattern is clear. */
 export function cureOf(attempt: Attempt, verdict: Verdict): string {
+  const main = mainDifference(verdict);
+  const entry = main?.got ?? main?.allowed;
+  const writes = verdict.acts.filter(({ who, statement }) => who === 0 && statement.access().writes.length > 0);
+  const ofMongo = mongoCure({
+    isRace: isRace(attempt),
+    isPlain: verdict.grade !== 'dies' && verdict.grade !== 'lost' && !verdict.at.isLate && entry?.of === 'row',
+    writes: writes.map(({ statement }) => statement.shape),
+    table: entry?.table ?? '',
+    isNew: entry?.sign === 'new',
+  });
+  if (ofMongo !== undefined) return ofMongo;
   return isRace(attempt) ? raceCure(verdict) : interruptionCure(verdict);
 }
 

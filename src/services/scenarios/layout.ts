@@ -15,6 +15,7 @@ const POOL_SIZE_MAX = 12;
 const SERVERS = {
   postgres: { port: 5_432, exporter: 9_187, command: 'postgres -D /var/lib/postgresql/data' },
   redis: { port: 6_379, exporter: 9_121, command: 'redis-server /etc/redis/redis.conf' },
+  mongodb: { port: 27_017, exporter: 0, command: 'mongod --config /etc/mongod.conf' },
   smtp: { port: 25, exporter: 0, command: 'smtpd' },
 } as const;
 
@@ -131,7 +132,7 @@ function serviceOf({ definition, releases, servers }: Prepared, host: string, gi
     command: SERVERS[kind].command,
     port,
     password: String(config?.requirepass ?? ''),
-    metrics: kind === 'smtp' ? null : endpoint(SERVERS[kind].exporter, kind),
+    metrics: SERVERS[kind].exporter === 0 ? null : endpoint(SERVERS[kind].exporter, kind),
   };
 }
 
