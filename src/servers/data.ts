@@ -83,6 +83,11 @@ export interface SteeredStatement {
     writes: number /** The search sets this before it runs, to get a stop at that point. */;
     stopAt: number;
   };
+  /**
+   * Set for a database inside the program, which has no connection to lose. A `sync` statement cannot be held. So the
+   * `await` after it is reported as a statement too, a `pause`, and that can be held.
+   */
+  readonly embedded?: 'sync' | 'async' | 'pause';
   /** It has had to wait, as for a lock. */
   hasWaited: boolean;
   /** Its session has no open transaction afterwards. */
@@ -99,6 +104,8 @@ export interface Stop {
   readonly when: 'before' | 'inside' | 'committing' | 'after';
   readonly statement: SteeredStatement;
   go(): void;
-  /** Resets the connection instead. */
+  /** Resets the connection instead. An embedded statement fails with an I/O error. */
   cut(): void;
+  /** A `sync` statement does not wait for those two. Called at once, this fails it before it runs, or kills its program after it. */
+  interrupt?(): void;
 }

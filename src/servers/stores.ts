@@ -1,6 +1,7 @@
 import { MONGODB_STORE } from './mongodb/store.ts';
 import { POSTGRES_STORE } from './postgres/store.ts';
 import { REDIS_STORE } from './redis/store.ts';
+import { SQLITE_STORE } from './sqlite/store.ts';
 import type { Store } from './store.ts';
 
 /** Each database by the name of the function that defines it. The names of its faults begin with the same word. */
@@ -8,6 +9,7 @@ export const STORES = {
   postgres: POSTGRES_STORE,
   redis: REDIS_STORE,
   mongodb: MONGODB_STORE,
+  sqlite: SQLITE_STORE,
 } as const;
 
 export type StoreName = keyof typeof STORES;

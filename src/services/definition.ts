@@ -37,8 +37,11 @@ export const CLIENT_FAULTS = [
 /** Errors of the disk, for testing storage code: `faults: [...USUAL_FAULTS, ...DISK_ERRORS]`. */
 export const DISK_ERRORS = ['disk.fsync-error', 'disk.write-error', 'disk.short-write', 'disk.read-error'] as const;
 
+/** No database promises to survive this fault, so it is in no list. It shows what a disk that ignores fsync would cost. */
+export const LYING_FSYNC = 'disk.lying-fsync';
+
 /** A kind of fault, as docs/reference/faults.md lists it. */
-export type Fault = (typeof USUAL_FAULTS)[number] | (typeof DISK_ERRORS)[number] | ServerFault;
+export type Fault = (typeof USUAL_FAULTS)[number] | (typeof DISK_ERRORS)[number] | typeof LYING_FSYNC | ServerFault;
 
 /** A fault that only a real server or an outside API can suffer. The guide to each lists them. */
 type ServerFault = `${StoreName | 'outside'}.${string}`;

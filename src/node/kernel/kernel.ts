@@ -4,12 +4,13 @@ import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { Agenda } from './agenda.ts';
 import { type Pulse, TurnClock } from './clock.ts';
+import type { Conditions, Facilities } from './facilities.ts';
 import { FileChanges } from './file-changes.ts';
 import { FileRequests } from './file-requests.ts';
 import { Files } from './files.ts';
 import type { Inodes } from './inodes.ts';
 import type { Packet } from './packet.ts';
-import { type Conditions, type Facilities, Program } from './program.ts';
+import { Program } from './program.ts';
 import { Sockets } from './sockets.ts';
 import type { RunContext, Unit } from './unit.ts';
 
@@ -58,6 +59,7 @@ export class Kernel implements Process, Facilities {
   private readonly replaced = new Set<Unit>();
   private readonly starts = new Map<Unit, { atUs: Us; quickFailures: number }>();
   private isHalted = false;
+  private hasPower = true;
   private resumedUs: Us = -1;
   private wakeUs: Us = -1;
 
@@ -77,7 +79,8 @@ export class Kernel implements Process, Facilities {
     this.agenda = kept?.agenda ?? new Agenda(machine, this.clock);
     this.sockets = kept?.sockets ?? new Sockets(world, machine, this.agenda, this.clock, accepted);
     this.changes = kept?.changes ?? new FileChanges(world, machine, this.agenda, this.conditions.writesBack);
-    this.files = new FileRequests(machine, new Files(machine, world.seed, inodes, this.changes, () => this.unixMs()));
+    const files = new Files(machine, world.seed, inodes, this.changes, () => this.unixMs());
+    this.files = new FileRequests(machine, files, this.conditions.calls);
   }
 
   onStart(): void {
@@ -125,6 +128,10 @@ export class Kernel implements Process, Facilities {
   }
 
   ended(unit: Unit, code: number): void {
+    if (this.isHalted) {
+      this.running.delete(unit);
+      return;
+    }
     const start = this.starts.get(unit)!;
     start.quickFailures = code !== 0 && this.world.nowUs - start.atUs < QUICK_US ? start.quickFailures + 1 : 0;
     // A program that was told to stop has not done its work.
@@ -172,6 +179,13 @@ export class Kernel implements Process, Facilities {
     }
   }
 
+  /** A fault hits in the middle of a turn. Nothing that programs do has an effect from now on, and {@link halt} must follow. */
+  cutOff(hasPower: boolean): void {
+    this.isHalted = true;
+    this.hasPower = hasPower;
+    for (const program of this.running.values()) program.isAlive = false;
+  }
+
   /** All programs have been killed. A host that still has power closes their connections; else those stay half open. */
   halt(hasPower: boolean): void {
     const programs = [...this.running.values()];
@@ -196,6 +210,7 @@ export class Kernel implements Process, Facilities {
       this.agenda.after(0, () => {});
     }
     sockets.flush();
+    if (!this.hasPower) this.machine.outbox.clear();
     this.agenda.arm();
     clock.endEvent();
   }

@@ -35,7 +35,7 @@ export class ProcessFiles {
     const call = this.translate(asked);
     if (typeof call === 'string') return call;
     const answer = this.answer(call);
-    return this.finish(asked, call, answer === PASSED ? this.requests.now(this.owner, call) : answer);
+    return this.finish(asked, call, answer === PASSED ? this.requests.synchronously(this.owner, call) : answer);
   }
 
   /** As {@link now}, with the delays and faults of the disk. */

@@ -2,6 +2,7 @@ import { isBuiltin } from 'node:module';
 import { basename, dirname, posix } from 'node:path';
 import type { ResolverFactory, TsconfigCompilerOptions } from 'oxc-resolver';
 import { type Failure, type How, STAND_IN } from '../sources.ts';
+import { SQLITE_REQUESTS } from '../sqlite/requests.ts';
 import { library } from './libraries.ts';
 import { memo } from './memo.ts';
 import { LINKED } from './mounts.ts';
@@ -18,6 +19,7 @@ const STAND_INS: readonly (readonly [request: RegExp, parent: RegExp, name: stri
   [/\/argon2\.node$/, /\/node_modules\/argon2\/[^/]+$/, 'argon2'],
   [/^thread-stream$/, /\/node_modules\/pino\//, 'thread-stream'],
   [/^(node:)?worker_threads$/, /\/node_modules\/pino-abstract-transport\/[^/]+$/, 'transport-thread'],
+  ...SQLITE_REQUESTS,
   // The loader compiles TypeScript and follows `paths` itself.
   [
     /^(ts-node\/(register(\/.*)?|esm)|tsx(\/[ce][js][sm])?|(tsconfig-paths|@swc-node)\/register|esbuild-register)$/,

@@ -9,13 +9,14 @@ import type { Checks } from './definition.ts';
 import type { Exchange, Exchanges } from './exchanges.ts';
 import { Repetition } from './repeat.ts';
 
-type Name = 'requestsAnswered' | 'requestsRecover' | 'transactionsEnd' | 'connectionsBounded';
+type Name = 'requestsAnswered' | 'requestsRecover' | 'transactionsEnd' | 'connectionsBounded' | 'databasesIntact';
 
 const ASSUMES: Readonly<Record<Name, string>> = {
   requestsAnswered: 'no correct request takes so long; a long poll would',
   requestsRecover: 'a status from 500 on means failure, and recovery needs no operator',
   transactionsEnd: 'correct code keeps no transaction or lock open for so long while no client is at work',
   connectionsBounded: 'requests that come one after the other do not need more and more connections',
+  databasesIntact: 'a SQLite database must survive the faults that the definition lists',
 };
 
 /** Routes that are repeated in one run. */
@@ -43,7 +44,7 @@ export interface Checked {
   readonly exchanges: Exchanges;
   readonly services: readonly number[];
   kernel(host: number): Kernel | undefined;
-  sessions(): readonly (SessionState & { readonly server: string })[];
+  sessions(): readonly (SessionState & { readonly server: string; readonly isEmbedded?: true })[];
   waitFor(isOver: () => boolean, untilUs: Us): void;
 }
 
@@ -106,6 +107,13 @@ export class BuiltInChecks {
     if (engine.running && this.isOn('transactionsEnd')) this.mustEndTransactions();
     if (engine.running && this.isOn('connectionsBounded') && !this.isBaseline) this.mustStopGrowing(requests, before);
     return engine.running;
+  }
+
+  /** The services have restarted for the last time. False when the run cannot go on. */
+  afterRestart(damaged: () => { on: string; file: string; problem: string } | undefined): boolean {
+    const found = this.isOn('databasesIntact') ? damaged() : undefined;
+    if (found !== undefined) this.fail('databasesIntact', `${found.file} of ${found.on} is corrupt`, found);
+    return found === undefined;
   }
 
   private isOn(name: Name): boolean {
@@ -228,12 +236,13 @@ export class BuiltInChecks {
       const still = this.idleHolders();
       open = new Map([...open].filter(([key]) => still.has(key)));
     }
-    for (const { server, client, transaction, lock, statement } of open.values()) {
+    for (const { server, client, transaction, lock, statement, isEmbedded } of open.values()) {
       // A session whose client has died unnoticed is the server's to end, by TCP keep-alive or a timeout.
       const isPair = (each: { server: string; client: string }) => each.server === server && each.client === client;
       const host = engine.world.machine(client)!.id;
       const alive = this.held(host).filter(({ peer }) => this.nameOf(peer) === server).length;
-      if ([...open.values()].filter(isPair).length <= this.run.sessions().filter(isPair).length - alive) continue;
+      const orphans = isEmbedded ? 0 : this.run.sessions().filter(isPair).length - alive;
+      if ([...open.values()].filter(isPair).length <= orphans) continue;
       const what = `a ${transaction === null ? 'lock' : 'transaction'} of ${client} stays open at ${server}`;
       const facts = { on: client, ...(lock !== undefined && { lock }), statement, waitedUs: this.waitUs };
       this.fail('transactionsEnd', what, facts);

@@ -11,6 +11,8 @@ export interface Checks {
   readonly transactionsEnd?: boolean;
   /** A service's connections stop growing. Assumes that sequential requests need only a bounded number. */
   readonly connectionsBounded?: boolean;
+  /** Each SQLite database passes `PRAGMA integrity_check` after the last restart. Assumes that it must survive the faults. */
+  readonly databasesIntact?: boolean;
   /** How long the system gets to recover, in virtual time: 90,000, or eight times `faultMsMax` if that is more. */
   readonly waitMs?: number;
   /**

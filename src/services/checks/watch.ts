@@ -15,6 +15,7 @@ export const CHECKS = z.preprocess(
     requestsRecover: flag,
     transactionsEnd: flag,
     connectionsBounded: flag,
+    databasesIntact: flag,
     repeatWrites: flag,
     waitMs: z.int().min(1_000).max(1_000_000_000).optional(),
   }),

@@ -5,6 +5,8 @@ import type { SystemDefinition } from './definition.ts';
 
 /** A service that still fails at boot so long after the last fault does not come back, and its error is the finding. */
 const COMES_BACK_US = 60 * SECOND;
+/** How SQLite words ENOSPC and EIO. Its drivers, and the libraries above them, give these errors many different codes. */
+const FROM_DISK = /database or disk is full|disk I\/O error/;
 
 /** Decides which uncaught errors of a program that is restarted are no failure. */
 export class Crashes {
@@ -36,8 +38,9 @@ export class Crashes {
     );
   }
 
-  isBorne(code: string): boolean {
+  isBorne(code: string, error: string): boolean {
     if (this.failOnCrash !== 'unexpected') return this.failOnCrash === 'none';
+    if (FROM_DISK.test(error)) return true;
     const { disturbedUs, world } = this.engine;
     const calmFromUs = Math.max(disturbedUs, ...this.faults.map(({ untilUs }) => untilUs));
     return FROM_FAULTS.test(code) || (code === LACKS_PEER && world.nowUs < calmFromUs + COMES_BACK_US);

@@ -2,6 +2,7 @@ import type { Checks, ClientRequest } from '../checks/definition.ts';
 import type { CLIENT_FAULTS, Definition, Outcome } from '../definition.ts';
 import type { ContainerSettings } from '../oncall/site.ts';
 import type { OutsideQueries, Queries, ServerPart } from '../servers/definition.ts';
+import type { SqliteOptions } from '../sqlite/options.ts';
 
 /** A file: `new URL('./bank.ts', import.meta.url)`, or a path from the working folder. */
 export type Entry = URL | string;
@@ -25,6 +26,8 @@ export interface Program {
    * that listens only on its own `localhost`. This is for code that was written to run on one machine.
    */
   readonly localhost?: Readonly<Record<number, string>>;
+  /** Prepares its SQLite database. A program that creates its own tables needs none of this (docs/guides/sqlite.md). */
+  readonly sqlite?: SqliteOptions<Entry | Program>;
   /** Whether it is restarted after it exits. The default is `on-failure` for services and `no` for clients. */
   readonly restart?: 'no' | 'on-failure' | 'always';
   /** The delay before a restart. The default is 100. */

@@ -2,10 +2,11 @@ import type { Engine } from '../../engine/engine.ts';
 import { type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import { fired, later, type Outcome, type Strike } from '../../faults/strike.ts';
+import type { Conditions } from '../../node/kernel/facilities.ts';
 import type { Installation, Kernel } from '../../node/kernel/kernel.ts';
-import type { Conditions } from '../../node/kernel/program.ts';
 import { scale } from '../../sim/mix.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
+import { CALL_FAULTS, CallFaults } from './call-faults.ts';
 
 /** glibc waits so long for a name server. */
 const RESOLVER_US = 5 * SECOND;
@@ -19,6 +20,7 @@ interface Outage {
 /** The faults that only hosts with Node programs can suffer, in one run. */
 export class ProgramFaults implements Conditions {
   readonly writesBack: boolean;
+  readonly calls: CallFaults;
   installations: readonly Installation[] = [];
   private readonly engine: Engine;
   private readonly outages = new Map<string, Outage>();
@@ -28,6 +30,7 @@ export class ProgramFaults implements Conditions {
   constructor(engine: Engine, writesBack: boolean) {
     this.engine = engine;
     this.writesBack = writesBack;
+    this.calls = new CallFaults(engine, (host) => this.installations[host]!.kernel!);
   }
 
   /** By kind, the hosts on which this run gave it something to hit. */
@@ -146,4 +149,5 @@ export const PROGRAM_FAULTS: readonly FaultKind[] = [
     lasts: 'instant',
     strike: (strike, own) => own.killClient(strike),
   }),
+  ...CALL_FAULTS,
 ];

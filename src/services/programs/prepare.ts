@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
-import { compile } from '../../node/realm/compile.ts';
+import { compile, type Loading } from '../../node/realm/compile.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { CHECKS } from '../checks/watch.ts';
 import { CLIENT_FAULTS } from '../definition.ts';
@@ -25,6 +25,9 @@ import { withScenarios } from '../scenarios/system.ts';
 import { isServerPart } from '../servers/definition.ts';
 import { prepareServers, withGeneralFaults, withServers } from '../servers/prepare.ts';
 import { withSnapshots } from '../snapshots/snapshots.ts';
+import { SQLITE } from '../sqlite/options.ts';
+import { type Compile, databasesOf, withJourneyData } from '../sqlite/prepare.ts';
+import { withCallFaults } from './call-faults.ts';
 import { withColdReplays } from './cold-replays.ts';
 import type { Entry, Program, SystemDefinition } from './definition.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
@@ -49,6 +52,7 @@ const PROGRAM = z.strictObject({
   root: ENTRY.optional(),
   files: z.record(z.string(), z.union([z.string(), z.instanceof(Uint8Array), z.instanceof(URL), z.null()])).optional(),
   localhost: z.record(z.string().regex(/^[1-9]\d{0,4}$/, 'expected a port'), z.string()).optional(),
+  sqlite: SQLITE.optional(),
   restart: z.enum(['no', 'on-failure', 'always']).optional(),
   restartMs: milliseconds.min(1).optional(),
   upgradeTo: ENTRY.optional(),
@@ -81,6 +85,13 @@ const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
 const identityOf = ({ image, upgrade, env, args, localhost }: Compiled): string =>
   JSON.stringify([image.digest, upgrade?.digest, env, args, ...(localhost ? [localhost] : [])]);
 
+function loadingOf({ substitutes = {}, exclude, keep, strictModules }: SystemDefinition): Loading {
+  const paths = Object.entries(substitutes).map(([key, entry]) => [key, pathOf(entry)]);
+  return { substitutes: Object.fromEntries(paths), exclude, keep, isStrict: strictModules };
+}
+
+const builderOf: Compile = async (definition) => (await partsFor('migration', definition, false)).builderFor(undefined);
+
 export type Parts = Awaited<ReturnType<typeof partsFor>>;
 
 /** Checks a definition, compiles its programs and starts its servers. `hasUsers` adds the hosts of a journey's users. */
@@ -95,15 +106,7 @@ export async function partsFor(name: string, given: SystemDefinition, hasUsers: 
   const users = Object.fromEntries(names.map((host) => [host, 'none']));
   checkForm('defineSystem', FORM, hasUsers ? { ...general, clients: { ...general.clients, ...users } } : general);
   const { online } = watchdog();
-  const substitutes = Object.fromEntries(
-    Object.entries(definition.substitutes ?? {}).map(([key, entry]) => [key, pathOf(entry)]),
-  );
-  const loading = {
-    substitutes,
-    exclude: definition.exclude,
-    keep: definition.keep,
-    isStrict: definition.strictModules,
-  };
+  const loading = loadingOf(definition);
   const images = new Map<string, Promise<Image>>();
   const imageOf = (entry: Entry, folder = definition.root): Promise<Image> => {
     const [path, root] = [pathOf(entry), folder && pathOf(folder)];
@@ -111,24 +114,24 @@ export async function partsFor(name: string, given: SystemDefinition, hasUsers: 
     if (!images.has(key)) images.set(key, compile(path, root, loading, definition.http ?? 'node'));
     return images.get(key)!;
   };
-  const compiled = async (program: Program): Promise<Compiled> => ({
-    ...program,
-    given: givenFiles(program),
-    image: await imageOf(program.entry, program.root),
-    upgrade: program.upgradeTo === undefined ? null : await imageOf(program.upgradeTo, program.root),
-  });
+  const compiled = async (program: Program): Promise<Compiled> => {
+    const own = { given: givenFiles(program), image: await imageOf(program.entry, program.root) };
+    const upgrade = program.upgradeTo === undefined ? null : await imageOf(program.upgradeTo, program.root);
+    return { ...program, ...own, upgrade, databases: await databasesOf(program, own, definition, builderOf) };
+  };
   const programs = await Promise.all(
     partsOf(definition).map(([, part]) => Promise.all(programsOf(part).map(compiled))),
   );
   const hosts = outside?.served(programs) ?? programs;
   const servers = await prepareServers(definition);
   await online;
-  const builderFor = (journey: Journey | undefined, isChecked = true) => {
+  const builderFor = (played: Journey | undefined, isChecked = true) => {
+    const [filled, journey] = withJourneyData(hosts, played, definition);
     if (journey !== undefined) checkSetups(journey, servers);
     const ids = names.map((user) => partsOf(definition).findIndex(([host]) => host === user));
     const known = journey && new KnownJourney(journey, ids, isChecked);
     return (engine: Engine, options: BuildOptions, baseline: Baseline | null) =>
-      new ProgramsSubject(engine, options, definition, hosts, baseline, servers, outside, known);
+      new ProgramsSubject(engine, options, definition, filled, baseline, servers, outside, known);
   };
   return { name, definition, general, outside, images, compiled, programs, hosts, servers, builderFor };
 }
@@ -157,12 +160,14 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
     shown,
     outside?.hosts,
   );
-  if (!sharesBoots(definition, hosts)) return withEpisodes(faulty, await episodesFor(faulty, definition, hosts));
+  const inCalls = (each: System) => withCallFaults(each, definition, first!.faults.calls.times, shown.baseline.fromUs);
+  if (!sharesBoots(definition, hosts))
+    return inCalls(withEpisodes(faulty, await episodesFor(faulty, definition, hosts)));
   const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
   const isAsync = first!.judging !== undefined;
-  const sharing = withSharedBoots(faulty, general, ground, isAsync || hasAuditors);
+  const sharing = inCalls(withSharedBoots(faulty, general, ground, isAsync || hasAuditors));
   // A copy of the process has no event loop, so it cannot wait for `atEnd`.
   return isAsync ? sharing : withSnapshots(sharing, servers);
 }

@@ -3,7 +3,6 @@ import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import { Inodes } from '../../node/kernel/inodes.ts';
 import { type Installation, Kernel } from '../../node/kernel/kernel.ts';
-import { describePacket, type Packet, rebuff } from '../../node/kernel/packet.ts';
 import type { RunContext, Unit } from '../../node/kernel/unit.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { leaveRealm } from '../../node/realm/realm.ts';
@@ -25,11 +24,13 @@ import { UserSubject } from '../run/subject.ts';
 import { requestsTo } from '../servers/definition.ts';
 import type { OutsideHosts } from '../servers/outside.ts';
 import { type PlacedServer, RunningServers } from '../servers/run.ts';
+import { SqliteRun } from '../sqlite/run.ts';
 import type { ProgramHosts } from '../work/meter.ts';
 import { Crashes } from './crashes.ts';
 import type { Program, SystemDefinition } from './definition.ts';
 import { ProgramFaults } from './faults.ts';
 import { besideEntry, type GivenFile } from './files.ts';
+import { watchPackets } from './packets.ts';
 import { runawayAssumption, runawayError, runawayPlace, watchdog } from './runaway.ts';
 import { UnsupportedUses } from './unsupported-uses.ts';
 import { type Upgrade, upgradeInTurn } from './upgrades.ts';
@@ -41,6 +42,8 @@ export interface Compiled extends Program {
   readonly image: Image;
   readonly upgrade: Image | null;
   readonly given: readonly GivenFile[];
+  /** What `sqlite` and a journey's `@setup` put on its disk. */
+  readonly databases: readonly GivenFile[];
 }
 
 /** A run whose hosts run Node programs. */
@@ -51,7 +54,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   private readonly outside: ReadonlyMap<number, OutsideRun>;
   private readonly crashes: Crashes;
   private readonly isFirstRun: boolean;
-  private readonly faults: ProgramFaults;
+  readonly faults: ProgramFaults;
+  readonly sqlite: SqliteRun;
   private readonly isStrict: boolean;
   private readonly placed: readonly PlacedServer[];
   protected readonly uses = new UnsupportedUses();
@@ -93,24 +97,23 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       units: programs.map((program) => this.install(host, program)),
       inodes: this.fill(
         host,
-        programs.flatMap(({ given, image }) => [...besideEntry(given, image), ...given]),
+        programs.flatMap(({ given, image, databases }) => [...besideEntry(given, image), ...given, ...databases]),
       ),
       accepted: new Set(),
       conditions: this.faults,
       pulse: watchdog().pulse,
     }));
-    this.faults.installations = this.installations;
+    const { installations, realServers } = this;
+    this.faults.installations = installations;
+    this.sqlite = new SqliteRun({ engine, world, definition, installations, servers: realServers }, journey ?? hosts);
+    Object.assign(this.view, { sql: this.sqlite.sql });
     if (baseline === null) this.upgrades.length = 0;
-    world.describe = describePacket;
-    world.network.tap = {
-      onSend() {},
-      onDeliver: (from, to, packet) => this.answerForTheDead(from, to, packet as Packet),
-    };
+    watchPackets(world, this.kernels);
     const run = {
       engine,
       services: this.servers,
       kernel: (host: number) => this.kernels[host],
-      sessions: () => this.realServers.sessions(),
+      sessions: () => [...realServers.sessions(), ...this.sqlite.transactions()],
       waitFor: this.waitFor.bind(this),
     };
     this.journeys = journey && new JourneyRun(run, journey, baseline === null);
@@ -152,6 +155,12 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     if (before !== undefined) passages.clear();
     for (const [key, passage] of before ?? []) passages.set(key, passage);
     return goesOn;
+  }
+
+  protected override restart(leftOff?: readonly number[]): boolean {
+    const isUp = super.restart(leftOff);
+    // A service that stays down because its database is damaged has failed by then, and its log says why.
+    return isUp && (this.checks?.afterRestart(() => this.sqlite.damaged()) ?? true);
   }
 
   override start(): void {
@@ -244,7 +253,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
-    const isBorne = this.crashes.isBorne(code);
+    const isBorne = this.crashes.isBorne(code, error);
     if (!isBorne) this.deaths?.push(error);
     if (this.deaths !== undefined) return;
     if ((isBorne || this.journeys?.isLearning) && unit.restart !== 'no') return;
@@ -371,15 +380,5 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       `localhost of ${from} names ${name}, which is not a service or an outside host`,
       `name one of ${hosts.map((each) => each.name).join(', ')}`,
     );
-  }
-
-  /** A host whose programs were killed still refuses connections. */
-  private answerForTheDead(from: number, to: number, packet: Packet): void {
-    const { isUp, powered } = this.machine(to);
-    if (!powered || isUp) return;
-    const kernel = this.kernels[to];
-    const answer = rebuff(packet);
-    if (kernel?.boot === this.machine(to).boot) kernel.onMessageWhileDown(from, packet);
-    else if (answer !== null) this.world.network.send(to, from, answer);
   }
 }

@@ -10,6 +10,7 @@ export interface Footprint extends Access {
   readonly client: string;
   readonly isCall: boolean;
   readonly isLate: boolean;
+  readonly embedded: SteeredStatement['embedded'];
   /** It ends a transaction, and it makes a write last. */
   readonly ends: boolean;
   readonly commits: boolean;
@@ -69,6 +70,7 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
       place,
       client,
       isCall: call !== undefined,
+      embedded: statement.embedded,
       isLate: isLate || lessons.late.has(place.shape),
       ends: kind === 'end',
       commits,
@@ -123,13 +125,22 @@ export function stopsOf(held: readonly Footprint[], other: readonly Footprint[])
   const own = ownOf(held);
   const first = own.findIndex((print) => others.some((each) => conflicts(print, each)));
   const stops = first < 0 ? [] : own.slice(first).filter((print) => meets(print) || print.ends);
-  return stops.slice(1).map(({ place }) => place);
+  // A synchronous statement cannot be held, so its request is held at the await before it.
+  const holdable = (print: Footprint): Footprint | undefined =>
+    print.embedded === 'sync'
+      ? own.slice(first, own.indexOf(print)).findLast((each) => each.embedded === 'pause')
+      : print;
+  return [...new Set(stops.slice(1).flatMap((print) => holdable(print)?.place ?? []))];
 }
 
 /** One statement that checks with a subquery or a function does not see what another writes before it commits. */
 export function commitsToHold(held: readonly Footprint[], other: readonly Footprint[]): Place[] {
   const isWanted = (print: Footprint): boolean =>
-    print.commits && !print.ends && print.hasQuery && ownOf(other).some((each) => conflicts(print, each));
+    print.commits &&
+    !print.ends &&
+    !print.embedded &&
+    print.hasQuery &&
+    ownOf(other).some((each) => conflicts(print, each));
   return ownOf(held)
     .filter(isWanted)
     .map(({ place }) => place);
@@ -144,7 +155,8 @@ export function pointsToHold(held: readonly Footprint[], other: readonly Footpri
     .flatMap(({ place, points }) => points.map((point) => ({ at: place, point })));
 }
 
-export const allStopsOf = (held: readonly Footprint[]): Place[] => ownOf(held).map(({ place }) => place);
+export const allStopsOf = (held: readonly Footprint[]): Place[] =>
+  ownOf(held).flatMap(({ place, embedded }) => (embedded === 'sync' || embedded === 'pause' ? [] : place));
 
 /** How likely two requests are to race. A table that one reads and then writes, and that the other writes, counts most. */
 export function conflictOf(one: readonly Footprint[], other: readonly Footprint[]): number {

@@ -23,7 +23,11 @@ export function cureOf(attempt: Attempt, verdict: Verdict): string {
     isNew: entry?.sign === 'new',
   });
   if (ofMongo !== undefined) return ofMongo;
-  return isRace(attempt) ? raceCure(verdict) : interruptionCure(verdict);
+  const cure = isRace(attempt) ? raceCure(verdict) : interruptionCure(verdict);
+  // SQLite has no row locks, and its transactions are always serializable.
+  return verdict.at.statement.embedded && /\block (a|the first) row|FOR UPDATE/.test(cure)
+    ? 'put the check and the writes into one transaction (BEGIN IMMEDIATE) that no other request shares, or let one UPDATE both check and change the row.'
+    : cure;
 }
 
 const indexCure = (table: string, key: readonly string[]): string =>

@@ -24,6 +24,8 @@ const brief = (sql: string): string =>
     SQL_LENGTH_MAX,
   );
 
+const isPause = ({ embedded }: Act['statement']): boolean => embedded === 'pause';
+
 /** The acts that say most: the place itself, and the statements about the differing tables that are nearest to it. */
 function chosen(verdict: Verdict): Act[] {
   const { acts, at } = verdict;
@@ -90,7 +92,7 @@ function stepsOf(
   const said = call === undefined ? brief(statement.text()) : cut(statement.text(), SQL_LENGTH_MAX);
   const answer = `${hasWaited ? 'waits, then ' : ''}${cut(outcome, OUTCOME_LENGTH_MAX)}`;
   const result = isHere && action === 'reset-before' ? 'never runs' : answer;
-  const isEcho = kind === 'end' && said.toUpperCase().replace(/;$/, '') === result;
+  const isEcho = isPause(statement) || (kind === 'end' && said.toUpperCase().replace(/;$/, '') === result);
   const rest = action === 'hold-inside' ? 'stood still in its middle' : 'commits only now';
   const late = isHere && action.startsWith('hold-') ? ` (it began first, and ${rest})` : '';
   const step: Step = {
@@ -100,12 +102,13 @@ function stepsOf(
     ...(source && { source }),
   };
   if (!isHere || isRace(attempt)) return [step];
-  const fault: Step = { ...common, kind: 'fault', text: faultText(action as Fault['action'], client) };
+  const fault: Step = { ...common, kind: 'fault', text: faultText(action as Fault['action'], statement) };
   return action === 'reset-before' ? [fault, step] : [step, fault];
 }
 
 export function explanationOf(attempt: Attempt, verdict: Verdict, hostOf: (name: string) => number): Explanation {
-  const shown = chosen(verdict);
+  const acts = verdict.acts.filter((act) => act === verdict.at || !isPause(act.statement));
+  const shown = chosen({ ...verdict, acts });
   const steps = shown.flatMap((act) =>
     stepsOf(attempt, act, act === verdict.at, hostOf(act.statement.client), sourceOf(act, verdict.acts)),
   );
@@ -116,7 +119,7 @@ export function explanationOf(attempt: Attempt, verdict: Verdict, hostOf: (name:
   steps.push({ atUs, event, host: -1, actor: 'firedrill', kind: 'violation', text, details: [] });
   const harm = harmOf(attempt, verdict);
   const cure = cureOf(attempt, verdict);
-  const hidden = verdict.acts.length - shown.length;
+  const hidden = acts.length - shown.length;
   const lanes = lanesOf(attempt).slice(0, verdict.statuses.length);
   const runs = [{ label: isRace(attempt) ? 'at once' : 'interrupted', statuses: verdict.statuses }, ...verdict.allowed];
   return {

@@ -47,8 +47,8 @@ export function faultsOf(prints: readonly Footprint[]): (Fault & { readonly isLa
     prints.filter(isWanted).map(({ place, isLate }) => ({ action, at: place, isLate }));
   return [
     ...where('lose-answer', ({ isCall }) => isCall),
-    ...where('reset-before', ({ isCall }) => !isCall),
-    ...where('reset-after', ({ commits }) => commits),
+    ...where('reset-before', ({ isCall, embedded }) => !isCall && embedded !== 'pause'),
+    ...where('reset-after', ({ commits, embedded }) => commits && !embedded),
     ...where('crash-after', ({ isCall, commits }) => isCall || commits),
   ];
 }
@@ -170,6 +170,7 @@ export class Interruption {
       stop(act, stop) {
         if (stop.when === (action === 'reset-before' ? 'before' : 'after') && takes(act)) held = stop;
         else stop.go();
+        if (held === stop) stop.interrupt?.();
       },
       call: takes,
     });
@@ -179,7 +180,7 @@ export class Interruption {
     if (bench.wait(waitMs, () => hit !== undefined)) {
       const { client } = hit!.statement;
       hit!.isLate = client !== lab.hostOf(sending) || bench.nowMs > answeredMs + PAUSE_MS;
-      bench.note(`${faultText(action, client)} ${action === 'reset-before' ? 'before' : 'after'} ${at.shape}`);
+      bench.note(`${faultText(action, hit!.statement)} ${action === 'reset-before' ? 'before' : 'after'} ${at.shape}`);
       if (action === 'crash-after') bench.crash(client);
       held?.cut();
     }
@@ -267,7 +268,8 @@ export class Interruption {
   }
 }
 
-export function faultText(action: Fault['action'], client: string): string {
+export function faultText(action: Fault['action'], { client, embedded }: Act['statement']): string {
   if (action === 'lose-answer') return 'the answer is lost';
+  if (action === 'reset-before' && embedded) return `${client} gets a disk I/O error`;
   return action === 'crash-after' ? `${client} crashes` : `${client} loses its connection`;
 }

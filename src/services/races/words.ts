@@ -115,7 +115,7 @@ function raceHarm(attempt: Attempt, verdict: Verdict): string {
 function interruptionHarm(attempt: Attempt, verdict: Verdict): string {
   const { grade, statuses, at, reason } = verdict;
   const route = requestsText(attempt);
-  const when = `when ${faultText(attempt.action as Fault['action'], at.statement.client).replace('the answer', `the answer of ${at.place.shape}`)}`;
+  const when = `when ${faultText(attempt.action as Fault['action'], at.statement).replace('the answer', `the answer of ${at.place.shape}`)}`;
   if (grade === 'error') return `${when}, ${route} does nothing, and its retry gets ${statusText(statuses[1]!)}`;
   if (grade === 'lost') return `${when}, ${route} answers ${statuses[0]} although it has done nothing`;
   if (grade === 'mended')

@@ -156,6 +156,8 @@ function setServers(config: ConfigText, { service, hosts }: Changes, schema: str
         config.remove([...localhost, port]);
     if (isLoopback(peer.host)) config.set([...localhost, `${peer.port}`], quoted(hosts[kind]));
   }
+  if (service.sqlite !== undefined && schema !== undefined)
+    config.set(['services', hosts.api, 'sqlite'], `{ file: ${quoted(service.sqlite)}, setup: ${schema} }`);
   for (const { host, ports, isLocal } of service.outside)
     if (isLocal) config.set([...localhost, `${ports[0]}`], quoted(host));
 }

@@ -84,6 +84,8 @@ export type Seen =
   | { readonly kind: 'mail'; readonly afterUs: number; readonly text: string }
   /** A word of an SQL statement. A table that no statement names needs no rows. */
   | { readonly kind: 'word'; readonly word: string }
+  /** A SQLite database that a request has used: its absolute path, or `:memory:`. */
+  | { readonly kind: 'sqlite'; readonly file: string }
   | ({ readonly kind: 'remote' } & Peer)
   | { readonly kind: 'huge'; readonly store: string }
   | { readonly kind: 'problem'; readonly text: string };

@@ -1,9 +1,11 @@
 /** The texts of the files that `record` writes. What comes from the recording enters them as data, never as code. */
+
 import { dotenvOf } from '../dotenv.ts';
 import type { Block } from './blocks.ts';
 import { type Data, redisText, rowsText } from './data.ts';
 import type { Answer, JourneyMaterial } from './material.ts';
 import type { Hidden } from './secrets.ts';
+import { insertsOf, isSqliteSchema, withoutKeys } from './sqlite.ts';
 
 export const SCHEMA_FILE = 'schema.sql';
 export const SECRETS_FILE = '.env';
@@ -16,8 +18,11 @@ export type Files = Map<string, string | Buffer>;
 export interface Setting {
   /** Where the service listens, with the prefix that its entry file adds to all paths. */
   readonly base: string;
-  readonly hosts: { readonly postgres: string; readonly redis: string };
+  readonly hosts: { readonly api: string; readonly postgres: string; readonly redis: string };
 }
+
+const rowsOf = (schema: string, data: Parameters<typeof rowsText>[0]): string =>
+  isSqliteSchema(schema) ? insertsOf(data.tables) : rowsText(data);
 
 export function filesOf({ material, kept }: Hidden, setting: Setting): Files {
   const files: Files = new Map([['.gitignore', `${SECRETS_FILE}\n${OLD_CONFIG_FILE}\n`]]);
@@ -31,12 +36,12 @@ export function filesOf({ material, kept }: Hidden, setting: Setting): Files {
     plain.some(([table]) => sequence.replaceAll('"', '') === `${table.replaceAll('"', '')}_id_seq`);
   const sequencesOf = (data: Data | undefined, common: boolean) =>
     new Map([...(data?.sequences ?? [])].filter(([name]) => isCommon(name) === common));
-  const rows = rowsText({
+  const rows = rowsOf(material.schema, {
     tables: new Map(plain),
     sequences: sequencesOf(material.journeys[0]?.data, true),
     afterwards: '',
   });
-  if (material.schema !== '') files.set(SCHEMA_FILE, `${material.schema}\n${rows && `\n${rows}`}`);
+  if (material.schema !== '') files.set(SCHEMA_FILE, `${withoutKeys(material.schema)}\n${rows && `\n${rows}`}`);
   for (const [host, answers] of material.answers) files.set(standInFile(host), standInText(answers));
   for (const journey of material.journeys) {
     const data = {
@@ -54,7 +59,7 @@ function addJourney(files: Files, { name, blocks, data }: JourneyMaterial, { bas
     '# Recorded by firedrill. You can edit this file, and send its requests from VS Code with REST Client.',
   ];
   for (const [host, file, text] of [
-    [hosts.postgres, `${name}.sql`, rowsText(data)],
+    [isSqliteSchema(data.schema) ? hosts.api : hosts.postgres, `${name}.sql`, rowsOf(data.schema, data)],
     [hosts.redis, `${name}.redis`, redisText(data.redis)],
   ] as const) {
     if (text === '') continue;

@@ -29,6 +29,8 @@ export interface ObservedService {
   readonly postgres: Peer | undefined;
   readonly redis: Peer | undefined;
   readonly smtp: Peer | undefined;
+  /** The file of its SQLite database, as the simulated service names it. */
+  readonly sqlite: string | undefined;
   readonly outside: readonly OutsideHost[];
   /** What the simulation will lack. */
   readonly warnings: readonly string[];
@@ -41,6 +43,7 @@ const TOOLING =
   /^(npm_|JEST_|_?_?VITEST|VITE_USER|TINYPOOL|TS_JEST|TS_NODE|TSX_|NODE_TEST_|MOCHA_|CUCUMBER_|NYC_|FIREDRILL_|COREPACK_|PNPM_|YARN_|DOTENV_CONFIG_)|^(_|PATH|PWD|OLDPWD|HOME|SHLVL|INIT_CWD|NODE|NODE_OPTIONS|NODE_V8_COVERAGE|NODE_CHANNEL_\w+|COLOR|(FORCE|NO)_COLOR|FORCE_TTY|EDITOR|TERM|TMPDIR|SHELL)$/;
 /** Of calls that differ only in an id, so many answers are kept. */
 const ANSWERS_OF_ROUTE_MAX = 5;
+const MEMORY_FILE = 'firedrill.db';
 const ANSWER_LENGTH_MAX = 1 << 20;
 
 export function observedService(recording: Recording, project: Package): ObservedService {
@@ -73,6 +76,7 @@ export function observedService(recording: Recording, project: Package): Observe
     ),
   ];
   const service = { postgres: postgres && moved(postgres, env, 5_432), redis: redis && moved(redis, env, 6_379), smtp };
+  const sqlite = postgres ? undefined : sqliteFile(own(recording.all('sqlite'))[0]?.file, env, warnings);
   const sorted = Object.fromEntries(Object.entries<string>(env).sort(([left], [right]) => (left < right ? -1 : 1)));
   const envFiles = [...new Set(files.map(({ path }) => near(path)))];
   return {
@@ -80,9 +84,22 @@ export function observedService(recording: Recording, project: Package): Observe
     env: sorted,
     envFiles,
     ...service,
+    sqlite,
     outside: outsideOf(recording),
     warnings,
   };
+}
+
+/** A database in memory becomes a file, if a variable says where it is. */
+function sqliteFile(file: string | undefined, env: Record<string, string>, warnings: string[]): string | undefined {
+  if (file !== ':memory:') return file === undefined || near(file).startsWith('..') ? file : near(file);
+  const names = Object.keys(env).filter((name) => env[name]!.endsWith(':memory:'));
+  for (const name of names) env[name] = env[name]!.replace(':memory:', MEMORY_FILE);
+  if (names.length === 0)
+    warnings.push(
+      'The SQLite database is in memory, so the recorded rows cannot be loaded into it. Let the tests use a file.',
+    );
+  return MEMORY_FILE;
 }
 
 function launchOf({ argv: [, script, ...args], cwd }: Of<'process'>): Launch | undefined {

@@ -36,7 +36,7 @@ const PROGRAM_RECIPES: readonly AnyRecipe[] = [
 const ALL_RECIPES: readonly AnyRecipe[] = [...RECIPES, ...PROGRAM_RECIPES];
 
 /** These wait for something that a program may never do. */
-const MAY_MISS = /^(dns\.failure|net\.reset|process\.stall|disk\.(\w+-error|short-write))$/;
+const MAY_MISS = /^(dns\.failure|net\.reset|process\.stall|disk\.(\w+-error|short-write|lying-fsync))$/;
 
 const STRIKE_MS = 1_000;
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { CLIENT_FAULTS, DISK_ERRORS, USUAL_FAULTS } from '../definition.ts';
+import { CLIENT_FAULTS, DISK_ERRORS, LYING_FSYNC, USUAL_FAULTS } from '../definition.ts';
 
 /** As many as `src/node/kernel/sockets.ts` tells apart. */
 export const HOSTS_MAX = 64;
@@ -28,7 +28,7 @@ export function startMsOf(definition: object): number {
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   const hosts = z.record(z.string(), part);
-  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS];
+  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS, LYING_FSYNC];
   const fault = z.enum(
     kinds,
     `expected a fault of one of the system's servers or outside APIs, or one of ${kinds.join(', ')}`,

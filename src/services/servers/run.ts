@@ -28,6 +28,8 @@ export class RunningServers {
   readonly queries: Queries;
   /** Gets the stops of all sessions, in a trial of the search for races. It must be set before the run starts. */
   steer: ((stop: Stop) => void) | undefined;
+  /** The data of the databases that run inside programs, by host. */
+  embedded: ReadonlyMap<number, ServerData> = new Map();
   private readonly world: World;
   private readonly placed: readonly PlacedServer[];
   private readonly runs = new Map<number, ServerRun>();
@@ -82,12 +84,15 @@ export class RunningServers {
   }
 
   /** Calls `action` for the data of each server that is up and offers it. */
-  withData(action: (data: ServerData, server: PlacedServer) => void): void {
+  withData(action: (data: ServerData, server: Omit<PlacedServer, 'server'>) => void): void {
+    for (const [host, data] of this.embedded)
+      action(data, { host, name: this.world.machines[host]!.name, definedBy: 'sqlite' });
     for (const server of this.placed)
       this.kernels.get(server.host)?.actOnServer(({ data }) => data && action(data, server));
   }
 
   get isAtRest(): boolean {
+    for (const data of this.embedded.values()) if (!data.isAtRest) return false;
     for (const { server } of this.kernels.values()) if (server?.data?.isAtRest === false) return false;
     return true;
   }

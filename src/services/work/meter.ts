@@ -83,10 +83,11 @@ export class Meter {
 
   /** A real server or an outside API passes a point. `peer` is the host of its client. */
   passes(host: number, point: string, what: string, peer: number): void {
-    const definedBy = this.programs?.servers.find((server) => server.host === host)?.definedBy;
+    const embedded = host === peer ? 'sqlite' : undefined;
+    const definedBy = this.programs?.servers.find((server) => server.host === host)?.definedBy ?? embedded;
     const work = workAt(definedBy, point, what);
     // The exporters and the operator of a scenario are not the system's work.
-    if (work === undefined || (peer >= this.services && !this.clients.includes(peer))) return;
+    if (work === undefined || (peer >= this.services && (peer === host || !this.clients.includes(peer)))) return;
     const key = `${host} ${point} ${what}`;
     const { open, otherSinceUs } = this.requests;
     const isAsked = open.some(({ isProbe }) => !isProbe);

@@ -8,6 +8,7 @@ import { type Callback, life, perLife } from '../runtime/life.ts';
 import { nodeErrors } from '../runtime/sites.ts';
 import { keepTree } from '../runtime/snapshot.ts';
 import { unsupportedAll } from '../runtime/unsupported.ts';
+import { nodeSqlite } from '../sqlite/node-sqlite.ts';
 import { isLoading, type Parts } from './library.ts';
 import { loadUndici, UNDICI } from './undici.ts';
 import { UNSIMULATED } from './unsimulated.ts';
@@ -18,6 +19,7 @@ import { onReset, variableOf } from './variables.ts';
 export const REPLACED: Parts['replaced'] = {
   ...UNSIMULATED,
   [UNDICI]: loadUndici,
+  sqlite: nodeSqlite,
   'internal/options': optionsModule,
   'internal/bootstrap/realm': () => ({
     BuiltinModule: { exists: (id: string) => outside.require('internal/bootstrap/realm').BuiltinModule.exists(id) },

@@ -117,7 +117,6 @@ export const UNSIMULATED: Parts['replaced'] = {
   'internal/worker': () => binding('worker'),
   repl: () => denied('repl', 'start REPLServer'),
   sea: () => ({ isSea: () => false }),
-  sqlite: () => denied('sqlite', 'DatabaseSync StatementSync backup'),
   test: () => denied('test', 'test it describe suite before after beforeEach afterEach run'),
   'test/reporters': () => ({}),
   trace_events: () => ({ ...denied('trace_events', 'createTracing'), getEnabledCategories(): void {} }),

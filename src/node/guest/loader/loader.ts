@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { type Sources, STAND_IN } from '../../sources.ts';
 import { life, perLife } from '../runtime/life.ts';
+import { SQLITE_STAND_INS } from '../sqlite/stand-ins.ts';
 import { Module as CommonModule, forgetModules, installCommonJs } from './commonjs.ts';
 import { catchImportsInFunctions } from './dynamic-code.ts';
 import { importFrom, importRecord, recordOf, registry, runRewritten } from './es-modules.ts';
@@ -22,6 +23,7 @@ const STAND_INS: Readonly<Record<string, () => unknown>> = {
   'find-argon2': () => finderOf(`${STAND_IN}argon2`, argon2Addon),
   'thread-stream': perLife(threadStream),
   'transport-thread': transportThread,
+  ...SQLITE_STAND_INS,
   nothing: () => ({}),
 };
 

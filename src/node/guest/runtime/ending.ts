@@ -9,6 +9,8 @@ import { recordedSite, siteIn } from './sites.ts';
 const ENDED = Object.freeze({ name: 'Error', message: 'the process has ended' });
 /** Node's exit code when a listener of `uncaughtException` itself throws. */
 const HANDLER_FAILED = 7;
+/** As a shell reports SIGKILL. */
+const KILLED_CODE = 137;
 
 export const ending = perLife(() => ({
   unfinishedLine: '',
@@ -34,6 +36,11 @@ export function endWith(code: number): void {
 export function exitAtOnce(code: number): never {
   endWith(code);
   throw ENDED;
+}
+
+/** After a synchronous call in which a fault may have killed the process. */
+export function endIfKilled(isKilled: boolean): void {
+  if (isKilled) exitAtOnce(KILLED_CODE);
 }
 
 function isHandled(error: unknown, origin: string): boolean {

@@ -1,5 +1,6 @@
 // Preloaded into every Node process of the recorded command, as one bundled CommonJS file. It observes Node's built-in
 // modules, which every test runner shares with the code that it runs.
+
 import { watchCalls } from './calls.ts';
 import { watchEnvironment } from './environment.ts';
 import { watchHono, withAnnouncement } from './hono.ts';
@@ -7,6 +8,7 @@ import { settings } from './log.ts';
 import { watchPrisma } from './prisma.ts';
 import { watchRequests } from './requests.ts';
 import { watchSockets } from './sockets.ts';
+import { watchSqlite } from './sqlite.ts';
 
 if (settings.folder !== undefined) {
   watchEnvironment(withAnnouncement);
@@ -15,4 +17,5 @@ if (settings.folder !== undefined) {
   watchSockets();
   watchPrisma();
   watchCalls();
+  watchSqlite();
 }

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import type { Internal } from '../../../outside.ts';
-import type { FileCall, FileCalls } from '../../../syscalls.ts';
+import { type FileCall, type FileCalls, KILLED } from '../../../syscalls.ts';
 import { required } from '../../library/library.ts';
+import { endIfKilled } from '../../runtime/ending.ts';
 import { life } from '../../runtime/life.ts';
 import { errno } from '../constants.ts';
 import { inPool } from '../resources.ts';
@@ -68,7 +69,11 @@ export function errorOf(error: unknown, syscall: string, paths: readonly Path[])
 
 export function runNow<Result>(steps: Steps<Result>): Result {
   let step = steps.next();
-  while (!step.done) step = steps.next(life.host.fileNow(step.value));
+  while (!step.done) {
+    const result = life.host.fileNow(step.value);
+    endIfKilled(result === KILLED);
+    step = steps.next(result);
+  }
   return step.value;
 }
 

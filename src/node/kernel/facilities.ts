@@ -1,0 +1,37 @@
+import type { Machine } from '../../sim/host/machine.ts';
+import type { Us } from '../../sim/time.ts';
+import type { World } from '../../sim/world.ts';
+import type { Agenda } from './agenda.ts';
+import type { TurnClock } from './clock.ts';
+import type { FileChanges } from './file-changes.ts';
+import type { CallWatcher, FileRequests } from './file-requests.ts';
+import type { Sockets } from './sockets.ts';
+import type { RunContext, Unit } from './unit.ts';
+
+/** What the run decides about a host's disk and name server. */
+export interface Conditions {
+  /** Whether unsynced changes reach the disk by themselves after about 30 s. */
+  readonly writesBack: boolean;
+  readonly calls: CallWatcher;
+  /** After how long a lookup of the host `named` (-1: of no host) on `host` fails; -1 when it does not. */
+  lookupFailsUs(host: number, named: number): Us;
+}
+
+/** What the programs of a host share. */
+export interface Facilities {
+  readonly world: World;
+  readonly machine: Machine;
+  readonly units: readonly Unit[];
+  readonly around: RunContext & { answer?(host: number, question: string): string };
+  readonly conditions: Conditions;
+  readonly clock: TurnClock;
+  readonly agenda: Agenda;
+  readonly changes: FileChanges;
+  readonly ready: (() => void)[];
+  readonly afterIo: (() => void)[];
+  readonly sockets: Sockets;
+  readonly files: FileRequests;
+  unixMs(): number;
+  kill(pid: number, signal: string): boolean;
+  ended(unit: Unit, code: number): void;
+}
