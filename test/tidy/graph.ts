@@ -74,6 +74,7 @@ const BEGINS = [
   'src/services/bench/client.ts',
   'src/services/bench/teller.ts',
   'src/services/bench/service.ts',
+  'src/services/bench/large.ts',
   'src/services/bench/buyer.ts',
   'src/services/record/hook/hook.ts',
   'src/services/record/hook/redis-dump.ts',

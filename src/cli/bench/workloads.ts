@@ -1,10 +1,12 @@
+import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
-import { cpuUsage, memoryUsage } from 'node:process';
+import { cpuUsage, memoryUsage, platform } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { runDrawn } from '../../engine/drawn-run.ts';
 import { Engine } from '../../engine/engine.ts';
+import { byShortcut } from '../../engine/systems/run-to-end.ts';
 import type { Workload } from '../../engine/workload.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
@@ -83,13 +85,21 @@ function workOf({ failed, findings, plan, subject, world }: Engine): Pick<Sample
   return { events: world.events, committed: subject.committed() };
 }
 
-/** Starts a watch that tells wall and CPU seconds, the CPU with that of V8's own threads. */
+/** The CPU time of the children that this process has waited for, as it does for the copies of snapshots. */
+function copiesSeconds(): number {
+  if (platform !== 'linux') return 0;
+  const [user, system] = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ').slice(13, 15);
+  return (Number(user) + Number(system)) / 100;
+}
+
+/** Starts a watch that tells wall and CPU seconds, the CPU with that of V8's own threads and of copies. */
 function watch(): () => Pick<Sample, 'seconds' | 'cpuSeconds'> {
   const start = performance.now();
-  const cpu = cpuUsage();
+  const [cpu, copies] = [cpuUsage(), copiesSeconds()];
   return () => {
     const { user, system } = cpuUsage(cpu);
-    return { seconds: (performance.now() - start) / 1_000, cpuSeconds: (user + system) / 1_000_000 };
+    const cpuSeconds = (user + system) / 1_000_000 + copiesSeconds() - copies;
+    return { seconds: (performance.now() - start) / 1_000, cpuSeconds };
   };
 }
 
@@ -101,14 +111,19 @@ function load(plan: RunPlan): Sample {
   return { ...time(), ...workOf(engine) };
 }
 
+function fromStart(plan: RunPlan): Pick<Sample, 'events' | 'committed'> {
+  const engine = build(plan);
+  runDrawn(engine);
+  return workOf(engine);
+}
+
 function runs(workload: Workload): Sample {
   let events = 0;
   let committed = 0;
   const time = watch();
   for (const plan of workload.plans()) {
-    const engine = build(plan);
-    runDrawn(engine);
-    const work = workOf(engine);
+    const copied = byShortcut(systemOf(plan.system), plan, { recording: false })?.result;
+    const work = copied !== undefined && copied.verdict !== 'failed' ? copied : fromStart(plan);
     events += work.events;
     committed += work.committed;
   }
@@ -173,6 +188,9 @@ function rawRate(): number {
   return raws[Math.floor(REPEATS / 2)]!;
 }
 
+/** A large service makes only a few runs a second. */
+const rateOf = (rate: number): number => (rate < 10 ? Math.round(rate * 10) / 10 : Math.round(rate));
+
 /** Measures a workload in this process, which should be a fresh one: what ran before would be part of its warm-up. */
 export function runWorkload(workload: Workload, report: (text: string) => void): BenchResult {
   const { name, measures } = workload;
@@ -184,7 +202,7 @@ export function runWorkload(workload: Workload, report: (text: string) => void):
   const steady = median(Array.from({ length: REPEATS }, pass));
   const coldCpuSeconds = cold.reduce((sum, { cpuSeconds }) => sum + cpuSeconds, 0);
   const warmUp = Math.max(0, coldCpuSeconds - WARM_UP_PASSES * steady.cpuSeconds);
-  const whole = measures === 'runs' && { runsPerCpuSecond: Math.round(workload.plans().length / steady.cpuSeconds) };
+  const whole = measures === 'runs' && { runsPerCpuSecond: rateOf(workload.plans().length / steady.cpuSeconds) };
   const result = { ...line(name, steady, raw), ...whole, warmUpCpuSeconds: Math.round(warmUp * 1_000) / 1_000 };
   report(`${name}: ${result.eventsPerSecond} events/s, ${result.eventsPerCommit} events a commit`);
   return result;

@@ -2,6 +2,7 @@ import { Script } from 'node:vm';
 import type { TsconfigCompilerOptions } from 'oxc-resolver';
 import type { CommonNames, Form } from '../sources.ts';
 import { library } from './libraries.ts';
+import { remembered } from './remembered.ts';
 import { TYPED } from './resolver.ts';
 import { COMMON_PARAMETERS, ParsedModule, type Rewritten, rewriteScript } from './rewrite.ts';
 import { BadSyntax, lowerSyntax, originIn, payloadOf, type Stripped, stripTypes } from './typescript.ts';
@@ -79,14 +80,17 @@ function fromJavaScript(setting: Setting, text: string): Translated {
 
 function fromCommonJs(setting: Setting, text: string): Translated {
   const plain = scriptOf(setting, { head: `function (${COMMON_PARAMETERS}) {`, code: text });
-  const rewritten = /\bimport\s*\(/.test(text) && MAY_IMPORT.test(text) ? parsing(() => rewriteScript(text)) : null;
+  const mayImport = /\bimport\s*\(/.test(text) && MAY_IMPORT.test(text);
+  const rewritten = mayImport
+    ? remembered(setting.path, ['script', text], () => parsing(() => rewriteScript(text)))
+    : null;
   let names: CommonNames | undefined;
   return {
     ...(rewritten === null ? plain : scriptOf(setting, rewritten)),
     linkage: null,
     isRewritten: rewritten !== null,
     isTyped: false,
-    commonNames: () => (names ??= namesExportedBy(text)),
+    commonNames: () => (names ??= remembered(setting.path, ['names', text], () => namesExportedBy(text))),
     origin: (line, column) => [line, column],
   };
 }
@@ -101,16 +105,20 @@ function namesExportedBy(text: string): CommonNames {
 }
 
 function fromModule(setting: Setting, text: string): Translated {
-  const parsed = parsing(() => new ParsedModule(text));
-  const isMixed = setting.type !== 'module' && !setting.isStrict && parsed.needsCommonJs;
-  const rewritten = isMixed ? parsed.asCommonJs() : parsed.asModule(setting.type === 'module');
+  const { path, type, isStrict } = setting;
+  const { isMixed, rewritten, exports } = remembered(path, ['module', type, isStrict, text], () => {
+    const parsed = parsing(() => new ParsedModule(text));
+    const isMixed = type !== 'module' && !isStrict && parsed.needsCommonJs;
+    const rewritten = isMixed ? parsed.asCommonJs() : parsed.asModule(type === 'module');
+    return { isMixed, rewritten, exports: [...parsed.syntax.exports.keys()] };
+  });
   return {
     ...scriptOf(setting, rewritten),
     linkage: rewritten.linkage,
     isRewritten: true,
     isTyped: false,
     loose: isMixed ? 'mixed' : undefined,
-    commonNames: () => ({ exports: [...parsed.syntax.exports.keys()], reexports: [] }),
+    commonNames: () => ({ exports, reexports: [] }),
     origin: (line, column) => [line, column],
   };
 }

@@ -41,7 +41,8 @@ export function sourcesIn(context: Context, { project, code, keep }: Image): Sou
     },
     wasm(path) {
       const file = project.at(path);
-      return file === null ? undefined : compileWasm(file.path);
+      // The cache of migrations knows only what was read through the project.
+      return file === null || project.bytes(path) === null ? undefined : compileWasm(file.path);
     },
     commonNames(path, text) {
       const made = code.translated(path, withPrismaStandIn(text));

@@ -10,6 +10,7 @@ import { PostgresProcess } from './process.ts';
 import { assumedDatabase, runScript, sectionsOf } from './scripts.ts';
 import { connectionsMax, notSimulated, type Settings } from './settings.ts';
 import type { Script } from './sql-files.ts';
+import { type Call, repeat, type Transcript, transcribed } from './transcript.ts';
 
 const WARM_UP = 'EXPLAIN SELECT count(*) + 1 FROM pg_class JOIN pg_index ON indrelid = oid WHERE relname = now()::text';
 const ALTERED = "SELECT name, setting FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf'";
@@ -55,6 +56,8 @@ export class Postgres implements Server {
   private superusers: readonly string[] = [];
   private migrating: PostgresProcess | undefined;
   private isMigrating = false;
+  /** What the latest migration has asked of the engine. */
+  private calls: Call[] = [];
   private adminSessions = 0;
 
   /** `engine` runs an empty database. */
@@ -84,6 +87,7 @@ export class Postgres implements Server {
     this.isMigrating = true;
     this.digest = hash('sha256', this.digest + (await migration()));
     this.isMigrating = false;
+    this.calls = [];
     this.clock = this.migrating?.clock() ?? this.clock;
     const used = [...(this.names?.used ?? [])];
     if (used.length === 0)
@@ -95,11 +99,30 @@ export class Postgres implements Server {
     this.saveSchema();
   }
 
+  /** Inside {@link migrate}, after the run. */
+  transcript(): Transcript {
+    const { used, created } = this.names!;
+    return { calls: this.calls, clock: this.migrating!.clock(), used: [...used], created };
+  }
+
+  /** Inside {@link migrate}, in the place of the run. After false, the run must follow. */
+  repeat({ calls, clock, used, created }: Transcript): boolean {
+    this.engine.reopen();
+    if (!repeat(this.engine, calls)) return false;
+    this.migrating = undefined;
+    this.clock = clock;
+    this.names = new Names(this.engine, this.logins);
+    this.names.created.push(...created);
+    for (const name of used) this.names.used.add(name);
+    return true;
+  }
+
   beginRun(): ServerRun {
-    const { engine, port, times, isMigrating: isMigration } = this;
+    const { port, times, isMigrating: isMigration } = this;
     const listening = { port, connectionsMax: connectionsMax(this.settings), ...times };
-    if (isMigration) engine.reopen();
-    else engine.reset();
+    if (isMigration) this.engine.reopen();
+    else this.engine.reset();
+    const engine = isMigration ? transcribed(this.engine, (this.calls = [])) : this.engine;
     const names = new Names(engine, this.logins);
     const isLatest = (): boolean => this.names === names;
     const counts = { starts: 0, sessions: 0, transactions: 0 };

@@ -32,6 +32,11 @@ const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemD
     10,
     { services: { db: postgres({ setup: ORDERS }), service: beside('service') }, clients: { buyer: beside('buyer') } },
   ],
+  [
+    'node-large',
+    16,
+    { services: { db: postgres({ setup: ORDERS }), service: beside('large') }, clients: { buyer: beside('buyer') } },
+  ],
   ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
 ];
 

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
+import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { compile, type Loading } from '../../node/realm/compile.ts';
 import type { Image } from '../../node/realm/image.ts';
@@ -148,6 +149,7 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
     return subject;
   });
   saveScripts();
+  saveRemembered();
   if (journey !== undefined) checkFirstPlay(first!);
   const passages = [...first!.realServers.faults.passages.values()];
   const scripts = () =>
@@ -172,11 +174,17 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
   return isAsync ? sharing : withSnapshots(sharing, servers);
 }
 
-export async function preparePrograms(name: string, given: SystemDefinition): Promise<System> {
+/** `beforeRuns` gets the compiled programs before any has run. */
+export async function preparePrograms(
+  name: string,
+  given: SystemDefinition,
+  beforeRuns?: (parts: Parts) => void,
+): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
   const parts = await partsFor(name, given, journeys.length > 0);
   const { definition, images, programs, servers, compiled } = parts;
+  beforeRuns?.(parts);
   const systems = new Map<Journey, System>();
   for (const journey of journeys) systems.set(journey, await systemOf(parts, journey));
   const whole = journeys.length > 0 ? joined(systems, given) : await systemOf(parts);

@@ -13,6 +13,7 @@ import { judgedFirstRun } from '../work/first-run.ts';
 import { Aimed, type Traffic } from './aimed.ts';
 import { type Baseline, withStrikes } from './draw.ts';
 import { startMsOf } from './form.ts';
+import { collectGarbageIfDue } from './garbage.ts';
 import { narratorWith } from './narrator.ts';
 import { storyLines } from './story.ts';
 import { partsOf, type UserSubject } from './subject.ts';
@@ -89,6 +90,7 @@ export async function systemFrom(
           'run its seed again, or go back to the definition that made it',
         );
       }
+      if (baseline !== null) collectGarbageIfDue();
       return build(engine, options, baseline);
     },
   };

@@ -3,8 +3,10 @@ import { z } from 'zod';
 import { UserError } from '../../plan/user-error.ts';
 import type { Server } from '../../servers/server.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
-import { preparePrograms } from '../programs/prepare.ts';
+import { partsFor, preparePrograms } from '../programs/prepare.ts';
+import { isDebugged } from '../run/evidence.ts';
 import { FIRST_SEED, runOn } from '../run/system.ts';
+import { MigrationCache, type Repeatable } from './migration-cache.ts';
 
 export const SOURCE = z.union([z.string(), z.instanceof(URL)]);
 export const MIGRATE = z.union([SOURCE, z.looseObject({ entry: SOURCE })], 'expected a file, or { entry, args, env }');
@@ -22,16 +24,20 @@ interface Migrated {
   readonly url: string;
 }
 
-/** Preparing a system runs it once without faults. Here that run is the migration. Returns the digest of its code and trace. */
-export async function runMigration(
+/**
+ * Preparing a system runs it once without faults. Here that run is the migration. Returns the digest of its code and trace.
+ * With `repeatable`, what an earlier process has cached may take the place of the run.
+ */
+export async function runMigration<Effect>(
   { definedBy, host, url }: Migrated,
   server: Server,
   program: Entry | Program,
   shared: Partial<SystemDefinition> & { readonly [FIRST_SEED]: number },
+  repeatable?: Repeatable<Effect>,
 ): Promise<string> {
   const client = `${host}-migration`;
   let hasEnded = false;
-  const system = await preparePrograms('migration', {
+  const definition: SystemDefinition = {
     services: { [host]: { server: definedBy, prepare: async () => server } },
     clients: { [client]: program },
     faults: [],
@@ -39,8 +45,17 @@ export async function runMigration(
     atEnd() {
       hasEnded = true;
     },
-  });
-  if (hasEnded) return system.digest ?? '';
+  };
+  // Whoever debugs a migration wants it to run.
+  const probe = repeatable && !isDebugged() && (await partsFor('migration', definition, false)).programs[1]![0]!;
+  const cache = probe ? new MigrationCache(repeatable, probe, [host, shared, shared[FIRST_SEED]]) : undefined;
+  const cached = probe ? cache?.restore(probe.image) : undefined;
+  if (cached !== undefined) return cached;
+  const system = await preparePrograms('migration', definition, ({ programs }) => cache?.watch(programs[1]![0]!.image));
+  if (hasEnded) {
+    cache?.keep(system.digest ?? '');
+    return system.digest ?? '';
+  }
   const { result, subject } = await runOn(system, system.draw(shared[FIRST_SEED]), { recording: false });
   const { site = 'it does not end', args = {} } = result.findings[0] ?? {};
   const lines = subject.evidence.logs(subject.evidence.machine(client).id).slice(-LOG_LINES);

@@ -7,6 +7,7 @@ import { PGliteEngine } from '../../servers/postgres/pglite/engine.ts';
 import { Instance } from '../../servers/postgres/pglite/instance.ts';
 import { Postgres } from '../../servers/postgres/server.ts';
 import { scriptsOf } from '../../servers/postgres/sql-files.ts';
+import type { Transcript } from '../../servers/postgres/transcript.ts';
 import type { Server } from '../../servers/server.ts';
 import { mixString } from '../../sim/mix.ts';
 import { checkForm } from '../run/form.ts';
@@ -55,7 +56,12 @@ export async function preparePostgres(
     for (const [index, program] of programs.entries()) {
       // With a seed of its own, no run generates a migrated row's UUID again.
       const own = { startTime: new Date(server.unixMs), [FIRST_SEED]: mixString(index, `migration of ${host}`) >>> 0 };
-      await server.migrate(() => runMigration(migrated, server, program, { ...loading, ...own }));
+      const repeatable = installed && {
+        state: `${server.version} ${port} ${server.digest}`,
+        effect: () => server.transcript(),
+        repeat: (transcript: Transcript) => server.repeat(transcript),
+      };
+      await server.migrate(() => runMigration(migrated, server, program, { ...loading, ...own }, repeatable));
     }
     return server;
   };

@@ -9,6 +9,7 @@ import type { ServerRecording } from '../../servers/server.ts';
 import { Decisions } from '../../sim/decisions.ts';
 import type { Us } from '../../sim/time.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
+import { collectGarbage, collectGarbageIfDue } from '../run/garbage.ts';
 import type { WorkedOutcome } from '../run/system.ts';
 import type { PlacedServer } from '../servers/run.ts';
 import { canCopy, inCopy } from './copy.ts';
@@ -55,6 +56,7 @@ class Snapshots {
     // The plan's limits would have ended the run within the boot.
     if (snapshot === null || snapshot.engine.world.events >= (options.untilEvent ?? plan.limits.eventsMax))
       return undefined;
+    collectGarbageIfDue();
     const said = inCopy(() => finish(snapshot, plan, options));
     if (said === undefined) {
       copies.failed++;
@@ -102,9 +104,10 @@ class Snapshots {
       // The run from the start meets the same error, and names its own seed in it.
     }
     for (const recording of recordings) recording.end();
-    if (hasBooted) return { engine, subject, recordings };
-    subject.haltPrograms();
-    return null;
+    if (!hasBooted) subject.haltPrograms();
+    // Otherwise each copy would move all that the boot has made out of the young generation.
+    else collectGarbage();
+    return hasBooted ? { engine, subject, recordings } : null;
   }
 
   private drop(key: string): void {

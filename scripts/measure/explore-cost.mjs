@@ -1,0 +1,136 @@
+// Measures what `explore` costs in this checkout and in another one, in turns. Both must be built. Times are CPU seconds of
+// all processes, with the real servers and the copies of snapshots. Linux only.
+//
+//   node scripts/measure/explore-cost.mjs OTHER CONFIG [--seeds 100] [--other-seeds 100] [--turns 1]
+//     Preparing the system, the seeds in a CPU second, and the peak of memory. Preparing is cached from the second turn on.
+//   node scripts/measure/explore-cost.mjs OTHER CONFIG --find [--starts 5] [--shrink]
+//     The time until the first failure from the seeds 1, 1001 and so on, with its median, and the time to shrink the first.
+//
+// In CONFIG, 'firedrill/node' is the checkout that is measured. In its place may stand a test.mjs that calls
+// judge(import.meta, PACKAGE, EXPECTED, define) of a judge.mjs. Its system then gets the package that is installed as `buggy`.
+import { execFileSync } from 'node:child_process';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { registerHooks } from 'node:module';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
+import { Worker } from 'node:worker_threads';
+
+const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { seeds: text, 'other-seeds': text, turns: text, starts: text, find: flag, shrink: flag, child: flag },
+});
+const [other, config] = positionals.map((path) => resolve(path));
+
+/** A process that has ended counts for the one that has waited for it. Linux gives hundredths of a second. */
+function cpuSeconds(pid = process.pid) {
+  try {
+    const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1).split(' ').slice(11, 15);
+    const lists = globSync(`/proc/${pid}/task/*/children`).map((file) => readFileSync(file, 'utf8'));
+    const children = lists.join(' ').split(' ').filter(Boolean);
+    return [...ticks.map((each) => each / 100), ...children.map(cpuSeconds)].reduce((sum, each) => sum + each);
+  } catch {
+    return 0;
+  }
+}
+
+/** A copy shares pages with its parent, so only the pages that it has written are added. The main thread is blocked meanwhile. */
+const MEMORY_WATCH = `
+  const { readFileSync } = require('node:fs');
+  const read = (path) => { try { return readFileSync('/proc/' + path, 'utf8'); } catch { return ''; } };
+  const kb = (path, name) => Number(new RegExp(name + ':\\\\s+(\\\\d+)').exec(read(path))?.[1] ?? 0);
+  const { pid } = process, peak = require('node:worker_threads').workerData;
+  setInterval(() => {
+    const children = read(pid + '/task/' + pid + '/children').split(' ').filter(Boolean);
+    const copies = children.filter((each) => read(each + '/cmdline') === read(pid + '/cmdline'));
+    const own = copies.reduce((sum, each) => sum + kb(each + '/smaps_rollup', 'Private_Dirty'), 0);
+    peak[0] = Math.max(peak[0], kb(pid + '/status', 'VmRSS') + own);
+  }, 1000);`;
+
+const JUDGE = `import { defineSystem } from 'firedrill/node';
+  export function judge(meta, name, expected, define) {
+    const definition = define((path) => new URL(path, meta.url), '', 'buggy');
+    const substitutes = { [name]: new URL(meta.resolve('buggy')), ...definition.substitutes };
+    globalThis.judged = defineSystem({ ...definition, substitutes });
+  }`;
+
+async function measure(root) {
+  const library = pathToFileURL(join(root, 'dist/library/node.js')).href;
+  const urlOf = (name) =>
+    name === 'firedrill/node'
+      ? library
+      : name.endsWith('/judge.mjs') && `data:text/javascript,${encodeURIComponent(JUDGE)}`;
+  registerHooks({ resolve: (name, context, next) => next(urlOf(name) || name, context) });
+  const peak = new Int32Array(new SharedArrayBuffer(4));
+  new Worker(MEMORY_WATCH, { eval: true, workerData: peak, execArgv: [] }).unref();
+  const { explore } = await import(library);
+  const system = (await import(pathToFileURL(config))).default ?? globalThis.judged;
+  await system[Symbol.for('firedrill.prepare')]();
+  const prepare = cpuSeconds();
+  const timed = async (options) => {
+    const before = cpuSeconds();
+    const ended = await explore(system, { shrinkRuns: 0, reports: false, corpus: false, ...options }).catch((error) => {
+      if (error.name !== 'RunFailure') throw error;
+      return error;
+    });
+    return { ended, seconds: cpuSeconds() - before };
+  };
+  if (!values.find) {
+    const seeds = Number(values.seeds ?? 100);
+    const { ended, seconds } = await timed({ seeds });
+    if (ended instanceof Error) throw ended;
+    return {
+      prepare,
+      seeds,
+      seconds,
+      seedsPerSecond: seeds / seconds,
+      episodesPerSecond: ended.episodes / seconds,
+      peakMb: peak[0] / 1024,
+    };
+  }
+  const finds = [];
+  for (let start = 0; start < Number(values.starts ?? 5); start++) {
+    const { ended, seconds } = await timed({ firstSeed: 1 + 1_000 * start, seeds: 1_000 });
+    finds.push({ seed: ended.seed, failure: ended.failure, seconds });
+  }
+  const median = finds.map(({ seconds }) => seconds).sort((one, two) => one - two)[finds.length >> 1];
+  const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: 150, shrinkMs: 1e9 };
+  return { prepare, finds, median, ...(values.shrink && { shrink: (await timed(again)).seconds }) };
+}
+
+/** Those with which the command `explore` of that checkout runs. */
+async function flagsOf(root) {
+  if (!existsSync(join(root, 'dist/campaign/single-threaded.js'))) return [];
+  const { workerFlags, snapshotFlags } = await import(pathToFileURL(join(root, 'dist/campaign/worker-flags.js')));
+  return snapshotFlags().length === 0 ? [] : [...workerFlags(), ...snapshotFlags()];
+}
+
+if (values.child) {
+  const rounded = (_, value) => (typeof value === 'number' ? Number(value.toFixed(2)) : value);
+  console.log(JSON.stringify(await measure(other), rounded));
+  process.exit(0);
+}
+const here = resolve(import.meta.dirname, '../..');
+for (let turn = 0; turn < Number(values.turns ?? 1); turn++) {
+  for (const root of new Set([other, here])) {
+    const seeds = (root === here ? undefined : values['other-seeds']) ?? values.seeds ?? '100';
+    const modes = ['find', 'shrink'].filter((name) => values[name]).map((name) => `--${name}`);
+    const args = [
+      import.meta.filename,
+      root,
+      config,
+      '--child',
+      '--seeds',
+      seeds,
+      '--starts',
+      values.starts ?? '5',
+      ...modes,
+    ];
+    const line = execFileSync(process.execPath, [...(await flagsOf(root)), ...args], {
+      encoding: 'utf8',
+      stdio: 'pipe',
+    });
+    console.log(root === here ? 'here ' : 'other', line.trim().split('\n').at(-1));
+  }
+}

@@ -1,0 +1,43 @@
+/** Values that are kept between processes. Each is a file with a checksum, because CI restores caches in part. */
+import { hash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { cacheFolder } from './cache-folder.ts';
+
+const SEAL_BYTES = 20;
+/** Of each kind, only so many of the newest files stay. */
+const FILES_MAX = 24;
+
+const nameOf = (key: string): string => hash('sha256', `${process.version} ${key}`).slice(0, 32);
+
+/** Undefined if there is no such value, or if its file is damaged. */
+export function readCached<Value>(kind: string, key: string): Value | undefined {
+  const folder = cacheFolder();
+  if (folder === null) return undefined;
+  try {
+    const bytes = readFileSync(join(folder, kind, nameOf(key)));
+    const content = bytes.subarray(SEAL_BYTES);
+    return hash('sha1', content, 'buffer').equals(bytes.subarray(0, SEAL_BYTES)) ? deserialize(content) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function writeCached(kind: string, key: string, value: unknown): void {
+  const folder = cacheFolder();
+  if (folder === null) return;
+  const path = join(folder, kind, nameOf(key));
+  try {
+    const content = serialize(value);
+    // A value may hold a project's code or data.
+    mkdirSync(join(folder, kind), { recursive: true, mode: 0o700 });
+    writeFileSync(`${path}.${process.pid}`, Buffer.concat([hash('sha1', content, 'buffer'), content]));
+    renameSync(`${path}.${process.pid}`, path);
+    const files = readdirSync(join(folder, kind)).map((name) => join(folder, kind, name));
+    const dated = files.map((file) => ({ file, ms: statSync(file).mtimeMs })).sort((one, other) => other.ms - one.ms);
+    for (const { file } of dated.slice(FILES_MAX)) rmSync(file);
+  } catch {
+    // A cache that cannot be written only costs time.
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * V8 lets a gigabyte of dead runs pile up before it collects its old generation. And if it is due when a snapshot is
+ * copied, every copy pays for it. So the processes that firedrill starts collect between runs.
+ */
+import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** The old generation may grow by half, and at least by this much. */
+const GROWTH_MIN = 96 * 2 ** 20;
+
+let collect: (() => void) | undefined;
+let liveBytes: number | undefined;
+
+function oldBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter(({ space_name }) => !space_name.startsWith('new_'));
+  return spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0);
+}
+
+export function collectGarbage(): void {
+  if (collect === undefined) {
+    // While the flag is set, each new context gets a global `gc`, which programs must not see.
+    const wasExposed = runInNewContext('typeof gc') === 'function';
+    setFlagsFromString('--expose-gc');
+    collect = runInNewContext('gc') as () => void;
+    if (!wasExposed) setFlagsFromString('--no-expose-gc');
+  }
+  collect();
+  liveBytes = oldBytes();
+}
+
+/** A user's own process, such as a test runner's, is left alone. */
+export function collectGarbageIfDue(): void {
+  if (!process.execArgv.includes('--single-threaded')) return;
+  liveBytes ??= oldBytes();
+  if (oldBytes() > liveBytes + Math.max(GROWTH_MIN, liveBytes / 2)) collectGarbage();
+}
