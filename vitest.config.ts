@@ -25,7 +25,7 @@ const LONG = [
   'test/cli/users-bundles.test.ts',
   'test/examples/*.test.ts',
   'test/services/correct-services.test.ts',
-  'test/node/{like-node,prisma}.test.ts',
+  'test/node/{children,like-node,prisma}.test.ts',
   'test/services/{accept,no-work,checks,examples,explore-loop}.test.ts',
   'test/services/oncall/{containers,scenarios,servers,strictness}.test.ts',
   'test/services/races/{search,commands,inside}.test.ts',

@@ -1,4 +1,4 @@
-import type { Sources } from './sources.ts';
+import type { Scripts, Sources } from './sources.ts';
 import type { HttpKind } from './syscalls.ts';
 
 /** Node's internals have no published types, and their shapes differ between versions. */
@@ -19,6 +19,7 @@ export interface Outside {
   readonly root: string;
   /** The program's own modules. */
   readonly files: Sources;
+  readonly scripts: Scripts;
   /** A native binding of the real Node. Only those that are functions of their arguments may be passed on. */
   binding(name: string): Internal;
   /** A module of the real Node's library, public or internal. */

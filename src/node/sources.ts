@@ -112,6 +112,22 @@ export interface Hashers {
   argon2(input: Argon2Input): Uint8Array;
 }
 
+/** What surrounds a call in a module, within the function that makes it. */
+export interface Surroundings {
+  /** Whether code of the program could get an error that the call throws. */
+  readonly mayCatch: boolean;
+  readonly isTopLevel: boolean;
+  readonly isAwaited: boolean;
+}
+
+/** What a realm asks about code that needs a parser to answer. */
+export interface Scripts {
+  /** For a position in a stack. */
+  around(script: string, line: number, column: number): Surroundings;
+  /** A script that throws `[mark, result]` where this one returns its result. */
+  throwingResult(code: string, mark: string): string;
+}
+
 /** The files of a program. No answer depends on what was asked before. */
 export interface Sources {
   readonly builtinModules: readonly string[];

@@ -1,8 +1,9 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, RunFailure, replay } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
+import { firedrillIn } from '../support/firedrill.ts';
 import { DATABASE_URL, databaseOf, prismaProject, RELEASES, shopOf, skipWithoutPrisma } from '../support/prisma.ts';
 import { skipWithout } from '../support/servers.ts';
 
@@ -105,4 +106,25 @@ it('finds nothing in the corrected service, whose seeds replay in any order', as
   for (const seed of [1, 2, 2, 1]) hashes.push((await replay(system, seed)).hash);
   expect(hashes).toEqual(hashes.toReversed());
   expect(hashes[0]).not.toBe(hashes[1]);
+});
+
+it('init takes the variable from the schema, and says how to get the tables where there are no migrations', () => {
+  const folder = prismaProject(RELEASES[0]!);
+  const firedrill = join(folder, 'node_modules/firedrill');
+  mkdirSync(firedrill, { recursive: true });
+  symlinkSync(join(import.meta.dirname, '../../src'), join(firedrill, 'src'));
+  writeFileSync(
+    join(firedrill, 'package.json'),
+    '{ "type": "module", "exports": { "./node": "./src/library/node.ts" } }',
+  );
+  symlinkSync(join(import.meta.dirname, '../../node_modules/express'), join(folder, 'node_modules/express'));
+  const server = `const prisma = new (require('@prisma/client').PrismaClient)();
+    const order = async (_, response) => response.json(await prisma.order.create({ data: { productId: 1 } }));
+    require('express')().post('/orders', order).listen(3000)`;
+  writeFileSync(join(folder, 'shop.cjs'), server);
+  const init = () => firedrillIn(folder, 'init', '--ci', 'none').out;
+  renameSync(join(folder, 'prisma/migrations'), join(folder, 'prisma/away'));
+  expect(init()).toContain('--to-schema-datamodel prisma/schema.prisma --script > prisma/schema.sql');
+  renameSync(join(folder, 'prisma/away/0001_init/migration.sql'), join(folder, 'prisma/schema.sql'));
+  expect(init()).toMatch(/These routes changed data: POST \/orders/);
 });

@@ -24,7 +24,8 @@ describe.each([
 
   it.each([
     ['child_process', 'it.execFileSync("touch", [FILE])', 'child_process.execFileSync'],
-    ['worker_threads', 'new it.Worker(FILE)', 'worker_threads.Worker'],
+    ['child_process', 'it.spawn("touch", [FILE])', 'child_process.spawn'],
+    ['worker_threads', 'new it.Worker(FILE, { env: it.SHARE_ENV })', 'worker_threads.SHARE_ENV'],
   ])('may catch the error of %s, and ends as unsupported if it does not', async (name, call, what) => {
     const real = folder();
     const use = call.replace('FILE', JSON.stringify(`${real}/touched`));

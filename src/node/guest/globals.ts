@@ -1,12 +1,8 @@
-import type { Internal } from '../outside.ts';
-import { random } from './bindings/crypto/seeded.ts';
 import { binding, process, required } from './library/library.ts';
 import { reserveGlobals, UNDICI, undiciAtWork } from './library/undici.ts';
 import { outside } from './outside.ts';
-import { virtualDate } from './runtime/clocks.ts';
-import { refuse, refusing } from './runtime/errors.ts';
-import { installStacks } from './runtime/sites.ts';
-import { defineLazily, watchDefinitions } from './runtime/snapshot.ts';
+import { refusing } from './runtime/errors.ts';
+import { defineLazily } from './runtime/snapshot.ts';
 import { tracedFetch } from './trace/fetch.ts';
 import { fetch } from './web/fetch.ts';
 import { Headers } from './web/headers.ts';
@@ -34,52 +30,6 @@ const FROM_MODULES: Readonly<Record<string, string>> = {
 /** Globals of the language to which nothing but their name leads. */
 const RARE = `Intl WebAssembly Temporal Atomics SharedArrayBuffer Float16Array DisposableStack AsyncDisposableStack EvalError
   WeakRef FinalizationRegistry`;
-
-/** When the collector runs differs from run to run, so for programs it never does. */
-class StrongRef {
-  readonly #target: unknown;
-
-  constructor(target: unknown) {
-    this.#target = target;
-  }
-
-  deref(): unknown {
-    return this.#target;
-  }
-}
-
-class IdleRegistry {
-  register(): void {}
-
-  unregister(): boolean {
-    return true;
-  }
-}
-
-function compileAtOnce(): void {
-  const assembly: Internal = Reflect.get(globalThis, 'WebAssembly');
-  assembly.compile = async (bytes: unknown) => new assembly.Module(bytes);
-  assembly.instantiate = async (source: unknown, imports: unknown) => {
-    if (source instanceof assembly.Module) return new assembly.Instance(source, imports);
-    const module = new assembly.Module(source);
-    return { module, instance: new assembly.Instance(module, imports) };
-  };
-  assembly.compileStreaming = async (source: Internal) => assembly.compile(await (await source).arrayBuffer());
-  assembly.instantiateStreaming = async (source: Internal, imports: unknown) =>
-    assembly.instantiate(await (await source).arrayBuffer(), imports);
-}
-
-/** Takes from the language what would read the real clock or wait for a real thread. Node's library is loaded afterwards. */
-export function tameLanguage(): void {
-  Object.assign(globalThis, { WeakRef: StrongRef, FinalizationRegistry: IdleRegistry, Date: virtualDate() });
-  Math.random = random;
-  Object.assign(Atomics, { wait: refusing('Atomics.wait'), waitAsync: refusing('Atomics.waitAsync') });
-  const temporal = Reflect.get(globalThis, 'Temporal');
-  if (temporal !== undefined) Object.defineProperty(temporal, 'Now', { get: () => refuse('Temporal.Now') });
-  compileAtOnce();
-  installStacks();
-  watchDefinitions();
-}
 
 function define(name: string, value: unknown, enumerable = false): void {
   Object.defineProperty(globalThis, name, { value, enumerable, writable: true, configurable: true });

@@ -58,7 +58,7 @@ export class Connection implements StreamEnd {
   events: StreamEvents | null = null;
   isFull = false;
   private readonly wire: Wire;
-  private readonly owner: Owner;
+  private owner: Owner;
   private state: 'connecting' | 'open' | 'gone' = 'open';
   /** Written in this event. */
   private readonly written: Uint8Array[] = [];
@@ -145,6 +145,11 @@ export class Connection implements StreamEnd {
     this.cutSegments();
     this.unconfirmed.push(NO_BYTES);
     this.wire.due.push(this);
+  }
+
+  passTo(owner: Owner): void {
+    if (this.owner.opened.delete(this)) owner.opened.add(this);
+    this.owner = owner;
   }
 
   close(): void {

@@ -2,6 +2,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import type { Agenda } from './agenda.ts';
+import type { Children } from './children.ts';
 import type { TurnClock } from './clock.ts';
 import type { FileChanges } from './file-changes.ts';
 import type { CallWatcher, FileRequests } from './file-requests.ts';
@@ -31,6 +32,7 @@ export interface Facilities {
   readonly afterIo: (() => void)[];
   readonly sockets: Sockets;
   readonly files: FileRequests;
+  readonly children: Children;
   unixMs(): number;
   kill(pid: number, signal: string): boolean;
   ended(unit: Unit, code: number): void;

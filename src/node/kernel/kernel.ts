@@ -3,6 +3,7 @@ import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
 import { Agenda } from './agenda.ts';
+import { Children } from './children.ts';
 import { type Pulse, TurnClock } from './clock.ts';
 import type { Conditions, Facilities } from './facilities.ts';
 import { FileChanges } from './file-changes.ts';
@@ -48,6 +49,7 @@ export class Kernel implements Process, Facilities {
   readonly sockets: Sockets;
   readonly changes: FileChanges;
   readonly files: FileRequests;
+  readonly children: Children;
   readonly units: readonly Unit[];
   /** I/O that has ended. It is handled after the timers that are due. */
   readonly ready: (() => void)[] = [];
@@ -81,6 +83,8 @@ export class Kernel implements Process, Facilities {
     this.changes = kept?.changes ?? new FileChanges(world, machine, this.agenda, this.conditions.writesBack);
     const files = new Files(machine, world.seed, inodes, this.changes, () => this.unixMs());
     this.files = new FileRequests(machine, files, this.conditions.calls);
+    const programOf = (unit: Unit, pid: number): Program => new Program(this, unit, pid);
+    this.children = new Children({ seed: world.seed, machine, agenda: this.agenda, clock: this.clock, programOf });
   }
 
   onStart(): void {
@@ -123,8 +127,8 @@ export class Kernel implements Process, Facilities {
 
   kill(pid: number, signal: string): boolean {
     const program = [...this.running.values()].find((each) => each.pid === pid);
-    if (signal !== '') this.agenda.after(0, () => program?.signal(signal));
-    return program !== undefined;
+    if (signal !== '' && program !== undefined) this.agenda.after(0, () => program.signal(signal));
+    return program !== undefined || this.children.kill(pid, signal);
   }
 
   ended(unit: Unit, code: number): void {
@@ -153,7 +157,7 @@ export class Kernel implements Process, Facilities {
 
   /** Lets each program say what it is waiting for. */
   noteWaits(): void {
-    for (const program of this.running.values()) program.noteWaits();
+    for (const program of [...this.running.values(), ...this.children.programs]) program.noteWaits();
   }
 
   /** Whether any program runs that has not been told to stop. */
@@ -184,11 +188,13 @@ export class Kernel implements Process, Facilities {
     this.isHalted = true;
     this.hasPower = hasPower;
     for (const program of this.running.values()) program.isAlive = false;
+    this.children.cutOff();
   }
 
   /** All programs have been killed. A host that still has power closes their connections; else those stay half open. */
   halt(hasPower: boolean): void {
-    const programs = [...this.running.values()];
+    const programs = [...this.running.values(), ...this.children.programs];
+    this.children.forget();
     this.isHalted = true;
     this.running.clear();
     for (const program of programs) program.vanish();
@@ -215,7 +221,7 @@ export class Kernel implements Process, Facilities {
     clock.endEvent();
   }
 
-  private closeAll(programs: readonly Program[]): void {
+  private closeAll(programs: readonly Pick<Program, 'closeAll'>[]): void {
     for (const program of programs) program.closeAll();
     this.sockets.closeAll();
     this.sockets.flush();

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { parseEnv } from 'node:util';
 import { readText } from '../../plan/input/text.ts';
+import { prismaVariables } from './prisma.ts';
 import { isFile, type Package } from './project.ts';
 
 type Variables = Record<string, string>;
@@ -73,7 +74,7 @@ export function declaredVariables(own: Package, compose: Compose): Variables {
     text.replace(/\$\{(\w+)(?::?-([^}]*))?\}/g, (_, name, fallback = '') => example[name] || fallback);
   // An example file often starts with SQLite, and a compose file shows how to choose PostgreSQL instead.
   const chosen = Object.entries(compose.env).filter(([name]) => OTHER_STORE.test(example[name] ?? ''));
-  const all = { ...compose.env, ...example, ...Object.fromEntries(chosen) };
+  const all = { ...prismaVariables(own, POSTGRES_URL), ...compose.env, ...example, ...Object.fromEntries(chosen) };
   return Object.fromEntries(Object.entries(all).map(([name, text]) => [name, filled(text)]));
 }
 

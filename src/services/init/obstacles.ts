@@ -5,6 +5,7 @@ import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import { connectionsOf, hasWrite } from './follow-ups.ts';
 import type { Entry } from './journey-text.ts';
+import { prismaSchemaAdvice } from './prisma.ts';
 import { isFile, Package } from './project.ts';
 import { unsupportedStores } from './stores.ts';
 import { CONFIG, JOURNEY } from './templates.ts';
@@ -126,7 +127,8 @@ export function otherGaps(
     ...(postgres && (isWorking || (seen !== undefined && hasWrite(seen))) ? [] : unsupportedStores(own)),
     ...(postgres && migrations.length === 0 && hasErrors
       ? [
-          'No migrations were found, so the database is empty. Give postgres() a `setup` or `migrate`, unless the service creates its tables.',
+          prismaSchemaAdvice(own) ??
+            'No migrations were found, so the database is empty. Give postgres() a `setup` or `migrate`, unless the service creates its tables.',
         ]
       : []),
     ...(unset.length > 0 && hasErrors

@@ -101,7 +101,7 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
    */
   readonly http?: 'portable' | 'node';
   /**
-   * What a use of a child process, a worker or a native addon does. With `catchable`, the default, the program gets an
+   * What a use of a shell command, a native addon or their like does. With `catchable`, the default, the program gets an
    * error and the result lists the use. With `error`, the run ends without a verdict even if the program catches it.
    */
   readonly unsupported?: 'catchable' | 'error';

@@ -145,7 +145,7 @@ describe('what is not simulated', () => {
     expect(
       runTree({
         ...probing,
-        'main.cjs': "require('addon')",
+        'main.cjs': "require('addon').resize()",
         'node_modules/addon/index.js': "try { require('./build/addon.node') } catch {}\nthrow new Error('no binding')",
       }),
     ).rejects.toThrow(/^main.cjs:1 via node_modules\/addon\/index.js:1: the native addon/));

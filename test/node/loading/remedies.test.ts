@@ -4,7 +4,7 @@ import { defineSystem, postgres, replay, type SystemDefinition } from '../../../
 import { POSTGRES } from '../../../src/servers/postgres/install.ts';
 import { skipWithout } from '../../support/servers.ts';
 import { runAlone } from '../programs.ts';
-import { plant, printedBy, type Tree } from './trees.ts';
+import { plant, type Tree } from './trees.ts';
 
 type Options = (file: (name: string) => string) => Partial<SystemDefinition>;
 
@@ -32,10 +32,10 @@ const CHILD = {
 const CASES: Record<string, Case> = {
   'install the package': { tree: { 'main.cjs': prints('p') }, remedy: /install the package/, fix: { tree: { 'node_modules/p.js': OK } } },
   'a stand-in for a missing package': { tree: { 'main.cjs': prints('p/sub'), 'stand-in.cjs': OK }, remedy: /`substitutes`/, fix: { options: standIn('p/sub') } },
-  'a stand-in for an addon': { tree: { 'main.cjs': prints('p'), 'node_modules/p/index.js': "require('./a.node')", 'node_modules/p/a.node': '', 'stand-in.cjs': OK }, remedy: /`substitutes`/, fix: { options: standIn('p') } },
+  'a stand-in for an addon': { tree: { 'main.cjs': "console.log(String(require('p')))", 'node_modules/p/index.js': "module.exports = require('./a.node')", 'node_modules/p/a.node': '', 'stand-in.cjs': OK }, remedy: /`substitutes`/, fix: { options: standIn('p') } },
   'a stand-in for a built-in module': { tree: CHILD, remedy: /`substitutes` for the package or the built-in module/, fix: { options: standIn('child_process') } },
   'the same with its prefix': { tree: CHILD, remedy: /`substitutes`/, fix: { options: standIn('node:child_process') } },
-  'a stand-in for vm': { tree: { 'main.cjs': "console.log(require('vm').runInNewContext('1'))", 'stand-in.cjs': "exports.runInNewContext = () => 'ok'" }, remedy: /`substitutes`/, fix: { options: standIn('node:vm') } },
+  'a stand-in for vm': { tree: { 'main.cjs': "console.log(require('vm').measureMemory())", 'stand-in.cjs': "exports.measureMemory = () => 'ok'" }, remedy: /`substitutes`/, fix: { options: standIn('node:vm') } },
   'fix the path': { tree: { 'main.cjs': prints('./b'), 'a.js': OK }, remedy: /fix the path/, fix: { tree: { 'main.cjs': prints('./a') } } },
   'keep a module out of exclude': { tree: { 'main.cjs': prints('./a'), 'a.js': OK }, options: () => ({ exclude: ['a.js'] }), remedy: /out of `exclude`/, fix: { options: () => ({}) } },
   'take the program out of exclude': { tree: { 'main.cjs': "console.log('ok')" }, options: () => ({ exclude: ['main.cjs'] }), remedy: /out of `exclude`/, fix: { options: () => ({}) } },
@@ -63,12 +63,6 @@ it.each(Object.keys(CASES))('a remedy works when it is followed: %s', async (nam
   await expect(run(tree, options)).rejects.toThrow(remedy);
   const { reason, logs } = await run({ ...tree, ...fix.tree }, fix.options ?? options);
   expect([reason, ...logs('c')]).toEqual(['', 'ok']);
-});
-
-it('a vm context can be made, and only its use is unsupported', async () => {
-  const main = `const vm = require('vm'), box = vm.createContext({}); console.log(vm.isContext(box), vm.isContext({}));
-    try { vm.runInContext('1', box) } catch ({ code }) { console.log(code) }`;
-  expect(await printedBy({ 'main.cjs': main })).toEqual(['true false', 'ERR_NOT_SIMULATED']);
 });
 
 describe('with a database', () => {

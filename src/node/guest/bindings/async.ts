@@ -2,6 +2,7 @@ import type { Internal } from '../../outside.ts';
 import { required } from '../library/library.ts';
 import { onReset } from '../library/variables.ts';
 import { outside } from '../outside.ts';
+import { runPromiseJobs } from '../runtime/contexts.ts';
 import { type Callback, life, perLife } from '../runtime/life.ts';
 import { guarded, loop } from '../runtime/loop.ts';
 
@@ -33,7 +34,7 @@ export function taskQueueBinding(): object {
   return {
     tickInfo,
     promiseRejectEvents,
-    runMicrotasks: outside.drain,
+    runMicrotasks: runPromiseJobs,
     enqueueMicrotask: (action: Callback) => void then.call(done, () => void guarded(action)),
     setTickCallback(): void {},
     setPromiseRejectCallback: (callback: Callback) => (listeners.onRejection = callback),

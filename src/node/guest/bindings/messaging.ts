@@ -1,4 +1,6 @@
 import type { Internal } from '../../outside.ts';
+import type { Channel, Packed } from '../../processes.ts';
+import { CAVEAT } from '../../sources.ts';
 import { binding, evaluate, primordials, process } from '../library/library.ts';
 import { outside } from '../outside.ts';
 import { adopt } from '../runtime/adopt.ts';
@@ -7,9 +9,10 @@ import { life, perLife, perRealm } from '../runtime/life.ts';
 import { loop, step } from '../runtime/loop.ts';
 import { ShallowError } from '../runtime/sites.ts';
 import { unsupported } from '../runtime/unsupported.ts';
+import { replacing } from './clone.ts';
 import { Handle, Resource } from './resources.ts';
 
-/** `structuredClone`, and message ports within one program. */
+/** `structuredClone`, and message ports within a program and between its threads. */
 
 const perContext = perRealm((): Internal => {
   const module = { exports: {} };
@@ -28,14 +31,68 @@ function structuredClone(value: Internal, { transfer = [] }: { transfer?: unknow
   if (transfer.some((each) => !(each instanceof ArrayBuffer))) unsupported('transferring anything but an ArrayBuffer');
   // Blobs and keys cannot change, so each can stand for its own copy.
   if (value?.[binding('symbols').messaging_clone_symbol] !== undefined && transfer.length === 0) return value;
-  const { Serializer, Deserializer } = outside.require('v8');
-  const serializer = Object.assign(new Serializer(), { _getDataCloneError: cloneError });
+  return deserialize(serialize(value === process.env ? { ...value } : value, transfer as ArrayBuffer[]));
+}
+
+function serialize(value: unknown, transfer: readonly ArrayBuffer[]): Uint8Array {
+  const serializer = Object.assign(new (outside.require('v8').Serializer)(), { _getDataCloneError: cloneError });
   serializer.writeHeader();
-  serializer.writeValue(value === process.env ? { ...value } : value);
-  for (const each of transfer) (each as ArrayBuffer).transfer(0);
-  const deserializer = new Deserializer(serializer.releaseBuffer());
+  serializer.writeValue(value);
+  for (const each of transfer) each.transfer(0);
+  return serializer.releaseBuffer();
+}
+
+function deserialize(bytes: Uint8Array): unknown {
+  const deserializer = new (outside.require('v8').Deserializer)(bytes);
   deserializer.readHeader();
   return adopt(deserializer.readValue());
+}
+
+/** The key of an object that stands for one of `Packed.attached`. */
+const ATTACHED = '\0attached';
+const SHARES_MEMORY = `${CAVEAT}Threads shared memory. They took turns as event loops do, so races within a turn were not tested.`;
+
+/** A message for another thread. `listed` is its transfer list. */
+export function pack(data: unknown, listed: readonly object[]): Packed {
+  const [sent, buffers] = [listed.filter((each) => ports.has(each)), listed.filter((each) => !ports.has(each))];
+  if (buffers.some((each) => !(each instanceof ArrayBuffer)))
+    unsupported('transferring anything but an ArrayBuffer or a port');
+  const attached: Packed['attached'][number][] = [];
+  const attach = (...entry: Packed['attached'][number]): object => ({ [ATTACHED]: attached.push(entry) - 1 });
+  const plain = replacing(data, (value) => {
+    if (ports.has(value) && !sent.includes(value))
+      throw cloneError('Object that needs transfer was found in message but not listed in transferList');
+    if (ports.has(value)) return attach('port', sent.indexOf(value));
+    if (value[binding('symbols').messaging_clone_symbol] !== undefined)
+      unsupported(`sending a ${value.constructor?.name} to another thread`);
+    const memory = ArrayBuffer.isView(value) ? value.buffer : value;
+    if (!outside.binding('types').isSharedArrayBuffer(memory)) return undefined;
+    life.host.mark(SHARES_MEMORY);
+    return attach(value[Symbol.toStringTag], memory, value.byteOffset, value.length ?? value.byteLength);
+  });
+  const bytes = serialize(plain, buffers as ArrayBuffer[]);
+  return { bytes, attached, ports: sent.map((face) => ports.get(face)!.giveAway()) };
+}
+
+export function unpack({ bytes, attached, ports: ends }: Packed): readonly [data: unknown, ports: object[]] {
+  const faces = Array.from(ends, portOn);
+  const data = deserialize(bytes);
+  if (attached.length === 0) return [data, faces];
+  const revive = (value: Internal): unknown => {
+    if (!Object.hasOwn(value, ATTACHED)) return undefined;
+    const [kind, given, offset, length] = attached[value[ATTACHED]]!;
+    if (kind === 'port') return faces[given as number];
+    const memory = adopt(outside.global.structuredClone(given));
+    return kind === 'SharedArrayBuffer' ? memory : new (Reflect.get(globalThis, kind))(memory, offset, length);
+  };
+  return [replacing(data, revive), faces];
+}
+
+/** A port whose peer is at the other end of a channel. */
+export function portOn(end: Channel): object {
+  const port = new Port();
+  port.connect(end);
+  return port.face;
 }
 
 type Message = readonly [data: unknown, ports: object[]] | 'close';
@@ -47,12 +104,44 @@ class Port extends Handle {
   peers = (): Port[] => [];
   isStarted = false;
   isBroadcast = false;
+  /** Where its peer is, if that has been sent away or is in another thread. */
+  remote: Channel | null = null;
 
   constructor() {
     super('MESSAGEPORT');
     ports.set(this.face, this);
     this.setActive(true);
     this.face[binding('symbols').oninit]?.();
+  }
+
+  connect(end: Channel): void {
+    this.remote = end;
+    this.peers = () => [];
+    life.host.processes.listen(end, () => {
+      this.fetch();
+      this.wake();
+    });
+  }
+
+  /** Takes what its remote peer has sent. */
+  fetch(): void {
+    for (const each of this.remote?.inbox.splice(0) ?? [])
+      this.inbox.push(each === null ? 'close' : unpack(each as Packed));
+  }
+
+  /** Closes the port here, and returns the end on which it goes on elsewhere, with the messages that it has not read. */
+  giveAway(): Channel {
+    const { processes } = life.host;
+    const [near, far] = this.remote === null ? processes.channel() : [null, this.remote];
+    const [peer] = this.peers();
+    if (near !== null && peer?.isClosed === false) peer.connect(near);
+    else near?.close();
+    far.inbox.unshift(...this.inbox.splice(0).map((each) => (each === 'close' ? null : pack(...each))));
+    processes.listen(far, null);
+    this.remote = null;
+    this.peers = () => [];
+    this.shut();
+    return far;
   }
 
   take(message: Message): void {
@@ -74,6 +163,7 @@ class Port extends Handle {
   }
 
   shut(): void {
+    this.remote?.close();
     if (!this.isClosed && !this.isBroadcast) for (const peer of this.peers()) peer.take('close');
     this.close(() => this.face[binding('symbols').handle_onclose]?.());
   }
@@ -89,7 +179,12 @@ function postMessage(this: object, data: unknown, options: Internal): boolean {
   const port = ports.get(this) as Port;
   const listed: object[] = [...(options?.transfer ?? (options?.[Symbol.iterator] ? options : []))];
   const sentPorts = listed.filter((each) => ports.has(each));
-  if (sentPorts.length > 0 && typeof data === 'object') unsupported('sending a message port within a message');
+  if (port.remote !== null || (sentPorts.length > 0 && typeof data === 'object')) {
+    const packed = pack(data, listed);
+    if (port.remote !== null) port.remote.send(packed);
+    else if (!port.isClosed) port.peers()[0]?.take(unpack(packed));
+    return true;
+  }
   const transfer = listed.filter((each) => !ports.has(each));
   const copy = structuredClone(data, { transfer });
   for (const [at, peer] of (port.isClosed ? [] : port.peers()).entries())
@@ -128,6 +223,7 @@ class MessageChannel {
 const broadcasting = perLife((): [name: string, port: Port][] => []);
 
 function broadcastChannel(name: string): object {
+  if (life.host.processes.birth?.thread) unsupported('a BroadcastChannel in a worker thread');
   const port = Object.assign(new Port(), { isBroadcast: true });
   port.peers = () =>
     broadcasting().flatMap(([other, each]) => (other === name && each !== port && !each.isClosed ? each : []));
@@ -148,7 +244,9 @@ export function messagingBinding(): object {
     stopMessagePort: (face: object) => Object.assign(ports.get(face) ?? {}, { isStarted: false }),
     drainMessagePort(): void {},
     receiveMessageOnPort(face: object): unknown {
-      const { inbox } = ports.get(face) as Port;
+      const port = ports.get(face) as Port;
+      const { inbox } = port;
+      port.fetch();
       return inbox[0] === undefined || inbox[0] === 'close' ? binding('symbols').no_message_symbol : inbox.shift()![0];
     },
     moveMessagePortToContext: () => unsupported('worker_threads.moveMessagePortToContext'),

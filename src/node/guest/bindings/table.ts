@@ -1,5 +1,6 @@
 import type { Parts } from '../library/library.ts';
 import { outside } from '../outside.ts';
+import { processBinding, serializationBinding } from '../processes/child-process.ts';
 import { pureBinding } from '../runtime/adopt.ts';
 import { onUncaught } from '../runtime/ending.ts';
 import { timersBinding } from '../runtime/loop.ts';
@@ -39,7 +40,9 @@ export const BINDINGS: Parts['bindings'] = {
   os: osBinding,
   performance: performanceBinding,
   pipe_wrap: pipeBinding,
+  process_wrap: processBinding,
   process_methods: processMethods,
+  spawn_sync: () => ({}),
   stream_wrap: streamBinding,
   task_queue: taskQueueBinding,
   tcp_wrap: tcpBinding,
@@ -59,6 +62,7 @@ export const BINDINGS: Parts['bindings'] = {
   },
   http_parser: httpParserBinding,
   icu: () => pureBinding('icu'),
+  ipc_serdes: serializationBinding,
   options() {
     const { envSettings, types } = outside.binding('options');
     return { envSettings, types };
@@ -76,6 +80,6 @@ export const BINDINGS: Parts['bindings'] = {
   permission: () => ({ has: () => true }),
   symbols: () => Object.fromEntries(Object.keys(outside.binding('symbols')).map((name) => [name, Symbol(name)])),
   trace_events: () => ({ getCategoryEnabledBuffer: () => [0], isTraceCategoryEnabled: () => false, trace: nothing }),
-  tty_wrap: () => ({ isTTY: () => false }),
+  tty_wrap: () => ({ isTTY: () => false, TTY: class TTY {} }),
   worker: () => ({ isMainThread: true, ownsProcessState: true, threadId: 0 }),
 };

@@ -1,3 +1,5 @@
+import { cluster } from '../processes/cluster.ts';
+import { ownThread } from '../processes/threads.ts';
 import { life, perLife } from '../runtime/life.ts';
 import { here } from '../runtime/sites.ts';
 import { keep } from '../runtime/snapshot.ts';
@@ -48,6 +50,8 @@ export function offer(name: string, module: object): object {
 /** One of Node's public modules, as a program gets it. */
 export function builtin(specifier: string): object {
   const name = specifier.replace(/^node:/, '');
+  if (name === 'cluster') return cluster();
+  if (name === 'worker_threads' && life?.host.processes.birth?.thread) return ownThread();
   const found = offered.get(name);
   if (found !== undefined) return found;
   if (name === 'domain') return domain();

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type Compiled, STAND_IN } from '../../sources.ts';
 import { coded } from '../runtime/errors.ts';
 import { life } from '../runtime/life.ts';
-import { unsupported } from '../runtime/unsupported.ts';
+import { loadAddon, loadInstalled, noteMissingAddon } from './addons.ts';
 import {
   allows,
   builtin,
@@ -109,8 +109,9 @@ function load(request: string, parent: Loose, isMain = false): unknown {
   Module._cache[id] = module;
   let hasThrown = true;
   try {
-    if (sources.keepsPackages) evaluating(fileAt(id), () => module.load(id));
-    else module.load(id);
+    const file = fileAt(id);
+    if (file.isInstalled && !isMain) loadInstalled(module, () => evaluating(file, () => module.load(id)));
+    else evaluating(file, () => module.load(id));
     hasThrown = false;
   } finally {
     if (hasThrown) {
@@ -129,6 +130,7 @@ function resolveFilename(request: string, parent: Loose, _isMain?: boolean, opti
   const further = found.code === 'MODULE_NOT_FOUND' ? findFurther(request, parent, from?.slice(1)) : undefined;
   const other = further ?? resolveLoosely(request, file, 'require');
   if (other !== undefined) return other;
+  if (file.isInstalled && request.endsWith('.node')) noteMissingAddon(posix.resolve(file.folder, request));
   const error = notFound(found, request, file);
   if (found.code !== 'MODULE_NOT_FOUND') throw error;
   const requireStack: string[] = [];
@@ -226,6 +228,6 @@ Object.assign(Module, {
   _extensions: Object.assign(Object.create(null), {
     '.js': loadOther,
     '.json': loadJson,
-    '.node': (_: Loose, path: string) => unsupported(`the native addon ${path.replace(/^.*\/(?=node_modules\/)/, '')}`),
+    '.node': (module: Loose, path: string) => void (module.exports = loadAddon(path)),
   }),
 });

@@ -1,6 +1,7 @@
 import { type Binding, type Compiled, type Request, STAND_IN } from '../../sources.ts';
 import { coded } from '../runtime/errors.ts';
 import { life, perLife } from '../runtime/life.ts';
+import { importing } from './addons.ts';
 import { createRequire, Module, requireOf } from './commonjs.ts';
 import { CommonJsHelpers, DECORATOR_HELPERS } from './compiler-helpers.ts';
 import { evaluate } from './evaluate.ts';
@@ -252,7 +253,12 @@ export async function importFrom(
   options?: { with?: { type?: string } },
 ): Promise<unknown> {
   const request = { specifier: `${specifier}`, type: options?.with?.type };
-  return (await importRecord(() => recordFor(request, parent))).namespace();
+  const done = importing();
+  try {
+    return (await importRecord(() => recordFor(request, parent))).namespace();
+  } finally {
+    done();
+  }
 }
 
 /** Whether a top-level `await` is still ahead in a module or in what it imports. */

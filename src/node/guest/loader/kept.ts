@@ -48,7 +48,8 @@ export let kept: Kept | null = null;
 export function chooseKept(): void {
   const { isRecording, env } = life.host;
   kept = null;
-  if (!sources.keepsPackages || isRecording) return;
+  // A package may remember whether it runs in a child or in a thread.
+  if (!sources.keepsPackages || isRecording || life.host.processes.birth !== undefined) return;
   const key = JSON.stringify(env);
   if (!byEnvironment.has(key)) byEnvironment.set(key, new Kept());
   kept = byEnvironment.get(key)!;

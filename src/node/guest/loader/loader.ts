@@ -57,10 +57,11 @@ export function installLoader(sources: Sources, builtin: (name: string) => objec
   });
 }
 
-/** The modules that NODE_OPTIONS names after one of these flags. */
+/** The modules that NODE_OPTIONS, or the command line of a child, names after one of these flags. */
 function preloads(flags: string): string[] {
-  const options = life.host.env['NODE_OPTIONS'];
-  if (options === undefined) return [];
+  const given =
+    life.host.processes.birth?.execArgv.map((word) => word.replace(/^(--[\w-]+=)?([^-].*)?$/, '$1"$2"')) ?? [];
+  const options = [life.host.env['NODE_OPTIONS'] ?? '', ...given].join(' ');
   const pattern = new RegExp(`(?:^|\\s)(?:${flags})[= ]\\s*(?:"([^"]*)"|(\\S+))`, 'g');
   return [...options.matchAll(pattern)].map(([, quoted, plain]) => (quoted ?? plain)!);
 }
@@ -90,7 +91,18 @@ export function runMain(entry: string): Promise<unknown> {
   return imported.then(() => start(entry));
 }
 
-function start(entry: string): Promise<unknown> {
+function evaluateGiven(code: string): Promise<unknown> {
+  const module = new CommonModule(`${life.folder}/[eval].cjs`);
+  Object.assign(module, { filename: module.id, paths: CommonModule._nodeModulePaths(life.folder) });
+  module._compile(code, module.id);
+  return Promise.resolve();
+}
+
+function start(given: string): Promise<unknown> {
+  const { birth } = life.host.processes;
+  if (birth?.code !== undefined) return evaluateGiven(birth.code);
+  if (given.startsWith('data:')) return importRecord(() => recordOf(given));
+  const entry: string = birth === undefined ? given : CommonModule._resolveFilename(given, null);
   const file = fileAt(entry);
   if (compiledOf(file, textOf(file)).linkage !== null) return importRecord(() => recordOf(entry));
   CommonModule._load(entry, null, true);

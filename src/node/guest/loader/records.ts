@@ -1,4 +1,5 @@
 import type { Binding, Compiled, Linkage } from '../../sources.ts';
+import { isPlaceholder } from './addons.ts';
 import { Module } from './commonjs.ts';
 import { allows, compiledOf, fileAt, type Loose, resolve, type SourceFile, sources, textOf } from './files.ts';
 import { hasHooks } from './sync-hooks.ts';
@@ -244,7 +245,7 @@ export class ValueRecord extends ModuleRecord {
 
   protected override looseNames(): readonly string[] {
     const isOpen = !sources.isStrict && this.kind !== 'builtin' && Object(this.exports) === this.exports;
-    return isOpen && !Array.isArray(this.exports) ? Object.keys(this.exports) : [];
+    return isOpen && !Array.isArray(this.exports) && !isPlaceholder(this.exports) ? Object.keys(this.exports) : [];
   }
 
   anyCell(name: string): Cell {

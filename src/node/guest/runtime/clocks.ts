@@ -16,16 +16,16 @@ function parse(value: unknown): number {
   return NativeDate.parse(/\dT\d/.test(text) ? `${text}Z` : `${text} UTC`);
 }
 
-function VirtualDate(...args: [number, number] | [unknown] | []): unknown {
-  if (new.target === undefined) return new NativeDate(unixMs()).toString();
-  let time = args.length === 0 ? unixMs() : args[0];
-  if (args.length > 1) time = NativeDate.UTC(...(args as [number, number]));
-  return Reflect.construct(NativeDate, [typeof time === 'string' ? parse(time) : time], new.target);
-}
-
 /** `Date` reads the host's wall clock, and every host is in UTC. */
-export function virtualDate(): unknown {
-  const { prototype } = NativeDate;
+export function virtualDate(Native: DateConstructor): unknown {
+  function VirtualDate(...args: [number, number] | [unknown] | []): unknown {
+    if (new.target === undefined) return new Native(unixMs()).toString();
+    let time = args.length === 0 ? unixMs() : args[0];
+    if (args.length > 1) time = Native.UTC(...(args as [number, number]));
+    return Reflect.construct(Native, [typeof time === 'string' ? parse(time) : time], new.target);
+  }
+
+  const { prototype } = Native;
   for (const name of Object.getOwnPropertyNames(prototype)) {
     if (/^[gs]etUTC/.test(name)) Reflect.set(prototype, name.replace('UTC', ''), Reflect.get(prototype, name));
   }
@@ -41,19 +41,18 @@ export function virtualDate(): unknown {
     toTimeString: arranged(time),
     toString: arranged(`$1 $3 $2 $4 ${time}`),
   });
-  formatInUtc();
-  Object.defineProperty(VirtualDate, 'name', { value: 'Date' });
-  return Object.assign(VirtualDate, { prototype, now: unixMs, parse, UTC: NativeDate.UTC });
-}
-
-function formatInUtc(): void {
   for (const name of ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString'] as const) {
-    const format: (locale: string, options: object) => string = NativeDate.prototype[name];
-    Reflect.set(NativeDate.prototype, name, function (this: Date, locale: string = 'en-US', options: object = {}) {
+    const format: (locale: string, options: object) => string = prototype[name];
+    Reflect.set(prototype, name, function (this: Date, locale: string = 'en-US', options: object = {}) {
       return format.call(this, locale, { timeZone: 'UTC', ...options });
     });
   }
-  const NativeFormat = Intl.DateTimeFormat;
+  Object.defineProperty(VirtualDate, 'name', { value: 'Date' });
+  return Object.assign(VirtualDate, { prototype, now: unixMs, parse, UTC: Native.UTC });
+}
+
+export function formatInUtc(intl: typeof Intl): void {
+  const NativeFormat = intl.DateTimeFormat;
   function DateTimeFormat(locale = 'en-US', options = {}): Intl.DateTimeFormat {
     const made = new NativeFormat(locale, { timeZone: 'UTC', ...options });
     for (const name of ['format', 'formatToParts'] as const) {
@@ -63,5 +62,5 @@ function formatInUtc(): void {
     return made;
   }
   const { prototype, supportedLocalesOf } = NativeFormat;
-  Reflect.set(Intl, 'DateTimeFormat', Object.assign(DateTimeFormat, { prototype, supportedLocalesOf }));
+  Reflect.set(intl, 'DateTimeFormat', Object.assign(DateTimeFormat, { prototype, supportedLocalesOf }));
 }

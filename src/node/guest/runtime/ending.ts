@@ -15,8 +15,13 @@ const KILLED_CODE = 137;
 export const ending = perLife(() => ({
   unfinishedLine: '',
   exitCode: undefined as number | undefined,
+  /** How a child tells its parent what it dies of. */
+  onCrash: (_error: unknown, _site: string): void => {},
   capture: null as ((error: unknown) => void) | null,
 }));
+
+/** Where errors of worker threads were thrown. The parent's realm may not know the files in their stacks. */
+export const thrownAt = new WeakMap<object, string>();
 
 /** Standard output and standard error are one. */
 export function print(text: string): void {
@@ -58,8 +63,10 @@ function crash(error: Internal, exitCode: number): void {
     error instanceof Error
       ? `${error}${cause instanceof Error ? ` (${cause.message})` : ''}`
       : required('util').inspect(error);
+  const site = thrownAt.get(error) ?? siteIn(stack);
+  ending().onCrash(error, site);
   // Node reports the failure of a connection to several addresses as one error with a list.
-  life.host.crash(text, String(cause?.code ?? code ?? error?.errors?.[0]?.code ?? ''), siteIn(stack));
+  life.host.crash(text, String(cause?.code ?? code ?? error?.errors?.[0]?.code ?? ''), site);
   endWith(exitCode);
 }
 
@@ -86,5 +93,8 @@ export function onUncaught(error: unknown, isFromPromise = false): void {
 export function onSignal(name: string): void {
   const number: number = required('os').constants.signals[name] ?? 0;
   if (name !== 'SIGKILL' && process.listenerCount(name) > 0) process.emit(name, name, number);
-  else if (!/^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH)$/.test(name)) endWith(128 + number);
+  else if (!/^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH)$/.test(name)) {
+    life.host.processes.birth?.reports.send({ signal: name });
+    endWith(128 + number);
+  }
 }

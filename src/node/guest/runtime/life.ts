@@ -33,6 +33,8 @@ export class Life {
   holds = 0;
   readonly handles = new Set<Opened>();
   isOver = false;
+  /** Whether it has run code in a further `vm` context. */
+  hasContexts = false;
   folder: string;
   umask = 0o022;
   /** While a run is recorded: the program's line that led to the callback that is running. */

@@ -127,7 +127,10 @@ export function siteIn(stack: unknown): string {
   const lines = [...String(stack).matchAll(/^ {4}at (?:async )?(?:.*?\()?([^()]+):(\d+):(\d+)\)?$/gm)];
   return siteAmong(
     lines.flatMap(([, file = '', line, column]) => {
-      if (prepare === usual) return shortNames.has(file) ? `${shortNames.get(file)}:${line}` : [];
+      // A stack that another process has sent names files that this realm may never have seen.
+      const name =
+        shortNames.get(file) ?? life.host.locate(file, Number(line), Number(column))?.replace(/:\d+:\d+$/, '');
+      if (prepare === usual) return name === undefined ? [] : `${name}:${line}`;
       // A program that formats stacks by itself has the places of the generated code.
       return life.host.locate(file, Number(line), Number(column))?.replace(/:\d+$/, '') ?? [];
     }),

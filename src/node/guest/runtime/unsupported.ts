@@ -4,8 +4,8 @@ import { type Callback, life } from './life.ts';
 import { here } from './sites.ts';
 
 /** Records a use of something that is not simulated, and returns the error to give to the program. */
-export function unsupportedError(what: string): Error {
-  life.host.unsupported(what, here());
+export function unsupportedError(what: string, site: string = here()): Error {
+  life.host.unsupported(what, site);
   return coded(NOT_SIMULATED, `${what} is not simulated`);
 }
 
@@ -13,8 +13,8 @@ export function unsupportedError(what: string): Error {
  * Throws an error that the program may catch, because libraries probe for child processes, workers and addons.
  * The result lists the use. If the program dies of the error, the run ends as unsupported.
  */
-export function unsupported(what: string): never {
-  throw unsupportedError(what);
+export function unsupported(what: string, site?: string): never {
+  throw unsupportedError(what, site);
 }
 
 /** Unsupported functions of a module. Those that are given a callback report the error to it. */

@@ -4,6 +4,7 @@ import { required } from '../../library/library.ts';
 import { print } from '../../runtime/ending.ts';
 import { coded } from '../../runtime/errors.ts';
 import { life, perLife } from '../../runtime/life.ts';
+import { unsupported } from '../../runtime/unsupported.ts';
 import { buffers } from '../net/stream.ts';
 import { absolute, call, Failure, type Path, type Steps, unless } from './calls.ts';
 
@@ -44,13 +45,16 @@ export function* close(fd: number): Steps {
 }
 
 function* readBytes(fd: number, length: number, position: Position): Steps<Uint8Array> {
+  if (fd === 0 && life.host.processes.birth?.stdio[0]) unsupported('reading a piped standard input through node:fs');
   // Nobody types at a simulated program.
   return checked(fd) === 0 ? new Uint8Array(0) : yield* call('read', fd, length, placeOf(position));
 }
 
 function* writeBytes(fd: number, bytes: Uint8Array, position: Position): Steps<number> {
   if (checked(fd) !== 1 && fd !== 2) return yield* call('write', fd, bytes, placeOf(position));
-  print(decoder().write(bytes));
+  const output = life.host.processes.birth?.stdio[fd];
+  if (output === undefined || output === 'log') print(decoder().write(bytes));
+  else if (!life.isOver) output?.send({ bytes: new Uint8Array(bytes) });
   return bytes.length;
 }
 

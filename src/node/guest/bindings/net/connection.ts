@@ -26,6 +26,7 @@ export class Connection extends Stream {
   #unread: (Uint8Array | number)[] = [];
   #hasDialed = false;
   #isReading = false;
+  #isShared = false;
   #hasEnded = false;
   #hasPeerEnded = false;
   #failure = 0;
@@ -117,8 +118,18 @@ export class Connection extends Stream {
     return this.#events();
   }
 
+  /** Prepares the connection to be sent to another process, together with what the program has not read. */
+  share(): StreamEnd {
+    const unread = this.#unread
+      .splice(0)
+      .map((read) => (typeof read !== 'number' ? read : read === EOF ? 'end' : 'reset'));
+    this.#isShared = true;
+    return (this.end = life.host.processes.share(this.end as StreamEnd, unread));
+  }
+
   protected override release(): void {
-    if (life.host.isRecording && this.isConnected && !this.#hasPeerEnded) noteClose(this.peer, ownerOf(this));
+    if (life.host.isRecording && this.isConnected && !this.#hasPeerEnded && !this.#isShared)
+      noteClose(this.peer, ownerOf(this));
     // As on Linux, to close a socket with unread bytes resets the connection.
     if (this.#unread.some((each) => typeof each !== 'number')) this.end?.reset();
     else this.end?.close();
