@@ -137,6 +137,9 @@ it('finds migrations', () => {
   expect(of({ dependencies: { knex: '3' } }, knex)).toContain(
     '"node_modules/knex/bin/cli.js","args":["migrate:latest"]',
   );
+  expect(of({ dependencies: { knex: '3' }, scripts: { migration: 'knex --cwd db' } }, knex)).toContain(
+    '"args":["--cwd","db","migrate:latest"]',
+  );
   const typeorm = { 'node_modules/typeorm/cli.js': '', 'source.js': '' };
   const scripts = {
     typeorm: 'env-cmd -- ts-node -r tsconfig-paths/register ./node_modules/typeorm/cli.js',

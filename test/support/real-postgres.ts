@@ -28,6 +28,7 @@ export async function realPostgres(password: string) {
   run('pg_ctl', '-o', `-h 127.0.0.1 -p ${port} -k ${folder} -c fsync=off`, 'start');
   return {
     url: `postgres://postgres:${password}@127.0.0.1:${port}/postgres`,
+    socketUrl: `postgres://postgres:${password}@/postgres?host=${folder}&port=${port}`,
     stop() {
       run('pg_ctl', '-m', 'immediate', 'stop');
       rmSync(folder, { recursive: true });

@@ -3,11 +3,12 @@ import { existsSync } from 'node:fs';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Header } from '../journeys/journey.ts';
+import { seededPasswords } from './accounts.ts';
 import { composeOf, declaredVariables, portOf, sendsMail, serviceVariables, usedVariables } from './environment.ts';
 import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
 import { comparedPaths, type RouteHints } from './routes.ts';
 import { type Launch, scriptedService, serviceOf } from './scripts.ts';
-import { type Migrations, migrationsAt, migrationsOf, seedOf, storesOf } from './stores.ts';
+import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, storesOf } from './stores.ts';
 
 export interface InitOptions {
   readonly name: string | undefined;
@@ -41,7 +42,10 @@ export interface Answers {
   readonly mail: boolean;
   /** The ways to make the schema, the most likely first. */
   readonly migrations: readonly Migrations[];
-  readonly seed: Launch | undefined;
+  readonly lastResorts: readonly Migrations[];
+  readonly seed: Migrations | undefined;
+  /** Those of the accounts that the seeds create. */
+  readonly passwords: readonly string[];
   readonly hints: RouteHints;
   readonly runner: 'vitest' | 'jest' | 'node';
   readonly ci: 'github' | 'gitlab' | 'none';
@@ -85,6 +89,8 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     redis,
     mail,
     migrations: isFound ? migrationsOf(own, compose) : given === undefined ? [] : [migrationsAt(given)],
+    lastResorts: isFound ? lastResortsOf(own, launch) : [],
+    passwords: seededPasswords(own),
     seed: isFound ? seedOf(own) : undefined,
     hints: hintsOf(own, options),
     runner: options.runner ?? (runner as Answers['runner']),

@@ -4,6 +4,7 @@ import { complaintsIn } from './complaints.ts';
 import type { Answer, Line } from './line.ts';
 import { leavesOf, type Path, resourceOf, singular } from './memory.ts';
 import type { Operation } from './openapi.ts';
+import type { Tables } from './tables.ts';
 import { another, isConflict, OMITTED, textFor, valuesByComplaint, valuesByName } from './values.ts';
 
 /** Values from earlier requests that a field may want, such as ids, or the account's password for a login. */
@@ -22,13 +23,15 @@ export class BodySearch {
   private readonly operation: Operation;
   private readonly line: Line;
   private readonly recall: Recall;
+  private readonly tables: Tables;
   private readonly n: number;
   private readonly tried = new Map<string, Set<string>>();
   /** A field that may be an object around the real fields, as in `{ user: { ... } }`. */
   private wrapper: Path | undefined;
   private renewals = 0;
 
-  constructor(operation: Operation, first: unknown, line: Line, recall: Recall, n: number) {
+  constructor(operation: Operation, first: unknown, line: Line, recall: Recall, tables: Tables, n: number) {
+    this.tables = tables;
     this.operation = operation;
     this.line = line;
     this.recall = recall;
@@ -38,9 +41,9 @@ export class BodySearch {
     for (const [path, value] of leavesOf(this.body)) {
       const fits = (each: unknown): boolean =>
         value === null || typeof (line.values.get(String(each)) ?? each) === typeof value;
-      const [better] = [...recall(nameOf(path)), ...(isPlaceholder(value) ? this.plainValues(path, value) : [])].filter(
-        fits,
-      );
+      // An example cannot know which rows there are.
+      const isOpen = isPlaceholder(value) || tables.columnFor(operation.path, nameOf(path))?.parent;
+      const [better] = [...this.known(nameOf(path)), ...(isOpen ? this.plainValues(path, value) : [])].filter(fits);
       this.set(path, better ?? value);
     }
   }
@@ -113,16 +116,29 @@ export class BodySearch {
   private plainValues(path: Path, like?: unknown): unknown[] {
     const name = nameOf(path);
     const text = textFor(name).padEnd(typeof like === 'string' ? like.length : 0, 'x');
-    return [...(valuesByName(name, this.n) ?? []), text, 1];
+    const [values, column] = [
+      [...(valuesByName(name, this.n) ?? []), text],
+      this.tables.columnFor(this.operation.path, name),
+    ];
+    return [...(column === undefined ? values : this.tables.fitting(column, values)), 1];
+  }
+
+  /** A foreign key shows which ids a field wants, whatever its name. */
+  private known(name: string): unknown[] {
+    const parent = this.tables.columnFor(this.operation.path, name)?.parent;
+    return [...this.recall(name), ...(parent ? this.recall(`${singular(parent)}Id`) : [])];
   }
 
   /** Gives a field the best value that it has not had yet. */
   private advance(path: Path, complaint: string): boolean {
     const [name, now] = [nameOf(path), at(this.body, path)];
-    // The complaint is about a field inside.
-    if (isRecord(now) && leavesOf(now).length > 0) return false;
+    // The complaint is about a field inside, which a flattened error of zod does not name.
+    if (isRecord(now) && leavesOf(now).length > 0) {
+      const numbers = /string, received number/.test(complaint) ? leavesOf(now, path) : [];
+      return numbers.some(([inner, value]) => typeof value === 'number' && this.advance(inner, complaint));
+    }
     const stated = at(this.operation.fullBody, path);
-    const known = this.recall(name).flatMap((each) => (/ids$/i.test(name) && path.at(-1) === name ? [[each]] : [each]));
+    const known = this.known(name).flatMap((each) => (/ids$/i.test(name) && path.at(-1) === name ? [[each]] : [each]));
     const usual = [
       ...known,
       ...(stated === undefined || isPlaceholder(stated) || /\{\{/.test(JSON.stringify(stated)) ? [] : [stated]),

@@ -4,7 +4,7 @@ import { extname } from 'node:path';
 import { isUserError } from '../../plan/user-error.ts';
 import { MS, SECOND } from '../../sim/time.ts';
 import { earlyEndOf } from '../journeys/failure.ts';
-import { type HttpRequest, type HttpResponse, noAnswer } from '../journeys/journey.ts';
+import { type HttpRequest, type HttpResponse, headerOf, noAnswer } from '../journeys/journey.ts';
 import { type OpenSystem, openSystem } from '../journeys/play.ts';
 import type { JourneyRun } from '../journeys/run.ts';
 import type { Program, SystemDefinition } from '../programs/definition.ts';
@@ -15,6 +15,7 @@ import { Line } from './line.ts';
 import { type Observed, readLog } from './observed.ts';
 import { routesOf } from './routes.ts';
 import { SERVICE } from './setup.ts';
+import { Tables } from './tables.ts';
 import { Tour, type Visit } from './tour.ts';
 
 export interface Boot {
@@ -24,8 +25,12 @@ export interface Boot {
   readonly observed: readonly Observed[];
   /** What the service printed. */
   readonly printed: readonly string[];
+  /** The errors with which PostgreSQL has answered. */
+  readonly sqlErrors: readonly string[];
   readonly listens?: Observed['listens'];
   readonly source?: string;
+  /** Those of the database, just before the first request. */
+  readonly tables?: Tables | undefined;
   readonly visits: readonly Visit[];
   readonly values: Line['values'];
 }
@@ -35,6 +40,7 @@ interface Progress {
   watched: Watched;
   tour: Tour;
   line: Line;
+  tables: Tables;
   source: string;
   failure: string;
 }
@@ -45,6 +51,8 @@ const OBSERVER_PATH = `/app/firedrill-observer.m${extname(import.meta.url).slice
 const BOOT_US_MAX = 120 * SECOND;
 /** Some services listen before they have connected to their database, and some work on after an answer. */
 const [WARM_UP_US, PAUSE_US] = [SECOND, 50 * MS];
+/** A tour waits so often for a rate limit to end, and each time at most so long. */
+const [WAITS_MAX, WAIT_SECONDS_MAX] = [6, 900];
 
 /** Opens systems that share their real servers, because a migration may take longer than all boots. */
 export class Systems {
@@ -98,8 +106,10 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
     files: { ...files, [OBSERVER_PATH]: readFileSync(OBSERVER) },
   };
   const services = { ...definition.services, [host]: [observed, ...(others as Program[])] };
-  const mailHost = Object.keys(services).find((name) => Object(services[name]).server === 'smtp');
-  let { watched, tour, line, source, failure } = {} as Partial<Progress>;
+  const [mailHost, db] = ['smtp', 'postgres'].map((kind) =>
+    Object.keys(services).find((name) => Object(services[name]).server === kind),
+  );
+  let { watched, tour, line, tables, source, failure } = {} as Partial<Progress>;
   try {
     // A request that crashes the service must not end the tour.
     const system = await systems.open({ ...definition, services, failOnCrash: 'none' });
@@ -110,7 +120,9 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
       line = new Line(watched);
       const routes = routesOf(line, answers.hints);
       source = routes.source;
-      tour = new Tour(line, routes, { headers: answers.options.headers ?? [], env, mailHost });
+      tables = new Tables(db === undefined ? undefined : (text) => subject.realServers.queries.sql(db, text));
+      const { options, passwords } = answers;
+      tour = new Tour(line, routes, { headers: options.headers ?? [], env, mailHost, tables, passwords });
       tour.run();
     });
     failure = watched!.subject.evidence.mistake?.message || earlyEndOf(watched!.subject) || failure;
@@ -124,8 +136,10 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
     reached,
     failure: (failure ?? '').replace(/firedrill-observer\.\w+:\d+( via |: )/g, ''),
     ...readLog(watched?.logs() ?? []),
+    sqlErrors: watched?.sqlErrors ?? [],
     listens: watched?.listens,
     ...(source && { source }),
+    tables: db === undefined ? undefined : tables,
     visits,
     values: line?.values ?? new Map(),
   };
@@ -136,14 +150,22 @@ class Watched {
   readonly subject: ProgramsSubject;
   listens: Observed['listens'];
   port: number;
+  readonly sqlErrors: string[] = [];
   private readonly run: JourneyRun;
   private readonly host: number;
+  private waits = 0;
 
   constructor(run: JourneyRun, subject: ProgramsSubject, host: string, port: number) {
     this.run = run;
     this.subject = subject;
     this.host = subject.evidence.machine(host).id;
     this.port = port;
+    const { faults } = subject.realServers;
+    const meter = faults.listener;
+    faults.listener = {
+      passes: (...args) => meter?.passes(...args),
+      rejects: (_, error) => this.sqlErrors.push(error.replace(/^\w{5} /, '')),
+    };
   }
 
   logs(): string[] {
@@ -179,6 +201,11 @@ class Watched {
     const from = this.logs().length;
     const response = this.run.ask(request);
     engine.advance(engine.world.nowUs + PAUSE_US);
+    if (response.status === 429 && this.waits++ < WAITS_MAX) {
+      const seconds = Math.min(Number(headerOf(response.headers, 'retry-after')) || 60, WAIT_SECONDS_MAX);
+      engine.advance(engine.world.nowUs + Math.ceil(seconds + 1) * SECOND);
+      return this.ask(request);
+    }
     const lines = this.logs();
     const ending = endingIn(readLog(lines.slice(from)).observed);
     if (ending === undefined) return response;

@@ -18,6 +18,7 @@ const NAMING = [
   /^(?:body[./])?"?([a-z_][\w.[\]]*)"? (?:is (?:a )?required|must |should |cannot be|can't be|is not allowed to be)/g,
   /"(?:body\.)?([a-zA-Z_][\w.[\]]*)" is required/g,
   /(?:required|missing)(?: \w+)?:? ['"`]([\w.]+)['"`]/gi,
+  /\b[A-Z]\w*\.(\w+) cannot be null/g,
 ];
 
 const pathOf = (text: unknown): Path =>

@@ -68,8 +68,9 @@ export function composeOf(own: Package, root: string): Compose {
 
 /** What the project's example file and compose file say, with `${NAME}` and `${NAME:-default}` filled in. */
 export function declaredVariables(own: Package, compose: Compose): Variables {
-  const file = bestFile([own.folder, '.'], EXAMPLE);
-  const example = (file === undefined ? {} : parseEnv(readText(file, 'environment'))) as Variables;
+  const below = own.find('*/**/{.env*,*.env,env[.-]*}').filter((path) => isInPackage(own, path));
+  const file = bestFile([own.folder, '.', ...below.map(posix.dirname)], EXAMPLE);
+  const example = parseEnv(file === undefined ? inReadme(own) : readText(file, 'environment')) as Variables;
   const filled = (text: string): string =>
     text.replace(/\$\{(\w+)(?::?-([^}]*))?\}/g, (_, name, fallback = '') => example[name] || fallback);
   // An example file often starts with SQLite, and a compose file shows how to choose PostgreSQL instead.
@@ -78,9 +79,26 @@ export function declaredVariables(own: Package, compose: Compose): Variables {
   return Object.fromEntries(Object.entries(all).map(([name, text]) => [name, filled(text)]));
 }
 
+/** A front end in a folder of the project has an example file of its own. */
+function isInPackage(own: Package, path: string): boolean {
+  const folder = posix.dirname(path);
+  return folder === own.folder || (!isFile(`${folder}/package.json`) && isInPackage(own, folder));
+}
+
+/** A project without an example file often shows one in its README. */
+function inReadme(own: Package): string {
+  const [readme] = own.find('{README,Readme,readme}.md');
+  const used = usedVariables(own);
+  const lines = readme === undefined ? [] : [...readFileSync(readme, 'utf8').matchAll(/^[ \t]*(\w+) ?= ?.*/gm)];
+  return lines
+    .flatMap(([line, name]) => (used.includes(name!) ? line.trim() : []))
+    .reverse()
+    .join('\n');
+}
+
 /** The names that the sources read from `process.env`, or declare in a schema of convict, Joi, zod or envalid. */
 export function usedVariables(own: Package): string[] {
-  const reads = /\b(?:env\.|env\[['"]|env: ['"]|\b(?:env|get|getOrThrow)(?:<\w+>)?\(['"])([A-Z][A-Z0-9_]+)/g;
+  const reads = /\b(?:env\.|env\[['"]|env: ['"]|\b(?:\w*[eE]nv\w*|get|getOrThrow)(?:<\w+>)?\(['"])([A-Z][A-Z0-9_]+)/g;
   const declared = /\b([A-Z][A-Z0-9_]+): (?:[Jj]oi|z|str|num|port|url|host)[.(]/g;
   const taken = /\{([^{}]+)\}\s*=\s*process\.env\b/g;
   const names = [...own.sources().values()].flatMap((text) => [
@@ -90,11 +108,11 @@ export function usedVariables(own: Package): string[] {
   return [...new Set(names)].sort();
 }
 
-const DB = '^(?:\\w+_)?(?:DB|DATABASE|PG|POSTGRES|POSTGRESQL|PSQL|SQL|TYPEORM)_?';
-const named = (pattern: string): RegExp => new RegExp(`${pattern}$`);
+const DB = '^(?:\\w+_)?(?:DB|DATABASE|PG|POSTGRES|POSTGRESQL|PSQL|SQL|TYPEORM)_?(?:(?:DEV|TEST|LOCAL|PROD)_)?';
+const named = (pattern: string): RegExp => new RegExp(`${pattern}(_(DEV|DEVELOPMENT|TEST|LOCAL|PROD))?$`);
 
 const MAIL = '^(?:\\w+_)?(?:SMTP|E?MAIL|MAILER)_';
-const PLACEHOLDER = 'a-placeholder-secret-for-simulated-runs';
+export const PLACEHOLDER = 'a-placeholder-secret-for-simulated-runs';
 
 type Server = 'postgres' | 'redis' | 'mail';
 
@@ -106,6 +124,7 @@ const RULES: readonly (readonly [name: RegExp, needs: Server | '', value: string
   [/^(\w+_)?(REDIS|VALKEY)\w*_UR[LI]$/, 'redis', 'redis://cache:6379'],
   [named(`${DB}HOST(NAME)?`), 'postgres', 'db', true],
   [named(`${DB}(DIALECT|TYPE|DRIVER|ENGINE)`), 'postgres', 'postgres'],
+  [/^DIALECT$/, 'postgres', 'postgres'],
   [named(`${DB}CLIENT`), 'postgres', 'pg'],
   [named(`${DB}PORT`), 'postgres', '5432', true],
   [named(`${DB}((MIGRATION|DIRECT|ADMIN)_)?(UR[LI]|CONNECTION(_STRING)?)`), 'postgres', POSTGRES_URL],
@@ -126,7 +145,7 @@ const ruleFor = (name: string, wanted: Wanted) =>
 
 /** Values for variables that a service turns out to need. A variable that switches something on has none. */
 const PLACEHOLDERS: readonly (readonly [name: RegExp, value: string])[] = [
-  [/^NODE_ENV$/, 'development'],
+  [/^(\w+_)?ENV(IRONMENT)?$/, 'development'],
   [/ROUNDS?$|SALT$|_COST$/, '4'],
   [/_(MINUTES|HOURS|DAYS)$/, '30'],
   [/(_MS|SECONDS|_TTL|MAX_AGE|TIMEOUT)$/, '3600000'],
@@ -135,6 +154,16 @@ const PLACEHOLDERS: readonly (readonly [name: RegExp, value: string])[] = [
   [/(SECRET|KEY|TOKEN|PASS(WORD)?|PEPPER|CLIENT_?ID|_SID)(_|$)/, PLACEHOLDER],
   [/(UR[LI]|ORIGINS?|CALLBACK)$/, 'http://localhost'],
 ];
+
+/** Example files often describe a value in words. Variables with these names need a number or a duration. */
+const NUMERIC = /ROUNDS?$|_COST$|_(MINUTES|HOURS|DAYS|MS|SECONDS|TTL)$|EXPIR(ES?|Y|ATION)(_?(IN|TIME))?$|LIFETIME$/;
+
+/** For a variable that an error names. These values would be wrong for one that has a default. */
+export function requiredValueFor(name: string): string {
+  if (/LOG\w*_LEVEL$/.test(name)) return 'info';
+  if (/(^|_)(ENABLED?|SSL|SECURE|LOGGING|DEBUG|SYNC\w*)(_|$)/.test(name)) return 'false';
+  return /(^|_)(MAX|MIN|LIMIT|SIZE|COUNT|PORT)(_|$)/.test(name) ? '1000' : 'placeholder';
+}
 
 export function placeholderFor(name: string, wanted: Wanted): string | undefined {
   if (PORT_NAME.test(name)) return String(wanted.port);
@@ -154,12 +183,18 @@ export function serviceVariables(declared: Variables, used: readonly string[], w
   for (const name of new Set([...Object.keys(declared), ...used])) {
     const given = declared[name] ?? '';
     const [, needs, value, always] = ruleFor(name, wanted) ?? [];
-    const isUnusable = given === '' || /^<.*>$/.test(given) || (needs === 'postgres' && OTHER_STORE.test(given));
+    const isProse =
+      /^<.*>$/.test(given) ||
+      (value === POSTGRES_URL && /UR[LI]|STRING/.test(name)) ||
+      (needs === 'postgres' && /DIALECT|CLIENT/.test(name) && !/^(pg|postgres)/.test(given));
+    const isUnusable = given === '' || isProse || (needs === 'postgres' && OTHER_STORE.test(given));
     if (wanted.postgres && /^postgres(ql)?:\/\//.test(given)) variables[name] = atHost(given, 'db:5432', POSTGRES_URL);
     else if (wanted.redis && /^rediss?:\/\//.test(given))
       variables[name] = `redis://cache:6379${/\/\d+$/.exec(given) ?? ''}`;
     else if (PORT_NAME.test(name)) variables[name] = String(wanted.port);
     else if (value !== undefined && (always || isUnusable)) variables[name] = value;
+    else if (name in declared && NUMERIC.test(name) && !/^\d/.test(given))
+      variables[name] = placeholderFor(name, wanted)!;
     else if (name in declared) variables[name] = given;
   }
   const mentions = (host: RegExp): boolean => Object.values(variables).some((each) => host.test(each));

@@ -1,6 +1,6 @@
 /** Writes the files of `init`. It replaces only a draft: a file that it wrote for a system that did not work yet, and that nobody has edited. */
 import { hash } from 'node:crypto';
-import { lstatSync, readFileSync, writeFileSync } from 'node:fs';
+import { lstatSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { makeFolder, writeWhole } from '../../plan/input/write-file.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
@@ -50,6 +50,14 @@ export class Files {
 
   get kept(): string[] {
     return [...this.before.keys()].filter((path) => !this.written.includes(path));
+  }
+
+  /** Removes the files that this `init` has created, if they are among `paths`. */
+  takeBack(paths: Iterable<string>): void {
+    for (const path of paths) {
+      if (this.before.get(path) === null && this.now.delete(path)) rmSync(path, { force: true });
+      this.before.delete(path);
+    }
   }
 
   /** Does nothing when something other than a draft is there already, be it only a broken link. */

@@ -1,11 +1,12 @@
 /** What to change in the system after a boot. */
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
-import { placeholderFor } from './environment.ts';
+import { OLDER_NODE, REMOVED_FROM_NODE, rolesFrom } from './companions.ts';
+import { PLACEHOLDER, placeholderFor, requiredValueFor } from './environment.ts';
 import type { Connection } from './observed.ts';
 import { isFile } from './project.ts';
 import { isMailPort, SERVERS, SERVICE, type ServerKind, type Setup } from './setup.ts';
-import { isStoreClient } from './stores.ts';
+import { isStoreClient, nameOfMigration } from './stores.ts';
 
 export interface Change {
   /** A sentence about the config as it is afterwards. Each change is made only once, and this tells them apart. */
@@ -29,6 +30,15 @@ const withEnv = (setup: Setup, env: Readonly<Record<string, string>>): Setup => 
   ...setup,
   service: { ...setup.service, env: { ...setup.service.env, ...env } },
 });
+
+const FOR_OLDER_NODE: NeededChange = {
+  text: `The programs load ${OLDER_NODE}, because they use functions of node:util that Node 23 has removed.`,
+  advice: 'The service uses a function of node:util that Node 23 has removed. Update the package that calls it.',
+  apply: (now) => ({
+    ...withEnv(now, { NODE_OPTIONS: `--require ./${OLDER_NODE} ${now.service.env['NODE_OPTIONS'] ?? ''}`.trim() }),
+    needsOlderNode: true,
+  }),
+};
 
 /** All that is known about why the service does not work. */
 const complaintOf = ({ failure, printed, reached, visits }: Boot): string =>
@@ -54,9 +64,10 @@ export function neededChanges(setup: Setup, boot: Boot, answers: Answers): Neede
     ...envFiles.map((name) => ({
       text: `The programs get an empty ${name}, because they do not start without one.`,
       advice: `The programs do not start without ${name}. Give them \`files: { '${name}': '' }\`.`,
-      apply: (now: Setup) => ({ ...now, emptyFiles: [...now.emptyFiles, name] }),
+      apply: (now: Setup) => ({ ...now, files: { ...now.files, [name]: '' } }),
     })),
     ...(boot.reached === 'answers' ? [] : standInFor(boot.failure, setup)),
+    ...(REMOVED_FROM_NODE.test([complaint, ...boot.printed].join()) ? [FOR_OLDER_NODE] : []),
     ...(/has not returned to the event loop/.test(boot.failure)
       ? [
           {
@@ -93,7 +104,8 @@ function changeFor(connection: Connection, setup: Setup, { options }: Answers): 
   const { host } = connection;
   const kind = kindOf(connection);
   const isLocal = LOCAL.test(host);
-  if (host === SERVICE || setup.unreachable.includes(host)) return [];
+  if (host === SERVICE || setup.unreachable.includes(host) || setup.answering.some((each) => each.host === host))
+    return [];
   if (kind === undefined || (kind !== 'mail' && options[kind] === false)) {
     if (
       isLocal ||
@@ -150,64 +162,129 @@ function standInFor(failure: string, setup: Setup): NeededChange[] {
 
 /** Changes that may help, the most likely first. Each is tried alone, and taken back if it does not. */
 export function possibleChanges(setup: Setup, boot: Boot, answers: Answers): Change[] {
-  const complaint = complaintOf(boot);
-  if (boot.reached === 'answers' && hasWrite(boot) && complaint.trim() === '' && !lacksRows(boot)) return [];
-  const wanted = { port: setup.port, ...Object.fromEntries(Object.keys(setup.servers).map((kind) => [kind, true])) };
-  const { env, built } = setup.service;
-  const read = boot.observed.flatMap(({ variable }) => variable ?? []);
-  const own = [...answers.unset, ...boot.observed.flatMap(({ variable, isOwn }) => (isOwn ? variable! : []))];
-  const sources = [...answers.own.sources().values()];
-  const named = (complaint.match(/\b[A-Z][A-Z0-9]*(_[A-Z0-9]+)+\b|\b(SECRET|HOST|KEY)\b/g) ?? []).filter(
-    (name) =>
-      !/^(ERR|E|MODULE|FST)_/.test(name) &&
-      (name in env || read.includes(name) || sources.some((text) => text.includes(name))),
-  );
-  const filled = (names: readonly string[], otherwise?: string): Change[] => {
-    const entries = [...new Set(names)]
-      .filter((name) => !env[name] && !Object.hasOwn(answers.options.env ?? {}, name))
-      .map((name) => [name, placeholderFor(name, wanted) ?? otherwise]);
-    const given = Object.fromEntries(entries.filter(([, value]) => value));
-    const text = `These variables have made-up values, because the service needs them: ${Object.keys(given).join(', ')}.`;
-    return Object.keys(given).length === 0 ? [] : [{ text, apply: (now) => withEnv(now, given) }];
-  };
-  const { seed } = answers;
-  const isEmpty = boot.reached === 'answers' && (!hasWrite(boot) || lacksRows(boot));
+  const [answered, hasErrors] = [boot.reached === 'answers', complaintOf(boot).trim() !== ''];
+  const isStuck = !hasWrite(boot);
+  if (answered && !isStuck && !hasErrors && !lacksRows(boot)) return [];
+  const [{ env, built, entry }, { seed }] = [setup.service, answers];
+  const secrets = [
+    ...new Set(boot.observed.flatMap(({ secret }) => (secret && !(secret in setup.files) ? secret : []))),
+  ];
+  const roles = boot.tables?.missingRoles;
+  const when = (condition: boolean, text: string, apply: Change['apply']): Change[] =>
+    condition ? [{ text, apply }] : [];
+  // SQL files are loaded before any program runs.
+  const maySeed =
+    seed !== undefined && setup.migrations.length === 1 && ('entry' in seed || 'sql' in setup.migrations[0]!);
+  const fromBuild = <Each extends object>(each: Each): Each =>
+    'entry' in each && each.entry === entry ? { ...each, entry: built, built: undefined } : each;
   return [
-    ...filled(named, 'placeholder'),
-    ...(complaint.trim() === '' ? [] : filled(own)),
-    ...(boot.reached === 'no answer' && built !== undefined && isFile(built)
-      ? [
-          {
-            text: `The service runs from ${built}, because its source does not start.`,
-            apply: (now: Setup) => ({
-              ...now,
-              service: { entry: built, args: now.service.args, env: now.service.env },
-            }),
-          },
-        ]
-      : []),
-    ...(isEmpty && seed !== undefined && setup.migrations.length === 1
-      ? [
-          {
-            text: `The database gets its first rows from ${[seed.entry, ...seed.args].join(' ')}.`,
-            apply: (now: Setup) => ({ ...now, migrations: [...now.migrations, seed] }),
-          },
-        ]
-      : []),
+    ...variableChanges(setup, boot, answers),
+    ...when(
+      isStuck && secrets.length > 0,
+      `These Docker secrets have made-up values: ${secrets.join(', ')}.`,
+      (now) => ({
+        ...now,
+        files: { ...now.files, ...Object.fromEntries(secrets.map((path) => [path, PLACEHOLDER])) },
+      }),
+    ),
+    ...when(
+      isStuck && (hasErrors || !answered) && built !== undefined && isFile(built),
+      `The service runs from ${built}, because its source does not ${answered ? 'work' : 'start'}.`,
+      (now) => ({ ...now, service: fromBuild(now.service), migrations: now.migrations.map(fromBuild) }),
+    ),
+    ...when(
+      answered && (isStuck || lacksRows(boot)) && maySeed,
+      `The database gets its first rows from ${seed && nameOfMigration(seed)}.`,
+      (now) => ({ ...now, migrations: [...now.migrations, seed!] }),
+    ),
+    ...when(
+      roles !== undefined && setup.migrations.length > 0 && answers.own.uses('pg') !== undefined,
+      'The empty table of roles gets made-up rows, because requests fail without them.',
+      (now) => ({ ...now, migrations: [...now.migrations, rolesFrom(answers.own, roles!)] }),
+    ),
+    ...(hasErrors || isStuck ? emptyAnswersFor(setup, boot) : []),
+    ...when(
+      isStuck && env['NODE_ENV'] === 'production' && answers.options.env?.['NODE_ENV'] === undefined,
+      'NODE_ENV is development, because the service does not work with production.',
+      (now) => withEnv(now, { NODE_ENV: 'development' }),
+    ),
   ];
 }
 
+/** The variables that an error names get a value, then all that the service misses, and at last the named ones get another. */
+function variableChanges(setup: Setup, boot: Boot, answers: Answers): Change[] {
+  const complaint = complaintOf(boot);
+  const wanted = { port: setup.port, ...Object.fromEntries(Object.keys(setup.servers).map((kind) => [kind, true])) };
+  const { env } = setup.service;
+  const read = boot.observed.flatMap(({ variable }) => variable ?? []);
+  const own = [...answers.unset, ...boot.observed.flatMap(({ variable, isOwn }) => (isOwn ? variable! : []))];
+  const sources = [...answers.own.sources().values()].join('\n');
+  const named = (complaint.match(/\b[A-Z][A-Z0-9]*(_[A-Z0-9]+)+\b|\b(SECRET|HOST|KEY)\b/g) ?? []).filter(
+    (name) => !/^(ERR|E|MODULE|FST)_/.test(name) && (name in env || read.includes(name) || sources.includes(name)),
+  );
+  const usualValue = (name: string): string | undefined =>
+    new RegExp(`\\b${name}\\b\\S* ===? ['"](dev|local)['"]`).exec(sources)?.[1] ?? placeholderFor(name, wanted);
+  const change = (entries: readonly (readonly [string, string | undefined])[], why: string): Change[] => {
+    const given = Object.fromEntries(
+      entries.filter(
+        ([name, value]) => value && value !== env[name] && !Object.hasOwn(answers.options.env ?? {}, name),
+      ),
+    ) as Record<string, string>;
+    const text = `These variables have made-up values, because the service ${why}: ${Object.keys(given).join(', ')}.`;
+    return Object.keys(given).length === 0 ? [] : [{ text, apply: (now) => withEnv(now, given) }];
+  };
+  const unset = (names: readonly string[]): string[] => names.filter((name) => !env[name]);
+  const mayMiss = complaint.trim() !== '' || (!hasWrite(boot) && boot.visits.some(({ works }) => !works));
+  return [
+    ...change(
+      unset(named).map((name) => [name, usualValue(name) ?? requiredValueFor(name)]),
+      'needs them',
+    ),
+    ...change(
+      unset(mayMiss ? own : []).map((name) => [name, usualValue(name)]),
+      'needs them',
+    ),
+    ...change(
+      named.filter((name) => env[name]).map((name) => [name, usualValue(name)]),
+      'rejects those of the example',
+    ),
+  ];
+}
+
+/** A request that fails because it cannot reach an API, as when a registration sends a mail, may get by with an empty answer. */
+function emptyAnswersFor(setup: Setup, boot: Boot): Change[] {
+  const calls = boot.visits.flatMap(({ works, calls: own = [] }) => (works ? [] : own));
+  const places = calls
+    .filter((each) => each.port > 0 && kindOf(each) === undefined)
+    .filter(({ host }) => LOCAL.test(host) || setup.unreachable.includes(host))
+    .map(({ host, port }) => (LOCAL.test(host) ? { host: `mock-${port}`, port, isLocal: true } : { host, port }));
+  const added = [...new Map(places.map((each) => [each.host, each])).values()];
+  const names = added.map(({ host, port, isLocal }) => (isLocal ? `localhost:${port}` : host));
+  const apply = (now: Setup): Setup => ({
+    ...now,
+    unreachable: now.unreachable.filter((host) => !names.includes(host)),
+    answering: [...now.answering, ...added],
+  });
+  const text = `A stand-in answers for ${names.join(', ')} with an empty success, because requests fail without it.`;
+  return added.length === 0 ? [] : [{ text, apply }];
+}
+
 /** Whether a request has failed for want of a row that no request creates, or for want of an account. */
-function lacksRows({ observed, visits }: Boot): boolean {
+function lacksRows({ sqlErrors, visits }: Boot): boolean {
   const isLoggedIn = visits.some(({ name, works }) => name === 'login' && works);
   return (
-    observed.some(({ sqlError = '' }) => /is not present in table/.test(sqlError)) ||
+    sqlErrors.some((error) => /^insert or update .* violates foreign key/.test(error)) ||
+    visits.some(
+      ({ route, response }) => /^POST [^{]*$/.test(route) && /\brole\b.{0,20}not (found|exist)/i.test(response.body),
+    ) ||
     (!isLoggedIn && visits.some(({ response }) => response.status === 401))
   );
 }
 
-/** Whether the service has asked for a table that is not there. */
+/** Whether the service has no table at all, or has asked for one that is not there. */
 export function lacksTables(boot: Boot): boolean {
-  const errors = [complaintOf(boot), ...boot.observed.map(({ sqlError }) => sqlError)];
-  return /relation \\?"[^"]+" does not exist/.test(errors.join());
+  return (
+    boot.tables?.isEmpty ||
+    /(?<!of )relation \\?"[^"]+" does not exist/.test([complaintOf(boot), ...boot.sqlErrors].join())
+  );
 }

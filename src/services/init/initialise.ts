@@ -1,7 +1,5 @@
 /** Sets firedrill up for a project: finds a system that boots, generates a journey for it, and checks both. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { findConfig, readConfig } from '../../campaign/config.ts';
 import { isUserError } from '../../plan/user-error.ts';
 import { definitionOf } from '../journeys/defined.ts';
@@ -14,21 +12,9 @@ import { neededChanges } from './follow-ups.ts';
 import { type Entry, entriesOf, journeyText, verified } from './journey-text.ts';
 import { blockersOf, bootObstacles, notGenerated, otherGaps, requestObstacles } from './obstacles.ts';
 import { settle } from './settle.ts';
-import { configText, definitionFor, firstSetup, type Setup } from './setup.ts';
+import { companionsOf, configText, definitionFor, firstSetup, type Setup } from './setup.ts';
 import { nameOfMigration } from './stores.ts';
-import {
-  CLIENT,
-  CONFIG,
-  ciFiles,
-  clientText,
-  commandOf,
-  example,
-  JOURNEY,
-  POLICY,
-  STAND_IN,
-  STAND_IN_TEXT,
-  testFile,
-} from './templates.ts';
+import { CLIENT, CONFIG, ciFiles, clientText, commandOf, example, JOURNEY, POLICY, testFile } from './templates.ts';
 
 export interface InitReport {
   readonly found: Readonly<Record<string, string>>;
@@ -73,7 +59,7 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
   const wantsJourney = hasJourney && mayWrite(JOURNEY);
   const untried: Tried = { setup: firstSetup(answers), entries: [], changes: [], obstacles: [] };
   const mayTry = blockers.length === 0 && (isOurs || wantsJourney);
-  let tried = mayTry ? await tryOut(answers, theirs, wantsJourney, tell) : untried;
+  let tried = mayTry ? await tryOut(answers, theirs, wantsJourney, files, tell) : untried;
   const { setup, entries } = tried;
   // Without a database, an invariant needs a client that prints what the service has confirmed.
   const hasClient = isOurs && setup.servers.postgres === undefined && setup.servers.redis === undefined;
@@ -82,13 +68,13 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
   for (const [path, text] of texts)
     files.write(path, asDraft(path, text, path === config ? answers.options : undefined));
   if (hasClient) files.write(CLIENT, clientText(openReads(entries)));
-  if (isOurs && setup.standIns.length > 0) files.write(STAND_IN, STAND_IN_TEXT);
   const mayRun = blockers.length === 0 && tried.obstacles.length === 0;
   if (mayRun) tell('running one seed without faults ...');
   const run = mayRun ? await firstRun(config) : undefined;
   const verdict = run?.verdict ?? (blockers.length > 0 ? 'not run' : 'failed');
   if (verdict === 'passed') for (const [path, text] of texts) files.write(path, text);
-  if (verdict === 'failed' && !mayTry && theirs !== undefined) tried = await tryOut(answers, theirs, false, tell);
+  if (verdict === 'failed' && !mayTry && theirs !== undefined)
+    tried = await tryOut(answers, theirs, false, files, tell);
   const missing = [
     ...blockers,
     ...notGenerated(answers),
@@ -129,13 +115,19 @@ async function tryOut(
   answers: Answers,
   theirs: SystemDefinition | undefined,
   wantsJourney: boolean,
+  files: Files,
   tell: Tell,
 ): Promise<Tried> {
-  const folder = mkdtempSync(join(tmpdir(), 'firedrill-init-'));
+  const unused = new Set<string>();
   const systems = new Systems();
   try {
-    writeFileSync(join(folder, STAND_IN), STAND_IN_TEXT);
-    const definitionWith = (setup: Setup): SystemDefinition => theirs ?? definitionFor(setup, join(folder, STAND_IN));
+    const definitionWith = (setup: Setup): SystemDefinition => {
+      for (const [path, text] of companionsOf(setup)) {
+        files.write(path, text);
+        unused.add(path);
+      }
+      return theirs ?? definitionFor(setup);
+    };
     const {
       setup,
       boot: seen,
@@ -144,6 +136,8 @@ async function tryOut(
     } = theirs === undefined
       ? await settle(answers, systems, definitionWith, tell)
       : await advised(answers, systems, theirs);
+    const definition = definitionWith(setup);
+    for (const [path] of companionsOf(setup)) unused.delete(path);
     const found = wantsJourney ? entriesOf(seen.visits) : [];
     const all = [...obstacles, ...bootObstacles(seen, answers)];
     if (all.length > 0 || found.length === 0) return { setup, seen, entries: found, changes, obstacles: all };
@@ -151,12 +145,12 @@ async function tryOut(
     const entries = await verified(
       found,
       (each) => journeyText(each, seen.values, setup.port),
-      await systems.open(definitionWith(setup)),
+      await systems.open(definition),
     );
     return { setup, seen, entries, changes, obstacles: [] };
   } finally {
     await systems.close();
-    rmSync(folder, { recursive: true, force: true });
+    files.takeBack(unused);
   }
 }
 

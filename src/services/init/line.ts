@@ -25,6 +25,8 @@ export interface Service {
   readonly port: number;
   ask(request: HttpRequest): HttpResponse;
   logs(): readonly string[];
+  /** The errors with which PostgreSQL has answered so far. */
+  readonly sqlErrors: readonly string[];
   unixMs(): number;
 }
 
@@ -62,12 +64,15 @@ export class Line {
       ...(cookies === '' ? [] : [['Cookie', cookies] as const]),
       ...(body === '' || echo.length > ECHO_LENGTH_MAX ? [] : [['x-firedrill-body', echo] as const]),
     ];
-    const before = service.logs().length;
+    const [before, errorsBefore] = [service.logs().length, service.sqlErrors.length];
     const request = { method: draft.method, url: url.href, headers, body: Buffer.from(body), followsRedirects: false };
     const response = service.ask(request);
     this.sent++;
     this.jar = withCookies(this.jar, url, response.headers, service.unixMs());
-    return { response, ...readLog(service.logs().slice(before)) };
+    const { observed, printed } = readLog(service.logs().slice(before));
+    // The observer has the details of an error, but only for the driver `pg`.
+    const errors = observed.some(({ sqlError }) => sqlError) ? [] : service.sqlErrors.slice(errorsBefore);
+    return { response, observed: [...observed, ...errors.map((sqlError) => ({ sqlError }))], printed };
   }
 
   filled(text: string): string {

@@ -27,12 +27,16 @@ export interface Observed {
   /** A variable that was read and has no value. `isOwn` says that the project's code read it, and not a package. */
   readonly variable?: string;
   readonly isOwn?: boolean;
+  /** The file of a Docker secret that was looked for. */
+  readonly secret?: string;
   /** An uncaught error, with its stack. */
   readonly crash?: string;
   readonly exits?: number;
   readonly sqlError?: string;
   /** The body of the request was parsed as JSON. */
   readonly parsed?: true;
+  /** A header that was read from the request and is not there. */
+  readonly header?: string;
   /** The path of a field that was read from the body and is not there. */
   readonly field?: readonly string[];
 }

@@ -4,8 +4,8 @@
 import { subscribe } from 'node:diagnostics_channel';
 import dns from 'node:dns';
 import { errorMonitor } from 'node:events';
-import { writeSync } from 'node:fs';
-import Module, { createRequire } from 'node:module';
+import fs, { writeSync } from 'node:fs';
+import Module, { syncBuiltinESMExports } from 'node:module';
 import net from 'node:net';
 import type { Observed, Route } from './observed.ts';
 
@@ -85,7 +85,11 @@ sources.push(() => {
     .flatMap((router) => expressRoutes(router, '', new Map()));
 });
 
+let olderFastify: Route[] = [];
+sources.push(() => olderFastify);
+
 subscribe('fastify.initialization', ({ fastify }: Loose) => {
+  olderFastify = [];
   const routes: Loose[] = [];
   fastify.addHook('onRoute', ({ method, url, schema }: Loose) => void routes.push({ method, url, schema }));
   sources.push(() =>
@@ -94,6 +98,13 @@ subscribe('fastify.initialization', ({ fastify }: Loose) => {
     ),
   );
 });
+
+/** Fastify announces itself only from version 3.21 on. This is the router of all versions. */
+function watchFindMyWay({ prototype }: Loose): void {
+  const routes: Route[] = [];
+  watch(prototype, 'on', (_, [methods, path]) => routes.push(...texts(methods).map((method) => ({ method, path }))));
+  olderFastify = routes;
+}
 
 /** JSON Schema, also of zod 4 and of fluent-json-schema. For other validators the fields are learned from requests. */
 function schemaOf(given: Loose): object | undefined {
@@ -159,6 +170,7 @@ const PACKAGES: readonly (readonly [file: RegExp, watch: (exported: Loose) => vo
   [/\/(@koa\/router|koa-router)\/(lib\/router|dist\/index)\.c?js$/, watchKoaRouter],
   [/\/hono\/dist\/cjs\/router\/smart-router\/router\.js$/, watchHono],
   [/\/@hapi\/hapi\/lib\/index\.js$/, watchHapi],
+  [/\/find-my-way\/index\.js$/, watchFindMyWay],
   [/\/pg\/lib\/client\.js$/, watchPg],
 ];
 
@@ -169,8 +181,7 @@ watch(Object(Module)._extensions, '.js', (_, [module, file]) =>
 /** ES modules pass no hook, so these are imported before the service does. */
 async function watchEsModule(name: string, use: (exported: Loose) => void): Promise<void> {
   try {
-    if (createRequire(import.meta.url).resolve(name) !== new URL(import.meta.resolve(name)).pathname)
-      use(await import(name));
+    use(await import(name));
   } catch {
     // The project does not have this framework.
   }
@@ -212,6 +223,13 @@ JSON.parse = (text, reviver) => {
 subscribe('http.server.request.start', ({ request, response }: Loose) => {
   if (request.headers['x-firedrill-routes'] !== undefined)
     response.once('finish', () => report({ routes: sources.flatMap((list) => list()) }));
+  request.headers = new Proxy(request.headers, {
+    get(target, name) {
+      if (typeof name === 'string' && /(key|token|secret|[-_]id)$/.test(name) && !(name in target))
+        report({ header: name });
+      return target[name];
+    },
+  });
   if (request.headers['x-firedrill-body'] === undefined) return;
   latest = { body: decodeURIComponent(request.headers['x-firedrill-body']), missed: new Set() };
   if (!/urlencoded/.test(request.headers['content-type'])) return;
@@ -259,6 +277,15 @@ dns.lookup = new Proxy(dns.lookup, {
     return Reflect.apply(lookup, self, [host, ...options, noted]);
   },
 });
+
+for (const name of ['existsSync', 'readFileSync'] as const)
+  fs[name] = new Proxy<Loose>(fs[name], {
+    apply(read, self, args) {
+      if (/^\/run\/secrets\/[\w.-]+$/.test(typeof args[0] === 'string' ? args[0] : '')) report({ secret: args[0] });
+      return Reflect.apply(read, self, args);
+    },
+  });
+syncBuiltinESMExports();
 
 process.on('uncaughtExceptionMonitor', (error) => report({ crash: String(error?.stack ?? error) }));
 process.on('exit', (code) => report({ exits: code }));

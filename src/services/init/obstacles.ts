@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
-import { connectionsOf, hasWrite } from './follow-ups.ts';
+import { connectionsOf, hasWrite, lacksTables } from './follow-ups.ts';
 import type { Entry } from './journey-text.ts';
 import { prismaSchemaAdvice } from './prisma.ts';
 import { isFile, Package } from './project.ts';
@@ -115,7 +115,7 @@ export function otherGaps(
   seen: Boot | undefined,
   env: Readonly<Record<string, string>>,
 ): string[] {
-  const { own, postgres, migrations } = answers;
+  const { own, postgres, migrations, service, tooling } = answers;
   const hasErrors =
     !isWorking && (seen?.reached !== 'answers' || seen.visits.some(({ response }) => response.status >= 500));
   const unset = answers.unset.filter((name) => !(name in env) && name !== 'NODE_ENV');
@@ -125,11 +125,14 @@ export function otherGaps(
     ...own.problems,
     // Many projects can use one of several databases, and bring the clients of all.
     ...(postgres && (isWorking || (seen !== undefined && hasWrite(seen))) ? [] : unsupportedStores(own)),
-    ...(postgres && migrations.length === 0 && hasErrors
+    ...(postgres && migrations.length === 0 && hasErrors && (seen?.reached !== 'answers' || lacksTables(seen))
       ? [
           prismaSchemaAdvice(own) ??
             'No migrations were found, so the database is empty. Give postgres() a `setup` or `migrate`, unless the service creates its tables.',
         ]
+      : []),
+    ...(hasErrors && seen?.reached === 'answers' && service.built !== undefined && !isFile(service.built)
+      ? [`The service ran from its source. If it needs ${service.built}, run ${tooling.manager} run build.`]
       : []),
     ...(unset.length > 0 && hasErrors
       ? [`The sources read variables that the config does not set: ${some(unset)}.`]

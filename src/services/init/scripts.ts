@@ -44,8 +44,10 @@ function programOf(own: Package, given: string): Pick<Launch, 'entry' | 'built'>
   const isTyped = /\.[cm]?tsx?$/.test(source ?? '');
   if (source === undefined || (named !== undefined && !isTyped))
     return named === undefined ? undefined : { entry: named };
+  // The build has a folder src as soon as it includes a file outside that, such as an ORM's config.
   const built =
     named ??
+    fileAmong(own, [name.replace('/', '/src/')]) ??
     own.path(
       /\.[cm]?js$/.test(name)
         ? name

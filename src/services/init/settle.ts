@@ -51,18 +51,19 @@ export async function settle(
   };
   const untried = (changes: readonly Change[]): Change[] =>
     [...new Map(changes.map((each) => [each.text, each])).values()].filter(({ text }) => !tried.has(text));
-  const others = answers.migrations.slice(1);
+  const others = [...answers.migrations.slice(1), ...answers.lastResorts];
   let state = await after({ setup: firstSetup(answers), changes: [] }, []);
   let failed: State | undefined;
   while (boots < BOOTS_MAX) {
     const needed = untried(neededChanges(state.setup, state.boot, answers));
     const [possible] = untried(possibleChanges(state.setup, state.boot, answers));
     const hasFailed = state.boot.reached === 'no schema' && state.setup.migrations.length > 0;
+    const needsTables = !hasFailed && lacksTables(state.boot) && !hasWrite(state.boot) && others.length > 0;
     if (needed.length > 0) state = await after(state, needed);
-    else if (possible !== undefined) {
+    else if (possible !== undefined && !needsTables) {
       const next = await after(state, [possible]);
       if (isFurther(next.boot, state.boot)) state = next;
-    } else if (hasFailed || (lacksTables(state.boot) && !hasWrite(state.boot) && others.length > 0)) {
+    } else if (hasFailed || needsTables) {
       // At last it goes on without a schema, to see what else is in the way.
       if (hasFailed) failed ??= state;
       const next = await after({ ...state, setup: { ...state.setup, migrations: others.splice(0, 1) } }, []);

@@ -7,9 +7,10 @@ import { redis } from '../servers/redis.ts';
 import { smtp } from '../servers/smtp.ts';
 import { unreachable } from '../servers/unreachable.ts';
 import type { Answers } from './answers.ts';
+import { EMPTY_ANSWERS, EMPTY_ANSWERS_TEXT, OLDER_NODE, OLDER_NODE_TEXT } from './companions.ts';
 import type { Launch } from './scripts.ts';
 import type { Migrations } from './stores.ts';
-import { CLIENT, JOURNEY, quoted, STAND_IN } from './templates.ts';
+import { CLIENT, JOURNEY, quoted, STAND_IN, STAND_IN_TEXT } from './templates.ts';
 
 export const SERVERS = {
   postgres: { host: 'db', port: 5_432 },
@@ -36,9 +37,12 @@ export interface Setup {
   readonly servers: Readonly<Partial<Record<ServerKind, Place>>>;
   /** What makes the schema, and then what adds the first rows. */
   readonly migrations: readonly Migrations[];
-  /** Files that the programs insist on, such as `.env`. They are given empty. */
-  readonly emptyFiles: readonly string[];
+  /** Files that the programs insist on, such as `.env`. They get these texts. */
+  readonly files: Readonly<Record<string, string>>;
   readonly unreachable: readonly string[];
+  /** Outside APIs that answer with an empty success. */
+  readonly answering: readonly Place[];
+  readonly needsOlderNode?: true;
   /** Packages that cannot run in the simulation. */
   readonly standIns: readonly string[];
   readonly turnSeconds?: number;
@@ -59,8 +63,9 @@ export function firstSetup(answers: Answers): Setup {
     listensLocally: false,
     servers,
     migrations,
-    emptyFiles: [],
+    files: {},
     unreachable: [],
+    answering: [],
     standIns: [],
   };
 }
@@ -83,15 +88,31 @@ const ownVariables = ({ service }: Setup, { env }: Launch): [string, string][] =
     ([name, value]) => service.env[name] !== value && (name === 'NODE_OPTIONS' || !(name in service.env)),
   );
 
-/** `standIn` is the path of the file that takes the place of `standIns`. */
-export function definitionFor(setup: Setup, standIn: string): SystemDefinition {
+/** The generated files that programs load, named from the folder of the package. */
+const loadedFiles = ({ migrations, needsOlderNode }: Setup): [string, string][] => [
+  ...migrations.flatMap(({ generated }): [string, string][] => (generated ? [[generated.file, generated.text]] : [])),
+  ...(needsOlderNode ? [[OLDER_NODE, OLDER_NODE_TEXT] as [string, string]] : []),
+];
+
+/** The generated files that the config needs, with their texts. */
+export function companionsOf(setup: Setup): [path: string, text: string][] {
+  const own = loadedFiles(setup).map(([name, text]): [string, string] => [posix.join(setup.folder, name), text]);
+  if (setup.standIns.length > 0) own.push([STAND_IN, STAND_IN_TEXT]);
+  if (setup.answering.length > 0) own.push([EMPTY_ANSWERS, EMPTY_ANSWERS_TEXT]);
+  return own;
+}
+
+const otherPorts = ({ port }: Place): number[] => (port === 80 || port === 443 ? [] : [port]);
+
+/** The files of `companionsOf` must be written. */
+export function definitionFor(setup: Setup): SystemDefinition {
   const { postgres: db, redis: cache, mail } = setup.servers;
   const program = (launch: Launch, places: readonly (Place | undefined)[]): Program => ({
     entry: launch.entry,
     args: launch.args,
     env: { ...setup.service.env, ...Object.fromEntries(ownVariables(setup, launch)) },
     localhost: Object.fromEntries(forwards(places)),
-    files: Object.fromEntries(setup.emptyFiles.map((name) => [name, ''])),
+    files: setup.files,
     ...(needsRoot(setup, launch) && { root: setup.folder }),
   });
   const sql = setup.migrations.flatMap((each) => ('sql' in each ? pathToFileURL(each.sql) : []));
@@ -102,10 +123,13 @@ export function definitionFor(setup: Setup, standIn: string): SystemDefinition {
       ...(db && { [db.host]: postgres({ setup: sql, migrate, ...portOption('postgres', db) }) }),
       ...(cache && { [cache.host]: redis({ persist: 'everysec', ...portOption('redis', cache) }) }),
       ...(mail && { [mail.host]: smtp(portOption('mail', mail)) }),
-      [SERVICE]: program(setup.service, [db, cache, mail]),
+      [SERVICE]: program(setup.service, [db, cache, mail, ...setup.answering]),
     },
-    outside: Object.fromEntries(setup.unreachable.map((host) => [host, unreachable()])),
-    substitutes: Object.fromEntries(setup.standIns.map((name) => [name, standIn])),
+    outside: Object.fromEntries([
+      ...setup.unreachable.map((host) => [host, unreachable()]),
+      ...setup.answering.map((place) => [place.host, { entry: EMPTY_ANSWERS, ports: otherPorts(place) }]),
+    ]),
+    substitutes: Object.fromEntries(setup.standIns.map((name) => [name, STAND_IN])),
   };
 }
 
@@ -118,20 +142,22 @@ const pairs = (entries: readonly (readonly [string | number, string])[]): string
 
 function programText(setup: Setup, launch: Launch, places: readonly (Place | undefined)[]): string {
   const [own, local] = [pairs(ownVariables(setup, launch)), pairs(forwards(places))];
+  const files = pairs(Object.entries(setup.files));
   return object([
     `entry: ${file(launch.entry)}`,
     ...when(needsRoot(setup, launch), `root: ${file(`${setup.folder}/`)}`),
     ...when(launch.args.length, `args: [${launch.args.map(quoted).join(', ')}]`),
     own.length === 0 ? 'env' : `env: ${object(['...env', ...own])}`,
     ...when(local.length, `localhost: ${object(local)}`),
-    ...when(setup.emptyFiles.length, `files: ${object(pairs(setup.emptyFiles.map((name) => [name, ''])))}`),
+    ...when(files.length, `files: ${object(files)}`),
   ]);
 }
 
 function serviceLines(setup: Setup): string[] {
   const { postgres: db, redis: cache, mail } = setup.servers;
   const port = (kind: ServerKind, place: Place): string[] => when(portOption(kind, place).port, `port: ${place.port}`);
-  const sql = setup.migrations.flatMap((each) => ('sql' in each ? `setup: ${file(each.sql)}` : []));
+  const scripts = setup.migrations.flatMap((each) => ('sql' in each ? file(each.sql) : []));
+  const sql = when(scripts.length, `setup: ${scripts.length > 1 ? `[${scripts.join(', ')}]` : scripts[0]}`);
   const programs = setup.migrations.flatMap((each) => ('sql' in each ? [] : programText(setup, each, [db])));
   const migrate = programs.length > 1 ? `[\n${programs.map((each) => `      ${each},\n`).join('')}    ]` : programs[0];
   return [
@@ -142,9 +168,26 @@ function serviceLines(setup: Setup): string[] {
       : []),
     ...(cache ? [`${key(cache.host)}: redis(${object(["persist: 'everysec'", ...port('redis', cache)])}),`] : []),
     ...(mail ? [`${key(mail.host)}: smtp(${object(port('mail', mail))}),`] : []),
-    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mail])},`,
+    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mail, ...setup.answering])},`,
   ];
 }
+
+const outsideLines = ({ unreachable: refusing, answering }: Setup): string[] => [
+  ...when(
+    refusing.length,
+    '// The service calls these hosts, and here they refuse every connection. To let one answer, name a file with a',
+    '// handler in the place of unreachable(), as docs/guides/outside-apis.md of firedrill explains.',
+    ...refusing.map((host) => `${quoted(host)}: unreachable(),`),
+  ),
+  ...when(
+    answering.length,
+    '// Requests fail without these APIs. Their stand-in answers everything with an empty success.',
+  ),
+  ...answering.map((place) => {
+    const ports = when(otherPorts(place).length, `ports: [${place.port}]`);
+    return `${quoted(place.host)}: ${object([`entry: ${file(EMPTY_ANSWERS)}`, ...ports])},`;
+  }),
+];
 
 const block = (name: string, lines: readonly string[]): string[] => [
   `  ${name}: {`,
@@ -186,14 +229,7 @@ export function configText(setup: Setup, hasClient: boolean): string {
     '  // Each key is a host, and the hosts reach each other by these names.',
     "  // A program's option `localhost` redirects its connections to localhost, in case an address is fixed in its code.",
     ...block('services', serviceLines(setup)),
-    ...when(
-      setup.unreachable.length,
-      ...block('outside', [
-        '// The service calls these hosts, and here they refuse every connection. To let one answer, name a file with a',
-        '// handler in the place of unreachable(), as docs/guides/outside-apis.md of firedrill explains.',
-        ...setup.unreachable.map((host) => `${quoted(host)}: unreachable(),`),
-      ]),
-    ),
+    ...when(setup.unreachable.length + setup.answering.length, ...block('outside', outsideLines(setup))),
     ...when(
       standIns.length,
       ...block('substitutes', [

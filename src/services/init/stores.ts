@@ -2,15 +2,17 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
 import { readText } from '../../plan/input/text.ts';
+import { type Generated, tablesFromDrizzle, tablesFromModels } from './companions.ts';
 import { type Compose, POSTGRES_IMAGE } from './environment.ts';
+import { CREATES_TABLE, looseSchema } from './loose-sql.ts';
 import type { Package } from './project.ts';
 import { ANY_PROGRAM, binOf, type Launch, launchesOf } from './scripts.ts';
 
 /** SQL in a file or folder, or a program. */
-export type Migrations = { readonly sql: string } | Launch;
+export type Migrations = ({ readonly sql: string } | Launch) & { readonly generated?: Generated };
 
 export const nameOfMigration = (each: Migrations): string =>
-  'sql' in each ? each.sql : [each.entry, ...each.args].join(' ');
+  each.generated?.title ?? ('sql' in each ? each.sql : [each.entry, ...each.args].join(' '));
 
 const POSTGRES = [
   'pg',
@@ -73,7 +75,7 @@ export const isStoreClient = (name: string): boolean =>
   /prisma|libsql/.test(name) || Object.values(NOT_SIMULATED).some((clients) => clients.includes(name));
 
 const MIGRATION_SCRIPTS =
-  /^(\w+[:-])?(run[:-])?migrat(e|ions?)([:-](up|run|latest|deploy|db|all|apply|dev|prod))*$|^(db[:-](init|setup)|(init|setup)[:-]db|bootstrap)$/;
+  /^(\w+[:-])?(run[:-])?migrat(e|ions?)([:-](up|run|latest|deploy|db|all|apply|dev|prod))*$|^(db[:-](init|setup|up|latest|sync)|(init|setup)[:-]db|bootstrap)$/;
 const MIGRATION_COMMANDS = /^(db:migrate|migrate:latest|migration:(run|up))$/;
 const SEED_SCRIPTS = /^(\w+[:-])?seeds?([:-](run|all|db|up|dev|relational))*$/;
 /** What a tool does before or after it migrates. The simulated database is there already, and empty. */
@@ -109,6 +111,15 @@ export function migrationsOf(own: Package, compose: Compose): Migrations[] {
   return [...Map.groupBy(all, nameOfMigration).values()].map(([first]) => first!);
 }
 
+/** What is tried if tables are still missing. Many services that have one of these make their tables themselves. */
+export function lastResortsOf(own: Package, service: Launch): Migrations[] {
+  const programs = [...own.sources()]
+    .filter(([file, text]) => CREATES_TABLE.test(text) && file !== service.entry && !/migrations\//.test(file))
+    .filter(([file]) => !isImported(own, file))
+    .map(([file]) => migrationsAt(file));
+  return [...programs.slice(0, 2), ...looseSchema(own), ...tablesFromModels(own, service), ...tablesFromDrizzle(own)];
+}
+
 function scriptedMigrations(own: Package): Launch[] {
   const scripts = Object.entries(own.manifest.scripts ?? {}).filter(([name]) => !/test/.test(name));
   const isMigration = ({ entry, args }: Launch): boolean =>
@@ -124,19 +135,21 @@ function scriptedMigrations(own: Package): Launch[] {
     .filter(({ args }) => args.some((arg) => MIGRATION_COMMANDS.test(arg)));
   return (named.length > 0 ? named : others).slice(0, 2).map((launch) => {
     const usual = Object.entries(DEFAULT_ARGS).find(([tool]) => launch.entry.includes(`node_modules/${tool}`))?.[1];
-    return launch.args.length === 0 && usual !== undefined ? { ...launch, args: usual } : launch;
+    // The script may have only options, and leave the command to whoever runs it.
+    const hasCommand = launch.args.some((arg) => /^(up$|db:|migrate:)/.test(arg));
+    return usual === undefined || hasCommand ? launch : { ...launch, args: [...launch.args, ...usual] };
   });
 }
 
+function isImported(own: Package, file: string): boolean {
+  const request = new RegExp(`['"]\\.[./\\w-]*/${posix.parse(file).name.replace(/\W/g, '\\$&')}(\\.\\w+)?['"]`);
+  return [...own.sources().values()].some((text) => request.test(text));
+}
+
 function migrationPrograms(own: Package): string[] {
-  const texts = [...own.sources().values()];
-  const isImported = (file: string): boolean => {
-    const request = new RegExp(`['"]\\.[./\\w-]*/${posix.parse(file).name}(\\.\\w+)?['"]`);
-    return texts.some((text) => request.test(text));
-  };
   return own
     .find('**/{migrate,run-migration,run-migrations}.{js,mjs,cjs,ts}')
-    .filter((file) => !isImported(file))
+    .filter((file) => !isImported(own, file))
     .slice(0, 1);
 }
 
@@ -153,6 +166,7 @@ function toolMigrations(own: Package): Launch[] {
   };
   const [source] = [...own.sources()].find(([, text]) => /\bnew DataSource\(/.test(text)) ?? [];
   const tools = { ...DEFAULT_ARGS };
+  if (own.find('ormconfig.*').length > 0) tools['typeorm'] = ['migration:run'];
   if (source !== undefined) tools['typeorm'] = ['migration:run', '-d', from(source)];
   return Object.entries(tools).flatMap(([tool, args]) => {
     const entry = binOf(own, tool);
@@ -160,11 +174,20 @@ function toolMigrations(own: Package): Launch[] {
   });
 }
 
-/** The program that fills the tables with their first rows, such as roles. */
-export function seedOf(own: Package): Launch | undefined {
-  return Object.entries(own.manifest.scripts ?? {})
+/** What fills the tables with their first rows, such as roles. */
+export function seedOf(own: Package): Migrations | undefined {
+  const tools = [
+    ['knex', 'seed:run', '**/seeds/*'],
+    ['sequelize', 'db:seed:all', '**/seeders/*'],
+  ].flatMap(([tool, command, files]) => {
+    const entry = own.find(files!).length === 0 ? undefined : binOf(own, tool!);
+    return entry === undefined ? [] : { entry, args: [command!], env: {} };
+  });
+  const scripted = Object.entries(own.manifest.scripts ?? {})
     .filter(([name]) => SEED_SCRIPTS.test(name) && !/^(create|make|new|gen|generate|undo|add|test)\b/.test(name))
-    .flatMap(([, script]) => launchesOf(own, script, ANY_PROGRAM).at(-1) ?? [])[0];
+    .flatMap(([, script]) => launchesOf(own, script, ANY_PROGRAM).at(-1) ?? []);
+  const files = own.find('**/{seed,seeds,*[-_.]seed}.{sql,js,mjs,cjs,ts}').filter((file) => !isImported(own, file));
+  return [...scripted, ...tools, ...files.map(migrationsAt)][0];
 }
 
 export function migrationsAt(path: string): Migrations {

@@ -1,11 +1,13 @@
 /** Tries every route of the running service in the order of a user's visit: register, log in, create, read, change, delete. */
-import { createHmac } from 'node:crypto';
 import { type Header, type HttpResponse, headerOf } from '../journeys/journey.ts';
+import { type Account, adminIn, keysFor, signedTokens, waysToLogIn } from './accounts.ts';
 import { BodySearch, type Recall } from './body.ts';
 import { type Answer, type Draft, type Line, UNKNOWN_ROUTE } from './line.ts';
 import { jsonOf, leavesOf, Memory, normal, resourceOf } from './memory.ts';
+import type { Connection } from './observed.ts';
 import type { Operation } from './openapi.ts';
 import type { Routes } from './routes.ts';
+import type { Tables } from './tables.ts';
 import { another, textFor } from './values.ts';
 
 /** The last attempt at a route. */
@@ -17,6 +19,8 @@ export interface Visit extends Draft {
   readonly works: boolean;
   /** Whether it is meant to change data, which a login is not. */
   readonly isWrite: boolean;
+  /** The connections that failed while it was handled. */
+  readonly calls?: readonly Connection[];
 }
 
 export interface TourOptions {
@@ -25,25 +29,29 @@ export interface TourOptions {
   /** The service's variables, which may name a first account. */
   readonly env: Readonly<Record<string, string>>;
   readonly mailHost: string | undefined;
+  readonly tables: Tables;
+  /** The accounts in the tables may have one of these. */
+  readonly passwords: readonly string[];
 }
 
 type Attempt = Draft & Answer;
-type Account = Readonly<Partial<Record<'email' | 'username' | 'password', string | undefined>>>;
 
 const REGISTER =
-  /(regist(er|ration|ro)|sign[-_]?up|create[-_]?(admin|user|account)|setup)(\/\w+)?$|\/(users?|accounts?|customers)(\/(create|add|new))?\/?$/i;
-const LOGIN = /(log[-_]?in|sign[-_]?in|authenticat\w+)(\/(local|email|password))?$|\/(sessions?|tokens?|auth)\/?$/i;
+  /(regist(er|ration|ro)|sign[-_]?up|create[-_]?(admin|user|account)|setup)(\/\w+|[-_]?(local|email|user|account))?$|\/(users?|accounts?|customers)(\/(create|add|new))?\/?$/i;
+const LOGIN =
+  /(log[-_]?in|sign[-_]?in|authenticat\w+)([-_/]?(local|email|password|user|account))?$|\/(sessions?|tokens?|auth)\/?$/i;
 const CONFIRM = /confirm|verif|activat/i;
 /** These may end the session, so they come last. */
 const LEAVING = /log[-_]?out|sign[-_]?out|revoke|password|refresh/i;
 const REMOVING = /(\/admin)?\/(delete|remove|destroy|ban|block|deactivate|disable|archive|cancel|close)\b/i;
 const OWN_ACCOUNT = /^(user|account|profile|session|token|authentication)$/;
-const [ATTEMPTS_MAX, REPEATS_MAX] = [14, 4];
+const [ATTEMPTS_MAX, REPEATS_MAX] = [24, 4];
 /** These bound the time for a service with hundreds of routes. */
 const REQUESTS_MAX = 2_000;
 const SCHEME_TRIALS_MAX = 4;
 
 const isDenied = ({ status }: HttpResponse): boolean => status === 401 || status === 403;
+const gistOf = ({ status, body }: HttpResponse): string => `${status} ${body.replace(/\w*\d\w*/g, '')}`;
 const depthOf = ({ path }: Operation): number => path.split('{').length;
 
 /** Requests that take something away come last, and the very last are those that may end the session. */
@@ -55,31 +63,13 @@ function lateness({ method, path }: Operation): number {
   return LEAVING.test(path) ? 2 : Number(removes);
 }
 
-function works({ status, headers }: HttpResponse, { path }: Operation): boolean {
+/** Some services answer 200 whatever happens. */
+const SAYS_FAILURE = /^\{[^{]*"(?:(?:success|ok|status)":(?:false|"(?:error|fail\w*)")|error":(?:true|"[^"]|\{"))/;
+
+function works({ status, headers, body }: HttpResponse, { path }: Operation): boolean {
   const isSentToLogin =
     /log-?in|sign-?in/i.test(headerOf(headers, 'location') ?? '') && !REGISTER.test(path) && !LEAVING.test(path);
-  return status >= 200 && status < 400 && !isSentToLogin;
-}
-
-/** A field such as `login` may want the user's name or the address. */
-function waysToLogIn({ email, username, password }: Account): Recall[] {
-  return [...new Set([username ?? email, email ?? username])].map((person) => (name) => {
-    if (/pass|pwd|senha/i.test(name)) return [password].filter(Boolean);
-    if (/^e?.?mail/i.test(name)) return [email].filter(Boolean);
-    return /user|login|identi|name|handle/i.test(name) ? [person].filter(Boolean) : [];
-  });
-}
-
-/** A service without a login leaves that to another one, and shares a secret with it. The config has that secret. */
-function signedTokens(env: TourOptions['env']): Header[] {
-  const encoded = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');
-  const claims = `${encoded({ alg: 'HS256', typ: 'JWT' })}.${encoded({ sub: '1', id: 1 })}`;
-  return Object.entries(env)
-    .filter(([name, value]) => /JWT\w*_(SECRET|KEY)|TOKEN_SECRET/.test(name) && !/REFRESH/.test(name) && value !== '')
-    .map(([, secret]) => [
-      'Authorization',
-      `Bearer ${claims}.${createHmac('sha256', secret).update(claims).digest('base64url')}`,
-    ]);
+  return status >= 200 && status < 400 && !isSentToLogin && !SAYS_FAILURE.test(body);
 }
 
 export class Tour {
@@ -92,6 +82,9 @@ export class Tour {
   private readonly accounts: Account[] = [];
   /** The first is in use. */
   private credentials: Header[] = [];
+  /** The keys that the service wants in every request. */
+  private keys: Header[] = [];
+  private keyTrials = 0;
   private schemeTrials = 0;
   private mailed: string[] = [];
 
@@ -181,19 +174,16 @@ export class Tour {
   }
 
   private logIn(operations: readonly Operation[]): void {
-    const variable = (pattern: RegExp): string | undefined =>
-      Object.entries(this.options.env).find(
-        ([name, value]) =>
-          /ADMIN|ROOT_USER/.test(name) && !/^PG|DB_|DATABASE/.test(name) && pattern.test(name) && !value.includes('{{'),
-      )?.[1];
-    const admin = { email: variable(/MAIL$/), username: variable(/USER(NAME)?$/), password: variable(/PASS(WORD)?$/) };
-    const accounts = [admin, ...this.accounts].filter(({ password }) => password);
+    const { env, tables, passwords } = this.options;
+    const seeded = tables.accounts.flatMap((account) => passwords.map((password) => ({ ...account, password })));
+    const accounts = [adminIn(env), ...this.accounts, ...seeded].filter(({ password }) => password);
     const recalls = (accounts.length > 0 ? accounts : [{}]).flatMap(waysToLogIn);
     const earlier = this.credentials;
     this.credentials = [];
     recalls.some((recall) => operations.some((operation) => this.visit(operation, recall)?.works));
     if (this.credentials.length > 0) return;
-    this.credentials = earlier.length > 0 || operations.length > 0 ? earlier : signedTokens(this.options.env);
+    this.credentials =
+      earlier.length > 0 || this.visits.get(`POST ${operations[0]?.path}`)?.works ? earlier : signedTokens(env);
   }
 
   private hasParameters(operation: Operation): boolean {
@@ -248,12 +238,13 @@ export class Tour {
       if (last === undefined || works(tried.response, operation)) last = tried;
       if (works(tried.response, operation) || isDenied(tried.response)) break;
     }
-    const { observed: _, printed: __, ...sent } = last!;
+    const { observed, printed: _, ...sent } = last!;
     const name = earlier?.name ?? this.nameFor(operation, login !== undefined);
     const visit = {
       ...sent,
       route,
       name,
+      calls: observed.flatMap(({ fails }) => fails ?? []),
       works: works(sent.response, operation),
       isWrite: operation.method !== 'GET' && !login && !LEAVING.test(operation.path),
     };
@@ -281,15 +272,20 @@ export class Tour {
     if (bodies.length === 0 && (method === 'GET' || method === 'DELETE'))
       return this.send({ method, target, headers: [] });
     let first: Attempt | undefined;
-    for (const body of bodies.length > 0 ? bodies : [...this.updatesFor(operation), {}]) {
+    const { tables } = this.options;
+    const stated = bodies.length > 0 ? bodies : [...this.updatesFor(operation), {}];
+    for (const body of [
+      ...stated,
+      ...(method === 'POST' && !LOGIN.test(target) ? tables.bodiesFor(operation.path) : []),
+    ]) {
       const last = this.refine(
         operation,
         target,
-        new BodySearch(operation, body, this.line, recall, this.visits.size + 1),
+        new BodySearch(operation, body, this.line, recall, tables, this.visits.size + 1),
       );
       if (works(last.response, operation)) return last;
       first ??= last;
-      if (isDenied(last.response) || last.response.status === 404) break;
+      if (isDenied(last.response) || last.response.status === 404 || this.line.sent > REQUESTS_MAX) break;
     }
     return first!;
   }
@@ -348,7 +344,13 @@ export class Tour {
         continue;
       }
       if (isAccepted && operation.method === 'POST' && search.unwrap()) continue;
-      if (isAccepted || isDenied(response) || response.status === 0 || this.line.sent > REQUESTS_MAX) break;
+      // A handler may log an error of the database, and then answer as if nothing had happened or not at all.
+      const isRejected = observed.some(({ sqlError }) => sqlError);
+      if (isDenied(response) || this.line.sent > REQUESTS_MAX) break;
+      if (isAccepted || response.status === 0) {
+        if (isRejected && repeats < REPEATS_MAX && search.correct(last)) continue;
+        break;
+      }
       if ((repeats < REPEATS_MAX && search.correct(last)) || search.unwrap()) continue;
       if (isSimplified || !search.simplify()) break;
       isSimplified = true;
@@ -359,12 +361,20 @@ export class Tour {
   /** Sends it with the credentials. Until one way to present the token has worked, a denied request tries the others. */
   private send(bare: Draft): Attempt {
     const attempt = (credential: Header | undefined): Attempt => {
-      const { headers } = this.options;
+      const headers = [...this.options.headers, ...this.keys];
       const isGiven = credential === undefined || headerOf(headers, credential[0].toLowerCase()) !== undefined;
       const draft = { ...bare, headers: isGiven ? headers : [...headers, credential] };
       return { ...draft, ...this.line.send(draft) };
     };
     const first = attempt(this.credentials[0]);
+    if (isDenied(first.response) && this.keys.length === 0 && this.keyTrials++ < SCHEME_TRIALS_MAX) {
+      for (this.keys of keysFor(first.observed, this.options.env)) {
+        const keyed = attempt(this.credentials[0]);
+        // With the key, a request may still be denied for want of a login.
+        if (gistOf(keyed.response) !== gistOf(first.response)) return keyed;
+      }
+      this.keys = [];
+    }
     if (!isDenied(first.response) || this.schemeTrials++ >= SCHEME_TRIALS_MAX) return first;
     for (const credential of this.credentials.slice(1)) {
       const other = attempt(credential);

@@ -3,8 +3,8 @@
 /** Stands for leaving the field out. */
 export const OMITTED = Symbol('omitted');
 
-const DATE = '2030-01-01T00:00:00.000Z';
-const UUID = '3f2b8c1e-5a4d-4e6f-9b7a-1c2d3e4f5a6b';
+export const DATE = '2030-01-01T00:00:00.000Z';
+export const UUID = '3f2b8c1e-5a4d-4e6f-9b7a-1c2d3e4f5a6b';
 const PASSWORD = 'Example-pass-1!';
 const LINK = 'https://example.com/page';
 
@@ -32,6 +32,7 @@ const BY_NAME: readonly (readonly [name: RegExp, values: (n: number) => unknown[
   [/^(items|products|lines)$/, () => [[{}]]],
   [/^roles?$/, () => ['admin', 'user', 'ADMIN', 'USER']],
   [/^(status|state)$/, () => ['active', 'pending']],
+  [/zip|post(al)?_?code|^cep$/, () => ['12345', '12345678']],
   [/^currency$/, () => ['USD']],
   [/^gender$/, () => ['female']],
 ];

@@ -1,4 +1,4 @@
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { POSTGRES } from '../../../src/servers/postgres/install.ts';
@@ -26,7 +26,7 @@ function project(server, files = {}, scripts = {}) {
     'schema.sql': SCHEMA,
     ...files,
   });
-  for (const name of ['express', 'pg'])
+  for (const name of ['express', 'hono', 'pg'])
     symlinkSync(join(import.meta.dirname, '../../../node_modules', name), join(cwd, 'node_modules', name));
   const read = (path) => readFileSync(join(cwd, path), 'utf8');
   const init = (...flags) => {
@@ -150,4 +150,95 @@ it('runs the seed script where a request needs its rows', () => {
     "app.post('/items', async (req, res) => res.json(await one('INSERT INTO items (list_id, effort) VALUES (1, 1) RETURNING id'))).listen(3000);";
   const { init } = project(server, { 'rows.js': seed, 'migrate.js': migrate }, { seed: 'node rows.js' });
   expect(init()).toMatchObject({ code: 0, found: { postgres: 'yes, schema from migrate.js and rows.js' } });
+});
+
+it('takes the schema from the README, and the values from the columns, where the service explains nothing', () => {
+  const readme = `Set these:
+\`\`\`
+STAGE=local
+HOLD_DAYS=how many days
+\`\`\`
+\`\`\`sql
+CREATE DATABASE shop;
+\\c shop
+CREATE TABLE orders (id serial, size_code size NOT NULL, due date NOT NULL, note varchar(5) NOT NULL, shop_id int NOT NULL REFERENCES shops);
+CREATE TABLE shops (id serial PRIMARY KEY, kind text NOT NULL CHECK (kind IN ('kiosk', 'mall')));
+CREATE TYPE size AS ENUM ('S', 'XL');
+SELECT * FROM order;
+\`\`\``;
+  const server = `if (process.env.STAGE !== 'local' || !(process.env.HOLD_DAYS > 0)) process.exit(1);
+for (const table of ['orders', 'shops'])
+  app.post('/' + table, async ({ body }, res) => {
+    const [names, values] = [Object.keys(body), Object.values(body)];
+    if (names.length === 0) return res.json({ success: false });
+    const text = 'INSERT INTO ' + table + ' (' + names + ') VALUES (' + names.map((_, at) => '$' + (at + 1)) + ') RETURNING id';
+    res.json(await one(text, ...values).catch(() => ({ success: false })));
+  });
+app.listen(3000);`;
+  const { cwd, init, read } = project(server, { 'README.md': readme });
+  rmSync(join(cwd, 'schema.sql'));
+  const made = init();
+  expect(made).toMatchObject({ code: 0, found: { postgres: 'yes, schema from the definitions in README.md' } });
+  expect(made.writes.toSorted()).toEqual(['POST /orders', 'POST /shops']);
+  expect(read('firedrill.http')).toContain('"shop_id": {{shop.response.body.$.id}}');
+});
+
+it('logs in with a seeded account, finds the key, waits for a rate limit, and lets a needed API answer', () => {
+  const seed = `${START} const password = 'open-sesame';
+one("INSERT INTO users (email, password) VALUES ('boss@example.com', $1)", password).then(() => pool.end());`;
+  const server = `require('node:util').isObject({});
+require('node:fs').readFileSync('/run/secrets/pepper');
+let blockedUntil = 0;
+app.use((req, res, next) => (req.get('X-Api-Key') === process.env.API_KEY ? next() : res.sendStatus(403)));
+app.post('/login', async ({ body }, res) => {
+  if (Date.now() < blockedUntil) return res.set('Retry-After', '30').sendStatus(429);
+  const user = await one('SELECT id FROM users WHERE email = $1 AND password = $2', body.email, body.password);
+  if (!user) blockedUntil = Date.now() + 30_000;
+  user ? res.json({ token: 'token-of-boss' }) : res.sendStatus(401);
+});
+app.use((req, res, next) => (req.headers.authorization === 'Bearer token-of-boss' ? next() : res.sendStatus(401)));
+app.use('/lists', (req, res, next) => fetch('https://mail.example.com/send').then((answer) => answer.json()).then(() => next(), next));
+${WRITES} app.listen(3000);`;
+  const { init } = project(server, { 'seed.js': seed, '.env.example': 'API_KEY=k-123' });
+  const made = init();
+  expect(made).toMatchObject({ code: 0, writes: ['POST /lists'] });
+  expect(made.changes.join('\n')).toMatch(
+    /older-node.*secrets.pepper.*first rows from seed.js.*answers for mail.example.com/s,
+  );
+});
+
+it('asks the router of Hono, and leaves no file of an attempt that did not help', () => {
+  const server = `import { createServer } from 'node:http';
+import { Hono } from 'hono';
+import pg from 'pg';
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on('error', () => {});
+const lists = new Hono().post('/', async (c) => {
+  const { title } = await c.req.json();
+  return c.json((await pool.query("INSERT INTO lists (title, kind) VALUES ($1, 'a') RETURNING id", [title])).rows[0]);
+});
+lists.delete('/:id{[0-9]+}', async (c) => c.json((await pool.query('DELETE FROM lists WHERE id = $1', [c.req.param('id')])).rowCount));
+const app = new Hono().basePath('/v1').route('/lists', lists);
+app.post('/pay', async (c) => c.json((await (await fetch('https://pay.example.com')).json()).payment.id));
+createServer(async (request, response) => {
+  const { method, headers, url } = request;
+  const answer = await app.fetch(new Request('http://localhost' + url, { method, headers, duplex: 'half', body: method === 'GET' ? null : request }));
+  response.writeHead(answer.status).end(await answer.text());
+}).listen(3000);`;
+  const { cwd, init } = project('', { 'hono.mjs': server }, { start: 'node hono.mjs' });
+  expect(init()).toMatchObject({ code: 0, writes: expect.arrayContaining(['POST /v1/lists', 'DELETE /v1/lists/:id']) });
+  expect(existsSync(join(cwd, 'firedrill.outside.mjs'))).toBe(false);
+});
+
+it('makes up the roles that a registration needs', () => {
+  const schema = `CREATE TABLE roles (id serial PRIMARY KEY, name text NOT NULL, created timestamptz NOT NULL);
+CREATE TABLE users (id serial, email text NOT NULL, role_id int NOT NULL REFERENCES roles);`;
+  const server = `app.post('/registerUser', async ({ body }, res) => {
+  const role = await one("SELECT id FROM roles WHERE name = 'USER'");
+  if (!role) return res.status(404).send('Role not found');
+  res.json(await one('INSERT INTO users (email, role_id) VALUES ($1, $2) RETURNING id', body.email, role.id));
+}).listen(3000);`;
+  expect(project(server, { 'schema.sql': schema }).init()).toMatchObject({
+    code: 0,
+    found: { postgres: 'yes, schema from schema.sql and made-up roles' },
+  });
 });

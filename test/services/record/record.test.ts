@@ -181,3 +181,50 @@ it('writes nothing for a huge database, a remote one, no request or a missing co
   }
   expect([ours(folder), rawIn(folder)]).toEqual([[], []]);
 });
+
+it('replays multipart bodies and Basic authentication, with a database that is reached through a Unix socket', () => {
+  const server = `
+import { createServer } from 'node:http';
+import pg from 'pg';
+const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
+const isRecorded = process.env.FIREDRILL_RECORD !== undefined;
+if (isRecorded) await pool.query('DROP SCHEMA public CASCADE; CREATE SCHEMA public; CREATE TABLE files (id serial, name text, size int)');
+const authorization = 'Basic ' + btoa('ann:' + process.env.PARTNER_KEY);
+const BYTES = Buffer.from([0, 255, 13, 10, 200]);
+const server = createServer(async (request, response) => {
+  if (request.headers.authorization !== authorization) return response.writeHead(401).end();
+  const form = await new Response(request, { headers: request.headers }).formData();
+  const content = Buffer.from(await form.get('file').arrayBuffer());
+  if (!content.equals(request.url === '/pictures' ? BYTES : Buffer.from('one line'))) return response.writeHead(400).end();
+  const { rows } = await pool.query('INSERT INTO files (name, size) VALUES ($1, $2) RETURNING id', [form.get('title'), content.length]);
+  response.end(JSON.stringify(rows[0]));
+});
+server.listen(isRecorded ? 0 : 3000, '127.0.0.1', async () => {
+  if (!isRecorded) return;
+  for (const [path, content] of [['/texts', 'one line'], ['/pictures', BYTES]]) {
+    const body = new FormData();
+    body.set('title', 'holiday');
+    body.set('file', new Blob([content]), 'a');
+    await fetch('http://127.0.0.1:' + server.address().port + path, { method: 'POST', body, headers: { authorization } });
+  }
+  process.exit();
+});`;
+  const folder = project({ 'uploads.js': server });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [MAIN, 'record', '--json', '--', 'node', 'uploads.js'],
+    {
+      cwd: folder,
+      env: { ...envIn(folder), DATABASE_URL: postgres!.socketUrl },
+      encoding: 'utf8',
+    },
+  );
+  expect(status, stderr + stdout).toBe(0);
+  const { covered, journeys, notes } = JSON.parse(stdout);
+  expect(covered.sort()).toEqual(['POST /pictures', 'POST /texts']);
+  const journey = read(folder, journeys[0].file);
+  expect(journey).toMatch(/name="title"\n\nholiday\n.*\n< \.\/\S+\.body\n/s);
+  expect(notes.join()).toContain('was not searched for secrets');
+  expect(journey).not.toContain(btoa('ann:PLANTED-partner-key'));
+  expect(read(folder, 'firedrill.config.ts')).not.toMatch(/planted|host=/i);
+});
