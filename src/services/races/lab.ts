@@ -108,6 +108,7 @@ export class Lab {
   private current: State | null;
   /** The texts that the requests of the present trial have sent. */
   private given = new Set<string>();
+  private timeouts = 0;
 
   /** The system must have started. `ignored` matches the tables and columns that the user does not want compared. */
   constructor(bench: Bench, lessons: Lessons, ignored: readonly RegExp[]) {
@@ -194,7 +195,10 @@ export class Lab {
 
   /** The answer to a request that is under way. */
   answerTo(call: ReturnType<Lab['send']>, ms = ANSWER_MS): HttpResponse {
-    if (!this.bench.wait(ms, () => call.response !== undefined)) call.abort();
+    if (!this.bench.wait(ms, () => call.response !== undefined)) {
+      this.timeouts++;
+      call.abort();
+    }
     return withRefusal(call.response!);
   }
 
@@ -220,10 +224,11 @@ export class Lab {
     if (!isUntouched || !how.keepsKeys) state.saved.restore(how.keepsKeys ? 'same' : 'fresh', how.skewMs ?? 0);
     this.current = null;
     this.trials++;
+    const { timeouts } = this;
     const result = action(this.begin(state, how));
-    // A rate limiter in memory has counted the earlier trials.
-    const isLimited = result.statuses.includes(429) && !how.isCold && !isUntouched;
-    return isLimited ? this.trial(state, { ...how, isCold: true }, action) : result;
+    // A rate limiter in memory has counted the earlier trials, or they have used up a pool that leaks its connections.
+    const isWornOut = result.statuses.includes(429) || this.timeouts > timeouts;
+    return isWornOut && !how.isCold && !isUntouched ? this.trial(state, { ...how, isCold: true }, action) : result;
   }
 
   /** One request after the other. */

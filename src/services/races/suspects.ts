@@ -114,8 +114,10 @@ export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
     const { grade, reason } = verdict;
     const key =
       reason === undefined ? `${grade} ${isRace(attempt) ? tablesOf(verdict)[0] : attempt.requests[0]!.route}` : reason;
-    if (!this.noted.has(key)) this.noted.set(key, { grade, text: harmOf(attempt, verdict), requests: new Set() });
-    return this.noted.get(key)!.requests.add(routesText(attempt));
+    const text = harmOf(attempt, verdict);
+    const known = this.noted.get(key) ?? [...this.noted.values()].find((each) => each.text === text);
+    if (known === undefined) this.noted.set(key, { grade, text, requests: new Set() });
+    return (known ?? this.noted.get(key)!).requests.add(routesText(attempt));
   }
 
   private find(attempt: Attempt, verdict: Verdict): Suspect | undefined {

@@ -1,8 +1,8 @@
 /** The trials of one case, in the system that all trials share. */
 import type { TrialPlan } from '../../plan/plan.ts';
-import { isSamePlace } from './acts.ts';
+import { isSamePlace, type Place } from './acts.ts';
 import type { Case } from './cases.ts';
-import { allStopsOf, commitsToHold, footprintsOf, pointsToHold, stopsOf } from './conflicts.ts';
+import { allStopsOf, commitsToHold, type Footprint, footprintsOf, pointsToHold, stopsOf } from './conflicts.ts';
 import { isSerious, type Verdict } from './grades.ts';
 import { type Hold, interleaved } from './interleave.ts';
 import { faultsOf, Interruption } from './interruption.ts';
@@ -11,6 +11,11 @@ import { Race } from './race.ts';
 
 /** A held request waits so much longer than the other one takes alone. Locks with a timeout usually last longer. */
 const HOLD_MS = 400;
+
+/** A loop repeats one statement for many rows. Its first two rounds and its last stand for all. */
+function isInMidLoop({ shape, earlier }: Place, prints: readonly Footprint[]): boolean {
+  return earlier >= 2 && prints.some(({ place }) => place.shape === shape && place.earlier > earlier);
+}
 
 /** A trial without what the search has learnt. */
 export type Attempt = Omit<TrialPlan, 'lessons'>;
@@ -104,7 +109,7 @@ function* tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[],
   for (const hold of holds) {
     const position = own.findIndex(({ place }) => isSamePlace(place, hold.at));
     const { transaction } = own[position]!;
-    if (position >= (lockedFrom.get(transaction) ?? Infinity)) continue;
+    if (position >= (lockedFrom.get(transaction) ?? Infinity) || isInMidLoop(hold.at, own)) continue;
     if (!listener.goesOn()) break;
     const trial = interleaved(lab, race.state, sent, hold, race.how);
     if (trial.held === undefined) listener.onMiss();
@@ -140,6 +145,7 @@ function* tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before
   let reached = 0;
   const hasLateWork = step!.prints.some(({ isLate }) => isLate);
   for (const { isLate, ...fault } of faultsOf(step!.prints)) {
+    if (isInMidLoop(fault.at, step!.prints)) continue;
     if (test === undefined || !listener.goesOn()) break;
     const recovers = isLate || (hasLateWork && fault.action === 'crash-after');
     let trial = test.try(fault, {}, recovers);
