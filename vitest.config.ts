@@ -33,6 +33,7 @@ const LONG = [
   'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential}.test.ts',
   'test/servers/mongodb{,-differential}.test.ts',
   'test/services/snapshots/copies.test.ts',
+  'test/servers/cached-migrations.test.ts',
   'test/services/record/record.test.ts',
   'test/services/init/journey.test.ts',
   'test/services/sqlite/*.test.ts',

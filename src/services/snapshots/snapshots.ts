@@ -29,7 +29,7 @@ interface Snapshot {
   readonly recordings: readonly ServerRecording[];
 }
 
-/** Of this process: the runs that a copy has finished, and those whose copy has failed. */
+/** Of this process: the runs that a copy has finished, and those whose copy has failed. @public */
 export const copies = { finished: 0, failed: 0 };
 
 /** The system whose plans with a shared boot run in copies, where this process and all the servers allow it. */

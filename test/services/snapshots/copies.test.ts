@@ -15,7 +15,8 @@ import { skipWithout } from '../../support/servers.ts';
 
 const at = (path: string) => join(import.meta.dirname, '../../..', path);
 const CONFIG = at('test/fixtures/snapshots/firedrill.config.mjs');
-const canCopy = process.platform === 'linux' && spawnSync('cc', ['--version']).status === 0;
+const canCopy =
+  process.platform === 'linux' && spawnSync(process.env['FIREDRILL_CC'] || 'cc', ['--version']).status === 0;
 
 function node(args: string[], env: Record<string, string>, cwd = folder()) {
   const { stdout, stderr } = spawnSync(process.execPath, args, {
