@@ -1,4 +1,5 @@
 /** Stands between a run and all that depends on the real server's past: sessions, cluster times, cursors and resume tokens. */
+import { randomBytes } from 'node:crypto';
 import {
   bigintOf,
   binary,
@@ -43,17 +44,25 @@ const timestamp = (value: bigint): Raw => int64(value, TYPE.timestamp);
 export class Aliases {
   /** By the id that the client knows. */
   readonly cursors = new Map<bigint, Cursor>();
-  private readonly number: number;
-  private readonly moments: Moment[] = [];
+  /** No run sees it, so it may come from the machine. */
+  private mask = randomBytes(8);
+  private hasLostPast = false;
+  private moments: Moment[] = [];
   private readonly realTokens = new Map<string, Value>();
   private readonly eventTokens = new Map<string, Doc>();
   private cursorCount = 0;
   private objectIds = 0;
 
-  /** `number` differs for each run on one server. `reply` is that of the last write before the run. */
-  constructor(number: number, reply: Doc) {
-    this.number = number;
+  /** `reply` is that of the last write before the run. */
+  constructor(reply: Doc) {
     this.moments.push({ real: bigintOf(reply.get('operationTime')), shown: 1n << 32n, unixMs: 0, isHidden: false });
+  }
+
+  /** The run goes on from a snapshot, on a server that other runs have used since. */
+  resume(reply: Doc): void {
+    this.mask = randomBytes(8);
+    this.moments = [{ ...this.moments.at(-1)!, real: bigintOf(reply.get('operationTime')) }];
+    this.hasLostPast = true;
   }
 
   objectId(unixMs: number, random: number): Raw {
@@ -69,7 +78,7 @@ export class Aliases {
    */
   otherSession(lsid: Value | undefined): Doc {
     const bytes = Buffer.concat([dataOf(docOf(lsid).get('id'))], 16);
-    bytes.writeInt32LE(bytes.readInt32LE() ^ this.number);
+    for (const [at, byte] of this.mask.entries()) bytes[at]! ^= byte;
     return new Map([['id', binary(bytes, 4)]]);
   }
 
@@ -103,6 +112,7 @@ export class Aliases {
       if (token !== undefined) stream.set(key, token);
     }
     if (stream.has('startAtOperationTime')) {
+      if (this.hasLostPast) throw new Error('a snapshot lacks the changes of its boot');
       const before = this.moments.findLast(({ shown }) => shown < bigintOf(stream.get('startAtOperationTime')));
       stream.set('startAtOperationTime', timestamp((before ?? this.moments[0]!).real + 1n));
     }
@@ -194,6 +204,7 @@ function cleanMessage(message: string): string {
   const cleaned = own
     .replace(UUID, '00000000-0000-4000-8000-000000000000')
     .replace(/(cursor(?: id)?) \d+/gi, '$1 0')
+    .replace(/(active transaction number is) \d+/, '$1 -1')
     .replace(/Timestamp\(\d+, \d+\)/g, 'Timestamp(0, 0)');
   return [cleaned, ...users].join('dup key:');
 }

@@ -38,7 +38,6 @@ export class Collections {
   /** The collections of this database are called by their bare names. */
   private mainDatabase: string | undefined;
 
-  /** The server must be empty. */
   constructor(real: RealMongo) {
     this.real = real;
   }
@@ -53,6 +52,12 @@ export class Collections {
   changedSchema(movesDocuments: boolean): void {
     this.isCatalogStale = true;
     if (movesDocuments) for (const namespace of this.known.keys()) this.written.add(namespace);
+  }
+
+  /** Another process may have changed anything, or the server is a new one. */
+  forget(): void {
+    this.isCatalogStale = true;
+    this.documents.clear();
   }
 
   catalog(): ReadonlyMap<string, Collection> {

@@ -29,6 +29,7 @@ const PARAMETERS = {
   diagnosticDataCollectionEnabled: false,
   disableLogicalSessionCacheRefresh: true,
   transactionLifetimeLimitSeconds: 1e9,
+  maxSessions: 1e9,
   cursorTimeoutMillis: 1e12,
   maxAcceptableLogicalClockDriftSecs: 4e9,
   minSnapshotHistoryWindowInSeconds: 0,
@@ -112,7 +113,7 @@ export class RealMongo {
     rmSync(join(folder, 'log'), { force: true });
     mkdirSync(join(folder, 'data'));
     this.clock = openSync(join(folder, 'clock'), 'w');
-    this.unixMs = -1;
+    this.forgetTime();
     this.setTime(0);
     this.daemon.start();
     this.awaitListener();
@@ -132,6 +133,11 @@ export class RealMongo {
     this.idle = [];
     if (this.clock >= 0) closeSync(this.clock);
     this.clock = -1;
+  }
+
+  /** Another process may have set the clock. */
+  forgetTime(): void {
+    this.unixMs = -1;
   }
 
   setTime(unixUs: number): void {

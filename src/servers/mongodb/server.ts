@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import { mix2 } from '../../sim/mix.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
-import type { Server, ServerRun } from '../server.ts';
+import type { Server, ServerRecording, ServerRun } from '../server.ts';
 import { Aliases } from './aliases.ts';
 import { encode } from './bson.ts';
 import { Collections, NOTHING, type Snapshot } from './data.ts';
@@ -39,11 +39,12 @@ export class MongoServer implements Server {
   private readonly real: RealMongo;
   private readonly settings: Settings;
   private keepsSchema: boolean;
-  private collections: Collections;
+  private readonly collections: Collections;
   private snapshot: Snapshot = NOTHING;
   private latest: RunState | undefined;
   private process: MongoProcess | undefined;
-  private runs = 0;
+  /** Copies of this process use the real server too. */
+  private isShared = false;
   private isMigrating = false;
 
   constructor(settings: Settings, keepsSchema: boolean, bin: string | undefined) {
@@ -74,7 +75,7 @@ export class MongoServer implements Server {
     const { real, collections } = this;
     real.start();
     real.setTime(unixMs * 1_000);
-    const aliases = new Aliases(0, new Map());
+    const aliases = new Aliases(new Map());
     let draws = 0;
     const random = (): number => mix2(0, 0, 0, draws++) >>> 0;
     runSetup({ real, collections }, commands, { random, objectId: () => aliases.objectId(unixMs, random()) });
@@ -99,19 +100,16 @@ export class MongoServer implements Server {
   }
 
   beginRun(): ServerRun {
-    const { real } = this;
+    const { real, collections } = this;
     this.stopLatest();
-    if (!real.isRunning || real.commands > COMMANDS_MAX) {
-      real.start();
-      this.collections = new Collections(real);
-    }
-    const { collections } = this;
-    collections.restore(this.snapshot, false);
+    const isWornOut = !real.isRunning || real.commands > COMMANDS_MAX;
+    if (isWornOut) real.start();
+    this.reset(this.snapshot, isWornOut || this.isShared);
     collections.beginRun();
     const run: RunState = {
       real,
       collections,
-      aliases: new Aliases(++this.runs, real.awaitMajority()),
+      aliases: new Aliases(real.awaitMajority()),
       commands: new Set(),
       counts: { connections: 0, transactions: 0, elections: 0 },
       isLatest: () => this.latest === run,
@@ -132,8 +130,40 @@ export class MongoServer implements Server {
     this.snapshot = { collections: this.collections.catalog(), documents: this.snapshot.documents };
   }
 
+  /**
+   * mongod does not answer the same bytes twice, so no tape is played to it. Its documents are put back instead, which is
+   * enough for a boot that has left nothing else open.
+   */
+  record(): ServerRecording {
+    let kept: { run: RunState; process: MongoProcess; data: Snapshot } | undefined;
+    this.isShared = true;
+    return {
+      end: () => {
+        const { latest: run, process } = this;
+        if (run === undefined || !process?.hasOnlyDocuments) return this.stopLatest();
+        kept = { run, process, data: this.collections.snapshot() };
+        this.process = undefined;
+      },
+      restore: () => {
+        if (kept === undefined || !this.real.isRunning) throw new Error('this boot cannot be restored in MongoDB');
+        this.stopLatest();
+        this.reset(kept.data, true);
+        kept.run.aliases.resume(this.real.awaitMajority());
+        [this.latest, this.process] = [kept.run, kept.process];
+      },
+      release: () => this.stopLatest(),
+      recover: () => this.real.stop(),
+    };
+  }
+
   close(): void {
     this.real.stop();
+  }
+
+  private reset(to: Snapshot, isUnknown: boolean): void {
+    if (isUnknown) this.collections.forget();
+    this.real.forgetTime();
+    this.collections.restore(to, false);
   }
 
   /** A run that has ended with an error may have left transactions open. */
