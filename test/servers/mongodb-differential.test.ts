@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { globSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -13,12 +12,15 @@ import { serverFolder } from '../../src/servers/folder.ts';
 import { decode, doc, encode, int64 } from '../../src/servers/mongodb/bson.ts';
 import { notPrimary } from '../../src/servers/mongodb/errors.ts';
 import { MONGODB } from '../../src/servers/mongodb/server.ts';
-import { fromPlain, toJson } from '../../src/servers/mongodb/values.ts';
+import { extendedJson, fromPlain, toJson } from '../../src/servers/mongodb/values.ts';
+import { freePort } from '../support/real-postgres.ts';
 import { skipWithout } from '../support/servers.ts';
+import { userProject } from '../support/user-project.ts';
 
 skipWithout(MONGODB);
 
-const entry = fileURLToPath(new URL('../fixtures/mongodb/sequence.mjs', import.meta.url));
+const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const entry = at('../fixtures/mongodb/sequence.mjs');
 const SEQUENCES = process.env['FIREDRILL_MONGODB_SEQUENCES'] ?? '8';
 
 let plain: Promise<{ url: string; client: MongoClient; daemon: Daemon }> | undefined;
@@ -29,10 +31,7 @@ afterAll(async () => {
 
 /** The same program without firedrill's library and parameters. Only its limits in real time are raised. */
 async function startPlain() {
-  const probe = createServer();
-  await new Promise<void>((done) => probe.listen(0, '127.0.0.1', done));
-  const { port } = probe.address() as { port: number };
-  await new Promise((done) => probe.close(done));
+  const port = await freePort();
   const folder = serverFolder();
   mkdirSync(`${folder}/data`);
   const flags = [
@@ -68,6 +67,42 @@ it('answers generated sequences from three sessions as a plain server does', { t
     expect(stdout).toContain(seen);
 });
 
+it('records a service, with the documents and indexes that it started from', { timeout: 900_000 }, async () => {
+  const { url, client } = await (plain ??= startPlain());
+  const accounts = client.db('shop').collection('accounts');
+  await client.db('admin').command({ createUser: 'shop', pwd: 'PLANTED-password', roles: ['root'] });
+  await accounts.createIndex({ name: 1 }, { unique: true });
+  await accounts.insertMany(['ann', 'bob'].map((name) => ({ name, balance: 100, apiKey: `PLANTED-key-of-${name}` })));
+  const shop = readFileSync(new URL('../fixtures/mongodb/shop.mjs', import.meta.url), 'utf8');
+  const folder = userProject({
+    'server.js': shop.replace('app.listen(3000)', 'export default app.listen(Number(process.env.PORT))'),
+    'shop.test.js': `import server from './server.js';
+      const post = (path, body) => fetch('http://localhost:' + server.address().port + path,
+        { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) });
+      const { _id } = await (await post('/posts', { title: 'hello' })).json();
+      await post('/posts/' + _id + '/likes', {});
+      await post('/transfers', { from: 'ann', to: 'bob', amount: 10 });
+      process.exit();`,
+  });
+  for (const name of ['express', 'mongoose'])
+    symlinkSync(at(`../../node_modules/${name}`), `${folder}/node_modules/${name}`);
+  const MONGO_URL = url.replace('//', '//shop:PLANTED-password@').replace('/?', '/shop?authSource=admin&');
+  const args = [at('../../src/cli/main.ts'), 'record', '--entry', 'server.js', '--', process.execPath, 'shop.test.js'];
+  const env = { ...process.env, MONGO_URL, PORT: `${await freePort()}` };
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: folder, env });
+  expect(stdout).toContain('cover 3 writing routes');
+  const textOf = (pattern: string) =>
+    globSync(`${folder}/${pattern}`)
+      .map((file) => readFileSync(file, 'utf8'))
+      .join();
+  expect(textOf('firedrill/recorded/*.json')).toMatch(
+    /"createIndexes":"accounts".*"unique":true.*"\$oid".*"balance":100/s,
+  );
+  expect(textOf('firedrill.config.ts')).toContain('mongodb(');
+  expect(textOf('{firedrill.config.ts,firedrill/recorded/*}')).not.toContain('PLANTED');
+});
+
+// It leaves the plain server without a primary, so it comes last of those that use it.
 it('rejects commands after a step-down as a plain server does', async () => {
   const { client } = await (plain ??= startPlain());
   await client.db('admin').command({ replSetStepDown: 3_600, force: true });
@@ -87,10 +122,18 @@ it('rejects commands after a step-down as a plain server does', async () => {
 });
 
 it('gives a copy of a snapshot the result of a run from the start', { timeout: 900_000 }, async () => {
-  const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-  const script = [at('../../scripts/measure/snapshots.mjs'), at('../fixtures/mongodb/firedrill.config.ts'), '--sources'];
+  const script = [
+    at('../../scripts/measure/snapshots.mjs'),
+    at('../fixtures/mongodb/firedrill.config.ts'),
+    '--sources',
+  ];
   const { stdout } = await promisify(execFile)(process.execPath, ['--single-threaded', ...script, '--seeds', '2..10']);
-  expect(JSON.parse(stdout)).toEqual({ seeds: 9, differing: [], failures: {}, copies: { finished: expect.toSatisfy((count) => count >= 5), failed: 0 } });
+  expect(JSON.parse(stdout)).toEqual({
+    seeds: 9,
+    differing: [],
+    failures: {},
+    copies: { finished: expect.toSatisfy((count) => count >= 5), failed: 0 },
+  });
 });
 
 it("reads and writes BSON as the driver's library does", () => {
@@ -115,5 +158,6 @@ it("reads and writes BSON as the driver's library does", () => {
       fromPlain(BSON.EJSON.serialize(BSON.deserialize(bytes, { promoteValues: false }), { relaxed: false })) as object,
     ),
   ).toEqual(bytes);
+  expect(encode(fromPlain(JSON.parse(extendedJson(decode(bytes)))) as object)).toEqual(bytes);
   expect(toJson(decode(bytes))).toMatchObject({ long: '-9223372036854775808', decimals: ['0.001', '-12.50', '1E30'] });
 });

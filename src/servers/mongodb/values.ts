@@ -112,6 +112,34 @@ export function toJson(value: Value): unknown {
   return simple(toPlain(value));
 }
 
+/** Extended JSON from which `fromPlain` makes the same bytes. The types that MongoDB has deprecated become null. */
+export function extendedJson(given: Value): string {
+  const value = opened(given);
+  if (Array.isArray(value)) return `[${value.map(extendedJson).join(',')}]`;
+  if (value instanceof Map)
+    return `{${[...value].map(([name, each]) => `${JSON.stringify(name)}:${extendedJson(each)}`).join(',')}}`;
+  return JSON.stringify(value instanceof Raw ? wrapped(value) : value);
+}
+
+function wrapped(value: Raw): unknown {
+  const { type, bytes } = value;
+  const plain = toJson(value);
+  if (type === TYPE.objectId) return { $oid: plain };
+  if (type === TYPE.date) return { $date: plain };
+  if (type === TYPE.long) return { $numberLong: String(plain) };
+  if (type === TYPE.decimal) return { $numberDecimal: plain };
+  if (type === TYPE.double)
+    return Number.isFinite(plain) && !Number.isInteger(plain)
+      ? plain
+      : { $numberDouble: Object.is(plain, -0) ? '-0' : String(plain) };
+  if (type === TYPE.binary)
+    return { $binary: { base64: dataOf(value).toString('base64'), subType: bytes.toString('hex', 4, 5) } };
+  if (type === TYPE.timestamp) return { $timestamp: { t: bytes.readUInt32LE(4), i: bytes.readUInt32LE() } };
+  if (type === TYPE.minKey || type === TYPE.maxKey) return type === TYPE.minKey ? { $minKey: 1 } : { $maxKey: 1 };
+  const [pattern, options] = bytes.toString().split('\0');
+  return type === TYPE.regex ? { $regularExpression: { pattern, options } } : null;
+}
+
 const quoted = (text: string): string =>
   `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 const keyText = (name: string): string => (/^[\w$]+$/.test(name) ? name : quoted(name));

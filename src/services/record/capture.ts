@@ -44,7 +44,8 @@ export async function capture(options: CaptureOptions): Promise<string> {
     await build({ entryPoints: [own('hook')], outfile: hook, bundle: true, platform: 'node', target: 'node18' });
     const { allowsRemote, dataBytesMax } = options;
     const redisDump = [process.execPath, own('redis-dump')];
-    const settings: HookSettings = { folder, allowsRemote, dataBytesMax, pgDumps: pgDumps(), redisDump };
+    const mongoDump = [process.execPath, own('mongodb-dump')];
+    const settings: HookSettings = { folder, allowsRemote, dataBytesMax, pgDumps: pgDumps(), redisDump, mongoDump };
     const ended = await run(options, {
       ...process.env,
       NODE_OPTIONS: `--require ${JSON.stringify(hook)} ${process.env['NODE_OPTIONS'] ?? ''}`.trim(),

@@ -28,6 +28,7 @@ export interface Hosts {
   readonly api: string;
   readonly postgres: string;
   readonly redis: string;
+  readonly mongodb: string;
   readonly smtp: string;
 }
 
@@ -50,7 +51,7 @@ export function hostsIn(config: ConfigText, { smtp, launch }: ObservedService): 
   const codeOf = (name: string): string => config.get(['services', name])!;
   const server = (kind: string, usual: string): string =>
     names.find((name) => codeOf(name).startsWith(`${kind}(`)) ?? (names.includes(usual) ? kind : usual);
-  const programs = names.filter((name) => !/^(postgres|redis|smtp)\(/.test(codeOf(name)));
+  const programs = names.filter((name) => !/^(postgres|redis|mongodb|smtp)\(/.test(codeOf(name)));
   const api =
     programs.find((name) => launch && codeOf(name).includes(launch.entry)) ?? programs.find((name) => name === 'api');
   if (api === undefined && programs.length !== 1)
@@ -59,6 +60,7 @@ export function hostsIn(config: ConfigText, { smtp, launch }: ObservedService): 
     api: api ?? programs[0]!,
     postgres: server('postgres', 'db'),
     redis: server('redis', 'cache'),
+    mongodb: server('mongodb', 'mongo'),
     smtp: smtp === undefined || isLoopback(smtp.host) ? server('smtp', 'mail') : smtp.host,
   };
 }
@@ -136,17 +138,19 @@ function setServers(config: ConfigText, { service, hosts }: Changes, schema: str
   const localhost = ['services', hosts.api, 'localhost'];
   for (const port of config.keys(localhost))
     if (/^'mock-\d+'$/.test(config.get([...localhost, port])!)) config.remove([...localhost, port]);
-  for (const kind of ['postgres', 'redis', 'smtp'] as const) {
+  for (const kind of ['postgres', 'redis', 'mongodb', 'smtp'] as const) {
     const [peer, path] = [service[kind], ['services', hosts[kind]]];
     if (peer === undefined) continue;
     config.importName(kind);
-    const usual = { postgres: 5_432, redis: 6_379, smtp: 0 }[kind];
+    const usual = { postgres: 5_432, redis: 6_379, mongodb: 27_017, smtp: 0 }[kind];
     const set = (key: string, code: string): void =>
       config.isObject(path) ? config.set([...path, key], code) : config.set(path, `${kind}({ ${key}: ${code} })`);
     if (config.get(path) === undefined)
       config.set(path, kind === 'redis' ? "redis({ persist: 'everysec' })" : `${kind}()`);
     if (peer.port !== usual) set('port', `${peer.port}`);
     else config.remove([...path, 'port']);
+    // Each journey loads all collections as they were.
+    if (kind === 'mongodb') for (const key of ['setup', 'migrate']) config.remove([...path, key]);
     if (kind === 'postgres' && schema !== undefined) {
       set('setup', schema);
       config.remove([...path, 'migrate']);

@@ -1,4 +1,5 @@
 /** The contents of the stores at the start of a scene: reading a dump, joining two, and writing them as files. */
+import { type Collections, mergedCollections } from './collections.ts';
 import { UNCOMMITTED } from './events.ts';
 
 interface Table {
@@ -17,6 +18,7 @@ export interface Data {
   /** Statements that run after the rows are loaded. */
   readonly afterwards: string;
   readonly redis: readonly (readonly string[])[];
+  readonly mongodb: Collections;
 }
 
 const COPY = /^COPY (.+?) (\(.*\)) FROM stdin;\n([\s\S]*?)^\\\.\n/gm;
@@ -26,7 +28,12 @@ const REFRESH = /^REFRESH MATERIALIZED VIEW .*;\n/gm;
 const NOISE =
   /^--\n-- (Name|Data for Name|PostgreSQL database dump).*\n--\n|^-- (Dumped|\*not\* creating) .*\n|^\\(un)?restrict .*\n|^SET (\w+_timeout|client_\w+|xmloption|row_security|default_table\w+) = .*;\n/gm;
 
-export function dataOf(dump: string, redis: string): Data {
+export function dataOf(dump: string, redis: string, mongodb = ''): Data {
+  const linesOf = (all: string) =>
+    all
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => JSON.parse(line));
   const [text = '', uncommitted] = dump.split(`\n${UNCOMMITTED}\n`);
   const tables = new Map<string, Table>();
   const rest = text.replace(COPY, (_, name: string, columns: string, rows: string) => {
@@ -41,10 +48,8 @@ export function dataOf(dump: string, redis: string): Data {
     sequences: new Map(used.map(([statement, name, value]) => [name!, { value: Number(value), statement }])),
     afterwards:
       (rest.match(REFRESH) ?? []).join('') + (uncommitted === undefined ? '' : `${UNCOMMITTED}\n${uncommitted}`),
-    redis: redis
-      .split('\n')
-      .filter(Boolean)
-      .map((line) => JSON.parse(line)),
+    redis: linesOf(redis),
+    mongodb: linesOf(mongodb),
   };
 }
 
@@ -85,7 +90,8 @@ export function merged(first: Data, second: Data): Data | undefined {
   const sequences = [...first.sequences, ...second.sequences].sort(([, left], [, right]) => left.value - right.value);
   const keys = new Set(first.redis.map(([, key]) => key));
   const redis = [...first.redis, ...second.redis.filter(([, key]) => !keys.has(key))];
-  return { ...first, tables, sequences: new Map(sequences), redis };
+  const mongodb = mergedCollections(first.mongodb, second.mongodb);
+  return mongodb && { ...first, tables, sequences: new Map(sequences), redis, mongodb };
 }
 
 /** For rows with one primary key in both, the cells of the first by those of the second. Tests often fill fixtures at random. */
@@ -123,7 +129,7 @@ export function unusedTables({ schema, tables }: Data, words: ReadonlySet<string
   return [...tables.keys()].filter((table) => !used.has(table));
 }
 
-export function rowsText({ tables, sequences, afterwards }: Omit<Data, 'schema' | 'redis'>): string {
+export function rowsText({ tables, sequences, afterwards }: Omit<Data, 'schema' | 'redis' | 'mongodb'>): string {
   if (tables.size + sequences.size + afterwards.length === 0) return '';
   const copies = [...tables].map(
     ([name, { columns, rows }]) => `COPY ${name} ${columns} FROM stdin;\n${rows.join('\n')}\n\\.\n\n`,

@@ -15,6 +15,8 @@ export interface HookSettings {
   readonly pgDumps: readonly string[];
   /** The command that prints the keys of a Redis. */
   readonly redisDump: readonly string[];
+  /** The command that prints the collections of a MongoDB. */
+  readonly mongoDump: readonly string[];
 }
 
 export type Header = readonly [name: string, value: string];
@@ -52,7 +54,7 @@ export interface Peer {
   readonly path?: string | undefined;
 }
 
-export type Protocol = 'postgres' | 'redis' | 'smtp' | 'http' | 'unknown';
+export type Protocol = 'postgres' | 'redis' | 'mongodb' | 'smtp' | 'http' | 'unknown';
 
 interface SeenCall {
   readonly kind: 'call';

@@ -2,6 +2,7 @@
 
 import { dotenvOf } from '../dotenv.ts';
 import type { Block } from './blocks.ts';
+import { collectionsText } from './collections.ts';
 import { type Data, redisText, rowsText } from './data.ts';
 import type { Answer, JourneyMaterial } from './material.ts';
 import type { Hidden } from './secrets.ts';
@@ -18,7 +19,7 @@ export type Files = Map<string, string | Buffer>;
 export interface Setting {
   /** Where the service listens, with the prefix that its entry file adds to all paths. */
   readonly base: string;
-  readonly hosts: { readonly api: string; readonly postgres: string; readonly redis: string };
+  readonly hosts: { readonly api: string; readonly postgres: string; readonly redis: string; readonly mongodb: string };
 }
 
 const rowsOf = (schema: string, data: Parameters<typeof rowsText>[0]): string =>
@@ -61,6 +62,7 @@ function addJourney(files: Files, { name, blocks, data }: JourneyMaterial, { bas
   for (const [host, file, text] of [
     [isSqliteSchema(data.schema) ? hosts.api : hosts.postgres, `${name}.sql`, rowsOf(data.schema, data)],
     [hosts.redis, `${name}.redis`, redisText(data.redis)],
+    [hosts.mongodb, `${name}.json`, collectionsText(data.mongodb)],
   ] as const) {
     if (text === '') continue;
     files.set(file, text);

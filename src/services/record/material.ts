@@ -160,6 +160,19 @@ function redis([command = '', key = '', ...rest]: readonly string[], visit: Visi
   return [command, name, ...rest.map((word, index) => text(word, quoted(keyAt(index)), visit))];
 }
 
+/** A document in Extended JSON. The texts of ids, dates and numbers stay as they are. */
+function document(json: string, collection: string, visit: Visit): string {
+  const path: string[] = [];
+  let depth = 0;
+  return json.replace(new RegExp(`${JSON_STRING.source}|[{}]`, 'g'), (whole, raw?: string, colon?: string) => {
+    if (raw === undefined) depth += whole === '{' ? 1 : -1;
+    else if (colon !== undefined) path[depth - 1] = raw;
+    const fields = path.slice(0, depth);
+    if (raw === undefined || colon !== undefined || fields.some((name) => name.startsWith('$'))) return whole;
+    return `"${within(raw, fromJson(raw), inJson, at('row', `${plainName(collection)}.${fields.join('>')}`), visit)}"`;
+  });
+}
+
 function block(given: Block, visit: Visit): Block {
   const type = new Map(given.headers).get('content-type') ?? '';
   return {
@@ -196,6 +209,10 @@ export function mapValues(material: Material, visit: Visit): Material {
         tables: tables(data.tables, visit),
         afterwards: statements(data.afterwards, 'row', visit),
         redis: data.redis.map((words) => redis(words, visit)),
+        mongodb: data.mongodb.map((each) => ({
+          ...each,
+          documents: each.documents.map((json) => document(json, each.name, visit)),
+        })),
       },
     })),
     common: tables(material.common, visit),

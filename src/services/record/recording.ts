@@ -96,11 +96,18 @@ function scenesOf(exchanges: readonly Exchange[], folder: string): Scene[] {
     }
   }
   return [...scenes].map(([id, own]) => {
-    const [sql, redis] = ['sql', 'redis'].map((kind) => join(folder, `${id}.${kind}`)) as [string, string];
+    const [sql, redis, mongodb] = ['sql', 'redis', 'mongodb'].map((kind) => join(folder, `${id}.${kind}`)) as [
+      string,
+      string,
+      string,
+    ];
     const tables = existsSync(sql) ? sql : join(folder, `${id}.sqlite`);
     const text = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
     let data: Data | undefined;
-    const isSaved = existsSync(tables) || existsSync(redis);
-    return { exchanges: own, data: () => (isSaved ? (data ??= dataOf(text(tables), text(redis))) : undefined) };
+    const isSaved = [tables, redis, mongodb].some(existsSync);
+    return {
+      exchanges: own,
+      data: () => (isSaved ? (data ??= dataOf(text(tables), text(redis), text(mongodb))) : undefined),
+    };
   });
 }

@@ -50,7 +50,10 @@ export class Trial {
     const names: string[] = [];
     const journeys = drafts.map((draft, at) => {
       const { exchanges, data } = draft;
-      const rows = [...data.tables.values()].flatMap((table) => table.rows).join('\n');
+      const rows = [
+        ...[...data.tables.values()].flatMap((table) => table.rows),
+        ...data.mongodb.flatMap((each) => each.documents),
+      ].join('\n');
       const blocks = blocksOf(exchanges, (text) => rows.includes(text), hosts.smtp);
       const tables = new Map([...data.tables].filter(([name]) => !this.common.has(name) && !emptied.has(name)));
       const stem = nameOf(draft, drafts.slice(0, at));

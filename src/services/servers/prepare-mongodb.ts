@@ -1,4 +1,3 @@
-import { unescape as unescaped } from 'node:querystring';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import { readText } from '../../plan/input/text.ts';
@@ -12,6 +11,7 @@ import { FIRST_SEED } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
 import { MIGRATIONS, runMigration, SOURCE } from './migration.ts';
 import type { MongoOptions, MongoSource } from './mongodb-options.ts';
+import { passwordsIn } from './mongodb-passwords.ts';
 
 const DATA = z.union([SOURCE, z.record(z.string(), z.unknown())]);
 const FORM = z
@@ -72,13 +72,4 @@ function scriptOf(source: MongoSource, at: number): Script {
   if (typeof source !== 'string' && !(source instanceof URL)) return { name: `setup ${at + 1}`, value: source };
   const name = source instanceof URL ? fileURLToPath(source) : source;
   return { name, text: readText(name, 'JSON') };
-}
-
-/** Those in URLs of MongoDB, and the values of variables that are called like a password. */
-function passwordsIn(env: readonly (readonly [name: string, value: string])[]): string[] {
-  const passwords = env.flatMap(([name, value]) => {
-    const inUrl = /^mongodb[^/]*\/\/[^:/@]*:([^@]+)@/.exec(value)?.[1];
-    return inUrl === undefined ? (/PASS|PWD/i.test(name) ? [String(value)] : []) : [unescaped(inUrl)];
-  });
-  return [...new Set(passwords)];
 }

@@ -1,13 +1,12 @@
 /** Reads the commands that a process sends to Redis, and saves its keys. */
-import { spawnSync } from 'node:child_process';
 import type { Peer } from '../events.ts';
-import { logOnce, settings } from './log.ts';
+import { dumpedBy } from './dump.ts';
+import { settings } from './log.ts';
 import { currentRequest } from './requests.ts';
 import { noteStore, type Store, use } from './scenes.ts';
 
 const WRITE =
   /^(P?SET(EX|NX|RANGE|BIT)?|MSET(NX)?|GET(SET|DEL)|DEL|UNLINK|(INCR|DECR)\w*|APPEND|RENAME\w*|FLUSH\w+|H(M?SET\w*|DEL|INCR\w+)|[LR](PUSHX?|POP\w*)|L(SET|REM|TRIM|INSERT|MOVE)|[SZ](ADD|REM\w*|POP\w*|MOVE|INCRBY)|X(ADD|DEL)|PFADD|EVAL(SHA)?|FCALL)$/;
-const DUMP_MS_MAX = 60_000;
 
 export class RedisConnection implements Store {
   readonly kind = 'redis';
@@ -68,19 +67,6 @@ export class RedisConnection implements Store {
       // The recorded program has accepted this server already.
       tls: isTls ? { rejectUnauthorized: false } : undefined,
     };
-    const [program, ...args] = settings.redisDump;
-    const { status, stdout, stderr, error } = spawnSync(program!, args, {
-      input: JSON.stringify(options),
-      env: {},
-      maxBuffer: settings.dataBytesMax,
-      timeout: DUMP_MS_MAX,
-    });
-    if (/ENOBUFS|ETIMEDOUT/.test(String(error))) return 'huge';
-    for (const line of String(error ?? stderr)
-      .split('\n')
-      .filter(Boolean)
-      .slice(0, 3))
-      logOnce({ kind: 'problem', text: `Redis could not be saved whole: ${line}` });
-    return status === 0 ? stdout : null;
+    return dumpedBy(settings.redisDump, options, this.title);
   }
 }

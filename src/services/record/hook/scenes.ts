@@ -9,7 +9,7 @@ import { currentRequest, type OpenRequest } from './requests.ts';
 
 export interface Store {
   /** The ending of its file in the recording. */
-  readonly kind: 'sql' | 'sqlite' | 'redis';
+  readonly kind: 'sql' | 'sqlite' | 'redis' | 'mongodb';
   /** For messages. */
   readonly title: string;
   /** Its contents. Null if they cannot be read, and `huge` if they are above the limit. */
