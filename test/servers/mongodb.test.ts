@@ -1,8 +1,13 @@
+import { execFile } from 'node:child_process';
+import { readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, mongodb, RunFailure, replay } from '../../src/library/node.ts';
 import { MONGODB } from '../../src/servers/mongodb/server.ts';
 import { shop } from '../fixtures/mongodb/shop.ts';
 import { sharedServer, skipWithout } from '../support/servers.ts';
+import { userProject } from '../support/user-project.ts';
 
 skipWithout(MONGODB);
 
@@ -16,6 +21,18 @@ const system = (args: string[], more = {}, db = shared, env = {}) =>
     timeoutMs: 900_000,
     ...more,
   });
+
+/** What the client prints, and the documents after the last restart. */
+async function outcomeOf(name: string, strikes: object[], { seed = 1, url = 'mongodb://db/shop' } = {}) {
+  let kept: unknown;
+  const atEnd = ({ documents }) => {
+    kept = documents('db', 'items');
+  };
+  const more = { atEnd, strikes: strikes.map((each) => ({ host: 'db', atMs: 1_000, ...each })) };
+  const { logs, reason, story } = await replay(system([name], more, shared, { URL: url }), seed);
+  expect(reason).toBe('');
+  return { printed: JSON.parse(logs('client')[0]!), kept, story };
+}
 
 describe('MongoDB in virtual time', () => {
   it.each(['waits', 'lifetime', 'expiry', 'streams'])('%s', async (name) => {
@@ -40,6 +57,53 @@ describe('MongoDB in virtual time', () => {
   });
 });
 
+describe('the faults of MongoDB', () => {
+  it('loses an answer, and only a retryable write hides that', async () => {
+    const retried = await outcomeOf('count', [{ fault: 'mongodb.reset-after' }]);
+    expect([new Set(retried.printed), retried.kept]).toEqual([new Set(['ok']), [{ _id: 1, n: 20 }]]);
+    expect(retried.story).toMatch(
+      /cases\.mjs:\d+.* client: items\.updateOne\(\{_id: 1\}, .*but the reply is lost.*was done already/s,
+    );
+    const plain = await outcomeOf('count', [{ fault: 'mongodb.reset-after' }], {
+      url: 'mongodb://db/shop?retryWrites=false',
+    });
+    expect([plain.printed.filter((each) => each !== 'ok'), plain.kept]).toEqual([
+      ['MongoNetworkError'],
+      [{ _id: 1, n: 20 }],
+    ]);
+  });
+
+  it('steps down, which rejects writes and aborts transactions', async () => {
+    const stepDown = [{ fault: 'mongodb.step-down', forMs: 300 }];
+    const plain = await outcomeOf('count', stepDown, { url: 'mongodb://db/shop?retryWrites=false' });
+    expect([plain.printed.filter((each) => each !== 'ok'), plain.kept]).toEqual([
+      ['NotWritablePrimary'],
+      [{ _id: 1, n: 19 }],
+    ]);
+    expect(await outcomeOf('commit', stepDown)).toMatchObject({
+      printed: ['TransientTransactionError'],
+      kept: [{ n: 0 }],
+    });
+  });
+
+  it.each(['mongodb.step-down', 'mongodb.down', 'process.crash'])(
+    '%s ends a waiting write, whose retry counts once',
+    async (fault) => {
+      expect(await outcomeOf('blocked', [{ fault }])).toMatchObject({ printed: 'ok', kept: [{ n: 5 }] });
+    },
+  );
+
+  it('leaves the result of a commit unknown, whether or not it took place', async () => {
+    const results = new Set<number>();
+    for (let seed = 1; seed <= 6; seed++) {
+      const { printed, kept } = await outcomeOf('commit', [{ fault: 'mongodb.unknown-commit' }], { seed });
+      expect(printed).toContain('UnknownTransactionCommitResult');
+      results.add(kept[0].n);
+    }
+    expect(results).toEqual(new Set([0, 1]));
+  });
+});
+
 it('reports a transaction that its client never ends', async () => {
   const services = { db: shared, api: { entry, args: ['leak'] } };
   const clients = { client: { entry, args: ['read'] } };
@@ -48,6 +112,25 @@ it('reports a transaction that its client never ends', async () => {
 });
 
 describe('the options of mongodb()', () => {
+  it('starts every run from setup and migrate', async () => {
+    const setup = [{ 'shop.items': [{ _id: { $oid: 'a'.repeat(24) }, name: 'first', at: new Date(0) }] }];
+    let kept: unknown;
+    const atEnd = ({ documents }) => {
+      kept = documents('db/shop', 'items', [{ $match: { name: /^m/ } }, { $unset: '_id' }]);
+    };
+    const vandal = system(['vandal'], { atEnd }, mongodb({ setup, migrate: { entry, args: ['migration'] } }));
+    const [one, two] = [await replay(vandal, 1), await replay(vandal, 2)].map(({ logs }) =>
+      JSON.parse(logs('client')[0]!),
+    );
+    expect(two).toEqual(one);
+    expect(one).toMatchObject([
+      [{ _id: 'a'.repeat(24), at: '1970-01-01T00:00:00.000Z' }, { name: 'migrated' }],
+      [{ name: '_id_' }, { name: 'name_1', unique: true }],
+      [{ name: 'items' }],
+    ]);
+    expect(kept).toEqual([{ name: 'migrated', price: '-1.50', big: 2n ** 63n - 1n }]);
+  });
+
   it('checks logins once there are users', async () => {
     const db = sharedServer(mongodb({ users: { ann: 'right' } }));
     const read = async (URL: string) => (await replay(system(['read'], {}, db, { URL }), 1)).logs('client')[0];
@@ -70,7 +153,7 @@ describe('the options of mongodb()', () => {
   });
 });
 
-describe('a mongoose service with a journey', () => {
+describe('a mongoose service with a journey', { timeout: 900_000 }, () => {
   const options = { reports: false, corpus: false } as const;
 
   it('shows its lost update and its half-done request', async () => {
@@ -86,9 +169,34 @@ describe('a mongoose service with a journey', () => {
   });
 
   it('passes once it is corrected', async () => {
-    const { races, exercised } = await explore(shop(false), { ...options, seeds: 10 });
+    const atEnd = ({ documents, fail }) => {
+      const [{ sum }] = documents('db', 'accounts', [{ $group: { _id: 0, sum: { $sum: '$balance' } } }]);
+      if (sum !== 200) fail('money is lost', { sum });
+    };
+    const { races, exercised } = await explore(shop(false, { atEnd }), { ...options, seeds: 10 });
     expect(races!.notes).toEqual([]);
     expect(exercised.servers).toMatchObject([{ name: 'db', kind: 'mongodb' }]);
     expect(exercised.servers[0].commits).toBeGreaterThan(10);
   });
+});
+
+it('init gives a mongoose project a MongoDB, and leads its URL there', { timeout: 900_000 }, async () => {
+  const root = join(import.meta.dirname, '../..');
+  const folder = userProject({
+    'package.json': JSON.stringify({
+      type: 'module',
+      main: 'server.js',
+      dependencies: { express: '5', mongoose: '9' },
+    }),
+    '.env.example': 'MONGO_URL=mongodb+srv://<user>:<password>@cluster.example/shop?retryWrites=true&appName=A%20B',
+    'server.js': readFileSync(join(root, 'test/fixtures/mongodb/shop.mjs'), 'utf8'),
+  });
+  for (const name of ['express', 'mongoose'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  const args = [join(root, 'src/cli/main.ts'), 'init', '--yes', '--ci', 'none'];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: folder });
+  expect(stdout).toMatch(/These routes changed data: .*POST \/posts/);
+  expect(readFileSync(join(folder, 'firedrill.config.ts'), 'utf8')).toMatch(
+    /MONGO_URL: 'mongodb:\/\/mongo:27017\/shop\?retryWrites=true'.*mongo: mongodb\(\)/s,
+  );
 });

@@ -5,6 +5,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Header } from '../journeys/journey.ts';
 import { seededPasswords } from './accounts.ts';
 import { composeOf, declaredVariables, portOf, sendsMail, serviceVariables, usedVariables } from './environment.ts';
+import { mongoVariables, needsMongo } from './mongodb.ts';
 import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
 import { comparedPaths, type RouteHints } from './routes.ts';
 import { type Launch, scriptedService, serviceOf } from './scripts.ts';
@@ -17,6 +18,7 @@ export interface InitOptions {
   readonly port: number | undefined;
   readonly postgres: boolean | undefined;
   readonly redis: boolean | undefined;
+  readonly mongodb?: boolean | undefined;
   /** A path, or `none`; so is `openapi`. */
   readonly migrations: string | undefined;
   readonly openapi: string | undefined;
@@ -39,6 +41,7 @@ export interface Answers {
   readonly port: number;
   readonly postgres: boolean;
   readonly redis: boolean;
+  readonly mongodb: boolean;
   readonly mail: boolean;
   /** The ways to make the schema, the most likely first. */
   readonly migrations: readonly Migrations[];
@@ -71,12 +74,19 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
   const used = usedVariables(own);
   const found = storesOf(own, compose, { ...declared, ...options.env });
   const { postgres = found.postgres, redis = found.redis } = options;
+  const { mongodb = needsMongo(own, postgres, { ...declared, ...options.env }) } = options;
   const mail = sendsMail(own, [...Object.keys(declared), ...used]);
   // The first boot shows where the service really listens.
   const port = options.port ?? portOf(own, declared) ?? 3_000;
-  const env = { ...serviceVariables(declared, used, { postgres, redis, mail, port }), ...options.env };
+  const env = {
+    ...serviceVariables(declared, used, { postgres, redis, mail, port }),
+    ...(mongodb && mongoVariables(declared, used, postgres)),
+    ...options.env,
+  };
   const given = pathOf('migrations', options.migrations);
   const isFound = options.migrations === undefined && postgres;
+  const programs =
+    mongodb && options.migrations === undefined ? migrationsOf(own, compose).filter((each) => !('sql' in each)) : [];
   const runner = own.uses('vitest', 'jest') ?? here.uses('vitest', 'jest') ?? 'node';
   return {
     options,
@@ -87,8 +97,9 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     port,
     postgres,
     redis,
+    mongodb,
     mail,
-    migrations: isFound ? migrationsOf(own, compose) : given === undefined ? [] : [migrationsAt(given)],
+    migrations: isFound ? migrationsOf(own, compose) : given === undefined ? programs : [migrationsAt(given)],
     lastResorts: isFound ? lastResortsOf(own, launch) : [],
     passwords: seededPasswords(own),
     seed: isFound ? seedOf(own) : undefined,

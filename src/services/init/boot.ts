@@ -79,7 +79,7 @@ export class Systems {
       const key = JSON.stringify([host, part.server, part.options]);
       if (!this.servers.has(key)) this.servers.set(key, part.prepare(host, ...rest));
       return this.servers.get(key)!.catch((error) => {
-        this.hasNoSchema = part.server === 'postgres';
+        this.hasNoSchema = part.server === 'postgres' || /^mongodb: the migration/.test(error.message);
         this.servers.delete(key);
         throw error;
       });

@@ -19,7 +19,7 @@ export interface NeededChange extends Change {
   readonly advice: string;
 }
 
-const TITLES = { postgres: 'PostgreSQL', redis: 'Redis', mail: 'a mail server' } as const;
+const TITLES = { postgres: 'PostgreSQL', redis: 'Redis', mongodb: 'MongoDB', mail: 'a mail server' } as const;
 const LOCAL = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/;
 const HOST_NAME = /^[a-z][a-z0-9.-]*$/;
 const LONG_TURN_SECONDS = 120;
@@ -85,7 +85,9 @@ export function connectionsOf({ observed, failure, reached }: Boot): Connection[
   if (reached === 'no schema') {
     const [, host, port] =
       /system's hosts \(([\w.-]+)\)/.exec(failure) ?? /ECONNREFUSED (127\.0\.0\.1):(\d+)/.exec(failure) ?? [];
-    return host === undefined ? [] : [{ host, port: Number(port ?? 0), callers: ['pg'] }];
+    return host === undefined
+      ? []
+      : [{ host, port: Number(port ?? 0), callers: [/mongodb:/.test(failure) ? 'mongodb' : 'pg'] }];
   }
   const all = observed.flatMap(({ fails }) =>
     fails === undefined ? [] : { ...fails, host: fails.host.toLowerCase() },
@@ -97,6 +99,7 @@ function kindOf({ host, port, callers }: Connection): ServerKind | undefined {
   const has = (name: RegExp): boolean => callers.some((each) => name.test(each));
   if (has(/^(pg|postgres)$/) || port === SERVERS.postgres.port) return 'postgres';
   if (has(/redis|valkey/) || port === SERVERS.redis.port) return 'redis';
+  if (has(/^mongodb/) || port === SERVERS.mongodb.port) return 'mongodb';
   return has(/mailer|smtp/) || isMailPort(port) || (port === 0 && /smtp|mail/.test(host)) ? 'mail' : undefined;
 }
 

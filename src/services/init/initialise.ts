@@ -62,7 +62,7 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
   let tried = mayTry ? await tryOut(answers, theirs, wantsJourney, files, tell) : untried;
   const { setup, entries } = tried;
   // Without a database, an invariant needs a client that prints what the service has confirmed.
-  const hasClient = isOurs && setup.servers.postgres === undefined && setup.servers.redis === undefined;
+  const hasClient = isOurs && Object.keys(setup.servers).every((kind) => kind === 'mail');
   const texts = new Map([[config, configText(setup, hasClient)]]);
   if (hasJourney) texts.set(JOURNEY, journeyText(entries, tried.seen?.values ?? new Map(), setup.port));
   for (const [path, text] of texts)
@@ -185,6 +185,7 @@ function foundOf({ runner, tooling }: Answers, { setup, seen }: Tried): InitRepo
       ? `yes, schema from ${migrations.map(nameOfMigration).join(' and ') || 'nowhere'}`
       : 'no',
     redis: servers.redis ? 'yes' : 'no',
+    ...(servers.mongodb && { mongodb: 'yes' }),
     requests: seen?.source ?? 'the service was not asked for its routes',
     tests: `${runner === 'node' ? 'node:test' : runner}, ${tooling.manager}`,
   };

@@ -5,6 +5,7 @@ import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import { connectionsOf, hasWrite, lacksTables } from './follow-ups.ts';
 import type { Entry } from './journey-text.ts';
+import { mongoClientOf } from './mongodb.ts';
 import { prismaSchemaAdvice } from './prisma.ts';
 import { isFile, Package } from './project.ts';
 import { unsupportedStores } from './stores.ts';
@@ -125,6 +126,9 @@ export function otherGaps(
     ...own.problems,
     // Many projects can use one of several databases, and bring the clients of all.
     ...(postgres && (isWorking || (seen !== undefined && hasWrite(seen))) ? [] : unsupportedStores(own)),
+    ...(!answers.mongodb && !isWorking && mongoClientOf(own) !== undefined
+      ? [`${mongoClientOf(own)} is a client of MongoDB. If the service uses it, run init with --mongodb yes.`]
+      : []),
     ...(postgres && migrations.length === 0 && hasErrors && (seen?.reached !== 'answers' || lacksTables(seen))
       ? [
           prismaSchemaAdvice(own) ??

@@ -2,12 +2,14 @@
 import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Program, SystemDefinition } from '../programs/definition.ts';
+import { mongodb } from '../servers/mongodb.ts';
 import { postgres } from '../servers/postgres.ts';
 import { redis } from '../servers/redis.ts';
 import { smtp } from '../servers/smtp.ts';
 import { unreachable } from '../servers/unreachable.ts';
 import type { Answers } from './answers.ts';
 import { EMPTY_ANSWERS, EMPTY_ANSWERS_TEXT, OLDER_NODE, OLDER_NODE_TEXT } from './companions.ts';
+import { MONGODB_PLACE } from './mongodb.ts';
 import type { Launch } from './scripts.ts';
 import type { Migrations } from './stores.ts';
 import { CLIENT, JOURNEY, quoted, STAND_IN, STAND_IN_TEXT } from './templates.ts';
@@ -15,6 +17,7 @@ import { CLIENT, JOURNEY, quoted, STAND_IN, STAND_IN_TEXT } from './templates.ts
 export const SERVERS = {
   postgres: { host: 'db', port: 5_432 },
   redis: { host: 'cache', port: 6_379 },
+  mongodb: MONGODB_PLACE,
   mail: { host: 'mail', port: 587 },
 } as const;
 
@@ -106,7 +109,7 @@ const otherPorts = ({ port }: Place): number[] => (port === 80 || port === 443 ?
 
 /** The files of `companionsOf` must be written. */
 export function definitionFor(setup: Setup): SystemDefinition {
-  const { postgres: db, redis: cache, mail } = setup.servers;
+  const { postgres: db, redis: cache, mongodb: mongo, mail } = setup.servers;
   const program = (launch: Launch, places: readonly (Place | undefined)[]): Program => ({
     entry: launch.entry,
     args: launch.args,
@@ -116,14 +119,15 @@ export function definitionFor(setup: Setup): SystemDefinition {
     ...(needsRoot(setup, launch) && { root: setup.folder }),
   });
   const sql = setup.migrations.flatMap((each) => ('sql' in each ? pathToFileURL(each.sql) : []));
-  const migrate = setup.migrations.flatMap((each) => ('sql' in each ? [] : program(each, [db])));
+  const migrate = setup.migrations.flatMap((each) => ('sql' in each ? [] : program(each, [db ?? mongo])));
   return {
     name: setup.name,
     services: {
       ...(db && { [db.host]: postgres({ setup: sql, migrate, ...portOption('postgres', db) }) }),
       ...(cache && { [cache.host]: redis({ persist: 'everysec', ...portOption('redis', cache) }) }),
+      ...(mongo && { [mongo.host]: mongodb({ migrate: db ? [] : migrate, ...portOption('mongodb', mongo) }) }),
       ...(mail && { [mail.host]: smtp(portOption('mail', mail)) }),
-      [SERVICE]: program(setup.service, [db, cache, mail, ...setup.answering]),
+      [SERVICE]: program(setup.service, [db, cache, mongo, mail, ...setup.answering]),
     },
     outside: Object.fromEntries([
       ...setup.unreachable.map((host) => [host, unreachable()]),
@@ -154,11 +158,11 @@ function programText(setup: Setup, launch: Launch, places: readonly (Place | und
 }
 
 function serviceLines(setup: Setup): string[] {
-  const { postgres: db, redis: cache, mail } = setup.servers;
+  const { postgres: db, redis: cache, mongodb: mongo, mail } = setup.servers;
   const port = (kind: ServerKind, place: Place): string[] => when(portOption(kind, place).port, `port: ${place.port}`);
   const scripts = setup.migrations.flatMap((each) => ('sql' in each ? file(each.sql) : []));
   const sql = when(scripts.length, `setup: ${scripts.length > 1 ? `[${scripts.join(', ')}]` : scripts[0]}`);
-  const programs = setup.migrations.flatMap((each) => ('sql' in each ? [] : programText(setup, each, [db])));
+  const programs = setup.migrations.flatMap((each) => ('sql' in each ? [] : programText(setup, each, [db ?? mongo])));
   const migrate = programs.length > 1 ? `[\n${programs.map((each) => `      ${each},\n`).join('')}    ]` : programs[0];
   return [
     ...(db
@@ -167,8 +171,13 @@ function serviceLines(setup: Setup): string[] {
         ]
       : []),
     ...(cache ? [`${key(cache.host)}: redis(${object(["persist: 'everysec'", ...port('redis', cache)])}),`] : []),
+    ...(mongo
+      ? [
+          `${key(mongo.host)}: mongodb(${object([...when(!db && migrate, `migrate: ${migrate}`), ...port('mongodb', mongo)])}),`,
+        ]
+      : []),
     ...(mail ? [`${key(mail.host)}: smtp(${object(port('mail', mail))}),`] : []),
-    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mail, ...setup.answering])},`,
+    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mongo, mail, ...setup.answering])},`,
   ];
 }
 
@@ -202,6 +211,7 @@ export function configText(setup: Setup, hasClient: boolean): string {
     'defineSystem',
     ...when(servers.postgres, 'postgres'),
     ...when(servers.redis, 'redis'),
+    ...when(servers.mongodb, 'mongodb'),
     ...when(servers.mail, 'smtp'),
     ...when(setup.unreachable.length, 'unreachable'),
   ];

@@ -130,7 +130,7 @@ ${UNLESS_RECORDED}
 
 /** The files of examples/ci, with this project's package manager, servers and folder. */
 export function ciFiles(answers: Answers): (readonly [path: string, text: string])[] {
-  const { ci, tooling, postgres, redis } = answers;
+  const { ci, tooling, postgres, redis, mongodb } = answers;
   const names = {
     github: [
       ['github-nightly.yml', '.github/workflows/firedrill-nightly.yml'],
@@ -149,6 +149,11 @@ export function ciFiles(answers: Answers): (readonly [path: string, text: string
     ...(ci === 'gitlab' && isBelow ? [`cd ${shellWord(here)}`] : []),
     tooling.installIn === '.' ? plain : `(cd ${shellWord(tooling.installIn)} && ${plain})`,
     ...(servers.length === 0 ? [] : [`${sudo}apt-get update && ${sudo}apt-get install -y gcc ${servers.join(' ')}`]),
+    ...(mongodb
+      ? [
+          `conda create -y -p /tmp/mongodb -c conda-forge mongodb && ${sudo}ln -s /tmp/mongodb/bin/mongod /usr/local/bin`,
+        ]
+      : []),
   ];
   const adapted = (text: string): string => {
     const own = text

@@ -36,6 +36,12 @@ export interface Queries {
   /** Runs a command on a `redis()` host and returns its reply. */
   // biome-ignore lint/suspicious/noExplicitAny: only the caller knows the reply
   command<Reply = any>(host: string, ...words: readonly (string | number)[]): Reply;
+  /**
+   * The documents of a collection on a `mongodb()` host, or on `host/database`. `filter` may also be a pipeline. It takes
+   * an ObjectId as `{ $oid: '...' }`, and the documents have it as text.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: only the caller knows the fields
+  documents<Document = Record<string, any>>(host: string, collection: string, filter?: object): Document[];
   /** The messages that all `smtp()` hosts have accepted, or the one named, in order. */
   mail(host?: string): Mail[];
 }

@@ -45,6 +45,10 @@ export class RunningServers {
         return this.query('sql', 'postgres', host, [text, params, database]) as never;
       },
       command: (host, ...args) => this.query('command', 'redis', host, args) as never,
+      documents: (place, collection, filter) => {
+        const [host = '', database] = String(place).split('/');
+        return this.query('documents', 'mongodb', host, [database, collection, filter]) as never;
+      },
       mail: (host) => {
         const all = placed.flatMap(({ definedBy, name }) => (definedBy === 'smtp' ? [name] : []));
         const names = host === undefined ? all : [host];
