@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, RunFailure, replay } from '../../src/library/node.ts';
@@ -123,8 +123,9 @@ it('init takes the variable from the schema, and says how to get the tables wher
     require('express')().post('/orders', order).listen(3000)`;
   writeFileSync(join(folder, 'shop.cjs'), server);
   const init = () => firedrillIn(folder, 'init', '--ci', 'none').out;
-  renameSync(join(folder, 'prisma/migrations'), join(folder, 'prisma/away'));
+  const tables = readFileSync(join(folder, 'prisma/migrations/0001_init/migration.sql'));
+  rmSync(join(folder, 'prisma/migrations'), { recursive: true });
   expect(init()).toContain('--to-schema-datamodel prisma/schema.prisma --script > prisma/schema.sql');
-  renameSync(join(folder, 'prisma/away/0001_init/migration.sql'), join(folder, 'prisma/schema.sql'));
+  writeFileSync(join(folder, 'prisma/schema.sql'), tables);
   expect(init()).toMatch(/These routes changed data: POST \/orders/);
 });
