@@ -17,7 +17,7 @@ const definition = (save: string, more: Partial<SystemDefinition>): SystemDefini
   durationMs: 500,
   faultMsMax: 100,
   atEnd({ logs, fail }) {
-    if (logs('s').includes('finds ""')) fail('empty');
+    if (logs('s').some((line) => /^finds "(?!1")/.test(line))) fail('empty');
     if (logs('s').some((line) => line.startsWith('catches'))) fail('caught');
   },
   ...more,
@@ -42,6 +42,12 @@ describe('faults inside synchronous calls', () => {
   it('are not generated where no crash is wanted', async () => {
     const { exercised } = await search(IN_PLACE, { faults: ['clock.step'] });
     expect(exercised.faults.map(({ kind }) => kind)).toEqual(['clock.step']);
+  });
+
+  it('include a lying fsync on request, after which a power loss empties a synced file', async () => {
+    const faults = ['disk.lying-fsync', 'host.power-loss'] as const;
+    const { message } = await search(BY_RENAME, { faults }).catch((error) => error);
+    expect(message).toMatch(/disk\.fsync-lie/);
   });
 
   it('include errors of fsync, except in plans of earlier releases', async () => {

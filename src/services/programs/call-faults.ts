@@ -12,7 +12,7 @@ import type { Kernel } from '../../node/kernel/kernel.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import { type Definition, USUAL_FAULTS } from '../definition.ts';
+import { type Definition, LYING_FSYNC, USUAL_FAULTS } from '../definition.ts';
 import { FIRST_AIMED_SEED } from '../run/aimed.ts';
 
 const CALLS = ['open', 'write', 'fsync', 'ftruncate', 'rename', 'unlink', 'mkdir', 'rmdir', 'link', 'symlink'];
@@ -90,7 +90,7 @@ export class CallFaults implements CallWatcher {
   }
 }
 
-export const CALL_FAULTS: readonly FaultKind[] = [
+const ENDING: readonly FaultKind[] = [
   [CRASH, 'the process is killed at a synchronous file call'],
   [POWER_LOSS, 'the host loses power at a synchronous file call, and with it all unsynced data'],
 ].map(([kind, words]) =>
@@ -102,6 +102,24 @@ export const CALL_FAULTS: readonly FaultKind[] = [
     strike: (strike, own) => own.calls.arm(strike),
   }),
 );
+
+/** The engine's own lying fsync needs the zones of a replicated log, so plans for services have this one in its place. */
+const LIE = ownKind({
+  kind: 'disk.fsync-lie',
+  words: 'an fsync of any file reports success without syncing',
+  lasts: 'instant',
+  params: [number('count', 1, 1_000, 1)],
+  strike(strike) {
+    const { faults } = strike.disk(strike.hosts[0]!);
+    faults.lieFsync(strike.fault.label, strike.number('count'));
+    return { kind: 'armed', end: () => faults.disarm(strike.fault.label) };
+  },
+});
+
+export const CALL_FAULTS: readonly FaultKind[] = [...ENDING, LIE];
+
+const withOwnLie = (fault: FaultPlan): FaultPlan =>
+  fault.kind === LYING_FSYNC ? { ...fault, kind: LIE.kind, params: { count: fault.params['count'] ?? 1 } } : fault;
 
 /**
  * Where crashes or power losses are wanted, a third of the seeds also get one inside a call. `times` are those of the
@@ -125,7 +143,9 @@ export function withCallFaults(
     settings: { ...system.settings, [SETTING]: 0 },
     draw(seed) {
       const drawn = system.draw(seed);
-      const plan = hasDiskErrors ? { ...drawn, settings: { ...drawn.settings, [SETTING]: 1 } } : drawn;
+      const plan = hasDiskErrors
+        ? { ...drawn, faults: drawn.faults.map(withOwnLie), settings: { ...drawn.settings, [SETTING]: 1 } }
+        : drawn;
       const random = stream(seed, 'in-calls');
       if (seed < FIRST_AIMED_SEED || kinds.length === 0 || targets.length === 0 || !random.chance(1, 3)) return plan;
       const { host, call, count } = random.pick(targets);

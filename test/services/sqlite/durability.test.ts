@@ -46,9 +46,10 @@ async function outcomes(JOURNAL: string, SYNCHRONOUS: string, fault: string, mor
       const text = JSON.stringify(finding);
       seen.add(/corrupt|malformed/.test(text) ? 'corrupt' : finding.site === 'lost' ? 'lost' : text);
     }
+    if (seen.has('corrupt')) return 'corrupt';
   }
   expect(hits).toBeGreaterThan(8);
-  return seen.has('corrupt') ? 'corrupt' : [...seen].join() || 'intact';
+  return [...seen].join() || 'intact';
 }
 
 const ROLLBACK = ['DELETE', 'TRUNCATE', 'PERSIST'];
@@ -92,7 +93,7 @@ describe('a power loss inside a commit', () => {
   );
 
   it.each(['DELETE', 'WAL'])('corrupts a database with the journal %s when fsync lies', async (journal) => {
-    const lie = at('disk.lying-fsync', { count: 3 }, 'f2');
+    const lie = at('disk.fsync-lie', { count: 3 }, 'f2');
     expect(await outcomes(journal, 'EXTRA', 'host.power-loss', [lie])).toBe('corrupt');
   });
 });

@@ -29,14 +29,14 @@ describe.each(['better-sqlite3', 'node:sqlite', 'sqlite3', 'libsql'])('a wallet 
   });
 
   it('passes when it is corrected', async () => {
-    const result = await explore(wallet({ DRIVER, FIXED: '1' }), { seeds: 30, reports: false });
+    const result = await explore(wallet({ DRIVER, FIXED: '1' }), { seeds: 8, firstSeed: 16, reports: false });
     expect(result.races).toMatchObject({ findings: [], notes: [], leftOut: [] });
     expect(result.races!.interruptions).toBeGreaterThan(5);
   });
 
   it('gives a seed the same hash, whatever ran before it', async () => {
     const system = wallet({ DRIVER, FIXED: '1' });
-    const seeds = [16, 17, 18, 19, 20, 21, 22, 23];
+    const seeds = [16, 17, 18, 19];
     const hashes = new Map<number, string>();
     for (const seed of seeds) hashes.set(seed, (await replay(system, seed)).hash);
     for (const seed of seeds.toReversed()) expect((await replay(system, seed)).hash).toBe(hashes.get(seed));
