@@ -39,6 +39,11 @@ it('seven of eight seeds of a large service share one of a few boots', async () 
   expect(new Set(boots)).toEqual(new Set([undefined, 1, 2, 3, 4]));
 });
 
+it('a shared boot leaves a run all its episodes', async () => {
+  const { draw } = await prepared(systemOf(loading(400)));
+  expect(draw(2).settings).toMatchObject({ boot: 1, episodes: 6 });
+});
+
 it('no boot is shared where it is cheap, switched off, or has scheduled faults', async () => {
   const strikes = [{ fault: 'process.pause', host: 's', atMs: 10 }] as const;
   for (const system of [systemOf(loading(0)), systemOf(loading(400), { shareBoots: false }), shared({ strikes })])

@@ -163,13 +163,13 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
     outside?.hosts,
   );
   const inCalls = (each: System) => withCallFaults(each, definition, first!.faults.calls.times, shown.baseline.fromUs);
-  if (!sharesBoots(definition, hosts))
-    return inCalls(withEpisodes(faulty, await episodesFor(faulty, definition, hosts)));
+  const episodes = await episodesFor(faulty, definition, hosts);
+  if (!sharesBoots(definition, hosts)) return inCalls(withEpisodes(faulty, episodes));
   const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
   const isAsync = first!.judging !== undefined;
-  const sharing = inCalls(withSharedBoots(faulty, general, ground, isAsync || hasAuditors));
+  const sharing = inCalls(withSharedBoots(faulty, general, ground, episodes, isAsync || hasAuditors));
   // A copy of the process has no event loop, so it cannot wait for `atEnd`.
   return isAsync ? sharing : withSnapshots(sharing, servers);
 }

@@ -45,9 +45,9 @@ export function withSharedBoots(
   system: System,
   general: Definition<unknown>,
   first: Ground,
+  episodes: number,
   mustRestart: boolean,
 ): System {
-  const { episodes = 1 } = first.definition as SystemDefinition;
   const bootUs = Math.max(HEAD_START_US - 1, first.baseline.fromUs - MARGIN_US);
   const baseline = { ...first.baseline, marks: first.baseline.marks.flatMap((each) => after(bootUs, each)) };
   const passages = first.passages.flatMap((each) => after(bootUs, each).map((left) => withItsExpiries(left, each)));
