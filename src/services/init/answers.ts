@@ -9,6 +9,7 @@ import { mongoVariables, needsMongo } from './mongodb.ts';
 import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
 import { comparedPaths, type RouteHints } from './routes.ts';
 import { type Launch, scriptedService, serviceOf } from './scripts.ts';
+import { sqliteFileOf, usesSqlite } from './sqlite.ts';
 import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, storesOf } from './stores.ts';
 
 export interface InitOptions {
@@ -43,6 +44,8 @@ export interface Answers {
   readonly redis: boolean;
   readonly mongodb: boolean;
   readonly mail: boolean;
+  /** Set if its data is in SQLite. The file is undefined where the project does not show it. */
+  readonly sqlite: { readonly file: string | undefined } | undefined;
   /** The ways to make the schema, the most likely first. */
   readonly migrations: readonly Migrations[];
   readonly lastResorts: readonly Migrations[];
@@ -84,7 +87,10 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     ...options.env,
   };
   const given = pathOf('migrations', options.migrations);
-  const isFound = options.migrations === undefined && postgres;
+  const sqlite = !postgres && !mongodb && usesSqlite(own) ? { file: sqliteFileOf(own, env) } : undefined;
+  const isFound = options.migrations === undefined && (postgres || sqlite !== undefined);
+  // SQL files can be loaded only into a database whose file is known.
+  const usable = (all: Migrations[]) => all.filter((each) => !('sql' in each && sqlite && sqlite.file === undefined));
   const programs =
     mongodb && options.migrations === undefined ? migrationsOf(own, compose).filter((each) => !('sql' in each)) : [];
   const runner = own.uses('vitest', 'jest') ?? here.uses('vitest', 'jest') ?? 'node';
@@ -99,8 +105,9 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     redis,
     mongodb,
     mail,
-    migrations: isFound ? migrationsOf(own, compose) : given === undefined ? programs : [migrationsAt(given)],
-    lastResorts: isFound ? lastResortsOf(own, launch) : [],
+    sqlite,
+    migrations: isFound ? usable(migrationsOf(own, compose)) : given === undefined ? programs : [migrationsAt(given)],
+    lastResorts: isFound ? usable(lastResortsOf(own, launch)) : [],
     passwords: seededPasswords(own),
     seed: isFound ? seedOf(own) : undefined,
     hints: hintsOf(own, options),

@@ -129,6 +129,7 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
   } catch (error) {
     if (!isUserError(error)) throw error;
     failure = error.message;
+    systems.hasNoSchema ||= failure.startsWith('sqlite: ');
   }
   const reached = systems.hasNoSchema ? 'no schema' : tour === undefined ? 'no answer' : 'answers';
   const visits = [...(tour?.visits.values() ?? [])];

@@ -288,6 +288,6 @@ function lacksRows({ sqlErrors, visits }: Boot): boolean {
 export function lacksTables(boot: Boot): boolean {
   return (
     boot.tables?.isEmpty ||
-    /(?<!of )relation \\?"[^"]+" does not exist/.test([complaintOf(boot), ...boot.sqlErrors].join())
+    /no such table|(?<!of )relation \\?"[^"]+" does not exist/.test([complaintOf(boot), ...boot.sqlErrors].join())
   );
 }

@@ -62,7 +62,7 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
   let tried = mayTry ? await tryOut(answers, theirs, wantsJourney, files, tell) : untried;
   const { setup, entries } = tried;
   // Without a database, an invariant needs a client that prints what the service has confirmed.
-  const hasClient = isOurs && Object.keys(setup.servers).every((kind) => kind === 'mail');
+  const hasClient = isOurs && setup.sqlite === undefined && Object.keys(setup.servers).every((kind) => kind === 'mail');
   const texts = new Map([[config, configText(setup, hasClient)]]);
   if (hasJourney) texts.set(JOURNEY, journeyText(entries, tried.seen?.values ?? new Map(), setup.port));
   for (const [path, text] of texts)
@@ -184,6 +184,9 @@ function foundOf({ runner, tooling }: Answers, { setup, seen }: Tried): InitRepo
     postgres: servers.postgres
       ? `yes, schema from ${migrations.map(nameOfMigration).join(' and ') || 'nowhere'}`
       : 'no',
+    ...(setup.sqlite && {
+      sqlite: `${setup.sqlite.file ?? 'yes'}, schema from ${migrations.map(nameOfMigration).join(' and ') || 'the service itself'}`,
+    }),
     redis: servers.redis ? 'yes' : 'no',
     ...(servers.mongodb && { mongodb: 'yes' }),
     requests: seen?.source ?? 'the service was not asked for its routes',

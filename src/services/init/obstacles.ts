@@ -8,6 +8,7 @@ import type { Entry } from './journey-text.ts';
 import { mongoClientOf } from './mongodb.ts';
 import { prismaSchemaAdvice } from './prisma.ts';
 import { isFile, Package } from './project.ts';
+import { missingSqlite } from './sqlite.ts';
 import { unsupportedStores } from './stores.ts';
 import { CONFIG, JOURNEY } from './templates.ts';
 
@@ -17,7 +18,7 @@ const some = (names: readonly string[]): string =>
   `${names.slice(0, 8).join(', ')}${names.length > 8 ? ` and ${names.length - 8} more` : ''}`;
 
 /** Without these, a boot would show nothing new. */
-export function blockersOf({ own, tooling, service }: Answers): string[] {
+export function blockersOf({ own, tooling, service, sqlite }: Answers): string[] {
   if (existsSync(`${tooling.installIn}/.pnp.cjs`))
     return ["Yarn's Plug'n'Play is not supported. Set `nodeLinker: node-modules` in .yarnrc.yml and install again."];
   const absent = Object.keys(own.manifest.dependencies ?? {}).filter((name) => own.installed(name) === undefined);
@@ -28,6 +29,7 @@ export function blockersOf({ own, tooling, service }: Answers): string[] {
     ...(absent.length > 0
       ? [`These dependencies are not installed: ${some(absent)}. Run ${tooling.manager} install.`]
       : []),
+    ...(sqlite === undefined ? [] : missingSqlite(own)),
     ...(isFile(service.entry)
       ? []
       : [`The service's source needs Babel, and ${service.entry} is not built. Run ${tooling.manager} run build.`]),

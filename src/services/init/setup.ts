@@ -38,6 +38,7 @@ export interface Setup {
   readonly port: number;
   readonly listensLocally: boolean;
   readonly servers: Readonly<Partial<Record<ServerKind, Place>>>;
+  readonly sqlite: Answers['sqlite'];
   /** What makes the schema, and then what adds the first rows. */
   readonly migrations: readonly Migrations[];
   /** Files that the programs insist on, such as `.env`. They get these texts. */
@@ -65,6 +66,7 @@ export function firstSetup(answers: Answers): Setup {
     port,
     listensLocally: false,
     servers,
+    sqlite: answers.sqlite,
     migrations,
     files: {},
     unreachable: [],
@@ -120,6 +122,7 @@ export function definitionFor(setup: Setup): SystemDefinition {
   });
   const sql = setup.migrations.flatMap((each) => ('sql' in each ? pathToFileURL(each.sql) : []));
   const migrate = setup.migrations.flatMap((each) => ('sql' in each ? [] : program(each, [db ?? mongo])));
+  const sqlite = setup.sqlite && { migrate, ...(setup.sqlite.file && { file: setup.sqlite.file, setup: sql }) };
   return {
     name: setup.name,
     services: {
@@ -127,7 +130,7 @@ export function definitionFor(setup: Setup): SystemDefinition {
       ...(cache && { [cache.host]: redis({ persist: 'everysec', ...portOption('redis', cache) }) }),
       ...(mongo && { [mongo.host]: mongodb({ migrate: db ? [] : migrate, ...portOption('mongodb', mongo) }) }),
       ...(mail && { [mail.host]: smtp(portOption('mail', mail)) }),
-      [SERVICE]: program(setup.service, [db, cache, mongo, mail, ...setup.answering]),
+      [SERVICE]: { ...program(setup.service, [db, cache, mongo, mail, ...setup.answering]), ...(sqlite && { sqlite }) },
     },
     outside: Object.fromEntries([
       ...setup.unreachable.map((host) => [host, unreachable()]),
@@ -144,7 +147,12 @@ const when = (condition: unknown, ...texts: string[]): string[] => (condition ? 
 const pairs = (entries: readonly (readonly [string | number, string])[]): string[] =>
   entries.map(([name, value]) => `${key(String(name))}: ${quoted(value)}`);
 
-function programText(setup: Setup, launch: Launch, places: readonly (Place | undefined)[]): string {
+function programText(
+  setup: Setup,
+  launch: Launch,
+  places: readonly (Place | undefined)[],
+  more: readonly string[] = [],
+): string {
   const [own, local] = [pairs(ownVariables(setup, launch)), pairs(forwards(places))];
   const files = pairs(Object.entries(setup.files));
   return object([
@@ -154,6 +162,7 @@ function programText(setup: Setup, launch: Launch, places: readonly (Place | und
     own.length === 0 ? 'env' : `env: ${object(['...env', ...own])}`,
     ...when(local.length, `localhost: ${object(local)}`),
     ...when(files.length, `files: ${object(files)}`),
+    ...more,
   ]);
 }
 
@@ -164,6 +173,8 @@ function serviceLines(setup: Setup): string[] {
   const sql = when(scripts.length, `setup: ${scripts.length > 1 ? `[${scripts.join(', ')}]` : scripts[0]}`);
   const programs = setup.migrations.flatMap((each) => ('sql' in each ? [] : programText(setup, each, [db ?? mongo])));
   const migrate = programs.length > 1 ? `[\n${programs.map((each) => `      ${each},\n`).join('')}    ]` : programs[0];
+  const database = when(setup.sqlite?.file, `file: ${quoted(setup.sqlite?.file ?? '')}`);
+  const sqlite = object([...database, ...sql, ...when(migrate, `migrate: ${migrate}`)]);
   return [
     ...(db
       ? [
@@ -177,7 +188,7 @@ function serviceLines(setup: Setup): string[] {
         ]
       : []),
     ...(mail ? [`${key(mail.host)}: smtp(${object(port('mail', mail))}),`] : []),
-    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mongo, mail, ...setup.answering])},`,
+    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mongo, mail, ...setup.answering], when(setup.sqlite && sqlite, `sqlite: ${sqlite}`))},`,
   ];
 }
 

@@ -38,7 +38,6 @@ const REDIS = [
 ];
 const NOT_SIMULATED: Readonly<Record<string, readonly string[]>> = {
   MySQL: ['mysql', 'mysql2', 'mariadb'],
-  SQLite: ['sqlite3', 'better-sqlite3', '@libsql/client'],
   'SQL Server': ['mssql', 'tedious'],
   "Neon's proxy": ['@neondatabase/serverless', '@vercel/postgres'],
   "Upstash's HTTP API": ['@upstash/redis'],
@@ -71,7 +70,8 @@ export function unsupportedStores({ manifest }: Package): string[] {
 
 /** Whether the package is the client of a store. No stand-in can replace one. */
 export const isStoreClient = (name: string): boolean =>
-  /prisma|libsql|^mongo(db|ose)$/.test(name) || Object.values(NOT_SIMULATED).some((clients) => clients.includes(name));
+  /prisma|sqlite|libsql|^mongo(db|ose)$/.test(name) ||
+  Object.values(NOT_SIMULATED).some((clients) => clients.includes(name));
 
 const MIGRATION_SCRIPTS =
   /^(\w+[:-])?(run[:-])?migrat(e|ions?)([:-](up|run|latest|deploy|db|all|apply|dev|prod))*$|^(db[:-](init|setup|up|latest|sync)|(init|setup)[:-]db|bootstrap)$/;

@@ -8,3 +8,6 @@ export function requireBuild({ project }: Image): Build {
   if (build !== null) return build;
   throw new UserError('sqlite: the WebAssembly build of SQLite is not installed', `run ${INSTALL}`);
 }
+
+/** Undefined if the project in this folder has the build. */
+export const commandToInstall = (root: string): string | undefined => (buildFor(root) === null ? INSTALL : undefined);

@@ -58,3 +58,17 @@ describe('record', () => {
     },
   );
 });
+
+describe('init', () => {
+  it('finds the database and its schema, and writes a journey that changes it', () => {
+    const openapi = JSON.stringify({ openapi: '3.0.0', paths: { '/accounts': { post: {} } } });
+    const { firedrill, read } = project('better-sqlite3', { 'openapi.json': openapi });
+    const report = firedrill('init', '--json', '--yes');
+    expect(report).toMatchObject({
+      firstRun: 'passed',
+      writes: ['POST /accounts'],
+      missing: [expect.stringMatching(/stood in/)],
+    });
+    expect(read('firedrill.config.ts')).toContain("sqlite: { file: 'wallet.db', setup: file('./schema.sql') }");
+  });
+});
