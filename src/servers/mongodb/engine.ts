@@ -289,13 +289,13 @@ export class Engine {
       if (!isIdle) collections.changedSchema(!name.startsWith('create'));
     }
     if (transaction?.isOpen) {
-      for (const each of [...namespacesOf(command).reads, `${command.get('$db')}.${collectionOf(command)}`])
-        transaction.touched.add(each);
+      const own = isEnding(name) ? [] : [`${command.get('$db')}.${collectionOf(command)}`];
+      for (const each of [...namespacesOf(command).reads, ...own]) transaction.touched.add(each);
       for (const each of writes) transaction.written.add(each);
       transaction.lastWrite = change || transaction.lastWrite;
       if (!isFailed && !isEnding(name)) return '';
       // Nearly every error aborts a transaction. After the rare other ones this does it, so that no lock stays unknown.
-      if (isFailed) this.abort(transaction);
+      if (isFailed && reply.get('codeName') !== 'WriteConflict') this.abort(transaction);
       else this.close(transaction);
       if (isFailed || name === 'abortTransaction') return '';
       for (const each of transaction.written) collections.wrote(each);
