@@ -108,7 +108,7 @@ it('finds nothing in the corrected service, whose seeds replay in any order', as
   expect(hashes[0]).not.toBe(hashes[1]);
 });
 
-it('init takes the variable from the schema, and says how to get the tables where there are no migrations', () => {
+it('init takes the variable from the schema, and the tables too where there are no migrations', () => {
   const folder = prismaProject(RELEASES[0]!);
   const firedrill = join(folder, 'node_modules/firedrill');
   mkdirSync(firedrill, { recursive: true });
@@ -119,13 +119,10 @@ it('init takes the variable from the schema, and says how to get the tables wher
   );
   symlinkSync(join(import.meta.dirname, '../../node_modules/express'), join(folder, 'node_modules/express'));
   const server = `const prisma = new (require('@prisma/client').PrismaClient)();
-    const order = async (_, response) => response.json(await prisma.order.create({ data: { productId: 1 } }));
-    require('express')().post('/orders', order).listen(3000)`;
+    const add = async (_, response) => response.json(await prisma.sample.create({ data: { moods: ['GLAD'] } }));
+    require('express')().post('/samples', add).listen(3000)`;
   writeFileSync(join(folder, 'shop.cjs'), server);
-  const init = () => firedrillIn(folder, 'init', '--ci', 'none').out;
-  const tables = readFileSync(join(folder, 'prisma/migrations/0001_init/migration.sql'));
   rmSync(join(folder, 'prisma/migrations'), { recursive: true });
-  expect(init()).toContain('--to-schema-datamodel prisma/schema.prisma --script > prisma/schema.sql');
-  writeFileSync(join(folder, 'prisma/schema.sql'), tables);
-  expect(init()).toMatch(/These routes changed data: POST \/orders/);
+  expect(firedrillIn(folder, 'init', '--ci', 'none').out).toMatch(/These routes changed data: POST \/samples/);
+  expect(readFileSync(join(folder, 'firedrill.config.ts'), 'utf8')).toContain("setup: file('./firedrill.prisma.sql')");
 });

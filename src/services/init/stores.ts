@@ -5,8 +5,10 @@ import { readText } from '../../plan/input/text.ts';
 import { type Generated, tablesFromDrizzle, tablesFromModels } from './companions.ts';
 import { type Compose, POSTGRES_IMAGE } from './environment.ts';
 import { CREATES_TABLE, looseSchema } from './loose-sql.ts';
+import { tablesFromPrisma } from './prisma.ts';
 import type { Package } from './project.ts';
 import { ANY_PROGRAM, binOf, type Launch, launchesOf } from './scripts.ts';
+import { startsOnSqlite } from './sqlite.ts';
 
 /** SQL in a file or folder, or a program. */
 export type Migrations = ({ readonly sql: string } | Launch) & { readonly generated?: Generated };
@@ -52,8 +54,10 @@ export function storesOf(own: Package, compose: Compose, declared: Readonly<Reco
     compose.images.some((each) => image.test(each)) ||
     Object.values(declared).some((each) => url.test(each));
   const isPrisma = own.find('**/*.prisma').some((file) => /provider\s*=\s*"postgres/.test(readText(file, 'schema')));
+  // A client alone does not ask for PostgreSQL if the service starts on a file of SQLite.
+  const clients = startsOnSqlite(own, declared) ? [] : POSTGRES;
   return {
-    postgres: isPrisma || has(POSTGRES, POSTGRES_IMAGE, /^(postgres(ql)?(:|$)|pg$|5432$)/),
+    postgres: isPrisma || has(clients, POSTGRES_IMAGE, /^(postgres(ql)?(:|$)|pg$|5432$)/),
     redis: has(REDIS, /redis|valkey/, /^rediss?:/),
   };
 }
@@ -101,6 +105,7 @@ export function migrationsOf(own: Package, compose: Compose): Migrations[] {
   const schema = own.find('**/{schema,*[-_.]schema,init,structure,database,db,tables,create*}.sql');
   const all = [
     ...(isGenerated ? plain : []),
+    ...(plain.length + mounted.length + schema.length === 0 ? tablesFromPrisma(own) : []),
     ...scriptedMigrations(own),
     ...migrationPrograms(own).map(migrationsAt),
     ...plain,
@@ -116,7 +121,8 @@ export function lastResortsOf(own: Package, service: Launch): Migrations[] {
     .filter(([file, text]) => CREATES_TABLE.test(text) && file !== service.entry && !/migrations\//.test(file))
     .filter(([file]) => !isImported(own, file))
     .map(([file]) => migrationsAt(file));
-  return [...programs.slice(0, 2), ...looseSchema(own), ...tablesFromModels(own, service), ...tablesFromDrizzle(own)];
+  const models = [...tablesFromModels(own, service), ...tablesFromDrizzle(own)];
+  return [...tablesFromPrisma(own), ...programs.slice(0, 2), ...looseSchema(own), ...models];
 }
 
 function scriptedMigrations(own: Package): Launch[] {
