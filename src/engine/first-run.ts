@@ -7,6 +7,7 @@ export interface FirstRun extends Pick<RunResult, 'reached' | 'acknowledged'> {
   readonly remedy: string;
   /** It did no work and has no failure that is worth showing, so no seed needs to run. */
   readonly isFutile: boolean;
+  readonly hasFailed: boolean;
   /** Its failed requests, rejected statements and printed errors, a line each. */
   readonly errors: readonly string[];
 }

@@ -1,6 +1,6 @@
 import { type Guest, type ProcessHost, SqliteProcess, type Started } from '../sqlite/process.ts';
 import type { WalIndex } from '../sqlite/wal-index.ts';
-import { buildFor, INSTALL } from '../sqlite/wasm.ts';
+import { type Build, buildFor, INSTALL } from '../sqlite/wasm.ts';
 import { HOME, type Syscalls } from '../syscalls.ts';
 import type { Facilities } from './facilities.ts';
 import type { Owner } from './owner.ts';
@@ -15,15 +15,17 @@ export function indexesOf(host: Facilities): Map<number, WalIndex> {
   return shared.get(host)!;
 }
 
+export const buildOf = ({ image }: Unit): Build | null => buildFor(image.project.mounts.real(HOME)!);
+
 /** Gives a process its own SQLite, on the files, threads and clock of its host. */
 export function startSqlite(
   program: Syscalls & Owner,
   host: Facilities,
-  { image }: Unit,
+  unit: Unit,
   pool: Pool,
   guest: Guest,
 ): Started {
-  const build = buildFor(image.project.mounts.real(HOME)!);
+  const build = buildOf(unit);
   if (build === null) return { install: INSTALL };
   let contests = 0;
   const offered: ProcessHost = {

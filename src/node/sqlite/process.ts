@@ -142,7 +142,12 @@ export class SqliteProcess implements Observer {
     if (attempt !== null) attempt.job.last = execution;
     const lack =
       isError(execution.code) && LACKS.find(([error, sql]) => error.test(message) && sql.test(execution.sql));
-    if (lack) this.guest.lacks(lack[2]);
+    if (lack) {
+      // By these words a program that dies of the error is known to be without fault.
+      const { failure } = execution.connection;
+      execution.connection.failure = { ...failure, message: `${message} (${lack[2]} is not simulated)` };
+      this.guest.lacks(lack[2]);
+    }
     this.watcher.ended(execution, attempt?.job);
   }
 

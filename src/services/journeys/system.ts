@@ -101,6 +101,7 @@ function firstRunOf(systems: ReadonlyMap<Journey, System>): FirstRun {
     noWork,
     remedy,
     isFutile,
+    hasFailed: runs.some((run) => run.hasFailed),
     errors: runs.flatMap(({ file, errors }) => errors.map((line) => (runs.length > 1 ? `${file}: ${line}` : line))),
     reached: [...reached],
     acknowledged: runs.reduce((sum, run) => sum + run.acknowledged, 0),

@@ -31,6 +31,7 @@ import { type Compile, databasesOf, withJourneyData } from '../sqlite/prepare.ts
 import { withCallFaults } from './call-faults.ts';
 import { withColdReplays } from './cold-replays.ts';
 import type { Entry, Program, SystemDefinition } from './definition.ts';
+import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
 import { givenFiles } from './files.ts';
 import { episodesFor } from './repeating.ts';
@@ -156,7 +157,7 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
     hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade].flatMap((each) => each?.code.scripts() ?? []));
   const shown = { baseline: first!.baseline, passages };
   const faulty = withServers(
-    withBootSettings({ ...withSources(system, hosts), scripts, faults: PROGRAM_FAULTS }),
+    withBootSettings({ ...withSources(system, hosts), scripts, faults: PROGRAM_FAULTS, settings: NOTHING_WITHHELD }),
     definition,
     servers,
     shown,
@@ -175,11 +176,19 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
 }
 
 /** `beforeRuns` gets the compiled programs before any has run. */
-export async function preparePrograms(
+export function preparePrograms(
   name: string,
   given: SystemDefinition,
   beforeRuns?: (parts: Parts) => void,
 ): Promise<System> {
+  return orFallingBack(
+    () => prepare(name, given, beforeRuns),
+    (reason) => prepare(name, definitionWithout(given, reason), beforeRuns),
+    ({ firstRun }) => firstRun?.noWork === '' && !firstRun.hasFailed,
+  );
+}
+
+async function prepare(name: string, given: SystemDefinition, beforeRuns?: (parts: Parts) => void): Promise<System> {
   if (given?.journeys !== undefined) checkForm('defineSystem', z.looseObject(OF_JOURNEYS).partial(), given);
   const journeys = readJourneys((given?.journeys ?? []).map(pathOf));
   const parts = await partsFor(name, given, journeys.length > 0);

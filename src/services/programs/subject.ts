@@ -28,6 +28,7 @@ import { SqliteRun } from '../sqlite/run.ts';
 import type { ProgramHosts } from '../work/meter.ts';
 import { Crashes } from './crashes.ts';
 import type { Program, SystemDefinition } from './definition.ts';
+import { Fallbacks } from './fallbacks.ts';
 import { ProgramFaults } from './faults.ts';
 import { besideEntry, type GivenFile } from './files.ts';
 import { watchPackets } from './packets.ts';
@@ -56,6 +57,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   private readonly isFirstRun: boolean;
   readonly faults: ProgramFaults;
   readonly sqlite: SqliteRun;
+  readonly fallbacks: Fallbacks;
   private readonly isStrict: boolean;
   private readonly placed: readonly PlacedServer[];
   protected readonly uses = new UnsupportedUses();
@@ -89,6 +91,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     this.faults = new ProgramFaults(engine, definition.writeBack ?? true);
     Object.assign(this.surface, { own: this.faults });
     this.isStrict = definition.unsupported === 'error';
+    this.fallbacks = new Fallbacks(definition, engine.plan);
     this.crashes = new Crashes(engine, definition);
     this.isFirstRun = baseline === null;
     this.upgradeUs =
@@ -193,6 +196,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       return ending;
     } catch (error) {
       if (isNoSpace(error)) requireSpace(error);
+      this.fallbacks.failed(error);
       throw error;
     } finally {
       this.haltPrograms();

@@ -5,6 +5,7 @@ import type { Finding, RunResult } from '../../plan/result.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { explanation } from '../../report/findings.ts';
 import type { DefinedSystem } from '../definition.ts';
+import { orFallingBack, planWithout } from '../programs/fallbacks.ts';
 import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import type { Replayed } from '../results.ts';
 import { branchOf, isStemSeed, stemSeedOf } from './branches.ts';
@@ -38,9 +39,15 @@ async function planOf(system: System, seed: number): Promise<RunPlan> {
 
 /** Clients that draw their own pauses may be done before the first fault. Then the seed runs again, with earlier ones. */
 async function seedBy<Run extends WorkedOutcome>(system: System, seed: number, runOf: (plan: RunPlan) => Promise<Run>) {
-  let run = await runOf(await planOf(system, seed));
+  const attempt = (plan: RunPlan): Promise<Run> =>
+    orFallingBack(
+      () => runOf(plan),
+      (reason) => runOf(planWithout(plan, reason)),
+      ({ result }) => result.verdict !== 'failed',
+    );
+  let run = await attempt(await planOf(system, seed));
   const { reason, plan } = run.result;
-  if (reason === 'vacuous') run = await runOf(hastened(plan, run.worked));
+  if (reason === 'vacuous') run = await attempt(hastened(plan, run.worked));
   if (isStemSeed(seed)) stems.set(system, run.result);
   return run;
 }

@@ -62,6 +62,7 @@ export function judgedFirstRun(
     noWork: lack === undefined ? '' : `in the run without faults, ${lack.cause}`,
     remedy: lack === undefined ? '' : `${lack.remedy}. If this is meant, set \`requireWork: false\``,
     isFutile: lack !== undefined && (result.verdict !== 'failed' || (lack.isSetUp && !isOfService)),
+    hasFailed: result.verdict === 'failed',
     errors: [...errors, ...ending],
     reached: result.reached,
     acknowledged: result.acknowledged,

@@ -21,6 +21,7 @@ const contexts = new WeakMap<object, Internal>();
 const optionsOf = (given: Internal): Internal => (typeof given === 'string' ? { filename: given } : { ...given });
 
 function createContext(given: unknown = {}, options: Internal = {}): object {
+  if (!life.host.isOffered()) unsupported('vm.createContext');
   const isBare = given === real().constants.DONT_CONTEXTIFY;
   const context = isBare ? make(given, options) : typeof given === 'object' && given !== null ? given : {};
   if (!contexts.has(context)) contexts.set(context, options);

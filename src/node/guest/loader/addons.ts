@@ -43,7 +43,7 @@ const goesUncaught = (calls: ReturnType<typeof surroundings>): boolean =>
   calls.every(({ mayCatch }) => !mayCatch) && calls.at(-1)?.isTopLevel !== false;
 
 /** Whether an error that is thrown here would end the program while it loads its modules. */
-function isFatalHere(): boolean {
+export function isFatalHere(): boolean {
   const imports = [...state().imports].map((stack: Loose) => (stack.calls ??= surroundings(stack)));
   return goesUncaught(surroundings(captured())) && imports.every((calls) => calls[0]?.isAwaited && goesUncaught(calls));
 }
@@ -110,7 +110,7 @@ function attemptAt(path: string): Attempt {
 /** The exports of a `.node` file. */
 export function loadAddon(path: string): unknown {
   const attempt = attemptAt(path);
-  if (isFatalHere()) return standIn(attempt);
+  if (isFatalHere() && life.host.isOffered()) return standIn(attempt);
   state().failures.push(attempt);
   return unsupported(attempt.what);
 }
@@ -132,7 +132,7 @@ export function loadInstalled(module: Loose, load: () => void): void {
     // It has done without, so a later error has another cause.
     failures.length = before;
   } catch (error) {
-    if (failures.length === before || life.isOver || !isFatalHere()) throw error;
+    if (failures.length === before || life.isOver || !isFatalHere() || !life.host.isOffered()) throw error;
     module.exports = standIn(failures.splice(before)[0]!);
     module.loaded = true;
   }

@@ -161,6 +161,7 @@ class QueryEngine {
 /** What the native library exports. `config` is that of the generated client. */
 function library({ activeProvider, clientVersion, dirname }: Loose): object {
   const name = `the native query engine of Prisma ${clientVersion}`;
+  if (!life.host.isOffered()) unsupported(name);
   if (activeProvider !== 'postgresql' && activeProvider !== 'postgres') unsupported(`${name} for ${activeProvider}`);
   if (!isAtLeast(clientVersion, 5, 11)) unsupported(`${name} (releases from 5.11 on have a stand-in)`);
   const manifest = [dirname, life.folder]

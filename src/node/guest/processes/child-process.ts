@@ -140,12 +140,13 @@ export function childProcess(): object {
     name === 'fork' || (name !== 'exec' && isNode(command))
       ? true
       : (name === 'exec' || rest.some((each) => each?.shell)) && wordsOf(command) !== null;
+  const runs = (name: string, args: unknown[]): boolean => startsNode(name, args) && life.host.isOffered();
   for (const name of ['exec', 'execFile', 'fork', 'spawn']) {
     const denied = module[name];
-    module[name] = (...args: unknown[]) => (startsNode(name, args) ? nodes()[name] : denied)(...args);
+    module[name] = (...args: unknown[]) => (runs(name, args) ? nodes()[name] : denied)(...args);
     if (!name.startsWith('exec')) continue;
     const { promisify } = required('util');
-    const value = (...args: unknown[]) => promisify(startsNode(name, args) ? nodes()[name] : denied)(...args);
+    const value = (...args: unknown[]) => promisify(runs(name, args) ? nodes()[name] : denied)(...args);
     Object.defineProperty(module[name], promisify.custom, { value });
   }
   defineLazily(module, 'ChildProcess', () => required('internal/child_process').ChildProcess, true);

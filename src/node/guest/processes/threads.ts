@@ -72,6 +72,7 @@ class Worker {
 
   constructor(file: unknown, options: Internal = {}) {
     required('events').call(this);
+    if (!life.host.isOffered()) unsupported('worker_threads.Worker');
     const { processes } = life.host;
     const entry = entryOf(file, options);
     if (options.env === SHARE_ENV) unsupported('worker_threads.SHARE_ENV');

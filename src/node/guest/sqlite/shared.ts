@@ -12,6 +12,7 @@ export const statementSite = (): string => (life.host.isRecording ? originHere()
 
 /** SQLite in this process. It starts when the first database is opened. */
 export const sqlite = perLife((): SqliteProcess => {
+  if (!life.host.isOffered()) throw unsupportedError('SQLite');
   const guest: Guest = {
     folder: () => life.folder,
     site: statementSite,
