@@ -35,6 +35,7 @@ const LONG = [
   'test/services/snapshots/copies.test.ts',
   'test/servers/cached-migrations.test.ts',
   'test/services/record/record.test.ts',
+  'test/services/init/follow-ups.test.ts',
   'test/services/init/journey.test.ts',
   'test/services/sqlite/*.test.ts',
   'test/tutorial.test.ts',

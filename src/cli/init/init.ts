@@ -45,7 +45,7 @@ function nextStep({ firstRun, next }: InitReport): string {
 }
 
 function reportText(report: InitReport): string {
-  const { found, written, kept, changes, routes, firstRun, writes, missing } = report;
+  const { found, written, kept, changes, routes, firstRun, writes, missing, notes } = report;
   const played = routes.filter(({ inJourney }) => inJourney).length;
   const text = [
     ...Object.entries(found).map(([name, text]) => `${name.padEnd(9)} ${text}`),
@@ -58,6 +58,7 @@ function reportText(report: InitReport): string {
     `One seed without faults: ${firstRun}.`,
     ...(writes.length === 0 ? [] : [`These routes changed data: ${writes.join(', ')}.`]),
     ...section('Still missing:', missing),
+    ...section('Good to know:', notes),
     '',
     nextStep(report),
     '',

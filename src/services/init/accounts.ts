@@ -39,6 +39,15 @@ export function seededPasswords(own: Package): string[] {
   return [...new Set(found)].slice(0, PASSWORDS_MAX);
 }
 
+export function originsOf(own: Package, env: Variables): string[] {
+  const texts = [
+    ...Object.entries(env).flatMap(([name, value]) => (/ORIGIN|CORS|CLIENT|FRONT|WHITELIST/.test(name) ? value : [])),
+    ...[...own.sources().values()].filter((text) => /cors|origins?\b/i.test(text)),
+  ];
+  const found = texts.flatMap((text) => text.match(/\bhttps?:\/\/[\w.-]+(:\d+)?(?=$|[,'"])/g) ?? []);
+  return [...new Set([...found.slice(0, 3), 'http://localhost'])];
+}
+
 /** A service without a login leaves that to another one, and shares a secret with it. The config has that secret. */
 export function signedTokens(env: Variables): Header[] {
   const encoded = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url');

@@ -3,12 +3,12 @@ import { existsSync } from 'node:fs';
 import { isBuiltIn } from '../../engine/systems/known.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Header } from '../journeys/journey.ts';
-import { seededPasswords } from './accounts.ts';
+import { originsOf, seededPasswords } from './accounts.ts';
 import { composeOf, declaredVariables, portOf, sendsMail, serviceVariables, usedVariables } from './environment.ts';
 import { mongoVariables, needsMongo } from './mongodb.ts';
 import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
 import { comparedPaths, type RouteHints } from './routes.ts';
-import { type Launch, scriptedService, serviceOf } from './scripts.ts';
+import { type Launch, otherServicesOf, scriptedService, serviceOf } from './scripts.ts';
 import { sqliteFileOf, usesSqlite } from './sqlite.ts';
 import { lastResortsOf, type Migrations, migrationsAt, migrationsOf, seedOf, storesOf } from './stores.ts';
 
@@ -39,6 +39,8 @@ export interface Answers {
   readonly tooling: Tooling;
   readonly name: string;
   readonly service: Launch;
+  /** What is tried if that does not listen. */
+  readonly otherServices: readonly Launch[];
   readonly port: number;
   readonly postgres: boolean;
   readonly redis: boolean;
@@ -52,6 +54,8 @@ export interface Answers {
   readonly seed: Migrations | undefined;
   /** Those of the accounts that the seeds create. */
   readonly passwords: readonly string[];
+  /** The addresses of front ends that the service may insist on. */
+  readonly origins: readonly string[];
   readonly hints: RouteHints;
   readonly runner: 'vitest' | 'jest' | 'node';
   readonly ci: 'github' | 'gitlab' | 'none';
@@ -100,6 +104,7 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     tooling,
     name: nameOf(options.name, own),
     service: { ...launch, env },
+    otherServices: options.entry === undefined ? otherServicesOf(own, launch) : [],
     port,
     postgres,
     redis,
@@ -108,6 +113,7 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     sqlite,
     migrations: isFound ? usable(migrationsOf(own, compose)) : given === undefined ? programs : [migrationsAt(given)],
     lastResorts: isFound ? usable(lastResortsOf(own, launch)) : [],
+    origins: originsOf(own, env),
     passwords: seededPasswords(own),
     seed: isFound ? seedOf(own) : undefined,
     hints: hintsOf(own, options),

@@ -75,7 +75,8 @@ export class BodySearch {
   correct({ response, observed, printed }: Answer): boolean {
     const sqlErrors = observed.flatMap(({ sqlError }) => sqlError ?? []);
     const read = (text: string) => complaintsIn(text, sqlErrors, this.body, (each) => this.line.filled(each));
-    const said = read(response.body);
+    const errors = observed.flatMap(({ invalid }) => (invalid?.path.length ? invalid : []));
+    const said = read(errors.length > 0 ? JSON.stringify({ errors }) : response.body);
     const complaints =
       said.length > 0
         ? said
@@ -85,7 +86,8 @@ export class BodySearch {
               .slice(0, 3)
               .join('\n'),
           );
-    if (response.status === 409 || isConflict([response.body, ...sqlErrors].join())) return this.renew();
+    if (errors.length === 0 && (response.status === 409 || isConflict([response.body, ...sqlErrors].join())))
+      return this.renew();
     return complaints.filter(({ path, text }) => this.advance(path, text)).length > 0;
   }
 
@@ -159,11 +161,18 @@ export class BodySearch {
     const tried = this.tried.get(path.join());
     const next = values.find((each) => !tried?.has(keyOf(each)));
     if (next !== undefined) this.set(path, structuredCloneOf(next));
+    if (typeof next === 'string' && typeof now === 'string' && /pass/i.test(name)) this.repeatPassword(now, next);
     return next !== undefined;
   }
 
-  private set(path: Path, value: unknown): void {
-    this.tried.set(path.join(), (this.tried.get(path.join()) ?? new Set<string>()).add(keyOf(value)));
+  /** A password and its confirmation must stay equal. */
+  private repeatPassword(old: string, next: string): void {
+    for (const [path, value] of leavesOf(this.body))
+      if (value === old && /confirm|repeat|2$/i.test(nameOf(path))) this.set(path, next, false);
+  }
+
+  private set(path: Path, value: unknown, counts = true): void {
+    if (counts) this.tried.set(path.join(), (this.tried.get(path.join()) ?? new Set<string>()).add(keyOf(value)));
     let owner = Object(this.body);
     for (const [depth, key] of path.slice(0, -1).entries()) {
       if (typeof owner[key] !== 'object' || owner[key] === null) owner[key] = /^\d+$/.test(path[depth + 1]!) ? [] : {};

@@ -10,6 +10,7 @@ import type { JourneyRun } from '../journeys/run.ts';
 import type { Program, SystemDefinition } from '../programs/definition.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
 import { isServerPart, type ServerPart } from '../servers/definition.ts';
+import { workAt } from '../work/statements.ts';
 import type { Answers } from './answers.ts';
 import { Line } from './line.ts';
 import { type Observed, readLog } from './observed.ts';
@@ -114,15 +115,15 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
     // A request that crashes the service must not end the tour.
     const system = await systems.open({ ...definition, services, failOnCrash: 'none' });
     await system.drive((run, subject) => {
-      watched = new Watched(run, subject, host, answers.port);
+      watched = new Watched(run, subject, host, answers.port, db);
       failure = watched.awaitService();
       if (failure !== '') return;
       line = new Line(watched);
       const routes = routesOf(line, answers.hints);
       source = routes.source;
       tables = new Tables(db === undefined ? undefined : (text) => subject.realServers.queries.sql(db, text));
-      const { options, passwords } = answers;
-      tour = new Tour(line, routes, { headers: options.headers ?? [], env, mailHost, tables, passwords });
+      const { options, passwords, origins } = answers;
+      tour = new Tour(line, routes, { headers: options.headers ?? [], env, mailHost, tables, passwords, origins });
       tour.run();
     });
     failure = watched!.subject.evidence.mistake?.message || earlyEndOf(watched!.subject) || failure;
@@ -152,19 +153,25 @@ class Watched {
   listens: Observed['listens'];
   port: number;
   readonly sqlErrors: string[] = [];
+  commits: number | undefined;
   private readonly run: JourneyRun;
   private readonly host: number;
   private waits = 0;
 
-  constructor(run: JourneyRun, subject: ProgramsSubject, host: string, port: number) {
+  constructor(run: JourneyRun, subject: ProgramsSubject, host: string, port: number, db: string | undefined) {
     this.run = run;
     this.subject = subject;
     this.host = subject.evidence.machine(host).id;
     this.port = port;
     const { faults } = subject.realServers;
     const meter = faults.listener;
+    const dbId = db === undefined ? undefined : subject.evidence.machine(db).id;
+    if (db !== undefined) this.commits = 0;
     faults.listener = {
-      passes: (...args) => meter?.passes(...args),
+      passes: (at, point, what, peer) => {
+        if (at === dbId && workAt('postgres', point, what)?.changesData) this.commits!++;
+        meter?.passes(at, point, what, peer);
+      },
       rejects: (_, error) => this.sqlErrors.push(error.replace(/^\w{5} /, '')),
     };
   }

@@ -76,6 +76,16 @@ ${HOOKS[orm]}`;
   return [{ entry: service.entry, args: service.args, env: { NODE_OPTIONS: `--require ./${file}` }, generated }];
 }
 
+/** Whoever runs such a migration by hand ends it with Ctrl-C. */
+export function endedInTime(migration: Launch): Launch & { generated: Generated } {
+  const file = 'firedrill.end-migration.cjs';
+  const text = `// The migration leaves its connection open. This ends it after 20 simulated seconds.
+setTimeout(() => process.exit(), 20_000).unref();
+`;
+  const env = { ...migration.env, NODE_OPTIONS: `--require ./${file} ${migration.env['NODE_OPTIONS'] ?? ''}`.trim() };
+  return { ...migration, env, generated: { title: [migration.entry, ...migration.args].join(' '), file, text } };
+}
+
 /** It is a program, because SQL files are loaded before the migration. */
 export function rolesFrom(own: Package, insert: Statement): Launch & { generated: Generated } {
   const file = 'firedrill.roles.cjs';

@@ -100,9 +100,10 @@ function inReadme(own: Package): string {
 export function usedVariables(own: Package): string[] {
   const reads = /\b(?:env\.|env\[['"]|env: ['"]|\b(?:\w*[eE]nv\w*|get|getOrThrow)(?:<\w+>)?\(['"])([A-Z][A-Z0-9_]+)/g;
   const declared = /\b([A-Z][A-Z0-9_]+): (?:[Jj]oi|z|str|num|port|url|host)[.(]/g;
+  const inAnyCase = /\bprocess\.env\.(?!npm_|hasOwn)([a-zA-Z]\w*)/g;
   const taken = /\{([^{}]+)\}\s*=\s*process\.env\b/g;
   const names = [...own.sources().values()].flatMap((text) => [
-    ...[...text.matchAll(reads), ...text.matchAll(declared)].map(([, name]) => name!),
+    ...[...text.matchAll(reads), ...text.matchAll(declared), ...text.matchAll(inAnyCase)].map(([, name]) => name!),
     ...[...text.matchAll(taken)].flatMap(([, list]) => list!.match(/\b[A-Z][A-Z0-9_]+\b/g) ?? []),
   ]);
   return [...new Set(names)].sort();
@@ -127,7 +128,13 @@ const RULES: readonly (readonly [name: RegExp, needs: Server | '', value: string
   [/^DIALECT$/, 'postgres', 'postgres'],
   [named(`${DB}CLIENT`), 'postgres', 'pg'],
   [named(`${DB}PORT`), 'postgres', '5432', true],
-  [named(`${DB}((MIGRATION|DIRECT|ADMIN)_)?(UR[LI]|CONNECTION(_STRING)?)`), 'postgres', POSTGRES_URL],
+  [
+    named(`${DB}((MIGRATION|DIRECT|ADMIN)_)?(UR[LI]|CONN(ECT(ION)?)?(_?(STR(ING)?|UR[LI]))?)`),
+    'postgres',
+    POSTGRES_URL,
+  ],
+  [/^CONN(ECTION)?_?(STRING|UR[LI])$/, 'postgres', POSTGRES_URL],
+  [/^(USER(NAME)?|PASSWORD|DATABASE|DB)$/, 'postgres', 'postgres'],
   [named(`${DB}(USER(NAME)?|PASS(WORD)?|NAME|DB|DATABASE)(_NAME)?`), 'postgres', 'postgres'],
   [named(`${MAIL}HOST(NAME)?`), 'mail', 'mail', true],
   [named(`${MAIL}(AUTH_)?(USER(NAME)?|PASS(WORD)?)`), 'mail', 'service@example.com'],
@@ -136,12 +143,14 @@ const RULES: readonly (readonly [name: RegExp, needs: Server | '', value: string
   [/(^|_)SECRET(_KEY)?$/, '', PLACEHOLDER],
 ];
 
-const PORT_NAME = /^((APP|SERVER|HTTP|API|NODE)_)?PORT$/;
+const PORT_NAME = /^((APP(LICATION)?|SERVER|SERVICE|HTTP|API|NODE|BACKEND|EXPRESS|FASTIFY|NEST|LISTEN)_)?PORT$/;
 
 export type Wanted = Readonly<Partial<Record<Server, boolean>>> & { readonly port: number };
 
+const inCapitals = (name: string): string => name.replace(/([a-z])([A-Z])/g, '$1_$2').toUpperCase();
+
 const ruleFor = (name: string, wanted: Wanted) =>
-  RULES.find(([rule, needs]) => rule.test(name) && (needs === '' || wanted[needs]));
+  RULES.find(([rule, needs]) => rule.test(inCapitals(name)) && (needs === '' || wanted[needs]));
 
 /** Values for variables that a service turns out to need. A variable that switches something on has none. */
 const PLACEHOLDERS: readonly (readonly [name: RegExp, value: string])[] = [
@@ -151,6 +160,8 @@ const PLACEHOLDERS: readonly (readonly [name: RegExp, value: string])[] = [
   [/(_MS|SECONDS|_TTL|MAX_AGE|TIMEOUT)$/, '3600000'],
   [/EXPIR|LIFE(TIME)?$|_AGE$/, '1d'],
   [/(E?MAIL|_FROM|SENDER)$/, 'service@example.com'],
+  [/^TWILIO\w*_SID$/, 'ACplaceholder'],
+  [/(^|_)ALGO(RITHM)?$/, 'HS256'],
   [/(SECRET|KEY|TOKEN|PASS(WORD)?|PEPPER|CLIENT_?ID|_SID)(_|$)/, PLACEHOLDER],
   [/(UR[LI]|ORIGINS?|CALLBACK)$/, 'http://localhost'],
 ];
@@ -162,12 +173,13 @@ const NUMERIC = /ROUNDS?$|_COST$|_(MINUTES|HOURS|DAYS|MS|SECONDS|TTL)$|EXPIR(ES?
 export function requiredValueFor(name: string): string {
   if (/LOG\w*_LEVEL$/.test(name)) return 'info';
   if (/(^|_)(ENABLED?|SSL|SECURE|LOGGING|DEBUG|SYNC\w*)(_|$)/.test(name)) return 'false';
+  if (/REGION$/.test(name)) return 'us-east-1';
   return /(^|_)(MAX|MIN|LIMIT|SIZE|COUNT|PORT)(_|$)/.test(name) ? '1000' : 'placeholder';
 }
 
 export function placeholderFor(name: string, wanted: Wanted): string | undefined {
   if (PORT_NAME.test(name)) return String(wanted.port);
-  return ruleFor(name, wanted)?.[2] ?? PLACEHOLDERS.find(([pattern]) => pattern.test(name))?.[1];
+  return ruleFor(name, wanted)?.[2] ?? PLACEHOLDERS.find(([pattern]) => pattern.test(inCapitals(name)))?.[1];
 }
 
 /** Whether the project sends mail through a server that a variable names. */
@@ -186,11 +198,12 @@ export function serviceVariables(declared: Variables, used: readonly string[], w
     const isProse =
       /^<.*>$/.test(given) ||
       (value === POSTGRES_URL && /UR[LI]|STRING/.test(name)) ||
-      (needs === 'postgres' && /DIALECT|CLIENT/.test(name) && !/^(pg|postgres)/.test(given));
+      (needs === 'postgres' && /DIALECT|CLIENT|_TYPE/.test(name) && !/^(pg|postgres)/.test(given));
     const isUnusable = given === '' || isProse || (needs === 'postgres' && OTHER_STORE.test(given));
     if (wanted.postgres && /^postgres(ql)?:\/\//.test(given)) variables[name] = atHost(given, 'db:5432', POSTGRES_URL);
     else if (wanted.redis && /^rediss?:\/\//.test(given))
       variables[name] = `redis://cache:6379${/\/\d+$/.exec(given) ?? ''}`;
+    else if (name === 'NODE_ENV' && name in declared && !/^[a-z]+$/.test(given)) variables[name] = 'development';
     else if (PORT_NAME.test(name)) variables[name] = String(wanted.port);
     else if (value !== undefined && (always || isUnusable)) variables[name] = value;
     else if (name in declared && NUMERIC.test(name) && !/^\d/.test(given))

@@ -18,6 +18,8 @@ export interface FirstRun {
   readonly problems: readonly string[];
   /** Calls that are not simulated, and without which the programs went on. */
   readonly warnings: readonly string[];
+  /** What the simulation does not show, or does in another way than production. */
+  readonly notes: readonly string[];
   /** The routes that changed data. */
   readonly writes: readonly string[];
 }
@@ -34,9 +36,11 @@ export async function firstRun(config: string): Promise<FirstRun> {
     // With several users at once, a change of data could not be put down to one route.
     const alone = plan.settings?.['users'] === undefined ? plan : { ...plan, settings: { ...plan.settings, users: 1 } };
     const { result, subject } = await runOn(system, alone, { recording: true });
-    const lines = new UnsupportedUses().addMarked(result.reached).warning();
+    const uses = new UnsupportedUses().addMarked(result.reached);
+    const notes = uses.caveats;
+    const lines = uses.warning().slice(notes.flatMap((note) => note.split('\n')).length);
     const warnings = lines.length === 0 ? [] : [lines.join('\n')];
-    if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings };
+    if (result.verdict === 'passed') return { ...writesIn(result, hasStore), warnings, notes };
     const [finding] = result.findings;
     const host = subject.world.machine(SERVICE);
     const printed = (host === null ? [] : subject.evidence.logs(host.id))
@@ -46,14 +50,14 @@ export async function firstRun(config: string): Promise<FirstRun> {
       `The run fails even without faults: ${finding === undefined ? explanation(result) : headline(finding)}`,
       ...(printed.length > 0 ? ['The service last printed:', ...printed] : []),
     ];
-    return { verdict: 'failed', problems: [problem.join('\n')], warnings, writes: [] };
+    return { verdict: 'failed', problems: [problem.join('\n')], warnings, notes, writes: [] };
   } catch (error) {
     if (!isUserError(error)) throw error;
-    return { verdict: 'failed', problems: [error.message], warnings: [], writes: [] };
+    return { verdict: 'failed', problems: [error.message], warnings: [], notes: [], writes: [] };
   }
 }
 
-function writesIn(result: RunResult, hasStore: boolean): Omit<FirstRun, 'warnings'> {
+function writesIn(result: RunResult, hasStore: boolean): Omit<FirstRun, 'warnings' | 'notes'> {
   const { routes, servers, otherChanges } = new ExerciseSum().add(result).result();
   const succeeding = routes.filter(
     ({ route, statuses }) => !/^(GET|HEAD|OPTIONS) /.test(route) && (statuses['2xx'] ?? statuses['3xx']),

@@ -1,16 +1,22 @@
 /** What to change in the system after a boot. */
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
-import { OLDER_NODE, REMOVED_FROM_NODE, rolesFrom } from './companions.ts';
-import { PLACEHOLDER, placeholderFor, requiredValueFor } from './environment.ts';
+import { endedInTime, OLDER_NODE, REMOVED_FROM_NODE, rolesFrom } from './companions.ts';
+import { PLACEHOLDER } from './environment.ts';
 import type { Connection } from './observed.ts';
 import { isFile } from './project.ts';
-import { isMailPort, SERVERS, SERVICE, type ServerKind, type Setup } from './setup.ts';
+import { isMailPort, SERVERS, SERVICE, type ServerKind, type Setup, withEnv } from './setup.ts';
 import { isStoreClient, nameOfMigration } from './stores.ts';
+import { complaintOf, hasWrite, lacksRows, missingPrerequisites } from './symptoms.ts';
+import { madeUpKey, variableChanges } from './variables.ts';
 
 export interface Change {
-  /** A sentence about the config as it is afterwards. Each change is made only once, and this tells them apart. */
+  /** A sentence about the config as it is afterwards. Each change is made only once. */
   readonly text: string;
+  /** Tells changes with the same text apart. */
+  readonly key?: string;
+  /** Set if another failure would be no sign of progress. */
+  readonly mustAnswer?: boolean;
   apply(setup: Setup): Setup;
 }
 
@@ -22,14 +28,14 @@ export interface NeededChange extends Change {
 const TITLES = { postgres: 'PostgreSQL', redis: 'Redis', mongodb: 'MongoDB', mail: 'a mail server' } as const;
 const LOCAL = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/;
 const HOST_NAME = /^[a-z][a-z0-9.-]*$/;
+const NEVER_ENDS = /^.*(does not end|not ended|still run)/;
 const LONG_TURN_SECONDS = 120;
 /** Packages that only find and load the native addon of another. */
 const ADDON_LOADERS = /^(bindings|node-gyp-build.*|(@mapbox\/)?node-pre-gyp|require-in-the-middle|pirates)$/;
 
-const withEnv = (setup: Setup, env: Readonly<Record<string, string>>): Setup => ({
-  ...setup,
-  service: { ...setup.service, env: { ...setup.service.env, ...env } },
-});
+/** Clients of outside services, which check their credentials or their address as soon as they are set up. */
+const OUTSIDE_CLIENTS =
+  /^(firebase(-admin)?|twilio|minio|cloudinary|web-push|stripe|razorpay|resend|mailgun.*|openai|pusher|imagekit|newrelic|@(supabase|google-cloud|azure|sendgrid|vonage)\/.*)$/;
 
 const FOR_OLDER_NODE: NeededChange = {
   text: `The programs load ${OLDER_NODE}, because they use functions of node:util that Node 23 has removed.`,
@@ -39,19 +45,6 @@ const FOR_OLDER_NODE: NeededChange = {
     needsOlderNode: true,
   }),
 };
-
-/** All that is known about why the service does not work. */
-const complaintOf = ({ failure, printed, reached, visits }: Boot): string =>
-  reached === 'answers'
-    ? [
-        failure,
-        ...visits
-          .filter(({ response: { status } }) => status === 0 || status >= 500)
-          .map(({ response }) => response.error ?? response.body),
-      ].join('\n')
-    : [failure, ...printed.slice(-60)].join('\n');
-
-export const hasWrite = ({ visits }: Boot): boolean => visits.some(({ works, isWrite }) => works && isWrite);
 
 /** Changes that follow from what was seen. They are made together. */
 export function neededChanges(setup: Setup, boot: Boot, answers: Answers): NeededChange[] {
@@ -66,6 +59,17 @@ export function neededChanges(setup: Setup, boot: Boot, answers: Answers): Neede
       advice: `The programs do not start without ${name}. Give them \`files: { '${name}': '' }\`.`,
       apply: (now: Setup) => ({ ...now, files: { ...now.files, [name]: '' } }),
     })),
+    ...missingFiles(complaint),
+    ...(setup.servers.postgres === undefined ? [] : missingPrerequisites(boot)).map((statement) => ({
+      text: `The database first gets ${statement}, because the project needs it.`,
+      advice: `The database needs ${statement}. Put that first in the \`setup\` of postgres().`,
+      apply: (now: Setup) => ({ ...now, prerequisites: [...now.prerequisites, statement] }),
+    })),
+    ...KNOWN_NEEDS.filter(([error]) => error.test([complaint, ...boot.printed].join())).map(([, name, value]) => ({
+      text: `${name} is ${value}, because a package needs it.`,
+      advice: `A package needs the variable ${name}=${value}.`,
+      apply: (now: Setup) => withEnv(now, { [name]: value }),
+    })),
     ...(boot.reached === 'answers' ? [] : standInFor(boot.failure, setup)),
     ...(REMOVED_FROM_NODE.test([complaint, ...boot.printed].join()) ? [FOR_OLDER_NODE] : []),
     ...(/has not returned to the event loop/.test(boot.failure)
@@ -78,6 +82,25 @@ export function neededChanges(setup: Setup, boot: Boot, answers: Answers): Neede
         ]
       : []),
   ];
+}
+
+/** Errors of packages that a variable cures. A shell, or the tool that runs TypeScript, would have set it. */
+const KNOWN_NEEDS = [
+  [/no PostgreSQL user name specified/, 'PGUSER', 'postgres'],
+  [/autoload cannot import \w+ at .*\.ts/, 'TS_NODE_DEV', 'true'],
+] as const;
+
+/** Git mostly ignores keys and the folder of the logs. */
+function missingFiles(complaint: string): NeededChange[] {
+  const paths = [...complaint.matchAll(/ENOENT[^\n]*?open '(?:\/app\/|\.\/)?([\w/.-]+\.(?:pem|key|crt|pub|log))'/g)];
+  return paths.map(([, path]) => {
+    const isLog = path!.endsWith('.log');
+    return {
+      text: `The programs get ${isLog ? 'an empty' : 'a made-up key as'} ${path}, because they need that file.`,
+      advice: `The programs need ${path}. Give it to them under \`files\`.`,
+      apply: (now) => ({ ...now, files: { ...now.files, [path!]: isLog ? '' : madeUpKey(path!) } }),
+    };
+  });
 }
 
 /** A migration has no observer, so its connections are known only from its error. */
@@ -181,6 +204,7 @@ export function possibleChanges(setup: Setup, boot: Boot, answers: Answers): Cha
   const fromBuild = <Each extends object>(each: Each): Each =>
     'entry' in each && each.entry === entry ? { ...each, entry: built, built: undefined } : each;
   return [
+    ...migrationChanges(setup, boot),
     ...variableChanges(setup, boot, answers),
     ...when(
       isStuck && secrets.length > 0,
@@ -207,51 +231,60 @@ export function possibleChanges(setup: Setup, boot: Boot, answers: Answers): Cha
     ),
     ...(hasErrors || isStuck ? emptyAnswersFor(setup, boot) : []),
     ...when(
-      isStuck && env['NODE_ENV'] === 'production' && answers.options.env?.['NODE_ENV'] === undefined,
-      'NODE_ENV is development, because the service does not work with production.',
+      isStuck && !/^(development)?$/.test(env['NODE_ENV'] ?? '') && answers.options.env?.['NODE_ENV'] === undefined,
+      `NODE_ENV is development, because the service does not work with ${env['NODE_ENV']}.`,
       (now) => withEnv(now, { NODE_ENV: 'development' }),
     ),
+    ...(answered ? [] : [...clientStandIns(setup, boot, answers), ...otherEntries(setup, boot, answers)]),
   ];
 }
 
-/** The variables that an error names get a value, then all that the service misses, and at last the named ones get another. */
-function variableChanges(setup: Setup, boot: Boot, answers: Answers): Change[] {
-  const complaint = complaintOf(boot);
-  const wanted = { port: setup.port, ...Object.fromEntries(Object.keys(setup.servers).map((kind) => [kind, true])) };
-  const { env } = setup.service;
-  const read = boot.observed.flatMap(({ variable }) => variable ?? []);
-  const own = [...answers.unset, ...boot.observed.flatMap(({ variable, isOwn }) => (isOwn ? variable! : []))];
-  const sources = [...answers.own.sources().values()].join('\n');
-  const named = (complaint.match(/\b[A-Z][A-Z0-9]*(_[A-Z0-9]+)+\b|\b(SECRET|HOST|KEY)\b/g) ?? []).filter(
-    (name) => !/^(ERR|E|MODULE|FST)_/.test(name) && (name in env || read.includes(name) || sources.includes(name)),
-  );
-  const usualValue = (name: string): string | undefined =>
-    new RegExp(`\\b${name}\\b\\S* ===? ['"](dev|local)['"]`).exec(sources)?.[1] ?? placeholderFor(name, wanted);
-  const change = (entries: readonly (readonly [string, string | undefined])[], why: string): Change[] => {
-    const given = Object.fromEntries(
-      entries.filter(
-        ([name, value]) => value && value !== env[name] && !Object.hasOwn(answers.options.env ?? {}, name),
-      ),
-    ) as Record<string, string>;
-    const text = `These variables have made-up values, because the service ${why}: ${Object.keys(given).join(', ')}.`;
-    return Object.keys(given).length === 0 ? [] : [{ text, apply: (now) => withEnv(now, given) }];
-  };
-  const unset = (names: readonly string[]): string[] => names.filter((name) => !env[name]);
-  const mayMiss = complaint.trim() !== '' || (!hasWrite(boot) && boot.visits.some(({ works }) => !works));
+export function migrationChanges({ migrations }: Setup, boot: Boot): Change[] {
+  const last = migrations.at(-1);
+  if (last === undefined) return [];
+  if (boot.reached === 'no answer' && /\b(relation|type|constraint|column) .* already exists/.test(complaintOf(boot)))
+    return [
+      {
+        text: `${nameOfMigration(migrations[0]!)} is left out, because the service creates its tables itself.`,
+        apply: (now) => ({ ...now, migrations: [] }),
+      },
+    ];
+  if (boot.reached !== 'no schema' || 'sql' in last || last.generated || !NEVER_ENDS.test(boot.failure)) return [];
   return [
-    ...change(
-      unset(named).map((name) => [name, usualValue(name) ?? requiredValueFor(name)]),
-      'needs them',
-    ),
-    ...change(
-      unset(mayMiss ? own : []).map((name) => [name, usualValue(name)]),
-      'needs them',
-    ),
-    ...change(
-      named.filter((name) => env[name]).map((name) => [name, usualValue(name)]),
-      'rejects those of the example',
-    ),
+    {
+      text: `${nameOfMigration(last)} is ended after a while, because it leaves its connection open.`,
+      apply: (now) => ({ ...now, migrations: now.migrations.with(-1, endedInTime(last)) }),
+    },
   ];
+}
+
+/** The service dies while it sets up the client of an outside service, for which the project has no usable credentials. */
+function clientStandIns({ standIns }: Setup, boot: Boot, { own }: Answers): Change[] {
+  const stacks = [complaintOf(boot), ...boot.observed.flatMap(({ crash }) => crash ?? [])].join('\n');
+  const sources = [...own.sources().values()].join('\n');
+  const requests = new Set(
+    [...sources.matchAll(/(?:from |(?:require|import)\()['"]([^'"]+)/g)].map(([, each]) => each!),
+  );
+  return Object.keys(own.manifest.dependencies ?? {})
+    .filter((name) => OUTSIDE_CLIENTS.test(name) && !standIns.includes(name))
+    .filter((name) => stacks.includes(`node_modules/${name}/`))
+    .map((name) => ({
+      text: `The package ${name} has a stand-in that does nothing, because it rejects the made-up settings.`,
+      apply: (now) => ({
+        ...now,
+        standIns: [...now.standIns, name, ...[...requests].filter((each) => each.startsWith(`${name}/`))],
+      }),
+    }));
+}
+
+/** The start script may name a file that only exports the application, or the config of a process manager. */
+function otherEntries({ service }: Setup, { failure }: Boot, { otherServices }: Answers): Change[] {
+  if (!/exits with 0|has not listened|Cannot find module '\./.test(failure)) return [];
+  return otherServices.map((other) => ({
+    text: `The service starts from ${other.entry}, because ${service.entry} does not listen.`,
+    mustAnswer: !/exits with 0/.test(failure),
+    apply: (now) => ({ ...now, service: { ...other, env: { ...other.env, ...now.service.env } } }),
+  }));
 }
 
 /** A request that fails because it cannot reach an API, as when a registration sends a mail, may get by with an empty answer. */
@@ -270,24 +303,4 @@ function emptyAnswersFor(setup: Setup, boot: Boot): Change[] {
   });
   const text = `A stand-in answers for ${names.join(', ')} with an empty success, because requests fail without it.`;
   return added.length === 0 ? [] : [{ text, apply }];
-}
-
-/** Whether a request has failed for want of a row that no request creates, or for want of an account. */
-function lacksRows({ sqlErrors, visits }: Boot): boolean {
-  const isLoggedIn = visits.some(({ name, works }) => name === 'login' && works);
-  return (
-    sqlErrors.some((error) => /^insert or update .* violates foreign key/.test(error)) ||
-    visits.some(
-      ({ route, response }) => /^POST [^{]*$/.test(route) && /\brole\b.{0,20}not (found|exist)/i.test(response.body),
-    ) ||
-    (!isLoggedIn && visits.some(({ response }) => response.status === 401))
-  );
-}
-
-/** Whether the service has no table at all, or has asked for one that is not there. */
-export function lacksTables(boot: Boot): boolean {
-  return (
-    boot.tables?.isEmpty ||
-    /no such table|(?<!of )relation \\?"[^"]+" does not exist/.test([complaintOf(boot), ...boot.sqlErrors].join())
-  );
 }

@@ -29,6 +29,8 @@ export interface InitReport {
   /** The routes that changed data in that run. */
   readonly writes: readonly string[];
   readonly missing: readonly string[];
+  /** What the simulation does not show, or does in another way than production. */
+  readonly notes: readonly string[];
   /** The command that comes next. */
   readonly next: string;
 }
@@ -96,6 +98,7 @@ export async function initialise(given: InitOptions, ask: Ask, tell: Tell): Prom
     firstRun: verdict,
     writes: run?.writes ?? [],
     missing,
+    notes: run?.notes ?? [],
     next: nextCommand(answers, verdict),
   };
 }

@@ -18,6 +18,8 @@ export interface Answer {
   readonly response: HttpResponse;
   readonly observed: readonly Observed[];
   readonly printed: readonly string[];
+  /** False if PostgreSQL has committed nothing meanwhile. */
+  readonly mayHaveWritten: boolean;
 }
 
 /** What a line needs of the run. */
@@ -27,6 +29,8 @@ export interface Service {
   logs(): readonly string[];
   /** The errors with which PostgreSQL has answered so far. */
   readonly sqlErrors: readonly string[];
+  /** How often PostgreSQL has committed a change; undefined if the system has none. */
+  readonly commits: number | undefined;
   unixMs(): number;
 }
 
@@ -64,7 +68,7 @@ export class Line {
       ...(cookies === '' ? [] : [['Cookie', cookies] as const]),
       ...(body === '' || echo.length > ECHO_LENGTH_MAX ? [] : [['x-firedrill-body', echo] as const]),
     ];
-    const [before, errorsBefore] = [service.logs().length, service.sqlErrors.length];
+    const [before, errorsBefore, commits] = [service.logs().length, service.sqlErrors.length, service.commits];
     const request = { method: draft.method, url: url.href, headers, body: Buffer.from(body), followsRedirects: false };
     const response = service.ask(request);
     this.sent++;
@@ -72,7 +76,8 @@ export class Line {
     const { observed, printed } = readLog(service.logs().slice(before));
     // The observer has the details of an error, but only for the driver `pg`.
     const errors = observed.some(({ sqlError }) => sqlError) ? [] : service.sqlErrors.slice(errorsBefore);
-    return { response, observed: [...observed, ...errors.map((sqlError) => ({ sqlError }))], printed };
+    const mayHaveWritten = commits === undefined || commits !== service.commits;
+    return { response, observed: [...observed, ...errors.map((sqlError) => ({ sqlError }))], printed, mayHaveWritten };
   }
 
   filled(text: string): string {

@@ -33,6 +33,8 @@ export interface Observed {
   readonly crash?: string;
   readonly exits?: number;
   readonly sqlError?: string;
+  /** What a validator has found wrong. */
+  readonly invalid?: { readonly path: readonly string[]; readonly message: string };
   /** The body of the request was parsed as JSON. */
   readonly parsed?: true;
   /** A header that was read from the request and is not there. */

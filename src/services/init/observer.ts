@@ -165,6 +165,31 @@ function watchPg({ prototype }: Loose): void {
   );
 }
 
+/** These two validators copy a body before they read it, and a service may keep their complaints to itself. */
+function watchJoi(errors: Loose): void {
+  watch(errors, 'process', (_, __, error) => {
+    for (const { path, message } of error?.details ?? [])
+      if (!/^(query|params|headers)$/.test(path[0])) report({ invalid: { path: path.map(String), message } });
+  });
+}
+
+function watchClassValidator({ Validator }: Loose): void {
+  const note = (errors: Loose[], around: string[]): void => {
+    for (const { property, constraints = {}, children = [] } of errors.filter((each) => each.property)) {
+      const path = [...around, property];
+      for (const [rule, text] of Object.entries(constraints))
+        report({ invalid: { path, message: `${text}; it must be ${rule.replace(/^is/, '')}` } });
+      note(children, path);
+    }
+  };
+  watch(Validator.prototype, 'coreValidate', (_, __, result) =>
+    result.then(
+      (errors: Loose) => note(errors, []),
+      () => {},
+    ),
+  );
+}
+
 const PACKAGES: readonly (readonly [file: RegExp, watch: (exported: Loose) => void])[] = [
   [/\/express\/lib\/express\.js$/, watchExpress],
   [/\/(@koa\/router|koa-router)\/(lib\/router|dist\/index)\.c?js$/, watchKoaRouter],
@@ -172,6 +197,8 @@ const PACKAGES: readonly (readonly [file: RegExp, watch: (exported: Loose) => vo
   [/\/@hapi\/hapi\/lib\/index\.js$/, watchHapi],
   [/\/find-my-way\/index\.js$/, watchFindMyWay],
   [/\/pg\/lib\/client\.js$/, watchPg],
+  [/\/joi\/lib\/errors\.js$/, watchJoi],
+  [/\/class-validator\/cjs\/validation\/Validator\.js$/, watchClassValidator],
 ];
 
 watch(Object(Module)._extensions, '.js', (_, [module, file]) =>

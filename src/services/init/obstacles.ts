@@ -3,13 +3,14 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
-import { connectionsOf, hasWrite, lacksTables } from './follow-ups.ts';
+import { connectionsOf } from './follow-ups.ts';
 import type { Entry } from './journey-text.ts';
 import { mongoClientOf } from './mongodb.ts';
 import { prismaSchemaAdvice } from './prisma.ts';
 import { isFile, Package } from './project.ts';
 import { missingSqlite } from './sqlite.ts';
 import { unsupportedStores } from './stores.ts';
+import { hasWrite, lacksTables } from './symptoms.ts';
 import { CONFIG, JOURNEY } from './templates.ts';
 
 const LOG_LINES = 8;

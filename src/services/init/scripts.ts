@@ -23,6 +23,7 @@ const WRAPPERS = /^(cross-env|npx|exec|env|dotenv|dotenvx|env-cmd|--)$/;
 /** Options whose value is a file, but not the program. */
 const VALUED =
   /^(-r|--require|--import|--loader|-w|--watch-path|--ignore|--env-file|--config|-P|--project|--tsconfig)$/;
+const LISTENS = /\blisten\s*\(|\bserve\s*\(/;
 const EXTENSIONS = ['', '.ts', '.js', '.mjs', '.cjs', '/index.ts', '/index.js'];
 const USUAL_ENTRIES = ['src/main', 'src/server', 'src/index', 'server', 'index', 'bin/www', 'src/app', 'app'];
 
@@ -156,11 +157,23 @@ export function scriptedService(own: Package, commands: Commands = /^fastify$/):
   return names.flatMap((name) => launchesOf(own, scripts[name] ?? '', commands).findLast(isService) ?? [])[0];
 }
 
-/** The same, or else the deployed one, the first file with a usual name that listens, or a dependency's command. */
+/** Other files that may start the service: those of all scripts, and those that listen. */
+export function otherServicesOf(own: Package, chosen: Launch): Launch[] {
+  const listening = [...own.sources()].filter(([, text]) => LISTENS.test(text)).map(([entry]) => entry);
+  const scripted = Object.values(own.manifest.scripts ?? {})
+    .flatMap((script) => launchesOf(own, script, /^fastify$/))
+    .filter(({ entry }) => listening.includes(entry));
+  const all = [...scripted, ...listening.map((entry) => ({ entry, args: [], env: {} }))];
+  return all
+    .filter(({ entry }, at) => entry !== chosen.entry && all.findIndex((each) => each.entry === entry) === at)
+    .slice(0, 2);
+}
+
+/** The same as `scriptedService`, or else the deployed one, the first file with a usual name that listens, or a dependency's command. */
 export function serviceOf(own: Package): Launch | undefined {
   const usual = [own.manifest.main ?? 'index', ...USUAL_ENTRIES]
     .map((name) => programOf(own, name))
-    .find((each) => each !== undefined && /\blisten\s*\(|\bserve\s*\(/.test(own.sources().get(each.entry) ?? ''));
+    .find((each) => each !== undefined && LISTENS.test(own.sources().get(each.entry) ?? ''));
   return (
     scriptedService(own) ??
     deployedService(own) ??

@@ -2,10 +2,12 @@
 import type { SystemDefinition } from '../programs/definition.ts';
 import type { Answers } from './answers.ts';
 import { type Boot, boot, type Systems } from './boot.ts';
-import { type Change, hasWrite, lacksTables, neededChanges, possibleChanges } from './follow-ups.ts';
+import { type Change, migrationChanges, neededChanges, possibleChanges } from './follow-ups.ts';
 import { notGenerated } from './obstacles.ts';
 import { firstSetup, type Setup } from './setup.ts';
 import { nameOfMigration } from './stores.ts';
+import { complaintOf, hasWrite, lacksColumns, lacksTables } from './symptoms.ts';
+import { withJoinedVariables } from './variables.ts';
 
 export interface Settled {
   readonly setup: Setup;
@@ -19,19 +21,25 @@ export interface Settled {
 
 type State = Omit<Settled, 'obstacles'>;
 
-const BOOTS_MAX = 16;
+const BOOTS_MAX = 40;
 const STAGES = ['no schema', 'no answer', 'answers'];
 
 /** A boot that fails for another reason has got past the first one. */
-function isFurther(next: Boot, last: Boot): boolean {
+function isFurther(next: Boot, last: Boot, { mustAnswer }: Change): boolean {
   const step = STAGES.indexOf(next.reached) - STAGES.indexOf(last.reached);
+  if (step !== 0 || mustAnswer) return step > 0;
+  const plain = (text: string): string => text.replace(/\w*\d\w*/g, '');
+  if (next.reached !== 'answers') {
+    const reason = ({ failure, printed }: Boot): string => plain([failure, ...printed.slice(-10)].join());
+    return reason(next) !== reason(last);
+  }
+  if (hasWrite(next) !== hasWrite(last)) return hasWrite(next);
   const working = ({ visits }: Boot): number => visits.filter(({ works }) => works).length;
-  const reason = ({ failure, printed }: Boot): string => [failure, ...printed.slice(-10)].join().replace(/\d+/g, '');
-  return (
-    step > 0 ||
-    (step === 0 && (next.reached === 'answers' ? working(next) > working(last) : reason(next) !== reason(last)))
-  );
+  const gain = working(next) - working(last);
+  return gain > 0 || (gain === 0 && !hasWrite(last) && plain(complaintOf(next)) !== plain(complaintOf(last)));
 }
+
+const keyOf = ({ key, text }: Change): string => key ?? text;
 
 export async function settle(
   answers: Answers,
@@ -39,37 +47,49 @@ export async function settle(
   definitionFor: (setup: Setup) => SystemDefinition,
   tell: (line: string) => void,
 ): Promise<Settled> {
-  const tried = new Set<string>();
   let boots = 0;
+  /** Makes the changes, and then all that follow from the boots. */
   const after = async (state: Omit<State, 'boot'>, changes: readonly Change[]): Promise<State> => {
     const setup = changes.reduce((each, { apply }) => apply(each), state.setup);
-    for (const { text } of changes) tried.add(text);
     if (setup.turnSeconds !== undefined) process.env['FIREDRILL_TURN_SECONDS'] ??= String(setup.turnSeconds);
     tell(`boot ${++boots} of the simulated service ...`);
     const texts = [...state.changes, ...changes.map(({ text }) => text)];
-    return { setup, changes: texts, boot: await boot(systems, definitionFor(setup), answers) };
+    const next = { setup, changes: texts, boot: await boot(systems, definitionFor(setup), answers) };
+    const needed = new Map(neededChanges(setup, next.boot, answers).map((each) => [each.text, each]));
+    for (const text of texts) needed.delete(text);
+    return needed.size > 0 && boots < BOOTS_MAX ? after(next, [...needed.values()]) : next;
   };
-  const untried = (changes: readonly Change[]): Change[] =>
-    [...new Map(changes.map((each) => [each.text, each])).values()].filter(({ text }) => !tried.has(text));
   const others = [...answers.migrations.slice(1), ...answers.lastResorts];
+  const [made, rejected] = [new Set<string>(), new Set<string>()];
   let state = await after({ setup: firstSetup(answers), changes: [] }, []);
   let failed: State | undefined;
   while (boots < BOOTS_MAX) {
-    const needed = untried(neededChanges(state.setup, state.boot, answers));
-    const [possible] = untried(possibleChanges(state.setup, state.boot, answers));
-    const hasFailed = state.boot.reached === 'no schema' && state.setup.migrations.length > 0;
-    const needsTables = !hasFailed && lacksTables(state.boot) && !hasWrite(state.boot) && others.length > 0;
-    if (needed.length > 0) state = await after(state, needed);
-    else if (possible !== undefined && !needsTables) {
+    const { setup, boot: seen } = state;
+    // What has not helped against one obstacle may help against the next.
+    const here = (change: Change): string =>
+      [seen.reached, setup.migrations.map(nameOfMigration), keyOf(change)].join();
+    const possible = possibleChanges(setup, seen, answers).find(
+      (each) => !made.has(keyOf(each)) && !rejected.has(here(each)),
+    );
+    const hasFailed = seen.reached === 'no schema' && setup.migrations.length > 0;
+    const needsTables = !hasFailed && (lacksTables(seen) || lacksColumns(seen)) && !hasWrite(seen) && others.length > 0;
+    // A service that migrates first asks for its table of migrations, which is no sign of a missing schema.
+    if (possible !== undefined && (!needsTables || possible.text === migrationChanges(setup, seen)[0]?.text)) {
       const next = await after(state, [possible]);
-      if (isFurther(next.boot, state.boot)) state = next;
+      if (isFurther(next.boot, seen, possible)) state = next;
+      if (state === next) made.add(keyOf(possible));
+      else rejected.add(here(possible));
     } else if (hasFailed || needsTables) {
       // At last it goes on without a schema, to see what else is in the way.
       if (hasFailed) failed ??= state;
-      const next = await after({ ...state, setup: { ...state.setup, migrations: others.splice(0, 1) } }, []);
-      if (hasFailed || (next.boot.reached !== 'no schema' && !lacksTables(next.boot))) state = next;
+      let next = await after({ ...state, setup: { ...setup, migrations: others.splice(0, 1) } }, []);
+      const [remedy] = hasFailed ? [] : migrationChanges(next.setup, next.boot);
+      if (remedy !== undefined) next = await after(next, [remedy]);
+      const isComplete = next.boot.reached !== 'no schema' && !lacksTables(next.boot);
+      if (hasFailed || (isComplete && (lacksTables(seen) || !lacksColumns(next.boot)))) state = next;
     } else break;
   }
+  state = { ...state, changes: withJoinedVariables(state.changes) };
   return settled(state, failed, notGenerated(answers).length > 0);
 }
 

@@ -39,6 +39,8 @@ export interface Setup {
   readonly listensLocally: boolean;
   readonly servers: Readonly<Partial<Record<ServerKind, Place>>>;
   readonly sqlite: Answers['sqlite'];
+  /** Statements that PostgreSQL runs before the migrations. */
+  readonly prerequisites: readonly string[];
   /** What makes the schema, and then what adds the first rows. */
   readonly migrations: readonly Migrations[];
   /** Files that the programs insist on, such as `.env`. They get these texts. */
@@ -67,6 +69,7 @@ export function firstSetup(answers: Answers): Setup {
     listensLocally: false,
     servers,
     sqlite: answers.sqlite,
+    prerequisites: [],
     migrations,
     files: {},
     unreachable: [],
@@ -74,6 +77,11 @@ export function firstSetup(answers: Answers): Setup {
     standIns: [],
   };
 }
+
+export const withEnv = (setup: Setup, env: Readonly<Record<string, string>>): Setup => ({
+  ...setup,
+  service: { ...setup.service, env: { ...setup.service.env, ...env } },
+});
 
 const SMTP_PORTS = [25, 465, 587, 1_025, 2_525];
 export const isMailPort = (port: number): boolean => SMTP_PORTS.includes(port);
@@ -88,10 +96,13 @@ const forwards = (places: readonly (Place | undefined)[]): [number, string][] =>
 const needsRoot = ({ folder }: Setup, { entry }: Launch): boolean => posix.relative(folder, entry).startsWith('../');
 
 /** The variables that a migration's script sets, beside the service's. */
-const ownVariables = ({ service }: Setup, { env }: Launch): [string, string][] =>
-  Object.entries(env).filter(
-    ([name, value]) => service.env[name] !== value && (name === 'NODE_OPTIONS' || !(name in service.env)),
-  );
+const ownVariables = ({ service, needsOlderNode }: Setup, { env }: Launch): [string, string][] =>
+  Object.entries(env)
+    .filter(([name, value]) => service.env[name] !== value && (name === 'NODE_OPTIONS' || !(name in service.env)))
+    .map(([name, value]) => [
+      name,
+      name === 'NODE_OPTIONS' && needsOlderNode ? `--require ./${OLDER_NODE} ${value}` : value,
+    ]);
 
 /** The generated files that programs load, named from the folder of the package. */
 const loadedFiles = ({ migrations, needsOlderNode }: Setup): [string, string][] => [
@@ -126,7 +137,9 @@ export function definitionFor(setup: Setup): SystemDefinition {
   return {
     name: setup.name,
     services: {
-      ...(db && { [db.host]: postgres({ setup: sql, migrate, ...portOption('postgres', db) }) }),
+      ...(db && {
+        [db.host]: postgres({ setup: [...setup.prerequisites, ...sql], migrate, ...portOption('postgres', db) }),
+      }),
       ...(cache && { [cache.host]: redis({ persist: 'everysec', ...portOption('redis', cache) }) }),
       ...(mongo && { [mongo.host]: mongodb({ migrate: db ? [] : migrate, ...portOption('mongodb', mongo) }) }),
       ...(mail && { [mail.host]: smtp(portOption('mail', mail)) }),
@@ -169,7 +182,10 @@ function programText(
 function serviceLines(setup: Setup): string[] {
   const { postgres: db, redis: cache, mongodb: mongo, mail } = setup.servers;
   const port = (kind: ServerKind, place: Place): string[] => when(portOption(kind, place).port, `port: ${place.port}`);
-  const scripts = setup.migrations.flatMap((each) => ('sql' in each ? file(each.sql) : []));
+  const scripts = [
+    ...setup.prerequisites.map(quoted),
+    ...setup.migrations.flatMap((each) => ('sql' in each ? file(each.sql) : [])),
+  ];
   const sql = when(scripts.length, `setup: ${scripts.length > 1 ? `[${scripts.join(', ')}]` : scripts[0]}`);
   const programs = setup.migrations.flatMap((each) => ('sql' in each ? [] : programText(setup, each, [db ?? mongo])));
   const migrate = programs.length > 1 ? `[\n${programs.map((each) => `      ${each},\n`).join('')}    ]` : programs[0];

@@ -1,12 +1,13 @@
 /** Tries every route of the running service in the order of a user's visit: register, log in, create, read, change, delete. */
-import { type Header, type HttpResponse, headerOf } from '../journeys/journey.ts';
-import { type Account, adminIn, keysFor, signedTokens, waysToLogIn } from './accounts.ts';
+import { type HttpResponse, headerOf } from '../journeys/journey.ts';
+import { type Account, adminIn, signedTokens, waysToLogIn } from './accounts.ts';
 import { BodySearch, type Recall } from './body.ts';
-import { type Answer, type Draft, type Line, UNKNOWN_ROUTE } from './line.ts';
+import { type Draft, type Line, UNKNOWN_ROUTE } from './line.ts';
 import { jsonOf, leavesOf, Memory, normal, resourceOf } from './memory.ts';
 import type { Connection } from './observed.ts';
 import type { Operation } from './openapi.ts';
 import type { Routes } from './routes.ts';
+import { type Attempt, isDenied, Sender, type SenderOptions } from './sender.ts';
 import type { Tables } from './tables.ts';
 import { another, textFor } from './values.ts';
 
@@ -19,27 +20,25 @@ export interface Visit extends Draft {
   readonly works: boolean;
   /** Whether it is meant to change data, which a login is not. */
   readonly isWrite: boolean;
+  readonly mayHaveWritten?: boolean;
+  /** The first errors that the service printed meanwhile. */
+  readonly errors?: readonly string[];
   /** The connections that failed while it was handled. */
   readonly calls?: readonly Connection[];
 }
 
-export interface TourOptions {
-  /** The user's own, for every request. */
-  readonly headers: readonly Header[];
-  /** The service's variables, which may name a first account. */
-  readonly env: Readonly<Record<string, string>>;
+export interface TourOptions extends SenderOptions {
   readonly mailHost: string | undefined;
   readonly tables: Tables;
   /** The accounts in the tables may have one of these. */
   readonly passwords: readonly string[];
 }
 
-type Attempt = Draft & Answer;
-
 const REGISTER =
   /(regist(er|ration|ro)|sign[-_]?up|create[-_]?(admin|user|account)|setup)(\/\w+|[-_]?(local|email|user|account))?$|\/(users?|accounts?|customers)(\/(create|add|new))?\/?$/i;
 const LOGIN =
   /(log[-_]?in|sign[-_]?in|authenticat\w+)([-_/]?(local|email|password|user|account))?$|\/(sessions?|tokens?|auth)\/?$/i;
+const CSRF = /[cx]srf/i;
 const CONFIRM = /confirm|verif|activat/i;
 /** These may end the session, so they come last. */
 const LEAVING = /log[-_]?out|sign[-_]?out|revoke|password|refresh/i;
@@ -48,10 +47,7 @@ const OWN_ACCOUNT = /^(user|account|profile|session|token|authentication)$/;
 const [ATTEMPTS_MAX, REPEATS_MAX] = [24, 4];
 /** These bound the time for a service with hundreds of routes. */
 const REQUESTS_MAX = 2_000;
-const SCHEME_TRIALS_MAX = 4;
 
-const isDenied = ({ status }: HttpResponse): boolean => status === 401 || status === 403;
-const gistOf = ({ status, body }: HttpResponse): string => `${status} ${body.replace(/\w*\d\w*/g, '')}`;
 const depthOf = ({ path }: Operation): number => path.split('{').length;
 
 /** Requests that take something away come last, and the very last are those that may end the session. */
@@ -80,12 +76,7 @@ export class Tour {
   private readonly options: TourOptions;
   private readonly memory: Memory;
   private readonly accounts: Account[] = [];
-  /** The first is in use. */
-  private credentials: Header[] = [];
-  /** The keys that the service wants in every request. */
-  private keys: Header[] = [];
-  private keyTrials = 0;
-  private schemeTrials = 0;
+  private readonly sender: Sender;
   private mailed: string[] = [];
 
   constructor(line: Line, routes: Routes, options: TourOptions) {
@@ -93,6 +84,7 @@ export class Tour {
     this.routes = routes;
     this.options = options;
     this.memory = new Memory(line);
+    this.sender = new Sender(line, options);
   }
 
   run(): void {
@@ -106,6 +98,7 @@ export class Tour {
     const logins = having(LOGIN, 'POST').filter(({ path }) => !LEAVING.test(path) || /log-?in/i.test(path));
     const usual = (...methods: string[]): Operation[] =>
       having(/./, ...methods).filter((each) => lateness(each) === 0 && !logins.includes(each));
+    for (const each of having(CSRF, 'GET')) this.fetchCsrfToken(each);
     for (const each of having(REGISTER, 'POST')) if (depthOf(each) === 1) this.register(each);
     this.confirm(having(CONFIRM, 'POST', 'GET', 'PUT', 'PATCH'));
     this.logIn(logins);
@@ -136,6 +129,14 @@ export class Tour {
         .status;
     const status = statusOf(path);
     return status < 400 || (status !== 404 && status !== 405 && (status === 401 || status !== statusOf(UNKNOWN_ROUTE)));
+  }
+
+  private fetchCsrfToken(operation: Operation): void {
+    const visit = this.visit(operation);
+    const [path, value] =
+      leavesOf(jsonOf(visit?.response.body ?? '')).find(([at]) => /srf|token/i.test(at.join())) ?? [];
+    const token = visit?.works && path && this.memory.refer(visit.name, 'response', path, value);
+    if (token) this.sender.csrf = [['X-CSRF-Token', token]];
   }
 
   private register(operation: Operation): void {
@@ -178,11 +179,11 @@ export class Tour {
     const seeded = tables.accounts.flatMap((account) => passwords.map((password) => ({ ...account, password })));
     const accounts = [adminIn(env), ...this.accounts, ...seeded].filter(({ password }) => password);
     const recalls = (accounts.length > 0 ? accounts : [{}]).flatMap(waysToLogIn);
-    const earlier = this.credentials;
-    this.credentials = [];
+    const earlier = this.sender.credentials;
+    this.sender.credentials = [];
     recalls.some((recall) => operations.some((operation) => this.visit(operation, recall)?.works));
-    if (this.credentials.length > 0) return;
-    this.credentials =
+    if (this.sender.credentials.length > 0) return;
+    this.sender.credentials =
       earlier.length > 0 || this.visits.get(`POST ${operations[0]?.path}`)?.works ? earlier : signedTokens(env);
   }
 
@@ -238,12 +239,13 @@ export class Tour {
       if (last === undefined || works(tried.response, operation)) last = tried;
       if (works(tried.response, operation) || isDenied(tried.response)) break;
     }
-    const { observed, printed: _, ...sent } = last!;
+    const { observed, printed, ...sent } = last!;
     const name = earlier?.name ?? this.nameFor(operation, login !== undefined);
     const visit = {
       ...sent,
       route,
       name,
+      errors: printed.filter((line) => /error/i.test(line)).slice(0, 3),
       calls: observed.flatMap(({ fails }) => fails ?? []),
       works: works(sent.response, operation),
       isWrite: operation.method !== 'GET' && !login && !LEAVING.test(operation.path),
@@ -252,9 +254,9 @@ export class Tour {
     this.visits.set(route, visit);
     if (!visit.works) return visit;
     this.memory.learn(name, operation, visit.isForm ? undefined : visit.body, visit.response);
-    const mayLogIn = login !== undefined || (this.credentials.length === 0 && REGISTER.test(operation.path));
+    const mayLogIn = login !== undefined || (this.sender.credentials.length === 0 && REGISTER.test(operation.path));
     const given = mayLogIn ? this.memory.credentialsIn(name, visit.response, this.routes.keyHeaders) : [];
-    if (given.length > 0) [this.credentials, this.schemeTrials] = [given, 0];
+    if (given.length > 0) this.sender.takeToken(given);
     return visit;
   }
 
@@ -270,7 +272,7 @@ export class Tour {
   private search(operation: Operation, target: string, recall: Recall): Attempt {
     const { method, bodies = [] } = operation;
     if (bodies.length === 0 && (method === 'GET' || method === 'DELETE'))
-      return this.send({ method, target, headers: [] });
+      return this.sender.send({ method, target, headers: [] });
     let first: Attempt | undefined;
     const { tables } = this.options;
     const stated = bodies.length > 0 ? bodies : [...this.updatesFor(operation), {}];
@@ -310,7 +312,7 @@ export class Tour {
     let [best, kept]: [Attempt?, Attempt?] = [];
     let [repeats, wasFilled, isSimplified] = [0, false, false];
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const last = this.send({
+      const last = this.sender.send({
         method: operation.method,
         target,
         headers: [],
@@ -346,6 +348,10 @@ export class Tour {
       if (isAccepted && operation.method === 'POST' && search.unwrap()) continue;
       // A handler may log an error of the database, and then answer as if nothing had happened or not at all.
       const isRejected = observed.some(({ sqlError }) => sqlError);
+      // A service may refuse a registration for the role that it asks for.
+      const mayBeRole =
+        !isSimplified && REGISTER.test(operation.path) && /role|admin/i.test(JSON.stringify(search.body));
+      if (isDenied(response) && mayBeRole && (isSimplified = search.simplify())) continue;
       if (isDenied(response) || this.line.sent > REQUESTS_MAX) break;
       if (isAccepted || response.status === 0) {
         if (isRejected && repeats < REPEATS_MAX && search.correct(last)) continue;
@@ -356,32 +362,5 @@ export class Tour {
       isSimplified = true;
     }
     return kept ?? best!;
-  }
-
-  /** Sends it with the credentials. Until one way to present the token has worked, a denied request tries the others. */
-  private send(bare: Draft): Attempt {
-    const attempt = (credential: Header | undefined): Attempt => {
-      const headers = [...this.options.headers, ...this.keys];
-      const isGiven = credential === undefined || headerOf(headers, credential[0].toLowerCase()) !== undefined;
-      const draft = { ...bare, headers: isGiven ? headers : [...headers, credential] };
-      return { ...draft, ...this.line.send(draft) };
-    };
-    const first = attempt(this.credentials[0]);
-    if (isDenied(first.response) && this.keys.length === 0 && this.keyTrials++ < SCHEME_TRIALS_MAX) {
-      for (this.keys of keysFor(first.observed, this.options.env)) {
-        const keyed = attempt(this.credentials[0]);
-        // With the key, a request may still be denied for want of a login.
-        if (gistOf(keyed.response) !== gistOf(first.response)) return keyed;
-      }
-      this.keys = [];
-    }
-    if (!isDenied(first.response) || this.schemeTrials++ >= SCHEME_TRIALS_MAX) return first;
-    for (const credential of this.credentials.slice(1)) {
-      const other = attempt(credential);
-      if (isDenied(other.response) || other.response.status >= 500) continue;
-      this.credentials = [credential];
-      return other;
-    }
-    return first;
   }
 }

@@ -34,6 +34,7 @@ const BY_NAME: readonly (readonly [name: RegExp, values: (n: number) => unknown[
   [/^(status|state)$/, () => ['active', 'pending']],
   [/zip|post(al)?_?code|^cep$/, () => ['12345', '12345678']],
   [/^currency$/, () => ['USD']],
+  [/^(confirm\w*|password2)$/, () => [PASSWORD]],
   [/^gender$/, () => ['female']],
 ];
 
@@ -43,7 +44,7 @@ const BY_COMPLAINT: readonly (readonly [complaint: RegExp, values: (n: number) =
   [/(be|valid|invalid|format)( an?)? "?e-?mail/i, (n) => [`ann${n}@example.com`]],
   [/(be|valid|invalid|format)( an?)? "?ur[li]/i, () => [LINK]],
   [/(be|expected|type|of)\W+(an? )?array/i, () => [['example'], [{}], [1], []]],
-  [/(be|expected|type|of)\W+(an? )?(object|json)/i, () => [{}]],
+  [/(be|expected|type|of)\W+(an? |either )?(object|json)/i, () => [{}]],
   [
     /(be|expected|type|of)\W+(an? |valid )*(positive )?(number|numeric|(big|small)?int|float|double|decimal|real)/i,
     () => [1, 10, 2020, '1'],

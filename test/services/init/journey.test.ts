@@ -1,40 +1,11 @@
-import { existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { POSTGRES } from '../../../src/servers/postgres/install.ts';
-import { firedrillIn } from '../../support/firedrill.ts';
+import { project, START, WRITES } from '../../support/init-project.ts';
 import { skipWithout } from '../../support/servers.ts';
-import { userProject } from '../../support/user-project.ts';
 
 skipWithout(POSTGRES);
-
-const START = `const express = require('express');
-const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL });
-pool.on('error', () => {});
-const one = async (text, ...values) => (await pool.query(text, values)).rows[0];
-const app = express().use(express.json());
-`;
-const SCHEMA = `CREATE TABLE users (id serial PRIMARY KEY, email text UNIQUE NOT NULL, password text NOT NULL);
-CREATE TABLE lists (id serial PRIMARY KEY, title text NOT NULL, kind text NOT NULL);
-CREATE TABLE items (id serial PRIMARY KEY, list_id int NOT NULL REFERENCES lists ON DELETE CASCADE, effort int NOT NULL);`;
-
-function project(server, files = {}, scripts = {}) {
-  const manifest = { scripts: { start: 'node server.js', ...scripts }, dependencies: { express: '5', pg: '8' } };
-  const cwd = userProject({
-    'package.json': JSON.stringify(manifest),
-    'server.js': START + server,
-    'schema.sql': SCHEMA,
-    ...files,
-  });
-  for (const name of ['express', 'hono', 'pg'])
-    symlinkSync(join(import.meta.dirname, '../../../node_modules', name), join(cwd, 'node_modules', name));
-  const read = (path) => readFileSync(join(cwd, path), 'utf8');
-  const init = (...flags) => {
-    const { code, out, err } = firedrillIn(cwd, 'init', '--json', '--ci', 'none', ...flags);
-    return { code, err, ...JSON.parse(out || '{}') };
-  };
-  return { cwd, read, init };
-}
 
 it('registers, logs in and passes ids on, from nothing but the router and the answers', () => {
   const { init, read } = project(`const api = express.Router();
@@ -105,8 +76,6 @@ app.post('/v2/lists', async ({ headers, body }, res) => {
   expect(read('firedrill.http')).toContain('"title": "{ {my}} list",\n  "kind": "home"');
   expect(read('firedrill.config.ts')).toMatch(/name: 'lists'.*\}\);\n$/s);
 });
-
-const WRITES = `app.post('/lists', async (req, res) => res.json(await one("INSERT INTO lists (title, kind) VALUES ('a', 'b') RETURNING id")));`;
 
 it('follows up on each boot until the service answers', () => {
   const server = `process.loadEnvFile('.env');
