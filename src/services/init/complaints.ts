@@ -32,7 +32,7 @@ const pathOf = (text: unknown): Path =>
 function placeIn(body: unknown, path: Path): Path {
   const [wrapper, ...others] = Object.entries(Object(body));
   const inside = others.length === 0 && isRecord(wrapper?.[1]) ? [wrapper![0]] : [];
-  if (path.length > 1 || path[0] === inside[0]) return path;
+  if (path.length !== 1 || path[0] === inside[0]) return path;
   return leavesOf(body).find(([at]) => normal(at.at(-1)!) === normal(path[0]!))?.[0] ?? [...inside, ...path];
 }
 
@@ -57,7 +57,7 @@ export function complaintsIn(
   };
   const inValue = (value: unknown, key: string, isField = false): Complaint[] => {
     if (typeof value === 'string') {
-      if (key !== '' && !MESSAGES.test(key) && (isField || !ENVELOPE.test(key)))
+      if (pathOf(key).length > 0 && !MESSAGES.test(key) && (isField || !ENVELOPE.test(key)))
         return [{ path: resolved(pathOf(key)), text: value }];
       if (/^\s*[[{]/.test(value) && jsonOf(value) !== undefined) return inValue(jsonOf(value), '');
       return /^(stack|path|url|instance|name|code)$/.test(key)

@@ -5,20 +5,10 @@ import { endedInTime, OLDER_NODE, REMOVED_FROM_NODE, rolesFrom } from './compani
 import { PLACEHOLDER } from './environment.ts';
 import type { Connection } from './observed.ts';
 import { isFile } from './project.ts';
-import { isMailPort, SERVERS, SERVICE, type ServerKind, type Setup, withEnv } from './setup.ts';
+import { type Change, isMailPort, SERVERS, SERVICE, type ServerKind, type Setup, withEnv } from './setup.ts';
 import { isStoreClient, nameOfMigration } from './stores.ts';
 import { complaintOf, hasWrite, lacksRows, missingPrerequisites } from './symptoms.ts';
 import { madeUpKey, variableChanges } from './variables.ts';
-
-export interface Change {
-  /** A sentence about the config as it is afterwards. Each change is made only once. */
-  readonly text: string;
-  /** Tells changes with the same text apart. */
-  readonly key?: string;
-  /** Set if another failure would be no sign of progress. */
-  readonly mustAnswer?: boolean;
-  apply(setup: Setup): Setup;
-}
 
 export interface NeededChange extends Change {
   /** The same for a config that the user must change. */

@@ -2,9 +2,9 @@
 import type { SystemDefinition } from '../programs/definition.ts';
 import type { Answers } from './answers.ts';
 import { type Boot, boot, type Systems } from './boot.ts';
-import { type Change, migrationChanges, neededChanges, possibleChanges } from './follow-ups.ts';
+import { migrationChanges, neededChanges, possibleChanges } from './follow-ups.ts';
 import { notGenerated } from './obstacles.ts';
-import { firstSetup, type Setup } from './setup.ts';
+import { type Change, firstSetup, type Setup } from './setup.ts';
 import { nameOfMigration } from './stores.ts';
 import { complaintOf, hasWrite, lacksColumns, lacksTables } from './symptoms.ts';
 import { withJoinedVariables } from './variables.ts';

@@ -54,6 +54,16 @@ export interface Setup {
   readonly turnSeconds?: number;
 }
 
+export interface Change {
+  /** A sentence about the config as it is afterwards. Each change is made only once. */
+  readonly text: string;
+  /** Tells changes with the same text apart. */
+  readonly key?: string;
+  /** Set if another failure would be no sign of progress. */
+  readonly mustAnswer?: boolean;
+  apply(setup: Setup): Setup;
+}
+
 export const SERVICE = 'api';
 
 export function firstSetup(answers: Answers): Setup {

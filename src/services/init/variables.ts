@@ -3,8 +3,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
 import { placeholderFor, requiredValueFor } from './environment.ts';
-import type { Change } from './follow-ups.ts';
-import { type Setup, withEnv } from './setup.ts';
+import { type Change, type Setup, withEnv } from './setup.ts';
 import { complaintOf, hasWrite } from './symptoms.ts';
 
 type Values = readonly (readonly [name: string, value: string | undefined])[];

@@ -13,6 +13,7 @@ it.each([
     [{ target: { name: 'a' }, property: 'size', constraints: { isInt: 'size must be an integer' } }],
     1,
   ],
+  ['RealWorld', { errors: { body: ['size must be a number'] } }, 1],
   ['Joi', { message: '"size" must be one of [small, large]' }, 'small'],
   ['Ajv', { message: 'body/size must be boolean', code: 'FST_ERR_VALIDATION' }, true],
   ['zod', { issues: [{ code: 'invalid_value', values: ['s', 'm'], path: ['body', 'size'] }] }, 's'],
