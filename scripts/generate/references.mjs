@@ -6,6 +6,7 @@ import { allSystems } from '../../src/cluster/registry/registry.ts';
 import { MEANINGS } from '../../src/engine/meanings.ts';
 import { FAULT_KINDS } from '../../src/faults/kind-table.ts';
 import { FAULTS as MONGODB_FAULTS } from '../../src/servers/mongodb/faults.ts';
+import { FAULTS as MYSQL_FAULTS } from '../../src/servers/mysql/faults.ts';
 import { OUTSIDE_FAULTS } from '../../src/servers/outside/faults.ts';
 import { FAULTS as POSTGRES_FAULTS } from '../../src/servers/postgres/faults.ts';
 import { faultsOf as redisFaults } from '../../src/servers/redis/faults.ts';
@@ -52,6 +53,7 @@ function faults() {
     ['PostgreSQL', POSTGRES_FAULTS],
     ['Redis', redisFaults({ persist: 'always', config: {} }, true)],
     ['MongoDB', MONGODB_FAULTS],
+    ['MySQL', MYSQL_FAULTS],
     ['Outside APIs', OUTSIDE_FAULTS],
     ...allSystems().map(({ id, faults = [] }) => [`The system ${id}`, faults]),
   ];

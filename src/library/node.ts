@@ -44,6 +44,8 @@ export {
 } from '../services/results.ts';
 export { mongodb } from '../services/servers/mongodb.ts';
 export type { MongoOptions, MongoSource } from '../services/servers/mongodb-options.ts';
+export { mysql } from '../services/servers/mysql.ts';
+export type { MysqlOptions } from '../services/servers/mysql-options.ts';
 export { postgres } from '../services/servers/postgres.ts';
 export type { PostgresOptions, SqlSource } from '../services/servers/postgres-options.ts';
 export { type RedisOptions, redis } from '../services/servers/redis.ts';

@@ -1,4 +1,5 @@
 import { MONGODB_STORE } from './mongodb/store.ts';
+import { MYSQL_STORE } from './mysql/store.ts';
 import { POSTGRES_STORE } from './postgres/store.ts';
 import { REDIS_STORE } from './redis/store.ts';
 import { SQLITE_STORE } from './sqlite/store.ts';
@@ -9,6 +10,7 @@ export const STORES = {
   postgres: POSTGRES_STORE,
   redis: REDIS_STORE,
   mongodb: MONGODB_STORE,
+  mysql: MYSQL_STORE,
   sqlite: SQLITE_STORE,
 } as const;
 

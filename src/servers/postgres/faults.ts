@@ -24,7 +24,7 @@ export const FAULT = {
   failover: 'postgres.failover',
 } as const;
 
-const DELAY = {
+export const DELAY = {
   params: [number('ms', 1, 1_000_000_000, 1_000)],
   /** Every order of magnitude is equally likely, because the program's timeouts are not known. */
   draw(random: Stream, faultMsMax: number) {

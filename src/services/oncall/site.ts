@@ -13,7 +13,7 @@ export interface Service {
   readonly host: string;
   /** Its unit, container or deployment. */
   readonly name: string;
-  readonly kind: 'node' | 'postgres' | 'redis' | 'mongodb' | 'smtp';
+  readonly kind: 'node' | 'postgres' | 'redis' | 'mongodb' | 'mysql' | 'smtp';
   /** The machines that can run it. The first `replicas` do so from the start, and the others are empty. */
   readonly pool: readonly number[];
   readonly replicas: number;

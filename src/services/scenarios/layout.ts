@@ -16,6 +16,7 @@ const SERVERS = {
   postgres: { port: 5_432, exporter: 9_187, command: 'postgres -D /var/lib/postgresql/data' },
   redis: { port: 6_379, exporter: 9_121, command: 'redis-server /etc/redis/redis.conf' },
   mongodb: { port: 27_017, exporter: 0, command: 'mongod --config /etc/mongod.conf' },
+  mysql: { port: 3_306, exporter: 0, command: 'mysqld' },
   smtp: { port: 25, exporter: 0, command: 'smtpd' },
 } as const;
 

@@ -30,7 +30,10 @@ export function isServerPart(part: unknown): part is ServerPart {
 
 /** What `atEnd` can ask the servers, after their last restart. */
 export interface Queries {
-  /** Runs SQL on a `postgres()` host, or on `host/database`, and returns the rows of its last statement. `params` fill `$1` and so on. */
+  /**
+   * Runs SQL on a `postgres()` or `mysql()` host, or on `host/database`, and returns the rows of its last statement. `params`
+   * fill `$1` and so on, or each `?` on MySQL.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: only the caller knows the columns
   sql<Row = Record<string, any>>(host: string, text: string, params?: readonly unknown[]): Row[];
   /** Runs a command on a `redis()` host and returns its reply. */

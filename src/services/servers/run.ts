@@ -42,7 +42,8 @@ export class RunningServers {
     this.queries = {
       sql: (place, text, params) => {
         const [host = '', database] = String(place).split('/');
-        return this.query('sql', 'postgres', host, [text, params, database]) as never;
+        const isMysql = placed.some(({ name, definedBy }) => name === host && definedBy === 'mysql');
+        return this.query('sql', isMysql ? 'mysql' : 'postgres', host, [text, params, database]) as never;
       },
       command: (host, ...args) => this.query('command', 'redis', host, args) as never,
       documents: (place, collection, filter) => {

@@ -158,7 +158,7 @@ export function originHere(): Origin {
 
 /** The drivers, pools, query builders and ORMs of stores, which only pass on what their caller asks for. */
 const STORE_LIBRARY =
-  /node_modules\/(pg(-(pool|promise|cursor|query-stream|protocol))?|postgres|knex|tarn|generic-pool|bluebird|objection|bookshelf|sequelize|retry-as-promised|typeorm|drizzle-orm|kysely|slonik|ioredis|redis|mongodb|mongoose|kareem|@(redis|prisma|mikro-orm|sequelize)\/[^/]+)\/(?!.*node_modules\/)/;
+  /node_modules\/(pg(-(pool|promise|cursor|query-stream|protocol))?|postgres|mysql2?|knex|tarn|generic-pool|bluebird|objection|bookshelf|sequelize|retry-as-promised|typeorm|drizzle-orm|kysely|slonik|ioredis|redis|mongodb|mongoose|kareem|mquery|@(redis|prisma|mikro-orm|sequelize)\/[^/]+)\/(?!.*node_modules\/)/;
 
 /** No line of the user's leads here, as when the whole service is a package. A statement is then named after the driver's caller. */
 function originInPackages(site: string, frames: readonly Frame[]): Origin {
