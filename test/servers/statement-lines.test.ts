@@ -23,7 +23,10 @@ it("names the route's line for a statement, and keeps a second line of the user'
       await query('SELECT 2');
       await alone('SELECT 3');
       await pool.query('SELECT 4');
-      await five();`,
+      await five();
+      const client = await pool.connect();
+      await Promise.all([client.query('SELECT 6'), client.query('SELECT 7')]);
+      client.release();`,
   });
   const system = defineSystem({ services: { db: postgres() }, clients: { c: join(root, 'routes.mjs') }, faults: [] });
   const { story } = await replay(system, 1);
@@ -34,5 +37,8 @@ it("names the route's line for a statement, and keeps a second line of the user'
     'routes.mjs:4 via db.ts:6',
     'routes.mjs:5',
     'db.ts:8 from routes.mjs:6',
+    'routes.mjs:8',
+    // It has waited in the driver's queue. Its line is not known, so the story names the server.
+    'db',
   ]);
 });

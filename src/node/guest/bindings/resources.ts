@@ -1,7 +1,7 @@
 import type { Internal } from '../../outside.ts';
 import { binding, required } from '../library/library.ts';
 import { outside } from '../outside.ts';
-import { type Callback, life, NOWHERE, type Opened, perRealm } from '../runtime/life.ts';
+import { type Callback, life, NOWHERE, type Opened, type Origin, perRealm } from '../runtime/life.ts';
 import { loop } from '../runtime/loop.ts';
 import { originHere } from '../runtime/sites.ts';
 
@@ -27,6 +27,11 @@ export class Resource {
 
   static siteOf(resource: Resource): string {
     return resource.#origin.site;
+  }
+
+  /** Whether this is the very origin that the resource passes on to its callbacks. */
+  static hasOrigin(resource: Resource, origin: Origin): boolean {
+    return origin === resource.#origin;
   }
 
   /** Calls the function that Node's library has put on a resource under `name`. */

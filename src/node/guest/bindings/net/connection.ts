@@ -1,5 +1,5 @@
 import type { Address, StreamEnd, StreamEvents } from '../../../syscalls.ts';
-import { life, NOWHERE } from '../../runtime/life.ts';
+import { life, NOWHERE, type Origin } from '../../runtime/life.ts';
 import { loop, step } from '../../runtime/loop.ts';
 import { note, originHere } from '../../runtime/sites.ts';
 import { noteClose, noteRead, noteWrite } from '../../trace/streams.ts';
@@ -31,6 +31,8 @@ export class Connection extends Stream {
   #hasPeerEnded = false;
   #failure = 0;
   #idleUs = 0;
+  /** Another line than the one that opened the connection has sent a statement on it. */
+  #isReused = false;
 
   get writeQueueSize(): number {
     return this.#writes.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
@@ -44,12 +46,23 @@ export class Connection extends Stream {
     if (this.end === null || this.isClosed) return errno('EBADF');
     if (this.#failure !== 0 || this.#hasEnded) return errno('EPIPE');
     const origin = life.host.isRecording ? originHere() : NOWHERE;
-    const site = origin !== NOWHERE && life.host.isServer(this.end.remote) ? origin.statement : origin.site;
+    const site = origin !== NOWHERE && life.host.isServer(this.end.remote) ? this.#lineOf(origin) : origin.site;
     if (life.host.isRecording && this.isTraced) this.trace(bytes, site);
     const count = this.#writes.length > 0 || this.#connecting !== null ? 0 : this.end.write(bytes, site);
     if (count === bytes.length && this.#writes.length === 0) return 0;
     this.#writes.push({ bytes: bytes.subarray(count), site, done });
     return WAITS;
+  }
+
+  /**
+   * A driver sends a statement that has waited in its queue when the last answer comes. All that is known then is the line
+   * that opened the connection. Once other lines use it too, no line is better than that one.
+   */
+  #lineOf(origin: Origin): string {
+    const { site, statement } = origin;
+    if (Resource.hasOrigin(this, origin)) return this.#isReused ? '' : statement;
+    this.#isReused ||= site.split(' via ')[0] !== Resource.siteOf(this).split(' via ')[0];
+    return statement;
   }
 
   trace(bytes: Uint8Array, site: string): void {
