@@ -9,6 +9,8 @@ export interface Case {
   readonly requests: readonly Move[];
   /** The requests that come first. A later list is taken if the two cannot both succeed after an earlier one. */
   readonly befores: readonly (readonly Move[])[];
+  /** It interrupts the work that follows the answer or that a worker does, and not the request itself. */
+  readonly isLate?: boolean;
 }
 
 const signatureOf = ({ move, prints }: KnownStep): string =>
@@ -24,7 +26,8 @@ function weightOf(one: KnownStep, other: KnownStep): number {
 
 /**
  * Each write against itself comes first, because those cases are few and find most. The interruptions follow, and then
- * the pairs, whose number is quadratic. `secondOf` names the second instance of the service that gets a step, if it has one.
+ * the pairs, whose number is quadratic. Background work is interrupted last, because each such trial must wait for all
+ * pollers. `secondOf` names the second instance of the service that gets a step, if it has one.
  */
 export function casesOf(known: readonly KnownStep[], secondOf: (step: KnownStep) => string | undefined): Case[] {
   const moves = known.map(({ move }) => move);
@@ -54,11 +57,10 @@ export function casesOf(known: readonly KnownStep[], secondOf: (step: KnownStep)
     const both = before(step).flatMap((move) => [move, { ...move, user: 1 }]);
     return [{ user: 1 }, { as: 1 }].map((who) => itself(step, elsewhere(step, { ...step.move, ...who }), both));
   });
-  const interruptions = distinct(writes.filter(({ succeeds }) => succeeds)).map((step) => ({
-    steps: [step],
-    requests: [step.move],
-    befores: [before(step)],
-  }));
+  const interruptions = (isLate: boolean): Case[] =>
+    distinct(writes.filter(({ succeeds }) => succeeds))
+      .filter(({ prints }) => (prints.length === 0 ? !isLate : prints.some((print) => print.isLate === isLate)))
+      .map((step) => ({ steps: [step], requests: [step.move], befores: [before(step)], isLate }));
   const pair = (write: KnownStep, other: KnownStep, befores: Move[][]): Case => ({
     steps: [write, other],
     requests: [write.move, elsewhere(other)],
@@ -79,5 +81,12 @@ export function casesOf(known: readonly KnownStep[], secondOf: (step: KnownStep)
       ]);
     }),
   );
-  return [...byWeight(doubles), ...byWeight(others), ...interruptions, ...byWeight(pairs), ...byWeight(withReads)];
+  return [
+    ...byWeight(doubles),
+    ...byWeight(others),
+    ...interruptions(false),
+    ...byWeight(pairs),
+    ...byWeight(withReads),
+    ...interruptions(true),
+  ];
 }

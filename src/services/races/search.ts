@@ -253,5 +253,6 @@ class JourneySearch {
 }
 
 function nameOf(each: Case): string {
-  return each.requests.length === 1 ? `the interruptions of ${requestsText(each)}` : requestsText(each);
+  if (each.requests.length > 1) return requestsText(each);
+  return `the interruptions of ${each.isLate ? 'the background work of ' : ''}${requestsText(each)}`;
 }

@@ -132,7 +132,8 @@ function* tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[],
   return reached;
 }
 
-function* tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before] }: Case, listener: Listener): Trials {
+function* tryInterruptions(lab: Lab, each: Case, listener: Listener): Trials {
+  const [{ requests }, step, before] = [each, each.steps[0], each.befores[0]];
   const begin = (): Interruption | undefined => {
     const state = lab.stateAfter(before!);
     const [sending] = lab.prepare(state, requests) ?? [];
@@ -145,7 +146,7 @@ function* tryInterruptions(lab: Lab, { steps: [step], requests, befores: [before
   let reached = 0;
   const hasLateWork = step!.prints.some(({ isLate }) => isLate);
   for (const { isLate, ...fault } of faultsOf(step!.prints)) {
-    if (isInMidLoop(fault.at, step!.prints)) continue;
+    if (isLate !== (each.isLate === true) || isInMidLoop(fault.at, step!.prints)) continue;
     if (test === undefined || !listener.goesOn()) break;
     const recovers = isLate || (hasLateWork && fault.action === 'crash-after');
     let trial = test.try(fault, {}, recovers);
