@@ -88,10 +88,14 @@ export interface SteeredStatement {
    * `await` after it is reported as a statement too, a `pause`, and that can be held.
    */
   readonly embedded?: 'sync' | 'async' | 'pause';
+  /** Rewrites a cure that is worded for PostgreSQL, where this store needs other SQL. */
+  inOwnWords?(cure: string): string;
   /** It has had to wait, as for a lock. */
   hasWaited: boolean;
   /** Its session has no open transaction afterwards. */
   leavesIdle: boolean;
+  /** The server has answered it with an error. Only servers whose COMMIT can fail need to say so. */
+  hasFailed?: boolean;
   /** Its answer in words, while a run is recorded. */
   outcome: string;
 }

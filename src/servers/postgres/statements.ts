@@ -15,6 +15,7 @@ export interface Answer {
   readonly statement: Statement;
   /** In words; '' unless the run is recorded. */
   readonly outcome: string;
+  readonly isError: boolean;
 }
 
 interface Prepared {
@@ -110,8 +111,8 @@ export class Statements {
   /** The backend has sent messages. Returns the statements that they answer. */
   received(messages: readonly Buffer[]): Answer[] {
     const answers: Answer[] = [];
-    const finish = (statement: Statement | undefined): void => {
-      if (statement !== undefined) answers.push({ statement, outcome: this.outcomes.join('; ') });
+    const finish = (statement: Statement | undefined, isError = false): void => {
+      if (statement !== undefined) answers.push({ statement, outcome: this.outcomes.join('; '), isError });
       this.outcomes = [];
     };
     for (const message of messages) {
@@ -129,6 +130,7 @@ export class Statements {
         finish(
           (head ? this.pending.shift() : this.parsed)?.statement ??
             (head === null ? (this.last ?? undefined) : undefined),
+          true,
         );
         if (this.pending.includes(null)) this.pending.splice(0, this.pending.indexOf(null));
       } else if ('CIs'.includes(type) && head && head.statement.bind !== null) finish(this.pending.shift()?.statement);

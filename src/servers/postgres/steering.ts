@@ -45,7 +45,10 @@ export class Steering {
   }
 
   answered(answers: readonly Answer[]): void {
-    if (this.running !== null && answers.length > 0) this.running.outcome = answers.at(-1)!.outcome;
+    const last = answers.at(-1);
+    if (this.running === null || last === undefined) return;
+    this.running.outcome = last.outcome;
+    this.running.hasFailed = last.isError;
   }
 
   /** A turn of the backend is over. A statement stops after its last turn, and before a commit of its own. */

@@ -24,6 +24,14 @@ function weightOf(one: KnownStep, other: KnownStep): number {
   return conflictOf(one.prints, other.prints) + inside + Math.min(1, points);
 }
 
+function byWeight(cases: readonly Case[]): Case[] {
+  return cases
+    .map((each) => ({ each, weight: weightOf(each.steps[0]!, each.steps[1]!) }))
+    .filter(({ weight }) => weight > 0)
+    .sort((one, other) => other.weight - one.weight)
+    .map(({ each }) => each);
+}
+
 /**
  * Each write against itself comes first, because those cases are few and find most. The interruptions follow, and then
  * the pairs, whose number is quadratic. Background work is interrupted last, because each such trial must wait for all
@@ -37,12 +45,6 @@ export function casesOf(known: readonly KnownStep[], secondOf: (step: KnownStep)
     const to = secondOf(step);
     return to === undefined ? move : { ...move, to };
   };
-  const byWeight = (cases: readonly Case[]): Case[] =>
-    cases
-      .map((each) => ({ each, weight: weightOf(each.steps[0]!, each.steps[1]!) }))
-      .filter(({ weight }) => weight > 0)
-      .sort((one, other) => other.weight - one.weight)
-      .map(({ each }) => each);
   const itself = (step: KnownStep, second: Move, first = before(step)): Case => ({
     steps: [step, step],
     requests: [step.move, second],

@@ -4,7 +4,7 @@ import type { Act } from './acts.ts';
 import { type Entry, lineOf } from './compare.ts';
 import type { Verdict } from './grades.ts';
 import type { Attempt } from './trials.ts';
-import { isRace, mainDifference, repeatsCall, tablesOf } from './words.ts';
+import { ignoredCommit, isRace, mainDifference, repeatsCall, tablesOf } from './words.ts';
 
 /** The commands of Redis begin with none of these words. */
 const isSql = ({ place }: Act): boolean =>
@@ -12,6 +12,8 @@ const isSql = ({ place }: Act): boolean =>
 
 /** '' where no pattern is clear. */
 export function cureOf(attempt: Attempt, verdict: Verdict): string {
+  if (isRace(attempt) && ignoredCommit(verdict) !== undefined)
+    return 'await the COMMIT, and when it fails, run the transaction again or let the request fail.';
   const main = mainDifference(verdict);
   const entry = main?.got ?? main?.allowed;
   const writes = verdict.acts.filter(({ who, statement }) => who === 0 && statement.access().writes.length > 0);
@@ -27,7 +29,7 @@ export function cureOf(attempt: Attempt, verdict: Verdict): string {
   // SQLite has no row locks, and its transactions are always serializable.
   return verdict.at.statement.embedded && /\block (a|the first) row|FOR UPDATE/.test(cure)
     ? 'put the check and the writes into one transaction (BEGIN IMMEDIATE) that no other request shares, or let one UPDATE both check and change the row.'
-    : cure;
+    : (verdict.at.statement.inOwnWords?.(cure) ?? cure);
 }
 
 const indexCure = (table: string, key: readonly string[]): string =>

@@ -2,6 +2,7 @@
 import { cut } from '../../report/explain/words.ts';
 import type { Explanation, Step } from '../../report/explanation.ts';
 import type { Act } from './acts.ts';
+import { differencesOf } from './compare.ts';
 import { cureOf } from './cure.ts';
 import type { Verdict } from './grades.ts';
 import { type Fault, faultText } from './interruption.ts';
@@ -30,17 +31,23 @@ const isPause = ({ embedded }: Act['statement']): boolean => embedded === 'pause
 function chosen(verdict: Verdict): Act[] {
   const { acts, at } = verdict;
   const [main, ...others] = tablesOf(verdict);
+  // Another table may rule out the other serial order. The race is then between the two tables.
+  const mains = verdict.allowed.flatMap(({ outcome }) => {
+    const tables = differencesOf(verdict.got, outcome).map(({ table }) => table);
+    return tables.includes(main!) ? [] : tables;
+  });
+  mains.push(main!);
   const seen = new Set<string>();
   const scoreOf = (act: Act): number => {
     const { statement, who, call, place } = act;
     const { reads, writes } = statement.access();
-    const touches = (tables: readonly (string | undefined)[]): number =>
+    const touches = (tables: readonly string[]): number =>
       writes.some((each) => tables.includes(each)) ? 2 : Number(reads.some((each) => tables.includes(each)));
     const isRepeat = seen.has(`${who} ${place.shape}`);
     seen.add(`${who} ${place.shape}`);
     const isEvent = statement.hasWaited || /^ERROR/.test(statement.outcome);
     const weight = Math.max(
-      touches([main]) && 4 + touches([main]),
+      touches(mains) && 4 + touches(mains),
       touches(others) && 2 + touches(others),
       call ? 6 : 0,
       isEvent ? 5 : 0,

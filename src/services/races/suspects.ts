@@ -1,7 +1,8 @@
 import type { RaceNote } from '../results.ts';
+import type { Act } from './acts.ts';
 import { type Grade, isSerious, type Verdict } from './grades.ts';
 import type { Attempt, Listener } from './trials.ts';
-import { harmOf, isRace, repeatsCall, requestsText, routesText, siteOf, tablesOf } from './words.ts';
+import { harmOf, ignoredCommit, isRace, repeatsCall, requestsText, routesText, siteOf, tablesOf } from './words.ts';
 
 /** So many trials of one suspected bug get a fresh run, until one of them shows it. */
 const CONFIRMATIONS_MAX = 3;
@@ -19,6 +20,9 @@ interface Suspect {
   site: string | undefined;
 }
 
+/** Routes share the code that commits, so ignoring its error is one bug for all of them, whatever has made it fail. */
+const lostCommitKey = ({ statement }: Act): string => `lost commit of ${statement.client}`;
+
 /** Two trials show one bug if they share a key: the same request on the same table, or the same statement at fault. */
 function keysOf(attempt: Attempt, verdict: Verdict): string[] {
   const { acts, at, grade } = verdict;
@@ -34,14 +38,15 @@ function keysOf(attempt: Attempt, verdict: Verdict): string[] {
       .findLast((act) => writesOf(act).length > 0);
     return [
       siteOf(attempt, verdict),
-      // Routes share the code that commits, so ignoring its error is one bug for all of them.
-      ...(grade === 'lost' && at.statement.kind === 'end' ? [`lost commit of ${at.statement.client}`] : []),
+      ...(grade === 'lost' && at.statement.kind === 'end' ? [lostCommitKey(at)] : []),
       // Many routes start the same background work.
       ...(at.isLate ? [`late ${tables[0]}`] : []),
       ...(lasting === undefined ? [] : [`half ${repeatsCall(verdict)} ${lasting.place.shape} ${tables[0]}`]),
     ];
   }
   if (grade === 'dies') return [`dies ${verdict.death}`];
+  const refused = ignoredCommit(verdict);
+  if (refused !== undefined) return [lostCommitKey(refused)];
   // Many routes write one side table with the same statement, so only the main table can show that they share a bug.
   const isCulprit = (act: (typeof acts)[number]): boolean => writesOf(act).includes(tables[0]!);
   const culprit = own.slice(position).find(isCulprit) ?? own.findLast(isCulprit);
@@ -58,16 +63,15 @@ function keysOf(attempt: Attempt, verdict: Verdict): string[] {
 /** Groups what the trials show, so that one bug is examined and reported once, however many routes have it. */
 export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
   readonly all: Suspect[] = [];
-  private readonly noted = new Map<string, { grade: Grade; text: string; requests: Set<string> }>();
+  private readonly noted = new Map<string, { grade: Grade; text: string; requests: Set<string>; sites: Set<string> }>();
   /** By what a quick trial showed, the note that came of it. */
   private readonly examined = new Map<string, Set<string>>();
 
   get notes(): RaceNote[] {
-    // A request that a retry does not always mend has a finding, which says it all.
-    const isCovered = (key: string): boolean =>
-      this.all.some(({ site }) => `mended ${site}` === `${key} is left half done`);
-    return [...this.noted]
-      .flatMap(([key, note]) => (isCovered(key) ? [] : [note]))
+    // Where the same request also does worse harm, its finding says it all.
+    const isCovered = (site: string): boolean => this.all.some((each) => each.site === site);
+    return [...this.noted.values()]
+      .filter(({ grade, sites }) => !['mended', 'unseen'].includes(grade) || ![...sites].every(isCovered))
       .map(({ grade, text, requests }) => ({
         grade,
         text,
@@ -116,8 +120,10 @@ export class Suspects implements Pick<Listener, 'isKnown' | 'onVerdict'> {
       reason === undefined ? `${grade} ${isRace(attempt) ? tablesOf(verdict)[0] : attempt.requests[0]!.route}` : reason;
     const text = harmOf(attempt, verdict);
     const known = this.noted.get(key) ?? [...this.noted.values()].find((each) => each.text === text);
-    if (known === undefined) this.noted.set(key, { grade, text, requests: new Set() });
-    return (known ?? this.noted.get(key)!).requests.add(routesText(attempt));
+    if (known === undefined) this.noted.set(key, { grade, text, requests: new Set(), sites: new Set() });
+    const { requests, sites } = known ?? this.noted.get(key)!;
+    sites.add(siteOf(attempt, verdict));
+    return requests.add(routesText(attempt));
   }
 
   private find(attempt: Attempt, verdict: Verdict): Suspect | undefined {

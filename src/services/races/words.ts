@@ -1,9 +1,10 @@
 /** A verdict in words: its signature, its harm in one sentence, and the cells that differ. */
 import { countText, cut } from '../../report/explain/words.ts';
+import type { Act } from './acts.ts';
 import { type Difference, differencesOf, type Entry, leavesOf, lineOf, textAt } from './compare.ts';
-import type { Verdict } from './grades.ts';
+import { isSerious, type Verdict } from './grades.ts';
 import { type Fault, faultText } from './interruption.ts';
-import { isFailure } from './lab.ts';
+import { isFailure, isOk } from './lab.ts';
 import type { Attempt } from './trials.ts';
 
 export const RACE = 'INV-NO-RACE';
@@ -24,6 +25,12 @@ export const repeatsCall = (verdict: Verdict): boolean => {
   const main = mainDifference(verdict);
   return main?.got?.of === 'call' && main.allowed === undefined;
 };
+
+/** A COMMIT that the server has refused, although its request was confirmed without trying again. */
+export function ignoredCommit({ acts, statuses }: Verdict): Act | undefined {
+  const lastEnds = [0, 1].map((who) => acts.findLast((act) => act.who === who && act.statement.kind === 'end'));
+  return lastEnds.find((act, who) => act?.statement.hasFailed === true && isOk(statuses[who]));
+}
 
 /** The tables that a verdict is about, the main one first. */
 export function tablesOf(verdict: Verdict): string[] {
@@ -104,6 +111,8 @@ function raceHarm(attempt: Attempt, verdict: Verdict): string {
   const who = requestsText(attempt);
   const answers = statuses.map(statusText).join(' and ');
   if (grade === 'dies') return `${who} end the process with ${cut(death, 120)}`;
+  if (isSerious(grade) && ignoredCommit(verdict) !== undefined)
+    return `${who} are answered with ${answers}, although one COMMIT has failed`;
   if (grade === 'lost')
     return `${who} are answered with ${answers}, but ${tablesOf(verdict)[0] ?? 'the data'} lacks a write that was confirmed`;
   if (grade === 'error')

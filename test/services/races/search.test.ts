@@ -108,16 +108,20 @@ describe('the search for races', { timeout: 900_000 }, () => {
     const found = await failureOf(systemOf('product', { api: { entry }, root: folder }));
     expect(found.failures.map(({ failure }) => failure).sort()).toEqual([
       'POST /members races on members',
+      'POST /shifts races on shifts',
       'the background work of POST /exports is left half done',
     ]);
     expect(messageOf(found, 'POST /members races on members')).toMatch(
       /SELECT 0 +\[\S*product\/index\.mjs:28\].*a unique index on members \(email\)/s,
     );
+    expect(messageOf(found, 'POST /shifts races on shifts')).toMatch(
+      /although one COMMIT has failed.*await the COMMIT/s,
+    );
     const notes = found.races!.notes.map(({ grade, text }) => `${grade}: ${text}`).join('\n');
     expect(notes).toMatch(/^unseen: .*POST \/signups .*sessions holds a login that the client never got/m);
     expect(notes).toMatch(/^delayed: .*POST \/reports .*within 11 minutes/m);
     // The request that creates a table would be left out if the table stayed.
-    expect(found.races).toMatchObject({ writes: 7, leftOut: [] });
+    expect(found.races).toMatchObject({ writes: 8, leftOut: [] });
   });
 
   describe('with Redis and mail', () => {
