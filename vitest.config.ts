@@ -31,7 +31,7 @@ const LONG = [
   'test/services/races/{search,commands,inside}.test.ts',
   'test/scenarios/drill.test.ts',
   'test/servers/{inner-races,isolation-specs,outside,postgres-edges,postgres-files,redis-differential}.test.ts',
-  'test/servers/mongodb{,-differential}.test.ts',
+  'test/servers/{mongodb,mysql}{,-differential}.test.ts',
   'test/services/snapshots/copies.test.ts',
   'test/servers/cached-migrations.test.ts',
   'test/services/record/record.test.ts',

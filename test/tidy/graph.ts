@@ -78,6 +78,7 @@ const BEGINS = [
   'src/services/bench/buyer.ts',
   'src/services/record/hook/hook.ts',
   'src/services/record/hook/mongodb-dump.ts',
+  'src/services/record/hook/mysql-dump.ts',
   'src/services/record/hook/redis-dump.ts',
   'src/services/init/observer.ts',
   'src/servers/outside/serve.ts',

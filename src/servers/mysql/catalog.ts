@@ -108,7 +108,7 @@ export function schemaOf(ask: Ask, database: string): Schema {
 }
 
 /** `SHOW CREATE TABLE` puts each key on a line of its own. A reference within the database has '' as its database. */
-export function keysIn(sql: string): Pick<Entity, 'keys' | 'references'> {
+function keysIn(sql: string): Pick<Entity, 'keys' | 'references'> {
   const keys = [...sql.matchAll(/^ {2}(PRIMARY KEY|UNIQUE KEY `(?:[^`]|``)*`) (\(.*\))/gm)].map(
     ([, kind, columns]) => ({
       isPrimary: kind === 'PRIMARY KEY',
@@ -121,6 +121,25 @@ export function keysIn(sql: string): Pick<Entity, 'keys' | 'references'> {
     return namesIn(columns).map((column) => ({ column, database, table, cascades }));
   });
   return { keys, references };
+}
+
+/** The text of a FLOAT has only six digits. */
+export const rowsQueryOf = ({ name, columns }: Entity, prefix = ''): string =>
+  `SELECT ${columns.map((each) => `${quoted(each.name)}${each.type === 'float' ? ' + 0e0' : ''}`)} FROM ${prefix}${quoted(name)}`;
+
+/** Of a list with an entry for each column, those of the columns that are not generated. */
+export const storedIn = <Each>({ columns }: Entity, list: readonly Each[]): Each[] =>
+  list.filter((_, at) => !/(VIRTUAL|STORED) GENERATED/.test(columns[at]!.extra));
+
+/** Drops the triggers of a database, and returns a function that creates them again. */
+export function withoutTriggers(ask: Ask, database: string): () => void {
+  const use = `USE ${quoted(database)}`;
+  const isNeeded = ask(`SHOW TRIGGERS FROM ${quoted(database)}`)[0]!.rows.length > 0;
+  const all = isNeeded ? [...schemaOf(ask, database).entities.values()].flatMap(({ triggers }) => triggers) : [];
+  for (const { name } of all) ask(`DROP TRIGGER ${quoted(name)}`);
+  return () => {
+    for (const trigger of all) ask(use) && create(ask, trigger);
+  };
 }
 
 export function create(ask: Ask, { sql, mode, collation }: Definition): void {

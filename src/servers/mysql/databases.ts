@@ -2,7 +2,7 @@
 import { UserError } from '../../plan/user-error.ts';
 import { shortened } from '../postgres/admin.ts';
 import type { Script } from '../postgres/sql-files.ts';
-import { SYSTEM_DATABASES } from './catalog.ts';
+import { SYSTEM_DATABASES, withoutTriggers } from './catalog.ts';
 import type { RealMysql } from './real.ts';
 import { filled, piecesOf, shapeOf, unsupportedIn } from './sql-text.ts';
 import type { Database, Tables } from './tables.ts';
@@ -15,6 +15,8 @@ const SKIPPED =
   /^(GRANT|REVOKE|FLUSH|(CREATE|ALTER|DROP) (USER|ROLE)|SET (PASSWORD|DEFAULT ROLE|@@GLOBAL\.GTID_PURGED))\b/i;
 const DEFINER =
   /(?<=^(?:\/\*!\d*|\*\/|[\s=]|CREATE|OR|REPLACE|ALGORITHM|UNDEFINED|MERGE|TEMPTABLE)*)DEFINER\s*=\s*[^\s*]+/i;
+/** MySQL has no way to load rows without firing triggers, so a script may ask firedrill for that. */
+const TRIGGERS = /^SET @firedrill_triggers = ([01])$/i;
 /** `sql()` uses it where no program has named a database. */
 const UNNAMED = 'app';
 
@@ -59,9 +61,8 @@ export class Databases {
   /** A program logs in. If the name is not valid, the login reports that. */
   use(name: string, unixUs: number): void {
     if (!/^[^/\\.]{0,63}[^/\\. ]$/.test(name) || SYSTEM_DATABASES.includes(name)) return;
-    this.provide(name);
+    this.prepare(name, unixUs);
     this.note(name);
-    for (const script of this.pending.splice(0)) this.run(script, name, unixUs);
   }
 
   note(name: string): void {
@@ -77,7 +78,15 @@ export class Databases {
   /** Returns the database that the script has ended in. */
   run({ name, text }: Script, database: string, unixUs: number): string {
     return this.inSession(database, unixUs, (ask) => {
+      const current = (): string => String(rowsOf(ask('COMMIT; SELECT DATABASE() AS name'))[0]!['name'] ?? database);
+      let restoreTriggers: (() => void) | undefined;
       for (const piece of piecesOf(text)) {
+        const triggers = TRIGGERS.exec(piece.text)?.[1];
+        if (triggers !== undefined) {
+          const name = current();
+          restoreTriggers?.();
+          restoreTriggers = triggers === '0' ? withoutTriggers((sql) => this.real.ask(sql), name) : undefined;
+        }
         const place = (): string => `mysql: ${name}:${text.slice(0, piece.from).split('\n').length}`;
         const shape = shapeOf(piece.text);
         if (shape === '' || SKIPPED.test(shape)) continue;
@@ -99,7 +108,9 @@ export class Databases {
           throw new UserError(`${place()}: ${error.message}\n  in: ${shortened(piece.text)}`, remedy);
         }
       }
-      return String(rowsOf(ask('COMMIT; SELECT DATABASE() AS name'))[0]!['name'] ?? database);
+      const last = current();
+      restoreTriggers?.();
+      return last;
     });
   }
 
@@ -110,7 +121,7 @@ export class Databases {
         "call it as sql('db', 'SELECT ?', [1])",
       );
     const name = database ?? this.main;
-    if (database === undefined && this.used.size === 0) this.use(name, unixUs);
+    if (database === undefined && this.used.size === 0) this.prepare(name, unixUs);
     const values = params.map((each) => (Array.isArray(each) ? each.map(literal).join(', ') : literal(each)));
     try {
       return this.inSession(name, unixUs, (ask) => rowsOf(ask(filled(text, values))));
@@ -122,6 +133,11 @@ export class Databases {
         'correct the statement',
       );
     }
+  }
+
+  private prepare(name: string, unixUs: number): void {
+    this.provide(name);
+    for (const script of this.pending.splice(0)) this.run(script, name, unixUs);
   }
 
   private provide(name: string): void {

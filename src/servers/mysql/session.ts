@@ -343,7 +343,7 @@ export class Session {
     front.run.tables.wrote(this.written);
     if (!isInTransaction) this.written.clear();
     const committed = statements.ran(statement, answer, isInTransaction, () => ++front.run.counts.transactions);
-    if (error !== undefined) host.rejected(`${error.code} ${error.message}`);
+    if (error !== undefined) host.rejected(`${error.state} ${error.message}`);
     const faults = [
       committed === '' ? undefined : host.pass(POINT.committed, committed, end),
       host.pass(POINT.after, statement.what, end),

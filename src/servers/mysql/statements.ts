@@ -6,7 +6,7 @@ import { classOf } from '../postgres/statements.ts';
 import type { ServerHost } from '../server.ts';
 import type { Request } from './connection.ts';
 import { filled, shapeOf } from './sql-text.ts';
-import { parametersIn } from './values.ts';
+import { parametersIn, shown } from './values.ts';
 import { type Answer, COMMAND, Fields } from './wire.ts';
 
 /** So that the outcome still fits on the line. The record's `data` has the whole text. */
@@ -58,7 +58,8 @@ export class Statements {
     if (payload[0] === COMMAND.closeStatement) this.prepared.delete(id);
     const prepared = payload[0] === COMMAND.execute ? this.prepared.get(id) : undefined;
     if (prepared === undefined) return undefined;
-    const text = (): string => shortened(filled(prepared.sql, parametersIn(payload, prepared.parameters)), 1_000);
+    const text = (): string =>
+      shortened(filled(prepared.sql, parametersIn(payload, prepared.parameters).map(shown)), 1_000);
     const statement = { ...prepared, site: prepared.site ?? site, sentUs, isBinary: true, text };
     prepared.site = undefined;
     return statement;

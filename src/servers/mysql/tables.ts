@@ -1,5 +1,15 @@
 /** All that the real server holds for the user: read into snapshots, and put back from them. */
-import { type Ask, counterIn, create, databasesOf, type Entity, type Schema, schemaOf } from './catalog.ts';
+import {
+  type Ask,
+  counterIn,
+  create,
+  databasesOf,
+  type Entity,
+  rowsQueryOf,
+  type Schema,
+  schemaOf,
+  storedIn,
+} from './catalog.ts';
 import { Reach } from './reach.ts';
 import type { RealMysql } from './real.ts';
 import { changesSchema, isDynamic } from './sql-text.ts';
@@ -29,7 +39,6 @@ export interface Database {
 export type Snapshot = ReadonlyMap<string, Database>;
 
 const tablesOf = ({ entities }: Schema): Entity[] => [...entities.values()].filter(({ kind }) => kind === 'TABLE');
-const isGenerated = ({ extra }: Entity['columns'][number]): boolean => /(VIRTUAL|STORED) GENERATED/.test(extra);
 const areEqual = (one: Result, other: Result): boolean =>
   one.rows.length === other.rows.length && one.rows.every((row, at) => row.equals(other.rows[at]!));
 
@@ -154,11 +163,11 @@ export class Tables {
     this.wrote(this.reach.from([...this.worn, ...this.reach.all.filter((name) => !before.has(name))]));
   }
 
-  private read(database: string, { name, columns }: Entity, old: Content | undefined): Content {
-    const path = `${quoted(database)}.${quoted(name)}`;
-    // The text of a FLOAT has only six digits.
-    const list = columns.map((each) => `${quoted(each.name)}${each.type === 'float' ? ' + 0e0' : ''}`);
-    const [rows = NO_ROWS, definition] = this.ask(`SELECT ${list} FROM ${path}; SHOW CREATE TABLE ${path}`);
+  private read(database: string, table: Entity, old: Content | undefined): Content {
+    const prefix = `${quoted(database)}.`;
+    const [rows = NO_ROWS, definition] = this.ask(
+      `${rowsQueryOf(table, prefix)}; SHOW CREATE TABLE ${prefix}${quoted(table.name)}`,
+    );
     const counter = counterIn(String(rowsOf([definition!])[0]!['Create Table']));
     return { rows: old !== undefined && areEqual(old.rows, rows) ? old.rows : rows, counter };
   }
@@ -235,12 +244,15 @@ function errorOf(action: () => void): SqlError | undefined {
 }
 
 /** The statements that put rows into a table. The result has all its columns, in their order. */
-export function insertionsOf({ name, columns }: Pick<Entity, 'name' | 'columns'>, result: Result): string[] {
-  const stored = <Each>(list: readonly Each[]): Each[] => list.filter((_, at) => !isGenerated(columns[at]!));
-  const head = `INSERT INTO ${quoted(name)} (${stored(columns).map((each) => quoted(each.name))}) VALUES `;
+function insertionsOf(table: Entity, result: Result): string[] {
+  const { name, columns } = table;
+  const head = `INSERT INTO ${quoted(name)} (${storedIn(table, columns).map((each) => quoted(each.name))}) VALUES `;
   const statements: string[] = [];
   for (const row of result.rows) {
-    const values = `(${stored(valuesIn(row, result.columns).map((value, at) => literalOf(value, result.columns[at]!)))})`;
+    const values = `(${storedIn(
+      table,
+      valuesIn(row, result.columns).map((value, at) => literalOf(value, result.columns[at]!)),
+    )})`;
     if ((statements.at(-1)?.length ?? Infinity) + values.length > INSERT_LENGTH_MAX) statements.push(head + values);
     else statements[statements.length - 1] += `,${values}`;
   }

@@ -10,6 +10,11 @@ const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 8: 8
 const DATES = [7, 10, 12];
 const [VALUE_LENGTH_MAX, COLUMNS_SHOWN] = [40, 6];
 
+interface Parameter {
+  readonly value: Buffer | null;
+  readonly type: number;
+}
+
 type Typed = Pick<Column, 'type' | 'isUnsigned'>;
 
 const isNumber = (type: number): boolean => type in INTEGER_BYTES || type === TYPE.float || type === TYPE.double;
@@ -50,7 +55,7 @@ export const objectsOf = ({ columns, rows }: Result): Record<string, unknown>[] 
     Object.fromEntries(valuesIn(row, columns).map((value, at) => [columns[at]!.name, plainOf(value, columns[at]!)])),
   );
 
-function shown(value: Buffer | null, type: number): string {
+export function shown({ value, type }: Parameter): string {
   if (value === null) return 'NULL';
   if (!isUtf8(value) || value.includes(0)) return `(${value.length} bytes)`;
   const text = shortened(value.toString('utf8', 0, 4 * VALUE_LENGTH_MAX), VALUE_LENGTH_MAX);
@@ -91,8 +96,8 @@ function binaryValues(fields: Fields, types: readonly Typed[], nulls: Buffer, fi
   return types.map((each, at) => (isNull(at + firstBit) ? null : binaryValue(fields, each)));
 }
 
-/** The parameters of an execution in words. None if the client relies on the types of an earlier execution. */
-export function parametersIn(execution: Buffer, count: number, hasAttributes = false): string[] {
+/** The parameters of an execution. None if the client relies on the types of an earlier execution. */
+export function parametersIn(execution: Buffer, count: number, hasAttributes = false): Parameter[] {
   const fields = new Fields(execution, 10);
   const all = hasAttributes ? fields.count() : count;
   const nulls = fields.bytes((all + 7) >> 3);
@@ -102,7 +107,7 @@ export function parametersIn(execution: Buffer, count: number, hasAttributes = f
     if (hasAttributes) fields.value();
     return typed;
   });
-  return binaryValues(fields, types, nulls, 0).map((value, at) => shown(value, types[at]!.type));
+  return binaryValues(fields, types, nulls, 0).map((value, at) => ({ value, type: types[at]!.type }));
 }
 
 /** Such as `1 row: balance=100`, `OK, 1 row affected` or `ERROR 1213 Deadlock found ...`. */
@@ -116,7 +121,9 @@ export function outcomeOf({ results, error }: Answer, isBinary: boolean): string
     const values = isBinary
       ? binaryValues(fields, columns, fields.bytes((columns.length + 9) >> 3), 2)
       : valuesIn(rows[0]!, columns);
-    const cells = columns.slice(0, COLUMNS_SHOWN).map(({ name, type }, at) => `${name}=${shown(values[at]!, type)}`);
+    const cells = columns
+      .slice(0, COLUMNS_SHOWN)
+      .map(({ name, type }, at) => `${name}=${shown({ value: values[at]!, type })}`);
     return `${counted(rows.length)}: ${cells.join(', ')}${columns.length > COLUMNS_SHOWN ? ', ...' : ''}`;
   });
   return [...words, ...(error === undefined ? [] : [`ERROR ${error.code} ${error.message}`])].join('; ');

@@ -110,16 +110,16 @@ export interface Login {
   readonly flags: number;
   readonly charset: number;
   readonly user: string;
+  readonly hasPassword?: boolean;
   readonly database: string;
 }
 
 export function loginIn(payload: Buffer): Login {
   const fields = new Fields(payload);
   const [flags, , charset, , user] = [fields.int(4), fields.int(4), fields.int(1), fields.bytes(23), fields.text()];
-  if (flags & (CAN.longPassword | CAN.secureLogin))
-    fields.bytes(flags & CAN.longPassword ? fields.count() : fields.int(1));
-  else fields.text();
-  return { flags, charset, user, database: flags & CAN.nameDatabase ? fields.text() : '' };
+  const size = flags & CAN.longPassword ? fields.count() : flags & CAN.secureLogin ? fields.int(1) : undefined;
+  const hasPassword = (size === undefined ? fields.text() : fields.bytes(size)).length > 1;
+  return { flags, charset, user, hasPassword, database: flags & CAN.nameDatabase ? fields.text() : '' };
 }
 
 export function loginPacket(

@@ -6,6 +6,7 @@ import type { Header } from '../journeys/journey.ts';
 import { originsOf, seededPasswords } from './accounts.ts';
 import { composeOf, declaredVariables, portOf, sendsMail, serviceVariables, usedVariables } from './environment.ts';
 import { mongoVariables, needsMongo } from './mongodb.ts';
+import { mysqlVariables, needsMysql } from './mysql.ts';
 import { isFile, near, Package, type Tooling, toolingOf } from './project.ts';
 import { comparedPaths, type RouteHints } from './routes.ts';
 import { type Launch, otherServicesOf, scriptedService, serviceOf } from './scripts.ts';
@@ -20,6 +21,7 @@ export interface InitOptions {
   readonly postgres: boolean | undefined;
   readonly redis: boolean | undefined;
   readonly mongodb?: boolean | undefined;
+  readonly mysql?: boolean | undefined;
   /** A path, or `none`; so is `openapi`. */
   readonly migrations: string | undefined;
   readonly openapi: string | undefined;
@@ -45,6 +47,7 @@ export interface Answers {
   readonly postgres: boolean;
   readonly redis: boolean;
   readonly mongodb: boolean;
+  readonly mysql: boolean;
   readonly mail: boolean;
   /** Set if its data is in SQLite. The file is undefined where the project does not show it. */
   readonly sqlite: { readonly file: string | undefined } | undefined;
@@ -80,19 +83,22 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
   const declared = { ...declaredVariables(own, compose), ...launch.env };
   const used = usedVariables(own);
   const found = storesOf(own, compose, { ...declared, ...options.env });
-  const { postgres = found.postgres, redis = found.redis } = options;
-  const { mongodb = needsMongo(own, postgres, { ...declared, ...options.env }) } = options;
+  const { postgres = found.postgres && !options.mysql, redis = found.redis } = options;
+  const { mysql = needsMysql(own, postgres, { ...declared, ...options.env }) } = options;
+  const hasSql = postgres || mysql;
+  const { mongodb = needsMongo(own, hasSql, { ...declared, ...options.env }) } = options;
   const mail = sendsMail(own, [...Object.keys(declared), ...used]);
   // The first boot shows where the service really listens.
   const port = options.port ?? portOf(own, declared) ?? 3_000;
   const env = {
     ...serviceVariables(declared, used, { postgres, redis, mail, port }),
-    ...(mongodb && mongoVariables(declared, used, postgres)),
+    ...(mongodb && mongoVariables(declared, used, hasSql)),
+    ...(mysql && mysqlVariables(own, declared, used, postgres)),
     ...options.env,
   };
   const given = pathOf('migrations', options.migrations);
-  const sqlite = !postgres && !mongodb && usesSqlite(own) ? { file: sqliteFileOf(own, env) } : undefined;
-  const isFound = options.migrations === undefined && (postgres || sqlite !== undefined);
+  const sqlite = !hasSql && !mongodb && usesSqlite(own) ? { file: sqliteFileOf(own, env) } : undefined;
+  const isFound = options.migrations === undefined && (hasSql || sqlite !== undefined);
   // SQL files can be loaded only into a database whose file is known.
   const usable = (all: Migrations[]) => all.filter((each) => !('sql' in each && sqlite && sqlite.file === undefined));
   const programs =
@@ -109,6 +115,7 @@ export async function answersOf(options: InitOptions, ask: Ask): Promise<Answers
     postgres,
     redis,
     mongodb,
+    mysql,
     mail,
     sqlite,
     migrations: isFound ? usable(migrationsOf(own, compose)) : given === undefined ? programs : [migrationsAt(given)],

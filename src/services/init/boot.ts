@@ -80,7 +80,7 @@ export class Systems {
       const key = JSON.stringify([host, part.server, part.options]);
       if (!this.servers.has(key)) this.servers.set(key, part.prepare(host, ...rest));
       return this.servers.get(key)!.catch((error) => {
-        this.hasNoSchema = part.server === 'postgres' || /^mongodb: the migration/.test(error.message);
+        this.hasNoSchema = part.server === 'postgres' || /^(mysql: |mongodb: the migration)/.test(error.message);
         this.servers.delete(key);
         throw error;
       });
@@ -107,9 +107,10 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
     files: { ...files, [OBSERVER_PATH]: readFileSync(OBSERVER) },
   };
   const services = { ...definition.services, [host]: [observed, ...(others as Program[])] };
-  const [mailHost, db] = ['smtp', 'postgres'].map((kind) =>
+  const [mailHost, postgres, mysql] = ['smtp', 'postgres', 'mysql'].map((kind) =>
     Object.keys(services).find((name) => Object(services[name]).server === kind),
   );
+  const db = postgres ?? mysql;
   let { watched, tour, line, tables, source, failure } = {} as Partial<Progress>;
   try {
     // A request that crashes the service must not end the tour.
@@ -121,7 +122,10 @@ export async function boot(systems: Systems, definition: SystemDefinition, answe
       line = new Line(watched);
       const routes = routesOf(line, answers.hints);
       source = routes.source;
-      tables = new Tables(db === undefined ? undefined : (text) => subject.realServers.queries.sql(db, text));
+      tables = new Tables(
+        db === undefined ? undefined : (text) => subject.realServers.queries.sql(db, text),
+        postgres === undefined,
+      );
       const { options, passwords, origins } = answers;
       tour = new Tour(line, routes, { headers: options.headers ?? [], env, mailHost, tables, passwords, origins });
       tour.run();
@@ -169,7 +173,8 @@ class Watched {
     if (db !== undefined) this.commits = 0;
     faults.listener = {
       passes: (at, point, what, peer) => {
-        if (at === dbId && workAt('postgres', point, what)?.changesData) this.commits!++;
+        if (at === dbId && ['postgres', 'mysql'].some((store) => workAt(store, point, what)?.changesData))
+          this.commits!++;
         meter?.passes(at, point, what, peer);
       },
       rejects: (_, error) => this.sqlErrors.push(error.replace(/^\w{5} /, '')),

@@ -89,9 +89,14 @@ setTimeout(() => process.exit(), 20_000).unref();
 /** It is a program, because SQL files are loaded before the migration. */
 export function rolesFrom(own: Package, insert: Statement): Launch & { generated: Generated } {
   const file = 'firedrill.roles.cjs';
+  const [driver, database] = [own.uses('mysql2') ?? 'mysql', JSON.stringify(insert.database)];
+  const pool = insert.isMysql
+    ? `require('${driver}').createPool({ user: 'root', database: ${database} })`
+    : `new (require('pg').Pool)({ host: 'localhost', user: 'postgres', database: ${database} })`;
+  const done = insert.isMysql ? ', (error) => pool.end(() => error && process.exit(1)))' : ').then(() => pool.end())';
   const text = `// The table of roles is empty, and requests fail without one. These names are guesses, which you can correct.
-const pool = new (require('pg').Pool)({ host: 'localhost', user: 'postgres', database: ${JSON.stringify(insert.database)} });
-pool.query(${JSON.stringify(insert.text)}).then(() => pool.end());
+const pool = ${pool};
+pool.query(${JSON.stringify(insert.text)}${done};
 `;
   return { entry: own.path(file), args: [], env: {}, generated: { title: 'made-up roles', file, text } };
 }

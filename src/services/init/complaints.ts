@@ -1,4 +1,4 @@
-/** Reads which fields an error is about, in the formats of the usual validators and of PostgreSQL. */
+/** Reads which fields an error is about, in the formats of the usual validators, of PostgreSQL and of MySQL. */
 import { isRecord } from '../../plan/input/json.ts';
 import { jsonOf, leavesOf, normal, type Path } from './memory.ts';
 
@@ -20,6 +20,8 @@ const NAMING = [
   /(?:required|missing)(?: \w+)?:? ['"`]([\w.]+)['"`]/gi,
   /\b[A-Z]\w*\.(\w+) cannot be null/g,
 ];
+const COLUMN_IN_ERROR =
+  /null value in column "(\w+)"|Key \((\w+)|(?:[Cc]olumn|Field) '(\w+)'(?! in )|FOREIGN KEY \(`(\w+)/;
 
 const pathOf = (text: unknown): Path =>
   [text]
@@ -77,10 +79,11 @@ export function complaintsIn(
     );
   };
   const inSqlError = (error: string): Complaint[] => {
-    const column = /null value in column "(\w+)"|Key \((\w+)/.exec(error)?.slice(1).find(Boolean);
+    const column = COLUMN_IN_ERROR.exec(error)?.slice(1).find(Boolean);
     const failing = error.replace(/Failing row.*/s, '');
     const isMeant = ([at, value]: [Path, unknown]): boolean =>
       failing.includes(`: "${filled(String(value))}"`) ||
+      failing.startsWith(`Duplicate entry '${filled(String(value))}'`) ||
       (/check constraint/.test(failing) && normal(failing).includes(normal(at.at(-1)!)));
     const paths = column === undefined ? leaves.filter(isMeant).map(([at]) => at) : [resolved([column])];
     return paths.map((path) => ({ path, text: failing }));

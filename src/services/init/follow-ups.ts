@@ -15,7 +15,13 @@ export interface NeededChange extends Change {
   readonly advice: string;
 }
 
-const TITLES = { postgres: 'PostgreSQL', redis: 'Redis', mongodb: 'MongoDB', mail: 'a mail server' } as const;
+const TITLES = {
+  postgres: 'PostgreSQL',
+  redis: 'Redis',
+  mongodb: 'MongoDB',
+  mysql: 'MySQL',
+  mail: 'a mail server',
+} as const;
 const LOCAL = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/;
 const HOST_NAME = /^[a-z][a-z0-9.-]*$/;
 const NEVER_ENDS = /^.*(does not end|not ended|still run)/;
@@ -113,6 +119,7 @@ function kindOf({ host, port, callers }: Connection): ServerKind | undefined {
   if (has(/^(pg|postgres)$/) || port === SERVERS.postgres.port) return 'postgres';
   if (has(/redis|valkey/) || port === SERVERS.redis.port) return 'redis';
   if (has(/^mongodb/) || port === SERVERS.mongodb.port) return 'mongodb';
+  if (has(/^(mysql2?|mariadb)$/) || port === SERVERS.mysql.port) return 'mysql';
   return has(/mailer|smtp/) || isMailPort(port) || (port === 0 && /smtp|mail/.test(host)) ? 'mail' : undefined;
 }
 
@@ -215,7 +222,9 @@ export function possibleChanges(setup: Setup, boot: Boot, answers: Answers): Cha
       (now) => ({ ...now, migrations: [...now.migrations, seed!] }),
     ),
     ...when(
-      roles !== undefined && setup.migrations.length > 0 && answers.own.uses('pg') !== undefined,
+      roles !== undefined &&
+        setup.migrations.length > 0 &&
+        answers.own.uses(...(roles.isMysql ? ['mysql2', 'mysql'] : ['pg'])) !== undefined,
       'The empty table of roles gets made-up rows, because requests fail without them.',
       (now) => ({ ...now, migrations: [...now.migrations, rolesFrom(answers.own, roles!)] }),
     ),

@@ -192,6 +192,11 @@ function foundOf({ runner, tooling }: Answers, { setup, seen }: Tried): InitRepo
     }),
     redis: servers.redis ? 'yes' : 'no',
     ...(servers.mongodb && { mongodb: 'yes' }),
+    ...(servers.mysql && {
+      mysql: servers.postgres
+        ? 'yes'
+        : `yes, schema from ${migrations.map(nameOfMigration).join(' and ') || 'nowhere'}`,
+    }),
     requests: seen?.source ?? 'the service was not asked for its routes',
     tests: `${runner === 'node' ? 'node:test' : runner}, ${tooling.manager}`,
   };

@@ -34,9 +34,9 @@ export function looseSchema(own: Package): { sql: string; generated: Generated }
   return [{ sql: own.path(file), generated: { title, file, text } }];
 }
 
-const nameIn = (text: string): string => text.replace(/"|^public\./g, '').toLowerCase();
+const nameIn = (text: string): string => text.replace(/["`]|^public\./g, '').toLowerCase();
 const tableOf = (statement: string): string =>
-  nameIn(/^CREATE\s+TABLE\s+(?:IF\s+NOT\s+EXISTS\s+)?([\w."]+)/i.exec(statement)?.[1] ?? '');
+  nameIn(/^CREATE\s+TABLE\s+(?:IF\s+NOT\s+EXISTS\s+)?([\w."`]+)/i.exec(statement)?.[1] ?? '');
 
 /** Each table is created once, and after those that it refers to. */
 function inOrder(statements: readonly string[]): string[] {
@@ -46,7 +46,7 @@ function inOrder(statements: readonly string[]): string[] {
     const table = tableOf(statement);
     if (begun.has(table || statement)) return;
     begun.add(table || statement);
-    for (const [, other] of statement.matchAll(/\b(?:REFERENCES|ALTER\s+TABLE(?:\s+ONLY)?)\s+([\w."]+)/gi))
+    for (const [, other] of statement.matchAll(/\b(?:REFERENCES|ALTER\s+TABLE(?:\s+ONLY)?)\s+([\w."`]+)/gi))
       for (const each of creating.get(nameIn(other!))?.slice(0, 1) ?? []) add(each);
     ordered.push(statement);
   };

@@ -6,6 +6,7 @@ import type { Boot } from './boot.ts';
 import { connectionsOf } from './follow-ups.ts';
 import type { Entry } from './journey-text.ts';
 import { mongoClientOf } from './mongodb.ts';
+import { mysqlClientOf } from './mysql.ts';
 import { prismaSchemaAdvice } from './prisma.ts';
 import { isFile, Package } from './project.ts';
 import { missingSqlite } from './sqlite.ts';
@@ -119,7 +120,7 @@ export function otherGaps(
   seen: Boot | undefined,
   env: Readonly<Record<string, string>>,
 ): string[] {
-  const { own, postgres, migrations, service, tooling } = answers;
+  const { own, postgres, mysql, migrations, service, tooling } = answers;
   const hasErrors =
     !isWorking && (seen?.reached !== 'answers' || seen.visits.some(({ response }) => response.status >= 500));
   const unset = answers.unset.filter((name) => !(name in env) && name !== 'NODE_ENV');
@@ -128,14 +129,20 @@ export function otherGaps(
   return [
     ...own.problems,
     // Many projects can use one of several databases, and bring the clients of all.
-    ...(postgres && (isWorking || (seen !== undefined && hasWrite(seen))) ? [] : unsupportedStores(own)),
+    ...((postgres || mysql) && (isWorking || (seen !== undefined && hasWrite(seen))) ? [] : unsupportedStores(own)),
     ...(!answers.mongodb && !isWorking && mongoClientOf(own) !== undefined
       ? [`${mongoClientOf(own)} is a client of MongoDB. If the service uses it, run init with --mongodb yes.`]
       : []),
-    ...(postgres && migrations.length === 0 && hasErrors && (seen?.reached !== 'answers' || lacksTables(seen))
+    ...(!mysql && !isWorking && mysqlClientOf(own) !== undefined
+      ? [`${mysqlClientOf(own)} is a client of MySQL. If the service uses it, run init with --mysql yes.`]
+      : []),
+    ...((postgres || mysql) &&
+    migrations.length === 0 &&
+    hasErrors &&
+    (seen?.reached !== 'answers' || lacksTables(seen))
       ? [
           prismaSchemaAdvice(own) ??
-            'No migrations were found, so the database is empty. Give postgres() a `setup` or `migrate`, unless the service creates its tables.',
+            `No migrations were found, so the database is empty. Give ${postgres ? 'postgres' : 'mysql'}() a \`setup\` or \`migrate\`, unless the service creates its tables.`,
         ]
       : []),
     ...(hasErrors && seen?.reached === 'answers' && service.built !== undefined && !isFile(service.built)

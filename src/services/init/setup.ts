@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Program, SystemDefinition } from '../programs/definition.ts';
 import { mongodb } from '../servers/mongodb.ts';
+import { mysql } from '../servers/mysql.ts';
 import { postgres } from '../servers/postgres.ts';
 import { redis } from '../servers/redis.ts';
 import { smtp } from '../servers/smtp.ts';
@@ -10,6 +11,7 @@ import { unreachable } from '../servers/unreachable.ts';
 import type { Answers } from './answers.ts';
 import { EMPTY_ANSWERS, EMPTY_ANSWERS_TEXT, OLDER_NODE, OLDER_NODE_TEXT } from './companions.ts';
 import { MONGODB_PLACE } from './mongodb.ts';
+import { MYSQL_PLACE } from './mysql.ts';
 import type { Launch } from './scripts.ts';
 import type { Migrations } from './stores.ts';
 import { CLIENT, JOURNEY, quoted, STAND_IN, STAND_IN_TEXT } from './templates.ts';
@@ -18,6 +20,7 @@ export const SERVERS = {
   postgres: { host: 'db', port: 5_432 },
   redis: { host: 'cache', port: 6_379 },
   mongodb: MONGODB_PLACE,
+  mysql: MYSQL_PLACE,
   mail: { host: 'mail', port: 587 },
 } as const;
 
@@ -132,7 +135,7 @@ const otherPorts = ({ port }: Place): number[] => (port === 80 || port === 443 ?
 
 /** The files of `companionsOf` must be written. */
 export function definitionFor(setup: Setup): SystemDefinition {
-  const { postgres: db, redis: cache, mongodb: mongo, mail } = setup.servers;
+  const { postgres: db, redis: cache, mongodb: mongo, mysql: my, mail } = setup.servers;
   const program = (launch: Launch, places: readonly (Place | undefined)[]): Program => ({
     entry: launch.entry,
     args: launch.args,
@@ -142,7 +145,7 @@ export function definitionFor(setup: Setup): SystemDefinition {
     ...(needsRoot(setup, launch) && { root: setup.folder }),
   });
   const sql = setup.migrations.flatMap((each) => ('sql' in each ? pathToFileURL(each.sql) : []));
-  const migrate = setup.migrations.flatMap((each) => ('sql' in each ? [] : program(each, [db ?? mongo])));
+  const migrate = setup.migrations.flatMap((each) => ('sql' in each ? [] : program(each, [db ?? my ?? mongo])));
   const sqlite = setup.sqlite && { migrate, ...(setup.sqlite.file && { file: setup.sqlite.file, setup: sql }) };
   return {
     name: setup.name,
@@ -150,10 +153,14 @@ export function definitionFor(setup: Setup): SystemDefinition {
       ...(db && {
         [db.host]: postgres({ setup: [...setup.prerequisites, ...sql], migrate, ...portOption('postgres', db) }),
       }),
+      ...(my && { [my.host]: mysql({ ...(!db && { setup: sql, migrate }), ...portOption('mysql', my) }) }),
       ...(cache && { [cache.host]: redis({ persist: 'everysec', ...portOption('redis', cache) }) }),
-      ...(mongo && { [mongo.host]: mongodb({ migrate: db ? [] : migrate, ...portOption('mongodb', mongo) }) }),
+      ...(mongo && { [mongo.host]: mongodb({ migrate: db || my ? [] : migrate, ...portOption('mongodb', mongo) }) }),
       ...(mail && { [mail.host]: smtp(portOption('mail', mail)) }),
-      [SERVICE]: { ...program(setup.service, [db, cache, mongo, mail, ...setup.answering]), ...(sqlite && { sqlite }) },
+      [SERVICE]: {
+        ...program(setup.service, [db, my, cache, mongo, mail, ...setup.answering]),
+        ...(sqlite && { sqlite }),
+      },
     },
     outside: Object.fromEntries([
       ...setup.unreachable.map((host) => [host, unreachable()]),
@@ -190,14 +197,16 @@ function programText(
 }
 
 function serviceLines(setup: Setup): string[] {
-  const { postgres: db, redis: cache, mongodb: mongo, mail } = setup.servers;
+  const { postgres: db, redis: cache, mongodb: mongo, mysql: my, mail } = setup.servers;
   const port = (kind: ServerKind, place: Place): string[] => when(portOption(kind, place).port, `port: ${place.port}`);
   const scripts = [
     ...setup.prerequisites.map(quoted),
     ...setup.migrations.flatMap((each) => ('sql' in each ? file(each.sql) : [])),
   ];
   const sql = when(scripts.length, `setup: ${scripts.length > 1 ? `[${scripts.join(', ')}]` : scripts[0]}`);
-  const programs = setup.migrations.flatMap((each) => ('sql' in each ? [] : programText(setup, each, [db ?? mongo])));
+  const programs = setup.migrations.flatMap((each) =>
+    'sql' in each ? [] : programText(setup, each, [db ?? my ?? mongo]),
+  );
   const migrate = programs.length > 1 ? `[\n${programs.map((each) => `      ${each},\n`).join('')}    ]` : programs[0];
   const database = when(setup.sqlite?.file, `file: ${quoted(setup.sqlite?.file ?? '')}`);
   const sqlite = object([...database, ...sql, ...when(migrate, `migrate: ${migrate}`)]);
@@ -207,14 +216,19 @@ function serviceLines(setup: Setup): string[] {
           `${key(db.host)}: postgres(${object([...sql, ...when(migrate, `migrate: ${migrate}`), ...port('postgres', db)])}),`,
         ]
       : []),
+    ...(my
+      ? [
+          `${key(my.host)}: mysql(${object([...when(!db, ...sql, ...when(migrate, `migrate: ${migrate}`)), ...port('mysql', my)])}),`,
+        ]
+      : []),
     ...(cache ? [`${key(cache.host)}: redis(${object(["persist: 'everysec'", ...port('redis', cache)])}),`] : []),
     ...(mongo
       ? [
-          `${key(mongo.host)}: mongodb(${object([...when(!db && migrate, `migrate: ${migrate}`), ...port('mongodb', mongo)])}),`,
+          `${key(mongo.host)}: mongodb(${object([...when(!db && !my && migrate, `migrate: ${migrate}`), ...port('mongodb', mongo)])}),`,
         ]
       : []),
     ...(mail ? [`${key(mail.host)}: smtp(${object(port('mail', mail))}),`] : []),
-    `${SERVICE}: ${programText(setup, setup.service, [db, cache, mongo, mail, ...setup.answering], when(setup.sqlite && sqlite, `sqlite: ${sqlite}`))},`,
+    `${SERVICE}: ${programText(setup, setup.service, [db, my, cache, mongo, mail, ...setup.answering], when(setup.sqlite && sqlite, `sqlite: ${sqlite}`))},`,
   ];
 }
 
@@ -249,6 +263,7 @@ export function configText(setup: Setup, hasClient: boolean): string {
     ...when(servers.postgres, 'postgres'),
     ...when(servers.redis, 'redis'),
     ...when(servers.mongodb, 'mongodb'),
+    ...when(servers.mysql, 'mysql'),
     ...when(servers.mail, 'smtp'),
     ...when(setup.unreachable.length, 'unreachable'),
   ];

@@ -39,7 +39,6 @@ const REDIS = [
   'bee-queue',
 ];
 const NOT_SIMULATED: Readonly<Record<string, readonly string[]>> = {
-  MySQL: ['mysql', 'mysql2', 'mariadb'],
   'SQL Server': ['mssql', 'tedious'],
   "Neon's proxy": ['@neondatabase/serverless', '@vercel/postgres'],
   "Upstash's HTTP API": ['@upstash/redis'],
@@ -74,7 +73,7 @@ export function unsupportedStores({ manifest }: Package): string[] {
 
 /** Whether the package is the client of a store. No stand-in can replace one. */
 export const isStoreClient = (name: string): boolean =>
-  /prisma|sqlite|libsql|^mongo(db|ose)$/.test(name) ||
+  /prisma|sqlite|libsql|^mongo(db|ose)$|^(mysql2?|mariadb)$/.test(name) ||
   Object.values(NOT_SIMULATED).some((clients) => clients.includes(name));
 
 const MIGRATION_SCRIPTS =

@@ -22,7 +22,9 @@ export const hasWrite = ({ visits }: Boot): boolean =>
 export function lacksRows({ sqlErrors, visits }: Boot): boolean {
   const isLoggedIn = visits.some(({ name, works }) => name === 'login' && works);
   return (
-    sqlErrors.some((error) => /^insert or update .* violates foreign key/.test(error)) ||
+    sqlErrors.some((error) =>
+      /^insert or update .* violates foreign key|^Cannot add or update a child row/.test(error),
+    ) ||
     visits.some(
       ({ route, response }) => /^POST [^{]*$/.test(route) && /\brole\b.{0,20}not (found|exist)/i.test(response.body),
     ) ||
@@ -34,12 +36,15 @@ const errorsOf = (boot: Boot): string => [complaintOf(boot), ...boot.sqlErrors].
 
 /** Whether the service has no table at all, or has asked for one that is not there. */
 export function lacksTables(boot: Boot): boolean {
-  return boot.tables?.isEmpty || /no such table|(?<!of )relation \\?"[^"]+" does not exist/.test(errorsOf(boot));
+  return (
+    boot.tables?.isEmpty ||
+    /no such table|Table '[^']+' doesn't exist|(?<!of )relation \\?"[^"]+" does not exist/.test(errorsOf(boot))
+  );
 }
 
 /** Migrations often fall behind the models, if the author lets the ORM change the tables. */
 export const lacksColumns = (boot: Boot): boolean =>
-  /\bcolumn \S+ (of relation \S+ )?does not exist/.test(errorsOf(boot));
+  /\bcolumn \S+ (of relation \S+ )?does not exist|Unknown column '/.test(errorsOf(boot));
 
 /** The extensions that come with PostgreSQL, by what is missing without them. */
 const EXTENSIONS: Readonly<Record<string, RegExp>> = {

@@ -1,6 +1,7 @@
 /** What the simulated database says about the fields of a body: their types, their allowed values, and the rows they refer to. */
 import { isUserError } from '../../plan/user-error.ts';
 import { normal, resourceOf, singular } from './memory.ts';
+import { MYSQL_COLUMNS } from './mysql.ts';
 import { DATE, UUID } from './values.ts';
 
 type Query = (text: string) => readonly Record<string, unknown>[];
@@ -8,6 +9,7 @@ type Query = (text: string) => readonly Record<string, unknown>[];
 export interface Statement {
   readonly database: string;
   readonly text: string;
+  readonly isMysql: boolean;
 }
 
 interface Column {
@@ -53,6 +55,7 @@ const SET_BY_SERVICE = /^(id|uuid|(created|updated|deleted|modified)(at|on|date)
 
 export class Tables {
   private readonly query: Query;
+  private readonly isMysql: boolean;
   private readonly columns: readonly Column[];
   /** A journey may name only rows that every run begins with, so these are read before the first request. */
   private readonly firstKeys = new Map<string, unknown>();
@@ -62,15 +65,22 @@ export class Tables {
   readonly missingRoles: Statement | undefined;
 
   /** Without `query`, there are no tables. */
-  constructor(query: Query = () => []) {
+  constructor(query: Query = () => [], isMysql = false) {
+    this.isMysql = isMysql;
     this.query = query;
-    this.columns = this.rows(COLUMNS) as never;
+    this.columns = this.rows(isMysql ? MYSQL_COLUMNS : COLUMNS) as never;
     for (const text of new Set(this.columns.flatMap(({ parentKey }) => parentKey ?? [])))
       for (const { key } of this.rows(text)) this.firstKeys.set(text, JSON.parse(String(key)));
     this.missingRoles = this.insertOfRoles();
     const users = this.columns.find(({ name }) => /^(hashed)?password/.test(normal(name)))?.relation;
-    this.accounts = (users === undefined ? [] : this.rows(`SELECT to_json(u)::text AS row FROM ${users} u LIMIT 20`))
-      .map(({ row }) => String(row))
+    this.accounts = (
+      users === undefined
+        ? []
+        : this.rows(`SELECT ${isMysql ? '*' : 'to_json(u)::text AS row'} FROM ${users} u LIMIT 20`)
+    )
+      .map((each) =>
+        isMysql ? JSON.stringify(each, (_, value) => (typeof value === 'bigint' ? 0 : value)) : String(each['row']),
+      )
       .sort((one, other) => Number(/:"[^"]*admin/i.test(other)) - Number(/:"[^"]*admin/i.test(one)))
       .slice(0, 2)
       .map((row) => ({
@@ -120,21 +130,26 @@ export class Tables {
   }
 
   private insertOfRoles(): Statement | undefined {
-    const all = this.columnsOf('/roles');
+    const [isMysql, all] = [this.isMysql, this.columnsOf('/roles')];
     const isName = ({ name }: Column): boolean => /^(role)?(name|value|title|type|code|slug|)$/.test(normal(name));
     const label = all.find(isName);
     if (label === undefined || this.rows(`SELECT 1 FROM ${label.relation} LIMIT 1`).length > 0) return undefined;
     const columns = all.filter((each) => each === label || (each.isRequired && !each.hasDefault));
-    const names = label.allowed === null ? ['admin', 'user', 'ADMIN', 'USER'] : this.fitting(label, []);
+    const names =
+      label.allowed === null ? ['admin', 'user', ...(isMysql ? [] : ['ADMIN', 'USER'])] : this.fitting(label, []);
     const cell = (column: Column, name: unknown, at: number): string => {
-      if (column.type === 'uuid') return 'gen_random_uuid()';
+      if (column.type === 'uuid') return isMysql ? 'UUID()' : 'gen_random_uuid()';
+      if (isMysql && /^(timestamp|boolean)/.test(column.type)) return column.type === 'boolean' ? 'TRUE' : 'NOW()';
       const [value] = column === label ? [name] : this.fitting(column, [/int/.test(column.type) ? at + 1 : name]);
       return `'${typeof value === 'object' ? '{}' : value}'`;
     };
     const rows = names.map((name, at) => `(${columns.map((column) => cell(column, name, at)).join(', ')})`);
-    const list = columns.map(({ name }) => `"${name.replaceAll('"', '""')}"`).join(', ');
-    const database = String(this.rows('SELECT current_database()::text AS name')[0]!['name']);
-    return { database, text: `INSERT INTO ${label.relation} (${list}) VALUES ${rows.join(', ')}` };
+    const mark = isMysql ? '`' : '"';
+    const list = columns.map(({ name }) => mark + name.replaceAll(mark, mark + mark) + mark).join(', ');
+    const database = String(
+      this.rows(`SELECT ${isMysql ? 'DATABASE()' : 'current_database()::text'} AS name`)[0]!['name'],
+    );
+    return { database, isMysql, text: `INSERT INTO ${label.relation} (${list}) VALUES ${rows.join(', ')}` };
   }
 
   private columnsOf(path: string): Column[] {

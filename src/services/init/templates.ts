@@ -130,7 +130,7 @@ ${UNLESS_RECORDED}
 
 /** The files of examples/ci, with this project's package manager, servers and folder. */
 export function ciFiles(answers: Answers): (readonly [path: string, text: string])[] {
-  const { ci, tooling, postgres, redis, mongodb } = answers;
+  const { ci, tooling, postgres, redis, mongodb, mysql } = answers;
   const names = {
     github: [
       ['github-nightly.yml', '.github/workflows/firedrill-nightly.yml'],
@@ -152,6 +152,11 @@ export function ciFiles(answers: Answers): (readonly [path: string, text: string
     ...(mongodb
       ? [
           `conda create -y -p /tmp/mongodb -c conda-forge mongodb && ${sudo}ln -s /tmp/mongodb/bin/mongod /usr/local/bin`,
+        ]
+      : []),
+    ...(mysql
+      ? [
+          `conda create -y -p /tmp/mysql -c conda-forge mysql-server && ${sudo}ln -s /tmp/mysql/bin/mysqld /usr/local/bin`,
         ]
       : []),
   ];

@@ -45,7 +45,16 @@ export async function capture(options: CaptureOptions): Promise<string> {
     const { allowsRemote, dataBytesMax } = options;
     const redisDump = [process.execPath, own('redis-dump')];
     const mongoDump = [process.execPath, own('mongodb-dump')];
-    const settings: HookSettings = { folder, allowsRemote, dataBytesMax, pgDumps: pgDumps(), redisDump, mongoDump };
+    const mysqlDump = [process.execPath, own('mysql-dump')];
+    const settings: HookSettings = {
+      folder,
+      allowsRemote,
+      dataBytesMax,
+      pgDumps: pgDumps(),
+      redisDump,
+      mongoDump,
+      mysqlDump,
+    };
     const ended = await run(options, {
       ...process.env,
       NODE_OPTIONS: `--require ${JSON.stringify(hook)} ${process.env['NODE_OPTIONS'] ?? ''}`.trim(),

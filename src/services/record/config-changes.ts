@@ -2,6 +2,7 @@
 import { ConfigText, keyCode, NotEditable, quoted } from './config-text.ts';
 import { SCHEMA_FILE, SECRETS_FILE, standInFile } from './files.ts';
 import { type Material, VARIABLE } from './material.ts';
+import { isMysqlSchema } from './mysql.ts';
 import { isLoopback } from './recording.ts';
 import type { ObservedService } from './service.ts';
 
@@ -29,6 +30,7 @@ export interface Hosts {
   readonly postgres: string;
   readonly redis: string;
   readonly mongodb: string;
+  readonly mysql: string;
   readonly smtp: string;
 }
 
@@ -51,7 +53,7 @@ export function hostsIn(config: ConfigText, { smtp, launch }: ObservedService): 
   const codeOf = (name: string): string => config.get(['services', name])!;
   const server = (kind: string, usual: string): string =>
     names.find((name) => codeOf(name).startsWith(`${kind}(`)) ?? (names.includes(usual) ? kind : usual);
-  const programs = names.filter((name) => !/^(postgres|redis|mongodb|smtp)\(/.test(codeOf(name)));
+  const programs = names.filter((name) => !/^(postgres|redis|mongodb|mysql|smtp)\(/.test(codeOf(name)));
   const api =
     programs.find((name) => launch && codeOf(name).includes(launch.entry)) ?? programs.find((name) => name === 'api');
   if (api === undefined && programs.length !== 1)
@@ -61,6 +63,7 @@ export function hostsIn(config: ConfigText, { smtp, launch }: ObservedService): 
     postgres: server('postgres', 'db'),
     redis: server('redis', 'cache'),
     mongodb: server('mongodb', 'mongo'),
+    mysql: server('mysql', 'mysql'),
     smtp: smtp === undefined || isLoopback(smtp.host) ? server('smtp', 'mail') : smtp.host,
   };
 }
@@ -134,15 +137,15 @@ function setProgram(config: ConfigText, { service, hosts, material, guessed }: C
   for (const path of service.envFiles) config.set([...api, 'files', path], `dotenvOf(${variables})`);
 }
 
-function setServers(config: ConfigText, { service, hosts }: Changes, schema: string | undefined): void {
+function setServers(config: ConfigText, { service, hosts, material }: Changes, schema: string | undefined): void {
   const localhost = ['services', hosts.api, 'localhost'];
   for (const port of config.keys(localhost))
     if (/^'mock-\d+'$/.test(config.get([...localhost, port])!)) config.remove([...localhost, port]);
-  for (const kind of ['postgres', 'redis', 'mongodb', 'smtp'] as const) {
+  for (const kind of ['postgres', 'redis', 'mongodb', 'mysql', 'smtp'] as const) {
     const [peer, path] = [service[kind], ['services', hosts[kind]]];
     if (peer === undefined) continue;
     config.importName(kind);
-    const usual = { postgres: 5_432, redis: 6_379, mongodb: 27_017, smtp: 0 }[kind];
+    const usual = { postgres: 5_432, redis: 6_379, mongodb: 27_017, mysql: 3_306, smtp: 0 }[kind];
     const set = (key: string, code: string): void =>
       config.isObject(path) ? config.set([...path, key], code) : config.set(path, `${kind}({ ${key}: ${code} })`);
     if (config.get(path) === undefined)
@@ -151,7 +154,7 @@ function setServers(config: ConfigText, { service, hosts }: Changes, schema: str
     else config.remove([...path, 'port']);
     // Each journey loads all collections as they were.
     if (kind === 'mongodb') for (const key of ['setup', 'migrate']) config.remove([...path, key]);
-    if (kind === 'postgres' && schema !== undefined) {
+    if (kind === (isMysqlSchema(material.schema) ? 'mysql' : 'postgres') && schema !== undefined) {
       set('setup', schema);
       config.remove([...path, 'migrate']);
     }

@@ -167,7 +167,7 @@ export class ConfigText {
     const { type, name, callee, arguments: args } = Object(node);
     if (type === 'Identifier') return this.objectOf(this.constant(name));
     if (type === 'CallExpression')
-      return /^(postgres|redis|mongodb|smtp)$/.test(callee.name) ? this.objectOf(args[0]) : undefined;
+      return /^(postgres|redis|mongodb|mysql|smtp)$/.test(callee.name) ? this.objectOf(args[0]) : undefined;
     return type === 'ObjectExpression' ? (node as ObjectExpression) : undefined;
   }
 }

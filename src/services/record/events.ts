@@ -17,6 +17,8 @@ export interface HookSettings {
   readonly redisDump: readonly string[];
   /** The command that prints the collections of a MongoDB. */
   readonly mongoDump: readonly string[];
+  /** The command that prints a MySQL database. */
+  readonly mysqlDump: readonly string[];
 }
 
 export type Header = readonly [name: string, value: string];
@@ -54,7 +56,7 @@ export interface Peer {
   readonly path?: string | undefined;
 }
 
-export type Protocol = 'postgres' | 'redis' | 'mongodb' | 'smtp' | 'http' | 'unknown';
+export type Protocol = 'postgres' | 'redis' | 'mongodb' | 'mysql' | 'smtp' | 'http' | 'unknown';
 
 interface SeenCall {
   readonly kind: 'call';

@@ -5,6 +5,7 @@ import type { Block } from './blocks.ts';
 import { collectionsText } from './collections.ts';
 import { type Data, redisText, rowsText } from './data.ts';
 import type { Answer, JourneyMaterial } from './material.ts';
+import { isMysqlSchema, mysqlInsertsOf } from './mysql.ts';
 import type { Hidden } from './secrets.ts';
 import { insertsOf, isSqliteSchema, withoutKeys } from './sqlite.ts';
 
@@ -19,11 +20,21 @@ export type Files = Map<string, string | Buffer>;
 export interface Setting {
   /** Where the service listens, with the prefix that its entry file adds to all paths. */
   readonly base: string;
-  readonly hosts: { readonly api: string; readonly postgres: string; readonly redis: string; readonly mongodb: string };
+  readonly hosts: {
+    readonly api: string;
+    readonly postgres: string;
+    readonly redis: string;
+    readonly mongodb: string;
+    readonly mysql: string;
+  };
 }
 
 const rowsOf = (schema: string, data: Parameters<typeof rowsText>[0]): string =>
-  isSqliteSchema(schema) ? insertsOf(data.tables) : rowsText(data);
+  isSqliteSchema(schema)
+    ? insertsOf(data.tables)
+    : isMysqlSchema(schema)
+      ? mysqlInsertsOf(data.tables)
+      : rowsText(data);
 
 export function filesOf({ material, kept }: Hidden, setting: Setting): Files {
   const files: Files = new Map([['.gitignore', `${SECRETS_FILE}\n${OLD_CONFIG_FILE}\n`]]);
@@ -60,7 +71,11 @@ function addJourney(files: Files, { name, blocks, data }: JourneyMaterial, { bas
     '# Recorded by firedrill. You can edit this file, and send its requests from VS Code with REST Client.',
   ];
   for (const [host, file, text] of [
-    [isSqliteSchema(data.schema) ? hosts.api : hosts.postgres, `${name}.sql`, rowsOf(data.schema, data)],
+    [
+      isSqliteSchema(data.schema) ? hosts.api : isMysqlSchema(data.schema) ? hosts.mysql : hosts.postgres,
+      `${name}.sql`,
+      rowsOf(data.schema, data),
+    ],
     [hosts.redis, `${name}.redis`, redisText(data.redis)],
     [hosts.mongodb, `${name}.json`, collectionsText(data.mongodb)],
   ] as const) {

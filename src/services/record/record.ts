@@ -138,7 +138,7 @@ function lackOf({ exchanges, scenes }: Recording): string | undefined {
   if (exchanges.length === 0)
     return 'No request was seen. Record tests that send HTTP requests to the service, or start the service with this command and use it. The service must be a Node process that the command starts, outside any container, and NODE_OPTIONS must reach it.';
   if (!exchanges.some(({ isWrite }) => isWrite))
-    return 'No successful request wrote to MongoDB, SQLite, PostgreSQL or Redis, so there is nothing to replay. Tests that mock the database cannot be recorded.';
+    return 'No successful request wrote to MySQL, MongoDB, SQLite, PostgreSQL or Redis, so there is nothing to replay. Tests that mock the database cannot be recorded.';
   if (!scenes.some((scene) => routesIn(scene).size > 0 && scene.data() !== undefined))
     return 'The data could not be saved, so no request can be replayed.';
   return undefined;

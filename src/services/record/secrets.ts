@@ -165,7 +165,7 @@ export class Secrets {
         if (values.has(digest(secret.value)))
           follow(digest(secret.value), secret, (current) => digest(current(secret.value)));
     const passwords = given.filter(
-      ({ place }) => isPasswordName(place.key) && !/^(PG|DB|DATABASE|POSTGRES|REDIS|MONGO)/.test(place.key),
+      ({ place }) => isPasswordName(place.key) && !/^(PG|DB|DATABASE|POSTGRES|REDIS|MONGO|MYSQL)/.test(place.key),
     );
     let comparisons = 0;
     for (const { value } of from('row').filter((each) => /^\$2[aby]\$\d\d\$.{53}$/.test(each.value))) {

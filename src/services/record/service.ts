@@ -29,6 +29,7 @@ export interface ObservedService {
   readonly postgres: Peer | undefined;
   readonly redis: Peer | undefined;
   readonly mongodb: Peer | undefined;
+  readonly mysql: Peer | undefined;
   readonly smtp: Peer | undefined;
   /** The file of its SQLite database, as the simulated service names it. */
   readonly sqlite: string | undefined;
@@ -57,7 +58,7 @@ export function observedService(recording: Recording, project: Package): Observe
     const all = servers.filter((each) => each.protocol === protocol);
     return all.find(({ isInRequest }) => isInRequest) ?? all[0];
   };
-  const [postgres, redis, mongodb, smtp] = ['postgres', 'redis', 'mongodb', 'smtp'].map(peerOf);
+  const [postgres, redis, mongodb, mysql, smtp] = ['postgres', 'redis', 'mongodb', 'mysql', 'smtp'].map(peerOf);
   const files = own(recording.all('file')).filter(
     ({ path }) => !near(path).startsWith('..') && !/node_modules|\.(example|sample|template)$/.test(path),
   );
@@ -76,13 +77,16 @@ export function observedService(recording: Recording, project: Package): Observe
       ),
     ),
   ];
+  if (postgres && mysql)
+    warnings.push('The service uses both PostgreSQL and MySQL, and the rows of only one were saved.');
   const service = {
     postgres: postgres && moved(postgres, env, 5_432),
     redis: redis && moved(redis, env, 6_379),
     mongodb: mongodb && moved(mongodb, env, 27_017),
+    mysql: mysql && moved(mysql, env, 3_306),
     smtp,
   };
-  const sqlite = postgres ? undefined : sqliteFile(own(recording.all('sqlite'))[0]?.file, env, warnings);
+  const sqlite = postgres || mysql ? undefined : sqliteFile(own(recording.all('sqlite'))[0]?.file, env, warnings);
   const sorted = Object.fromEntries(Object.entries<string>(env).sort(([left], [right]) => (left < right ? -1 : 1)));
   const envFiles = [...new Set(files.map(({ path }) => near(path)))];
   return {
@@ -144,7 +148,9 @@ function ownVariables(
 function moved({ host, port, path }: Peer, env: Record<string, string>, usualPort: number): Peer {
   const address = path === undefined ? host : port === 0 ? path : dirname(path);
   for (const [name, value] of isLoopback(address) ? [] : Object.entries(env)) {
-    const url = /^(postgres(ql)?|rediss?|mongodb):/.test(value) ? URL.parse(value.replace('@/', '@localhost/')) : null;
+    const url = /^(postgres(ql)?|rediss?|mongodb|mysql2?):/.test(value)
+      ? URL.parse(value.replace('@/', '@localhost/'))
+      : null;
     if (value === address) env[name] = 'localhost';
     if (url === null || ![decodeURIComponent(url.hostname), url.searchParams.get('host')].includes(address)) continue;
     url.hostname = 'localhost';

@@ -26,6 +26,17 @@ function noteWord(word: string): void {
   words.add(word);
 }
 
+/** Takes note of a statement without its literals, and names the change that it makes. */
+export function writeIn(code: string): string | undefined {
+  const [, verb, table] = WRITE.exec(code)?.filter(Boolean) ?? [];
+  const request = currentRequest(true);
+  const called = /^(POST|PUT|PATCH|DELETE)$/.test(request?.method ?? '') ? FUNCTION_CALL.exec(code)?.[1] : undefined;
+  const write = verb === undefined ? called && `CALL ${called}` : `${verb.toUpperCase()} ${table}`;
+  if (request !== undefined) for (const word of code.toLowerCase().match(/[\p{L}_][\p{L}\w]*/gu) ?? []) noteWord(word);
+  else if (CHANGE.test(code)) endScene();
+  return write?.replaceAll('"', '');
+}
+
 export class PostgresConnection implements Store {
   readonly kind = 'sql';
   title = '';
@@ -70,19 +81,11 @@ export class PostgresConnection implements Store {
 
   onStatement(text: string, values: readonly (string | null)[]): void {
     const code = text.replace(LITERAL_OR_COMMENT, ' ');
-    const [, verb, table] = WRITE.exec(code)?.filter(Boolean) ?? [];
-    const request = currentRequest(true);
-    const called = /^(POST|PUT|PATCH|DELETE)$/.test(request?.method ?? '') ? FUNCTION_CALL.exec(code)?.[1] : undefined;
-    const write = verb === undefined ? called && `CALL ${called}` : `${verb.toUpperCase()} ${table}`;
-    if (request !== undefined)
-      for (const word of code.toLowerCase().match(/[\p{L}_][\p{L}\w]*/gu) ?? []) noteWord(word);
-    else {
-      if (CHANGE.test(code)) endScene();
-      if (/^\s*(BEGIN|START TRANSACTION)/i.test(code)) this.uncommitted = [];
-    }
+    const write = writeIn(code);
+    if (currentRequest(true) === undefined && /^\s*(BEGIN|START TRANSACTION)/i.test(code)) this.uncommitted = [];
     if (/\b(COMMIT|ROLLBACK(?!\s+TO))\s*;?\s*$/i.test(code)) this.uncommitted = undefined;
     const literals = (text.match(LITERAL_OR_COMMENT) ?? []).map((each) => each.slice(1, -1));
-    use(this, write?.replaceAll('"', ''), [...values, ...literals]);
+    use(this, write, [...values, ...literals]);
     if (write !== undefined) this.uncommitted?.push(text.replace(/\$(\d+)/g, (_, at) => literal(values[at - 1])));
   }
 

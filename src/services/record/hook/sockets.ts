@@ -1,10 +1,12 @@
 /** Observes the connections that a process opens. Their first bytes tell what kind of server is at the other end. */
 import { isIP, Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { startsAsMysql } from '../../servers/mysql-traffic.ts';
 import type { Peer, Protocol } from '../events.ts';
 import { currentEnv } from './environment.ts';
 import { bytesOf, guarded, log, logOnce, settings } from './log.ts';
 import { MongoConnection, startsAsMongo } from './mongodb.ts';
+import { MysqlConnection } from './mysql.ts';
 import { PostgresConnection } from './postgres.ts';
 import { RedisConnection } from './redis.ts';
 import { currentRequest, latestRequest } from './requests.ts';
@@ -36,10 +38,12 @@ export function isOfThisMachine(address: string): boolean {
 /** Whether the address is known to be a database's before a byte is sent. */
 function isDatabase({ host, port }: Peer): boolean {
   const names = ([name, value]: [string, string]): boolean => {
-    const url = /^(postgres(ql)?|rediss?|mongodb):\/\/(.*@)?([^/?]*)/.exec(value)?.[4];
-    return url === `${host}:${port}` || (/^(PG|POSTGRES_|DB_|DATABASE_|REDIS_)HOST$/.test(name) && value === host);
+    const url = /^(postgres(ql)?|rediss?|mongodb|mysql2?):\/\/(.*@)?([^/?]*)/.exec(value)?.[4];
+    return (
+      url === `${host}:${port}` || (/^(PG|POSTGRES_|MYSQL_|DB_|DATABASE_|REDIS_)HOST$/.test(name) && value === host)
+    );
   };
-  return [5_432, 6_379, 27_017].includes(port) || Object.entries(currentEnv()).some(names);
+  return [5_432, 6_379, 27_017, 3_306].includes(port) || Object.entries(currentEnv()).some(names);
 }
 
 /** Ends the connection before the command can change a database that others may use. */
@@ -77,16 +81,18 @@ const onWrite = guarded((socket: Socket, args: unknown[]) => {
   if (connection.reader === undefined) {
     const start = chunk.toString('latin1', 0, 8);
     if (start === ASKS_FOR_TLS || start === '') return;
-    const protocol = startsAsMongo(chunk) ? 'mongodb' : protocolOf(start);
+    const protocol = startsAsMongo(chunk) ? 'mongodb' : startsAsMysql(chunk) ? 'mysql' : protocolOf(start);
     connection.reader = null;
-    const isStore = protocol === 'postgres' || protocol === 'redis' || protocol === 'mongodb';
-    if (isStore && !settings.allowsRemote && !isOfThisMachine(socket.remoteAddress ?? '::1')) {
+    const isStore = /^(postgres|redis|mongodb|mysql)$/.test(protocol);
+    const isLocal = isOfThisMachine(socket.remoteAddress ?? '::1');
+    if (isStore && !settings.allowsRemote && !isLocal) {
       refuse(socket, peer);
       return;
     }
     if (protocol === 'postgres') connection.reader = new PostgresConnection(peer);
     if (protocol === 'redis') connection.reader = new RedisConnection(peer, 'encrypted' in socket);
     if (protocol === 'mongodb') connection.reader = new MongoConnection(peer, 'encrypted' in socket);
+    if (protocol === 'mysql') connection.reader = new MysqlConnection(peer, isLocal);
     if (protocol === 'smtp') connection.reader = mailReader();
     if (protocol !== 'http')
       logOnce({ kind: 'server', protocol, isInRequest: currentRequest() !== undefined, ...peer });
