@@ -3,11 +3,14 @@ import { hash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
+import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { cacheFolder } from './cache-folder.ts';
 
 const SEAL_BYTES = 20;
 /** Of each kind, only so many of the newest files stay. */
 const FILES_MAX = 24;
+/** The files of a database are mostly zeros. */
+const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 }, chunkSize: 1 << 20 };
 
 const nameOf = (key: string): string => hash('sha256', `${process.version} ${key}`).slice(0, 32);
 
@@ -18,7 +21,8 @@ export function readCached<Value>(kind: string, key: string): Value | undefined 
   try {
     const bytes = readFileSync(join(folder, kind, nameOf(key)));
     const content = bytes.subarray(SEAL_BYTES);
-    return hash('sha1', content, 'buffer').equals(bytes.subarray(0, SEAL_BYTES)) ? deserialize(content) : undefined;
+    if (!hash('sha1', content, 'buffer').equals(bytes.subarray(0, SEAL_BYTES))) return undefined;
+    return deserialize(zstdDecompressSync(content, { chunkSize: FAST.chunkSize }));
   } catch {
     return undefined;
   }
@@ -29,7 +33,7 @@ export function writeCached(kind: string, key: string, value: unknown): void {
   if (folder === null) return;
   const path = join(folder, kind, nameOf(key));
   try {
-    const content = serialize(value);
+    const content = zstdCompressSync(serialize(value), FAST);
     // A value may hold a project's code or data.
     mkdirSync(join(folder, kind), { recursive: true, mode: 0o700 });
     writeFileSync(`${path}.${process.pid}`, Buffer.concat([hash('sha1', content, 'buffer'), content]));

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { defineSystem, postgres } from '../../src/library/node.ts';
 import { cacheFolder } from '../../src/node/cache-folder.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
@@ -10,12 +10,26 @@ import { scratch } from '../support/scratch.ts';
 import { skipWithout } from '../support/servers.ts';
 
 skipWithout(POSTGRES);
-afterEach(() => vi.restoreAllMocks());
+
+let own: string;
+beforeEach(() => {
+  // Other tests write to the usual cache, and could push this test's entries out of it.
+  const usual = cacheFolder()!;
+  own = scratch();
+  for (const name of readdirSync(usual))
+    if (/^(database|library)-/.test(name)) symlinkSync(join(usual, name), join(own, name));
+  vi.stubEnv('FIREDRILL_CACHE', own);
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
 
 const CONNECT = `const db = new (require('pg').Client)('postgres://app@db/shop'); db.connect().then(async () => {`;
 const FILES = {
   'package.json': '{}',
-  'steps/1.sql': 'CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now(), word text)',
+  'steps/1.sql':
+    'CREATE UNLOGGED TABLE t (n serial, id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now(), word text)',
   'word.js': `module.exports = 'one'`,
   'migrate.js': `const fs = require('node:fs'); ${CONNECT}
     for (const name of fs.readdirSync('steps')) await db.query(fs.readFileSync('steps/' + name, 'utf8'));
@@ -27,35 +41,38 @@ const FILES = {
     console.log(rows.map(({ word }) => word).join()); console.log(JSON.stringify(rows)); await db.end() })`,
 };
 
-it('a migration is repeated from the cache only while all that went into it is unchanged', async () => {
+function project() {
   const root = scratch(FILES);
   symlinkSync(join(import.meta.dirname, '../../node_modules'), join(root, 'node_modules'));
-  // Other tests write to the usual cache, and could push this test's entries out of it.
-  const [usual, own] = [cacheFolder()!, scratch()];
-  for (const name of readdirSync(usual))
-    if (/^(database|library)-/.test(name)) symlinkSync(join(usual, name), join(own, name));
-  vi.stubEnv('FIREDRILL_CACHE', own);
+  return root;
+}
+
+/** What `app.js` finds in a database with these options. */
+async function runWith(root, options) {
+  const part = postgres(options);
+  let close: (() => void) | undefined;
+  const db = {
+    ...part,
+    async prepare(...args) {
+      const server = await part.prepare(...args);
+      close = server.close;
+      return server;
+    },
+  };
+  const system = await systemOf(defineSystem({ services: { db }, clients: { app: join(root, 'app.js') }, faults: [] }));
+  const { result, subject } = await runSeed(system, 1, false);
+  close?.();
+  const [words, rows] = subject.evidence.logs(1);
+  return { words, all: [rows, system.digest, result.traceHash] };
+}
+
+it('a migration is repeated from the cache only while all that went into it is unchanged', async () => {
+  const root = project();
   const repeat = vi.spyOn(Postgres.prototype, 'repeat');
   const prepare = async (env = {}) => {
     repeat.mockClear();
-    const part = postgres({ migrate: { entry: join(root, 'migrate.js'), env } });
-    let close: (() => void) | undefined;
-    const db = {
-      ...part,
-      async prepare(...args) {
-        const server = await part.prepare(...args);
-        close = server.close;
-        return server;
-      },
-    };
-    const system = await systemOf(
-      defineSystem({ services: { db }, clients: { app: join(root, 'app.js') }, faults: [] }),
-    );
-    const { result, subject } = await runSeed(system, 1, false);
-    close?.();
-    const [words, rows] = subject.evidence.logs(1);
-    const isCached = repeat.mock.results.some(({ value }) => value);
-    return { words, isCached, all: [rows, system.digest, result.traceHash] };
+    const found = await runWith(root, { migrate: { entry: join(root, 'migrate.js'), env } });
+    return { ...found, isCached: repeat.mock.calls.length > 0 };
   };
   try {
     const first = await prepare();
@@ -80,7 +97,29 @@ it('a migration is repeated from the cache only while all that went into it is u
       expect(await prepare()).toMatchObject({ words, isCached: false });
     }
   } finally {
-    vi.unstubAllEnvs();
+    rmSync(join(root, 'node_modules'));
+  }
+});
+
+it('a long setup is cached too, and so is a migration that only changes its rows', async () => {
+  const root = project();
+  writeFileSync(
+    join(root, 'update.js'),
+    `${CONNECT} await db.query("UPDATE t SET word = word || '!'"); await db.end() })`,
+  );
+  const [setUp, repeat] = [vi.spyOn(Postgres.prototype, 'setUp'), vi.spyOn(Postgres.prototype, 'repeat')];
+  const prepare = async (word) => {
+    vi.clearAllMocks();
+    const setup = `${FILES['steps/1.sql']}; INSERT INTO t (word) VALUES ('${word}'); -- ${'x'.repeat(100_000)}`;
+    const found = await runWith(root, { setup, migrate: [join(root, 'update.js'), join(root, 'update.js')] });
+    return { ...found, ran: setUp.mock.calls.length, repeated: repeat.mock.calls.length };
+  };
+  try {
+    const first = await prepare('one');
+    expect(first).toMatchObject({ words: 'one!!', ran: 1, repeated: 0 });
+    expect(await prepare('one')).toEqual({ ...first, ran: 0, repeated: 2 });
+    expect(await prepare('two')).toMatchObject({ words: 'two!!', ran: 1, repeated: 0 });
+  } finally {
     rmSync(join(root, 'node_modules'));
   }
 });

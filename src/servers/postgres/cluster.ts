@@ -4,9 +4,9 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Link } from '../daemon.ts';
 import type { ServerRecording } from '../server.ts';
 import { type Backend, exchange, freezeOrder, type Identity } from './backend.ts';
+import { type DataFiles, readDataFiles, writeDataFiles } from './data-files.ts';
 import type { Engine } from './engine.ts';
 import type { Installed } from './install.ts';
-import { copyData } from './replica.ts';
 
 /** The commands of src/servers/postgres/preload/postmaster.c. */
 const START = Buffer.from('s');
@@ -81,11 +81,19 @@ export class Cluster implements Engine {
   }
 
   replicate(): () => void {
-    const putBack = copyData(this.installed.daemon.options.folder);
-    return () => {
-      this.crash();
-      putBack();
-    };
+    const files = this.files();
+    return () => this.replaceFiles(files);
+  }
+
+  files(): DataFiles {
+    return readDataFiles(this.installed.daemon.options.folder);
+  }
+
+  replaceFiles(files: DataFiles): void {
+    this.step(() => {
+      this.kill();
+      writeDataFiles(this.installed.daemon.options.folder, files);
+    });
   }
 
   record(): ServerRecording {

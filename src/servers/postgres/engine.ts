@@ -1,5 +1,6 @@
 import type { ServerRecording } from '../server.ts';
 import type { Backend, Identity } from './backend.ts';
+import type { DataFiles } from './data-files.ts';
 
 /** What runs the SQL: the processes of a real PostgreSQL, or PGlite. */
 export interface Engine {
@@ -19,6 +20,9 @@ export interface Engine {
   restart?(): void;
   /** Copies the files, as a replica has them. The result crashes the server, and puts the copy in their place. */
   replicate?(): () => void;
+  files?(): DataFiles;
+  /** Crashes the server, and puts these files in the place of its own. */
+  replaceFiles?(files: DataFiles): void;
   /** See `Server.record`. */
   record?(): ServerRecording;
   connect(identity: Identity): Backend;

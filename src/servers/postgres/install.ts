@@ -1,6 +1,16 @@
 import { type SpawnSyncOptions, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
-import { appendFileSync, chmodSync, chownSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
+import {
+  appendFileSync,
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
@@ -43,6 +53,8 @@ export interface Installed {
   readonly daemon: Daemon;
   /** Replaces the data folder by an empty database. */
   wipe(): void;
+  /** Of the data folder. Each run of `initdb` gives another, and their files must not be mixed. */
+  identifier(): string;
 }
 
 export function install(bin: string | undefined, settings: Settings): Installed {
@@ -85,7 +97,8 @@ export function install(bin: string | undefined, settings: Settings): Installed 
     appendFileSync(join(folder, 'data/postgresql.conf'), configText(settings));
     appendFileSync(join(folder, 'data/pg_hba.conf'), 'host all all all trust\n');
   };
-  return { version, daemon, wipe: wipeAndConfigure };
+  const identifier = () => readFileSync(join(folder, 'data/global/pg_control')).toString('hex', 0, 8);
+  return { version, daemon, wipe: wipeAndConfigure, identifier };
 }
 
 function worksForNobody(binary: string, folder: string): boolean {

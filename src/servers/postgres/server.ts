@@ -3,6 +3,7 @@ import { UserError } from '../../plan/user-error.ts';
 import type { Server, ServerFault, ServerRecording, ServerRun } from '../server.ts';
 import { type Admin, asAdmin, quoted, SqlError } from './admin.ts';
 import type { Clock } from './backend.ts';
+import type { DataFiles } from './data-files.ts';
 import type { Engine } from './engine.ts';
 import { FAULT, FAULTS } from './faults.ts';
 import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate } from './names.ts';
@@ -10,7 +11,6 @@ import { PostgresProcess } from './process.ts';
 import { assumedDatabase, runScript, sectionsOf } from './scripts.ts';
 import { connectionsMax, notSimulated, type Settings } from './settings.ts';
 import type { Script } from './sql-files.ts';
-import { type Call, repeat, type Transcript, transcribed } from './transcript.ts';
 
 const WARM_UP = 'EXPLAIN SELECT count(*) + 1 FROM pg_class JOIN pg_index ON indrelid = oid WHERE relname = now()::text';
 const ALTERED = "SELECT name, setting FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf'";
@@ -30,6 +30,18 @@ export interface Configuration {
   readonly startUnixMs: number;
   readonly settings: Settings;
 }
+
+/** All that a step of the preparation leaves behind, as plain data: in the real server, and in what firedrill knows of it. */
+export interface Prepared {
+  readonly files: DataFiles;
+  readonly clock: Clock;
+  readonly database: string;
+  readonly adminSessions: number;
+  readonly created: readonly Partial<Login>[];
+}
+
+/** Gives what an earlier process has kept of the scripts, or else what `run` returns. */
+export type ScriptCache = (run: () => Prepared) => Prepared;
 
 const SUPERUSERS = `SELECT rolname FROM pg_roles WHERE rolsuper AND rolname <> 'postgres' AND oid >= 16384`;
 
@@ -56,12 +68,11 @@ export class Postgres implements Server {
   private superusers: readonly string[] = [];
   private migrating: PostgresProcess | undefined;
   private isMigrating = false;
-  /** What the latest migration has asked of the engine. */
-  private calls: Call[] = [];
   private adminSessions = 0;
 
   /** `engine` runs an empty database. */
-  constructor(engine: Engine, { version, startUnixMs, settings, port }: Configuration, scripts: readonly Script[]) {
+  constructor(engine: Engine, configuration: Configuration, scripts: readonly Script[], cache?: ScriptCache) {
+    const { version, startUnixMs, settings, port } = configuration;
     this.engine = engine;
     this.product = engine.isEmbedded ? 'pglite' : 'postgresql';
     this.version = version;
@@ -73,7 +84,13 @@ export class Postgres implements Server {
     this.settings = settings;
     this.clock = { wallUs: startUnixMs * 1_000, monotonicUs: 0 };
     this.digest = hash('sha256', JSON.stringify([settings, scripts.map(({ text }) => text)]));
-    for (const script of scripts) this.setUp(script);
+    const run = (): this => {
+      for (const script of scripts) this.setUp(script);
+      this.copyToTemplate();
+      return this;
+    };
+    if (cache === undefined) run();
+    else this.adopt(cache(() => run().prepared()));
     this.saveSchema();
   }
 
@@ -86,8 +103,22 @@ export class Postgres implements Server {
   async migrate(migration: () => Promise<string>): Promise<void> {
     this.isMigrating = true;
     this.digest = hash('sha256', this.digest + (await migration()));
+    if (this.isMigrating) this.endMigration();
+    this.saveSchema();
+  }
+
+  /** Inside {@link migrate}, in the place of the run. */
+  repeat(prepared: Prepared): void {
     this.isMigrating = false;
-    this.calls = [];
+    this.engine.reopen();
+    this.names = new Names(this.engine, this.logins);
+    this.names.created.push(...prepared.created);
+    this.adopt(prepared);
+  }
+
+  /** It may be called inside {@link migrate}, after the run. PGlite gives nothing that could be repeated. */
+  endMigration(): Prepared | undefined {
+    this.isMigrating = false;
     this.clock = this.migrating?.clock() ?? this.clock;
     const used = [...(this.names?.used ?? [])];
     if (used.length === 0)
@@ -96,25 +127,28 @@ export class Postgres implements Server {
         'give it the URL under `env`, as the services get it',
       );
     this.database = used.find((name) => name !== 'postgres') ?? 'postgres';
-    this.saveSchema();
+    this.copyToTemplate();
+    return this.engine.isEmbedded ? undefined : this.adopt(this.prepared());
   }
 
-  /** Inside {@link migrate}, after the run. */
-  transcript(): Transcript {
-    const { used, created } = this.names!;
-    return { calls: this.calls, clock: this.migrating!.clock(), used: [...used], created };
+  private copyToTemplate(): void {
+    if (!this.engine.isEmbedded) this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
   }
 
-  /** Inside {@link migrate}, in the place of the run. After false, the run must follow. */
-  repeat({ calls, clock, used, created }: Transcript): boolean {
-    this.engine.reopen();
-    if (!repeat(this.engine, calls)) return false;
-    this.migrating = undefined;
-    this.clock = clock;
-    this.names = new Names(this.engine, this.logins);
-    this.names.created.push(...created);
-    for (const name of used) this.names.used.add(name);
-    return true;
+  private prepared(): Prepared {
+    // Copying the template has written the pages of unlogged tables, which a checkpoint leaves out.
+    this.admin(ADMIN_DATABASE, (admin) => admin.query('CHECKPOINT'));
+    const { clock, database, adminSessions } = this;
+    return { files: this.engine.files!(), clock, database, adminSessions, created: this.names?.created ?? [] };
+  }
+
+  /** The server starts anew from the files also where it has just made them, so that a cache changes no result. */
+  private adopt(prepared: Prepared): Prepared {
+    const { files, clock, database, adminSessions } = prepared;
+    this.engine.replaceFiles!(files);
+    this.engine.restart!();
+    Object.assign(this, { clock, database, adminSessions });
+    return prepared;
   }
 
   beginRun(): ServerRun {
@@ -122,7 +156,7 @@ export class Postgres implements Server {
     const listening = { port, connectionsMax: connectionsMax(this.settings), ...times };
     if (isMigration) this.engine.reopen();
     else this.engine.reset();
-    const engine = isMigration ? transcribed(this.engine, (this.calls = [])) : this.engine;
+    const { engine } = this;
     const names = new Names(engine, this.logins);
     const isLatest = (): boolean => this.names === names;
     const counts = { starts: 0, sessions: 0, transactions: 0 };
@@ -210,10 +244,7 @@ export class Postgres implements Server {
   }
 
   private saveSchema(): void {
-    if (!this.engine.isEmbedded) {
-      this.admin(ADMIN_DATABASE, (admin) => saveTemplate(admin, this.database));
-      this.applySettings();
-    }
+    if (!this.engine.isEmbedded) this.applySettings();
     const [times] = this.admin(ADMIN_DATABASE, (admin) => admin.query(TIMES));
     this.times = times as typeof this.times;
     this.freeze();

@@ -1,5 +1,9 @@
+import { hash } from 'node:crypto';
+import { serialize } from 'node:v8';
 import type { System } from '../../engine/system.ts';
+import { readCached, writeCached } from '../../node/cache-file.ts';
 import { isUserError } from '../../plan/user-error.ts';
+import { installation } from '../run/cached-result.ts';
 import { runOn } from '../run/system.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { Compiled } from './subject.ts';
@@ -27,11 +31,21 @@ export async function episodesFor(
   if (isJudgedAtEnd || isScheduled || files < FILES_MIN || Object.keys(clients).length === 0) return 1;
   // The users of a journey are new ones in each episode.
   if (definition.journeys?.length) return EPISODES;
+  // The digest covers the first run, the servers and the code. So the same system is not tried again in each process.
+  const contents = hosts.flat().map(({ image, given }) => [image.digest, hash('sha1', serialize(given))]);
+  const key = JSON.stringify([system.digest, contents, definition, installation()]);
+  if (readCached('episodes', key) === true) return EPISODES;
+  if (!(await passesAllEpisodes(system))) return 1;
+  writeCached('episodes', key, true);
+  return EPISODES;
+}
+
+async function passesAllEpisodes(system: System): Promise<boolean> {
   const plan = { ...system.draw(0), faults: [], rarities: false, settings: { episodes: EPISODES } };
   try {
-    return (await runOn(system, plan, { recording: false })).result.verdict === 'passed' ? EPISODES : 1;
+    return (await runOn(system, plan, { recording: false })).result.verdict === 'passed';
   } catch (error) {
-    if (isUserError(error)) return 1;
+    if (isUserError(error)) return false;
     throw error;
   }
 }

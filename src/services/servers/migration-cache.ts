@@ -5,10 +5,10 @@
  */
 import { hash } from 'node:crypto';
 import { serialize } from 'node:v8';
-import { ownBuild } from '../../campaign/bullmq/build.ts';
 import { readCached, writeCached } from '../../node/cache-file.ts';
 import type { Image } from '../../node/realm/image.ts';
 import type { Compiled } from '../programs/subject.ts';
+import { installation } from '../run/cached-result.ts';
 
 /** What a database offers so that its migrations can be cached. */
 export interface Repeatable<Effect> {
@@ -16,8 +16,8 @@ export interface Repeatable<Effect> {
   readonly state: string;
   /** What the migration that has just run has done, as plain data. */
   effect(): Effect;
-  /** Does that again. After false, the migration program must run. */
-  repeat(effect: Effect): boolean;
+  /** Does that again. */
+  repeat(effect: Effect): void;
 }
 
 /** All the ways from a run to the real files of its project. */
@@ -53,9 +53,8 @@ export class MigrationCache<Effect> {
   constructor(database: Repeatable<Effect>, program: Compiled, settings: unknown) {
     const { image, upgrade: _, given, files: __, ...options } = program;
     const place = [image.path, image.project.mounts.real(image.path), image.project.mounts.real(image.folder)];
-    const machine = [ownBuild('').build, process.platform, process.arch, process.versions];
     this.database = database;
-    this.key = JSON.stringify([database.state, place, options, settings, digestOf(serialize(given)), machine]);
+    this.key = JSON.stringify([database.state, place, options, settings, digestOf(serialize(given)), installation()]);
   }
 
   /** Repeats the cached migration and returns its digest, if there is one and `image` still has the same files. */
@@ -70,7 +69,8 @@ export class MigrationCache<Effect> {
       // A tsconfig.json has become unreadable, for example. The program meets that itself.
       return undefined;
     }
-    return this.database.repeat(entry.effect) ? entry.digest : undefined;
+    this.database.repeat(entry.effect);
+    return entry.digest;
   }
 
   /** Notes from now on what is asked about the project of an image. */

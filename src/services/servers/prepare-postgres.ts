@@ -5,11 +5,11 @@ import { Cluster } from '../../servers/postgres/cluster.ts';
 import { install } from '../../servers/postgres/install.ts';
 import { PGliteEngine } from '../../servers/postgres/pglite/engine.ts';
 import { Instance } from '../../servers/postgres/pglite/instance.ts';
-import { Postgres } from '../../servers/postgres/server.ts';
+import { Postgres, type Prepared, type ScriptCache } from '../../servers/postgres/server.ts';
 import { scriptsOf } from '../../servers/postgres/sql-files.ts';
-import type { Transcript } from '../../servers/postgres/transcript.ts';
 import type { Server } from '../../servers/server.ts';
 import { mixString } from '../../sim/mix.ts';
+import { cachedResult } from '../run/cached-result.ts';
 import { checkForm } from '../run/form.ts';
 import { FIRST_SEED } from '../run/system.ts';
 import type { LoadingOptions } from './definition.ts';
@@ -32,6 +32,8 @@ const FORM = z
 /** Nearly all preparations take less virtual time than this. */
 const SETUP_MS = 1_000;
 const MIGRATION_MS = 10_000;
+/** Shorter scripts run about as fast as the cached files are written. */
+const CACHED_LENGTH_MIN = 100_000;
 
 export async function preparePostgres(
   host: string,
@@ -52,14 +54,18 @@ export async function preparePostgres(
     installed?.daemon.stop();
     const engine = installed === undefined ? new PGliteEngine(await Instance.create(settings)) : new Cluster(installed);
     const { version } = installed ?? (engine as PGliteEngine);
-    const server = new Postgres(engine, { port, version, startUnixMs, settings }, scripts);
+    const configuration = { port, version, startUnixMs, settings };
+    const empty = installed?.identifier();
+    const isLong = scripts.reduce((sum, { text }) => sum + text.length, 0) >= CACHED_LENGTH_MIN;
+    const cache: ScriptCache = (run) => cachedResult('setups', [empty, configuration, scripts], run);
+    const server = new Postgres(engine, configuration, scripts, installed && isLong ? cache : undefined);
     for (const [index, program] of programs.entries()) {
       // With a seed of its own, no run generates a migrated row's UUID again.
       const own = { startTime: new Date(server.unixMs), [FIRST_SEED]: mixString(index, `migration of ${host}`) >>> 0 };
       const repeatable = installed && {
-        state: `${server.version} ${port} ${server.digest}`,
-        effect: () => server.transcript(),
-        repeat: (transcript: Transcript) => server.repeat(transcript),
+        state: `${empty} ${port} ${startUnixMs} ${server.digest}`,
+        effect: () => server.endMigration()!,
+        repeat: (prepared: Prepared) => server.repeat(prepared),
       };
       await server.migrate(() => runMigration(migrated, server, program, { ...loading, ...own }, repeatable));
     }
