@@ -1,25 +1,32 @@
 // Measures what `explore` costs in this checkout and in another one, in turns. Both must be built. Times are CPU seconds of
 // all processes, with the real servers and the copies of snapshots. Linux only.
 //
-//   node scripts/measure/explore-cost.mjs OTHER CONFIG [--seeds 100] [--other-seeds 100] [--turns 1]
+//   node scripts/measure/explore-cost.mjs OTHER CONFIG [--seeds 100] [--turns 1]
 //     Preparing the system, the seeds in a CPU second, and the peak of memory. Preparing is cached from the second turn on.
-//   node scripts/measure/explore-cost.mjs OTHER CONFIG --find [--starts 5] [--shrink]
-//     The time until the first failure from the seeds 1, 1001 and so on, with its median, and the time to shrink the first.
+//   node scripts/measure/explore-cost.mjs OTHER CONFIG --find [--starts 5] [--shrink RUNS]
+//     The time until the first failure from the seeds 1, 1001 and so on, with its median, and the time to shrink the first
+//     within so many runs.
 //
 // In CONFIG, 'firedrill/node' is the checkout that is measured. In its place may stand a test.mjs that calls
 // judge(import.meta, PACKAGE, EXPECTED, define) of a judge.mjs. Its system then gets the package that is installed as `buggy`.
-import { execFileSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { join, resolve } from 'node:path';
+import { text as readAll } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 
+/** The speed of a shared machine changes within seconds, so the two sides take turns this often. */
+const SLICE_MS = 250;
+
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }];
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { seeds: text, 'other-seeds': text, turns: text, starts: text, find: flag, shrink: flag, child: flag },
+  options: { seeds: text, turns: text, starts: text, find: flag, shrink: text, child: flag },
 });
 const [other, config] = positionals.map((path) => resolve(path));
 
@@ -95,8 +102,10 @@ async function measure(root) {
     finds.push({ seed: ended.seed, failure: ended.failure, seconds });
   }
   const median = finds.map(({ seconds }) => seconds).sort((one, two) => one - two)[finds.length >> 1];
-  const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: 150, shrinkMs: 1e9 };
-  return { prepare, finds, median, ...(values.shrink && { shrink: (await timed(again)).seconds }) };
+  const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: Number(values.shrink), shrinkMs: 1e9 };
+  const shrunk = values.shrink && (await timed(again));
+  const faults = /Shrunk from.*/.exec(shrunk?.ended.message)?.[0];
+  return { prepare, finds, median, shrink: shrunk?.seconds, faults };
 }
 
 /** Those with which the command `explore` of that checkout runs. */
@@ -112,25 +121,37 @@ if (values.child) {
   process.exit(0);
 }
 const here = resolve(import.meta.dirname, '../..');
+const given = Object.entries(values).flatMap(([name, value]) =>
+  value === true ? [`--${name}`] : [`--${name}`, value],
+);
+
+/** It begins stopped, and in a group of its own with its copies. Its servers only work while it waits for them. */
+async function side(root) {
+  const args = [...(await flagsOf(root)), import.meta.filename, root, config, '--child', ...given];
+  const child = spawn(process.execPath, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  const signal = (name) => {
+    if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid, name);
+  };
+  signal('SIGSTOP');
+  process.on('exit', () => signal('SIGKILL'));
+  const each = { signal, isOver: false };
+  each.ended = Promise.all([readAll(child.stdout), readAll(child.stderr), once(child, 'exit')]).then(
+    ([out, errors, [code]]) => {
+      console.log(root === here ? 'here ' : 'other', code === 0 ? out.trim().split('\n').at(-1) : errors);
+      each.isOver = true;
+      if (code !== 0) process.exitCode = 1;
+    },
+  );
+  return each;
+}
+
+for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => process.exit(1));
 for (let turn = 0; turn < Number(values.turns ?? 1); turn++) {
-  for (const root of new Set([other, here])) {
-    const seeds = (root === here ? undefined : values['other-seeds']) ?? values.seeds ?? '100';
-    const modes = ['find', 'shrink'].filter((name) => values[name]).map((name) => `--${name}`);
-    const args = [
-      import.meta.filename,
-      root,
-      config,
-      '--child',
-      '--seeds',
-      seeds,
-      '--starts',
-      values.starts ?? '5',
-      ...modes,
-    ];
-    const line = execFileSync(process.execPath, [...(await flagsOf(root)), ...args], {
-      encoding: 'utf8',
-      stdio: 'pipe',
-    });
-    console.log(root === here ? 'here ' : 'other', line.trim().split('\n').at(-1));
-  }
+  const sides = await Promise.all([...new Set([other, here])].map(side));
+  while (sides.some(({ isOver }) => !isOver))
+    for (const { signal, ended } of sides) {
+      signal('SIGCONT');
+      await Promise.race([ended, sleep(SLICE_MS)]);
+      signal('SIGSTOP');
+    }
 }
