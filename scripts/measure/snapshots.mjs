@@ -13,7 +13,7 @@ const { values, positionals } = parseArgs({
 const load = (path) => import(values.sources ? `../../src/${path}.ts` : `../../dist/${path}.js`);
 const { readConfig } = await load('campaign/config');
 const { resultOfSeed, runSeed, systemOf } = await load('services/run/seeds');
-const { copies } = await load('services/snapshots/snapshots');
+const { copies } = await load('services/snapshots/copy');
 
 const system = await systemOf((await readConfig(positionals[0]))[0]);
 const [from, to] = values.seeds.split('..').map(Number);

@@ -1,7 +1,8 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { defineSystem, explore, replay, type SystemDefinition } from '../../src/library/node.ts';
+import { ProgramsSubject } from '../../src/services/programs/subject.ts';
 import { systemOf as prepared } from '../../src/services/run/seeds.ts';
 import { runOn } from '../../src/services/run/system.ts';
 import { folder, program } from '../node/programs.ts';
@@ -84,4 +85,41 @@ it('atEnd counts only after the services have restarted', async () => {
     });
   expect((await replay(needing(2), 2)).verdict).toBe('passed');
   expect(await replay(needing(3), 2)).toMatchObject({ verdict: 'failed', reason: 'too few boots' });
+});
+
+it("seeds that share a boot share bcrypt's salts, which all differ within a run", async () => {
+  const entry = loading(
+    0,
+    `const salt = () => console.log('salt', require('bcrypt').gen_salt_sync('b', 4, require('node:crypto').randomBytes(16)));
+     setTimeout(salt, 500); setTimeout(salt, 600);`,
+  );
+  mkdirSync(join(entry, '../node_modules/bcrypt'), { recursive: true });
+  writeFileSync(
+    join(entry, '../node_modules/bcrypt/index.js'),
+    "module.exports = require('node-gyp-build')(__dirname)",
+  );
+  const system = systemOf(entry, { shareBoots: true, settleMs: 1_000 });
+  const salts = async (seed: number) => (await printed(system, seed, 'salt')).slice(0, 2);
+  expect(await salts(2)).toEqual(await salts(3));
+  expect(new Set([...(await salts(2)), ...(await salts(9)), ...(await salts(17))]).size).toBe(6);
+});
+
+it('the episodes of an unchanged system are tried only once', async () => {
+  vi.stubEnv('FIREDRILL_CACHE', folder());
+  const start = vi.spyOn(ProgramsSubject.prototype, 'start');
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    start.mockRestore();
+  });
+  const [s, c] = [loading(100), client()];
+  const runs = async (more = {}) => {
+    start.mockClear();
+    const { draw } = await prepared(systemOf(s, { clients: { c }, ...more }));
+    return [start.mock.calls.length, draw(2).settings?.['episodes']];
+  };
+  expect([await runs(), await runs(), await runs({ timeoutMs: 5_000 })]).toEqual([
+    [2, 6],
+    [1, 6],
+    [2, 6],
+  ]);
 });

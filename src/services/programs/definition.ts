@@ -69,6 +69,11 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
   readonly races?: {
     /** Tables and columns that are not compared, such as `audit_log` and `users.last_seen`. `*` stands for any text. */
     readonly ignore?: readonly string[];
+    /**
+     * With `true` each trial runs in a copy of the process, so that it sees nothing that another has left in a service's memory.
+     * That is several times slower. By default it is done only where a large service would have to be restarted.
+     */
+    readonly isolate?: boolean;
   };
   /** Turns on the built-in checks, which need no invariant (docs/guides/checks.md). */
   readonly checks?: boolean | Checks;
@@ -85,7 +90,7 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
   readonly episodes?: number;
   /**
    * Whether seven of eight seeds share a boot without faults, which a snapshot can then replace. The default is true
-   * if the services load 400 files or more (docs/reference/snapshots.md).
+   * if the services load 400 files or more. Only larger ones get snapshots, unless this is set (docs/reference/snapshots.md).
    */
   readonly shareBoots?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */

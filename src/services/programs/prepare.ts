@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
+import { mayChangeOuterState } from '../../node/loading/outer-state.ts';
 import { saveRemembered } from '../../node/loading/remembered.ts';
 import { saveScripts } from '../../node/realm/cached-scripts.ts';
 import { compile, type Loading } from '../../node/realm/compile.ts';
@@ -34,9 +35,10 @@ import type { Entry, Program, SystemDefinition } from './definition.ts';
 import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
 import { givenFiles } from './files.ts';
+import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
-import { sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
+import { mayPayForSnapshots, sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
 import { withSources } from './sources.ts';
 import { type Compiled, ProgramsSubject } from './subject.ts';
 
@@ -164,15 +166,18 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
     outside?.hosts,
   );
   const inCalls = (each: System) => withCallFaults(each, definition, first!.faults.calls.times, shown.baseline.fromUs);
+  // Trying the episodes may load more files, and does not happen in every process.
+  const [isShared, isCopied] = [sharesBoots(definition, hosts), mayPayForSnapshots(definition, hosts)];
   const episodes = await episodesFor(faulty, definition, hosts);
-  if (!sharesBoots(definition, hosts)) return inCalls(withEpisodes(faulty, episodes));
+  if (!isShared) return inCalls(withEpisodes(faulty, episodes));
   const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
   const isAsync = first!.judging !== undefined;
   const sharing = inCalls(withSharedBoots(faulty, general, ground, episodes, isAsync || hasAuditors));
   // A copy of the process has no event loop, so it cannot wait for `atEnd`.
-  return isAsync ? sharing : withSnapshots(sharing, servers);
+  if (!isCopied || isAsync || mayChangeOuterState(definition.atEnd)) return sharing;
+  return withSnapshots(sharing, servers, definition.shareBoots === true);
 }
 
 /** `beforeRuns` gets the compiled programs before any has run. */
@@ -197,9 +202,12 @@ async function prepare(name: string, given: SystemDefinition, beforeRuns?: (part
   const systems = new Map<Journey, System>();
   for (const journey of journeys) systems.set(journey, await systemOf(parts, journey));
   const whole = journeys.length > 0 ? joined(systems, given) : await systemOf(parts);
-  const kept = withColdReplays(whole, definition.keep ?? [], await Promise.all(images.values()));
+  const placed = inOneProcess(whole, () => mayChangeOuterState(definition.atEnd));
+  const kept = withColdReplays(placed, definition.keep ?? [], await Promise.all(images.values()));
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
-  const settings = { ignore: given.races?.ignore ?? [], seconds: secondsOf(given) };
+  const { ignore = [], isolate } = given.races ?? {};
+  const usual = isolate === undefined && mayPayForSnapshots(definition, parts.hosts) ? 'cold' : 'none';
+  const settings = { ignore, seconds: secondsOf(given), copying: { cases: isolate ? 'all' : usual, servers } } as const;
   return withScenarios(journeys.length > 0 ? withTrials(kept, settings) : kept, given, {
     programs: byHost,
     servers,

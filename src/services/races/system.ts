@@ -8,12 +8,13 @@ import { giveExplanation } from '../../report/explain/given.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
 import { Bench, RunEnded } from './bench.ts';
 import { runTrial } from './confirm.ts';
+import type { Copying } from './copies.ts';
 import { explanationOf } from './explain.ts';
 import { isSerious } from './grades.ts';
 import { HALF_DONE, harmOf, isRace, RACE, siteOf } from './words.ts';
 
 /** The form of `races` in a definition. */
-export const RACES = z.strictObject({ ignore: z.array(z.string().min(1)).optional() });
+export const RACES = z.strictObject({ ignore: z.array(z.string().min(1)), isolate: z.boolean() }).partial();
 
 /** What the search needs of a definition. */
 interface RaceSettings {
@@ -21,6 +22,7 @@ interface RaceSettings {
   readonly ignore: readonly string[];
   /** By service, the host of its second instance. */
   readonly seconds: ReadonlyMap<string, string>;
+  readonly copying: Copying;
 }
 
 /** A property of the system, so that it survives when the system is wrapped. */

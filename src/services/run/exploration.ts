@@ -16,6 +16,7 @@ import { errorLines, noWorkText } from '../../report/first-run.ts';
 import { plainText } from '../../report/plain-text.ts';
 import type { DefinedSystem } from '../definition.ts';
 import { journeysOf } from '../journeys/system.ts';
+import { needsOneProcess } from '../programs/one-process.ts';
 import { hasSearched, RACES_SHARE, summaryLines } from '../races/summary.ts';
 import {
   type Explored,
@@ -80,7 +81,7 @@ export async function exploreSeeds(defined: DefinedSystem, options: ExploreOptio
   if (options.only !== 'races')
     await exploration.runSeeds(
       new Jobs(system, config, budget),
-      options.jobs ?? (caller.usesAllCores ? { prepareMs } : 1),
+      options.jobs ?? (caller.usesAllCores && !needsOneProcess(system) ? { prepareMs } : 1),
     );
   return exploration.end();
 }

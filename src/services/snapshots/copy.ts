@@ -1,16 +1,21 @@
 /** Runs a function in a copy of this process, made with `fork()`. */
 import { deserialize, getHeapStatistics, serialize } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
+import { rememberHashes, withNewHashes } from '../../node/loading/hashers.ts';
 import { compileLibrary } from '../../servers/compile.ts';
 import { serverFolder } from '../../servers/folder.ts';
 import { limitMs } from '../../servers/watchdog.ts';
 import { turnSeconds, watchdog } from '../programs/runaway.ts';
 import { isDebugged } from '../run/evidence.ts';
+import { collectBeforeCopy } from '../run/garbage.ts';
 
 interface Addon {
-  fork(cpuMs: number, stallMs: number, growthBytes: number): Buffer | boolean;
+  fork(turnMs: number, stallMs: number, growthBytes: number, pulse: Int32Array): Buffer | boolean;
   leave(bytes: Buffer): never;
 }
+
+/** Of this process: the runs and trials that a copy has finished, and those whose copy has failed. */
+export const copies = { finished: 0, failed: 0 };
 
 /** Null where it cannot be had. */
 let addon: Addon | null | undefined;
@@ -41,11 +46,17 @@ function load(): Addon | null {
  */
 export function inCopy<Result extends object>(work: () => Result): Result | undefined {
   const { fork, leave } = addon!;
-  const said = fork(turnSeconds() * 1_000, limitMs(), getHeapStatistics().heap_size_limit / 4);
-  if (said !== true) return said === false ? undefined : deserialize(said);
+  collectBeforeCopy();
+  const said = fork(turnSeconds() * 1_000, limitMs(), getHeapStatistics().heap_size_limit / 4, watchdog().pulse);
+  if (said === false) return undefined;
+  if (said !== true) {
+    const [result, hashes] = deserialize(said);
+    rememberHashes(hashes);
+    return result;
+  }
   try {
     watchdog().isInCopy = true;
-    return leave(serialize(work()));
+    return leave(serialize(withNewHashes(work)));
   } catch {
     return leave(Buffer.alloc(0));
   }

@@ -6,11 +6,13 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/time.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -27,11 +29,14 @@ int napi_set_named_property(Env, Value, const char *, Value);
 enum { LOOK_MS = 100, READ_BYTES = 65536 };
 
 struct limits {
-  double cpu_ms, stall_ms, growth_bytes;
+  double stall_ms, growth_bytes;
 };
 
 // In a copy, the pipe to its parent.
 static int to_parent = -1;
+// In a copy, the count of the programs' turns, and the processor time that may pass without a new one.
+static volatile int32_t *turns;
+static double turn_ms_max;
 
 // V8 marks its heap with MADV_DONTFORK, so a plain fork would leave the copy without one.
 static void let_copies_inherit_the_heap(void) {
@@ -45,6 +50,16 @@ static void let_copies_inherit_the_heap(void) {
   fclose(maps);
 }
 
+static void look_at_turns(int signal) {
+  static int32_t seen;
+  static double turn_ms;
+  (void)signal;
+  turn_ms = *turns == seen ? turn_ms + LOOK_MS : 0;
+  seen = *turns;
+  // It has missed up to one look at the beginning of the turn.
+  if (turn_ms + LOOK_MS >= turn_ms_max) _exit(1);
+}
+
 static void become_copy(pid_t parent, int pipe_end) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
@@ -53,6 +68,9 @@ static void become_copy(pid_t parent, int pipe_end) {
   int handled[] = {SIGINT, SIGTERM, SIGHUP, SIGWINCH, SIGUSR1, SIGUSR2};
   for (size_t at = 0; at < sizeof handled / sizeof *handled; at++) signal(handled[at], SIG_IGN);
   signal(SIGCHLD, SIG_DFL);
+  struct timeval look = {.tv_usec = LOOK_MS * 1000};
+  sigaction(SIGPROF, &(struct sigaction){.sa_handler = look_at_turns, .sa_flags = SA_RESTART}, NULL);
+  setitimer(ITIMER_PROF, &(struct itimerval){look, look}, NULL);
 }
 
 static double cpu_ms_of(pid_t pid) {
@@ -89,7 +107,7 @@ static bool hear(pid_t copy, int from, struct limits limits, FILE *said) {
     double before_ms = cpu_ms;
     cpu_ms = cpu_ms_of(copy);
     stalled_ms = cpu_ms == before_ms ? stalled_ms + LOOK_MS : 0;
-    if (cpu_ms > limits.cpu_ms || stalled_ms >= limits.stall_ms) return false;
+    if (stalled_ms >= limits.stall_ms) return false;
     if (resident_bytes_of(copy) - resident > limits.growth_bytes) return false;
   }
 }
@@ -100,16 +118,17 @@ static Value boolean(Env env, bool truth) {
   return value;
 }
 
-// fork(cpuMs, stallMs, growthBytes) returns true in the copy. In the parent it returns when the copy has ended: with what
-// the copy has passed to leave(), or with false.
+// fork(turnMs, stallMs, growthBytes, pulse) returns true in the copy. In the parent it returns when the copy has ended: with
+// what the copy has passed to leave(), or with false.
 static Value fork_and_wait(Env env, void *call) {
-  Value given[3], result = boolean(env, false);
-  size_t count = 3, length = 0;
+  Value given[4], result = boolean(env, false);
+  size_t count = 4, pulse_bytes, length = 0;
   struct limits limits;
   napi_get_cb_info(env, call, &count, given, NULL, NULL);
-  napi_get_value_double(env, given[0], &limits.cpu_ms);
+  napi_get_value_double(env, given[0], &turn_ms_max);
   napi_get_value_double(env, given[1], &limits.stall_ms);
   napi_get_value_double(env, given[2], &limits.growth_bytes);
+  napi_get_buffer_info(env, given[3], (void **)&turns, &pulse_bytes);
   int ends[2], status = -1;
   if (pipe2(ends, O_CLOEXEC) != 0) return result;
   let_copies_inherit_the_heap();

@@ -9,10 +9,11 @@ import type { ServerRecording } from '../../servers/server.ts';
 import { Decisions } from '../../sim/decisions.ts';
 import type { Us } from '../../sim/time.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
-import { collectGarbage, collectGarbageIfDue } from '../run/garbage.ts';
+import { collectGarbage } from '../run/garbage.ts';
 import type { WorkedOutcome } from '../run/system.ts';
 import type { PlacedServer } from '../servers/run.ts';
-import { canCopy, inCopy } from './copy.ts';
+import { canCopy, copies, inCopy } from './copy.ts';
+import { Gain } from './gain.ts';
 
 /** Each snapshot holds the heap of its services. A system with several journeys has a boot for each. */
 const KEPT_MAX = 4;
@@ -27,14 +28,15 @@ interface Snapshot {
   readonly engine: Engine;
   readonly subject: ProgramsSubject;
   readonly recordings: readonly ServerRecording[];
+  readonly gain: Gain;
 }
 
-/** Of this process: the runs that a copy has finished, and those whose copy has failed. @public */
-export const copies = { finished: 0, failed: 0 };
-
-/** The system whose plans with a shared boot run in copies, where this process and all the servers allow it. */
-export function withSnapshots(system: System, servers: readonly PlacedServer[]): System {
-  const snapshots = new Snapshots(servers);
+/**
+ * The system whose plans with a shared boot run in copies, where this process and all the servers allow it. With `always`,
+ * they also do if that turns out to be slower.
+ */
+export function withSnapshots(system: System, servers: readonly PlacedServer[], always: boolean): System {
+  const snapshots = new Snapshots(servers, always);
   return withShortcut(system, (...args) => snapshots.run(...args));
 }
 
@@ -43,9 +45,13 @@ class Snapshots {
   /** The most recently used is the last. Null for a boot that fails, and so leaves nothing to go on from. */
   private readonly kept = new Map<string, Snapshot | null>();
   private readonly seen = new Set<string>();
+  /** The boots that are cheaper than their copies. */
+  private readonly cheap = new Set<string>();
+  private readonly always: boolean;
 
-  constructor(servers: readonly PlacedServer[]) {
+  constructor(servers: readonly PlacedServer[], always: boolean) {
     this.servers = servers;
+    this.always = always;
   }
 
   /** Undefined where the plan must run from its start. That run then reports whatever has gone wrong in a copy. */
@@ -56,7 +62,7 @@ class Snapshots {
     // The plan's limits would have ended the run within the boot.
     if (snapshot === null || snapshot.engine.world.events >= (options.untilEvent ?? plan.limits.eventsMax))
       return undefined;
-    collectGarbageIfDue();
+    const before = process.cpuUsage();
     const said = inCopy(() => finish(snapshot, plan, options));
     if (said === undefined) {
       copies.failed++;
@@ -65,6 +71,7 @@ class Snapshots {
       return undefined;
     }
     copies.finished++;
+    snapshot.gain.add((said.kernelUs + process.cpuUsage(before).system) / 1_000);
     for (const hash of said.hashes) options.pauses?.hear?.(hash);
     return { ...said.outcome, result: { ...said.outcome.result, plan } };
   }
@@ -80,6 +87,11 @@ class Snapshots {
     // Everything of the plan that the boot might read stays in, and so in the key.
     const boot = { ...rest, seed: 0, faults: [], faultPhaseUs: 0, rarities: false, limits };
     const key = JSON.stringify(boot);
+    if (!this.always && this.kept.get(key)?.gain.isLoss) {
+      this.cheap.add(key);
+      this.drop(key);
+    }
+    if (this.cheap.has(key)) return null;
     // Shrinking tries many boots only once, and a snapshot pays from its second use on.
     if (!this.kept.has(key) && !this.seen.has(key)) {
       if (this.seen.add(key).size > SEEN_MAX) this.seen.delete(this.seen.values().next().value!);
@@ -96,6 +108,7 @@ class Snapshots {
     const engine = begin(system, boot, { recording: false }, new Decisions(null));
     const subject = engine.subject as ProgramsSubject;
     const recordings = this.servers.map(({ server }) => server.record!());
+    const before = process.cpuUsage();
     let hasBooted = false;
     try {
       subject.start();
@@ -103,11 +116,12 @@ class Snapshots {
     } catch {
       // The run from the start meets the same error, and names its own seed in it.
     }
+    const gain = new Gain(process.cpuUsage(before).user / 1_000);
     for (const recording of recordings) recording.end();
     if (!hasBooted) subject.haltPrograms();
     // Otherwise each copy would move all that the boot has made out of the young generation.
     else collectGarbage();
-    return hasBooted ? { engine, subject, recordings } : null;
+    return hasBooted ? { engine, subject, recordings, gain } : null;
   }
 
   private drop(key: string): void {
@@ -134,5 +148,5 @@ function finish({ engine, subject, recordings }: Snapshot, plan: RunPlan, option
   if (subject.judging !== undefined) throw new Error('a copy has no event loop, so it cannot wait for atEnd');
   for (const recording of recordings) recording.release();
   const { fromUs, untilUs } = subject.baseline;
-  return { outcome: { ...run.outcome(), worked: { fromUs, untilUs } }, hashes };
+  return { outcome: { ...run.outcome(), worked: { fromUs, untilUs } }, hashes, kernelUs: process.cpuUsage().system };
 }

@@ -43,6 +43,22 @@ describe.runIf(canCopy)('with real servers', () => {
       copies: { finished: expect.toSatisfy((count) => count >= 16), failed: 0 },
     });
   });
+
+  it('trials in copies find the races that the memory of a service hides', () => {
+    const search = (more: object) => {
+      const args = ['--single-threaded', at('test/fixtures/snapshots/search.mjs'), JSON.stringify(more)];
+      const { findings, copies } = node(args, {});
+      expect(copies.failed).toBe(0);
+      return { routes: findings.map(({ site }) => /\/\w+/.exec(site)![0]).sort(), copies: copies.finished };
+    };
+    const [large, isolated] = [search({ shareBoots: true }), search({ races: { isolate: true } })];
+    expect(search({})).toEqual({ routes: ['/welcome'], copies: 0 });
+    expect(large).toEqual({ routes: ['/welcome'], copies: expect.toSatisfy((count) => count > 0) });
+    expect(isolated).toEqual({
+      routes: ['/count', '/welcome'],
+      copies: expect.toSatisfy((count) => count > large.copies),
+    });
+  });
 });
 
 describe.runIf(canCopy)('copies', () => {
@@ -60,6 +76,7 @@ describe.runIf(canCopy)('copies', () => {
 
   it.each([
     ['when they are switched off', { FIREDRILL_SNAPSHOTS: '0' }],
+    ['if atEnd changes a variable of the config', { CASE: 'counts' }],
     ['without a compiler', { FIREDRILL_CC: '/no/compiler' }],
   ])('are not made %s', (_, env) => {
     expect(compared('2..4', { CASE: 'plain', FIREDRILL_CACHE: folder(), ...env })).toMatchObject({

@@ -1,4 +1,5 @@
 import type { Argon2Input } from '../../sources.ts';
+import { life } from '../runtime/life.ts';
 import { builtin, sources } from './files.ts';
 
 /** Stand-ins for the native parts of the packages bcrypt and argon2. They compute the true hashes. */
@@ -22,7 +23,14 @@ function inPool(work: () => unknown, callback: Callback): void {
   });
 }
 
-function makeSalt(minor: string, rounds: number, bytes: Buffer): string {
+/**
+ * Hashing can be a third of a run. Seeds that share a boot therefore share their salts too, so that each hash is computed
+ * once. Within a run all salts still differ.
+ */
+function makeSalt(minor: string, rounds: number, random: Buffer): string {
+  const bytes: Buffer = builtin('buffer').Buffer.from(random);
+  for (let at = 0; at + 4 <= bytes.length; at += 4)
+    bytes.writeUInt32LE((life.host.sharedRandom() ?? bytes.readUInt32LE(at)) >>> 0, at);
   const digits = [...bytes.toString('base64').replace(/=+$/, '')].map((digit) => BCRYPT_BASE64[BASE64.indexOf(digit)]);
   return `$2${minor}$${String(Math.min(Math.max(Math.trunc(rounds), 4), 31)).padStart(2, '0')}$${digits.join('')}`;
 }
