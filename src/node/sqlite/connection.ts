@@ -13,6 +13,8 @@ const CONFIG = {
 const RESET_CACHE = 42;
 const [FREE_ON_CLOSE, RESIZEABLE, READ_ONLY] = [1, 2, 4];
 const CHOOSES_SYNC = /^\s*pragma\s+(main\s*\.\s*)?synchronous\s*[=(]/i;
+/** A build without UTF-16 does not know this pragma. */
+const ASKS_ENCODING = /^\s*pragma\s+(\w+\.)?encoding[\s;]*$/i;
 
 /** How a driver opens a connection, with the defaults that its own copy of SQLite is compiled with. */
 export interface Opening extends Partial<Record<keyof typeof CONFIG, boolean>> {
@@ -140,7 +142,7 @@ export class Connection {
   prepare(text: string): { code: number; statement: Statement | null; tail: string } {
     const { instance, out, vfs } = this.engine;
     vfs.enter();
-    const [code, handle, tail] = instance.holding(text, (at) => {
+    const [code, handle, tail] = instance.holding(text.replace(ASKS_ENCODING, "SELECT 'UTF-8' AS encoding"), (at) => {
       const result = this.checked(instance.c.sqlite3_prepare_v2(this.handle, at, -1, out, out + 4));
       const rest = isError(result) ? '' : instance.text(instance.heap.readInt32LE(out + 4))!;
       return [result, instance.heap.readInt32LE(out), rest] as const;

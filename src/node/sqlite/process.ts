@@ -20,6 +20,9 @@ const LACKS: readonly (readonly [message: RegExp, sql: RegExp, what: string])[] 
   [/^near "ALTER": syntax/i, /^\s*ALTER\s+TABLE\b/i, "libSQL's ALTER COLUMN"],
 ];
 
+const UTF_16 = 'a database of SQLite in UTF-16';
+const ASKS_FOR_UTF_16 = /^\s*pragma\s+(\w+\.)?encoding\W+utf-?16/i;
+
 /** What a process offers to SQLite, outside its `vm` context. */
 export interface ProcessHost {
   readonly isAlive: boolean;
@@ -107,6 +110,7 @@ export class SqliteProcess implements Observer {
       random: () => host.random(),
       unixMs: () => host.unixMs(),
       sleep: (us, isForOtherProcess) => this.sleep(us, isForOtherProcess),
+      metUtf16: () => guest.refuse(UTF_16, 'make the database anew, in UTF-8'),
     });
     this.functions = new Functions(this.engine);
   }
@@ -131,6 +135,7 @@ export class SqliteProcess implements Observer {
   begins(execution: Execution): boolean {
     const job = this.attempt?.job;
     execution.site = job?.site ?? this.guest.site();
+    if (ASKS_FOR_UTF_16.test(execution.sql)) this.guest.lacks(UTF_16);
     return this.watcher.begins(execution, job) && job?.isFailing !== true;
   }
 

@@ -13,6 +13,8 @@ export interface Platform {
   unixMs(): number;
   /** `isForOtherProcess` says that the lock for which SQLite waits is held by another process. */
   sleep(us: number, isForOtherProcess: boolean): void;
+  /** A database has its texts in UTF-16. This build would take it for damaged. */
+  metUtf16?(): void;
   /** By the inode of the database. All processes of a host have the same map. */
   readonly indexes: Map<number, WalIndex>;
 }
@@ -25,6 +27,9 @@ const [WAL_BYTE, WAL_LOCKS] = [120, 8];
 const [SHM_UNLOCK, SHM_EXCLUSIVE] = [1, 8];
 const SECTOR_BYTES = 4_096;
 const POWERSAFE_OVERWRITE = 0x1000;
+const HAS_MOVED = 20;
+/** The header of a database, which SQLite reads first, and the place of its encoding. 1 is UTF-8. */
+const [HEADER_BYTES, MAGIC, ENCODING_AT] = [100, 'SQLite format 3', 59];
 const PATH_BYTES_MAX = 512;
 /** The Julian day number of 1970, in milliseconds. */
 const UNIX_EPOCH_MS = 210_866_760_000_000n;
@@ -133,7 +138,7 @@ export class Vfs {
       ['ii', (id, level) => this.lock(file(id), level)],
       ['ii', (id, level) => this.unlock(file(id), level)],
       ['ii', (id, to) => this.put(to, Number(isReserved(id)))],
-      ['iii', () => CODE.NOTFOUND],
+      ['iii', (id, what, to) => (what === HAS_MOVED ? this.put(to, Number(this.hasMoved(file(id)))) : CODE.NOTFOUND)],
       ['i', () => SECTOR_BYTES],
       ['i', () => POWERSAFE_OVERWRITE],
       ['iiiii', (id, region, _, extend, to) => this.map(file(id), region, extend !== 0, to)],
@@ -177,6 +182,12 @@ export class Vfs {
     return CODE.OK;
   }
 
+  /** SQLite does not write to a database that has been deleted or renamed, because nobody would find its journal. */
+  private hasMoved({ fd, path }: OpenFile): boolean {
+    const [own, named] = [fd, path].map((each) => Object(this.platform.file(['stat', each])).ino);
+    return own !== named;
+  }
+
   private remove(path: string, syncsFolder: boolean): number {
     const result = this.platform.file(['unlink', path]);
     if (failed(result)) return result === 'ENOENT' ? CODE.IOERR_DELETE_NOENT : CODE.IOERR_DELETE;
@@ -188,6 +199,8 @@ export class Vfs {
     // SQLite takes EIO from a read for a damaged file system.
     if (failed(bytes)) return CODE.IOERR_CORRUPTFS;
     this.instance.heap.fill(0, to + bytes.length, to + length).set(bytes, to);
+    const isHeader = length === HEADER_BYTES && this.instance.heap.toString('latin1', to, to + MAGIC.length) === MAGIC;
+    if (isHeader && bytes[ENCODING_AT]! > 1) this.platform.metUtf16?.();
     return bytes.length < length ? CODE.IOERR_SHORT_READ : CODE.OK;
   }
 

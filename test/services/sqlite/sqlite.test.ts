@@ -1,9 +1,11 @@
+import { execFileSync } from 'node:child_process';
 import { symlinkSync, writeFileSync } from 'node:fs';
 import Module from 'node:module';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
+import Database from 'better-sqlite3';
 import { describe, expect, it, vi } from 'vitest';
 import { defineSystem, type Program, replay, type SystemDefinition } from '../../../src/library/node.ts';
-import { folder } from '../../node/programs.ts';
+import { folder, runAlone } from '../../node/programs.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const OPEN = "const Database = require('better-sqlite3'); const db = new Database('app.db');";
@@ -175,10 +177,32 @@ describe('a run', () => {
     ["db.loadExtension('vec0')", 'an extension of SQLite'],
     ["new (require('libsql'))('libsql://example.com')", 'a remote database of libsql'],
     ["new (require('sqlite3').Database)('file::memory:?cache=shared', 70)", 'the shared cache of SQLite'],
+    [`db.pragma("encoding = 'UTF-16le'")`, 'a database of SQLite in UTF-16'],
   ])('lists what is not simulated: %s', async (line, what) => {
     const { unsupported } = await run(code(`${OPEN} try { ${line} } catch {}`));
     expect(unsupported).toMatchObject([{ what }]);
     await expect(run(code(`${OPEN} ${line}`), { unsupported: 'error' })).rejects.toThrow(`${what} is not simulated`);
+  });
+
+  it('does not take a file in UTF-16 for a damaged one', async () => {
+    const files = project({ 'main.cjs': `${OPEN} db.prepare('SELECT a FROM t').all()`, 'app.db': '' });
+    new Database(files['app.db']).exec("PRAGMA encoding = 'UTF-16'; CREATE TABLE t (a)").close();
+    await expect(run(files['main.cjs'])).rejects.toThrow('a database of SQLite in UTF-16 is not simulated');
+  });
+
+  it("writes to the project's database until that is renamed, as the real one does", async () => {
+    const source = `${OPEN} console.log(db.pragma('encoding', { simple: true }));
+      const write = () => { try { db.exec('INSERT INTO t VALUES (1)'); console.log('written') } catch ({ code }) { console.log(code) } };
+      write(); require('node:fs').renameSync('app.db', 'old.db'); write();`;
+    const files = project({ 'main.cjs': source, 'app.db': '' });
+    new Database(files['app.db']).exec('CREATE TABLE t (a)').close();
+    const { logs } = await runAlone(files['main.cjs']);
+    const real = execFileSync(process.execPath, [files['main.cjs']], {
+      cwd: dirname(files['app.db']),
+      encoding: 'utf8',
+    });
+    expect(logs('c')).toEqual(['UTF-8', 'written', 'SQLITE_READONLY_DBMOVED']);
+    expect(real.trim().split('\n')).toEqual(logs('c'));
   });
 
   it('says how to install the WebAssembly build', async ({ onTestFinished }) => {
