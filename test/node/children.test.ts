@@ -117,3 +117,12 @@ describe('with Redis', () => {
     expect([reason, ...logs('c')]).toEqual(['', '50', '3']);
   });
 });
+
+it('answers the questions that command-line tools ask about Node', async () => {
+  const main = `const { execFile } = require('node:child_process');
+    execFile(process.execPath, ['--version'], (_, text) => {
+      console.log(text === process.version + '\\n');
+      execFile(process.execPath, ['--v8-options'], (error, options) => console.log(error, options.trim()));
+    });`;
+  expect(await printedBy({ 'main.cjs': main })).toEqual(['true', 'null Options:']);
+});

@@ -11,6 +11,13 @@ const WITHOUT_EFFECT =
 /** A word that a shell would only take out of its quotes. */
 const WORD = /(?:[\w@%+=:,./-]|'[^']*'|"[^"$`\\]*")+/g;
 
+/** What Node prints about itself. No option of V8 has an effect here. The command of knex before 0.95 asks for them. */
+const ANSWERS = new Map([
+  ['-v', 'console.log(process.version)'],
+  ['--version', 'console.log(process.version)'],
+  ['--v8-options', "console.log('Options:')"],
+]);
+
 export const isNode = (file: unknown): boolean => typeof file === 'string' && posix.basename(file) === 'node';
 
 /** The words of a shell command that does nothing but start Node; null for any other. */
@@ -34,6 +41,7 @@ export function countOptions(words: readonly string[]): number {
 
 /** `words` are what follows `node`. */
 export function programOf(words: readonly string[], folder: string): Pick<Birth, 'argv' | 'execArgv' | 'code'> {
+  if (ANSWERS.has(words[0]!)) return { argv: [], execArgv: [], code: ANSWERS.get(words[0]!)! };
   const execArgv = words.slice(0, countOptions(words));
   const [script, ...args] = words.slice(execArgv.length);
   const at = execArgv.findIndex((word) => /^(-e$|--eval(=|$))/.test(word));
