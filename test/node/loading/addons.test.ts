@@ -46,6 +46,11 @@ it.each([
   expect(await printedBy({ [name]: main, ...PACKAGES.directly })).toEqual(['does without']);
 });
 
+it('gives the placeholder while an unrelated import() waits for its turn', async () => {
+  const main = "import('node:os').catch(() => {}); require('p'); console.log('loaded')";
+  expect(await printedBy({ 'main.cjs': main, ...PACKAGES.directly })).toEqual(['loaded']);
+});
+
 it("a package's own mistake after it has done without an addon stays a crash", async () => {
   const { reason } = await runTree({
     'main.cjs': "require('q')",

@@ -19,7 +19,7 @@ interface Attempt {
 const state = perLife(() => ({
   /** The addons that were asked for in vain, and the placeholders that were used. */
   failures: [] as Attempt[],
-  /** The stacks of the calls of `import()` that have not ended. */
+  /** The stacks of the calls of `import()` whose modules are loading. */
   imports: new Set<object>(),
 }));
 
@@ -48,11 +48,10 @@ export function isFatalHere(): boolean {
   return goesUncaught(surroundings(captured())) && imports.every((calls) => calls[0]?.isAwaited && goesUncaught(calls));
 }
 
-/** Says that `import()` is called. Returns what says that it has ended. */
-export function importing(): () => void {
+/** Says that `import()` is called. Its modules begin to load only later, and what loads until then is no part of it. */
+export function importing(): { begins(): void; ends(): void } {
   const [{ imports }, stack] = [state(), captured()];
-  imports.add(stack);
-  return () => void imports.delete(stack);
+  return { begins: () => void imports.add(stack), ends: () => void imports.delete(stack) };
 }
 
 const placeholders = new WeakSet<object>();

@@ -253,11 +253,15 @@ export async function importFrom(
   options?: { with?: { type?: string } },
 ): Promise<unknown> {
   const request = { specifier: `${specifier}`, type: options?.with?.type };
-  const done = importing();
+  const { begins, ends } = importing();
+  const find = (): ModuleRecord => {
+    begins();
+    return recordFor(request, parent);
+  };
   try {
-    return (await importRecord(() => recordFor(request, parent))).namespace();
+    return (await importRecord(find)).namespace();
   } finally {
-    done();
+    ends();
   }
 }
 
