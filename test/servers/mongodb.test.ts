@@ -2,10 +2,11 @@ import { execFile } from 'node:child_process';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { defineSystem, explore, mongodb, RunFailure, replay } from '../../src/library/node.ts';
-import { MONGODB } from '../../src/servers/mongodb/server.ts';
+import { MONGODB, MongoServer } from '../../src/servers/mongodb/server.ts';
 import { shop } from '../fixtures/mongodb/shop.ts';
+import { folder } from '../node/programs.ts';
 import { sharedServer, skipWithout } from '../support/servers.ts';
 import { userProject } from '../support/user-project.ts';
 
@@ -129,6 +130,20 @@ describe('the options of mongodb()', () => {
       [{ name: 'items' }],
     ]);
     expect(kept).toEqual([{ name: 'migrated', price: '-1.50', big: 2n ** 63n - 1n }]);
+  });
+
+  it('takes a migration from the cache, with the same runs', async ({ onTestFinished }) => {
+    vi.stubEnv('FIREDRILL_CACHE', folder());
+    const runs = vi.spyOn(MongoServer.prototype, 'beginRun');
+    onTestFinished(() => void vi.unstubAllEnvs().restoreAllMocks());
+    const prepared = async () => {
+      const db = mongodb({ migrate: { entry, args: ['migration'] } });
+      const { hash, logs } = await replay(system(['vandal'], {}, db), 1);
+      return { hash, logs: logs('client'), runs: runs.mock.calls.splice(0).length };
+    };
+    const first = await prepared();
+    expect(first.logs[0]).toMatch(/migrated.*name_1/);
+    expect(await prepared()).toEqual({ ...first, runs: first.runs - 1 });
   });
 
   it('checks logins once there are users', async () => {

@@ -1,6 +1,6 @@
 /** The collections of the real server. It is told of every write, so only collections that may have changed are read again. */
 import { type Contents, EXPIRES, type Row, type Table } from '../data.ts';
-import { type Doc, doc, docOf, encode, opened, type Raw, type Value } from './bson.ts';
+import { type Doc, decode, doc, docOf, encode, listOf, opened, Raw, TYPE, type Value } from './bson.ts';
 import { AT_ONCE, type RealMongo } from './real.ts';
 import { toJson } from './values.ts';
 
@@ -23,6 +23,27 @@ export interface Snapshot {
 }
 
 export const NOTHING: Snapshot = { collections: new Map(), documents: new Map() };
+
+/** A snapshot as plain data. A view has no documents. */
+export type Packed = readonly { database: string; name: string; schema: string; documents: Buffer[] | undefined }[];
+
+export const packed = ({ collections, documents }: Snapshot): Packed =>
+  [...collections].map(([namespace, { database, name, schema }]) => {
+    return { database, name, schema, documents: documents.get(namespace)?.map(({ bytes }) => bytes) };
+  });
+
+export function unpacked(all: Packed): Snapshot {
+  const [collections, documents] = [new Map<string, Collection>(), new Map<string, Raw[]>()];
+  for (const { documents: own, ...collection } of all) {
+    const namespace = `${collection.database}.${collection.name}`;
+    const parts = decode(Buffer.from(collection.schema, 'latin1'));
+    const [options, indexes] = [docOf(parts.get('options')), listOf(parts.get('indexes')).map(docOf)];
+    const rawOf = (bytes: Buffer): Raw => new Raw(TYPE.document, bytes);
+    collections.set(namespace, { ...collection, options, indexes });
+    if (own !== undefined) documents.set(namespace, own.map(rawOf));
+  }
+  return { collections, documents };
+}
 
 const isView = ({ options }: Collection): boolean => options.has('viewOn');
 const areEqual = (one: readonly Raw[], other: readonly Raw[]): boolean =>

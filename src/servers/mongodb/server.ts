@@ -5,7 +5,7 @@ import { findBinary, versionOf, type Wanted } from '../binaries.ts';
 import type { Server, ServerRecording, ServerRun } from '../server.ts';
 import { Aliases } from './aliases.ts';
 import { encode } from './bson.ts';
-import { Collections, NOTHING, type Snapshot } from './data.ts';
+import { Collections, NOTHING, type Packed, packed, type Snapshot, unpacked } from './data.ts';
 import type { RunState } from './engine.ts';
 import { FAULTS } from './faults.ts';
 import { MongoProcess, type Settings } from './process.ts';
@@ -27,6 +27,13 @@ const COMMANDS_MAX = 200_000;
 const LOOKS_AT_SCHEMA = /^(listCollections|listDatabases|drop|dropDatabase|dropIndexes|renameCollection|collMod)$/;
 
 const ONE_MEMBER = 'MongoDB ran as a replica set of one member, so stale reads and rolled-back writes were not tested.';
+
+/** What the cache of migrations needs. */
+interface Repeatable {
+  readonly state: string;
+  effect(): Packed;
+  repeat(effect: Packed): boolean;
+}
 
 /** One MongoDB over all runs. It keeps the snapshot that each of them starts from. */
 export class MongoServer implements Server {
@@ -86,17 +93,26 @@ export class MongoServer implements Server {
     this.snapshot = collections.snapshot();
   }
 
-  /** Takes what happens during `migration` into the snapshot. It makes one run on this server, and returns its digest. */
-  async migrate(migration: () => Promise<string>): Promise<void> {
+  /**
+   * Takes what happens during `migration` into the snapshot. It makes one run on this server, or repeats the effect of an
+   * earlier one, and returns its digest.
+   */
+  async migrate(migration: (repeatable: Repeatable) => Promise<string>): Promise<void> {
+    let result: Snapshot | undefined;
+    const take = (): Snapshot => {
+      if (result === undefined && !this.latest?.counts.connections)
+        throw new UserError(
+          'mongodb: the migration program has ended without connecting to the database',
+          'give it the URL under `env`, as the services get it',
+        );
+      return (result ??= this.collections.snapshot());
+    };
+    const repeat = (effect: Packed): boolean => Boolean((result = unpacked(effect)));
     this.isMigrating = true;
-    this.digest = hash('sha256', this.digest + (await migration()));
+    const digest = await migration({ state: this.version + this.digest, effect: () => packed(take()), repeat });
+    this.digest = hash('sha256', this.digest + digest);
     this.isMigrating = false;
-    if (!this.latest?.counts.connections)
-      throw new UserError(
-        'mongodb: the migration program has ended without connecting to the database',
-        'give it the URL under `env`, as the services get it',
-      );
-    this.snapshot = this.collections.snapshot();
+    this.snapshot = take();
   }
 
   beginRun(): ServerRun {
