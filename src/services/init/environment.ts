@@ -208,7 +208,8 @@ export function serviceVariables(declared: Variables, used: readonly string[], w
     else if (value !== undefined && (always || isUnusable)) variables[name] = value;
     else if (name in declared && NUMERIC.test(name) && !/^\d/.test(given))
       variables[name] = placeholderFor(name, wanted)!;
-    else if (name in declared) variables[name] = given;
+    // As in `v<X>` or `http://localhost:<port>`.
+    else if (name in declared) variables[name] = given.replace(/(?<=\S)<[\w -]+>/g, '1');
   }
   const mentions = (host: RegExp): boolean => Object.values(variables).some((each) => host.test(each));
   if (wanted.postgres && !mentions(/^db$|[@/]db:/)) variables['DATABASE_URL'] = POSTGRES_URL;

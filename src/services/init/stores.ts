@@ -5,6 +5,7 @@ import { readText } from '../../plan/input/text.ts';
 import { type Generated, tablesFromDrizzle, tablesFromModels } from './companions.ts';
 import { type Compose, POSTGRES_IMAGE } from './environment.ts';
 import { CREATES_TABLE, looseSchema } from './loose-sql.ts';
+import { migrationScripts } from './migration-scripts.ts';
 import { tablesFromPrisma } from './prisma.ts';
 import type { Package } from './project.ts';
 import { ANY_PROGRAM, binOf, type Launch, launchesOf } from './scripts.ts';
@@ -120,8 +121,9 @@ export function lastResortsOf(own: Package, service: Launch): Migrations[] {
     .filter(([file, text]) => CREATES_TABLE.test(text) && file !== service.entry && !/migrations\//.test(file))
     .filter(([file]) => !isImported(own, file))
     .map(([file]) => migrationsAt(file));
+  const scripts = [...migrationScripts(own), ...programs.slice(0, 2)];
   const models = [...tablesFromModels(own, service), ...tablesFromDrizzle(own)];
-  return [...tablesFromPrisma(own), ...programs.slice(0, 2), ...looseSchema(own), ...models];
+  return [...tablesFromPrisma(own), ...scripts, ...looseSchema(own), ...models];
 }
 
 function scriptedMigrations(own: Package): Launch[] {

@@ -71,6 +71,15 @@ export const textFor = (name: string): string =>
     .replace(/[^a-z]/g, '')
     .slice(0, 10)}`;
 
+/** The date in a format that an error spells out, such as `YYYY-MM-DD HH:mm:ss` or `dd/mm/yyyy`. */
+function datesAsIn(text: string): string[] {
+  const date = /(?:yyyy[-/.]mm[-/.]dd|(?:dd[-/.]mm|mm[-/.]dd)[-/.]yyyy)/.source;
+  const [format] = new RegExp(`\\b(?:${date}(?:[ T]hh:m[mi](?::ss)?)?|hh:mm(?::ss)?)`, 'i').exec(text) ?? [];
+  if (format === undefined) return [];
+  const time = format.replace(/hh/i, '10').replace(/:(m[mi]|ss)/gi, ':00');
+  return [time.replace(/yyyy/i, DATE.slice(0, 4)).replace(/mm|dd/gi, '01')];
+}
+
 /** Values that would meet a complaint about a field that has `value` now. */
 export function valuesByComplaint(text: string, value: unknown, n: number): unknown[] {
   const listed =
@@ -90,6 +99,7 @@ export function valuesByComplaint(text: string, value: unknown, n: number): unkn
   return [
     ...(listed === undefined || listed === 'the' ? [] : [listed]),
     ...(typeof value === 'number' && /(be|expected)\W+(a )?string/i.test(text) ? [String(value)] : []),
+    ...datesAsIn(text),
     ...BY_COMPLAINT.filter(([pattern]) => pattern.test(text)).flatMap(([, values]) => values(n)),
     ...sized,
   ];

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
-import { composeOf, declaredVariables } from '../../../src/services/init/environment.ts';
+import { composeOf, declaredVariables, serviceVariables } from '../../../src/services/init/environment.ts';
+import { migrationScripts } from '../../../src/services/init/migration-scripts.ts';
 import { Package } from '../../../src/services/init/project.ts';
 import { sqliteFileOf } from '../../../src/services/init/sqlite.ts';
 import { migrationsOf, nameOfMigration, storesOf } from '../../../src/services/init/stores.ts';
-import { plant, type Tree } from '../../node/loading/trees.ts';
+import { valuesByComplaint } from '../../../src/services/init/values.ts';
+import { plant, printedBy, type Tree } from '../../node/loading/trees.ts';
 
 function found(manifest: object, tree: Tree) {
   const own = new Package(plant({ 'package.json': JSON.stringify(manifest), ...tree }));
@@ -26,4 +28,30 @@ it("takes Prisma's models only where the project has no SQL of its own", () => {
   expect(found(manifest, schema).migrations).toEqual([expect.stringMatching(/^the models in .*schema\.prisma$/)]);
   for (const file of ['prisma/schema.sql', 'prisma/migrations/1_a/migration.sql'])
     expect(found(manifest, { ...schema, [file]: '' }).migrations.join()).not.toContain('models');
+});
+
+it('runs migrations that are programs of their own in the order of their numbers, and stops at a failure', async () => {
+  const script = (name: string, code: number) => `console.log('${name}'); 'CREATE TABLE t (a)'; process.exit(${code})`;
+  const tree = { 'package.json': '{}', 'migrations/10.js': script('ten', 0), 'migrations/9.js': script('nine', 0) };
+  const runner = (files: Tree) => {
+    const [{ generated }] = migrationScripts(new Package(plant(files)));
+    return { [generated!.file]: generated!.text, ...files };
+  };
+  expect(await printedBy(runner(tree))).toEqual(['nine', 'ten']);
+  await expect(printedBy(runner({ ...tree, 'migrations/9.js': script('nine', 3) }))).rejects.toThrow('exits with 1');
+  const forTool = { 'package.json': '{}', 'migrations/1.js': "exports.up = (db) => db.raw('CREATE TABLE t (a)')" };
+  expect(migrationScripts(new Package(plant(forTool)))).toEqual([]);
+});
+
+it.each([
+  ['start must be in YYYY-MM-DD HH:mm:ss format!', '2030-01-01 10:00:00'],
+  ['use dd/mm/yyyy', '01/01/2030'],
+  ['time must look like HH:MM', '10:00'],
+])('writes a date as the error spells it out: %s', (complaint, value) => {
+  expect(valuesByComplaint(complaint, 'x', 1)[0]).toBe(value);
+});
+
+it('fills a gap inside the value of a variable, and leaves an address alone', () => {
+  const declared = { API_VERSION: 'v<X>', SIGNATURE: 'Shop<shop@example.com>' };
+  expect(serviceVariables(declared, [], { port: 80 })).toEqual({ ...declared, API_VERSION: 'v1', PORT: '80' });
 });
