@@ -218,7 +218,8 @@ async function watchEsModule(name: string, use: (exported: Loose) => void): Prom
 
 /** `init` sends one request at a time. This is its body, with the fields that were read from it and are not there. */
 let latest = { body: '', missed: new Set<string>() };
-const watched = new WeakSet<object>();
+/** The objects of bodies, with their paths. */
+const watched = new WeakMap<object, readonly string[]>();
 const NOT_FIELDS =
   /^(then|catch|toJSON|toPostgres|toSQL|length|size|nodeType|inspect|pipe|prototype|tagName|href|is[A-Z]\w*(Model|Instance|Object|Response|Schema)|isBoom|isJoi|[_$@].*|\d+)$/;
 
@@ -235,9 +236,23 @@ function watchedBody(value: Loose, path: readonly string[]): unknown {
       return target[key];
     },
   });
-  watched.add(proxy);
+  watched.set(proxy, path);
   return proxy;
 }
+
+// A proxy cannot be cloned, and the service must not notice that its body is one.
+globalThis.structuredClone = new Proxy(structuredClone, {
+  apply(clone, self, args) {
+    const path = watched.get(args[0]);
+    if (path !== undefined) return watchedBody(parse(stringify(args[0])), path);
+    try {
+      return Reflect.apply(clone, self, args);
+    } catch (error) {
+      if (!/#<Object> could not be cloned/.test(String(error))) throw error;
+      return parse(stringify(args[0]));
+    }
+  },
+});
 
 JSON.parse = (text, reviver) => {
   const value = parse(text, reviver);

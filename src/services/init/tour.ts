@@ -38,6 +38,7 @@ const REGISTER =
   /(regist(er|ration|ro)|sign[-_]?up|create[-_]?(admin|user|account)|setup)(\/\w+|[-_]?(local|email|user|account))?$|\/(users?|accounts?|customers)(\/(create|add|new))?\/?$/i;
 const LOGIN =
   /(log[-_]?in|sign[-_]?in|authenticat\w+)([-_/]?(local|email|password|user|account))?$|\/(sessions?|tokens?|auth)\/?$/i;
+const PLAIN_ACCOUNT = { username: null, email: null, password: null };
 const CSRF = /[cx]srf/i;
 const CONFIRM = /confirm|verif|activat/i;
 /** These may end the session, so they come last. */
@@ -289,7 +290,11 @@ export class Tour {
       first ??= last;
       if (isDenied(last.response) || last.response.status === 404 || this.line.sent > REQUESTS_MAX) break;
     }
-    return first!;
+    if (method !== 'POST' || !REGISTER.test(operation.path) || isDenied(first!.response)) return first!;
+    // A service may read many optional fields, and accept none of the values that they were given.
+    const { body } = new BodySearch(operation, PLAIN_ACCOUNT, this.line, recall, tables, this.visits.size + 1);
+    const plain = this.sender.send({ method, target, headers: [], body });
+    return works(plain.response, operation) ? plain : first!;
   }
 
   /** An update mostly takes the fields that the resource was created with. */

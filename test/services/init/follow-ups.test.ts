@@ -50,6 +50,7 @@ it('sends an origin and a CSRF token, and takes no answer without a commit for a
 app.use((req, res, next) => next(cors.includes(req.headers.origin) ? undefined : new Error('Not allowed by CORS')));
 app.get('/csrf', (req, res) => res.json({ csrfToken: 'token-of-page' }));
 app.use((req, res, next) => (req.get('x-csrf-token') === 'token-of-page' ? next() : res.sendStatus(403)));
+app.use((req, res, next) => next(void structuredClone(req.body)));
 app.post('/echo', (req, res) => res.json({}));
 ${WRITES} app.listen(3000);`;
   const { init, read } = project(server, { 'migrations/1.sql': 'CREATE TABLE lists (id serial);' });
