@@ -23,6 +23,8 @@ export interface Stripped {
 /** Targets before ES2022, for which a class field is an assignment in the constructor. */
 const ASSIGNS_FIELDS = /^es([356]|201\d|202[01])$/i;
 
+const EMPTY_IMPORT = /^import ?\{ ?\} ?from ?(['"])[ -~]+?\1;?$/gm;
+
 /** Removes the types, and compiles enums, JSX and experimental decorators with their metadata. */
 export function stripTypes(path: string, text: string, options: TsconfigCompilerOptions): Stripped {
   const assigns = !(options.useDefineForClassFields ?? !ASSIGNS_FIELDS.test(options.target ?? ''));
@@ -30,7 +32,10 @@ export function stripTypes(path: string, text: string, options: TsconfigCompiler
   const jsx = /^react-jsx/.test(options.jsx ?? '')
     ? { runtime: 'automatic' as const, ...(importSource && { importSource }) }
     : { runtime: 'classic' as const, ...(pragma && { pragma }), ...(pragmaFrag && { pragmaFrag }) };
-  const { code, map, errors } = library('oxc-transform').transformSync(path, text, {
+  // tsc drops an import of no names, so it may name a file that has only types.
+  const dropsEmptyImports = /^commonjs$/i.test(options.module ?? '') && !options.verbatimModuleSyntax;
+  const source = dropsEmptyImports ? text.replace(EMPTY_IMPORT, (line) => ' '.repeat(line.length)) : text;
+  const { code, map, errors } = library('oxc-transform').transformSync(path, source, {
     sourceType: 'module',
     sourcemap: true,
     helpers: { mode: 'External' as never },

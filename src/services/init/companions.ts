@@ -1,6 +1,6 @@
 /** Small programs that `init` writes beside the config where a project needs them. */
 import { posix } from 'node:path';
-import type { Package } from './project.ts';
+import { isFile, type Package } from './project.ts';
 import type { Launch } from './scripts.ts';
 import type { Statement } from './tables.ts';
 
@@ -108,11 +108,14 @@ export function tablesFromDrizzle(own: Package): (Launch & { generated: Generate
   const file = 'firedrill.tables.cjs';
   const paths = schemas.map(([path]) => JSON.stringify(`./${posix.relative(own.folder, path)}`));
   const casing = [...own.sources().values()].join().match(/\bcasing: ['"](snake_case|camelCase)['"]/)?.[1];
+  const kit = own.installed('drizzle-kit');
+  // Older versions have the same functions under another name.
+  const api = kit !== undefined && isFile(`${kit}/payload.js`) && !isFile(`${kit}/api.js`) ? 'payload' : 'api';
   const run = own.uses('pg')
     ? "const client = new (require('pg').Client)(url);\n  await client.connect();\n  for (const each of statements) await client.query(each);"
     : "const client = require('postgres')(url);\n  for (const each of statements) await client.unsafe(each);";
   const text = `// Creates the tables of the Drizzle schema, as drizzle-kit push does. It runs only in the simulation.
-const { generateDrizzleJson, generateMigration } = require('drizzle-kit/api');
+const { generateDrizzleJson, generateMigration } = require('drizzle-kit/${api}');
 
 async function push(url) {
   const schema = {};

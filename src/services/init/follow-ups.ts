@@ -25,6 +25,8 @@ const TITLES = {
 const LOCAL = /^(localhost|127\.[\d.]+|::1|0\.0\.0\.0)$/;
 const HOST_NAME = /^[a-z][a-z0-9.-]*$/;
 const NEVER_ENDS = /^.*(does not end|not ended|still run)/;
+const LACKS_ENV_FILE =
+  /(find|load|\bno|missing) (the |a )?\.env\s|\s\.env (file )?(is |was )?(not found|missing|does not exist)/i;
 const LONG_TURN_SECONDS = 120;
 /** Packages that only find and load the native addon of another. */
 const ADDON_LOADERS = /^(bindings|node-gyp-build.*|(@mapbox\/)?node-pre-gyp|require-in-the-middle|pirates)$/;
@@ -48,6 +50,7 @@ export function neededChanges(setup: Setup, boot: Boot, answers: Answers): Neede
   const envFiles = [...complaint.matchAll(/ENOENT[^\n]*?['"](?:\/app\/|\.\/)?((?:[\w-]+\/)*\.env[\w.-]*)['"]/g)].map(
     ([, name]) => name!,
   );
+  if (LACKS_ENV_FILE.test(complaint)) envFiles.push('.env');
   return [
     ...connectionsOf(boot).flatMap((each) => changeFor(each, setup, answers)),
     ...envFiles.map((name) => ({

@@ -19,6 +19,15 @@ const LOG_LINES = 8;
 const some = (names: readonly string[]): string =>
   `${names.slice(0, 8).join(', ')}${names.length > 8 ? ` and ${names.length - 8} more` : ''}`;
 
+/** On Node 14 and later, these versions neither connect nor fail. */
+function oldDriver(own: Package): string[] {
+  const folder = own.uses('pg') && own.installed('pg');
+  const version = folder === undefined ? '' : String(Object(new Package(folder).manifest).version);
+  return /^(7\.|8\.0\.[0-2]$)/.test(version)
+    ? [`pg ${version} cannot connect on Node 14 or later. Update it to version 8.`]
+    : [];
+}
+
 /** Without these, a boot would show nothing new. */
 export function blockersOf({ own, tooling, service, sqlite }: Answers): string[] {
   if (existsSync(`${tooling.installIn}/.pnp.cjs`))
@@ -32,6 +41,7 @@ export function blockersOf({ own, tooling, service, sqlite }: Answers): string[]
       ? [`These dependencies are not installed: ${some(absent)}. Run ${tooling.manager} install.`]
       : []),
     ...(sqlite === undefined ? [] : missingSqlite(own)),
+    ...oldDriver(own),
     ...(isFile(service.entry)
       ? []
       : [`The service's source needs Babel, and ${service.entry} is not built. Run ${tooling.manager} run build.`]),

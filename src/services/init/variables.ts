@@ -40,9 +40,17 @@ export function valueAskedFor(complaint: string, otherwise: string | undefined):
   return length === undefined ? undefined : (otherwise ?? '').padEnd(+length, 'a').slice(0, +length);
 }
 
+/** `own` are the unset variables that the project reads, and `read` also has those of its packages. */
+function isVariable(word: string, sources: string, own: readonly string[], read: readonly string[]): boolean {
+  if (/^(ERR|E|MODULE|FST)_|^DEBUG$/.test(word)) return false;
+  if (word.includes('_')) return read.includes(word) || sources.includes(word);
+  // A word without an underscore, such as ERROR, is rarely meant as a variable.
+  return own.includes(word) || new RegExp(`(?<!\\w)${word}[!?]?: (str|num|[Jj]oi|z\\.|Type|\\{)`).test(sources);
+}
+
 /** The variables that the error names, each with the text that follows its name. */
-function namedIn(complaint: string, isVariable: (name: string) => boolean): Map<string, string> {
-  const found = [...complaint.matchAll(/\b[A-Z][A-Z0-9_]{2,}\b/g)].filter(([name]) => isVariable(name));
+function namedIn(complaint: string, counts: (name: string) => boolean): Map<string, string> {
+  const found = [...complaint.matchAll(/\b[A-Z][A-Z0-9_]{2,}\b/g)].filter(([name]) => counts(name));
   const named = new Map<string, string>();
   for (const [at, { 0: name, index }] of found.entries()) {
     const end = Math.min(found[at + 1]?.index ?? Infinity, index + COMPLAINT_LENGTH_MAX);
@@ -72,19 +80,7 @@ export function variableChanges(setup: Setup, boot: Boot, answers: Answers): Cha
   const read = boot.observed.flatMap(({ variable }) => variable ?? []);
   const own = [...answers.unset, ...boot.observed.flatMap(({ variable, isOwn }) => (isOwn ? variable! : []))];
   const sources = [...answers.own.sources().values()].join('\n');
-  // A word without an underscore, such as ERROR, is rarely meant as a variable.
-  const isDeclared = (name: string): boolean =>
-    name.includes('_')
-      ? sources.includes(name)
-      : own.includes(name) || new RegExp(`(?<!\\w)${name}[!?]?: (str|num|[Jj]oi|z\\.|Type|\\{)`).test(sources);
-  const named = [
-    ...namedIn(
-      complaint,
-      (name) =>
-        !/^(ERR|E|MODULE|FST)_|^DEBUG$/.test(name) &&
-        (name in env || (name.includes('_') && read.includes(name)) || isDeclared(name)),
-    ),
-  ];
+  const named = [...namedIn(complaint, (name) => name in env || isVariable(name, sources, own, read))];
   const usualValue = (name: string): string | undefined =>
     new RegExp(`\\b${name}\\b\\S* ===? ['"](dev|local)['"]`).exec(sources)?.[1] ?? placeholderFor(name, wanted);
   const change = (values: Values, why: string): Change[] => {
@@ -119,7 +115,10 @@ export function variableChanges(setup: Setup, boot: Boot, answers: Answers): Cha
       'rejects their earlier values',
     ),
     ...change(
-      unset.filter((name) => !hasWrite(boot) && !hasDefault(name)).map((name) => [name, anyValue(name)]),
+      // A switch is off without a value, and the text `false` may turn it on.
+      unset
+        .filter((name) => !hasWrite(boot) && !hasDefault(name) && anyValue(name) !== 'false')
+        .map((name) => [name, anyValue(name)]),
       'needs them',
     ),
   ];

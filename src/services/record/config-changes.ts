@@ -44,6 +44,8 @@ export interface Changes {
   readonly startTime: string;
   /** Variables that `init` has guessed, with its values. They go unless they were observed, or the user has changed them. */
   readonly guessed: Readonly<Record<string, string>>;
+  /** Whether the config is a draft of `init`, in which every variable is a guess. */
+  readonly isDraft: boolean;
   /** The code of the config's journeys that stay. */
   readonly otherJourneys: readonly string[];
 }
@@ -113,7 +115,7 @@ export function changedConfig(text: string, changes: Changes): string {
   return config.text;
 }
 
-function setProgram(config: ConfigText, { service, hosts, material, guessed }: Changes, entry: string): void {
+function setProgram(config: ConfigText, { service, hosts, material, guessed, isDraft }: Changes, entry: string): void {
   const api = ['services', hosts.api];
   if (!config.isObject(api)) config.set(api, '{}');
   config.set([...api, 'entry'], entry);
@@ -126,7 +128,7 @@ function setProgram(config: ConfigText, { service, hosts, material, guessed }: C
   }
   for (const name of config.keys(env)) {
     const code = config.get([...env, name])!;
-    const isOld = (name in guessed && code === quoted(guessed[name]!)) || /\bsecret\('/.test(code);
+    const isOld = isDraft || (name in guessed && code === quoted(guessed[name]!)) || /\bsecret\('/.test(code);
     if (isOld && !(name in material.env)) config.remove([...env, name]);
   }
   for (const [name, value] of Object.entries(material.env)) config.set([...env, name], stringCode(value));

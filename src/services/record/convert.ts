@@ -5,6 +5,7 @@ import { findConfig } from '../../campaign/config.ts';
 import { readText } from '../../plan/input/text.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import { answersOf, type InitOptions } from '../init/answers.ts';
+import { mayWrite } from '../init/files.ts';
 import { isFile, near, Package } from '../init/project.ts';
 import { CONFIG } from '../init/templates.ts';
 import { readJourneys } from '../journeys/system.ts';
@@ -114,7 +115,14 @@ export async function convert(recording: Recording, { entry, progress }: Convert
   const config = new ConfigText(before ?? EMPTY_CONFIG);
   const [hosts, guessed] = [hostsIn(config, service), await guesses()];
   const launches = launchesOf(entry, config, hosts.api, [service.launch, guessed.launch], project);
-  const changes = { service, hosts, entry: '', startTime: startTimeOf(recording), guessed: guessed.env };
+  const changes = {
+    service,
+    hosts,
+    entry: '',
+    startTime: startTimeOf(recording),
+    guessed: guessed.env,
+    isDraft: mayWrite(file),
+  };
   const stage = new Stage(basename(file));
   try {
     const trial = new Trial(stage, before ?? EMPTY_CONFIG, changes, recording);

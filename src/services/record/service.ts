@@ -123,20 +123,24 @@ function launchOf({ argv: [, script, ...args], cwd }: Of<'process'>): Launch | u
 }
 
 /**
- * The variables that the command has set, and those of the shell that the project names or that lead to its servers.
+ * The variables that the command has set, and those of the shell that the project names or that lead to its servers and mocks.
  * Reads would say little, because libraries for configuration copy every variable.
  */
 function ownVariables(
   { env }: Of<'process'>,
-  { run }: Recording,
+  { run, calls }: Recording,
   project: Package,
   servers: readonly Peer[],
 ): Record<string, string> {
   const named = new Set([...project.sources().values()].flatMap((text) => text.match(/\b[A-Z][A-Z\d_]+\b/g) ?? []));
+  const mocks = calls
+    .map(({ url }) => new URL(url))
+    .filter(({ hostname, port }) => port !== '' && isLoopback(hostname));
   const isOwn = ([name, value]: [string, string]): boolean =>
     value !== run.shellEnv[name] ||
     named.has(name) ||
     /^(PG[A-Z]+|NODE_ENV|DATABASE_URL|REDIS_URL)$/.test(name) ||
+    mocks.some(({ host }) => value.includes(host)) ||
     servers.some(({ host, port }) => value.includes(`${host}:${port}`));
   const entries = Object.entries(env).filter((entry) => !TOOLING.test(entry[0]) && isOwn(entry));
   return Object.fromEntries(

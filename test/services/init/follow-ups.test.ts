@@ -28,6 +28,9 @@ pool.query('TABLE migrated').catch(migrate).then(() => app.listen(3000));`;
 
 it('makes up values that validators accept, keys, and a stand-in for a client that wants credentials', () => {
   const server = `const { STAGE, WORKERS, SIGNING_PRIVATE_KEY } = process.env;
+if (!require('node:fs').existsSync('.env')) throw new Error('Could not find .env file');
+if (process.env.DB_SSL) throw new Error('no certificate');
+require('./types.ts');
 if (STAGE !== 'blue') throw new Error('"STAGE" must be one of [blue, green]');
 if (!(WORKERS > 0)) throw new Error('WORKERS must be a number');
 process.env.bucketName.trim();
@@ -37,6 +40,8 @@ ${WRITES} app.listen(3000);`;
   const dependencies = { express: '5', pg: '8', minio: '8' };
   const { init } = project(server, {
     'package.json': JSON.stringify({ scripts: { start: 'node server.js' }, dependencies }),
+    'types.ts': "import {} from './only-types';\nexport const none = 0;",
+    'tsconfig.json': '{ "compilerOptions": { "module": "commonjs" }, "include": [] }',
     'node_modules/minio/package.json': '{}',
     'node_modules/minio/client.js': "exports.connect = () => { throw new Error('Invalid endPoint'); };",
   });
