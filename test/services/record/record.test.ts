@@ -6,6 +6,7 @@ import { afterAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { findBinary } from '../../../src/servers/binaries.ts';
 import { POSTGRES } from '../../../src/servers/postgres/install.ts';
 import { REDIS } from '../../../src/servers/redis/server.ts';
+import { asDraft } from '../../../src/services/init/files.ts';
 import { freePort, realPostgres } from '../../support/real-postgres.ts';
 import { skipWithout } from '../../support/servers.ts';
 import { userProject } from '../../support/user-project.ts';
@@ -161,6 +162,25 @@ it('uses a recording that Ctrl-C has ended, and a failing command replaces nothi
   expect(again.status, again.stderr).toBe(0);
   expect(read(folder, 'firedrill.config.ts')).toContain('recorded-2/notes.http');
   expect(existsSync(join(folder, 'firedrill/recorded/notes.http'))).toBe(true);
+});
+
+it("drops the guesses of a draft, and keeps the shell's variable that leads to a mock", async () => {
+  const port = await freePort();
+  // As a package would, it reads the variable without naming it.
+  const calling = small(1, 'process.exit()').replace(
+    'async (_, response) => response.end(',
+    "async (_, response) => (await fetch(process.env['pay_url'.toUpperCase()])) && response.end(",
+  );
+  const mock = `if (process.env.FIREDRILL_RECORD) createServer((_, response) => response.end()).listen(${port}, '127.0.0.1');`;
+  const folder = project({ 'up.js': calling + mock, 'firedrill.config.ts': asDraft('firedrill.config.ts', EDITED) });
+  const { status, stdout, stderr } = spawnSync(process.execPath, [MAIN, 'record', '--', 'node', 'up.js'], {
+    cwd: folder,
+    env: { ...envIn(folder), PAY_URL: `http://127.0.0.1:${port}` },
+    encoding: 'utf8',
+  });
+  expect(status, stderr + stdout).toBe(0);
+  expect(read(folder, 'firedrill.config.ts')).toContain('PAY_URL');
+  expect(read(folder, 'firedrill.config.ts')).not.toContain('MY_FLAG');
 });
 
 it('writes nothing for a huge database, a remote one, no request or a missing command', () => {
