@@ -94,7 +94,7 @@ export function variableChanges(setup: Setup, boot: Boot, answers: Answers): Cha
   const mayMiss = complaint.trim() !== '' || (!hasWrite(boot) && boot.visits.some(({ works }) => !works));
   const unset = mayMiss ? own.filter((name) => !env[name] && !name.startsWith('npm_') && sources.includes(name)) : [];
   const hasDefault = (name: string): boolean => new RegExp(`\\b${name}\\b\\S* ?(\\|\\||\\?|&&|[!=]=)`).test(sources);
-  const anyValue = (name: string): string => usualValue(name) ?? requiredValueFor(name);
+  const anyValue = (name: string): string => usualValue(name) || requiredValueFor(name);
   const [missing, rejected] = [named.filter(([name]) => !env[name]), named.filter(([name]) => env[name])];
   return [
     ...change(
