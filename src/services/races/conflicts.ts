@@ -54,6 +54,8 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
   });
   const writing = new Set<object>();
   let begun = 0;
+  /** A worker's COMMIT looks like that of a request, so it is known by the statement before it. */
+  const wasLate = new Map<object, boolean>();
   return acts.map(({ statement, call, place, isLate }, at) => {
     const access = accesses[at]!;
     const { session, client, kind, leavesIdle, isInTransaction, shape } = statement;
@@ -64,6 +66,7 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
     const last = acts[at - 1]?.statement;
     if (last?.session !== session || last.leavesIdle) begun = at;
     const appends = isFunction ? [] : writes.filter((each) => growing.includes(each) && !access.reads.includes(each));
+    wasLate.set(session, isLate || lessons.late.has(place.shape) || (kind === 'end' && wasLate.get(session) === true));
     return {
       ...access,
       writes,
@@ -71,7 +74,7 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
       client,
       isCall: call !== undefined,
       embedded: statement.embedded,
-      isLate: isLate || lessons.late.has(place.shape),
+      isLate: wasLate.get(session)!,
       ends: kind === 'end',
       commits,
       // A trigger may query too.

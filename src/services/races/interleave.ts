@@ -1,7 +1,7 @@
 import type { Stop } from '../../servers/data.ts';
 import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
 import { leavesTraces } from './conflicts.ts';
-import { ANSWER_MS, type How, type Lab, type Observed, PAUSE_MS, type Sending, type State } from './lab.ts';
+import { ANSWER_MS, type How, type Lab, type Observed, PAUSE_MS, PROMPT_MS, type Sending, type State } from './lab.ts';
 
 const STOP_OF = { hold: 'before', 'hold-inside': 'inside', 'hold-commit': 'committing' } as const;
 
@@ -24,7 +24,11 @@ export interface Interleaved extends Observed {
   readonly wasStarved: boolean;
   /** The second request had only read when it came to wait for a lock. */
   readonly wasKeptOut: boolean;
+  /** It was found right just after the answers, so its effects lack the background work. */
+  readonly isRightEarly: boolean;
 }
+
+export type Early = Pick<Observed, 'statuses' | 'effects'>;
 
 /**
  * The first request runs up to its place, then the second as far as it can, and then they finish in that order. Only one
@@ -140,7 +144,14 @@ class Interleaving {
   }
 }
 
-export function interleaved(lab: Lab, state: State, sent: readonly Sending[], hold: Hold, how: How): Interleaved {
+export function interleaved(
+  lab: Lab,
+  state: State,
+  sent: readonly Sending[],
+  hold: Hold,
+  how: How,
+  isRight?: (early: Early) => boolean,
+): Interleaved {
   return lab.trial(state, how, ({ look, end }) => {
     const trial = new Interleaving(
       lab,
@@ -149,10 +160,12 @@ export function interleaved(lab: Lab, state: State, sent: readonly Sending[], ho
     );
     const responses = trial.run(sent);
     trial.free();
-    const effects = look(lab.waitMsOf(sent, how));
+    const early = isRight && { statuses: responses.map(({ status }) => status), effects: look(PROMPT_MS) };
+    const isRightEarly = early !== undefined && isRight!(early);
+    const effects = isRightEarly ? early.effects : look(lab.waitMsOf(sent, how));
     const acts = trial.watch.end();
     const { held, wasStarved, beforeWaiting } = trial;
     const wasKeptOut = beforeWaiting?.some(leavesTraces) === false;
-    return { ...end(sent, responses, effects), acts, held, wasStarved, wasKeptOut };
+    return { ...end(sent, responses, effects), acts, held, wasStarved, wasKeptOut, isRightEarly };
   });
 }

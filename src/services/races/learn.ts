@@ -10,6 +10,7 @@ import { type Change, changesBetween, shapeOfCall } from './effects.ts';
 import { type Isolation, SharedSystem } from './isolation.ts';
 import { isOk, type Lab, type Move, PROMPT_MS, type Sending, type Serial, SKEW_MS } from './lab.ts';
 import type { Lessons } from './lessons.ts';
+import { type Division, divisionOf } from './polled.ts';
 
 /** Pollers with up to this period are waited for. Slower timers are only kept apart. */
 const POLL_MS_MAX = 65_000;
@@ -32,6 +33,7 @@ export interface KnownStep {
   readonly isCold: boolean;
   /** The tables and columns that it changes. */
   readonly names: readonly string[];
+  readonly division?: Division | undefined;
   /** Why a write cannot be searched, or ''. */
   readonly problem: string;
 }
@@ -131,7 +133,10 @@ export function learnJourney(lab: Lab, idle: Idle): KnownStep[] | string {
   lab.leaveState();
   idle.watchAfterJourney();
   const seen = moves.map((move, at) => learnStep(lab, idle, moves.slice(0, at), move, played.get(at)![1]));
-  const known = seen.map(({ known }) => known);
+  const known = seen.map(({ known, serial }, at) => ({
+    ...known,
+    division: divisionOf(lab, played.get(at)![1], serial),
+  }));
   if (known.some(({ move }) => move.waitMs > waitMs)) lab.forgetStates();
   const prints = known.flatMap((step) => step.prints);
   for (const { place, isLate } of prints) if (isLate) lab.lessons.late.add(place.shape);

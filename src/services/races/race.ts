@@ -4,7 +4,7 @@ import { storesWhatItHandsOut } from './answers.ts';
 import { differencesOf, type Hides, learnColumns, nearest } from './compare.ts';
 import type { Effects } from './effects.ts';
 import { type Grade, graded, type Verdict } from './grades.ts';
-import type { Interleaved } from './interleave.ts';
+import type { Early, Interleaved } from './interleave.ts';
 import {
   type How,
   isFailure,
@@ -78,6 +78,16 @@ export class Race {
     const hasLateWork = [0, 1].some((who) => this.beginningWith(who).parts[0]!.acts.some(({ isLate }) => isLate));
     this.runOrders({ isThorough: true, skewMs: SKEW_MS });
     if (hasLateWork) this.runOrders({ isThorough: true, isHasty: true });
+  }
+
+  /** Whether a trial has the statuses and the data of a serial order, but for the work that `polled` hides. */
+  awaitsOnlyPollers({ statuses, effects }: Early, first: number, polled: Hides): boolean {
+    const { lab } = this;
+    const { digest } = lab.outcome(effects);
+    const inOrder = `${first === 0 ? statuses : statuses.toReversed()}`;
+    return this.orders.some(
+      (order) => `${order.statuses}` === inOrder && lab.outcome(order.effects, polled).digest === digest,
+    );
   }
 
   /** `first` is the request that the trial has sent first and held. The verdict calls that one A. */

@@ -2,11 +2,13 @@
 import type { TrialPlan } from '../../plan/plan.ts';
 import { isSamePlace, type Place } from './acts.ts';
 import type { Case } from './cases.ts';
+import type { Hides } from './compare.ts';
 import { allStopsOf, commitsToHold, type Footprint, footprintsOf, pointsToHold, stopsOf } from './conflicts.ts';
 import { isSerious, type Verdict } from './grades.ts';
-import { type Hold, interleaved } from './interleave.ts';
+import { type Early, type Hold, interleaved } from './interleave.ts';
 import { faultsOf, Interruption } from './interruption.ts';
 import { type How, isOk, type Lab, type Move, type Sending } from './lab.ts';
+import { hidingPolled } from './polled.ts';
 import { Race } from './race.ts';
 
 /** A held request waits so much longer than the other one takes alone. Locks with a timeout usually last longer. */
@@ -80,11 +82,19 @@ function* tryPair(lab: Lab, each: Case, listener: Listener): Trials {
   }
   if (chosen === undefined) return 0;
   const [race, before] = chosen;
-  const reached = yield* tryHolds(lab, race, 0, before, listener);
-  return race.isDouble ? reached : reached + (yield* tryHolds(lab, race, 1, before, listener));
+  const polled = hidingPolled(each.steps.map(({ division }) => division));
+  const holding = (first: number): Trials => tryHolds(lab, race, first, { before, polled }, listener);
+  const reached = yield* holding(0);
+  return race.isDouble ? reached : reached + (yield* holding(1));
 }
 
-function* tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[], listener: Listener): Trials {
+function* tryHolds(
+  lab: Lab,
+  race: Race,
+  first: number,
+  { before, polled }: { before: readonly Move[]; polled: Hides | undefined },
+  listener: Listener,
+): Trials {
   const parts = [first, 1 - first].map((who) => race.beginningWith(who).parts[0]!);
   const own = footprintsOf(parts[0]!.acts, parts[0]!.effects, lab.lessons);
   // The other request may do more when it comes second, as when it finds what the first one has made.
@@ -103,6 +113,7 @@ function* tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[],
     ...commitsToHold(own, other).map((at) => ({ action: 'hold-commit', at, holdMs }) as const),
     ...pointsToHold(own, other).map((each) => ({ action: 'hold-inside', ...each, holdMs }) as const),
   ];
+  const isRight = polled && ((early: Early) => race.awaitsOnlyPollers(early, first, polled));
   let [reached, isWidened] = [0, false];
   /** By transaction, the statement from which on its locks keep the other request out. Later holds would all end alike. */
   const lockedFrom = new Map<number, number>();
@@ -111,7 +122,7 @@ function* tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[],
     const { transaction } = own[position]!;
     if (position >= (lockedFrom.get(transaction) ?? Infinity) || isInMidLoop(hold.at, own)) continue;
     if (!listener.goesOn()) break;
-    const trial = interleaved(lab, race.state, sent, hold, race.how);
+    const trial = interleaved(lab, race.state, sent, hold, race.how, isRight);
     if (trial.held === undefined) listener.onMiss();
     else reached++;
     if (trial.wasKeptOut && transaction >= 0 && hold.action === 'hold') lockedFrom.set(transaction, position);
@@ -123,7 +134,8 @@ function* tryHolds(lab: Lab, race: Race, first: number, before: readonly Move[],
           .map((at) => ({ action: 'hold', at, holdMs }) as const),
       );
     isWidened ||= trial.wasStarved;
-    examine({ before, requests: sent.map(({ move }) => move), ...hold }, race.judge(trial, first), listener, (how) => {
+    const quick = trial.isRightEarly && trial.death === '' ? null : race.judge(trial, first);
+    examine({ before, requests: sent.map(({ move }) => move), ...hold }, quick, listener, (how) => {
       race.beThorough();
       return race.judge(interleaved(lab, race.state, sent, hold, { ...race.how, ...how }), first);
     });

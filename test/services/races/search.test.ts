@@ -107,6 +107,7 @@ describe('the search for races', { timeout: 900_000 }, () => {
     writeFileSync(entry, `import 'product/index.mjs';`);
     const found = await failureOf(systemOf('product', { api: { entry }, root: folder }));
     expect(found.failures.map(({ failure }) => failure).sort()).toEqual([
+      'POST /digests races on digests',
       'POST /members races on members',
       'POST /shifts races on shifts',
       'the background work of POST /exports is left half done',
@@ -121,7 +122,7 @@ describe('the search for races', { timeout: 900_000 }, () => {
     expect(notes).toMatch(/^unseen: .*POST \/signups .*sessions holds a login that the client never got/m);
     expect(notes).toMatch(/^delayed: .*POST \/reports .*within 11 minutes/m);
     // The request that creates a table would be left out if the table stayed.
-    expect(found.races).toMatchObject({ writes: 8, leftOut: [] });
+    expect(found.races).toMatchObject({ writes: 9, leftOut: [] });
   });
 
   describe('with Redis and mail', () => {
