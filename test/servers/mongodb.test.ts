@@ -44,7 +44,7 @@ describe('MongoDB in virtual time', () => {
     const [first, second] = [system(['chance']), system(['chance'], {}, mongodb({ keepsSchema: false }))];
     const runs = [await replay(first, 1), await replay(first, 2), await replay(second, 2), await replay(second, 1)];
     const [one, two, twoAgain, oneAgain] = runs.map(({ logs }) => logs('client'));
-    expect(one).toHaveLength(5);
+    expect(one).toHaveLength(6);
     expect([oneAgain, twoAgain]).toEqual([one, two]);
     expect(one![0]).not.toBe(two![0]);
   });

@@ -131,7 +131,7 @@ function stagesFor(stage: Doc, chance: Chance): Value[] {
     listOf(pipeline).flatMap((each) => stagesFor(docOf(each), chance));
   const sets = (fields: Doc): Doc[] =>
     [...fields].flatMap(([field, how]) =>
-      /^\$(addToSet|setUnion)$/.test(nameOf(docOf(how))) && field !== '_id' ? sorting(field, 1) : [],
+      (docOf(how).has('$addToSet') || docOf(how).has('$setUnion')) && field !== '_id' ? sorting(field, 1) : [],
     );
   const byId = doc({ $sort: { _id: 1 } });
   if (name === '$sample' && integerOf(spec.get('size')) > 0) {
@@ -145,7 +145,7 @@ function stagesFor(stage: Doc, chance: Chance): Value[] {
     return stages.map(doc);
   }
   if (name === '$group') return [stage, byId, ...sets(spec)];
-  if (name === '$bucket' || name === '$bucketAuto') return [stage, ...sets(docOf(spec.get('output')))];
+  if (/^\$(bucket|bucketAuto|setWindowFields)$/.test(name)) return [stage, ...sets(docOf(spec.get('output')))];
   if (name === '$sortByCount') return [stage, doc({ $sort: { count: -1, _id: 1 } })];
   if (name === '$graphLookup') return [stage, sorting(String(spec.get('as')), doc({ _id: 1 }))];
   if (name === '$match' && searchesText(spec)) return [stage, byId];
