@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, RunFailure, replay } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
@@ -83,6 +83,15 @@ describe.for(RELEASES.length > 0 ? RELEASES : ['5 and 6'])('Prisma %s', (release
       'P1012 error: Environment variable not found: DATABASE_URL.',
     ]);
     expect(unsupported.map(({ what }) => what)).toEqual([`the native query engine of Prisma ${release} for mongodb`]);
+  });
+
+  it('names the binary engine', async () => {
+    const folder = prismaProject(release);
+    const generated = join(dirname(folder), 'node_modules/.prisma/client');
+    const client = readFileSync(join(generated, 'index.js'), 'utf8').replaceAll('runtime/library', 'runtime/binary');
+    writeFileSync(join(folder, 'client.cjs'), client.replace('"engineType": "library"', '"engineType": "binary"'));
+    writeFileSync(join(folder, 'main.cjs'), "new (require('./client.cjs').PrismaClient)().$connect()");
+    await expect(run(folder, 'main.cjs')).rejects.toThrow(`Prisma's engineType = "binary"`);
   });
 });
 

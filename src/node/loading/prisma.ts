@@ -4,6 +4,9 @@ import { memo } from './memo.ts';
 
 /** Only the runtime of Prisma 5 and 6 that loads the native query engine has this name in it. */
 const SIGN = 'PrismaLibraryEngineCache';
+/** The runtime that starts the engine as a program has no stand-in. Its own error would only say that a file is missing. */
+const BINARY_SIGN = 'name="BinaryEngine"';
+const BINARY_START = /async start\(\)\{(?=this\.stopPromise&&)/;
 
 /**
  * The runtime has no option for another engine, and it lies in a package, in a generated folder or in a bundle. So its text
@@ -24,7 +27,10 @@ const EDITS: readonly (readonly [RegExp, string])[] = [
 const edited = memo((text) => EDITS.reduce((each, [pattern, by]) => each.replace(pattern, by), text));
 
 /** The text of a module, changed to load firedrill's stand-in if it would load Prisma's native query engine. */
-export const withPrismaStandIn = (text: string): string => (text.includes(SIGN) ? edited(text) : text);
+export function withPrismaStandIn(text: string): string {
+  if (text.includes(SIGN)) return edited(text);
+  return text.includes(BINARY_SIGN) ? text.replace(BINARY_START, `$&${PRISMA_HOOK}.binary();`) : text;
+}
 
 /** Compiles a real file once for all contexts. Later releases of Prisma 6 keep the bytes as base64 in a script. */
 export const compileWasm = memo((path): object => {

@@ -183,5 +183,6 @@ function library({ activeProvider, clientVersion, dirname }: Loose): object {
 }
 
 export function offerPrismaEngine(): void {
-  Object.defineProperty(globalThis, PRISMA_HOOK, { value: { library, lazily, asked } });
+  const binary = (): never => unsupported(`Prisma's engineType = "binary" (the default engine has a stand-in)`);
+  Object.defineProperty(globalThis, PRISMA_HOOK, { value: { library, lazily, asked, binary } });
 }
