@@ -67,7 +67,8 @@ describe('init', () => {
     expect(report).toMatchObject({
       firstRun: 'passed',
       writes: ['POST /accounts'],
-      missing: [expect.stringMatching(/stood in/)],
+      missing: [],
+      notes: [expect.stringMatching(/stood in/)],
     });
     expect(read('firedrill.config.ts')).toContain("sqlite: { file: 'wallet.db', setup: file('./schema.sql') }");
   });
