@@ -28,8 +28,8 @@ test('the search for races finds all three bugs', () =>
       failures.map(({ failure }) => failure),
       [
         'PUT /orders/{{guid}} races on products',
-        'the background work of PUT /orders/{{guid}} repeats POST api.stripe.com/v1/payment_intents',
         'PUT /orders/{{guid}} is left half done',
+        'the background work of PUT /orders/{{guid}} repeats POST api.stripe.com/v1/payment_intents',
       ],
     );
     return true;
