@@ -25,7 +25,7 @@ export function madeUpKey(name: string): string {
 }
 
 /** The value that a validator's complaint asks for. `otherwise` is the one that the name suggests. */
-export function valueAskedFor(complaint: string, otherwise: string | undefined): string | undefined {
+function valueAskedFor(complaint: string, otherwise: string | undefined): string | undefined {
   const choices = /(?:one of(?: the following values)?|in choices|Expected(?= '))\W+(.*)/i
     .exec(complaint)?.[1]
     ?.match(/[\w-]+/g);
