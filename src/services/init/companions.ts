@@ -76,14 +76,31 @@ ${HOOKS[orm]}`;
   return [{ entry: service.entry, args: service.args, env: { NODE_OPTIONS: `--require ./${file}` }, generated }];
 }
 
+function preloading(migration: Launch, file: string, text: string): Launch & { generated: Generated } {
+  const env = { ...migration.env, NODE_OPTIONS: `--require ./${file} ${migration.env['NODE_OPTIONS'] ?? ''}`.trim() };
+  return { ...migration, env, generated: { title: [migration.entry, ...migration.args].join(' '), file, text } };
+}
+
 /** Whoever runs such a migration by hand ends it with Ctrl-C. */
 export function endedInTime(migration: Launch): Launch & { generated: Generated } {
-  const file = 'firedrill.end-migration.cjs';
   const text = `// The migration leaves its connection open. This ends it after 20 simulated seconds.
 setTimeout(() => process.exit(), 20_000).unref();
 `;
-  const env = { ...migration.env, NODE_OPTIONS: `--require ./${file} ${migration.env['NODE_OPTIONS'] ?? ''}`.trim() };
-  return { ...migration, env, generated: { title: [migration.entry, ...migration.args].join(' '), file, text } };
+  return preloading(migration, 'firedrill.end-migration.cjs', text);
+}
+
+/** A migration has no outside hosts, and a connection to an unknown one would end it. */
+export function offline(migration: Launch, host: string): Launch & { generated: Generated } {
+  const text = `// The migration calls an outside host. This makes the lookup of its name fail, as on a machine that is offline.
+const dns = require('node:dns');
+
+const { lookup } = dns;
+dns.lookup = (host, ...rest) =>
+  host === ${JSON.stringify(host)}
+    ? process.nextTick(rest.at(-1), Object.assign(new Error('getaddrinfo ENOTFOUND ' + host), { code: 'ENOTFOUND' }))
+    : lookup(host, ...rest);
+`;
+  return preloading(migration, 'firedrill.offline.cjs', text);
 }
 
 /** It is a program, because SQL files are loaded before the migration. */

@@ -1,7 +1,7 @@
 /** What to change in the system after a boot. */
 import type { Answers } from './answers.ts';
 import type { Boot } from './boot.ts';
-import { endedInTime, OLDER_NODE, REMOVED_FROM_NODE, rolesFrom } from './companions.ts';
+import { endedInTime, OLDER_NODE, offline, REMOVED_FROM_NODE, rolesFrom } from './companions.ts';
 import { PLACEHOLDER } from './environment.ts';
 import type { Connection } from './observed.ts';
 import { isFile } from './project.ts';
@@ -102,12 +102,18 @@ function missingFiles(complaint: string): NeededChange[] {
   });
 }
 
+/** The host that a migration has called without the driver of a database, as for a version check. */
+function callHomeIn(failure: string): string | undefined {
+  const [, site, host] = /^(.*): the network beyond the system's hosts \(([\w-]+(?:\.[\w-]+)+)\)/.exec(failure) ?? [];
+  return /node_modules\/(pg|postgres|mysql2?|mariadb|mongodb|[@.]?prisma)\b/.test(site ?? '') ? undefined : host;
+}
+
 /** A migration has no observer, so its connections are known only from its error. */
 export function connectionsOf({ observed, failure, reached }: Boot): Connection[] {
   if (reached === 'no schema') {
     const [, host, port] =
       /system's hosts \(([\w.-]+)\)/.exec(failure) ?? /ECONNREFUSED (127\.0\.0\.1):(\d+)/.exec(failure) ?? [];
-    return host === undefined
+    return host === undefined || callHomeIn(failure) !== undefined
       ? []
       : [{ host, port: Number(port ?? 0), callers: [/mongodb:/.test(failure) ? 'mongodb' : 'pg'] }];
   }
@@ -174,13 +180,14 @@ function renamed({ service }: Setup, from: string, to: string): Record<string, s
 /** A package that cannot be loaded gets a stand-in, unless the data or the logins would then mean nothing. */
 function standInFor(failure: string, setup: Setup): NeededChange[] {
   const [line = ''] = failure.split('\n');
-  if (!/is not simulated/.test(line)) return [];
+  // The addon may also be one that the package's install script has not built.
+  if (!/native addon.* is not simulated|Cannot find module '\.\.?\/(out|build|prebuilds)\//.test(line)) return [];
   const site = line.slice(0, line.indexOf(': '));
   const name = [...site.matchAll(/node_modules\/((?:@[^/]+\/)?[^/.][^/]*)(?=\/(?!node_modules))/g)]
     .map(([, each]) => each!)
     .findLast((each) => !ADDON_LOADERS.test(each));
   if (name === undefined || isStoreClient(name) || /argon|crypt|sodium|^(pg|postgres)$/.test(name)) return [];
-  if (!/native addon/.test(line) || setup.standIns.includes(name)) return [];
+  if (setup.standIns.includes(name)) return [];
   const text = `The package ${name} has a stand-in that does nothing, because it needs a native addon.`;
   const advice = `The package ${name} needs a native addon. Name a stand-in under \`substitutes\`.`;
   return [{ text, advice, apply: (now) => ({ ...now, standIns: [...now.standIns, name] }) }];
@@ -251,7 +258,16 @@ export function migrationChanges({ migrations }: Setup, boot: Boot): Change[] {
         apply: (now) => ({ ...now, migrations: [] }),
       },
     ];
-  if (boot.reached !== 'no schema' || 'sql' in last || last.generated || !NEVER_ENDS.test(boot.failure)) return [];
+  if (boot.reached !== 'no schema' || 'sql' in last || last.generated) return [];
+  const host = callHomeIn(boot.failure);
+  if (host !== undefined)
+    return [
+      {
+        text: `${nameOfMigration(last)} calls ${host}, and does not find that host.`,
+        apply: (now) => ({ ...now, migrations: now.migrations.with(-1, offline(last, host)) }),
+      },
+    ];
+  if (!NEVER_ENDS.test(boot.failure)) return [];
   return [
     {
       text: `${nameOfMigration(last)} is ended after a while, because it leaves its connection open.`,

@@ -114,11 +114,14 @@ it('reports all obstacles at once, and goes on from a config that was edited', (
 
 it('runs the seed script where a request needs its rows', () => {
   const seed = `${START} one("INSERT INTO lists (title, kind) VALUES ('a', 'b')").then(() => pool.end());`;
-  const migrate = `${START} pool.query(require('node:fs').readFileSync('schema.sql', 'utf8')).then(() => pool.end());`;
+  const migrate = `${START} fetch('https://version.example.com').catch(() => {});
+pool.query(require('node:fs').readFileSync('schema.sql', 'utf8')).then(() => pool.end());`;
   const server =
     "app.post('/items', async (req, res) => res.json(await one('INSERT INTO items (list_id, effort) VALUES (1, 1) RETURNING id'))).listen(3000);";
   const { init } = project(server, { 'rows.js': seed, 'migrate.js': migrate }, { seed: 'node rows.js' });
-  expect(init()).toMatchObject({ code: 0, found: { postgres: 'yes, schema from migrate.js and rows.js' } });
+  const made = init();
+  expect(made).toMatchObject({ code: 0, found: { postgres: 'yes, schema from migrate.js and rows.js' } });
+  expect(made.changes[0]).toBe('migrate.js calls version.example.com, and does not find that host.');
 });
 
 it('takes the schema from the README, and the values from the columns, where the service explains nothing', () => {
