@@ -30,7 +30,7 @@ async function outcomeOf(name: string, strike: object) {
 }
 
 describe('MySQL in virtual time', { timeout: 300_000 }, () => {
-  it.each(['waits', 'deadlock', 'protocol'])('%s', async (name) => {
+  it.each(['waits', 'deadlock', 'protocol', 'later'])('%s', async (name) => {
     expect(await replay(system([name]), 1)).toMatchObject({ reason: '', verdict: 'passed' });
   });
 
@@ -114,6 +114,7 @@ describe('every run starts from the same state', { timeout: 300_000 }, () => {
       'RENAME TABLE parents TO elders',
       'DROP VIEW z_names',
     ],
+    ['DELETE FROM items', 'ALTER DATABASE shop READ ONLY = 1'],
     ['CREATE DATABASE other', 'DROP DATABASE shop'],
   ])('after %s', async (...statements) => {
     const before = await seen();
@@ -152,6 +153,24 @@ describe('the faults of MySQL', { timeout: 300_000 }, () => {
   );
 });
 
+it('replays deadlocks and timeouts on a table of many pages, on another server and in another order', {
+  timeout: 900_000,
+}, async () => {
+  const setup = `CREATE TABLE many (id int PRIMARY KEY, tag int, text text, KEY (tag)); DO SLEEP(1);
+    INSERT INTO many WITH RECURSIVE ids (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids WHERE id < 1000)
+    SELECT 2 * id, id % 3, REPEAT(UUID(), 8) FROM ids`;
+  const seeds = Array.from({ length: Number(process.env['FIREDRILL_MYSQL_SEEDS'] ?? 3) }, (_, at) => at + 1);
+  const printedBy = async (order: number[]) => {
+    const crowd = system(['crowd'], {}, mysql({ setup }));
+    const printed: string[] = [];
+    for (const seed of order) printed[seed - 1] = (await replay(crowd, seed)).logs('client').join();
+    return printed;
+  };
+  const first = await printedBy(seeds);
+  expect(await printedBy(seeds.toReversed())).toEqual(first);
+  for (const seen of ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'Cardinality']) expect(first.join()).toContain(seen);
+});
+
 it('reports a transaction that its client never ends', async () => {
   const services = { db: shared, api: { entry, args: ['run', 'BEGIN', 'DELETE FROM items'], env: { STAYS: 'yes' } } };
   const { reason } = await replay(system(['run', 'DO SLEEP(1)'], { services, checks: true }), 1);
@@ -169,13 +188,17 @@ describe('the options of mysql()', { timeout: 300_000 }, () => {
       );
     };
     const migrate = { entry, args: ['run', 'ALTER TABLE items ADD made json', "INSERT INTO items VALUES (1, '[1]')"] };
-    const db = mysql({
+    const options = {
       setup: 'CREATE TABLE items (id int)',
       migrate,
       settings: { transaction_isolation: 'READ-COMMITTED' },
-    });
-    await replay(system(['run', 'UPDATE items SET id = id + 1'], { atEnd }, db), 1);
-    expect(kept).toEqual([{ id: 2, made: [1], level: 'READ-COMMITTED', price: 1.5, big: 2n ** 64n - 1n }]);
+    };
+    // The second server takes the migration from the cache.
+    for (const db of [mysql(options), mysql(options)]) {
+      kept = undefined;
+      await replay(system(['run', 'UPDATE items SET id = id + 1'], { atEnd }, db), 1);
+      expect(kept).toEqual([{ id: 2, made: [1], level: 'READ-COMMITTED', price: 1.5, big: 2n ** 64n - 1n }]);
+    }
   });
 
   it.each([

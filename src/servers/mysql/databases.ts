@@ -58,15 +58,11 @@ export class Databases {
     return [...this.used][0] ?? this.usual ?? UNNAMED;
   }
 
-  /** A program logs in. If the name is not valid, the login reports that. */
+  /** A program names a database. If the name is not valid, the server reports that. */
   use(name: string, unixUs: number): void {
     if (!/^[^/\\.]{0,63}[^/\\. ]$/.test(name) || SYSTEM_DATABASES.includes(name)) return;
     this.prepare(name, unixUs);
-    this.note(name);
-  }
-
-  note(name: string): void {
-    if (name !== '' && !SYSTEM_DATABASES.includes(name)) this.used.add(name);
+    this.used.add(name);
   }
 
   load(script: Script, unixUs: number, database = this.usual): void {

@@ -30,10 +30,11 @@ export class MysqlProcess implements ServerProcess, Front {
       mainDatabase: () => databases.main,
       isAtRest: () =>
         [...this.open.values()].every(({ isBusy, statements }) => !isBusy && statements.transaction === null),
-      restore(snapshot) {
-        tables.restore(snapshot);
-        real.holdPurge();
-      },
+      restore: (snapshot) =>
+        real.step(() => {
+          tables.restore(snapshot);
+          real.holdPurge();
+        }),
     });
     this.heal();
   }

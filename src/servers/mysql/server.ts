@@ -15,6 +15,20 @@ const TEMPLATE = 'firedrill_template';
 /** MySQL's defaults. */
 const [CONNECTIONS_MAX, IDLE_SECONDS] = [151, 28_800];
 
+/** All that a run starts from, as plain data. */
+interface Start {
+  readonly snapshot: Snapshot;
+  readonly template: Database;
+  readonly usual: string | undefined;
+}
+
+/** What the cache of migrations needs. */
+interface Repeatable {
+  readonly state: string;
+  effect(): Start;
+  repeat(effect: Start): void;
+}
+
 /** One MySQL over all runs. It keeps the snapshot that each of them starts from. */
 export class MysqlServer implements Server {
   readonly product = 'mysql';
@@ -59,18 +73,33 @@ export class MysqlServer implements Server {
     this.freeze(last);
   }
 
-  /** Takes what happens during `migration` into the snapshot. It makes one run on this server, and returns its digest. */
-  async migrate(migration: () => Promise<string>): Promise<void> {
+  /**
+   * Takes what happens during `migration` into the snapshot. It makes one run on this server, or repeats the effect of an
+   * earlier one, and returns its digest.
+   */
+  async migrate(migration: (repeatable: Repeatable) => Promise<string>): Promise<void> {
+    let isDone = false;
+    const effect = (): Start => {
+      if (!isDone && !this.latest?.counts.sessions)
+        throw new UserError(
+          'mysql: the migration program has ended without connecting to the database',
+          'give it the URL under `env`, as the services get it',
+        );
+      this.stopLatest();
+      if (!isDone) this.freeze(this.latest!.databases.main);
+      isDone = true;
+      return { snapshot: this.snapshot, template: this.template, usual: this.usual };
+    };
+    const repeat = (start: Start): void => {
+      Object.assign(this, start);
+      this.tables.restore(new Map());
+      isDone = true;
+    };
     this.isMigrating = true;
-    this.digest = hash('sha256', this.digest + (await migration()));
+    const digest = await migration({ state: this.version + this.digest, effect, repeat });
+    this.digest = hash('sha256', this.digest + digest);
     this.isMigrating = false;
-    if (!this.latest?.counts.sessions)
-      throw new UserError(
-        'mysql: the migration program has ended without connecting to the database',
-        'give it the URL under `env`, as the services get it',
-      );
-    this.stopLatest();
-    this.freeze(this.latest.databases.main);
+    effect();
   }
 
   beginRun(): ServerRun {
@@ -128,11 +157,18 @@ export class MysqlServer implements Server {
   private reset(): void {
     const { real, tables } = this;
     this.stopLatest();
+    try {
+      if (real.isRunning) tables.restore(this.snapshot);
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      // The last run has left something that cannot be undone in place, such as a read-only database.
+      real.stop();
+    }
     if (!real.isRunning) {
       real.start();
       tables.clear();
+      tables.restore(this.snapshot);
     }
-    tables.restore(this.snapshot);
     real.holdPurge();
   }
 

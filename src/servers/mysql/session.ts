@@ -7,7 +7,7 @@ import { cureInMysql, type MysqlData } from './data.ts';
 import type { RunState } from './databases.ts';
 import { FAULT, POINT } from './faults.ts';
 import type { Locks } from './locks.ts';
-import { unsupportedIn } from './sql-text.ts';
+import { databaseIn, unsupportedIn } from './sql-text.ts';
 import { type Statement, Statements } from './statements.ts';
 import { rowsOf, Thread } from './thread.ts';
 import { outcomeOf, quoted } from './values.ts';
@@ -248,12 +248,15 @@ export class Session {
     const { request, statement } = this.current!;
     const { sql = '', shape = '', site = '' } = statement ?? {};
     const isPreparation = request.payload[0] === COMMAND.prepare;
+    if (request.payload[0] === COMMAND.useDatabase)
+      front.run.databases.use(request.payload.toString('utf8', 1), host.unixUs());
     const input = this.replaced(request) ?? request.bytes;
     const unsupported = input === request.bytes ? unsupportedIn(sql, shape) : '';
     if (unsupported !== '') return void host.unsupported(`MySQL's ${unsupported}`, site, REMEDY);
     if (!this.isOpen) return;
     if (statement !== undefined && !isPreparation) {
       const database = this.database!;
+      front.run.databases.use(databaseIn(sql) ?? '', host.unixUs());
       for (const name of real.step(() => tables.saw(sql, shape, database))) this.written.add(name);
       const named = /\bGET_LOCK ?\(/i.test(shape)
         ? statement.text().matchAll(/\bGET_LOCK ?\( ?['"]([^'"]*)['"] ?,/gi)
@@ -367,7 +370,6 @@ export class Session {
     const [row] = rowsOf(this.aside('SELECT DATABASE() AS name, @@wait_timeout AS seconds').results);
     this.database = String(row?.['name'] ?? '');
     this.idleSeconds = Number(row?.['seconds'] ?? IDLE_S_MAX);
-    this.front.run.databases.note(this.database);
   }
 
   private refuses({ shape, site }: Statement, { code, message }: Failure): boolean {

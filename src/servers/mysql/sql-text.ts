@@ -36,6 +36,11 @@ const WRITES = begins(
 );
 const CHANGES_SCHEMA = begins(String.raw`(?:CREATE|ALTER|DROP|RENAME|OPTIMIZE|REPAIR)\b(?! TEMPORARY)`);
 
+const NAMES_DATABASE = /^\s*(?:USE|CREATE\s+(?:DATABASE|SCHEMA)\s+IF\s+NOT\s+EXISTS)\s+(?:`([^`]+)`|([\w$]+))/i;
+
+/** The database that a statement expects, or makes only if it is missing. */
+export const databaseIn = (sql: string): string | undefined => NAMES_DATABASE.exec(sql)?.slice(1).find(Boolean);
+
 /** A statement that does not may still call a function that does. */
 export const mayWrite = (shape: string): boolean => WRITES.test(shape);
 export const changesSchema = (shape: string): boolean => CHANGES_SCHEMA.test(shape);
@@ -44,11 +49,9 @@ export const isDynamic = (text: string): boolean => /(?:^|[;\s])EXECUTE\s/i.test
 
 /** Their results depend on the real machine or on earlier runs, or their effects would outlast the run. */
 const UNSUPPORTED = [
-  begins(
-    String.raw`XA\b|(?:CREATE|ALTER) (?:DEFINER ?= ?\S+ )?EVENT\b|KILL\b|SET PASSWORD|ALTER USER|LOAD (?:DATA|XML)`,
-  ),
+  begins(String.raw`XA\b|(?:CREATE|ALTER) (?:DEFINER ?= ?\S+ )?EVENT\b|KILL\b|ALTER USER\b|LOAD (?:DATA|XML)`),
   begins('SHOW (?:FULL |GLOBAL |SESSION )?(?:PROCESSLIST|STATUS|ENGINE |PROFILE|OPEN TABLES|VARIABLES ?(?:;|$))'),
-  begins('EXPLAIN ANALYZE'),
+  /^(?:EXPLAIN ANALYZE|SET PASSWORD)\b/i,
   /\b(?:performance_schema|sys)\.(?=\w)(?<=\b(?:FROM|JOIN|CALL) \w+\.)\w+|\binformation_schema\.(?:processlist|innodb_\w+)/i,
   /@@(?:global\.)?(?:hostname|datadir|basedir|tmpdir|socket|pid_file|server_uuid)\b/i,
   /\b(?:LOAD_FILE|IS_USED_LOCK|PS_CURRENT_THREAD_ID|PS_THREAD_ID) ?(?=\()|\bINTO (?:OUT|DUMP)FILE\b/i,

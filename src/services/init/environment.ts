@@ -121,7 +121,7 @@ type Server = 'postgres' | 'redis' | 'mail';
 const RULES: readonly (readonly [name: RegExp, needs: Server | '', value: string, always?: true])[] = [
   [/^(\w+_)?(REDIS|VALKEY)\w*_HOST(NAME)?$/, 'redis', 'cache', true],
   [/^(\w+_)?(REDIS|VALKEY)\w*_PORT$/, 'redis', '6379', true],
-  [/^(\w+_)?(REDIS|VALKEY)\w*_PASS(WORD)?$/, 'redis', '', true],
+  [/^(\w+_)?(REDIS|VALKEY)\w*(?<!USE|HAS|ENABLE|REQUIRE)_PASS(WORD)?$/, 'redis', '', true],
   [/^(\w+_)?(REDIS|VALKEY)\w*_UR[LI]$/, 'redis', 'redis://cache:6379'],
   [named(`${DB}HOST(NAME)?`), 'postgres', 'db', true],
   [named(`${DB}(DIALECT|TYPE|DRIVER|ENGINE)`), 'postgres', 'postgres'],

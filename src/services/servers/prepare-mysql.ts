@@ -42,7 +42,7 @@ export async function prepareMysql(
       // With a seed of its own, no run generates a migrated row's UUID again.
       const seed = mixString(index, `migration of ${host}`) >>> 0;
       const own = { startTime: new Date(startMs - (programs.length - index) * STEP_MS), [FIRST_SEED]: seed };
-      await server.migrate(() => runMigration(migrated, server, program, { ...loading, ...own }));
+      await server.migrate((repeatable) => runMigration(migrated, server, program, { ...loading, ...own }, repeatable));
     }
     return server;
   } catch (error) {

@@ -26,6 +26,15 @@ it("argon2's addon gives the hash of RFC 9106", async () => {
   expect(printed).toEqual(['0d640df58d78766c08c037a34a8b53c9d01ef0452d75b65eb52520e96b01e659']);
 });
 
+it("argon2's addon has the constants that older versions of the package take from it", async () => {
+  const printed = await printedBy({
+    'main.cjs': `const { types, names, version, limits } = require('argon2')
+      console.log(names[types.argon2id], version, Object.keys(limits).length)`,
+    'node_modules/argon2/index.js': ASKS,
+  });
+  expect(printed).toEqual(['argon2id 19 0']);
+});
+
 it("pino's transports run in the program's own thread", async () => {
   const printed = await printedBy({
     'main.cjs': `const stream = new (require('pino'))({ filename: __dirname + '/transport.mjs', workerData: { prefix: '> ' } })

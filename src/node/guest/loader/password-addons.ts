@@ -75,6 +75,11 @@ interface FormerOptions extends Pick<Argon2Input, 'hashLength' | 'type' | 'versi
 }
 
 export const argon2Addon = () => ({
+  // Up to argon2 0.27, the package takes these from its addon.
+  types: { argon2d: 0, argon2i: 1, argon2id: 2 },
+  names: ['argon2d', 'argon2i', 'argon2id'],
+  version: 0x13,
+  limits: {},
   hash(input: Argon2Input | Uint8Array, salt?: Uint8Array, options?: FormerOptions, done?: Callback): unknown {
     if (options === undefined) {
       return new Promise((resolve, reject) =>
