@@ -115,7 +115,7 @@ export function connectionsOf({ observed, failure, reached }: Boot): Connection[
       /system's hosts \(([\w.-]+)\)/.exec(failure) ?? /ECONNREFUSED (127\.0\.0\.1):(\d+)/.exec(failure) ?? [];
     return host === undefined || callHomeIn(failure) !== undefined
       ? []
-      : [{ host, port: Number(port ?? 0), callers: [/mongodb:/.test(failure) ? 'mongodb' : 'pg'] }];
+      : [{ host, port: Number(port ?? 0), callers: [/\b(mongodb|mysql): the migration/.exec(failure)?.[1] ?? 'pg'] }];
   }
   const all = observed.flatMap(({ fails }) =>
     fails === undefined ? [] : { ...fails, host: fails.host.toLowerCase() },
