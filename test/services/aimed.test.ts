@@ -69,6 +69,7 @@ it('branches at a point that only faults reach, and the seed alone replays that'
   expect(runs[at]!.plan.seed).toBe(64 + at - 3);
   expect((await runSeed(second, 64 + at, false)).result.traceHash).toBe(runs[at]!.traceHash);
   expect(runs[at]!.traceHash).not.toBe(runs[at - 3]!.traceHash);
+  expect(JSON.stringify(runs.map(({ plan }) => plan.faults))).not.toContain('fault-episode');
 });
 
 it('gives the faults of a branch labels that its plan does not have yet', async () => {
