@@ -62,6 +62,8 @@ const JUDGE = `import { defineSystem } from 'firedrill/node';
     globalThis.judged = defineSystem({ ...definition, substitutes });
   }`;
 
+const hasSnapshots = (root) => existsSync(join(root, 'dist/campaign/single-threaded.js'));
+
 async function measure(root) {
   const library = pathToFileURL(join(root, 'dist/library/node.js')).href;
   const urlOf = (name) =>
@@ -102,7 +104,9 @@ async function measure(root) {
     finds.push({ seed: ended.seed, failure: ended.failure, seconds });
   }
   const median = finds.map(({ seconds }) => seconds).sort((one, two) => one - two)[finds.length >> 1];
-  const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: Number(values.shrink), shrinkMs: 1e9 };
+  // Older versions have no limit of time for shrinking, and refuse the option.
+  const unlimited = hasSnapshots(root) && { shrinkMs: 1e9 };
+  const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: Number(values.shrink), ...unlimited };
   const shrunk = values.shrink && (await timed(again));
   const faults = /Shrunk from.*/.exec(shrunk?.ended.message)?.[0];
   return { prepare, finds, median, shrink: shrunk?.seconds, faults };
@@ -110,7 +114,7 @@ async function measure(root) {
 
 /** Those with which the command `explore` of that checkout runs. */
 async function flagsOf(root) {
-  if (!existsSync(join(root, 'dist/campaign/single-threaded.js'))) return [];
+  if (!hasSnapshots(root)) return [];
   const { workerFlags, snapshotFlags } = await import(pathToFileURL(join(root, 'dist/campaign/worker-flags.js')));
   return snapshotFlags().length === 0 ? [] : [...workerFlags(), ...snapshotFlags()];
 }

@@ -35,7 +35,11 @@ const ROWS: readonly (readonly [name: string, seeds: number, definition: SystemD
   [
     'node-large',
     16,
-    { services: { db: postgres({ setup: ORDERS }), service: beside('large') }, clients: { buyer: beside('buyer') } },
+    {
+      services: { db: postgres({ setup: ORDERS }), service: beside('large') },
+      clients: { buyer: beside('buyer') },
+      shareBoots: true,
+    },
   ],
   ['node-shop', 100, { services: { bank: ofShop('bank-corrected') }, clients: { alice: ofShop('alice') } }],
 ];
