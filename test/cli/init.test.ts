@@ -148,6 +148,11 @@ it('finds migrations', () => {
   expect(of({ scripts }, typeorm)).toContain(
     'typeorm/cli.js","args":["--dataSource=source.js","migration:run"],"env":{}',
   );
+  const hoisted = { ...typeorm, 'node_modules/typeorm/package.json': '{}', 'api/package.json': manifest({ scripts }) };
+  const api = new Package(join(userProject(hoisted), 'api'));
+  expect(migrationsOf(api, { images: [], env: {}, initSql: undefined })).toMatchObject([
+    { entry: api.path('../node_modules/typeorm/cli.js'), args: ['--dataSource=source.js', 'migration:run'] },
+  ]);
   const unscripted = {
     'node_modules/typeorm/package.json': manifest({ bin: { typeorm: 'cli.js' } }),
     'src/migrations/1.ts': '',

@@ -36,9 +36,16 @@ const usesBabel = (own: Package): boolean =>
   own.uses('@babel/cli', 'babel-cli') !== undefined ||
   /\bbabel\s/.test(Object.values(own.manifest.scripts ?? {}).join());
 
+/** A file of a dependency is where that is installed, which may be a workspace above. */
+function whereInstalled(own: Package, name: string): string {
+  const [, dependency, file] = /^node_modules\/((?:@[^/]+\/)?[^/]+)\/(.+)/.exec(name) ?? [];
+  const folder = dependency === undefined ? undefined : own.installed(dependency);
+  return folder === undefined ? name : posix.relative(own.folder, posix.join(folder, file!));
+}
+
 /** The file to run for one that a script names. That is its source, because a build may be absent or stale, unless it needs Babel. */
 function programOf(own: Package, given: string): Pick<Launch, 'entry' | 'built'> | undefined {
-  const name = given === '.' ? (own.manifest.main ?? 'index') : posix.normalize(given);
+  const name = given === '.' ? (own.manifest.main ?? 'index') : whereInstalled(own, posix.normalize(given));
   const named = fileAmong(own, [name, name.replace(/\.js$/, '')]);
   const stem = /^(?:dist|build|out|lib)\/(?:src\/)?(.*?)(\.[cm]?js)?$/.exec(name)?.[1];
   const source = stem === undefined ? undefined : fileAmong(own, [`src/${stem}`, stem]);

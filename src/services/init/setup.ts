@@ -170,7 +170,8 @@ export function definitionFor(setup: Setup): SystemDefinition {
   };
 }
 
-const file = (path: string): string => `file(${quoted(`./${path.replace(/[%#?]/g, encodeURIComponent)}`)})`;
+const file = (path: string): string =>
+  `file(${quoted(path.replace(/^(?!\.\.?\/)/, './').replace(/[%#?]/g, encodeURIComponent))})`;
 const key = (name: string): string => (/^([A-Za-z_]\w*|\d+)$/.test(name) ? name : quoted(name));
 const object = (members: readonly string[]): string => (members.length === 0 ? '' : `{ ${members.join(', ')} }`);
 const when = (condition: unknown, ...texts: string[]): string[] => (condition ? texts : []);
