@@ -17,7 +17,9 @@ const DIFFERENCES_MAX = 6;
 export const isRace = ({ requests }: Attempt): boolean => requests.length === 2;
 export const statusText = (status: number): string =>
   status === 0 ? 'no answer' : status < 0 ? `${-status} with an error` : `${status}`;
-const valueText = (text: string): string => cut(text, VALUE_LENGTH_MAX);
+/** A text that is cut keeps its closing quote. */
+const valueText = (text: string): string =>
+  cut(text, VALUE_LENGTH_MAX) + (text.length > VALUE_LENGTH_MAX && text.startsWith('"') ? '"' : '');
 
 export const mainDifference = ({ differences }: Verdict): Difference | undefined => differences[0];
 
