@@ -1,7 +1,9 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, type SystemDefinition } from '../../src/library/node.ts';
 import { glimpse, glimpseOfFrame } from '../../src/node/guest/trace/glimpse.ts';
 import { program, runAlone } from '../node/programs.ts';
+import { userProject } from '../support/user-project.ts';
 
 async function failureOf(client: string, server: string, more: Partial<SystemDefinition> = {}): Promise<string> {
   const system = defineSystem({
@@ -38,6 +40,18 @@ describe('a hang says what is awaited', () => {
     expect(message).toContain('kept running by a connection to s:80 (main.mjs:3), 1 timer');
     expect(message).toMatch(/ s +begins to wait for a promise.*\[server\.mjs:5\]/);
     expect(message.match(/sends ping/g)?.length ?? 0).toBeLessThanOrEqual(1);
+  });
+
+  it('does not blame a promise that a package has made and nobody awaits', async () => {
+    const root = userProject({
+      'package.json': '{}',
+      'node_modules/probe/index.js': 'exports.kind = String(new Promise(() => {}));',
+      'server.js': "require('probe'); require('node:http').createServer(() => {}).listen(80);",
+    });
+    const services = { s: join(root, 'server.js') };
+    const message = await failureOf("await fetch('http://s/a');", '', { services, checks: true, timeoutMs: 600_000 });
+    expect(message).toMatch(/ s +awaits nothing in its own code, but has not answered/);
+    expect(message).not.toContain('s waits at');
   });
 
   it('explains exit code 13, and shows no error that the program did not get', async () => {

@@ -68,7 +68,8 @@ function ownWaits(run: FailedRun, lines: readonly ProgramLine[], source: Narrato
       records.findLastIndex(({ atUs }) => atUs <= beganUs),
     );
     const moment = { place, host, kind: 'wait', weight: isBlamed ? 20 : 15, topic: `wait ${host}`, details } as const;
-    if (wait === undefined) return [{ ...moment, text: 'awaits nothing in its own code, but does not end' }];
+    const outcome = finding.site.startsWith('requestsAnswered') ? 'has not answered' : 'does not end';
+    if (wait === undefined) return [{ ...moment, text: `awaits nothing in its own code, but ${outcome}` }];
     if (isPolling(run, wait.us)) {
       const text = `is still polling or retrying, and now waits for ${wait.what}`;
       return isBlamed ? [{ ...moment, kind: 'event', weight: 10, text, source: wait.site }] : [];

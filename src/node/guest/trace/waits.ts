@@ -82,8 +82,11 @@ function waitOf(entry: Job & Partial<Pending> & { readonly beganUs: number }): W
   const line = siteOf(frames.slice(at, at + 1));
   const called = frames[at - 1];
   const name = called?.getFunctionName() ?? called?.getMethodName() ?? 'Promise';
-  if (/^(Promise|then|catch|finally)$/.test(name))
+  if (/^(Promise|then|catch|finally)$/.test(name)) {
+    // A package may make a promise while it is loaded, only to see how promises work. The program does not wait for that.
+    if (!isDerived && siteOf(frames.slice(0, at)).includes('node_modules/')) return [];
     return [{ line, site: line, what: 'a promise', beganUs, rank: isDerived ? 1 : 2 }];
+  }
   const type = called?.getTypeName() ?? 'Object';
   const owner = /^(Object|Function|Module)$/.test(type) || name.includes('.') ? '' : `${type}.`;
   return [{ line, site: siteOf(frames.slice(at - 1)), what: `${owner}${name}()`, beganUs, rank: 0 }];
