@@ -1,6 +1,6 @@
 /** Searches for a body that the service accepts. It starts from the schema's, and follows what the service reads and says. */
 import { isRecord } from '../../plan/input/json.ts';
-import { complaintsIn } from './complaints.ts';
+import { complaintsIn, errorsAmong } from './complaints.ts';
 import type { Answer, Line } from './line.ts';
 import { leavesOf, type Path, resourceOf, singular } from './memory.ts';
 import type { Operation } from './openapi.ts';
@@ -77,15 +77,7 @@ export class BodySearch {
     const read = (text: string) => complaintsIn(text, sqlErrors, this.body, (each) => this.line.filled(each));
     const errors = observed.flatMap(({ invalid }) => (invalid?.path.length ? invalid : []));
     const said = read(errors.length > 0 ? JSON.stringify({ errors }) : response.body);
-    const complaints =
-      said.length > 0
-        ? said
-        : read(
-            printed
-              .filter((line) => /error/i.test(line))
-              .slice(0, 3)
-              .join('\n'),
-          );
+    const complaints = said.length > 0 ? said : read(errorsAmong(printed));
     if (errors.length === 0 && (response.status === 409 || isConflict([response.body, ...sqlErrors].join())))
       return this.renew();
     return complaints.filter(({ path, text }) => this.advance(path, text)).length > 0;

@@ -38,6 +38,17 @@ function placeIn(body: unknown, path: Path): Path {
   return leavesOf(body).find(([at]) => normal(at.at(-1)!) === normal(path[0]!))?.[0] ?? [...inside, ...path];
 }
 
+/** The first errors that a service has printed. The keys of a structured log, such as `hostname`, are no fields of the body. */
+export function errorsAmong(printed: readonly string[]): string {
+  const messagesIn = (line: string): unknown[] => {
+    const entry = jsonOf(line);
+    if (!isRecord(entry)) return [line];
+    return leavesOf(entry).flatMap(([path, value]) => (/^(msg|message|err|error)$/.test(path.at(-1)!) ? [value] : []));
+  };
+  const errors = printed.filter((line) => /error/i.test(line)).slice(0, 3);
+  return [...new Set(errors.flatMap(messagesIn))].join('\n');
+}
+
 /** `filled` gives the value of a reference. */
 export function complaintsIn(
   text: string,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { complaintsIn } from '../../../src/services/init/complaints.ts';
+import { complaintsIn, errorsAmong } from '../../../src/services/init/complaints.ts';
 import { valuesByComplaint } from '../../../src/services/init/values.ts';
 
 it.each([
@@ -38,4 +38,11 @@ it('finds the field from its value or its column in an error of PostgreSQL', () 
 
 it('takes no path from an answer that leads to a prototype', () => {
   expect(complaintsIn('{"errors":[{"path":["__proto__","x"]}]}', [], {}, (text) => text)).toEqual([]);
+});
+
+it('reads only the messages of a structured log', () => {
+  const err = { type: 'TypeError', message: 'title is required' };
+  const printed = ['ready', JSON.stringify({ level: 50, hostname: 'api', reqId: 'req-1', err, msg: err.message })];
+  expect(complaintsIn(errorsAmong(printed), [], {}, (text) => text).map(({ path }) => path)).toEqual([['title']]);
+  expect(errorsAmong(['ready', 'Error: no title'])).toBe('Error: no title');
 });
