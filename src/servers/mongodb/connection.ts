@@ -3,6 +3,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { SteeredStatement } from '../data.ts';
 import type { ServerHost } from '../server.ts';
 import { BsonError, type Doc, docOf, isTrue } from './bson.ts';
+import { delayOf } from './conflicts.ts';
 import { type Engine, type RunState, sessionOf, type Transaction } from './engine.ts';
 import { failure, notPrimary, success } from './errors.ts';
 import { FAULT, POINT } from './faults.ts';
@@ -234,13 +235,16 @@ export class Connection {
     if (committed !== '') host.pass(POINT.committed, committed, this.end);
     const isLost = host.pass(POINT.after, classOf(command), this.end) !== undefined || request.isLost;
     const outcome = host.isRecording ? outcomeOf(command, reply) : '';
+    const delayUs = delayOf(reply, transaction?.conflicts);
+    const remark = isLost ? ', but the reply is lost' : delayUs > 0 ? `, and the reply takes ${delayUs / MS} ms` : '';
     // A change stream asks once a second.
-    if (isLost || name !== 'getMore' || outcome !== 'no document')
-      this.show(request, `${outcome}${isLost ? ', but the reply is lost' : ''}`);
+    if (isLost || name !== 'getMore' || outcome !== 'no document') this.show(request, outcome + remark);
     if (isLost) return void this.cut();
-    if (steered === undefined) return void this.send(request, reply);
+    const send = (): void => this.send(request, reply);
+    const go = delayUs === 0 ? send : (): void => void host.after(delayUs, send);
+    if (steered === undefined) return void go();
     Object.assign(steered, { outcome, leavesIdle: transaction?.isOpen !== true });
-    host.stop({ when: 'after', statement: steered, go: () => this.send(request, reply), cut: () => this.cut() });
+    host.stop({ when: 'after', statement: steered, go, cut: () => this.cut() });
   }
 
   private send(request: Request, reply: Doc): void {

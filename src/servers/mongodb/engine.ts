@@ -4,6 +4,7 @@ import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
 import { type Aliases, opensStream } from './aliases.ts';
 import { bigintOf, type Doc, dataOf, docOf, int64, integerOf, isTrue, listOf, type Value } from './bson.ts';
+import { type Conflicts, isConflict, oneMore } from './conflicts.ts';
 import { type Collections, expiriesOf } from './data.ts';
 import { interrupted, timedOut } from './errors.ts';
 import { FAULT } from './faults.ts';
@@ -53,6 +54,8 @@ export interface Transaction {
   lastWrite: string;
   /** False once the server has ended it. */
   isOpen: boolean;
+  /** Those of its session since the last commit. */
+  conflicts: Conflicts | undefined;
 }
 
 /** A client's command on its way through the server. */
@@ -201,17 +204,17 @@ export class Engine {
     const { writes } = namespacesOf(command);
     for (const namespace of writes) this.run.collections.wrote(namespace);
     job.parked = reply instanceof Parked ? reply : undefined;
-    if (reply instanceof Parked)
-      return void this.hold(
-        job,
-        this.open.filter(({ written }) => writes.some((each) => written.has(each))),
-      );
+    if (reply instanceof Parked) return void this.hold(job, this.writersOf(writes));
     const committed = this.account(command, reply, writes);
     const isEmpty = batchOf(reply)?.length === 0 && bigintOf(docOf(reply.get('cursor')).get('id')) !== 0n;
     if (cursor?.awaitsData && isEmpty && !job.isDue) return void this.waiting.add(job);
     aliases.toClient(command, reply);
     this.leave(job);
     job.done(reply, committed);
+  }
+
+  private writersOf(namespaces: readonly string[]): Transaction[] {
+    return this.open.filter(({ written }) => namespaces.some((each) => written.has(each)));
   }
 
   private hold(job: Running, holders: readonly Transaction[]): void {
@@ -271,6 +274,7 @@ export class Engine {
       }),
       lastWrite: '',
       isOpen: true,
+      conflicts: latest?.conflicts,
     };
     this.transactions.set(session, transaction);
   }
@@ -295,9 +299,11 @@ export class Engine {
       transaction.lastWrite = change || transaction.lastWrite;
       if (!isFailed && !isEnding(name)) return '';
       // Nearly every error aborts a transaction. After the rare other ones this does it, so that no lock stays unknown.
-      if (isFailed && reply.get('codeName') !== 'WriteConflict') this.abort(transaction);
+      if (isFailed && !isConflict(reply)) this.abort(transaction);
       else this.close(transaction);
+      if (isConflict(reply)) transaction.conflicts = oneMore(transaction.conflicts, this.writersOf(writes)[0]?.number);
       if (isFailed || name === 'abortTransaction') return '';
+      transaction.conflicts = undefined;
       for (const each of transaction.written) collections.wrote(each);
       if ([...transaction.touched].some((each) => !transaction.written.has(each))) collections.changedSchema(false);
       this.published(reply);
