@@ -72,12 +72,15 @@ describe('TLS', () => {
     expect(await logsOf(source, http)).toEqual(['true api.shop', 'true true api.shop', '']);
   });
 
-  it('can begin in the middle of a connection', async () => {
-    const source = `import net from 'node:net'; import tls from 'node:tls'; import { once } from 'node:events';
+  it.each(["servername: 'api.shop'", "host: '127.0.0.1'"])(
+    'can begin in the middle of a connection, with %s',
+    async (name) => {
+      const source = `import net from 'node:net'; import tls from 'node:tls'; import { once } from 'node:events';
       const socket = net.connect(25, 'api.shop'); socket.write('STARTTLS'); await once(socket, 'data');
-      console.log(String(await once(tls.connect({ socket, servername: 'api.shop' }).end('secret'), 'data')));`;
-    expect(await logsOf(source)).toEqual(['secret', '']);
-  });
+      console.log(String(await once(tls.connect({ socket, ${name} }).end('secret'), 'data')));`;
+      expect(await logsOf(source)).toEqual(['secret', '']);
+    },
+  );
 
   it('fails with a peer that does not speak it', async () => {
     const source = `await fetch('https://api.shop:80/').catch(({ cause }) => console.log(cause.code))`;

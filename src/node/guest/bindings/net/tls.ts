@@ -138,9 +138,11 @@ class TLSWrap extends Stream {
   getPeerCertificate(): object {
     if (this.#isServer) return {};
     const owner = ownerOf(this);
-    const names = [this.#servername, owner._host, owner._parent?._host, owner.remoteAddress, 'localhost'].filter(
-      Boolean,
-    );
+    // A client that upgrades a socket, as for STARTTLS, names the host only in the options of `tls.connect`.
+    const options = Object.getOwnPropertySymbols(owner).find(({ description }) => description === 'connect-options');
+    const asked = [this.#servername, owner._host, owner._parent?._host, owner.remoteAddress, 'localhost'];
+    const host = options && owner[options]?.host;
+    const names = (asked.includes(host) ? asked : [...asked, host]).filter(Boolean);
     const entries = names.map((name) => `${/^[\d.]+$|:/.test(name) ? 'IP Address' : 'DNS'}:${name}`);
     return { subject: { CN: names[0] }, issuer: { CN: 'firedrill' }, subjectaltname: entries.join(', ') };
   }
