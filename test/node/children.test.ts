@@ -75,6 +75,19 @@ it('a child preloads what its command line names', async () => {
   expect(await printedBy(tree)).toEqual(['a', 'b', 'c']);
 });
 
+it('asks the threads of Piscina not to block, and no others', async () => {
+  const thread = "require('worker_threads').parentPort.postMessage(process.env.PISCINA_DISABLE_ATOMICS)";
+  const main = `const { Worker } = require('worker_threads');
+    for (const file of ['./node_modules/piscina/worker.js', './own.js']) new Worker(file).on('message', console.log)`;
+  const { logs, caveats } = await runTree({
+    'main.cjs': main,
+    'node_modules/piscina/worker.js': thread,
+    'own.js': thread,
+  });
+  expect(logs('c').toSorted()).toEqual(['1', 'undefined']);
+  expect(caveats).toEqual([expect.stringContaining('The threads of piscina waited without Atomics')]);
+});
+
 it.each([
   ["cp.fork('./idle.js', { execArgv: ['--expose-gc'] })", 'the option --expose-gc of a child process or thread'],
   ["cp.fork('./idle.js', { stdio: [0, 1, 2, 'ipc', 'pipe'] })", 'a further pipe in `stdio`'],

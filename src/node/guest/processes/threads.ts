@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Internal } from '../../outside.ts';
 import type { Channel, Packed, Report, Standard } from '../../processes.ts';
+import { CAVEAT } from '../../sources.ts';
 import { pack, portOn, unpack } from '../bindings/messaging.ts';
 import { Handle, Resource } from '../bindings/resources.ts';
 import { binding, process, required } from '../library/library.ts';
@@ -46,6 +47,14 @@ function entryOf(file: Internal, options: Internal): { argv: string[]; code?: st
   return { argv: [posix.resolve(life.folder, file), ...args] };
 }
 
+/** The threads of these pools block in `Atomics.wait` between tasks. A variable of their own makes them wait for messages. */
+function variablesOfPool(file: string): Record<string, string> {
+  const pool = /\/node_modules\/(piscina|tinypool)\//.exec(file)?.[1];
+  if (pool === undefined) return {};
+  life.host.mark(`${CAVEAT}The threads of ${pool} waited without Atomics, so their timers also ran between tasks.`);
+  return { PISCINA_DISABLE_ATOMICS: '1' };
+}
+
 /** The parent's side of a standard stream. Like Node's, it keeps the parent running only while the thread does. */
 function streamOn(channel: Channel | undefined, isInput: boolean): Internal {
   if (channel === undefined) return isInput ? null : required('stream').Readable.from([]);
@@ -78,9 +87,8 @@ class Worker {
     if (options.env === SHARE_ENV) unsupported('worker_threads.SHARE_ENV');
     const execArgv: string[] = [...(options.execArgv ?? (process._eval === undefined ? process.execArgv : []))];
     countOptions(execArgv);
-    const env = Object.fromEntries(
-      Object.entries(options.env ?? process.env).map(([name, value]) => [name, `${value}`]),
-    );
+    const variables = { ...(options.env ?? process.env), ...variablesOfPool(entry.argv[0]!) };
+    const env = Object.fromEntries(Object.entries(variables).map(([name, value]) => [name, `${value}`]));
     const data = pack([options.workerData, environment()], options.transferList ?? []);
     const [own, port] = processes.channel();
     const pipes = [options.stdin, options.stdout, options.stderr].map((is) => (is ? processes.channel() : undefined));
