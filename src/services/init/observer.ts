@@ -25,7 +25,11 @@ function watch(owner: Loose, name: string, after: (self: Loose, args: Loose[], r
   owner[name] = new Proxy(original, {
     apply(target, self, args) {
       const result = Reflect.apply(target, self, args);
-      after(self, args, result);
+      try {
+        after(self, args, result);
+      } catch {
+        // A release with other internals is not observed, and the service must not notice that.
+      }
       return result;
     },
   });
@@ -168,8 +172,11 @@ function watchPg({ prototype }: Loose): void {
 /** These two validators copy a body before they read it, and a service may keep their complaints to itself. */
 function watchJoi(errors: Loose): void {
   watch(errors, 'process', (_, __, error) => {
-    for (const { path, message } of error?.details ?? [])
-      if (!/^(query|params|headers)$/.test(path[0])) report({ invalid: { path: path.map(String), message } });
+    for (const { path: given, message } of error?.details ?? []) {
+      // Up to Joi 10, a path is one text.
+      const path = typeof given === 'string' ? given.split('.') : given.map(String);
+      if (!/^(query|params|headers)$/.test(path[0])) report({ invalid: { path, message } });
+    }
   });
 }
 
