@@ -92,6 +92,9 @@ describe.for(RELEASES.length > 0 ? RELEASES : ['5 and 6'])('Prisma %s', (release
     writeFileSync(join(folder, 'client.cjs'), client.replace('"engineType": "library"', '"engineType": "binary"'));
     writeFileSync(join(folder, 'main.cjs'), "new (require('./client.cjs').PrismaClient)().$connect()");
     await expect(run(folder, 'main.cjs')).rejects.toThrow(`Prisma's engineType = "binary"`);
+    writeFileSync(join(folder, 'idle.cjs'), "new (require('./client.cjs').PrismaClient)()");
+    const { unsupported } = await run(folder, 'idle.cjs');
+    expect(unsupported.map(({ what }) => what)).toEqual([expect.stringContaining('engineType = "binary"')]);
   });
 });
 
