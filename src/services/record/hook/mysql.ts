@@ -1,19 +1,17 @@
 /** Reads the statements that a process sends to MySQL, whatever its driver, and saves the database. */
 import { readFileSync } from 'node:fs';
 import Module from 'node:module';
-import { unescape as unescaped } from 'node:querystring';
 import { ClientMessages } from '../../servers/mysql-traffic.ts';
 import type { Peer } from '../events.ts';
 import { dumpedBy } from './dump.ts';
 import { currentEnv } from './environment.ts';
 import { logOnce, settings } from './log.ts';
+import { passwordsInCode, passwordsInUrls } from './mysql-passwords.ts';
 import { writeIn } from './postgres.ts';
 import { noteStore, type Store, use } from './scenes.ts';
 
 /** A server may lock an account after many wrong passwords. */
 const PASSWORDS_MAX = 5;
-const IN_URL = /\b(?:mysql2?|mariadb):\/\/[^:/@\s]*:([^\s'"]*)@/g;
-const IN_CODE = /\bpass(?:word)?['"]?\s*[:=]\s*(?:[\w.]+\s*(?:\|\||\?\?)\s*)?['"]([^'"\n]+)['"]/gi;
 
 export interface DumpOptions {
   readonly peer: Peer;
@@ -73,16 +71,14 @@ export class MysqlConnection implements Store {
 
 /** The password does not cross the wire. It is taken from the variables, or else from the project's loaded files about MySQL. */
 function passwords(): string[] {
-  const inUrls = (text: string): string[] => [...text.matchAll(IN_URL)].map(([, each]) => unescaped(each!));
   const inEnv = Object.entries(currentEnv()).flatMap(([name, value]) =>
-    /(MYSQL|MARIA|DB|DATABASE|TYPEORM|SQL)\w*(PASS|PWD)|^PASSWORD$/i.test(name) ? [value] : inUrls(value),
+    /(MYSQL|MARIA|DB|DATABASE|TYPEORM|SQL)\w*(PASS|PWD)|^PASSWORD$/i.test(name) ? [value] : passwordsInUrls(value),
   );
   const texts = Object.keys(Reflect.get(Module, '_cache'))
     .filter((file) => !/node_modules|\.node$/.test(file))
     .map(textOf)
     .filter((text) => /mysql|mariadb/i.test(text));
-  const inCode = texts.flatMap((text) => [...inUrls(text), ...[...text.matchAll(IN_CODE)].map(([, each]) => each!)]);
-  const found = [...new Set([...inEnv, ...inCode])].filter(Boolean).slice(0, PASSWORDS_MAX);
+  const found = [...new Set([...inEnv, ...texts.flatMap(passwordsInCode)])].filter(Boolean).slice(0, PASSWORDS_MAX);
   return found.length > 0 ? found : [''];
 }
 
