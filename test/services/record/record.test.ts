@@ -248,3 +248,37 @@ server.listen(isRecorded ? 0 : 3000, '127.0.0.1', async () => {
   expect(journey).not.toContain(btoa('ann:PLANTED-partner-key'));
   expect(read(folder, 'firedrill.config.ts')).not.toMatch(/planted|host=/i);
 });
+
+it('gives the rows of a transaction that a test holds open the ids that they had', () => {
+  const server = `
+import { createServer } from 'node:http';
+import pg from 'pg';
+const db = new pg.Client(process.env.DATABASE_URL);
+await db.connect();
+const isRecorded = process.env.FIREDRILL_RECORD !== undefined;
+const server = createServer(async ({ url }, response) => {
+  await db.query(url === '/lists' ? 'INSERT INTO lists DEFAULT VALUES' : 'UPDATE items SET done = true');
+  response.end();
+});
+server.listen(isRecorded ? 0 : 3000, '127.0.0.1', async () => {
+  if (!isRecorded) return;
+  const post = (path) => fetch('http://127.0.0.1:' + server.address().port + path, { method: 'POST' });
+  await db.query('DROP SCHEMA public CASCADE; CREATE SCHEMA public; CREATE TABLE lists (id serial PRIMARY KEY)');
+  await db.query('CREATE TABLE items (list int REFERENCES lists, done boolean)');
+  await db.query('BEGIN');
+  await post('/lists');
+  await db.query('INSERT INTO items VALUES (1, false)');
+  await post('/done');
+  process.exit();
+});`;
+  const { status, stdout, stderr } = firedrill(
+    project({ 'open.js': server }),
+    'record',
+    '--json',
+    '--',
+    'node',
+    'open.js',
+  );
+  expect(status, stderr + stdout).toBe(0);
+  expect(JSON.parse(stdout).covered.sort()).toEqual(['POST /done', 'POST /lists']);
+});

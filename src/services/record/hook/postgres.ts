@@ -14,6 +14,7 @@ const CHANGE = /(^|;)\s*(TRUNCATE|DROP|CREATE|ALTER|ROLLBACK|COPY|DO)\b/i;
 const FUNCTION_CALL =
   /^\s*SELECT\s+(?:\*\s+FROM\s+)?(?!pg_|set_config|count|exists|now|version|current_|coalesce|max|min|sum|json|row_to|to_|array)([\w."]+)\(/i;
 const LITERAL_OR_COMMENT = /'(?:[^']|'')*'|--.*|\/\*[\s\S]*?\*\//g;
+const SETVAL = /^SELECT pg_catalog\.setval\(.*\)(?=;$)/gm;
 const DUMP_MS_MAX = 60_000;
 
 /** The way of calling `pg_dump` that has worked, or null if none has. */
@@ -46,6 +47,8 @@ export class PostgresConnection implements Store {
   private readonly prepared = new Map<string, string>();
   /** The writes in a transaction that a test holds open, which no dump can see. */
   private uncommitted: string[] | undefined;
+  /** The statements that set the sequences as they were before those writes, if a dump was made then. */
+  private sequences: readonly string[] = [];
 
   constructor(peer: Peer) {
     this.peer = peer;
@@ -82,7 +85,8 @@ export class PostgresConnection implements Store {
   onStatement(text: string, values: readonly (string | null)[]): void {
     const code = text.replace(LITERAL_OR_COMMENT, ' ');
     const write = writeIn(code);
-    if (currentRequest(true) === undefined && /^\s*(BEGIN|START TRANSACTION)/i.test(code)) this.uncommitted = [];
+    if (currentRequest(true) === undefined && /^\s*(BEGIN|START TRANSACTION)/i.test(code))
+      [this.uncommitted, this.sequences] = [[], []];
     if (/\b(COMMIT|ROLLBACK(?!\s+TO))\s*;?\s*$/i.test(code)) this.uncommitted = undefined;
     const literals = (text.match(LITERAL_OR_COMMENT) ?? []).map((each) => each.slice(1, -1));
     use(this, write, [...values, ...literals]);
@@ -102,8 +106,7 @@ export class PostgresConnection implements Store {
         if (/ENOBUFS|ETIMEDOUT/.test(String(error))) return 'huge';
         if (status === 0) {
           ways.set(key, [program, password]);
-          const fixtures = this.uncommitted?.length ? `\n${UNCOMMITTED}\n${this.uncommitted.join(';\n')};\n` : '';
-          return Buffer.concat([stdout, Buffer.from(fixtures)]);
+          return Buffer.concat([stdout, Buffer.from(this.uncommittedAfter(stdout))]);
         }
         reason = String(error ?? stderr).trim();
         if (!/password/.test(reason)) break;
@@ -114,6 +117,18 @@ export class PostgresConnection implements Store {
     const remedy = /password/.test(reason) ? ' Set PGPASSWORD.' : /version/.test(reason) ? ' Install a newer one.' : '';
     logOnce({ kind: 'problem', text: `pg_dump could not read ${this.title}: ${reason.split('\n')[0]}${remedy}` });
     return null;
+  }
+
+  /** A dump does see the ids that an open transaction has taken. Its rows get the same ones again only if the sequences go back. */
+  private uncommittedAfter(dumped: Buffer): string {
+    if (this.uncommitted === undefined) return '';
+    const now = String(dumped).match(SETVAL) ?? [];
+    if (this.uncommitted.length === 0) {
+      this.sequences = now;
+      return '';
+    }
+    const moved = this.sequences.filter((each) => !now.some((other) => other === each));
+    return `\n${UNCOMMITTED}\n${[...moved, ...this.uncommitted].join(';\n')};\n`;
   }
 }
 
