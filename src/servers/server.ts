@@ -46,6 +46,16 @@ export interface ServerRecording {
   recover(): void;
 }
 
+/** What a database offers so that its migrations can be cached. */
+export interface Repeatable<Effect> {
+  /** Covers the server and all that it holds before the migration. */
+  readonly state: string;
+  /** What the migration that has just run has done, as plain data. */
+  effect(): Effect;
+  /** Does that again. */
+  repeat(effect: Effect): void;
+}
+
 export interface ServerRun {
   /** Called whenever the simulated host starts: at time 0, and after each crash. */
   start(host: ServerHost): ServerProcess;

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import { mix2 } from '../../sim/mix.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
-import type { Server, ServerRecording, ServerRun } from '../server.ts';
+import type { Repeatable, Server, ServerRecording, ServerRun } from '../server.ts';
 import { Aliases } from './aliases.ts';
 import { encode } from './bson.ts';
 import { Collections, NOTHING, type Packed, packed, type Snapshot, unpacked } from './data.ts';
@@ -27,13 +27,6 @@ const COMMANDS_MAX = 200_000;
 const LOOKS_AT_SCHEMA = /^(listCollections|listDatabases|drop|dropDatabase|dropIndexes|renameCollection|collMod)$/;
 
 const ONE_MEMBER = 'MongoDB ran as a replica set of one member, so stale reads and rolled-back writes were not tested.';
-
-/** What the cache of migrations needs. */
-interface Repeatable {
-  readonly state: string;
-  effect(): Packed;
-  repeat(effect: Packed): boolean;
-}
 
 /** One MongoDB over all runs. It keeps the snapshot that each of them starts from. */
 export class MongoServer implements Server {
@@ -97,7 +90,7 @@ export class MongoServer implements Server {
    * Takes what happens during `migration` into the snapshot. It makes one run on this server, or repeats the effect of an
    * earlier one, and returns its digest.
    */
-  async migrate(migration: (repeatable: Repeatable) => Promise<string>): Promise<void> {
+  async migrate(migration: (repeatable: Repeatable<Packed>) => Promise<string>): Promise<void> {
     let result: Snapshot | undefined;
     const take = (): Snapshot => {
       if (result === undefined && !this.latest?.counts.connections)

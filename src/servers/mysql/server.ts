@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import type { Script } from '../postgres/sql-files.ts';
-import type { Server, ServerRecording, ServerRun } from '../server.ts';
+import type { Repeatable, Server, ServerRecording, ServerRun } from '../server.ts';
 import { Databases, type RunState } from './databases.ts';
 import { FAULTS } from './faults.ts';
 import { Installation, type Settings } from './install.ts';
@@ -20,13 +20,6 @@ interface Start {
   readonly snapshot: Snapshot;
   readonly template: Database;
   readonly usual: string | undefined;
-}
-
-/** What the cache of migrations needs. */
-interface Repeatable {
-  readonly state: string;
-  effect(): Start;
-  repeat(effect: Start): void;
 }
 
 /** One MySQL over all runs. It keeps the snapshot that each of them starts from. */
@@ -77,7 +70,7 @@ export class MysqlServer implements Server {
    * Takes what happens during `migration` into the snapshot. It makes one run on this server, or repeats the effect of an
    * earlier one, and returns its digest.
    */
-  async migrate(migration: (repeatable: Repeatable) => Promise<string>): Promise<void> {
+  async migrate(migration: (repeatable: Repeatable<Start>) => Promise<string>): Promise<void> {
     let isDone = false;
     const effect = (): Start => {
       if (!isDone && !this.latest?.counts.sessions)

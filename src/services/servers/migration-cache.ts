@@ -3,22 +3,14 @@
  * firedrill and Node, and of what the program finds in its project. The first two are in the key. For the third, each
  * question that the run has asked about the project is kept with a digest of its answer, and is asked again.
  */
+
 import { hash } from 'node:crypto';
 import { serialize } from 'node:v8';
 import { readCached, writeCached } from '../../node/cache-file.ts';
 import type { Image } from '../../node/realm/image.ts';
+import type { Repeatable } from '../../servers/server.ts';
 import type { Compiled } from '../programs/subject.ts';
 import { installation } from '../run/cached-result.ts';
-
-/** What a database offers so that its migrations can be cached. */
-export interface Repeatable<Effect> {
-  /** Covers the server and all that it holds before the migration. */
-  readonly state: string;
-  /** What the migration that has just run has done, as plain data. */
-  effect(): Effect;
-  /** Does that again. */
-  repeat(effect: Effect): void;
-}
 
 /** All the ways from a run to the real files of its project. */
 const WAYS = {

@@ -1,12 +1,12 @@
 /** A project's own migration program, run as a client of a database in a simulation without faults. */
 import { z } from 'zod';
 import { UserError } from '../../plan/user-error.ts';
-import type { Server } from '../../servers/server.ts';
+import type { Repeatable, Server } from '../../servers/server.ts';
 import type { Entry, Program, SystemDefinition } from '../programs/definition.ts';
 import { partsFor, preparePrograms } from '../programs/prepare.ts';
 import { isDebugged } from '../run/evidence.ts';
 import { FIRST_SEED, runOn } from '../run/system.ts';
-import { MigrationCache, type Repeatable } from './migration-cache.ts';
+import { MigrationCache } from './migration-cache.ts';
 
 export const SOURCE = z.union([z.string(), z.instanceof(URL)]);
 export const MIGRATE = z.union([SOURCE, z.looseObject({ entry: SOURCE })], 'expected a file, or { entry, args, env }');
