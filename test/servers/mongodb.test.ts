@@ -40,6 +40,10 @@ describe('MongoDB in virtual time', () => {
     expect(await replay(system([name]), 1)).toMatchObject({ reason: '', verdict: 'passed' });
   });
 
+  it('says in a passing result that it slows down repeated write conflicts', async () => {
+    expect((await replay(system(['conflicts']), 1)).caveats.join()).toContain('slows down repeated write conflicts');
+  });
+
   it('takes its randomness from the seed, and shows nothing of the machine or of earlier runs', async () => {
     const [first, second] = [system(['chance']), system(['chance'], {}, mongodb({ keepsSchema: false }))];
     const runs = [await replay(first, 1), await replay(first, 2), await replay(second, 2), await replay(second, 1)];

@@ -27,6 +27,8 @@ const COMMANDS_MAX = 200_000;
 const LOOKS_AT_SCHEMA = /^(listCollections|listDatabases|drop|dropDatabase|dropIndexes|renameCollection|collMod)$/;
 
 const ONE_MEMBER = 'MongoDB ran as a replica set of one member, so stale reads and rolled-back writes were not tested.';
+const SLOW_CONFLICTS =
+  'It slows down repeated write conflicts, so a limit above about 40 retries was not tested either.';
 
 /** One MongoDB over all runs. It keeps the snapshot that each of them starts from. */
 export class MongoServer implements Server {
@@ -34,7 +36,7 @@ export class MongoServer implements Server {
   readonly version: string;
   readonly faults = FAULTS;
   readonly usesDisk = false;
-  readonly caveat = ONE_MEMBER;
+  readonly caveat = `${ONE_MEMBER} ${SLOW_CONFLICTS}`;
   digest: string;
   private readonly real: RealMongo;
   private readonly settings: Settings;
