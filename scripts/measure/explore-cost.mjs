@@ -1,5 +1,5 @@
 // Measures what `explore` costs in this checkout and in another one, in turns. Both must be built. Times are CPU seconds of
-// all processes, with the real servers and the copies of snapshots. Linux only.
+// all processes, with the real servers. Linux only.
 //
 //   node scripts/measure/explore-cost.mjs OTHER CONFIG [--seeds 100] [--turns 1]
 //     Preparing the system, the seeds in a CPU second, and the peak of memory. Preparing is cached from the second turn on.
@@ -18,7 +18,6 @@ import { text as readAll } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
-import { Worker } from 'node:worker_threads';
 
 /** The speed of a shared machine changes within seconds, so the two sides take turns this often. */
 const SLICE_MS = 250;
@@ -42,19 +41,6 @@ function cpuSeconds(pid = process.pid) {
   }
 }
 
-/** A copy shares pages with its parent, so only the pages that it has written are added. The main thread is blocked meanwhile. */
-const MEMORY_WATCH = `
-  const { readFileSync } = require('node:fs');
-  const read = (path) => { try { return readFileSync('/proc/' + path, 'utf8'); } catch { return ''; } };
-  const kb = (path, name) => Number(new RegExp(name + ':\\\\s+(\\\\d+)').exec(read(path))?.[1] ?? 0);
-  const { pid } = process, peak = require('node:worker_threads').workerData;
-  setInterval(() => {
-    const children = read(pid + '/task/' + pid + '/children').split(' ').filter(Boolean);
-    const copies = children.filter((each) => read(each + '/cmdline') === read(pid + '/cmdline'));
-    const own = copies.reduce((sum, each) => sum + kb(each + '/smaps_rollup', 'Private_Dirty'), 0);
-    peak[0] = Math.max(peak[0], kb(pid + '/status', 'VmRSS') + own);
-  }, 1000);`;
-
 const JUDGE = `import { defineSystem } from 'firedrill/node';
   export function judge(meta, name, expected, define) {
     const definition = define((path) => new URL(path, meta.url), '', 'buggy');
@@ -62,7 +48,7 @@ const JUDGE = `import { defineSystem } from 'firedrill/node';
     globalThis.judged = defineSystem({ ...definition, substitutes });
   }`;
 
-const hasSnapshots = (root) => existsSync(join(root, 'dist/campaign/single-threaded.js'));
+const hasJobs = (root) => existsSync(join(root, 'dist/services/run/jobs.js'));
 
 async function measure(root) {
   const library = pathToFileURL(join(root, 'dist/library/node.js')).href;
@@ -71,8 +57,6 @@ async function measure(root) {
       ? library
       : name.endsWith('/judge.mjs') && `data:text/javascript,${encodeURIComponent(JUDGE)}`;
   registerHooks({ resolve: (name, context, next) => next(urlOf(name) || name, context) });
-  const peak = new Int32Array(new SharedArrayBuffer(4));
-  new Worker(MEMORY_WATCH, { eval: true, workerData: peak, execArgv: [] }).unref();
   const { explore } = await import(library);
   const system = (await import(pathToFileURL(config))).default ?? globalThis.judged;
   await system[Symbol.for('firedrill.prepare')]();
@@ -95,7 +79,7 @@ async function measure(root) {
       seconds,
       seedsPerSecond: seeds / seconds,
       episodesPerSecond: ended.episodes / seconds,
-      peakMb: peak[0] / 1024,
+      peakMb: process.resourceUsage().maxRSS / 1024,
     };
   }
   const finds = [];
@@ -105,7 +89,7 @@ async function measure(root) {
   }
   const median = finds.map(({ seconds }) => seconds).sort((one, two) => one - two)[finds.length >> 1];
   // Older versions have no limit of time for shrinking, and refuse the option.
-  const unlimited = hasSnapshots(root) && { shrinkMs: 1e9 };
+  const unlimited = hasJobs(root) && { shrinkMs: 1e9 };
   const again = { firstSeed: finds[0].seed, seeds: 1, shrinkRuns: Number(values.shrink), ...unlimited };
   const shrunk = values.shrink && (await timed(again));
   const faults = /Shrunk from.*/.exec(shrunk?.ended.message)?.[0];
@@ -114,9 +98,9 @@ async function measure(root) {
 
 /** Those with which the command `explore` of that checkout runs. */
 async function flagsOf(root) {
-  if (!hasSnapshots(root)) return [];
-  const { workerFlags, snapshotFlags } = await import(pathToFileURL(join(root, 'dist/campaign/worker-flags.js')));
-  return snapshotFlags().length === 0 ? [] : [...workerFlags(), ...snapshotFlags()];
+  if (!hasJobs(root)) return [];
+  const { workerFlags } = await import(pathToFileURL(join(root, 'dist/campaign/worker-flags.js')));
+  return workerFlags();
 }
 
 if (values.child) {
@@ -129,7 +113,7 @@ const given = Object.entries(values).flatMap(([name, value]) =>
   value === true ? [`--${name}`] : [`--${name}`, value],
 );
 
-/** It begins stopped, and in a group of its own with its copies. Its servers only work while it waits for them. */
+/** It begins stopped, and in a group of its own. Its servers only work while it waits for them. */
 async function side(root) {
   const args = [...(await flagsOf(root)), import.meta.filename, root, config, '--child', ...given];
   const child = spawn(process.execPath, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });

@@ -72,9 +72,9 @@ async function serve(store, which) {
 }
 
 async function started(store, which) {
-  const { workerFlags, snapshotFlags } = await load('src/campaign/worker-flags.ts');
+  const { workerFlags } = await load('src/campaign/worker-flags.ts');
   const args = [store, '--child', which, '--root', values.root, '--variant', values.variant];
-  const child = fork(import.meta.filename, args, { execArgv: [...workerFlags(), ...snapshotFlags()] });
+  const child = fork(import.meta.filename, args, { execArgv: workerFlags() });
   child.on('exit', (code) => code === 0 || process.exit(70));
   await once(child, 'message');
   return {

@@ -3,7 +3,7 @@ import type { RunPlan } from '../plan/plan.ts';
 import type { InconclusiveReason, RunResult } from '../plan/result.ts';
 import { UserError } from '../plan/user-error.ts';
 import { RESIDENT_BYTES_MAX_DEFAULT, watchMemory } from './memory-watch.ts';
-import { snapshotFlags, workerFlags } from './worker-flags.ts';
+import { workerFlags } from './worker-flags.ts';
 import type { RunAnswer, RunRequest } from './worker-protocol.ts';
 
 /** A finished run: the result and the wall time around it, which is never part of a result (R21). */
@@ -257,8 +257,7 @@ export class Worker {
   }
 
   private start(): ChildProcess {
-    const ofUsers = process.env['FIREDRILL_CONFIG'] === undefined ? [] : snapshotFlags();
-    const { worker, workerArguments = [...process.execArgv, ...workerFlags(), ...ofUsers] } = this.options;
+    const { worker, workerArguments = [...process.execArgv, ...workerFlags()] } = this.options;
     const child = fork(worker, [], { stdio: ['ignore', 'ignore', 'pipe', 'ipc'], execArgv: [...workerArguments] });
     // One that dies between two runs is replaced before the next.
     child.on('close', () => {

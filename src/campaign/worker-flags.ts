@@ -14,8 +14,3 @@ export function workerFlags(): string[] {
   flags.push('--invocation-count-for-maglev=1000', '--invocation-count-for-turbofan=20000');
   return flags;
 }
-
-/** What a process needs besides to make snapshots of a user's system. Nothing where it could not make them anyway. */
-export function snapshotFlags(): string[] {
-  return process.platform === 'linux' && process.env['FIREDRILL_SNAPSHOTS'] !== '0' ? ['--single-threaded'] : [];
-}

@@ -27,7 +27,7 @@ function lost(error: unknown): void {
 
 async function start(): Promise<void> {
   await import('../campaign/quick-load.ts');
-  await (await import('../campaign/single-threaded.ts')).restartForSnapshots(process.argv.slice(2));
+  await (await import('../campaign/restart.ts')).restartWithWorkerFlags(process.argv.slice(2));
   const { processOutput } = await import('./terminal/output.ts');
   const { dispatch } = await import('./dispatch.ts');
   process.exitCode = await dispatch(process.argv.slice(2), processOutput());

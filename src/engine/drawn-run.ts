@@ -26,14 +26,9 @@ export interface Ending {
 
 /** A drawn plan: faults, then a healed core that must converge, then everybody, then the cold restart (R12, R10). */
 export function runDrawn(engine: Engine): Ending {
-  engine.subject.start();
-  engine.nemesis.start();
-  return runStarted(engine);
-}
-
-/** All of {@link runDrawn} after the start. */
-export function runStarted(engine: Engine): Ending {
   const { plan, subject } = engine;
+  subject.start();
+  engine.nemesis.start();
   const ended = (pending: string, excused: readonly Certificate[] = []): Ending => ({
     pending,
     excused,

@@ -4,8 +4,8 @@ import { withoutAlerts } from '../plan/without.ts';
 import { Decisions, type TakenDecision } from '../sim/decisions.ts';
 import type { Us } from '../sim/time.ts';
 import type { TraceRecord } from '../sim/trace.ts';
-import { type Ending, runDrawn, runStarted } from './drawn-run.ts';
-import { Engine, type EngineOptions } from './engine.ts';
+import { type Ending, runDrawn } from './drawn-run.ts';
+import { Engine } from './engine.ts';
 import { sharedBootOf } from './shared-boot.ts';
 import type { Subject } from './subject.ts';
 import type { Observer, System } from './system.ts';
@@ -26,12 +26,7 @@ export interface RunOptions {
   /** Hears what the properties hear, after them. It must not report and cannot change the run. */
   readonly observer?: Observer;
   /** For each of these ascending times, `act` is called once, just before the first event that comes later. */
-  readonly pauses?: {
-    readonly atUs: readonly Us[];
-    act(engine: Engine, atUs: Us): void;
-    /** Gets the trace's hash at each pause. To give it is to promise that `act` touches only the engine, which may be a copy. */
-    hear?(traceHash: string): void;
-  };
+  readonly pauses?: { readonly atUs: readonly Us[]; act(engine: Engine, atUs: Us): void };
 }
 
 export interface RunOutcome {
@@ -54,28 +49,13 @@ export interface DrivenRun {
 
 /** Runs a plan of this system: `run(plan)` is a function. Nothing in it waits for a promise. */
 export function runSystem(system: System, plan: RunPlan, options: RunOptions, drive: Drive = runDrawn): DrivenRun {
-  const limited = limitedPlan(plan, options);
+  const limited =
+    options.untilEvent === undefined ? plan : { ...plan, limits: { ...plan.limits, eventsMax: options.untilEvent } };
   const decisions = decisionsOf(plan, options.recordDecisions ?? false);
   const engine = begin(system, limited, options, decisions);
   if (options.pauses !== undefined) pause(engine, options.pauses);
   const ending = drive(engine);
   if (plan.alerts === null && ending.excused.length > 0) counterfactual(system, limited, engine, ending);
-  return drivenRun(plan, engine, ending, options);
-}
-
-/** As {@link runSystem}, on an engine that stands at the end of the plan's shared boot. Its world must record decisions. */
-export function resumeSystem(engine: Engine, plan: RunPlan, options: RunOptions): DrivenRun {
-  engine.adopt(limitedPlan(plan, options), engineOptions(plan, options));
-  if (options.pauses !== undefined) pause(engine, options.pauses);
-  return drivenRun(plan, engine, runStarted(engine), options);
-}
-
-function limitedPlan(plan: RunPlan, { untilEvent }: RunOptions): RunPlan {
-  return untilEvent === undefined ? plan : { ...plan, limits: { ...plan.limits, eventsMax: untilEvent } };
-}
-
-function drivenRun(plan: RunPlan, engine: Engine, ending: Ending, options: RunOptions): DrivenRun {
-  const decisions = plan.decisions !== undefined || options.recordDecisions ? engine.world.decisions : null;
   const outcome = (): RunOutcome => ({
     result: result(plan, engine, ending, options.coverage ?? false),
     records: engine.world.trace.records,
@@ -86,34 +66,27 @@ function drivenRun(plan: RunPlan, engine: Engine, ending: Ending, options: RunOp
 }
 
 /** This stands in front of the world's step. An appointment in the queue would not be the same run. */
-function pause(engine: Engine, { atUs, act, hear }: NonNullable<RunOptions['pauses']>): void {
+function pause(engine: Engine, { atUs, act }: NonNullable<RunOptions['pauses']>): void {
   const { world } = engine;
   const step = world.step.bind(world);
   const due = [...atUs];
   world.step = () => {
-    while (due.length > 0 && world.queue.peekUs() > (due[0] as Us)) {
-      hear?.(world.trace.hash());
-      act(engine, due.shift() as Us);
-    }
+    while (due.length > 0 && world.queue.peekUs() > (due[0] as Us)) act(engine, due.shift() as Us);
     return step();
   };
 }
 
 /** An engine with the plan's system, built and not yet started. */
 export function begin(system: System, plan: RunPlan, options: RunOptions, decisions: Decisions | null): Engine {
+  const only = plan.endsOnlyAt === undefined ? null : { property: plan.endsOnlyAt };
+  const { recordOnly = plan.mutant !== null || only !== null, stopAt = only } = options;
   const { recording, coverage = false, observer = null } = options;
   const isBlind = plan.alerts?.blindIn?.includes(plan.profile) === true;
-  const engine = new Engine(isBlind ? withoutAlerts(plan) : plan, engineOptions(plan, options));
+  const engine = new Engine(isBlind ? withoutAlerts(plan) : plan, { recordOnly, stopAt });
   const logging = recording || plan.operator !== null;
   const settings = { ...system.settings, ...plan.settings };
   engine.take(system.build(engine, { settings, recording, logging, decisions, coverage, observer }), system.faults);
   return engine;
-}
-
-function engineOptions(plan: RunPlan, options: RunOptions): EngineOptions {
-  const only = plan.endsOnlyAt === undefined ? null : { property: plan.endsOnlyAt };
-  const { recordOnly = plan.mutant !== null || only !== null, stopAt = only } = options;
-  return { recordOnly, stopAt };
 }
 
 function decisionsOf(plan: RunPlan, record: boolean): Decisions | null {

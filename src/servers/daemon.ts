@@ -4,7 +4,6 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { UserError } from '../plan/user-error.ts';
 import { requireSpace, watchSpace } from './space.ts';
-import { Tape } from './tape.ts';
 import { limitMs, startWatchdog, unwatch, wasStoppedByWatchdog, watch } from './watchdog.ts';
 
 /**
@@ -43,10 +42,8 @@ export interface DaemonOptions {
 /** A real server process that firedrill has started. It never outlives this process. */
 export class Daemon {
   readonly options: DaemonOptions;
-  readonly links = new Set<Link>();
-  /** While it is set, the links add all that they do to it. */
-  tape: Tape | undefined;
   private keeper: ChildProcess | null = null;
+  private readonly links = new Set<Link>();
 
   constructor(options: DaemonOptions) {
     this.options = options;
@@ -97,18 +94,9 @@ export class Daemon {
 
   /** Connects to a Unix socket in the server's folder. */
   connect(socketName: string): Link {
-    const link = new Link(this, this.keeper?.pid ?? 0, socketName);
-    link.open();
+    const link = new Link(this, this.keeper?.pid ?? 0, socketName, () => this.links.delete(link));
+    this.links.add(link);
     return link;
-  }
-
-  /** Records all links, until the returned function is called. That gives the tape. */
-  record(): () => Tape {
-    const tape = (this.tape = new Tape());
-    return () => {
-      this.tape = undefined;
-      return tape;
-    };
   }
 
   /** The last lines that the server has logged. */
@@ -129,20 +117,14 @@ export class Link {
   private static readonly buffer = Buffer.allocUnsafe(READ_BYTES);
   private readonly daemon: Daemon;
   private readonly keeperPid: number;
-  private readonly socketName: string;
-  private socket: Socket | undefined;
-  private fd = -1;
+  private readonly socket: Socket;
+  private readonly onClose: () => void;
+  private fd: number;
 
-  constructor(daemon: Daemon, keeperPid: number, socketName: string) {
+  constructor(daemon: Daemon, keeperPid: number, socketName: string, onClose: () => void) {
     this.daemon = daemon;
     this.keeperPid = keeperPid;
-    this.socketName = socketName;
-  }
-
-  open(): void {
-    const { daemon, socketName } = this;
-    daemon.links.add(this);
-    daemon.tape?.opened(this);
+    this.onClose = onClose;
     // Node has no public blocking socket. Connecting to a Unix socket completes at once, so its descriptor can be used.
     this.socket = connect(join(daemon.options.folder, socketName)).pause().unref();
     const handle = Object(this.socket.on('error', () => {}))._handle;
@@ -152,7 +134,6 @@ export class Link {
 
   /** A failure shows at the next `read`. */
   write(bytes: Uint8Array): void {
-    this.daemon.tape?.wrote(this, bytes);
     watch(this.keeperPid);
     try {
       for (let at = 0; at < bytes.length; ) at += writeSync(this.fd, bytes, at);
@@ -179,16 +160,13 @@ export class Link {
     }
     unwatch();
     if (length === 0) throw this.failure(doing());
-    const bytes = Link.buffer.subarray(0, length);
-    this.daemon.tape?.read(this, bytes);
-    return bytes;
+    return Link.buffer.subarray(0, length);
   }
 
   close(): void {
     this.fd = -1;
-    this.socket?.destroy();
-    this.daemon.links.delete(this);
-    this.daemon.tape?.closed(this);
+    this.socket.destroy();
+    this.onClose();
   }
 
   private failure(doing: string): Error {

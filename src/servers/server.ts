@@ -28,22 +28,8 @@ export interface Server {
   beginRun(): ServerRun;
   /** Called once, after the first run, which has no faults and is the same in every process. */
   afterFirstRun?(): void;
-  /** Called before a run starts that is to become a snapshot. Without this method, a system has no snapshots. */
-  record?: (() => ServerRecording) | undefined;
   /** Ends the real server before this process ends. No run may follow. */
   close?(): void;
-}
-
-/** What brings a server back to a point of a run, with its open sessions. `Daemon.record` does most of that. */
-export interface ServerRecording {
-  /** The run has reached that point and stays there. Other runs may use the server from now on. */
-  end(): void;
-  /** In a copy of this process, before the run goes on. It throws if the server does not reach the same state. */
-  restore(): void;
-  /** In the copy, after the run: ends whatever it has started, of which this process knows nothing. */
-  release(): void;
-  /** A copy has died, and has left the real server in any state. No earlier recording is used again. */
-  recover(): void;
 }
 
 /** What a database offers so that its migrations can be cached. */

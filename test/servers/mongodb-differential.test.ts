@@ -121,21 +121,6 @@ it('rejects commands after a step-down as a plain server does', async () => {
   }
 });
 
-it('gives a copy of a snapshot the result of a run from the start', { timeout: 900_000 }, async () => {
-  const script = [
-    at('../../scripts/measure/snapshots.mjs'),
-    at('../fixtures/mongodb/firedrill.config.ts'),
-    '--sources',
-  ];
-  const { stdout } = await promisify(execFile)(process.execPath, ['--single-threaded', ...script, '--seeds', '2..10']);
-  expect(JSON.parse(stdout)).toEqual({
-    seeds: 9,
-    differing: [],
-    failures: {},
-    copies: { finished: expect.toSatisfy((count) => count >= 5), failed: 0 },
-  });
-});
-
 it("reads and writes BSON as the driver's library does", () => {
   const values = {
     2: [1, 1.5, -0, 2 ** 40, null, true, 'é\0', {}],

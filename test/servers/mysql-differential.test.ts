@@ -132,14 +132,3 @@ it('records a service, with the rows that it started from and without firing tri
   expect(textOf('firedrill.config.ts')).toContain('mysql(');
   expect(textOf('{firedrill.config.ts,firedrill/recorded/*}')).not.toContain('PLANTED');
 });
-
-it('gives a copy of a snapshot the result of a run from the start', { timeout: 900_000 }, async () => {
-  const script = [at('../../scripts/measure/snapshots.mjs'), at('../fixtures/mysql/firedrill.config.ts'), '--sources'];
-  const { stdout } = await run(process.execPath, ['--single-threaded', ...script, '--seeds', '2..10']);
-  expect(JSON.parse(stdout)).toEqual({
-    seeds: 9,
-    differing: [],
-    failures: {},
-    copies: { finished: expect.toSatisfy((count) => count >= 5), failed: 0 },
-  });
-});

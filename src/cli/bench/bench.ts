@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { snapshotFlags, workerFlags } from '../../campaign/worker-flags.ts';
+import { workerFlags } from '../../campaign/worker-flags.ts';
 import { allSystems } from '../../cluster/registry/registry.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { benchTable } from '../../report/bench-table.ts';
@@ -46,8 +46,8 @@ function ownWords(): string[] {
 }
 
 /** Plans run in workers, so that is the kind of process to measure. */
-function missingFlags(name: string): string[] {
-  const flags = [...workerFlags(), ...(NODE_WORKLOADS.some((each) => each.name === name) ? snapshotFlags() : [])];
+function missingFlags(_name: string): string[] {
+  const flags = workerFlags();
   return flags.filter((flag) => !process.execArgv.includes(flag));
 }
 

@@ -1,12 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
-import { cpuUsage, memoryUsage, platform } from 'node:process';
+import { cpuUsage, memoryUsage } from 'node:process';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { systemOf } from '../../cluster/registry/registry.ts';
 import { runDrawn } from '../../engine/drawn-run.ts';
 import { Engine } from '../../engine/engine.ts';
-import { byShortcut } from '../../engine/systems/run-to-end.ts';
 import type { Workload } from '../../engine/workload.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { EventQueue } from '../../sim/event-queue.ts';
@@ -85,20 +83,13 @@ function workOf({ failed, findings, plan, subject, world }: Engine): Pick<Sample
   return { events: world.events, committed: subject.committed() };
 }
 
-/** The CPU time of the children that this process has waited for, as it does for the copies of snapshots. */
-function copiesSeconds(): number {
-  if (platform !== 'linux') return 0;
-  const [user, system] = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)!.split(' ').slice(13, 15);
-  return (Number(user) + Number(system)) / 100;
-}
-
-/** Starts a watch that tells wall and CPU seconds, the CPU with that of V8's own threads and of copies. */
+/** Starts a watch that tells wall and CPU seconds, the CPU with that of V8's own threads. */
 function watch(): () => Pick<Sample, 'seconds' | 'cpuSeconds'> {
   const start = performance.now();
-  const [cpu, copies] = [cpuUsage(), copiesSeconds()];
+  const cpu = cpuUsage();
   return () => {
     const { user, system } = cpuUsage(cpu);
-    const cpuSeconds = (user + system) / 1_000_000 + copiesSeconds() - copies;
+    const cpuSeconds = (user + system) / 1_000_000;
     return { seconds: (performance.now() - start) / 1_000, cpuSeconds };
   };
 }
@@ -122,8 +113,7 @@ function runs(workload: Workload): Sample {
   let committed = 0;
   const time = watch();
   for (const plan of workload.plans()) {
-    const copied = byShortcut(systemOf(plan.system), plan, { recording: false })?.result;
-    const work = copied !== undefined && copied.verdict !== 'failed' ? copied : fromStart(plan);
+    const work = fromStart(plan);
     events += work.events;
     committed += work.committed;
   }

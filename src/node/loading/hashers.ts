@@ -10,17 +10,6 @@ const REMEMBERED_MAX = 10_000;
 
 const remembered = new Map<string, unknown>();
 
-/** Calls `work`, and also returns the hashes that it has computed. A copy of the process would otherwise lose them. */
-export function withNewHashes<Result>(work: () => Result): [Result, [string, unknown][]] {
-  const known = remembered.size;
-  return [work(), [...remembered].slice(known)];
-}
-
-export function rememberHashes(hashes: readonly [string, unknown][]): void {
-  if (remembered.size + hashes.length >= REMEMBERED_MAX) remembered.clear();
-  for (const [key, hash] of hashes) remembered.set(key, hash);
-}
-
 /** A password hash is slow on purpose, and runs check the same passwords again and again. */
 function once<Result>(input: unknown, compute: () => Result): Result {
   const key = JSON.stringify(input, (_, value) => (ArrayBuffer.isView(value) ? [...(value as Uint8Array)] : value));

@@ -40,8 +40,9 @@ export function continuation(
     return [{ ...fault, label: `${fault.label}~again`, trigger, target }];
   });
   const act = ({ world, nemesis }: Engine): void => {
+    onFork(world.trace.hash());
     world.reseed(stream(plan.seed, `why/${variant}`).int(0, 0x7fff_ffff));
     nemesis.callOff(plan.faults.map(({ label }) => label));
   };
-  return { plan: { ...plan, faults: [...plan.faults, ...added] }, pauses: { atUs: [atUs], act, hear: onFork } };
+  return { plan: { ...plan, faults: [...plan.faults, ...added] }, pauses: { atUs: [atUs], act } };
 }

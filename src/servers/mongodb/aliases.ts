@@ -45,9 +45,8 @@ export class Aliases {
   /** By the id that the client knows. */
   readonly cursors = new Map<bigint, Cursor>();
   /** No run sees it, so it may come from the machine. */
-  private mask = randomBytes(8);
-  private hasLostPast = false;
-  private moments: Moment[] = [];
+  private readonly mask = randomBytes(8);
+  private readonly moments: Moment[] = [];
   private readonly realTokens = new Map<string, Value>();
   private readonly eventTokens = new Map<string, Doc>();
   private cursorCount = 0;
@@ -56,13 +55,6 @@ export class Aliases {
   /** `reply` is that of the last write before the run. */
   constructor(reply: Doc) {
     this.moments.push({ real: bigintOf(reply.get('operationTime')), shown: 1n << 32n, unixMs: 0, isHidden: false });
-  }
-
-  /** The run goes on from a snapshot, on a server that other runs have used since. */
-  resume(reply: Doc): void {
-    this.mask = randomBytes(8);
-    this.moments = [{ ...this.moments.at(-1)!, real: bigintOf(reply.get('operationTime')) }];
-    this.hasLostPast = true;
   }
 
   objectId(unixMs: number, random: number): Raw {
@@ -112,7 +104,6 @@ export class Aliases {
       if (token !== undefined) stream.set(key, token);
     }
     if (stream.has('startAtOperationTime')) {
-      if (this.hasLostPast) throw new Error('a snapshot lacks the changes of its boot');
       const before = this.moments.findLast(({ shown }) => shown < bigintOf(stream.get('startAtOperationTime')));
       stream.set('startAtOperationTime', timestamp((before ?? this.moments[0]!).real + 1n));
     }

@@ -75,7 +75,7 @@ export class Collections {
     if (movesDocuments) for (const namespace of this.known.keys()) this.written.add(namespace);
   }
 
-  /** Another process may have changed anything, or the server is a new one. */
+  /** Call it when the server is a new one. */
   forget(): void {
     this.isCatalogStale = true;
     this.documents.clear();

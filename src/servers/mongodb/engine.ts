@@ -86,8 +86,6 @@ export class Engine {
   private readonly host: ServerHost;
   private readonly run: RunState;
   private hasUnseenWrites = true;
-  /** When a command last ran that a driver may send again. */
-  retryableUs: Us = -Infinity;
 
   constructor(host: ServerHost, run: RunState) {
     this.host = host;
@@ -254,7 +252,6 @@ export class Engine {
   /** A higher number on a session ends its transaction, and may begin the next. */
   private begin({ command, sent, site }: Running): void {
     if (!sent.has('lsid')) return;
-    this.retryableUs = this.host.nowUs;
     const [session, txnNumber] = [sessionOf(command), bigintOf(command.get('txnNumber'))];
     const latest = this.transactions.get(session);
     if (latest !== undefined && latest.txnNumber >= txnNumber) return;

@@ -10,9 +10,6 @@ import type { Passwords } from './logins.ts';
 import { commandsIn, documentsOf, runSetup } from './setup.ts';
 import { commandText } from './statement.ts';
 
-/** Without faults, a client has read an answer long before this time has passed. */
-const ANSWER_US = 100 * MS;
-
 /** What is the same in all runs. */
 export interface Settings {
   readonly port: number;
@@ -44,17 +41,6 @@ export class MongoProcess implements ServerProcess, Front {
 
   get isPrimary(): boolean {
     return this.host.inForce(FAULT.stepDown) === undefined;
-  }
-
-  /** Whether the documents are all that the real server holds for this run: no cursor, transaction or write that may be retried. */
-  get hasOnlyDocuments(): boolean {
-    const { engine, run, host } = this;
-    return (
-      engine.isAtRest &&
-      !run.commands.has('getMore') &&
-      run.aliases.cursors.size === 0 &&
-      host.nowUs - engine.retryableUs > ANSWER_US
-    );
   }
 
   /** Without a `topologyVersion` a driver polls, on its own virtual timers. Without `compression` it sends plain bytes. */

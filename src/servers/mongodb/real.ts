@@ -113,7 +113,7 @@ export class RealMongo {
     rmSync(join(folder, 'log'), { force: true });
     mkdirSync(join(folder, 'data'));
     this.clock = openSync(join(folder, 'clock'), 'w');
-    this.forgetTime();
+    this.unixMs = -1;
     this.setTime(0);
     this.daemon.start();
     this.awaitListener();
@@ -133,11 +133,6 @@ export class RealMongo {
     this.idle = [];
     if (this.clock >= 0) closeSync(this.clock);
     this.clock = -1;
-  }
-
-  /** Another process may have set the clock. */
-  forgetTime(): void {
-    this.unixMs = -1;
   }
 
   setTime(unixUs: number): void {

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import { mix2 } from '../../sim/mix.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
-import type { Repeatable, Server, ServerRecording, ServerRun } from '../server.ts';
+import type { Repeatable, Server, ServerRun } from '../server.ts';
 import { Aliases } from './aliases.ts';
 import { encode } from './bson.ts';
 import { Collections, NOTHING, type Packed, packed, type Snapshot, unpacked } from './data.ts';
@@ -45,8 +45,6 @@ export class MongoServer implements Server {
   private snapshot: Snapshot = NOTHING;
   private latest: RunState | undefined;
   private process: MongoProcess | undefined;
-  /** Copies of this process use the real server too. */
-  private isShared = false;
   private isMigrating = false;
 
   constructor(settings: Settings, keepsSchema: boolean, bin: string | undefined) {
@@ -113,9 +111,11 @@ export class MongoServer implements Server {
   beginRun(): ServerRun {
     const { real, collections } = this;
     this.stopLatest();
-    const isWornOut = !real.isRunning || real.commands > COMMANDS_MAX;
-    if (isWornOut) real.start();
-    this.reset(this.snapshot, isWornOut || this.isShared);
+    if (!real.isRunning || real.commands > COMMANDS_MAX) {
+      real.start();
+      collections.forget();
+    }
+    collections.restore(this.snapshot, false);
     collections.beginRun();
     const run: RunState = {
       real,
@@ -141,40 +141,8 @@ export class MongoServer implements Server {
     this.snapshot = { collections: this.collections.catalog(), documents: this.snapshot.documents };
   }
 
-  /**
-   * mongod does not answer the same bytes twice, so no tape is played to it. Its documents are put back instead, which is
-   * enough for a boot that has left nothing else open.
-   */
-  record(): ServerRecording {
-    let kept: { run: RunState; process: MongoProcess; data: Snapshot } | undefined;
-    this.isShared = true;
-    return {
-      end: () => {
-        const { latest: run, process } = this;
-        if (run === undefined || !process?.hasOnlyDocuments) return this.stopLatest();
-        kept = { run, process, data: this.collections.snapshot() };
-        this.process = undefined;
-      },
-      restore: () => {
-        if (kept === undefined || !this.real.isRunning) throw new Error('this boot cannot be restored in MongoDB');
-        this.stopLatest();
-        this.reset(kept.data, true);
-        kept.run.aliases.resume(this.real.awaitMajority());
-        [this.latest, this.process] = [kept.run, kept.process];
-      },
-      release: () => this.stopLatest(),
-      recover: () => this.real.stop(),
-    };
-  }
-
   close(): void {
     this.real.stop();
-  }
-
-  private reset(to: Snapshot, isUnknown: boolean): void {
-    if (isUnknown) this.collections.forget();
-    this.real.forgetTime();
-    this.collections.restore(to, false);
   }
 
   /** A run that has ended with an error may have left transactions open. */

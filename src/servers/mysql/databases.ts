@@ -137,9 +137,9 @@ export class Databases {
   }
 
   private provide(name: string): void {
-    const { real, tables, template } = this;
+    const { tables, template } = this;
     if (this.used.has(name) || tables.has(name)) return;
-    real.step(() => tables.add(name, template));
+    tables.add(name, template);
     this.made.push(name);
   }
 
@@ -150,23 +150,21 @@ export class Databases {
   ): Outcome {
     const { real, tables } = this;
     const seed = ++this.seed;
-    return real.step(() => {
-      const thread = new Thread();
-      const ask = (sql: string, shape = shapeOf(sql)): readonly Result[] => {
-        tables.saw(sql, shape, '');
-        return real.inFittingFile(shape, () => thread.ask(sql, unixUs));
-      };
-      try {
-        const failure = failureIn(real.logIn(thread, { database }).subarray(4));
-        if (failure !== undefined) throw new SqlError(failure);
-        thread.ask(
-          `SET autocommit = 1, pseudo_thread_id = 0, rand_seed1 = ${seed * 7_919}, rand_seed2 = ${seed * 104_729}`,
-          unixUs,
-        );
-        return action(ask);
-      } finally {
-        if (real.isRunning) real.release([thread]);
-      }
-    });
+    const thread = new Thread();
+    const ask = (sql: string, shape = shapeOf(sql)): readonly Result[] => {
+      tables.saw(sql, shape, '');
+      return real.inFittingFile(shape, () => thread.ask(sql, unixUs));
+    };
+    try {
+      const failure = failureIn(real.logIn(thread, { database }).subarray(4));
+      if (failure !== undefined) throw new SqlError(failure);
+      thread.ask(
+        `SET autocommit = 1, pseudo_thread_id = 0, rand_seed1 = ${seed * 7_919}, rand_seed2 = ${seed * 104_729}`,
+        unixUs,
+      );
+      return action(ask);
+    } finally {
+      if (real.isRunning) real.release([thread]);
+    }
   }
 }

@@ -30,11 +30,10 @@ export class MysqlProcess implements ServerProcess, Front {
       mainDatabase: () => databases.main,
       isAtRest: () =>
         [...this.open.values()].every(({ isBusy, statements }) => !isBusy && statements.transaction === null),
-      restore: (snapshot) =>
-        real.step(() => {
-          tables.restore(snapshot);
-          real.holdPurge();
-        }),
+      restore: (snapshot) => {
+        tables.restore(snapshot);
+        real.holdPurge();
+      },
     });
     this.heal();
   }
@@ -117,6 +116,6 @@ export class MysqlProcess implements ServerProcess, Front {
   private setReadOnly(isReadOnly: boolean): void {
     const { real } = this.run;
     this.isReadOnly = isReadOnly;
-    real.step(() => void real.ask(`SET GLOBAL read_only = ${isReadOnly}`));
+    real.ask(`SET GLOBAL read_only = ${isReadOnly}`);
   }
 }

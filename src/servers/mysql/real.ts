@@ -25,8 +25,6 @@ const NEEDS_OWN_FILE = /^(CREATE|ALTER) TABLE\b.*\b(PARTITION BY|ROW_FORMAT ?= ?
 const ROW_LOCK = 'BEGIN; SELECT 1 FROM mysql.time_zone FOR UPDATE';
 
 export class RealMysql {
-  /** While it is set, each step that a run takes on the real server is added to it, as a function that takes it again. */
-  tape: (() => void)[] | undefined;
   /** The server's first packet to the session of firedrill, without its header. */
   private greeting = NO_BYTES;
   private readonly installation: Installation;
@@ -73,7 +71,7 @@ export class RealMysql {
     this.installation.daemon.stop();
   }
 
-  /** With all rights, and outside the tape. */
+  /** With all rights. */
   ask(sql: string): readonly Result[] {
     return this.admin.ask(sql, RESET_UNIX_US);
   }
@@ -86,29 +84,12 @@ export class RealMysql {
   /** Some kinds of tables cannot be in the file that all others share. `action` runs the statement `sql`. */
   inFittingFile<Outcome>(sql: string, action: () => Outcome): Outcome {
     if (!NEEDS_OWN_FILE.test(sql)) return action();
-    const set = (value: string): void => this.step(() => void this.ask(`SET GLOBAL innodb_file_per_table = ${value}`));
+    const set = (value: string): void => void this.ask(`SET GLOBAL innodb_file_per_table = ${value}`);
     set('ON');
     try {
       return action();
     } finally {
       set('OFF');
-    }
-  }
-
-  /** Takes a step of a run. When the tape is played, the step must return the same bytes. */
-  step<Outcome>(action: () => Outcome): Outcome {
-    const { tape } = this;
-    this.tape = undefined;
-    try {
-      const outcome = action();
-      tape?.push(() => {
-        const again = action();
-        if (outcome instanceof Buffer && !outcome.equals(again as Buffer))
-          throw new Error('MySQL answers differently now');
-      });
-      return outcome;
-    } finally {
-      this.tape = tape;
     }
   }
 
@@ -129,14 +110,12 @@ export class RealMysql {
 
   /** Every program is root. Returns the server's reply. */
   logIn(thread: Thread, login: Partial<Login>): Buffer {
-    return this.step(() => {
-      this.threads.add(thread);
-      return this.connect(thread, { ...OWN_LOGIN, ...login, user: 'root' });
-    });
+    this.threads.add(thread);
+    return this.connect(thread, { ...OWN_LOGIN, ...login, user: 'root' });
   }
 
   turn(thread: Thread, input: Buffer, clock: Clock, doing: () => string): Buffer {
-    return this.step(() => thread.turn(input, clock, doing));
+    return thread.turn(input, clock, doing);
   }
 
   /** InnoDB looks once for deadlocks, and for timeouts if it has not done so in the last second. */
@@ -146,26 +125,24 @@ export class RealMysql {
 
   /** The statement of a waiting thread fails at its next turn. */
   interrupt(thread: Thread): void {
-    this.step(() => void this.ask(`KILL QUERY ${thread.id}`));
+    this.ask(`KILL QUERY ${thread.id}`);
   }
 
   /** Rolls back and releases all that the threads hold. A closed socket would do so too, at a moment that nobody chooses. */
   release(threads: readonly Thread[] = [...this.threads]): void {
     const clock = { unixUs: RESET_UNIX_US };
     const doing = (): string => 'the end of a session';
-    this.step(() => {
-      // No statement may get the lock that another one gives up, so all are interrupted before any goes on.
-      const waiting = (): Thread[] => threads.filter(({ isWaiting }) => isWaiting);
-      for (let some = waiting(); some.length > 0; some = waiting()) {
-        for (const thread of some) this.interrupt(thread);
-        for (const thread of some) thread.turn(NO_BYTES, clock, doing);
-      }
-      for (const thread of threads) {
-        if (thread.state === 'idle') thread.turn(packet(0, [COMMAND.resetConnection]), clock, doing);
-        thread.close();
-        this.threads.delete(thread);
-      }
-    });
+    // No statement may get the lock that another one gives up, so all are interrupted before any goes on.
+    const waiting = (): Thread[] => threads.filter(({ isWaiting }) => isWaiting);
+    for (let some = waiting(); some.length > 0; some = waiting()) {
+      for (const thread of some) this.interrupt(thread);
+      for (const thread of some) thread.turn(NO_BYTES, clock, doing);
+    }
+    for (const thread of threads) {
+      if (thread.state === 'idle') thread.turn(packet(0, [COMMAND.resetConnection]), clock, doing);
+      thread.close();
+      this.threads.delete(thread);
+    }
   }
 
   /** The threads that hold the row locks for which this one waits. Only a lock on a table surely names its owner's thread. */

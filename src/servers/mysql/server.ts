@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import type { Script } from '../postgres/sql-files.ts';
-import type { Repeatable, Server, ServerRecording, ServerRun } from '../server.ts';
+import type { Repeatable, Server, ServerRun } from '../server.ts';
 import { Databases, type RunState } from './databases.ts';
 import { FAULTS } from './faults.ts';
 import { Installation, type Settings } from './install.ts';
@@ -116,31 +116,6 @@ export class MysqlServer implements Server {
     const { made, used } = this.latest.databases;
     this.snapshot = new Map([...this.snapshot, ...made.map((name) => [name, this.template] as const)]);
     this.usual = [...used].find((name) => this.snapshot.has(name)) ?? this.usual;
-  }
-
-  /** A copy leaves the server as every run finds it, because this process does not hear what the copy has changed. */
-  record(): ServerRecording {
-    const { real } = this;
-    const tape: (() => void)[] = [];
-    let kept: [RunState | undefined, MysqlProcess | undefined];
-    this.reset();
-    real.tape = tape;
-    return {
-      end: () => {
-        real.tape = undefined;
-        kept = [this.latest, this.process];
-        this.process = undefined;
-        this.reset();
-      },
-      restore: () => {
-        if (!real.isRunning) throw new Error('MySQL does not run');
-        this.reset();
-        for (const step of tape) step();
-        [this.latest, this.process] = kept;
-      },
-      release: () => this.reset(),
-      recover: () => real.stop(),
-    };
   }
 
   close(): void {

@@ -257,7 +257,7 @@ export class Session {
     if (statement !== undefined && !isPreparation) {
       const database = this.database!;
       front.run.databases.use(databaseIn(sql) ?? '', host.unixUs());
-      for (const name of real.step(() => tables.saw(sql, shape, database))) this.written.add(name);
+      for (const name of tables.saw(sql, shape, database)) this.written.add(name);
       const named = /\bGET_LOCK ?\(/i.test(shape)
         ? statement.text().matchAll(/\bGET_LOCK ?\( ?['"]([^'"]*)['"] ?,/gi)
         : [];

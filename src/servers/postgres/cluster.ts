@@ -2,7 +2,6 @@ import { globSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
 import type { Link } from '../daemon.ts';
-import type { ServerRecording } from '../server.ts';
 import { type Backend, exchange, freezeOrder, type Identity } from './backend.ts';
 import { type DataFiles, readDataFiles, writeDataFiles } from './data-files.ts';
 import type { Engine } from './engine.ts';
@@ -94,30 +93,6 @@ export class Cluster implements Engine {
       this.kill();
       writeDataFiles(this.installed.daemon.options.folder, files);
     });
-  }
-
-  record(): ServerRecording {
-    const { daemon } = this.installed;
-    // Building the snapshot again, and stopping what an earlier run has left, must not get onto the tape.
-    if (!daemon.isRunning) this.reset();
-    this.kill();
-    const stop = daemon.record();
-    let restore: () => void;
-    return {
-      end: () => {
-        const [tape, parent, links] = [stop(), this.parent, [...this.links]];
-        this.kill();
-        restore = () => {
-          this.kill();
-          tape.play();
-          this.parent = parent;
-          for (const link of links) this.links.add(link);
-        };
-      },
-      restore: () => restore(),
-      release: () => this.kill(),
-      recover: () => daemon.stop(),
-    };
   }
 
   connect(identity: Identity): Backend {

@@ -1,4 +1,3 @@
-import type { ServerRecording } from '../server.ts';
 import type { Backend, Identity } from './backend.ts';
 import type { DataFiles } from './data-files.ts';
 
@@ -23,7 +22,5 @@ export interface Engine {
   files?(): DataFiles;
   /** Crashes the server, and puts these files in the place of its own. */
   replaceFiles?(files: DataFiles): void;
-  /** See `Server.record`. */
-  record?(): ServerRecording;
   connect(identity: Identity): Backend;
 }

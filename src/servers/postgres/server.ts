@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
-import type { Server, ServerFault, ServerRecording, ServerRun } from '../server.ts';
+import type { Server, ServerFault, ServerRun } from '../server.ts';
 import { type Admin, asAdmin, quoted, SqlError } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { DataFiles } from './data-files.ts';
@@ -176,27 +176,6 @@ export class Postgres implements Server {
         const process = new PostgresProcess(host, run);
         if (isMigration) this.migrating = process;
         return process;
-      },
-    };
-  }
-
-  /** PGlite has no recording, because it has one memory that every run overwrites. */
-  get record(): (() => ServerRecording) | undefined {
-    return this.engine.record && (() => this.withNames(this.engine.record!()));
-  }
-
-  /** A restored run is the latest one again. */
-  private withNames(recording: ServerRecording): ServerRecording {
-    let names: Names | null;
-    return {
-      ...recording,
-      end: () => {
-        recording.end();
-        names = this.names;
-      },
-      restore: () => {
-        recording.restore();
-        this.names = names;
       },
     };
   }

@@ -80,25 +80,6 @@ export class RealRedis {
     this.exchange(() => 'its end');
   }
 
-  /**
-   * Records from a moment at which no server runs. The returned function ends the recording and the server, and gives the
-   * function that brings it back on a data folder that is as it was when the recording began.
-   */
-  record(): () => () => void {
-    this.kill();
-    const stop = this.daemon.record();
-    return () => {
-      const { isUp, timerMs, data } = this;
-      const [tape, order, syncedBytes] = [stop(), this.order.splice(0), data.syncedBytes];
-      this.kill();
-      return () => {
-        tape.play();
-        Object.assign(this, { isUp, timerMs, order });
-        data.syncedBytes = syncedBytes;
-      };
-    };
-  }
-
   /** Ends the process that servers are forked from. */
   close(): void {
     this.isUp = false;

@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { basename } from 'node:path';
 import { UserError } from '../../plan/user-error.ts';
 import { findBinary, versionOf, type Wanted } from '../binaries.ts';
-import type { Server, ServerFault, ServerRecording, ServerRun } from '../server.ts';
+import type { Server, ServerFault, ServerRun } from '../server.ts';
 import { configText, notSimulated, PORT, type Settings, settingsOf } from './config.ts';
 import { faultsOf } from './faults.ts';
 import type { RedisOptions } from './options.ts';
@@ -69,25 +69,6 @@ export class RedisServer implements Server {
 
   close(): void {
     this.real.close();
-  }
-
-  record(): ServerRecording {
-    const { real } = this;
-    const stop = real.record();
-    let play: () => void;
-    let latest: RedisProcess | null;
-    return {
-      end: () => {
-        [play, latest] = [stop(), this.latest];
-      },
-      restore: () => {
-        this.beginRun();
-        play();
-        this.latest = latest;
-      },
-      release: () => real.kill(),
-      recover: () => real.close(),
-    };
   }
 
   beginRun(): ServerRun {

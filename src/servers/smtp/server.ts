@@ -2,7 +2,7 @@
 import type { Closable, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { ServerData } from '../data.ts';
-import type { Server, ServerHost, ServerProcess, ServerRecording, ServerRun, SessionState } from '../server.ts';
+import type { Server, ServerHost, ServerProcess, ServerRun, SessionState } from '../server.ts';
 import type { Mail } from './mail.ts';
 import { contentOf } from './message.ts';
 import { type Envelope, Session } from './session.ts';
@@ -33,11 +33,6 @@ export class SmtpServer implements Server {
   constructor(options: SmtpOptions) {
     this.options = options;
     this.digest = `${options.port ?? 0}${options.secure ? 's' : ''}`;
-  }
-
-  /** It has no real process, so a copy of this one has all of it. */
-  record(): ServerRecording {
-    return { end() {}, restore() {}, release() {}, recover() {} };
   }
 
   beginRun(): ServerRun {

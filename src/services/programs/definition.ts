@@ -70,8 +70,8 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
     /** Tables and columns that are not compared, such as `audit_log` and `users.last_seen`. `*` stands for any text. */
     readonly ignore?: readonly string[];
     /**
-     * With `true` each trial runs in a copy of the process, so that it sees nothing that another has left in a service's memory.
-     * That is several times slower. By default it is done only where a large service would have to be restarted.
+     * With `true` the services restart before each trial, so that it sees nothing that another has left in their memory.
+     * That is several times slower. Requests that need that memory, as for a login, are tried without restarts.
      */
     readonly isolate?: boolean;
   };
@@ -89,8 +89,8 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
    */
   readonly episodes?: number;
   /**
-   * Whether seven of eight seeds share a boot without faults, which a snapshot can then replace. The default is true
-   * if the services load 400 files or more. Only larger ones get snapshots, unless this is set (docs/reference/snapshots.md).
+   * Whether seven of eight seeds share a boot without faults. The default is true
+   * if the services load 400 files or more (docs/reference/snapshots.md).
    */
   readonly shareBoots?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */

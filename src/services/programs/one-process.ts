@@ -1,6 +1,6 @@
 /**
- * `atEnd` is the only code of a config that runs during a run. In a copy of the process or in a further job, whatever it does
- * to the config's variables would be lost. So those are used unasked only if its text shows that it does nothing of the kind.
+ * `atEnd` is the only code of a config that runs during a run. In a further job, whatever it does
+ * to the config's variables would be lost. So jobs are used unasked only if its text shows that it does nothing of the kind.
  */
 import type { System } from '../../engine/system.ts';
 

@@ -26,7 +26,6 @@ import { operationsForm } from '../scenarios/form.ts';
 import { withScenarios } from '../scenarios/system.ts';
 import { isServerPart } from '../servers/definition.ts';
 import { prepareServers, withGeneralFaults, withServers } from '../servers/prepare.ts';
-import { withSnapshots } from '../snapshots/snapshots.ts';
 import { SQLITE } from '../sqlite/options.ts';
 import { type Compile, databasesOf, withJourneyData } from '../sqlite/prepare.ts';
 import { withCallFaults } from './call-faults.ts';
@@ -38,7 +37,7 @@ import { givenFiles } from './files.ts';
 import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
-import { mayPayForSnapshots, sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
+import { sharesBoots, withBootSettings, withSharedBoots } from './shared-boots.ts';
 import { withSources } from './sources.ts';
 import { type Compiled, ProgramsSubject } from './subject.ts';
 
@@ -167,17 +166,14 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
   );
   const inCalls = (each: System) => withCallFaults(each, definition, first!.faults.calls.times, shown.baseline.fromUs);
   // Trying the episodes may load more files, and does not happen in every process.
-  const [isShared, isCopied] = [sharesBoots(definition, hosts), mayPayForSnapshots(definition, hosts)];
+  const isShared = sharesBoots(definition, hosts);
   const episodes = await episodesFor(faulty, definition, hosts);
   if (!isShared) return inCalls(withEpisodes(faulty, episodes));
   const ground = { ...shown, definition, hosts: [...servers, ...(outside?.hosts ?? [])] };
   // The hosts of outside APIs are listed among the auditors.
   const hasAuditors = Object.keys(definition.auditors ?? {}).length > (outside?.hosts.length ?? 0);
   const isAsync = first!.judging !== undefined;
-  const sharing = inCalls(withSharedBoots(faulty, general, ground, episodes, isAsync || hasAuditors));
-  // A copy of the process has no event loop, so it cannot wait for `atEnd`.
-  if (!isCopied || isAsync || mayChangeOuterState(definition.atEnd)) return sharing;
-  return withSnapshots(sharing, servers, definition.shareBoots === true);
+  return inCalls(withSharedBoots(faulty, general, ground, episodes, isAsync || hasAuditors));
 }
 
 /** `beforeRuns` gets the compiled programs before any has run. */
@@ -205,9 +201,8 @@ async function prepare(name: string, given: SystemDefinition, beforeRuns?: (part
   const placed = inOneProcess(whole, () => mayChangeOuterState(definition.atEnd));
   const kept = withColdReplays(placed, definition.keep ?? [], await Promise.all(images.values()));
   const byHost = new Map(partsOf(definition).map(([host], id) => [host, programs[id]!]));
-  const { ignore = [], isolate } = given.races ?? {};
-  const usual = isolate === undefined && mayPayForSnapshots(definition, parts.hosts) ? 'cold' : 'none';
-  const settings = { ignore, seconds: secondsOf(given), copying: { cases: isolate ? 'all' : usual, servers } } as const;
+  const { ignore = [], isolate = false } = given.races ?? {};
+  const settings = { ignore, isolate, seconds: secondsOf(given) };
   return withScenarios(journeys.length > 0 ? withTrials(kept, settings) : kept, given, {
     programs: byHost,
     servers,

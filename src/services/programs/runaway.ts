@@ -107,8 +107,6 @@ const ENTRY = Symbol.for('firedrill.watchedRun');
 class Watchdog {
   readonly online: Promise<unknown>;
   readonly pulse: Int32Array;
-  /** A copy of this process has no second thread, and its parent watches it instead. */
-  isInCopy = false;
   private readonly buffer = new SharedArrayBuffer(4 * WORDS + 2 * TEXT_BYTES);
   private readonly inspector = process.features.inspector ? process.getBuiltinModule('node:inspector') : undefined;
   /** Jest loads modules in a context of its own, whose globals the inspector does not see. */
@@ -134,7 +132,7 @@ class Watchdog {
   /** Returns what `run` returns, or what was stopped. Nothing is stopped while a debugger may be attached. */
   watch<Result>(seed: number, hosts: readonly string[], run: () => Result): { result: Result } | Runaway {
     const { pulse, buffer } = this;
-    if (this.isInCopy || this.inspector?.url() !== undefined) return { result: run() };
+    if (this.inspector?.url() !== undefined) return { result: run() };
     pulse[LABEL_BYTES] = Buffer.from(buffer, 4 * WORDS, TEXT_BYTES).write(JSON.stringify({ seed, hosts }));
     pulse[RESIDENT_MB] = process.memoryUsage.rss() / 2 ** 20;
     pulse[LIMIT_MS] = turnSeconds() * 1_000;
@@ -169,7 +167,7 @@ class Watchdog {
   }
 }
 
-export function turnSeconds(): number {
+function turnSeconds(): number {
   const text = process.env['FIREDRILL_TURN_SECONDS'] || TURN_SECONDS;
   if (Number(text) > 0 && Number(text) <= 1_000_000) return Number(text);
   throw new UserError(`FIREDRILL_TURN_SECONDS is ${text}`, 'give seconds above 0 and up to 1000000');

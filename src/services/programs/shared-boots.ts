@@ -1,4 +1,4 @@
-/** Which seeds of a large system share a boot, and how their faults are generated. `../snapshots` makes use of that. */
+/** Which seeds of a large system share a boot, and how their faults are generated. */
 import { OWN_BOOT } from '../../engine/shared-boot.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunPlan } from '../../plan/plan.ts';
@@ -15,11 +15,9 @@ import type { Compiled } from './subject.ts';
 
 /** Services that load fewer files than this boot so fast that every seed keeps its own boot and its last restart. */
 const FILES_MIN = 400;
-/** Below this, a boot costs less than a copy of the process does, with its page faults and its cold code. */
-const FILES_OF_SNAPSHOT_MIN = 1_500;
 /** One seed in so many has a boot of its own, in which faults may hit, and always ends with a restart. */
 const OWN_BOOT_EVERY = 8;
-/** Consecutive seeds share the same boot, so that one snapshot serves them. A long search takes the boots in turn. */
+/** Consecutive seeds share the same boot. A long search takes the boots in turn. */
 const SEEDS_OF_BOOT = 128;
 const BOOTS = 4;
 /** Under another seed a service may listen a little earlier, and the users of a journey must not begin within the boot. */
@@ -27,21 +25,12 @@ const MARGIN_US = 300 * MS;
 
 /** `hosts` are the programs of each host, after the first run. */
 export function sharesBoots(definition: SystemDefinition, hosts: readonly (readonly Compiled[])[]): boolean {
-  const { shareBoots, strikes = [], keep = [] } = definition;
-  const programs = programsOf(definition, hosts);
+  const { shareBoots, services, strikes = [], keep = [] } = definition;
+  const programs = hosts.slice(0, Object.keys(services).length).flat();
   // Strikes and upgrades have their times from the start of the run, and `keep` replays runs from there.
   if (strikes.length > 0 || keep.length > 0 || programs.some(({ upgrade }) => upgrade !== null)) return false;
-  return shareBoots ?? filesOf(programs) >= FILES_MIN;
+  return shareBoots ?? programs.reduce((sum, { image }) => sum + image.code.loadedCount, 0) >= FILES_MIN;
 }
-
-/** Whether a system that shares its boots may gain by snapshots. No result depends on this. */
-export function mayPayForSnapshots(definition: SystemDefinition, hosts: readonly (readonly Compiled[])[]): boolean {
-  return definition.shareBoots ?? filesOf(programsOf(definition, hosts)) >= FILES_OF_SNAPSHOT_MIN;
-}
-
-const programsOf = ({ services }: SystemDefinition, hosts: readonly (readonly Compiled[])[]) =>
-  hosts.slice(0, Object.keys(services).length).flat();
-const filesOf = (programs: readonly Compiled[]) => programs.reduce((sum, { image }) => sum + image.code.loadedCount, 0);
 
 /** The system with the settings that a plan with a shared boot has, so that its bundles replay whatever the definition says. */
 export function withBootSettings(system: System): System {

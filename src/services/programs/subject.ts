@@ -199,15 +199,11 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       this.fallbacks.failed(error);
       throw error;
     } finally {
-      this.haltPrograms();
+      for (const kernel of this.kernels) kernel?.halt(false);
       // An async `atEnd` may still query the servers.
       if (this.judging === undefined) this.realServers.endRun();
       else this.judging = this.judging.finally(() => this.realServers.endRun());
     }
-  }
-
-  haltPrograms(): void {
-    for (const kernel of this.kernels) kernel?.halt(false);
   }
 
   /** Hands a run of a journey to the search for races, before it starts. */

@@ -7,7 +7,6 @@ import { MS } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { JourneyRun } from '../journeys/run.ts';
 import type { RunningServers } from '../servers/run.ts';
-import { type Copying, TrialCopies } from './copies.ts';
 
 /** A service that listens may still be connecting to its stores, and a worker never listens. */
 const WARM_UP_MS = 1_000;
@@ -35,8 +34,6 @@ export class RunEnded extends Error {}
 /** One running system, driven by synchronous code. */
 export class Bench {
   readonly run: Steerable;
-  /** Present in a run whose trials take place in copies of the process. */
-  readonly copies: TrialCopies | undefined;
   /** Gets each stop of a session. */
   onStop: ((stop: Stop) => void) | null = null;
   /** Hears that an outside API has done a request. It returns true to lose the answer. */
@@ -45,9 +42,8 @@ export class Bench {
   private readonly ports = new Map<number, readonly number[]>();
 
   /** It must be made before the run starts. */
-  constructor(run: Steerable, copying?: Copying) {
+  constructor(run: Steerable) {
     this.run = run;
-    this.copies = copying && new TrialCopies(run.engine, copying);
     run.servers.steer = (stop) => (this.onStop === null ? stop.go() : this.onStop(stop));
     for (const api of run.outside) api.losesAnswer = (call) => this.onCall?.(call) ?? false;
   }
@@ -86,7 +82,6 @@ export class Bench {
     const { engine } = this.run;
     const { world } = engine;
     const untilUs = world.nowUs + Math.ceil(ms * MS);
-    this.copies?.goOn();
     while (isOver?.() !== true) {
       if (world.nowUs >= untilUs) return false;
       const nextUs = isOver === undefined ? -1 : world.queue.peekUs();

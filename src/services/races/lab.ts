@@ -215,14 +215,6 @@ export class Lab {
   }
 
   trial<Result extends Observed>(state: State, how: How, action: (trying: Trying) => Result): Result {
-    // A request of the journey itself must take place here, because it leads to the next state.
-    const copies = state === this.current && !how.keepsKeys ? this.bench.copies : undefined;
-    const copied = copies?.run(state.saved.contents, () => this.trialHere(state, { ...how, isCold: false }, action));
-    if (copied !== undefined) this.trials++;
-    return copied ?? this.trialHere(state, how, action);
-  }
-
-  private trialHere<Result extends Observed>(state: State, how: How, action: (trying: Trying) => Result): Result {
     const { bench } = this;
     if (how.isCold) bench.restart();
     else bench.awaitServices();
@@ -236,7 +228,7 @@ export class Lab {
     const result = action(this.begin(state, how));
     // A rate limiter in memory has counted the earlier trials, or they have used up a pool that leaks its connections.
     const isWornOut = result.statuses.includes(429) || this.timeouts > timeouts;
-    return isWornOut && !how.isCold && !isUntouched ? this.trialHere(state, { ...how, isCold: true }, action) : result;
+    return isWornOut && !how.isCold && !isUntouched ? this.trial(state, { ...how, isCold: true }, action) : result;
   }
 
   /** One request after the other. */

@@ -13,13 +13,12 @@ import type { RaceSearch } from '../results.ts';
 import { runOn } from '../run/system.ts';
 import { Bench, RunEnded } from './bench.ts';
 import { type Case, casesOf } from './cases.ts';
-import { CopyFailed, type Copying, getsCopies } from './copies.ts';
 import { Lab } from './lab.ts';
 import { Idle, learnJourney } from './learn.ts';
 import { Lessons } from './lessons.ts';
 import { Suspects } from './suspects.ts';
 import { patternOf, raceSettingsOf } from './system.ts';
-import { tryCase } from './trials.ts';
+import { tryCase, withRestarts } from './trials.ts';
 import { requestsText } from './words.ts';
 
 /** Logs and dead rows pile up in a shared system, so a new one is started after so many trials. */
@@ -100,7 +99,6 @@ class JourneySearch {
   private cases: readonly Case[] | undefined;
   private done = 0;
   private missed = 0;
-  private hasCopyFailed = false;
 
   constructor(system: System, journey: Journey, suspects: Suspects, options: SearchOptions) {
     this.system = system;
@@ -136,13 +134,6 @@ class JourneySearch {
     return (this.cases === undefined || this.done < this.cases.length) && !this.options.isOver();
   }
 
-  /** Defined if the next case needs a run of its own, for trials in copies. */
-  private get copying(): Copying | undefined {
-    const { copying } = raceSettingsOf(this.system);
-    const isCold = this.cases?.[this.done]?.steps.some((step) => step.isCold);
-    return isCold !== undefined && !this.hasCopyFailed && getsCopies(copying, isCold) ? copying : undefined;
-  }
-
   private skip(problem: string): void {
     const current = this.cases?.[this.done++];
     this.leftOut.push(`${current === undefined ? `all of ${this.journey.file}` : nameOf(current)}, because ${problem}`);
@@ -154,7 +145,7 @@ class JourneySearch {
     let problem = '';
     const build: System['build'] = (engine, options) => {
       const subject = this.system.build(engine, options) as ProgramsSubject;
-      const bench = new Bench(subject.steered(), this.copying);
+      const bench = new Bench(subject.steered());
       subject.drive = () => {
         // The run stays open between two cases, so that progress is shown and Ctrl-C is heard.
         subject.judging = this.drive(subject, bench).then((ending) => void (problem = ending));
@@ -179,19 +170,14 @@ class JourneySearch {
       if (typeof lab === 'string') return lab;
       const patience = suspects.all.some(({ site }) => site !== undefined) ? TRIALS_BEFORE_CONFIRMING : 0;
       for (let trialsMax = TRIALS_PER_RUN; this.goesOn && lab.trials < trialsMax; ) {
-        if (bench.copies === undefined && this.copying !== undefined) break;
         await this.tryNext(lab);
-        if (bench.copies !== undefined) break;
         if (suspects.all.some(({ waiting }) => waiting.length > 0))
           trialsMax = Math.min(trialsMax, lab.trials + patience);
       }
       return '';
     } catch (error) {
-      if (!(error instanceof CopyFailed)) throw subject.evidence.mistake ?? error;
-      this.hasCopyFailed = true;
-      return '';
+      throw subject.evidence.mistake ?? error;
     } finally {
-      bench.copies?.end();
       subject.judging = undefined;
       subject.guarded(() => {});
     }
@@ -217,7 +203,7 @@ class JourneySearch {
     const { suspects, options, tried } = this;
     const next = this.cases![this.done]!;
     let isCut = false;
-    const trials = tryCase(lab, next, {
+    const trials = tryCase(lab, raceSettingsOf(this.system).isolate ? withRestarts(lab, next) : next, {
       isKnown: (attempt, verdict) => suspects.isKnown(attempt, verdict),
       onVerdict: (attempt, verdict, quick) => suspects.onVerdict(attempt, verdict, quick),
       onMiss: () => void this.missed++,

@@ -8,7 +8,6 @@ import { giveExplanation } from '../../report/explain/given.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
 import { Bench, RunEnded } from './bench.ts';
 import { runTrial } from './confirm.ts';
-import type { Copying } from './copies.ts';
 import { explanationOf } from './explain.ts';
 import { isSerious } from './grades.ts';
 import { HALF_DONE, harmOf, isRace, RACE, siteOf } from './words.ts';
@@ -22,7 +21,7 @@ interface RaceSettings {
   readonly ignore: readonly string[];
   /** By service, the host of its second instance. */
   readonly seconds: ReadonlyMap<string, string>;
-  readonly copying: Copying;
+  readonly isolate: boolean;
 }
 
 /** A property of the system, so that it survives when the system is wrapped. */

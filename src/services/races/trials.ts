@@ -40,6 +40,22 @@ export function tryCase(lab: Lab, each: Case, listener: Listener): Trials {
   return each.requests.length === 1 ? tryInterruptions(lab, each, listener) : tryPair(lab, each, listener);
 }
 
+/** The case with a restart before each trial, unless its requests need what the services remember, such as a login. */
+export function withRestarts(lab: Lab, each: Case): Case {
+  const survivesRestart = (before: readonly Move[]): boolean => {
+    const state = lab.stateAfter(before);
+    const sent = lab.prepare(state, each.requests);
+    if (sent === undefined) return true;
+    const [warm, cold] = [false, true].map((isCold) => lab.serial(state, sent, { isCold }).statuses);
+    lab.forgetStates();
+    return warm!.every((status, at) => !isOk(status) || isOk(cold![at]));
+  };
+  // The restarts of the previous case have emptied the memory on which the saved states rely.
+  lab.forgetStates();
+  if (!each.befores.every(survivesRestart)) return each;
+  return { ...each, steps: each.steps.map((step) => ({ ...step, isCold: true })) };
+}
+
 const haveSameHeaders = ([one, other]: readonly Sending[]): boolean =>
   `${one!.request.headers}` === `${other!.request.headers}`;
 const isSame = (sent: readonly Sending[]): boolean =>

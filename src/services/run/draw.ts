@@ -160,7 +160,7 @@ function onClient(fault: FaultPlan): FaultPlan {
 }
 
 /** The plan with its drawn, timed faults moved into the first half of the work that a run of it has shown. */
-export function hastened(plan: RunPlan, { fromUs, untilUs }: Pick<Baseline, 'fromUs' | 'untilUs'>): RunPlan {
+export function hastened(plan: RunPlan, { fromUs, untilUs }: Baseline): RunPlan {
   const spanUs = Math.max(1, Math.floor((untilUs - fromUs) / 2));
   const faults = plan.faults.map((fault) => {
     const { trigger } = fault;

@@ -39,7 +39,7 @@ import { Tally } from './tally.ts';
 /** For so long, and while it shrinks, no timer gets a turn: a runner's timeout would take the place of the story. */
 const UNBROKEN_MS = 30_000;
 const PROGRESS_MS = 10_000;
-/** The first seeds are slow, because V8 has compiled little and no snapshot exists yet. */
+/** The first seeds are slow, because V8 has compiled little yet. */
 const PACE_SEEDS = 4;
 
 const pathOf = (place: string | URL): string => (typeof place === 'string' ? place : fileURLToPath(place));

@@ -14,7 +14,7 @@ import { UnsupportedUses } from '../programs/unsupported-uses.ts';
 import { type FoundFailure, NotRepeatable } from '../results.ts';
 import { type Origin, SavedFailure } from './again.ts';
 import { headline } from './seeds.ts';
-import { outcomeOn, runOn } from './system.ts';
+import { runOn } from './system.ts';
 
 const PROGRESS_MS = 5_000;
 
@@ -107,13 +107,13 @@ async function shrunkOf(
   const onRun = async ({ plan, counts }: Attempt, runs: number): Promise<void> => {
     if (performance.now() - shownMs < PROGRESS_MS) return;
     // A process that is killed cannot save anything, so a long search saves its best plan on the way.
-    if (counts.faults < savedFaults) saved.write((await outcomeOn(system, plan, { recording: false })).result);
+    if (counts.faults < savedFaults) saved.write((await runOn(system, plan, { recording: false })).result);
     savedFaults = counts.faults;
     shownMs = performance.now();
     const time = `${Math.round((shownMs - beganMs) / 1_000)} of at most ${Math.round(shrinkMs / 1_000)} s`;
     watcher.progress(`shrinking: ${countText(counts.faults, 'fault')} left after ${countText(runs, 'run')}, ${time}`);
   };
-  return shrink(result.plan, (smaller, how) => outcomeOn(system, smaller, how), {
+  return shrink(result.plan, (smaller, how) => runOn(system, smaller, how), {
     runsMax: shrinkRuns,
     wallMs: shrinkMs,
     nowMs: () => performance.now(),

@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism, freemem } from 'node:os';
 import { extname } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { snapshotFlags, workerFlags } from '../../campaign/worker-flags.ts';
+import { workerFlags } from '../../campaign/worker-flags.ts';
 import type { System } from '../../engine/system.ts';
 import type { RunResult } from '../../plan/result.ts';
 import { isStemSeed } from './branches.ts';
@@ -118,7 +118,7 @@ export class Jobs {
   }
 
   private startOne(config: string): Promise<void> {
-    const execArgv = [...workerFlags(), ...snapshotFlags(), ...process.execArgv];
+    const execArgv = [...workerFlags(), ...process.execArgv];
     const stdio = ['ignore', 'ignore', 'ignore', 'ipc'] as const;
     const child = fork(ENTRY, [config, this.system.id], { execArgv, stdio: [...stdio], serialization: 'advanced' });
     const job: Job = { child, seeds: new Set(), isReady: false };

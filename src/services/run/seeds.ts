@@ -12,7 +12,7 @@ import { branchOf, isStemSeed, stemSeedOf } from './branches.ts';
 import { SEED } from './budget.ts';
 import { hastened } from './draw.ts';
 import { checkForm } from './form.ts';
-import { outcomeOn, runOn, type WorkedOutcome } from './system.ts';
+import { runOn } from './system.ts';
 
 export function systemOf(defined: DefinedSystem): Promise<System> {
   const system = prepared(defined);
@@ -38,31 +38,22 @@ async function planOf(system: System, seed: number): Promise<RunPlan> {
 }
 
 /** Clients that draw their own pauses may be done before the first fault. Then the seed runs again, with earlier ones. */
-async function seedBy<Run extends WorkedOutcome>(system: System, seed: number, runOf: (plan: RunPlan) => Promise<Run>) {
-  const attempt = (plan: RunPlan): Promise<Run> =>
+export async function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
+  const attempt = (plan: RunPlan): ReturnType<typeof runOn> =>
     orFallingBack(
-      () => runOf(plan),
-      (reason) => runOf(planWithout(plan, reason)),
+      () => runOn(system, plan, { recording }),
+      (reason) => runOn(system, planWithout(plan, reason), { recording }),
       ({ result }) => result.verdict !== 'failed',
     );
   let run = await attempt(await planOf(system, seed));
   const { reason, plan } = run.result;
-  if (reason === 'vacuous') run = await attempt(hastened(plan, run.worked));
+  if (reason === 'vacuous') run = await attempt(hastened(plan, run.subject.baseline));
   if (isStemSeed(seed)) stems.set(system, run.result);
   return run;
 }
 
-/** The run of a seed from its start, with its subject. */
-export function runSeed(system: System, seed: number, recording: boolean): ReturnType<typeof runOn> {
-  return seedBy(system, seed, async (plan) => {
-    const run = await runOn(system, plan, { recording });
-    return { ...run, worked: run.subject.baseline };
-  });
-}
-
-/** The same result as that of {@link runSeed}, from a snapshot where there is one. */
 export async function resultOfSeed(system: System, seed: number): Promise<RunResult> {
-  return (await seedBy(system, seed, (plan) => outcomeOn(system, plan, { recording: false }))).result;
+  return (await runSeed(system, seed, false)).result;
 }
 
 export async function replaySeed(defined: DefinedSystem, seed: number): Promise<Replayed> {

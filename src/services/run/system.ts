@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { blankPlan, LIMITS_DEFAULT } from '../../engine/blank-plan.ts';
 import type { Engine } from '../../engine/engine.ts';
-import { type RunOptions, type RunOutcome, runSystem } from '../../engine/run.ts';
+import { type RunOptions, runSystem } from '../../engine/run.ts';
 import type { BuildOptions, System } from '../../engine/system.ts';
 import { isBuiltIn, lend } from '../../engine/systems/known.ts';
-import { byShortcut, runToEnd } from '../../engine/systems/run-to-end.ts';
+import { runToEnd } from '../../engine/systems/run-to-end.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
@@ -35,21 +35,6 @@ export async function runOn(system: System, plan: RunPlan, options: RunOptions) 
     ...(await runToEnd(system.id, () => runSystem({ ...system, build }, plan, options))),
     subject: subject as UserSubject,
   };
-}
-
-/** The outcome of a run, and the time in which its clients were at work. */
-export interface WorkedOutcome extends RunOutcome {
-  readonly worked: Pick<Baseline, 'fromUs' | 'untilUs'>;
-}
-
-/** As {@link runOn} for a caller that needs no subject, so that a snapshot can take the place of the boot. */
-export async function outcomeOn(system: System, plan: RunPlan, options: RunOptions): Promise<WorkedOutcome> {
-  let subject: UserSubject | undefined;
-  const build: System['build'] = (engine, how) => (subject = system.build(engine, how) as UserSubject);
-  lend(system);
-  const run = () => runSystem({ ...system, build }, plan, options);
-  const outcome = await runToEnd(system.id, run, () => byShortcut(system, plan, options));
-  return subject === undefined ? (outcome as WorkedOutcome) : { ...outcome, worked: subject.baseline };
 }
 
 /** A user's definition on the contract of a system. It runs once without faults, to learn where to draw them. */

@@ -1,4 +1,3 @@
-import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, explore, type RunFailure, replay, type SystemDefinition } from '../../../src/library/node.ts';
@@ -41,21 +40,5 @@ describe.each(['better-sqlite3', 'node:sqlite', 'sqlite3', 'libsql'])('a wallet 
     const hashes = new Map<number, string>();
     for (const seed of seeds) hashes.set(seed, (await replay(system, seed)).hash);
     for (const seed of seeds.toReversed()) expect((await replay(system, seed)).hash).toBe(hashes.get(seed));
-  });
-});
-
-describe.runIf(
-  process.platform === 'linux' && spawnSync(process.env['FIREDRILL_CC'] || 'cc', ['--version']).status === 0,
-)('a copy of a snapshot', () => {
-  it.each(['better-sqlite3', 'sqlite3'])('has the result of a run from the start, with %s', (DRIVER) => {
-    const script = join(import.meta.dirname, '../../../scripts/measure/snapshots.mjs');
-    const args = ['--single-threaded', script, fixture('firedrill.config.ts'), '--sources', '--seeds', '16..27'];
-    const printed = execFileSync(process.execPath, args, { env: { ...process.env, DRIVER }, encoding: 'utf8' });
-    expect(JSON.parse(printed)).toEqual({
-      seeds: 12,
-      differing: [],
-      failures: {},
-      copies: { finished: expect.toSatisfy((count) => count >= 8), failed: 0 },
-    });
   });
 });
