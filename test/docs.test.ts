@@ -4,10 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { guides } from '../scripts/check/guides.mjs';
 import { REFERENCES, withGenerated } from '../scripts/generate/references.mjs';
 import { type CommandLine, readCommandLine } from '../src/cli/command-line.ts';
-import { OWN_FAULTS } from '../src/cluster/kimberlite/subject/fault-kinds.ts';
-import type { FaultKind } from '../src/faults/kind.ts';
-import { FAULT_KINDS } from '../src/faults/kind-table.ts';
-import { faultKindIndex } from '../src/faults/kinds.ts';
 import { diagnosticText } from '../src/plan/input/diagnostics.ts';
 import { toPlan } from '../src/scenarios/format/expand.ts';
 import { readScenario } from '../src/scenarios/format/read.ts';
@@ -18,10 +14,21 @@ import { LAYERS } from './tidy/layers.ts';
 import { filesUnder, ROOT } from './tidy/source.ts';
 
 const FRONT = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'];
-const PAGES = [...FRONT, 'examples/counter/README.md', ...filesUnder('docs').filter((path) => path.endsWith('.md'))];
+const PAGES = [
+  ...FRONT,
+  'examples/counter/README.md',
+  ...['docs', 'scenarios'].flatMap(filesUnder).filter((path) => path.endsWith('.md')),
+];
 const FOLDER_PAGES = ['examples/orders/README.md', 'scripts/hunt/README.md', 'reports/README.md', 'scripts/README.md'];
-/** `init` and the reports have written these paths into users' files. Each page only points to another. */
-const POINTERS = ['docs/checks.md', 'docs/fidelity.md', 'docs/policy.md'];
+/** Users' files, reports and links name these paths. Each page only points to another. */
+const POINTERS = [
+  'docs/checks.md',
+  'docs/fidelity.md',
+  'docs/policy.md',
+  'docs/guides/races.md',
+  'docs/guides/your-project.md',
+  'docs/reference/snapshots.md',
+];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 
@@ -148,29 +155,6 @@ describe('docs/reference/scenarios.md', () => {
     expect(
       keysOf(scenarioJsonSchema()).filter((key) => !page.includes(`\`${key}\``) && !page.includes(`${key}:`)),
     ).toEqual([]);
-  });
-
-  it('has a row for every kind of fault, as the table of kinds says', () => {
-    const rows = [...page.matchAll(/^\| `([a-z]+\.[a-z-]+)` \| ([ABC]) \| (\w+) \| (\w+) \|([^|]*)\|$/gm)];
-    const written = rows.map(([, kind, faultClass, lasts, targets, params = '']) => ({
-      kind,
-      faultClass,
-      lasts,
-      targets,
-      params: [...params.matchAll(/`(\w+)`/g)].map(([, name]) => name),
-    }));
-    const kinds: readonly FaultKind[] = [...FAULT_KINDS, ...OWN_FAULTS].sort(
-      (a, b) => faultKindIndex(a.kind) - faultKindIndex(b.kind),
-    );
-    expect(written).toEqual(
-      kinds.map(({ kind, faultClass, lasts, targets, params }) => ({
-        kind,
-        faultClass,
-        lasts,
-        targets,
-        params: params.map(({ name }) => name),
-      })),
-    );
   });
 });
 

@@ -25,25 +25,30 @@ function table(heads, rows) {
   return [line(heads), `|${'---|'.repeat(heads.length)}`, ...rows.map(line)].join('\n');
 }
 
-function command({ name, usage, summary, positionals, options, examples, notes }) {
-  const optionRow = ({ name, flag, text, choices }) => [
-    code(`--${name}${flag ? '' : ` ${choices?.join('|') ?? 'VALUE'}`}`),
-    plain(text),
-  ];
-  const rows = [...positionals.map(([name, text]) => [code(name), plain(text)]), ...options.map(optionRow)];
-  const shown = examples.flatMap(([line, text]) => [`# ${text}`, line.replace(/^(\$0|firedrill)\b/, 'npx firedrill')]);
+const optionRow = ({ name, flag, text, choices }) => [
+  code(`--${name}${flag ? '' : ` ${choices?.join('|') ?? 'VALUE'}`}`),
+  plain(text),
+];
+
+/** Options that many commands have with the same meaning are described once. */
+const isCommon = ({ name, text }) =>
+  COMMANDS.filter(({ options }) => options.some((each) => each.name === name && each.text === text)).length >= 10;
+
+function command({ name, usage, summary, positionals, options, notes }) {
+  const own = options.filter((option) => !isCommon(option));
+  const common = options.filter(isCommon).map((option) => `[--${option.name}]`);
+  const rows = [...positionals.map(([name, text]) => [code(name), plain(text)]), ...own.map(optionRow)];
   return [
     `## ${name}`,
-    `${code(`firedrill ${usage}`)}: ${plain(summary)}.`,
-    ['```text', ...shown, '```'].join('\n'),
+    `${code(['firedrill', usage, ...common].join(' '))}: ${plain(summary)}.`,
     table(['argument', 'meaning'], rows),
     ...(notes === '' ? [] : [plain(notes)]),
   ];
 }
 
 function commands() {
-  const overview = COMMANDS.map(({ name, summary }) => [`[${code(name)}](#${name})`, sentence(summary)]);
-  return [table(['command', 'purpose'], overview), ...COMMANDS.flatMap(command)];
+  const common = new Map(COMMANDS.flatMap(({ options }) => options.filter(isCommon).map(optionRow)));
+  return [table(['common option', 'meaning'], [...common]), ...COMMANDS.flatMap(command)];
 }
 
 function faults() {
@@ -57,14 +62,15 @@ function faults() {
     ['Outside APIs', OUTSIDE_FAULTS],
     ...allSystems().map(({ id, faults = [] }) => [`The system ${id}`, faults]),
   ];
-  const row = ({ kind, words, params = [] }) => [
-    code(kind),
-    sentence(words),
-    params.map(({ name }) => code(name)).join(', '),
-  ];
-  return groups.flatMap(([title, kinds]) =>
-    kinds.length === 0 ? [] : [`## ${title}`, table(['fault', 'what happens', 'parameters'], kinds.map(row))],
-  );
+  const item = ({ kind, words, params = [], faultClass, lasts, targets }, hasTraits) => {
+    const traits = hasTraits ? ` (${faultClass}, ${lasts}, ${targets})` : '';
+    const names = params.length === 0 ? '' : ` Parameters: ${params.map(({ name }) => code(name)).join(', ')}.`;
+    return `- ${code(kind)}${traits}: ${sentence(words)}${names}`;
+  };
+  return groups.flatMap(([title, kinds]) => {
+    const hasTraits = kinds === FAULT_KINDS || title === 'The system kimberlite';
+    return kinds.length === 0 ? [] : [`## ${title}`, kinds.map((kind) => item(kind, hasTraits)).join('\n')];
+  });
 }
 
 function properties() {

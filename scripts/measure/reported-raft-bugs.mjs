@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** By report: file of the protocol, text in its build, and what takes its place. docs/models/raftkv.md says what each does. */
+/** By report: file of the protocol, text in its build, and what takes its place. A key names the report on GitHub. */
 const BUGS = {
   'hashicorp/raft#697': [
     ['follower', 'state.log = new', 'const keeps = state.log.lastIndex >= snapshot.index; if (!keeps) $&'],

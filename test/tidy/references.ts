@@ -8,8 +8,8 @@ import { filesUnder, ROOT } from './source.ts';
  */
 export const REFERENCES = [
   { cites: /\bR[1-9]\d?[a-z]?\b/g, page: 'docs/internals/rules.md' },
-  { cites: /\bAMB-[A-Z0-9]+(?:-[A-Z0-9]+)*/g, page: 'docs/findings/<system>-ambiguities.md' },
-  { cites: /(?<![\w-])AN-[A-Z]+(?:-[A-Z]+)*/g, page: 'docs/findings/<system>-ambiguities.md' },
+  { cites: /\bAMB-[A-Z0-9]+(?:-[A-Z0-9]+)*/g, page: 'scenarios/<system>/ambiguities.md' },
+  { cites: /(?<![\w-])AN-[A-Z]+(?:-[A-Z]+)*/g, page: 'scenarios/<system>/ambiguities.md' },
 ] as const;
 
 const CITING = ['src', 'test', 'docs', 'scenarios', 'scripts', 'examples'];

@@ -161,7 +161,7 @@ class Exploration {
     if (!hasJourneys && only === 'races')
       throw new UserError(
         `the search for races needs a journey, and ${system.id} has none`,
-        'list an .http file under `journeys`, as docs/guides/races.md shows',
+        'list an .http file under `journeys`, as docs/reference/journeys.md shows',
       );
     if (!hasJourneys || this.mustStop) return;
     const timeMs = this.budget.timeMs * (only === 'races' ? 1 : RACES_SHARE);
