@@ -28,6 +28,7 @@ const POINTERS = [
   'docs/guides/races.md',
   'docs/guides/your-project.md',
   'docs/reference/snapshots.md',
+  ...filesUnder('docs/models'),
 ];
 
 const pageText = (path: string): string => readFileSync(join(ROOT, path), 'utf8');

@@ -2,7 +2,7 @@ import { Guards } from '../../engine/guards.ts';
 import type { PlantedBug } from '../../engine/planted-bug.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 
-/** What the checked-in product and its charts lack: all are off in the profile `as_built`. docs/models/aitbc.md explains each. */
+/** What the checked-in product and its charts lack: all are off in the profile `as_built`. scenarios/aitbc/README.md explains each. */
 const PRODUCT_GUARDS = [
   'idempotency-key',
   'claim-lock',

@@ -13,7 +13,7 @@ import { GUARDS, MUTANTS } from './rules.ts';
 import { planMistakes, SETTINGS } from './settings.ts';
 import { PlatformSubject } from './subject.ts';
 
-/** A compute marketplace with a chain, on Kubernetes or systemd: docs/models/aitbc.md. */
+/** A compute marketplace with a chain, on Kubernetes or systemd: scenarios/aitbc/README.md. */
 export const AITBC: System = {
   id: 'aitbc',
   about: 'a blockchain marketplace',

@@ -1,6 +1,6 @@
 import type { PlantedBug } from '../../engine/planted-bug.ts';
 
-/** Corrections that the deployed pipeline lacks, all of them (R18). docs/models/offload.md says what each does. */
+/** Corrections that the deployed pipeline lacks, all of them (R18). scenarios/offload/README.md says what each does. */
 export const GUARDS = ['cold-cursor', 'table-lock', 'one-scheduler', 'checked-update', 'bounded-window'] as const;
 
 const bug = <Rule extends string>(

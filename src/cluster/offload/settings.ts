@@ -18,7 +18,7 @@ const RANGES = [
   ['cycleUsMax', 1, DAY],
 ] as const;
 
-/** docs/models/offload.md says what each means. */
+/** scenarios/offload/README.md says what each means. */
 export type Settings = {
   readonly scheduler: 'systemd' | 'prefect';
   readonly schema: 'deployed' | 'history';

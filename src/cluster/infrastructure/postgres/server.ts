@@ -32,7 +32,7 @@ export interface Occupants {
   readonly ageUs?: Us;
 }
 
-/** A PostgreSQL server with one database, as primary or standby: docs/models/services.md. */
+/** A PostgreSQL server with one database, as primary or standby: scenarios/services.md. */
 export class Postgres extends Service {
   readonly instance: Instance;
   readonly receiver: Receiver;

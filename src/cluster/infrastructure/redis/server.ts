@@ -23,7 +23,7 @@ export interface BulkKey {
   readonly ttlUs?: Us;
 }
 
-/** A Redis server with one database: docs/models/services.md. */
+/** A Redis server with one database: scenarios/services.md. */
 export class Redis extends Service implements Administered {
   readonly options: RedisOptions;
   readonly keyspace: Keyspace;

@@ -14,7 +14,7 @@ export interface AsBuilt {
 }
 
 /**
- * The profile `as_built`: every difference of docs/models/kimberlite.md that is marked "as read" and that the model has a decision
+ * The profile `as_built`: every difference of scenarios/kimberlite/README.md that is marked "as read" and that the model has a decision
  * for. Timers that nothing fires there are not copied (catalogue, AN-TIMERS and AN-HEARTBEAT-TIMER say so), and what the
  * anchor lacks altogether, such as the operators' commands, is ours in both profiles.
  */
