@@ -29,7 +29,7 @@ export const trial = z.strictObject({
   at: z.strictObject({ shape: z.string(), earlier: count }),
   /** With `hold-inside`, at which point inside that statement, from 1. */
   point: z.int().min(1).exactOptional(),
-  /** What the search had learnt about the system (src/services/races/lessons.ts). */
+  /** What the search had learnt about the system (src/services/races/profile.ts). */
   lessons: z.strictObject({
     patientMs: milliseconds,
     recoveryMs: milliseconds,

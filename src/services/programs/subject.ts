@@ -17,7 +17,7 @@ import { MS, type Us } from '../../sim/time.ts';
 import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
 import { JourneyRun, type KnownJourney } from '../journeys/run.ts';
-import type { Steerable } from '../races/bench.ts';
+import type { Steerable } from '../races/driver.ts';
 import { needsCodePoints } from '../run/branches.ts';
 import type { Baseline } from '../run/draw.ts';
 import { UserSubject } from '../run/subject.ts';

@@ -2,9 +2,9 @@
 import type { TrialPlan } from '../../plan/plan.ts';
 import type { Access, SteeredStatement, Stop } from '../../servers/data.ts';
 import type { OutsideRequest } from '../../servers/outside/protocol.ts';
-import type { Bench } from './bench.ts';
+import type { RunDriver } from './driver.ts';
 import { changesNothing, shapeOfCall } from './effects.ts';
-import type { Lessons } from './lessons.ts';
+import type { SystemProfile } from './profile.ts';
 
 export type Place = TrialPlan['at'];
 
@@ -54,25 +54,25 @@ interface Handlers {
 /** Takes down the acts of one stretch of time. Places count from its beginning. */
 export class Watch {
   readonly acts: Act[] = [];
-  private readonly bench: Bench;
-  private readonly lessons: Lessons;
+  private readonly driver: RunDriver;
+  private readonly profile: SystemProfile;
   private readonly counts = new Map<string, number>();
   private readonly byStatement = new Map<SteeredStatement, Act>();
   /** Sessions whose open transaction has an act, so that its end is one too. */
   private readonly atWork = new Set<object>();
 
-  constructor(bench: Bench, lessons: Lessons, handlers: Handlers = {}) {
-    this.bench = bench;
-    this.lessons = lessons;
-    bench.onStop = (stop) => {
+  constructor(driver: RunDriver, profile: SystemProfile, handlers: Handlers = {}) {
+    this.driver = driver;
+    this.profile = profile;
+    driver.onStop = (stop) => {
       const { when, statement } = stop;
       if (when === 'before' && this.isAct(statement)) this.byStatement.set(statement, this.add(statement, undefined));
       const act = this.byStatement.get(statement);
       if (act === undefined || handlers.stop === undefined) stop.go();
       else handlers.stop(act, stop);
     };
-    bench.onCall = (call) => {
-      if (changesNothing(call) || lessons.isBackground(shapeOfCall(call))) return false;
+    driver.onCall = (call) => {
+      if (changesNothing(call) || profile.isBackground(shapeOfCall(call))) return false;
       const act = this.add(asStatement(call), call);
       return handlers.call?.(act) ?? false;
     };
@@ -85,19 +85,19 @@ export class Watch {
   }
 
   end(): readonly Act[] {
-    this.bench.onStop = null;
-    this.bench.onCall = null;
+    this.driver.onStop = null;
+    this.driver.onCall = null;
     return this.acts;
   }
 
   private get now(): Pick<Act, 'atUs' | 'event'> {
-    const { nowUs, trace } = this.bench.run.engine.world;
+    const { nowUs, trace } = this.driver.run.engine.world;
     return { atUs: nowUs, event: trace.records.at(-1)?.index ?? 0 };
   }
 
   private isAct({ session, kind, shape, isInTransaction }: SteeredStatement): boolean {
     if (!isInTransaction) this.atWork.delete(session);
-    const counts = kind === 'end' ? this.atWork.has(session) : kind === 'work' && !this.lessons.isBackground(shape);
+    const counts = kind === 'end' ? this.atWork.has(session) : kind === 'work' && !this.profile.isBackground(shape);
     if (counts) this.atWork.add(session);
     return counts;
   }
@@ -107,7 +107,7 @@ export class Watch {
     const shape =
       whole.length <= SHAPE_LENGTH_MAX
         ? whole
-        : `${whole.slice(0, SHAPE_LENGTH_MAX - 12)}... ${this.lessons.digestOf(whole)}`;
+        : `${whole.slice(0, SHAPE_LENGTH_MAX - 12)}... ${this.profile.digestOf(whole)}`;
     const earlier = this.counts.get(shape) ?? 0;
     this.counts.set(shape, earlier + 1);
     const act = { statement, call, place: { shape, earlier }, ...this.now, who: -1, isLate: false };

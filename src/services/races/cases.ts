@@ -1,7 +1,7 @@
 /** What the search tries, in the order in which it does. */
 import { commitsToHold, conflictOf, pointsToHold } from './conflicts.ts';
-import type { Move } from './lab.ts';
 import type { KnownStep } from './learn.ts';
+import type { Move } from './runner.ts';
 
 /** Two requests at once, or one that is interrupted. */
 export interface Case {

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { type Contents, EXPIRES, type Table } from '../../servers/data.ts';
 import { type Change, type Effects, parsed } from './effects.ts';
-import type { Lessons } from './lessons.ts';
+import type { SystemProfile } from './profile.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 /** Fresh keys begin here (`SavedData.restore`), so a smaller number may equal another value by chance. */
@@ -88,7 +88,7 @@ function isIn(contents: Contents, value: unknown): boolean {
 }
 
 /** Two runs of the same requests in the same order show which columns are generated. `one` must have had fresh keys. */
-export function learnColumns(lessons: Lessons, one: Effects, twin: Effects): void {
+export function learnColumns(profile: SystemProfile, one: Effects, twin: Effects): void {
   const columnsOf = ({ changes }: Effects): Map<string, { value: unknown }[]> =>
     Map.groupBy(
       changes.flatMap((change) =>
@@ -105,7 +105,7 @@ export function learnColumns(lessons: Lessons, one: Effects, twin: Effects): voi
     const areNew = own.every(
       ({ value }) => isDistinct(value) && (timeOf(value, one.fromMs) !== undefined || !isIn(one.before, value)),
     );
-    (areNew ? lessons.generated : lessons.arbitrary).add(column);
+    (areNew ? profile.generated : profile.arbitrary).add(column);
   }
 }
 
@@ -119,17 +119,17 @@ export function lineOf({ table, sign, id, cells }: Entry, names?: ReadonlyMap<st
   return `${sign} ${table} ${id} ${cells.map(({ path, text, link }) => `${path}=${names?.get(link ?? '') ?? text}`).join(' ')}`;
 }
 
-function entryOf(change: Change, effects: Effects, lessons: Lessons, hides: Hides): Entry[] {
+function entryOf(change: Change, effects: Effects, profile: SystemProfile, hides: Hides): Entry[] {
   const { of, table, sign, id, was } = change;
   const head = { of, table, sign, id, was, expires: (sign === 'deleted' ? was : change.now)[EXPIRES] === true };
-  if (lessons.isRestless(table) || hides(head)) return [];
+  if (profile.isRestless(table) || hides(head)) return [];
   const cells = changedCells(change).flatMap(({ path, value, old }): Cell[] => {
     const column = columnOf(table, path);
-    if (lessons.restless.has(column) || hides(head, path)) return [];
+    if (profile.restless.has(column) || hides(head, path)) return [];
     if (value === null) return [{ path, text: 'null' }];
     // A column may hold the client's value in one row, and a generated one in the next.
     if (effects.given.has(value as string)) return [{ path, text: JSON.stringify(value), isGiven: true }];
-    const [isGenerated, isArbitrary] = [lessons.generated.has(column), lessons.arbitrary.has(column)];
+    const [isGenerated, isArbitrary] = [profile.generated.has(column), profile.arbitrary.has(column)];
     const time = timeOf(value, effects.fromMs);
     const isClock = time !== undefined && (isGenerated || (time >= effects.fromMs - 1_000 && time <= effects.untilMs));
     // A timestamp that moves on says nothing. One that is set for the first time does.
@@ -147,8 +147,8 @@ function entryOf(change: Change, effects: Effects, lessons: Lessons, hides: Hide
 }
 
 /** The digest also tells which rows are linked, because each generated value is named after the places where it stands. */
-export function outcomeOf(effects: Effects, lessons: Lessons, hides: Hides): Outcome {
-  const entries = effects.changes.flatMap((change) => entryOf(change, effects, lessons, hides));
+export function outcomeOf(effects: Effects, profile: SystemProfile, hides: Hides): Outcome {
+  const entries = effects.changes.flatMap((change) => entryOf(change, effects, profile, hides));
   const linking = entries.flatMap((entry) =>
     entry.cells.flatMap((cell) => (cell.link === undefined ? [] : [{ entry, cell }])),
   );

@@ -1,24 +1,24 @@
 /** The run of a plan that has a trial. Nothing is restored before the trial, so what it shows can really happen. */
 import type { TrialPlan } from '../../plan/plan.ts';
-import type { Bench } from './bench.ts';
+import type { RunDriver } from './driver.ts';
 import { isSerious, type Verdict } from './grades.ts';
 import { interleaved, isHold } from './interleave.ts';
 import { Interruption } from './interruption.ts';
-import { Lab, type Sending, SKEW_MS, type State } from './lab.ts';
-import { Lessons } from './lessons.ts';
+import { SystemProfile } from './profile.ts';
 import { Race } from './race.ts';
+import { type Sending, SKEW_MS, type State, TrialRunner } from './runner.ts';
 
 const THOROUGHLY = { isThorough: true, isPatient: true };
 
 /** The verdict, which is null when all is well, or why the trial could not take place. */
-export function runTrial(bench: Bench, trial: TrialPlan, ignored: readonly RegExp[]): Verdict | null | string {
-  if (!bench.boot()) return 'the service does not start';
-  const lab = new Lab(bench, Lessons.from(trial.lessons), ignored);
-  const state = lab.stateAfter(trial.before);
-  const sent = lab.prepare(state, trial.requests);
+export function runTrial(driver: RunDriver, trial: TrialPlan, ignored: readonly RegExp[]): Verdict | null | string {
+  if (!driver.boot()) return 'the service does not start';
+  const runner = new TrialRunner(driver, SystemProfile.from(trial.lessons), ignored);
+  const state = runner.stateAfter(trial.before);
+  const sent = runner.prepare(state, trial.requests);
   if (sent === undefined)
     return `the journey no longer leads to ${trial.requests.map(({ route }) => route).join(' and ')}`;
-  const verdict = sent.length === 2 ? race(lab, state, sent, trial) : interruption(lab, state, sent[0]!, trial);
+  const verdict = sent.length === 2 ? race(runner, state, sent, trial) : interruption(runner, state, sent[0]!, trial);
   return verdict === undefined
     ? `${trial.requests[0]!.route} no longer sends ${trial.at.shape}; explore --only races tries its new statements`
     : verdict;
@@ -38,14 +38,14 @@ const tableShapes = (acts: Verdict['acts']): string[] =>
     .map(({ place }) => place.shape);
 
 function race(
-  lab: Lab,
+  runner: TrialRunner,
   state: State,
   sent: readonly Sending[],
   { action, at, holdMs, point }: TrialPlan,
 ): Verdict | null | undefined {
-  lab.bench.note(`${sent.map(({ step }) => step.route).join(' and ')} are sent at once`);
+  runner.driver.note(`${sent.map(({ step }) => step.route).join(' and ')} are sent at once`);
   const trial = interleaved(
-    lab,
+    runner,
     state,
     sent,
     { action: isHold(action) ? action : 'hold', at, holdMs, ...(point !== undefined && { point }) },
@@ -56,7 +56,7 @@ function race(
     (act, index) => act === trial.held || index < trial.acts.findIndex(({ who }) => who !== 0),
   );
   const judged = (isCold: boolean): [Race, Verdict | null] => {
-    const test = new Race(lab, state, sent, isCold);
+    const test = new Race(runner, state, sent, isCold);
     test.beThorough();
     // A random choice among few values can come out the same twice.
     if (isSerious(test.judge(trial, 0)?.grade)) test.runOrders({ skewMs: 2 * SKEW_MS });
@@ -64,26 +64,31 @@ function race(
   };
   const [warm, verdict] = judged(false);
   const { parts, statuses } = warm.beginningWith(0);
-  const remembers = lab.lacksTables(state) || needsRestart(tableShapes(begun), tableShapes(parts[0]!.acts));
+  const remembers = runner.lacksTables(state) || needsRestart(tableShapes(begun), tableShapes(parts[0]!.acts));
   if (!isSerious(verdict?.grade) || !remembers) return verdict;
   const [cold, second] = judged(true);
   // A restart that ends the logins shows nothing.
   return cold.beginningWith(0).statuses[0] === 401 && statuses[0] !== 401 ? verdict : second;
 }
 
-function interruption(lab: Lab, state: State, sending: Sending, { action, at }: TrialPlan): Verdict | null | undefined {
+function interruption(
+  runner: TrialRunner,
+  state: State,
+  sending: Sending,
+  { action, at }: TrialPlan,
+): Verdict | null | undefined {
   if (isHold(action)) return undefined;
   const fault = { action, at };
-  const warm = new Interruption(lab, state, sending, false);
+  const warm = new Interruption(runner, state, sending, false);
   const trial = warm.try(fault, THOROUGHLY, true);
   if (trial.hit === undefined) return undefined;
   warm.beThorough();
   const verdict = warm.judge(trial, fault);
   const begun = trial.acts.slice(0, trial.acts.indexOf(trial.hit) + 1);
   const remembers =
-    lab.lacksTables(state) || needsRestart(tableShapes(begun), tableShapes(warm.reference.parts[0]!.acts));
+    runner.lacksTables(state) || needsRestart(tableShapes(begun), tableShapes(warm.reference.parts[0]!.acts));
   if (!isSerious(verdict?.grade) || !remembers) return verdict;
-  const cold = new Interruption(lab, state, sending, true);
+  const cold = new Interruption(runner, state, sending, true);
   cold.beThorough();
   return cold.reference.statuses[0] === 401 ? null : cold.judge(trial, fault);
 }

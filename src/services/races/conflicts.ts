@@ -2,7 +2,7 @@
 import type { Access, SteeredStatement } from '../../servers/data.ts';
 import type { Act, Place } from './acts.ts';
 import type { Effects } from './effects.ts';
-import type { Lessons } from './lessons.ts';
+import type { SystemProfile } from './profile.ts';
 
 /** What is kept of an act beyond its run. */
 export interface Footprint extends Access {
@@ -40,7 +40,7 @@ export function leavesTraces({ statement }: Act): boolean {
 const meet = (one: readonly string[], other: readonly string[]): boolean => one.some((each) => other.includes(each));
 
 /** The tables that have changed reveal what triggers and functions write. */
-export function footprintsOf(acts: readonly Act[], { changes, before }: Effects, lessons: Lessons): Footprint[] {
+export function footprintsOf(acts: readonly Act[], { changes, before }: Effects, profile: SystemProfile): Footprint[] {
   const accesses = acts.map(({ statement }) => statement.access());
   const changed = new Set(changes.filter(({ of }) => of === 'row').map(({ table }) => table));
   const hidden = [...changed].filter((table) => !accesses.some(({ writes }) => writes.includes(table)));
@@ -49,7 +49,7 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
     return (
       changes.every((each) => each.table !== table || each.sign === 'new') &&
       unique.length > 0 &&
-      unique.every((key) => key.some((column) => lessons.generated.has(`${table}.${column}`)))
+      unique.every((key) => key.some((column) => profile.generated.has(`${table}.${column}`)))
     );
   });
   const writing = new Set<object>();
@@ -66,7 +66,7 @@ export function footprintsOf(acts: readonly Act[], { changes, before }: Effects,
     const last = acts[at - 1]?.statement;
     if (last?.session !== session || last.leavesIdle) begun = at;
     const appends = isFunction ? [] : writes.filter((each) => growing.includes(each) && !access.reads.includes(each));
-    wasLate.set(session, isLate || lessons.late.has(place.shape) || (kind === 'end' && wasLate.get(session) === true));
+    wasLate.set(session, isLate || profile.late.has(place.shape) || (kind === 'end' && wasLate.get(session) === true));
     return {
       ...access,
       writes,

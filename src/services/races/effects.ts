@@ -1,7 +1,7 @@
 /** What a trial has done: rows that changed, calls to outside APIs, and mail. */
 import type { Contents } from '../../servers/data.ts';
 import type { OutsideRequest } from '../../servers/outside/protocol.ts';
-import type { Steerable } from './bench.ts';
+import type { Steerable } from './driver.ts';
 
 type Cells = Readonly<Record<string, unknown>>;
 

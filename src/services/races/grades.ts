@@ -2,9 +2,9 @@
 import type { Act } from './acts.ts';
 import { columnOf, type Difference, type Entry, type Hides, type Outcome, without } from './compare.ts';
 import type { Effects } from './effects.ts';
-import { LATER_MS, type Lab } from './lab.ts';
 import { isSecret, plainName, type Reading } from './reads.ts';
 import { byRelevance } from './relevance.ts';
+import { LATER_MS, type TrialRunner } from './runner.ts';
 
 /** From the worst to the mildest. The first four fail a run, and the others are notes. */
 const GRADES = ['data', 'lost', 'half', 'dies', 'unseen', 'mended', 'delayed', 'error', 'answers'] as const;
@@ -58,23 +58,27 @@ const isAboutLastUse = (path: string): boolean =>
 const topColumn = (table: string, path: string): string => `${table}.${path.split('.')[0]}`;
 
 /** Data that nothing depends on, as far as the journey's statements show. */
-function unused({ lessons }: Lab, evidence: Evidence): Excuse {
+function unused({ profile }: TrialRunner, evidence: Evidence): Excuse {
   return (entry, path) => {
     const { of, table } = entry;
-    if (path === undefined && lessons.logs.has(table)) return `${table} only records what has happened`;
-    if (lessons.unsettled.has(path === undefined ? table : columnOf(table, path)))
+    if (path === undefined && profile.logs.has(table)) return `${table} only records what has happened`;
+    if (profile.unsettled.has(path === undefined ? table : columnOf(table, path)))
       return `a slow timer also changes ${table}`;
     const further = evidence.excuse?.(entry, path) ?? '';
     if (further !== '' || path === undefined || of !== 'row') return further;
     if (isForSorting(path)) return `${table}.${path} only sorts a list`;
     if (isAboutLastUse(path)) return `${table}.${path} only records the last use`;
-    const isRead = lessons.read.has(`${table}.*`) || lessons.read.has(topColumn(table, path));
+    const isRead = profile.read.has(`${table}.*`) || profile.read.has(topColumn(table, path));
     return isRead ? '' : `no request of the journey reads ${topColumn(table, path)}`;
   };
 }
 
 /** Data that expires, or that the journey's reads query without showing a difference. */
-function unseen({ lessons }: Lab, { reading, allowed, nothing }: Evidence, differences: readonly Difference[]): Excuse {
+function unseen(
+  { profile }: TrialRunner,
+  { reading, allowed, nothing }: Evidence,
+  differences: readonly Difference[],
+): Excuse {
   const shown = new Set(
     [reading, ...allowed].flatMap((each) => each?.lines.map(({ field }) => plainName(field)) ?? []),
   );
@@ -92,7 +96,7 @@ function unseen({ lessons }: Lab, { reading, allowed, nothing }: Evidence, diffe
     const reason = `the journey's reads return the same, although they query ${table}`;
     if (path === undefined)
       return expires ? `${table} expires by itself` : seeRows && counted.includes(table) ? reason : '';
-    const isHidden = !shown.has(plainName(path)) && !isSecret(path) && !lessons.filters.has(topColumn(table, path));
+    const isHidden = !shown.has(plainName(path)) && !isSecret(path) && !profile.filters.has(topColumn(table, path));
     return queried(table) && isHidden ? reason : '';
   };
 }
@@ -131,23 +135,23 @@ function firstDifference(reading: Reading, others: readonly Reading[]): string |
 /** Returns null when all is well. With `effects`, it judges those in the place of the trial's last ones. */
 type Judge = (hides?: Hides, effects?: Effects) => Verdict | null;
 
-export function graded(lab: Lab, judge: Judge, evidence: Evidence): Verdict | null {
-  const found = withoutNoise(lab, judge, evidence);
+export function graded(runner: TrialRunner, judge: Judge, evidence: Evidence): Verdict | null {
+  const found = withoutNoise(runner, judge, evidence);
   if (found === null) return null;
-  const verdict = { ...found, differences: byRelevance(found.differences, evidence.routes, lab.lessons) };
-  const afterMs = isSerious(found.grade) ? mendedAfterMs(lab, judge, evidence, found) : undefined;
+  const verdict = { ...found, differences: byRelevance(found.differences, evidence.routes, runner.profile) };
+  const afterMs = isSerious(found.grade) ? mendedAfterMs(runner, judge, evidence, found) : undefined;
   if (afterMs === undefined) return verdict;
   return { ...verdict, grade: 'delayed', reason: `background work puts this right within ${afterMs / 60_000} minutes` };
 }
 
 /** Slow timers also do their own work, so only the tables of the requests count. That a stale key expires is no repair. */
-function mendedAfterMs(lab: Lab, judge: Judge, evidence: Evidence, verdict: Verdict): number | undefined {
+function mendedAfterMs(runner: TrialRunner, judge: Judge, evidence: Evidence, verdict: Verdict): number | undefined {
   const { got, allowed, differences } = verdict;
   if (differences.some((each) => (each.got ?? each.allowed)!.expires)) return undefined;
   const tables = new Set(
     [got, ...allowed.map(({ outcome }) => outcome)].flatMap(({ entries }) => entries.map(({ table }) => table)),
   );
-  const excuse = unused(lab, evidence);
+  const excuse = unused(runner, evidence);
   const hides: Hides = (entry, path) => !tables.has(entry.table) || excuse(entry, path) !== '';
   // Where only the reads have made it serious, the data proves no repair.
   if (evidence.later.length === 0 || !isSerious(judge(hides)?.grade)) return undefined;
@@ -155,12 +159,13 @@ function mendedAfterMs(lab: Lab, judge: Judge, evidence: Evidence, verdict: Verd
 }
 
 /** Judges a trial, and judges it again without the data that does not matter. */
-function withoutNoise(lab: Lab, judge: Judge, evidence: Evidence): Verdict | null {
+function withoutNoise(runner: TrialRunner, judge: Judge, evidence: Evidence): Verdict | null {
   const whole = judge();
   if (whole === null || whole.grade === 'dies') return whole;
-  const first = unused(lab, evidence);
+  const first = unused(runner, evidence);
   // An attempt that is logged and then fails is not worth a note.
-  const isOnlyLogged = whole.grade === 'mended' && whole.differences.every(({ table }) => lab.lessons.logs.has(table));
+  const isOnlyLogged =
+    whole.grade === 'mended' && whole.differences.every(({ table }) => runner.profile.logs.has(table));
   if (!isSerious(whole.grade)) return isOnlyLogged ? null : whole;
   const rest = judge((entry, path) => first(entry, path) !== '');
   const seenBy = evidence.reading && firstDifference(evidence.reading, evidence.allowed);
@@ -172,7 +177,7 @@ function withoutNoise(lab: Lab, judge: Judge, evidence: Evidence): Verdict | nul
     return reasons.find(Boolean) ?? 'nothing in the journey depends on the difference';
   };
   if (rest === null || !isSerious(rest.grade)) return { ...whole, grade: 'unseen', reason: reasonBy(first, whole) };
-  const second = unseen(lab, evidence, rest.differences);
+  const second = unseen(runner, evidence, rest.differences);
   const last = judge((entry, path) => first(entry, path) !== '' || second(entry, path) !== '');
   // Statuses that no serial order gives are a difference that users see.
   if (isSerious(last?.grade) || last?.grade === 'answers') return rest;

@@ -1,7 +1,16 @@
 import type { Stop } from '../../servers/data.ts';
 import { type Act, isSamePlace, type Place, Watch } from './acts.ts';
 import { leavesTraces } from './conflicts.ts';
-import { ANSWER_MS, type How, type Lab, type Observed, PAUSE_MS, PROMPT_MS, type Sending, type State } from './lab.ts';
+import {
+  ANSWER_MS,
+  type Observed,
+  PAUSE_MS,
+  PROMPT_MS,
+  type Sending,
+  type State,
+  type TrialOptions,
+  type TrialRunner,
+} from './runner.ts';
 
 const STOP_OF = { hold: 'before', 'hold-inside': 'inside', 'hold-commit': 'committing' } as const;
 
@@ -40,7 +49,7 @@ class Interleaving {
   /** What the second request had done when it came to wait for a lock. */
   beforeWaiting: readonly Act[] | undefined;
   readonly watch: Watch;
-  private readonly lab: Lab;
+  private readonly runner: TrialRunner;
   private readonly hold: Hold;
   private readonly hosts: readonly string[];
   /** The request that may move. With -1 both may. */
@@ -50,11 +59,11 @@ class Interleaving {
   private readonly owners = new Map<object, number>();
   private stops = 0;
 
-  constructor(lab: Lab, hosts: readonly string[], hold: Hold) {
-    this.lab = lab;
+  constructor(runner: TrialRunner, hosts: readonly string[], hold: Hold) {
+    this.runner = runner;
     this.hosts = hosts;
     this.hold = hold;
-    this.watch = new Watch(lab.bench, lab.lessons, {
+    this.watch = new Watch(runner.driver, runner.profile, {
       stop: (act, stop) => this.onStop(act, stop),
       call: (act) => {
         act.who = this.senderOf(act);
@@ -64,14 +73,14 @@ class Interleaving {
   }
 
   run(sent: readonly Sending[]): Observed['responses'] {
-    const { lab } = this;
-    const { bench } = lab;
-    const first = lab.send(sent[0]!);
-    bench.wait(ANSWER_MS, () => this.held !== undefined || first.response !== undefined);
+    const { runner } = this;
+    const { driver } = runner;
+    const first = runner.send(sent[0]!);
+    driver.wait(ANSWER_MS, () => this.held !== undefined || first.response !== undefined);
     // It may have sent several statements at once, and the others run meanwhile. Work after its answer may come too.
-    bench.wait(PAUSE_MS);
+    driver.wait(PAUSE_MS);
     this.active = 1;
-    const second = lab.send(sent[1]!);
+    const second = runner.send(sent[1]!);
     this.runAlone(1, () => second.response !== undefined);
     this.wasStarved = second.response === undefined && !this.waits(1);
     if (this.waits(1)) this.beforeWaiting = this.watch.acts.filter((act) => act.who === 1 && !this.inFlight.has(act));
@@ -79,7 +88,7 @@ class Interleaving {
     if (!this.wasStarved) this.runAlone(0, () => first.response !== undefined);
     this.activate(first.response === undefined ? -1 : 1);
     this.release(0);
-    return [lab.answerTo(first), lab.answerTo(second)];
+    return [runner.answerTo(first), runner.answerTo(second)];
   }
 
   /** Lets everything go, also what comes later. */
@@ -93,12 +102,12 @@ class Interleaving {
 
   /** Until the request has answered or waits for a lock, and nothing has come for a moment. */
   private runAlone(who: number, hasAnswered: () => boolean): void {
-    const { bench } = this.lab;
-    const untilMs = bench.nowMs + this.hold.holdMs;
-    for (let stops = -1; stops !== this.stops && bench.nowMs < untilMs; ) {
-      bench.wait(untilMs - bench.nowMs, () => hasAnswered() || this.waits(who));
+    const { driver } = this.runner;
+    const untilMs = driver.nowMs + this.hold.holdMs;
+    for (let stops = -1; stops !== this.stops && driver.nowMs < untilMs; ) {
+      driver.wait(untilMs - driver.nowMs, () => hasAnswered() || this.waits(who));
       stops = this.stops;
-      bench.wait(PAUSE_MS);
+      driver.wait(PAUSE_MS);
     }
   }
 
@@ -145,24 +154,24 @@ class Interleaving {
 }
 
 export function interleaved(
-  lab: Lab,
+  runner: TrialRunner,
   state: State,
   sent: readonly Sending[],
   hold: Hold,
-  how: How,
+  options: TrialOptions,
   isRight?: (early: Early) => boolean,
 ): Interleaved {
-  return lab.trial(state, how, ({ look, end }) => {
+  return runner.trial(state, options, ({ look, end }) => {
     const trial = new Interleaving(
-      lab,
-      sent.map((each) => lab.hostOf(each)),
+      runner,
+      sent.map((each) => runner.hostOf(each)),
       hold,
     );
     const responses = trial.run(sent);
     trial.free();
     const early = isRight && { statuses: responses.map(({ status }) => status), effects: look(PROMPT_MS) };
     const isRightEarly = early !== undefined && isRight!(early);
-    const effects = isRightEarly ? early.effects : look(lab.waitMsOf(sent, how));
+    const effects = isRightEarly ? early.effects : look(runner.waitMsOf(sent, options));
     const acts = trial.watch.end();
     const { held, wasStarved, beforeWaiting } = trial;
     const wasKeptOut = beforeWaiting?.some(leavesTraces) === false;

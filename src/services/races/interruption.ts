@@ -7,22 +7,22 @@ import { differencesOf, type Entry, type Hides, learnColumns, nearest } from './
 import type { Footprint } from './conflicts.ts';
 import type { Effects } from './effects.ts';
 import { type Grade, graded, type Verdict } from './grades.ts';
+import { plainName, type Reading } from './reads.ts';
 import {
   ANSWER_MS,
-  type How,
   isFailure,
   isOk,
   LATER_MS,
-  type Lab,
   type Observed,
   PAUSE_MS,
+  type RunningTrial,
   type Sending,
   type Serial,
   SKEW_MS,
   type State,
-  type Trying,
-} from './lab.ts';
-import { plainName, type Reading } from './reads.ts';
+  type TrialOptions,
+  type TrialRunner,
+} from './runner.ts';
 
 /** Columns in which a service takes down that an attempt has failed. */
 const ABOUT_FAILURES = /attempt|tries|retry|fail|error/;
@@ -55,31 +55,31 @@ export function faultsOf(prints: readonly Footprint[]): (Fault & { readonly isLa
 
 /** "Done once" and "done twice" for one request in one state, and the judging of interrupted trials against them. */
 export class Interruption {
-  private readonly lab: Lab;
+  private readonly runner: TrialRunner;
   private readonly state: State;
   private readonly sending: Sending;
-  private readonly how: How;
+  private readonly options: TrialOptions;
   /** Each has the request twice, so its first part is "done once". */
   private readonly twice: Serial[] = [];
   private once: Serial | undefined;
   private nothing: Reading | undefined;
 
-  constructor(lab: Lab, state: State, sending: Sending, isCold: boolean) {
-    this.lab = lab;
+  constructor(runner: TrialRunner, state: State, sending: Sending, isCold: boolean) {
+    this.runner = runner;
     this.state = state;
     this.sending = sending;
-    this.how = { isCold };
+    this.options = { isCold };
   }
 
   get reference(): Serial {
     return this.twice[0] ?? this.runTwice({});
   }
 
-  runTwice(how: How): Serial {
-    const { lab, sending } = this;
-    lab.bench.note('for comparison, the request is sent twice without a fault');
-    const serial = lab.serial(this.state, [sending, sending], { ...this.how, ...how });
-    if (this.twice.length > 0) learnColumns(lab.lessons, this.twice[0]!.effects, serial.effects);
+  runTwice(options: TrialOptions): Serial {
+    const { runner, sending } = this;
+    runner.driver.note('for comparison, the request is sent twice without a fault');
+    const serial = runner.serial(this.state, [sending, sending], { ...this.options, ...options });
+    if (this.twice.length > 0) learnColumns(runner.profile, this.twice[0]!.effects, serial.effects);
     this.twice.push(serial);
     return serial;
   }
@@ -88,31 +88,35 @@ export class Interruption {
     if (this.once !== undefined) return;
     const { parts } = this.reference;
     this.runTwice({ isThorough: true, skewMs: SKEW_MS });
-    this.lab.bench.note('for comparison, the request is sent once without a fault');
-    this.once = this.lab.serial(this.state, [this.sending], { ...this.how, isThorough: true, skewMs: 2 * SKEW_MS });
-    learnColumns(this.lab.lessons, parts[0]!.effects, this.once.effects);
+    this.runner.driver.note('for comparison, the request is sent once without a fault');
+    this.once = this.runner.serial(this.state, [this.sending], {
+      ...this.options,
+      isThorough: true,
+      skewMs: 2 * SKEW_MS,
+    });
+    learnColumns(this.runner.profile, parts[0]!.effects, this.once.effects);
   }
 
   /** With `recovers` it waits until background work that the fault has broken off is taken up again. */
-  try(fault: Fault, how: How, recovers: boolean): Interrupted {
-    const { lab, sending } = this;
-    const { bench, lessons } = lab;
-    const waitMs = lab.waitMsOf([sending], how);
-    return lab.trial(this.state, { ...this.how, ...how }, (trying) => {
+  try(fault: Fault, options: TrialOptions, recovers: boolean): Interrupted {
+    const { runner, sending } = this;
+    const { driver, profile } = runner;
+    const waitMs = runner.waitMsOf([sending], options);
+    return runner.trial(this.state, { ...this.options, ...options }, (running) => {
       const { watch, hit, response } = this.interrupt(fault, waitMs);
-      const effects = trying.look(recovers || how.isThorough ? Math.max(waitMs, lessons.recoveryMs) : waitMs);
+      const effects = running.look(recovers || options.isThorough ? Math.max(waitMs, profile.recoveryMs) : waitMs);
       for (const act of watch.acts) act.who = 0;
-      const retries = isOk(response.status) ? [] : [this.retry(trying, waitMs)];
+      const retries = isOk(response.status) ? [] : [this.retry(running, waitMs)];
       const acts = watch.end();
       for (const act of acts) if (act.who < 0) act.who = 1;
       // A service may never get over a lost connection. That is no half-done work, and it must not spoil the next trial.
       const isBroken =
         retries.some(({ response }) => isFailure(response.status)) && !isFailure(this.twice[0]?.statuses[1] ?? 200);
-      if (isBroken) bench.restart();
-      if (how.isThorough) this.retryLater(trying, waitMs, retries, isBroken);
+      if (isBroken) driver.restart();
+      if (options.isThorough) this.retryLater(running, waitMs, retries, isBroken);
       const responses = [response, ...retries.map((each) => each.response)];
       return {
-        ...trying.end(
+        ...running.end(
           responses.map(() => sending),
           responses,
           effects,
@@ -125,7 +129,7 @@ export class Interruption {
   }
 
   judge(trial: Interrupted, { action }: Fault): Verdict | null {
-    const { lab } = this;
+    const { runner } = this;
     const { hit } = trial;
     if (hit === undefined) return null;
     const whole = this.compare(trial, hit, action);
@@ -139,7 +143,7 @@ export class Interruption {
       if (path !== undefined)
         return of === 'row' && ABOUT_FAILURES.test(plainName(path)) ? `${name} only records the failure` : '';
       if (of === 'mail') return 'no service can send a mail exactly once';
-      return of === 'call' && lab.lessons.bestEffort.has(table) && isLacking(table)
+      return of === 'call' && runner.profile.bestEffort.has(table) && isLacking(table)
         ? `the service also goes on when ${table} fails`
         : '';
     };
@@ -147,12 +151,12 @@ export class Interruption {
       const late = effects && (trial.retried.length === 0 ? { effects } : { retried: [effects] });
       return hides === undefined ? whole : this.compare({ ...trial, ...late }, hit, action, hides);
     };
-    return graded(lab, judged, {
+    return graded(runner, judged, {
       routes: [this.sending.step.route],
       later: trial.later,
       reading: trial.reading,
       allowed: [this.once, ...(trial.retried.length > 0 ? this.twice : [])].flatMap((each) => each?.reading ?? []),
-      nothing: () => (this.nothing ??= lab.serial(this.state, [], { isThorough: true }).reading!),
+      nothing: () => (this.nothing ??= runner.serial(this.state, [], { isThorough: true }).reading!),
       excuse,
     });
   }
@@ -161,12 +165,12 @@ export class Interruption {
     { action, at }: Fault,
     waitMs: number,
   ): { watch: Watch; hit: Act | undefined; response: HttpResponse } {
-    const { lab, sending } = this;
-    const { bench } = lab;
+    const { runner, sending } = this;
+    const { driver } = runner;
     let hit: Act | undefined;
     let held: Stop | undefined;
     const takes = (act: Act): boolean => hit === undefined && isSamePlace(act.place, at) && (hit = act) === act;
-    const watch = new Watch(bench, lab.lessons, {
+    const watch = new Watch(driver, runner.profile, {
       stop(act, stop) {
         if (stop.when === (action === 'reset-before' ? 'before' : 'after') && takes(act)) held = stop;
         else stop.go();
@@ -174,64 +178,64 @@ export class Interruption {
       },
       call: takes,
     });
-    const call = lab.send(sending);
-    bench.wait(ANSWER_MS, () => hit !== undefined || call.response !== undefined);
-    const answeredMs = call.response === undefined ? Infinity : bench.nowMs;
-    if (bench.wait(waitMs, () => hit !== undefined)) {
+    const call = runner.send(sending);
+    driver.wait(ANSWER_MS, () => hit !== undefined || call.response !== undefined);
+    const answeredMs = call.response === undefined ? Infinity : driver.nowMs;
+    if (driver.wait(waitMs, () => hit !== undefined)) {
       const { client } = hit!.statement;
-      hit!.isLate = client !== lab.hostOf(sending) || bench.nowMs > answeredMs + PAUSE_MS;
-      bench.note(`${faultText(action, hit!.statement)} ${action === 'reset-before' ? 'before' : 'after'} ${at.shape}`);
-      if (action === 'crash-after') bench.crash(client);
+      hit!.isLate = client !== runner.hostOf(sending) || driver.nowMs > answeredMs + PAUSE_MS;
+      driver.note(`${faultText(action, hit!.statement)} ${action === 'reset-before' ? 'before' : 'after'} ${at.shape}`);
+      if (action === 'crash-after') driver.crash(client);
       held?.cut();
     }
-    const response = lab.answerTo(call);
-    bench.wait(PAUSE_MS);
-    bench.awaitServices();
+    const response = runner.answerTo(call);
+    driver.wait(PAUSE_MS);
+    driver.awaitServices();
     return { watch, hit, response };
   }
 
-  private retry({ look }: Trying, waitMs: number): { response: HttpResponse; effects: Effects } {
-    const { lab } = this;
-    lab.bench.note('the client sends its request again');
-    lab.bench.awaitServices();
-    const response = lab.answerTo(lab.send(this.sending));
+  private retry({ look }: RunningTrial, waitMs: number): { response: HttpResponse; effects: Effects } {
+    const { runner } = this;
+    runner.driver.note('the client sends its request again');
+    runner.driver.awaitServices();
+    const response = runner.answerTo(runner.send(this.sending));
     return { response, effects: look(waitMs) };
   }
 
   /** A lease or a lock that keeps the retry out may end by itself. */
   private retryLater(
-    trying: Trying,
+    running: RunningTrial,
     waitMs: number,
     retries: ReturnType<Interruption['retry']>[],
     isRestarted: boolean,
   ): void {
-    const { bench } = this.lab;
+    const { driver } = this.runner;
     let aheadMs = 0;
     for (const laterMs of isRestarted ? [0, ...LATER_MS] : LATER_MS) {
       if (retries.length === 0 || isOk(retries.at(-1)!.response.status)) break;
-      bench.note(`the clocks are now ${laterMs / 60_000} minutes ahead`);
-      bench.unixMs += laterMs - aheadMs;
+      driver.note(`the clocks are now ${laterMs / 60_000} minutes ahead`);
+      driver.unixMs += laterMs - aheadMs;
       aheadMs = laterMs;
-      retries.push(this.retry(trying, waitMs));
+      retries.push(this.retry(running, waitMs));
     }
     // The reads that follow need logins that have not expired.
-    bench.unixMs -= aheadMs;
+    driver.unixMs -= aheadMs;
   }
 
   private compare(trial: Interrupted, at: Act, action: Fault['action'], hides?: Hides): Verdict | null {
-    const { lab, reference } = this;
+    const { runner, reference } = this;
     const { statuses, acts, death } = trial;
     const allowedAs = (label: string, effects: Effects, given: readonly number[]) => ({
       label,
-      outcome: lab.outcome(effects, hides),
+      outcome: runner.outcome(effects, hides),
       statuses: given,
     });
     const once = [this.once?.effects ?? [], ...this.twice.map(({ parts }) => parts[0]!.effects)]
       .flat()
       .map((each) => allowedAs('done once', each, reference.statuses.slice(0, 1)));
     const twice = this.twice.toReversed().map((each) => allowedAs('done twice', each.effects, each.statuses));
-    const first = lab.outcome(trial.effects, hides);
-    const retried = trial.retried.map((each) => lab.outcome(each, hides));
+    const first = runner.outcome(trial.effects, hides);
+    const retried = trial.retried.map((each) => runner.outcome(each, hides));
     const isAmong =
       (all: typeof once) =>
       ({ digest }: typeof first): boolean =>

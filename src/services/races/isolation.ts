@@ -1,5 +1,5 @@
 import type { Contents, SavedData, Table } from '../../servers/data.ts';
-import type { Bench } from './bench.ts';
+import type { RunDriver } from './driver.ts';
 
 /** So long a transaction may stay open before it is taken for leaked. */
 const REST_MS = 5_000;
@@ -23,38 +23,38 @@ export interface Isolation {
  * what a trial shows here is only a suspicion until a fresh run has shown it too.
  */
 export class SharedSystem implements Isolation {
-  private readonly bench: Bench;
+  private readonly driver: RunDriver;
 
-  constructor(bench: Bench) {
-    this.bench = bench;
+  constructor(driver: RunDriver) {
+    this.driver = driver;
   }
 
   read(): Contents {
     const all: [string, Contents][] = [];
     this.awaitRest();
-    this.bench.run.servers.withData((data, { name }) => all.push([name, data.read()]));
+    this.driver.run.servers.withData((data, { name }) => all.push([name, data.read()]));
     return joined(all);
   }
 
   save(): Saved {
-    const { bench } = this;
+    const { driver } = this;
     const all: [string, SavedData][] = [];
     this.awaitRest();
-    bench.run.servers.withData((data, { name }) => all.push([name, data.save()]));
-    const { unixMs } = bench;
+    driver.run.servers.withData((data, { name }) => all.push([name, data.save()]));
+    const { unixMs } = driver;
     const restore: Saved['restore'] = (keys, skewMs) => {
       if (!this.awaitRest()) {
-        bench.restart();
+        driver.restart();
         this.awaitRest();
       }
-      bench.unixMs = unixMs + skewMs;
-      bench.run.servers.withData((_, { name }) => all.find(([each]) => each === name)?.[1].restore(keys));
+      driver.unixMs = unixMs + skewMs;
+      driver.run.servers.withData((_, { name }) => all.find(([each]) => each === name)?.[1].restore(keys));
     };
     return { contents: joined(all.map(([name, { contents }]) => [name, contents])), restore };
   }
 
   private awaitRest(): boolean {
-    return this.bench.wait(REST_MS, () => this.bench.run.servers.isAtRest);
+    return this.driver.wait(REST_MS, () => this.driver.run.servers.isAtRest);
   }
 }
 

@@ -3,14 +3,14 @@ import type { Access, SteeredStatement } from '../../servers/data.ts';
 import { isExpected } from '../journeys/journey.ts';
 import type { Act } from './acts.ts';
 import { asReceived } from './answers.ts';
-import type { Bench } from './bench.ts';
 import { changedCells, columnOf, learnColumns, leavesOf } from './compare.ts';
 import { type Footprint, footprintsOf } from './conflicts.ts';
+import type { RunDriver } from './driver.ts';
 import { type Change, changesBetween, shapeOfCall } from './effects.ts';
 import { type Isolation, SharedSystem } from './isolation.ts';
-import { isOk, type Lab, type Move, PROMPT_MS, type Sending, type Serial, SKEW_MS } from './lab.ts';
-import type { Lessons } from './lessons.ts';
 import { type Division, divisionOf } from './polled.ts';
+import type { SystemProfile } from './profile.ts';
+import { isOk, type Move, PROMPT_MS, type Sending, type Serial, SKEW_MS, type TrialRunner } from './runner.ts';
 
 /** Pollers with up to this period are waited for. Slower timers are only kept apart. */
 const POLL_MS_MAX = 65_000;
@@ -47,28 +47,28 @@ interface Poller {
 /** What the services do by themselves. */
 export class Idle {
   private readonly pollers = new Map<string, Poller>();
-  private readonly bench: Bench;
-  private readonly lessons: Lessons;
+  private readonly driver: RunDriver;
+  private readonly profile: SystemProfile;
   private readonly isolation: Isolation;
 
   /** Watches the system that has just started. */
-  constructor(bench: Bench, lessons: Lessons) {
-    this.bench = bench;
-    this.lessons = lessons;
-    this.isolation = new SharedSystem(bench);
-    for (const name of this.watch(POLL_MS_MAX)) lessons.restless.add(name);
+  constructor(driver: RunDriver, profile: SystemProfile) {
+    this.driver = driver;
+    this.profile = profile;
+    this.isolation = new SharedSystem(driver);
+    for (const name of this.watch(POLL_MS_MAX)) profile.restless.add(name);
     const periodMs = Math.max(0, ...[...this.pollers.values()].map((each) => each.periodMs));
-    lessons.patientMs = Math.ceil(periodMs) + 2_000;
-    lessons.recoveryMs = Math.max(RECOVERY_MS_MIN, 3 * lessons.patientMs);
+    profile.patientMs = Math.ceil(periodMs) + 2_000;
+    profile.recoveryMs = Math.max(RECOVERY_MS_MIN, 3 * profile.patientMs);
   }
 
   /** Some timers are slow, and some have work only after a request. */
   watchAfterJourney(): void {
-    const { lessons } = this;
-    this.bench.wait(POLL_MS_MAX);
+    const { profile } = this;
+    this.driver.wait(POLL_MS_MAX);
     const [first, second] = [this.watch(SLOW_MS), this.watch(SLOW_MS)];
     for (const name of [...first, ...second])
-      (first.includes(name) && second.includes(name) ? lessons.restless : lessons.unsettled).add(name);
+      (first.includes(name) && second.includes(name) ? profile.restless : profile.unsettled).add(name);
   }
 
   get accesses(): Access[] {
@@ -87,29 +87,29 @@ export class Idle {
 
   /** Returns the tables and columns that have changed. */
   private watch(ms: number): string[] {
-    const { bench, lessons, pollers } = this;
+    const { driver, profile, pollers } = this;
     const before = this.isolation.read();
-    const fromMs = bench.nowMs;
+    const fromMs = driver.nowMs;
     const see = (shape: string, statement?: SteeredStatement): void => {
       const poller = pollers.get(shape) ?? { statement, lastMs: -1, periodMs: 0 };
-      if (poller.lastMs >= fromMs) poller.periodMs = Math.max(poller.periodMs, bench.nowMs - poller.lastMs);
-      pollers.set(shape, Object.assign(poller, { lastMs: bench.nowMs }));
-      lessons.background.add(lessons.digestOf(shape));
+      if (poller.lastMs >= fromMs) poller.periodMs = Math.max(poller.periodMs, driver.nowMs - poller.lastMs);
+      pollers.set(shape, Object.assign(poller, { lastMs: driver.nowMs }));
+      profile.background.add(profile.digestOf(shape));
     };
-    bench.onStop = ({ when, statement, go }) => {
+    driver.onStop = ({ when, statement, go }) => {
       if (when === 'before' && statement.kind === 'work') see(statement.shape, statement);
       go();
     };
-    bench.onCall = (call) => {
+    driver.onCall = (call) => {
       see(shapeOfCall(call));
-      lessons.restless.add(shapeOfCall(call));
+      profile.restless.add(shapeOfCall(call));
       return false;
     };
-    bench.wait(ms);
-    [bench.onStop, bench.onCall] = [null, null];
+    driver.wait(ms);
+    [driver.onStop, driver.onCall] = [null, null];
     const changes = changesBetween(before, this.isolation.read());
     // The keys of a queue are its own business. Its jobs are judged by what they do.
-    for (const { namespace } of this.accesses) if (namespace !== '') lessons.restless.add(namespace);
+    for (const { namespace } of this.accesses) if (namespace !== '') profile.restless.add(namespace);
     return changes.flatMap((change) =>
       change.sign === 'changed' ? changedCells(change).map(({ path }) => columnOf(change.table, path)) : [change.table],
     );
@@ -117,12 +117,12 @@ export class Idle {
 }
 
 /** Returns what is known of each step, or why the journey does not work here. */
-export function learnJourney(lab: Lab, idle: Idle): KnownStep[] | string {
-  const { steps } = lab.bench.run.journeys.journey;
-  const waitMs = PROMPT_MS + Math.min(10_000, lab.lessons.patientMs - 2_000);
+export function learnJourney(runner: TrialRunner, idle: Idle): KnownStep[] | string {
+  const { steps } = runner.driver.run.journeys.journey;
+  const waitMs = PROMPT_MS + Math.min(10_000, runner.profile.patientMs - 2_000);
   const moves = steps.map(({ index, route }) => ({ step: index, route, user: 0, waitMs }));
   const played = new Map<number, [Sending, Serial]>();
-  lab.stateAfter(moves, (sending, serial) => played.set(sending.step.index, [sending, serial]));
+  runner.stateAfter(moves, (sending, serial) => played.set(sending.step.index, [sending, serial]));
   const failing = steps.find(
     (step) => !played.has(step.index) || !isExpected(step, asReceived(played.get(step.index)![1].responses[0]!)),
   );
@@ -130,19 +130,19 @@ export function learnJourney(lab: Lab, idle: Idle): KnownStep[] | string {
     const response = played.get(failing.index)?.[1].responses[0];
     return `${failing.route} in line ${failing.line} fails when the search plays it (${response?.error ?? response?.status ?? 'a value is missing'})`;
   }
-  lab.leaveState();
+  runner.leaveState();
   idle.watchAfterJourney();
-  const seen = moves.map((move, at) => learnStep(lab, idle, moves.slice(0, at), move, played.get(at)![1]));
+  const seen = moves.map((move, at) => learnStep(runner, idle, moves.slice(0, at), move, played.get(at)![1]));
   const known = seen.map(({ known, serial }, at) => ({
     ...known,
-    division: divisionOf(lab, played.get(at)![1], serial),
+    division: divisionOf(runner, played.get(at)![1], serial),
   }));
-  if (known.some(({ move }) => move.waitMs > waitMs)) lab.forgetStates();
+  if (known.some(({ move }) => move.waitMs > waitMs)) runner.forgetStates();
   const prints = known.flatMap((step) => step.prints);
-  for (const { place, isLate } of prints) if (isLate) lab.lessons.late.add(place.shape);
-  for (const { place, isLate } of prints) if (!isLate) lab.lessons.late.delete(place.shape);
+  for (const { place, isLate } of prints) if (isLate) runner.profile.late.add(place.shape);
+  for (const { place, isLate } of prints) if (!isLate) runner.profile.late.delete(place.shape);
   learnUse(
-    lab,
+    runner,
     idle,
     known,
     seen.map(({ serial }) => serial),
@@ -151,16 +151,16 @@ export function learnJourney(lab: Lab, idle: Idle): KnownStep[] | string {
 }
 
 function learnStep(
-  lab: Lab,
+  runner: TrialRunner,
   idle: Idle,
   before: readonly Move[],
   move: Move,
   first: Serial,
 ): { known: KnownStep; serial: Serial } {
-  const { lessons } = lab;
+  const { profile } = runner;
   const actsOf = ({ parts }: Serial) =>
-    parts[0]!.acts.filter(({ statement }) => !lessons.isBackground(statement.shape));
-  const prints = footprintsOf(actsOf(first), first.effects, lessons);
+    parts[0]!.acts.filter(({ statement }) => !profile.isBackground(statement.shape));
+  const prints = footprintsOf(actsOf(first), first.effects, profile);
   const names = first.effects.changes.flatMap(({ table, now }) => [
     table,
     ...leavesOf(now).map(([path]) => `${table}.${path}`),
@@ -173,23 +173,23 @@ function learnStep(
     names,
     problem: '',
   };
-  const { entries } = lab.outcome(first.effects);
-  const isWrite = lab.stepOf(move)!.isWrite
+  const { entries } = runner.outcome(first.effects);
+  const isWrite = runner.stepOf(move)!.isWrite
     ? entries.length > 0 || prints.some(({ writes }) => writes.length > 0)
     : entries.some(({ expires }) => !expires);
   const prompt = { ...move, waitMs: PROMPT_MS };
   if (!isWrite && entries.length === 0)
-    return { known: { ...facts, move: prompt, role: lab.stepOf(move)!.isWrite ? 'other' : 'read' }, serial: first };
-  const [twin, isCold] = repeated(lab, before, move, first);
+    return { known: { ...facts, move: prompt, role: runner.stepOf(move)!.isWrite ? 'other' : 'read' }, serial: first };
+  const [twin, isCold] = repeated(runner, before, move, first);
   if (twin === undefined) {
     const problem =
       'it ends differently when it is repeated on the same data, so it depends on state outside the stores';
     return { known: { ...facts, move, role: 'other', problem }, serial: first };
   }
-  learnColumns(lessons, twin.effects, first.effects);
+  learnColumns(profile, twin.effects, first.effects);
   const acts = sharedActs(actsOf(first), actsOf(twin));
   const waitMs = waitMsOf(
-    lab,
+    runner,
     idle,
     twin,
     [first, twin].flatMap((each) => actsOf(each).map(({ atUs }) => atUs / 1_000 - each.parts[0]!.answeredMs)),
@@ -198,7 +198,7 @@ function learnStep(
   return {
     known: {
       ...facts,
-      prints: isWrite ? footprintsOf(acts, twin.effects, lessons) : prints,
+      prints: isWrite ? footprintsOf(acts, twin.effects, profile) : prints,
       move: { ...move, waitMs },
       role,
       isCold,
@@ -218,12 +218,17 @@ function sharedActs(first: readonly Act[], twin: readonly Act[]): Act[] {
 }
 
 /** The request once more from the state before it, and whether that took a restart of the services. */
-function repeated(lab: Lab, before: readonly Move[], move: Move, first: Serial): [Serial | undefined, isCold: boolean] {
-  const doesSomething = ({ effects }: Serial): boolean => lab.outcome(effects).entries.length > 0;
+function repeated(
+  runner: TrialRunner,
+  before: readonly Move[],
+  move: Move,
+  first: Serial,
+): [Serial | undefined, isCold: boolean] {
+  const doesSomething = ({ effects }: Serial): boolean => runner.outcome(effects).entries.length > 0;
   const again = (isCold: boolean): Serial | undefined => {
-    const state = lab.stateAfter(before);
-    const sent = lab.prepare(state, [{ ...move, waitMs: POLL_MS_MAX }]);
-    const twin = sent && lab.serial(state, sent, { skewMs: SKEW_MS, looksEarly: true, isCold });
+    const state = runner.stateAfter(before);
+    const sent = runner.prepare(state, [{ ...move, waitMs: POLL_MS_MAX }]);
+    const twin = sent && runner.serial(state, sent, { skewMs: SKEW_MS, looksEarly: true, isCold });
     const isAlike = twin !== undefined && twin.statuses[0] === first.statuses[0];
     return isAlike && (doesSomething(twin) || !doesSomething(first)) ? twin : undefined;
   };
@@ -232,41 +237,42 @@ function repeated(lab: Lab, before: readonly Move[], move: Move, first: Serial):
     if (twin !== undefined) return [twin, isCold];
   }
   // The login may be in the memory of the service, where a later request of the journey has ended it.
-  lab.forgetStates();
+  runner.forgetStates();
   return [again(false), false];
 }
 
 /** `lateMs` says how long after the answer each act came. */
-function waitMsOf(lab: Lab, idle: Idle, twin: Serial, lateMs: readonly number[]): number {
+function waitMsOf(runner: TrialRunner, idle: Idle, twin: Serial, lateMs: readonly number[]): number {
   const lastMs = Math.ceil(Math.max(0, ...lateMs));
   const { early, effects } = twin.parts[0]!;
-  const isSettled = lab.outcome(early!).digest === lab.outcome(effects).digest;
+  const isSettled = runner.outcome(early!).digest === runner.outcome(effects).digest;
   if (isSettled && lastMs < PROMPT_MS) return PROMPT_MS + lastMs;
   const periodMs = idle.periodMsFor(effects.changes.map(({ table }) => table));
   // Data that has only expired meanwhile is nothing to wait for.
   const expiresOnly =
-    lab.outcome(early!, ({ expires }) => expires).digest === lab.outcome(effects, ({ expires }) => expires).digest;
-  return Math.max(lastMs, periodMs ?? (lastMs > 0 || expiresOnly ? 0 : lab.lessons.patientMs)) + 2 * PROMPT_MS;
+    runner.outcome(early!, ({ expires }) => expires).digest ===
+    runner.outcome(effects, ({ expires }) => expires).digest;
+  return Math.max(lastMs, periodMs ?? (lastMs > 0 || expiresOnly ? 0 : runner.profile.patientMs)) + 2 * PROMPT_MS;
 }
 
 /** Which of the data that the journey changes is ever read, and which tables are logs. */
-function learnUse(lab: Lab, idle: Idle, known: readonly KnownStep[], serials: readonly Serial[]): void {
-  const { lessons } = lab;
+function learnUse(runner: TrialRunner, idle: Idle, known: readonly KnownStep[], serials: readonly Serial[]): void {
+  const { profile } = runner;
   const changes: Change[] = serials.flatMap(({ effects }) => effects.changes.filter(({ of }) => of === 'row'));
   const prints = known.flatMap((step) => step.prints);
   const accesses = [...prints, ...idle.accesses];
   const tables = new Set([...changes.map(({ table }) => table), ...prints.flatMap(({ writes }) => writes)]);
   const matters = (column: string): boolean => [...tables].some((table) => column.startsWith(`${table}.`));
   for (const { columns, filters } of accesses) {
-    for (const column of columns.filter(matters)) lessons.read.add(column);
-    for (const column of filters.filter(matters)) lessons.filters.add(column);
+    for (const column of columns.filter(matters)) profile.read.add(column);
+    for (const column of filters.filter(matters)) profile.filters.add(column);
   }
   const named = new Set(
     serials.flatMap(({ parts }) => parts[0]!.acts.flatMap(({ statement }) => statement.access().writes)),
   );
   const linked = new Set(
     serials.flatMap(({ effects }) =>
-      lab
+      runner
         .outcome(effects)
         .entries.filter(({ cells }) => cells.some(({ link }) => link))
         .map(({ table }) => table),
@@ -279,7 +285,7 @@ function learnUse(lab: Lab, idle: Idle, known: readonly KnownStep[], serials: re
   );
   for (const table of tables) {
     // What a trigger or a function writes, it may read too.
-    if (!named.has(table)) lessons.read.add(`${table}.*`);
+    if (!named.has(table)) profile.read.add(`${table}.*`);
     const own = changes.filter((change) => change.table === table);
     const isNamedSo = LOG_NAME.test(table.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toLowerCase());
     const isUnread = named.has(table) && !accesses.some(({ reads }) => reads.includes(table));
@@ -287,6 +293,6 @@ function learnUse(lab: Lab, idle: Idle, known: readonly KnownStep[], serials: re
     const isLog = isNamedSo
       ? !decisive.has(table)
       : isUnread && !linked.has(table) && own.every(({ sign }) => sign === 'new');
-    if (isLog && own.length > 0) lessons.logs.add(table);
+    if (isLog && own.length > 0) profile.logs.add(table);
   }
 }

@@ -3,7 +3,7 @@
  * order does, it will do the same work, so the trial need not wait for it.
  */
 import { columnOf, differencesOf, type Hides, type Outcome, textAt } from './compare.ts';
-import { type Lab, PAUSE_MS, type Serial } from './lab.ts';
+import { PAUSE_MS, type Serial, type TrialRunner } from './runner.ts';
 
 /** The tables and columns that a request changes by itself, and those that only a poller changes afterwards. */
 export interface Division {
@@ -28,11 +28,11 @@ function isPolled(first: Serial, twin: Serial): boolean {
 }
 
 /** From two runs of one request, of which `twin` has looked early. Undefined if its later work is of another kind. */
-export function divisionOf(lab: Lab, first: Serial, twin: Serial): Division | undefined {
+export function divisionOf(runner: TrialRunner, first: Serial, twin: Serial): Division | undefined {
   const { early, effects } = twin.parts[0]!;
-  if (early === undefined) return { prompt: namesOf(lab.outcome(effects)), polled: [] };
-  const before = lab.outcome(early);
-  const differences = differencesOf(lab.outcome(effects), before);
+  if (early === undefined) return { prompt: namesOf(runner.outcome(effects)), polled: [] };
+  const before = runner.outcome(early);
+  const differences = differencesOf(runner.outcome(effects), before);
   const onlyAdds = differences.every(
     ({ got, allowed, paths }) => got !== undefined && paths.every((path) => textAt(allowed, path) === undefined),
   );

@@ -5,18 +5,18 @@ import { differencesOf, type Hides, learnColumns, nearest } from './compare.ts';
 import type { Effects } from './effects.ts';
 import { type Grade, graded, type Verdict } from './grades.ts';
 import type { Early, Interleaved } from './interleave.ts';
+import type { Reading } from './reads.ts';
 import {
-  type How,
   isFailure,
   isOk,
-  type Lab,
   type Observed,
   type Sending,
   type Serial,
   SKEW_MS,
   type State,
-} from './lab.ts';
-import type { Reading } from './reads.ts';
+  type TrialOptions,
+  type TrialRunner,
+} from './runner.ts';
 
 /** A serial order. Its statuses and responses are in the order of the pair, and its parts in the order of time. */
 interface Order extends Serial {
@@ -36,18 +36,18 @@ export class Race {
   readonly sent: readonly Sending[];
   /** The two requests are the same bytes. */
   readonly isDouble: boolean;
-  readonly how: How;
-  private readonly lab: Lab;
+  readonly options: TrialOptions;
+  private readonly runner: TrialRunner;
   private readonly orders: Order[] = [];
   private isThorough = false;
   private nothing: Reading | undefined;
 
-  constructor(lab: Lab, state: State, sent: readonly Sending[], isCold: boolean) {
-    this.lab = lab;
+  constructor(runner: TrialRunner, state: State, sent: readonly Sending[], isCold: boolean) {
+    this.runner = runner;
     this.state = state;
     this.sent = sent;
     this.isDouble = sent[0]!.request === sent[1]!.request;
-    this.how = { isCold };
+    this.options = { isCold };
   }
 
   /** The order in which this request comes first. */
@@ -57,17 +57,17 @@ export class Race {
   }
 
   /** Runs both orders once more. Whatever differs from their first run is generated or arbitrary. */
-  runOrders(how: How): void {
-    const { lab, state, sent } = this;
+  runOrders(options: TrialOptions): void {
+    const { runner, state, sent } = this;
     const run = (first: number): Order => {
-      lab.bench.note(`for comparison, the requests run one after the other, with ${'AB'[first]} first`);
-      const serial = lab.serial(state, first === 0 ? sent : sent.toReversed(), { ...this.how, ...how });
+      runner.driver.note(`for comparison, the requests run one after the other, with ${'AB'[first]} first`);
+      const serial = runner.serial(state, first === 0 ? sent : sent.toReversed(), { ...this.options, ...options });
       return first === 0 ? { ...serial, first } : reversed({ ...serial, first: 0 });
     };
     const forth = run(0);
     const both = [forth, this.isDouble ? reversed(forth) : run(1)];
-    for (const [at, order] of this.orders.length === 0 || how.isHasty ? [] : both.entries())
-      learnColumns(lab.lessons, this.orders[at]!.effects, order.effects);
+    for (const [at, order] of this.orders.length === 0 || options.isHasty ? [] : both.entries())
+      learnColumns(runner.profile, this.orders[at]!.effects, order.effects);
     this.orders.push(...both);
   }
 
@@ -82,50 +82,50 @@ export class Race {
 
   /** Whether a trial has the statuses and the data of a serial order, but for the work that `polled` hides. */
   awaitsOnlyPollers({ statuses, effects }: Early, first: number, polled: Hides): boolean {
-    const { lab } = this;
-    const { digest } = lab.outcome(effects);
+    const { runner } = this;
+    const { digest } = runner.outcome(effects);
     const inOrder = `${first === 0 ? statuses : statuses.toReversed()}`;
     return this.orders.some(
-      (order) => `${order.statuses}` === inOrder && lab.outcome(order.effects, polled).digest === digest,
+      (order) => `${order.statuses}` === inOrder && runner.outcome(order.effects, polled).digest === digest,
     );
   }
 
   /** `first` is the request that the trial has sent first and held. The verdict calls that one A. */
   judge(trial: Interleaved, first: number): Verdict | null {
-    const { lab, state } = this;
+    const { runner, state } = this;
     this.beginningWith(0);
     if (trial.held === undefined) return null;
     const orders = first === 0 ? this.orders : this.orders.map(reversed);
     const sent = first === 0 ? this.sent : this.sent.toReversed();
     const judged = (hides?: Hides, effects = trial.effects): Verdict | null =>
-      judge(lab, sent, { ...trial, effects, held: trial.held! }, orders, hides);
-    return graded(lab, judged, {
+      judge(runner, sent, { ...trial, effects, held: trial.held! }, orders, hides);
+    return graded(runner, judged, {
       routes: sent.map(({ step }) => step.route),
       later: trial.later,
       reading: trial.reading,
       allowed: orders.flatMap(({ reading }) => reading ?? []),
-      nothing: () => (this.nothing ??= lab.serial(state, [], { isThorough: true }).reading!),
+      nothing: () => (this.nothing ??= runner.serial(state, [], { isThorough: true }).reading!),
     });
   }
 }
 
 function judge(
-  lab: Lab,
+  runner: TrialRunner,
   sent: readonly Sending[],
   trial: Interleaved & { held: Act },
   orders: readonly Order[],
   hides?: Hides,
 ): Verdict | null {
   const { statuses, death, effects } = trial;
-  const got = lab.outcome(effects, hides);
+  const got = runner.outcome(effects, hides);
   const all = orders.map((order) => ({
     ...order,
     label: order.first === 0 ? 'A then B' : 'B then A',
-    outcome: lab.outcome(order.effects, hides),
+    outcome: runner.outcome(order.effects, hides),
   }));
   const same = all.filter(({ outcome }) => outcome.digest === got.digest);
   const oks = statuses.map(isOk);
-  const isLeftOf = (alone: Effects): boolean => lab.outcome(alone, hides).digest === got.digest;
+  const isLeftOf = (alone: Effects): boolean => runner.outcome(alone, hides).digest === got.digest;
   const isRefusal =
     !oks.every(Boolean) &&
     (oks.includes(true)

@@ -1,6 +1,6 @@
 /** Which difference a finding is named after. A request often changes side tables, which say little to a reader. */
 import type { Difference } from './compare.ts';
-import type { Lessons } from './lessons.ts';
+import type { SystemProfile } from './profile.ts';
 
 const stemOf = (word: string): string =>
   word
@@ -17,12 +17,16 @@ function harmRank({ got, allowed, paths }: Difference): number {
 }
 
 /** The most telling first. Among rows, that is one which holds a text of the request, or whose table a route names. */
-export function byRelevance(all: readonly Difference[], routes: readonly string[], lessons: Lessons): Difference[] {
+export function byRelevance(
+  all: readonly Difference[],
+  routes: readonly string[],
+  profile: SystemProfile,
+): Difference[] {
   const named = routes.flatMap((route) => route.split(/[^\w-]+|(?<=[a-z])(?=[A-Z])/).slice(1)).map(stemOf);
   const rankOf = (difference: Difference): number => {
     const { of, table, cells } = (difference.got ?? difference.allowed)!;
     if (of !== 'row') return harmRank(difference) === 0 ? -100 : harmRank(difference);
-    if (lessons.logs.has(table)) return 100;
+    if (profile.logs.has(table)) return 100;
     const signs = [cells.some(({ isGiven }) => isGiven), named.includes(stemOf(table.replace(/.*\./, '')))];
     return harmRank(difference) - 2 * signs.filter(Boolean).length;
   };

@@ -11,11 +11,11 @@ import { journeyPlan, journeysOf } from '../journeys/system.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
 import type { RaceSearch } from '../results.ts';
 import { runOn } from '../run/system.ts';
-import { Bench, RunEnded } from './bench.ts';
 import { type Case, casesOf } from './cases.ts';
-import { Lab } from './lab.ts';
+import { RunDriver, RunEnded } from './driver.ts';
 import { Idle, learnJourney } from './learn.ts';
-import { Lessons } from './lessons.ts';
+import { SystemProfile } from './profile.ts';
+import { TrialRunner } from './runner.ts';
 import { Suspects } from './suspects.ts';
 import { patternOf, raceSettingsOf } from './system.ts';
 import { tryCase, withRestarts } from './trials.ts';
@@ -73,7 +73,7 @@ export async function searchRaces(system: System, options: SearchOptions): Promi
       })),
     ],
     leftOut: searches.flatMap((each) => each.leftOut),
-    notCompared: [...new Set(searches.flatMap(({ lessons }) => [...lessons.restless, ...lessons.arbitrary]))].sort(),
+    notCompared: [...new Set(searches.flatMap(({ profile }) => [...profile.restless, ...profile.arbitrary]))].sort(),
     unknownIgnores: unknown,
     // The search injects its faults by itself, and has counted them above.
     exercised: exercised.result().lines.filter((line) => !line.startsWith('Faults')),
@@ -82,7 +82,7 @@ export async function searchRaces(system: System, options: SearchOptions): Promi
 
 /** The search in one journey. It shares a running system among its trials, and leaves that to confirm a suspicion. */
 class JourneySearch {
-  readonly lessons = new Lessons();
+  readonly profile = new SystemProfile();
   readonly tried = { pairs: 0, interleavings: 0, interruptions: 0 };
   readonly leftOut: string[] = [];
   /** The shared runs. */
@@ -145,10 +145,10 @@ class JourneySearch {
     let problem = '';
     const build: System['build'] = (engine, options) => {
       const subject = this.system.build(engine, options) as ProgramsSubject;
-      const bench = new Bench(subject.steered());
+      const driver = new RunDriver(subject.steered());
       subject.drive = () => {
         // The run stays open between two cases, so that progress is shown and Ctrl-C is heard.
-        subject.judging = this.drive(subject, bench).then((ending) => void (problem = ending));
+        subject.judging = this.drive(subject, driver).then((ending) => void (problem = ending));
         return '';
       };
       return subject;
@@ -162,17 +162,17 @@ class JourneySearch {
     return problem;
   }
 
-  private async drive(subject: ProgramsSubject, bench: Bench): Promise<string> {
+  private async drive(subject: ProgramsSubject, driver: RunDriver): Promise<string> {
     const { suspects } = this;
     await undefined;
     try {
-      const lab = bench.run.watched(() => this.begin(bench));
-      if (typeof lab === 'string') return lab;
+      const runner = driver.run.watched(() => this.begin(driver));
+      if (typeof runner === 'string') return runner;
       const patience = suspects.all.some(({ site }) => site !== undefined) ? TRIALS_BEFORE_CONFIRMING : 0;
-      for (let trialsMax = TRIALS_PER_RUN; this.goesOn && lab.trials < trialsMax; ) {
-        await this.tryNext(lab);
+      for (let trialsMax = TRIALS_PER_RUN; this.goesOn && runner.trials < trialsMax; ) {
+        await this.tryNext(runner);
         if (suspects.all.some(({ waiting }) => waiting.length > 0))
-          trialsMax = Math.min(trialsMax, lab.trials + patience);
+          trialsMax = Math.min(trialsMax, runner.trials + patience);
       }
       return '';
     } catch (error) {
@@ -183,27 +183,27 @@ class JourneySearch {
     }
   }
 
-  private begin(bench: Bench): Lab | string {
+  private begin(driver: RunDriver): TrialRunner | string {
     const { ignore, seconds } = raceSettingsOf(this.system);
-    if (!bench.boot()) return 'the service does not start';
-    const idle = this.cases === undefined ? new Idle(bench, this.lessons) : undefined;
-    const lab = new Lab(bench, this.lessons, ignore.map(patternOf));
-    if (idle === undefined) return lab;
-    const known = learnJourney(lab, idle);
+    if (!driver.boot()) return 'the service does not start';
+    const idle = this.cases === undefined ? new Idle(driver, this.profile) : undefined;
+    const runner = new TrialRunner(driver, this.profile, ignore.map(patternOf));
+    if (idle === undefined) return runner;
+    const known = learnJourney(runner, idle);
     if (typeof known === 'string') return known;
     for (const [problem, steps] of Map.groupBy(known, (each) => each.problem))
       if (problem !== '') this.leftOut.push(`${listText(steps.map(({ move }) => move.route))}, because ${problem}`);
     this.writes = known.filter(({ role }) => role === 'write').length;
     this.names = known.flatMap(({ names }) => names);
     this.cases = casesOf(known, ({ prints }) => seconds.get(prints.find(({ isLate }) => !isLate)?.client ?? ''));
-    return lab;
+    return runner;
   }
 
-  private async tryNext(lab: Lab): Promise<void> {
+  private async tryNext(runner: TrialRunner): Promise<void> {
     const { suspects, options, tried } = this;
     const next = this.cases![this.done]!;
     let isCut = false;
-    const trials = tryCase(lab, raceSettingsOf(this.system).isolate ? withRestarts(lab, next) : next, {
+    const trials = tryCase(runner, raceSettingsOf(this.system).isolate ? withRestarts(runner, next) : next, {
       isKnown: (attempt, verdict) => suspects.isKnown(attempt, verdict),
       onVerdict: (attempt, verdict, quick) => suspects.onVerdict(attempt, verdict, quick),
       onMiss: () => void this.missed++,
@@ -211,12 +211,12 @@ class JourneySearch {
     });
     let step: IteratorResult<void, number> | undefined;
     const goOn = (): void => {
-      const untilEvent = lab.bench.run.engine.world.events + EVENTS_PER_TURN;
+      const untilEvent = runner.driver.run.engine.world.events + EVENTS_PER_TURN;
       do step = trials.next();
-      while (!step.done && lab.bench.run.engine.world.events < untilEvent);
+      while (!step.done && runner.driver.run.engine.world.events < untilEvent);
     };
     while (step?.done !== true) {
-      lab.bench.run.watched(goOn);
+      runner.driver.run.watched(goOn);
       await options.pause(`${this.done} of ${countText(this.cases!.length, 'case')} of ${this.journey.file}`);
     }
     const reached = step.value;
@@ -236,7 +236,7 @@ class JourneySearch {
       for (const attempt of suspect.waiting.splice(0)) {
         if (suspect.site !== undefined) break;
         suspect.tried++;
-        const plan = { ...journeyPlan(system, journey, 1), trial: { ...attempt, lessons: this.lessons.stored } };
+        const plan = { ...journeyPlan(system, journey, 1), trial: { ...attempt, lessons: this.profile.stored } };
         const recorded = await runOn(system, plan, { recording: true });
         const { result } = recorded;
         if (result.verdict === 'inconclusive' && result.reason !== 'vacuous')

@@ -6,8 +6,8 @@ import type { RunPlan, TrialPlan } from '../../plan/plan.ts';
 import type { Finding } from '../../plan/result.ts';
 import { giveExplanation } from '../../report/explain/given.ts';
 import type { ProgramsSubject } from '../programs/subject.ts';
-import { Bench, RunEnded } from './bench.ts';
 import { runTrial } from './confirm.ts';
+import { RunDriver, RunEnded } from './driver.ts';
 import { explanationOf } from './explain.ts';
 import { isSerious } from './grades.ts';
 import { HALF_DONE, harmOf, isRace, RACE, siteOf } from './words.ts';
@@ -42,9 +42,9 @@ export function withTrials(system: System, settings: RaceSettings): System {
       const subject = system.build(engine, options) as ProgramsSubject;
       const { trial } = engine.plan;
       if (trial === undefined) return subject;
-      const bench = new Bench(subject.steered());
+      const driver = new RunDriver(subject.steered());
       subject.drive = () => {
-        const unproved = subject.guarded(() => drive(engine, bench, trial, ignored));
+        const unproved = subject.guarded(() => drive(engine, driver, trial, ignored));
         if (subject.evidence.mistake !== null) throw subject.evidence.mistake;
         return unproved;
       };
@@ -63,10 +63,10 @@ export function withTrials(system: System, settings: RaceSettings): System {
 }
 
 /** Returns why the run proves nothing, or ''. */
-function drive(engine: Engine, bench: Bench, trial: TrialPlan, ignored: readonly RegExp[]): string {
+function drive(engine: Engine, driver: RunDriver, trial: TrialPlan, ignored: readonly RegExp[]): string {
   let verdict: ReturnType<typeof runTrial>;
   try {
-    verdict = runTrial(bench, trial, ignored);
+    verdict = runTrial(driver, trial, ignored);
   } catch (error) {
     if (error instanceof RunEnded) return '';
     throw error;
@@ -77,7 +77,7 @@ function drive(engine: Engine, bench: Bench, trial: TrialPlan, ignored: readonly
   const args: Finding['args'] = { harm: harmOf(trial, verdict) };
   // Naming a statement's tables may ask a server, so this is done whether or not the run is recorded.
   const explanation = explanationOf(trial, verdict, (name) => world.machine(name)?.id ?? -1);
-  bench.note(`the comparison shows that ${args['harm']}`);
+  driver.note(`the comparison shows that ${args['harm']}`);
   if (world.trace.recording) giveExplanation(world.trace.records.at(-1)!, explanation);
   engine.report(isRace(trial) ? RACE : HALF_DONE, siteOf(trial, verdict), args);
   return '';

@@ -7,9 +7,9 @@ import { allStopsOf, commitsToHold, type Footprint, footprintsOf, pointsToHold, 
 import { isSerious, type Verdict } from './grades.ts';
 import { type Early, type Hold, interleaved } from './interleave.ts';
 import { faultsOf, Interruption } from './interruption.ts';
-import { type How, isOk, type Lab, type Move, type Sending } from './lab.ts';
 import { hidingPolled } from './polled.ts';
 import { Race } from './race.ts';
+import { isOk, type Move, type Sending, type TrialOptions, type TrialRunner } from './runner.ts';
 
 /** A held request waits so much longer than the other one takes alone. Locks with a timeout usually last longer. */
 const HOLD_MS = 400;
@@ -36,22 +36,22 @@ export interface Listener {
 /** It pauses after each trial, and returns how many of them have come to their place. */
 export type Trials = Generator<void, number>;
 
-export function tryCase(lab: Lab, each: Case, listener: Listener): Trials {
-  return each.requests.length === 1 ? tryInterruptions(lab, each, listener) : tryPair(lab, each, listener);
+export function tryCase(runner: TrialRunner, each: Case, listener: Listener): Trials {
+  return each.requests.length === 1 ? tryInterruptions(runner, each, listener) : tryPair(runner, each, listener);
 }
 
 /** The case with a restart before each trial, unless its requests need what the services remember, such as a login. */
-export function withRestarts(lab: Lab, each: Case): Case {
+export function withRestarts(runner: TrialRunner, each: Case): Case {
   const survivesRestart = (before: readonly Move[]): boolean => {
-    const state = lab.stateAfter(before);
-    const sent = lab.prepare(state, each.requests);
+    const state = runner.stateAfter(before);
+    const sent = runner.prepare(state, each.requests);
     if (sent === undefined) return true;
-    const [warm, cold] = [false, true].map((isCold) => lab.serial(state, sent, { isCold }).statuses);
-    lab.forgetStates();
+    const [warm, cold] = [false, true].map((isCold) => runner.serial(state, sent, { isCold }).statuses);
+    runner.forgetStates();
     return warm!.every((status, at) => !isOk(status) || isOk(cold![at]));
   };
   // The restarts of the previous case have emptied the memory on which the saved states rely.
-  lab.forgetStates();
+  runner.forgetStates();
   if (!each.befores.every(survivesRestart)) return each;
   return { ...each, steps: each.steps.map((step) => ({ ...step, isCold: true })) };
 }
@@ -63,33 +63,33 @@ const isSame = (sent: readonly Sending[]): boolean =>
   sent[0]!.request.url === sent[1]!.request.url &&
   sent[0]!.request.body.equals(sent[1]!.request.body);
 
-function raceOf(lab: Lab, { requests, steps }: Case, before: readonly Move[]): Race | undefined {
-  const state = lab.stateAfter(before);
-  const sent = lab.prepare(state, requests);
+function raceOf(runner: TrialRunner, { requests, steps }: Case, before: readonly Move[]): Race | undefined {
+  const state = runner.stateAfter(before);
+  const sent = runner.prepare(state, requests);
   const { user, as } = requests[1]!;
   if (sent === undefined) return undefined;
   // Another case has tried it, if the other user's request has the same bytes, no credentials, or only shared objects.
-  const own = as === undefined ? undefined : lab.prepare(state, [{ ...requests[1]!, user: as }, requests[1]!]);
+  const own = as === undefined ? undefined : runner.prepare(state, [{ ...requests[1]!, user: as }, requests[1]!]);
   if ((user > 0 && isSame(sent)) || (as !== undefined && haveSameHeaders(sent)) || (own !== undefined && isSame(own)))
     return undefined;
   return new Race(
-    lab,
+    runner,
     state,
     sent,
     steps.some(({ isCold }) => isCold),
   );
 }
 
-function* tryPair(lab: Lab, each: Case, listener: Listener): Trials {
+function* tryPair(runner: TrialRunner, each: Case, listener: Listener): Trials {
   const statusesOf = (race: Race): number[] => [0, 1].map((who) => race.beginningWith(who).statuses[who]!);
   let chosen: [Race, readonly Move[]] | undefined;
   for (const [at, before] of each.befores.entries()) {
     // A request about an object that the other one creates cannot come at the same time.
     if (at > 0 && chosen === undefined && each.steps[1]!.role === 'write') break;
-    let race = raceOf(lab, each, before);
+    let race = raceOf(runner, each, before);
     if (race !== undefined && statusesOf(race)[0] === 401 && each.steps[0]!.succeeds) {
-      lab.forgetStates();
-      race = raceOf(lab, each, before);
+      runner.forgetStates();
+      race = raceOf(runner, each, before);
     }
     if (race === undefined) continue;
     const works = statusesOf(race).every(isOk);
@@ -99,27 +99,27 @@ function* tryPair(lab: Lab, each: Case, listener: Listener): Trials {
   if (chosen === undefined) return 0;
   const [race, before] = chosen;
   const polled = hidingPolled(each.steps.map(({ division }) => division));
-  const holding = (first: number): Trials => tryHolds(lab, race, first, { before, polled }, listener);
+  const holding = (first: number): Trials => tryHolds(runner, race, first, { before, polled }, listener);
   const reached = yield* holding(0);
   return race.isDouble ? reached : reached + (yield* holding(1));
 }
 
 function* tryHolds(
-  lab: Lab,
+  runner: TrialRunner,
   race: Race,
   first: number,
   { before, polled }: { before: readonly Move[]; polled: Hides | undefined },
   listener: Listener,
 ): Trials {
   const parts = [first, 1 - first].map((who) => race.beginningWith(who).parts[0]!);
-  const own = footprintsOf(parts[0]!.acts, parts[0]!.effects, lab.lessons);
+  const own = footprintsOf(parts[0]!.acts, parts[0]!.effects, runner.profile);
   // The other request may do more when it comes second, as when it finds what the first one has made.
   const {
     parts: [, after],
   } = race.beginningWith(first);
   const other = [
-    ...footprintsOf(parts[1]!.acts, parts[1]!.effects, lab.lessons),
-    ...footprintsOf(after!.acts, { ...after!.effects, changes: [] }, lab.lessons),
+    ...footprintsOf(parts[1]!.acts, parts[1]!.effects, runner.profile),
+    ...footprintsOf(after!.acts, { ...after!.effects, changes: [] }, runner.profile),
   ];
   const sent = first === 0 ? race.sent : race.sent.toReversed();
   const holdMs = Math.ceil(parts[1]!.durationMs) + HOLD_MS;
@@ -138,7 +138,7 @@ function* tryHolds(
     const { transaction } = own[position]!;
     if (position >= (lockedFrom.get(transaction) ?? Infinity) || isInMidLoop(hold.at, own)) continue;
     if (!listener.goesOn()) break;
-    const trial = interleaved(lab, race.state, sent, hold, race.how, isRight);
+    const trial = interleaved(runner, race.state, sent, hold, race.options, isRight);
     if (trial.held === undefined) listener.onMiss();
     else reached++;
     if (trial.wasKeptOut && transaction >= 0 && hold.action === 'hold') lockedFrom.set(transaction, position);
@@ -151,23 +151,23 @@ function* tryHolds(
       );
     isWidened ||= trial.wasStarved;
     const quick = trial.isRightEarly && trial.death === '' ? null : race.judge(trial, first);
-    examine({ before, requests: sent.map(({ move }) => move), ...hold }, quick, listener, (how) => {
+    examine({ before, requests: sent.map(({ move }) => move), ...hold }, quick, listener, (options) => {
       race.beThorough();
-      return race.judge(interleaved(lab, race.state, sent, hold, { ...race.how, ...how }), first);
+      return race.judge(interleaved(runner, race.state, sent, hold, { ...race.options, ...options }), first);
     });
     yield;
   }
   return reached;
 }
 
-function* tryInterruptions(lab: Lab, each: Case, listener: Listener): Trials {
+function* tryInterruptions(runner: TrialRunner, each: Case, listener: Listener): Trials {
   const [{ requests }, step, before] = [each, each.steps[0], each.befores[0]];
   const begin = (): Interruption | undefined => {
-    const state = lab.stateAfter(before!);
-    const [sending] = lab.prepare(state, requests) ?? [];
-    const test = sending && new Interruption(lab, state, sending, step!.isCold);
+    const state = runner.stateAfter(before!);
+    const [sending] = runner.prepare(state, requests) ?? [];
+    const test = sending && new Interruption(runner, state, sending, step!.isCold);
     if (isOk(test?.reference.statuses[0])) return test;
-    lab.forgetStates();
+    runner.forgetStates();
     return undefined;
   };
   let test = begin() ?? begin();
@@ -180,7 +180,7 @@ function* tryInterruptions(lab: Lab, each: Case, listener: Listener): Trials {
     let trial = test.try(fault, {}, recovers);
     // An earlier trial may have ended the login, or left the service without its connection.
     if (trial.hit === undefined && !isOk(trial.statuses[0])) {
-      lab.bench.restart();
+      runner.driver.restart();
       test = begin() ?? begin();
       if (test === undefined) break;
       trial = test.try(fault, {}, recovers);
@@ -193,11 +193,11 @@ function* tryInterruptions(lab: Lab, each: Case, listener: Listener): Trials {
       !isLate &&
       calls.length === step!.prints.filter(({ place }) => place.shape === fault.at.shape).length;
     if (fault.action === 'lose-answer' && trial.hit !== undefined && isPassedOver)
-      lab.lessons.bestEffort.add(fault.at.shape);
+      runner.profile.bestEffort.add(fault.at.shape);
     const current = test;
-    examine({ before: before!, requests, holdMs: 0, ...fault }, test.judge(trial, fault), listener, (how) => {
+    examine({ before: before!, requests, holdMs: 0, ...fault }, test.judge(trial, fault), listener, (options) => {
       current.beThorough();
-      return current.judge(current.try(fault, how, true), fault);
+      return current.judge(current.try(fault, options, true), fault);
     });
     yield;
   }
@@ -212,7 +212,7 @@ function examine(
   attempt: Attempt,
   quick: Verdict | null,
   listener: Listener,
-  again: (how: How) => Verdict | null,
+  again: (options: TrialOptions) => Verdict | null,
 ): void {
   if (quick === null || listener.isKnown(attempt, quick)) return;
   const thorough = isSerious(quick.grade) || quick.grade === 'unseen' ? again({ isThorough: true }) : quick;

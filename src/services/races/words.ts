@@ -4,7 +4,7 @@ import type { Act } from './acts.ts';
 import { type Difference, differencesOf, type Entry, leavesOf, lineOf, textAt } from './compare.ts';
 import { isSerious, type Verdict } from './grades.ts';
 import { type Fault, faultText } from './interruption.ts';
-import { isFailure, isOk } from './lab.ts';
+import { isFailure, isOk } from './runner.ts';
 import type { Attempt } from './trials.ts';
 
 export const RACE = 'INV-NO-RACE';

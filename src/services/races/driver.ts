@@ -32,7 +32,7 @@ export interface Steerable {
 export class RunEnded extends Error {}
 
 /** One running system, driven by synchronous code. */
-export class Bench {
+export class RunDriver {
   readonly run: Steerable;
   /** Gets each stop of a session. */
   onStop: ((stop: Stop) => void) | null = null;

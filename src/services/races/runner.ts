@@ -3,11 +3,11 @@ import type { HttpRequest, HttpResponse, Step } from '../journeys/journey.ts';
 import { MissingValue, type Player } from '../journeys/player.ts';
 import { type Act, Watch } from './acts.ts';
 import { asReceived, textsOf, withRefusal } from './answers.ts';
-import type { Bench } from './bench.ts';
 import { type Hides, type Outcome, outcomeOf } from './compare.ts';
+import type { RunDriver } from './driver.ts';
 import { callsAsChanges, changesBetween, type Effects, mailAsChanges } from './effects.ts';
 import { type Isolation, type Saved, SharedSystem } from './isolation.ts';
-import type { Lessons } from './lessons.ts';
+import type { SystemProfile } from './profile.ts';
 import { linesOf, type Reading } from './reads.ts';
 
 export type Move = TrialPlan['before'][number];
@@ -70,7 +70,7 @@ interface Part {
   readonly durationMs: number;
 }
 
-export interface How {
+export interface TrialOptions {
   /** It waits until every poller has had its turn, and then sends the journey's reads. */
   readonly isThorough?: boolean;
   /** At last it waits for slow timers. */
@@ -86,7 +86,7 @@ export interface How {
 }
 
 /** What a trial can do while it runs. */
-export interface Trying {
+export interface RunningTrial {
   /** Lets time pass, and returns the effects so far. */
   look(ms: number): Effects;
   /** Ends the trial, whose answers belong to these requests. */
@@ -94,10 +94,10 @@ export interface Trying {
 }
 
 /** Runs trials from saved states. */
-export class Lab {
+export class TrialRunner {
   trials = 0;
-  readonly bench: Bench;
-  readonly lessons: Lessons;
+  readonly driver: RunDriver;
+  readonly profile: SystemProfile;
   readonly isolation: Isolation;
   private readonly ignored: readonly RegExp[];
   private readonly first: State;
@@ -111,19 +111,19 @@ export class Lab {
   private timeouts = 0;
 
   /** The system must have started. `ignored` matches the tables and columns that the user does not want compared. */
-  constructor(bench: Bench, lessons: Lessons, ignored: readonly RegExp[]) {
-    this.bench = bench;
-    this.lessons = lessons;
+  constructor(driver: RunDriver, profile: SystemProfile, ignored: readonly RegExp[]) {
+    this.driver = driver;
+    this.profile = profile;
     this.ignored = ignored;
-    this.isolation = new SharedSystem(bench);
+    this.isolation = new SharedSystem(driver);
     this.first = this.current = {
       saved: this.isolation.save(),
-      players: [0, 1].map((user) => bench.run.journeys.player(user)),
+      players: [0, 1].map((user) => driver.run.journeys.player(user)),
     };
   }
 
   outcome(effects: Effects, hides?: Hides): Outcome {
-    return outcomeOf(effects, this.lessons, (entry, path) => {
+    return outcomeOf(effects, this.profile, (entry, path) => {
       const name = path === undefined ? entry.table : `${entry.table}.${path}`;
       return this.ignored.some((pattern) => pattern.test(name)) || hides?.(entry, path) === true;
     });
@@ -146,7 +146,7 @@ export class Lab {
   }
 
   isForService(sending: Sending): boolean {
-    const { programs, engine } = this.bench.run;
+    const { programs, engine } = this.driver.run;
     return programs.includes(engine.world.machine(this.hostOf(sending))?.id ?? -1);
   }
 
@@ -166,7 +166,7 @@ export class Lab {
   }
 
   stepOf({ step, route }: Move): Step | undefined {
-    const { steps } = this.bench.run.journeys.journey;
+    const { steps } = this.driver.run.journeys.journey;
     return steps[step]?.route === route ? steps[step] : steps.find((each) => each.route === route);
   }
 
@@ -190,12 +190,12 @@ export class Lab {
 
   send({ move: { user, as = user, to }, step, request }: Sending) {
     for (const text of textsOf(request)) this.given.add(text);
-    return this.bench.run.journeys.send(request, { user: as, step, ...(to !== undefined && { to }) });
+    return this.driver.run.journeys.send(request, { user: as, step, ...(to !== undefined && { to }) });
   }
 
   /** The answer to a request that is under way. */
-  answerTo(call: ReturnType<Lab['send']>, ms = ANSWER_MS): HttpResponse {
-    if (!this.bench.wait(ms, () => call.response !== undefined)) {
+  answerTo(call: ReturnType<TrialRunner['send']>, ms = ANSWER_MS): HttpResponse {
+    if (!this.driver.wait(ms, () => call.response !== undefined)) {
       this.timeouts++;
       call.abort();
     }
@@ -204,44 +204,51 @@ export class Lab {
 
   /** The host that a request goes to. */
   hostOf({ move, request }: Sending): string {
-    const { journeys, engine } = this.bench.run;
+    const { journeys, engine } = this.driver.run;
     const { hostname, port, protocol } = new URL(request.url);
     const listener = journeys.known.listeners.get(Number(port || (protocol === 'https:' ? 443 : 80)));
     return move.to ?? engine.world.machine(hostname)?.name ?? engine.world.machines[listener ?? -1]?.name ?? '';
   }
 
-  waitMsOf(sent: readonly Sending[], { isThorough }: How): number {
-    return Math.max(isThorough ? this.lessons.patientMs : 0, ...sent.map(({ move }) => move.waitMs));
+  waitMsOf(sent: readonly Sending[], { isThorough }: TrialOptions): number {
+    return Math.max(isThorough ? this.profile.patientMs : 0, ...sent.map(({ move }) => move.waitMs));
   }
 
-  trial<Result extends Observed>(state: State, how: How, action: (trying: Trying) => Result): Result {
-    const { bench } = this;
-    if (how.isCold) bench.restart();
-    else bench.awaitServices();
+  trial<Result extends Observed>(
+    state: State,
+    options: TrialOptions,
+    action: (running: RunningTrial) => Result,
+  ): Result {
+    const { driver } = this;
+    if (options.isCold) driver.restart();
+    else driver.awaitServices();
     const isUntouched = state === this.current;
-    if (!isUntouched) bench.note('the data and the clocks are put back');
+    if (!isUntouched) driver.note('the data and the clocks are put back');
     // Where nothing has happened since the state was saved, this only makes the keys fresh ones.
-    if (!isUntouched || !how.keepsKeys) state.saved.restore(how.keepsKeys ? 'same' : 'fresh', how.skewMs ?? 0);
+    if (!isUntouched || !options.keepsKeys)
+      state.saved.restore(options.keepsKeys ? 'same' : 'fresh', options.skewMs ?? 0);
     this.current = null;
     this.trials++;
     const { timeouts } = this;
-    const result = action(this.begin(state, how));
+    const result = action(this.begin(state, options));
     // A rate limiter in memory has counted the earlier trials, or they have used up a pool that leaks its connections.
     const isWornOut = result.statuses.includes(429) || this.timeouts > timeouts;
-    return isWornOut && !how.isCold && !isUntouched ? this.trial(state, { ...how, isCold: true }, action) : result;
+    return isWornOut && !options.isCold && !isUntouched
+      ? this.trial(state, { ...options, isCold: true }, action)
+      : result;
   }
 
   /** One request after the other. */
-  serial(state: State, sent: readonly Sending[], how: How = {}): Serial {
-    const { bench } = this;
-    return this.trial(state, how, ({ look, end }) => {
+  serial(state: State, sent: readonly Sending[], options: TrialOptions = {}): Serial {
+    const { driver } = this;
+    return this.trial(state, options, ({ look, end }) => {
       const responses: HttpResponse[] = [];
       const parts = sent.map((sending, at) => {
-        const [watch, sentMs, host] = [new Watch(bench, this.lessons), bench.nowMs, this.hostOf(sending)];
+        const [watch, sentMs, host] = [new Watch(driver, this.profile), driver.nowMs, this.hostOf(sending)];
         responses.push(this.answerTo(this.send(sending)));
-        const answeredMs = bench.nowMs;
-        const early = how.looksEarly ? look(PROMPT_MS) : undefined;
-        const effects = look(how.isHasty && at < sent.length - 1 ? 0 : this.waitMsOf(sent, how));
+        const answeredMs = driver.nowMs;
+        const early = options.looksEarly ? look(PROMPT_MS) : undefined;
+        const effects = look(options.isHasty && at < sent.length - 1 ? 0 : this.waitMsOf(sent, options));
         const acts = watch.end();
         for (const act of acts)
           act.isLate = act.statement.client !== host || act.atUs > (answeredMs + PAUSE_MS) * 1_000;
@@ -251,75 +258,75 @@ export class Lab {
     });
   }
 
-  private begin(state: State, how: How): Trying {
-    const { bench } = this;
-    const { run } = bench;
+  private begin(state: State, options: TrialOptions): RunningTrial {
+    const { driver } = this;
+    const { run } = driver;
     const [fromMs, calls, mail, deaths] = [
-      bench.unixMs,
-      bench.calls.map(({ length }) => length),
+      driver.unixMs,
+      driver.calls.map(({ length }) => length),
       run.mail().length,
       run.deaths.length,
     ];
     this.given = new Set();
-    const look: Trying['look'] = (ms) => {
-      bench.wait(ms);
+    const look: RunningTrial['look'] = (ms) => {
+      driver.wait(ms);
       const before = state.saved.contents;
       const now = this.isolation.read();
       for (const [name, { isDeclared }] of now) if (isDeclared && !before.has(name)) this.created.add(name);
       const changes = [
         ...changesBetween(before, now),
-        ...callsAsChanges(bench.calls.flatMap((each, api) => each.slice(calls[api]))),
+        ...callsAsChanges(driver.calls.flatMap((each, api) => each.slice(calls[api]))),
         ...mailAsChanges(run.mail().slice(mail)),
       ];
-      return { changes, before, fromMs, untilMs: bench.unixMs, given: new Set(this.given) };
+      return { changes, before, fromMs, untilMs: driver.unixMs, given: new Set(this.given) };
     };
-    const end: Trying['end'] = (sent, responses, effects) => ({
+    const end: RunningTrial['end'] = (sent, responses, effects) => ({
       responses,
       statuses: responses.map(({ status }) => status),
       effects,
       death: run.deaths[deaths] ?? '',
-      reading: how.isThorough ? this.readBack(state, sent, responses) : undefined,
-      later: how.isPatient ? this.lookLater(look) : [],
+      reading: options.isThorough ? this.readBack(state, sent, responses) : undefined,
+      later: options.isPatient ? this.lookLater(look) : [],
     });
     return { look, end };
   }
 
   /** A timer in memory needs the time to pass. For a time that is stored with a job, it is enough that the clocks show it. */
-  private lookLater(look: Trying['look']): Effects[] {
-    const { bench } = this;
-    const fromMs = bench.unixMs;
+  private lookLater(look: RunningTrial['look']): Effects[] {
+    const { driver } = this;
+    const fromMs = driver.unixMs;
     let polls = 0;
-    bench.onStop = ({ when, go }) => {
+    driver.onStop = ({ when, go }) => {
       polls += Number(when === 'before');
       go();
     };
     const all = LATER_MS.map((laterMs) => {
-      bench.wait(fromMs + laterMs - bench.unixMs, () => polls >= POLLS_MAX);
-      bench.unixMs = Math.max(bench.unixMs, fromMs + laterMs);
-      bench.note(`${laterMs / 60_000} minutes have passed`);
-      return look(this.lessons.patientMs);
+      driver.wait(fromMs + laterMs - driver.unixMs, () => polls >= POLLS_MAX);
+      driver.unixMs = Math.max(driver.unixMs, fromMs + laterMs);
+      driver.note(`${laterMs / 60_000} minutes have passed`);
+      return look(this.profile.patientMs);
     });
-    bench.onStop = null;
+    driver.onStop = null;
     return all;
   }
 
   /** Each user who took part sends all reads for which that user has the values. */
   private readBack(state: State, sent: readonly Sending[], responses: readonly HttpResponse[]): Reading {
-    const { bench } = this;
+    const { driver } = this;
     const players = state.players.map((player) => player.copy());
     for (const [at, { move, step, request }] of sent.entries())
       if (isOk(responses[at]?.status) && move.as === undefined)
         players[move.user]!.accept(step, request, responses[at]!);
     const reads = new Map<string, Sending>();
     for (const user of new Set([0, ...sent.map(({ move }) => move.as ?? move.user)]))
-      for (const { index, route } of bench.run.journeys.journey.steps.filter(({ isWrite }) => !isWrite)) {
+      for (const { index, route } of driver.run.journeys.journey.steps.filter(({ isWrite }) => !isWrite)) {
         const [read] = this.prepare({ ...state, players }, [{ step: index, route, user, waitMs: 0 }]) ?? [];
         if (read !== undefined && this.isForService(read))
           reads.set(JSON.stringify([read.request.url, read.request.headers]), read);
       }
-    if (reads.size > 0) bench.note("the journey's reads are sent");
-    bench.awaitServices();
-    const watch = new Watch(bench, this.lessons);
+    if (reads.size > 0) driver.note("the journey's reads are sent");
+    driver.awaitServices();
+    const watch = new Watch(driver, this.profile);
     const lines = [...reads.values()]
       .slice(0, READS_MAX)
       .flatMap((read) =>

@@ -4,7 +4,7 @@ import type { TrialPlan } from '../../plan/plan.ts';
 type Stored = TrialPlan['lessons'];
 
 /** What the search has learnt by watching the system. Columns are written `table.column`. A trial's plan carries it. */
-export class Lessons {
+export class SystemProfile {
   /** How long to wait until every poller has had its turn, and until work that a fault has broken off is taken up again. */
   patientMs = 0;
   recoveryMs = 0;
@@ -29,10 +29,10 @@ export class Lessons {
   readonly late = new Set<string>();
   private readonly digests = new Map<string, string>();
 
-  static from(stored: Stored): Lessons {
-    const lessons = Object.assign(new Lessons(), { patientMs: stored.patientMs, recoveryMs: stored.recoveryMs });
-    for (const name of SETS) for (const each of stored[name]) lessons[name].add(each);
-    return lessons;
+  static from(stored: Stored): SystemProfile {
+    const profile = Object.assign(new SystemProfile(), { patientMs: stored.patientMs, recoveryMs: stored.recoveryMs });
+    for (const name of SETS) for (const each of stored[name]) profile[name].add(each);
+    return profile;
   }
 
   get stored(): Stored {
