@@ -3,6 +3,7 @@ import type { FaultPlan, RunPlan, Trigger } from '../../plan/plan.ts';
 import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Definition, type Strike, USUAL_FAULTS } from '../definition.ts';
+import { hitsOf, PROGRAM_FAULT_KINDS, programFault } from '../programs/fault-kinds.ts';
 
 /** How often a host reached a mark, and when. */
 export interface Reached {
@@ -24,19 +25,12 @@ export interface Baseline {
 /** A definition with what only systems of programs have. */
 type Faulty = Definition<unknown> & { readonly clientFaults?: readonly string[] };
 
-type AnyRecipe = Omit<KindRecipe, 'kind'> & { readonly kind: string };
+type AnyRecipe = Pick<KindRecipe, 'durationUs'> & { readonly kind: string };
 
-/** Of the kinds in `../programs/faults.ts`. */
-const PROGRAM_RECIPES: readonly AnyRecipe[] = [
-  { kind: 'net.reset', durationUs: 0 },
-  { kind: 'dns.failure' },
-  { kind: 'process.terminate' },
-  { kind: 'process.stall' },
-].map((recipe) => ({ weight: 1, durationUsMax: 0, ...recipe }));
-const ALL_RECIPES: readonly AnyRecipe[] = [...RECIPES, ...PROGRAM_RECIPES];
-
-/** These wait for something that a program may never do. */
-const MAY_MISS = /^(dns\.failure|net\.reset|process\.stall|disk\.(\w+-error|short-write|lying-fsync))$/;
+const ALL_RECIPES: readonly AnyRecipe[] = [
+  ...RECIPES,
+  ...PROGRAM_FAULT_KINDS.map(({ kind, lasts }) => (lasts === 'instant' ? { kind, durationUs: 0 } : { kind })),
+];
 
 const STRIKE_MS = 1_000;
 
@@ -92,8 +86,7 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
       kind: recipe.kind,
       trigger,
       target: { kind: 'hosts', hosts: [host] },
-      // A short grace period would only be another crash, and blame a program that stops in order.
-      durationUs: recipe.kind === 'process.terminate' ? faultMsMax * MS : durationUs,
+      durationUs: programFault(recipe.kind)?.lastsLongest ? faultMsMax * MS : durationUs,
       params: paramsOf(draw, recipe, services),
     };
     return host < services ? fault : onClient(fault);
@@ -101,9 +94,9 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
   const faults = Array.from({ length: count }, (_, index) =>
     drawFault(index, draw.pick(recipesOf(chosen)), index === 0),
   );
-  const sure = shuffled.find((kind) => !MAY_MISS.test(kind));
+  const sure = shuffled.find((kind) => hitsOf(kind) === 'always');
   // Else the run may meet no fault at all, and prove nothing.
-  if (sure !== undefined && MAY_MISS.test(faults[0]!.kind))
+  if (sure !== undefined && hitsOf(faults[0]!.kind) !== 'always')
     faults.push(drawFault(count, draw.pick(recipesOf([sure])), true));
   // In one of four runs all links are bad throughout, so that a protocol meets late and doubled packets.
   const isRough = kinds.includes('net.degrade') && draw.chance(1, 4);
@@ -146,8 +139,7 @@ function victimsOf(
   const useful = wanted.map(([kind, hosts]) => {
     // A single host has no links.
     if (serviceCount + clientCount === 1 && kind.startsWith('net.')) return [kind, []] as const;
-    const isOfPrograms = PROGRAM_RECIPES.some((recipe) => recipe.kind === kind);
-    return [kind, isOfPrograms ? hosts.filter((host) => exposed?.[kind]?.includes(host)) : hosts] as const;
+    return [kind, programFault(kind) ? hosts.filter((host) => exposed?.[kind]?.includes(host)) : hosts] as const;
   });
   // When nothing that was asked for can hit, it is drawn all the same, so that the runs end as vacuous and not as passed.
   const kept = useful.some(([, hosts]) => hosts.length > 0) ? useful : wanted;
@@ -181,8 +173,8 @@ function triggerOf(draw: Stream, { fromUs, untilUs, marks }: Baseline, isFirst: 
 
 /** Recipes are written for replicated logs: here there may be one service, no zones, and no copy of a lost sector. */
 function paramsOf(draw: Stream, recipe: AnyRecipe, services: number): FaultPlan['params'] {
-  if (recipe.kind === 'dns.failure') return { hangs: draw.int(0, 1) };
-  if (recipe.kind === 'process.stall') return { reading: draw.int(1, 1 << draw.int(0, 4)) };
+  const own = programFault(recipe.kind);
+  if (own !== undefined) return own.drawParams?.(draw) ?? {};
   const { mode: _mode, zone: _zone, ...params } = drawParams(draw, recipe as KindRecipe);
   if (recipe.kind === 'process.crash') return { cause: 'oom-kill' };
   if (recipe.kind === 'net.partition' && (services < 3 || /clients|ring/.test(`${params['shape']}`)))

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { CLIENT_FAULTS, DISK_ERRORS, LYING_FSYNC, USUAL_FAULTS } from '../definition.ts';
+import { PROGRAM_FAULT_KINDS } from '../programs/fault-kinds.ts';
 
 /** As many as `src/node/kernel/sockets.ts` tells apart. */
 export const HOSTS_MAX = 64;
@@ -28,7 +29,9 @@ export function startMsOf(definition: object): number {
 /** The form of a definition whose hosts each run a `part`, with `more` keys. */
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   const hosts = z.record(z.string(), part);
-  const kinds = [...USUAL_FAULTS, ...DISK_ERRORS, LYING_FSYNC];
+  const kinds = [
+    ...new Set([...USUAL_FAULTS, ...PROGRAM_FAULT_KINDS.map(({ kind }) => kind), ...DISK_ERRORS, LYING_FSYNC]),
+  ];
   const fault = z.enum(
     kinds,
     `expected a fault of one of the system's servers or outside APIs, or one of ${kinds.join(', ')}`,

@@ -1,14 +1,13 @@
 import type { Engine } from '../../engine/engine.ts';
-import { faultKind } from '../../faults/kinds.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { MS, type Us } from '../../sim/time.ts';
+import { hitsOf } from '../programs/fault-kinds.ts';
 
 /** Where no request shows how long a piece of work takes, a host is at work for so long after it has sent or written. */
 const LINGER_US = 10 * MS;
 
 /** These wait until a program does what they disturb, so they always meet work. */
-const waitsForWork = ({ kind, params }: FaultPlan): boolean =>
-  faultKind(kind)?.lasts === 'armed' || 'nth' in params || kind === 'dns.failure' || kind === 'process.stall';
+const waitsForWork = ({ kind, params }: FaultPlan): boolean => hitsOf(kind) === 'on-use' || 'nth' in params;
 
 /** Finds the faults that met work in progress: their host was at work when they began, or had work while they lasted. */
 export class FaultMeter {
