@@ -3,9 +3,20 @@ import { number } from '../faults/kind.ts';
 import type { Nemesis } from '../faults/nemesis.ts';
 import { fired, later, type Outcome, refused, type Strike } from '../faults/strike.ts';
 import type { FaultPlan } from '../plan/plan.ts';
+import type { Stream } from '../sim/random.ts';
 import type { Us } from '../sim/time.ts';
 import type { World } from '../sim/world.ts';
 import type { FaultParams, ServerFault } from './server.ts';
+
+/** The parameter of a fault that slows a server down. */
+export const DELAY = {
+  params: [number('ms', 1, 1_000_000_000, 1_000)],
+  /** Every order of magnitude is equally likely, because the program's timeouts are not known. */
+  draw(random: Stream, faultMsMax: number) {
+    const ceilingMs = Math.ceil(faultMsMax / (1 << random.int(0, 7)));
+    return { ms: random.int(Math.ceil(ceilingMs / 2), ceilingMs) };
+  },
+};
 
 /** How often a host passed a point with one class of occasions. `peer` is the host of the first such client, or -1. */
 export interface Passage {

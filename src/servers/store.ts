@@ -19,3 +19,11 @@ export interface Store {
   /** A session of this store carries the statements of many requests at once. */
   readonly mixesSessions: boolean;
 }
+
+/** `Store.workAt` for a server that passes one point before each statement, and one after each commit. */
+export function statementsAndCommits(points: { before: string; committed: string }, chatter: RegExp): Store['workAt'] {
+  return (point, what) => {
+    if (point === points.before) return { counted: ['statements'], changesData: false, isChatter: chatter.test(what) };
+    return point === points.committed ? { counted: ['commits'], changesData: true, isChatter: false } : undefined;
+  };
+}

@@ -4,7 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { defineSystem, type PostgresOptions, postgres, replay } from '../../src/library/node.ts';
 import { POSTGRES } from '../../src/servers/postgres/install.ts';
-import { scriptsOf } from '../../src/servers/postgres/sql-files.ts';
+import { scriptsOf } from '../../src/servers/sql/sql-files.ts';
 import { folder } from '../node/programs.ts';
 import { skipWithout } from '../support/servers.ts';
 

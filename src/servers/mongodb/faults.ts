@@ -1,5 +1,6 @@
-import { choice, number } from '../../faults/kind.ts';
+import { choice } from '../../faults/kind.ts';
 import type { Stream } from '../../sim/random.ts';
+import { DELAY } from '../faults.ts';
 import type { ServerFault } from '../server.ts';
 
 export const POINT = {
@@ -32,12 +33,7 @@ export const FAULTS: readonly ServerFault[] = [
     kind: FAULT.slow,
     words: 'a command is slowed',
     when: { point: POINT.before },
-    params: [number('ms', 1, 1_000_000_000, 1_000)],
-    /** Every order of magnitude is equally likely, because the program's timeouts are not known. */
-    draw(random: Stream, faultMsMax: number) {
-      const ceilingMs = Math.ceil(faultMsMax / (1 << random.int(0, 7)));
-      return { ms: random.int(Math.ceil(ceilingMs / 2), ceilingMs) };
-    },
+    ...DELAY,
   },
   {
     kind: FAULT.stepDown,

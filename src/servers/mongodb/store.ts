@@ -1,4 +1,4 @@
-import type { Store } from '../store.ts';
+import { type Store, statementsAndCommits } from '../store.ts';
 import { POINT } from './faults.ts';
 
 const CHATTER = /^(?:ping|buildInfo|buildinfo|getParameter|(?:list\w+|create|createIndexes|getMore|killCursors)\b.*)$/;
@@ -6,10 +6,7 @@ const CALL = /^([^\s(]+)\.(?:find|findOne|count|distinct|aggregate|((?:insert|up
 
 export const MONGODB_STORE: Store = {
   mixesSessions: true,
-  workAt(point, what) {
-    if (point === POINT.before) return { counted: ['statements'], changesData: false, isChatter: CHATTER.test(what) };
-    return point === POINT.committed ? { counted: ['commits'], changesData: true, isChatter: false } : undefined;
-  },
+  workAt: statementsAndCommits(POINT, CHATTER),
   touched(text, outcome) {
     const [, table, write] = CALL.exec(text) ?? [];
     const writes = write !== undefined;

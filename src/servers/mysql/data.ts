@@ -1,6 +1,6 @@
 /** The tables as the search for races sees them. */
 import type { Access, Contents, Row, SavedData, ServerData, Table } from '../data.ts';
-import { accessOf, type Relation } from '../postgres/access.ts';
+import { accessOf, type Relation } from '../sql/access.ts';
 import type { Entity } from './catalog.ts';
 import type { Content, Snapshot, Tables } from './tables.ts';
 import { plainOf } from './values.ts';

@@ -1,7 +1,7 @@
 /** Gives programs the databases that they name, and runs the user's own SQL: starting data, and the query of `atEnd`. */
 import { UserError } from '../../plan/user-error.ts';
-import { shortened } from '../postgres/admin.ts';
-import type { Script } from '../postgres/sql-files.ts';
+import type { Script } from '../sql/sql-files.ts';
+import { shortened } from '../sql/text.ts';
 import { SYSTEM_DATABASES, withoutTriggers } from './catalog.ts';
 import type { RealMysql } from './real.ts';
 import { filled, piecesOf, shapeOf, unsupportedIn } from './sql-text.ts';

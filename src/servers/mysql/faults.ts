@@ -1,5 +1,5 @@
+import { DELAY } from '../faults.ts';
 import { midMessageFaults } from '../mid-message.ts';
-import { DELAY } from '../postgres/faults.ts';
 import type { ServerFault } from '../server.ts';
 
 export const POINT = {

@@ -1,7 +1,7 @@
 import type { Closable } from '../../node/syscalls.ts';
 import { UserError } from '../../plan/user-error.ts';
-import type { Script } from '../postgres/sql-files.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';
+import type { Script } from '../sql/sql-files.ts';
 import { MysqlData } from './data.ts';
 import type { RunState } from './databases.ts';
 import { FAULT } from './faults.ts';

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
-import type { Script } from '../postgres/sql-files.ts';
 import type { Repeatable, Server, ServerRun } from '../server.ts';
+import type { Script } from '../sql/sql-files.ts';
 import { Databases, type RunState } from './databases.ts';
 import { FAULTS } from './faults.ts';
 import { Installation, type Settings } from './install.ts';

@@ -1,7 +1,7 @@
 import type { Closable, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
-import { kindOf } from '../postgres/access.ts';
 import type { ServerHost } from '../server.ts';
+import { kindOf } from '../sql/access.ts';
 import { Connection, type Request } from './connection.ts';
 import { cureInMysql, type MysqlData } from './data.ts';
 import type { RunState } from './databases.ts';

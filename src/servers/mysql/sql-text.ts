@@ -1,6 +1,6 @@
 /** What the text of a MySQL statement shows, without a parser. */
-import { shapeOf as standardShapeOf } from '../postgres/access.ts';
-import type { Piece } from '../postgres/sql-text.ts';
+import { shapeOf as standardShapeOf } from '../sql/access.ts';
+import type { Piece } from '../sql/text.ts';
 
 const STRING = String.raw`'[^'\\]*(?:(?:\\[\s\S]|'')[^'\\]*)*'|"[^"\\]*(?:(?:\\[\s\S]|"")[^"\\]*)*"`;
 const COMMENT = String.raw`(?:#|--(?=\s|$)).*|/\*(?!!)[\s\S]*?\*/`;

@@ -1,9 +1,8 @@
 /** Follows the statements and transactions of one session, and writes them into the trace. */
 import type { Us } from '../../sim/time.ts';
 import type { SteeredStatement } from '../data.ts';
-import { shortened } from '../postgres/admin.ts';
-import { classOf } from '../postgres/statements.ts';
 import type { ServerHost } from '../server.ts';
+import { classOf, shortened } from '../sql/text.ts';
 import type { Request } from './connection.ts';
 import { filled, shapeOf } from './sql-text.ts';
 import { parametersIn, shown } from './values.ts';

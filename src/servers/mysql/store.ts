@@ -1,4 +1,4 @@
-import type { Store } from '../store.ts';
+import { type Store, statementsAndCommits } from '../store.ts';
 import { POINT } from './faults.ts';
 
 const CHATTER = /^(?:SELECT|DO|SET|USE|BEGIN|START|COMMIT|ROLLBACK|SHOW\b.*|)$/;
@@ -7,10 +7,7 @@ const SQL =
 
 export const MYSQL_STORE: Store = {
   mixesSessions: false,
-  workAt(point, what) {
-    if (point === POINT.before) return { counted: ['statements'], changesData: false, isChatter: CHATTER.test(what) };
-    return point === POINT.committed ? { counted: ['commits'], changesData: true, isChatter: false } : undefined;
-  },
+  workAt: statementsAndCommits(POINT, CHATTER),
   touched(text, outcome) {
     const [, write, table] = SQL.exec(text) ?? [];
     const writes = write !== undefined;

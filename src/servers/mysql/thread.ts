@@ -1,7 +1,7 @@
 /** The other end of preload/mysqld.c: one stepped thread of the real server. */
 import { UserError } from '../../plan/user-error.ts';
 import type { Daemon, Link } from '../daemon.ts';
-import { shortened } from '../postgres/admin.ts';
+import { shortened } from '../sql/text.ts';
 import { objectsOf } from './values.ts';
 import { type Answer, answerIn, COMMAND, type Failure, NO_BYTES, packet, type Result } from './wire.ts';
 

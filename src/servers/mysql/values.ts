@@ -1,6 +1,6 @@
 /** MySQL's values as JavaScript, as SQL, and as words in a trace. */
 import { isUtf8 } from 'node:buffer';
-import { shortened } from '../postgres/admin.ts';
+import { shortened } from '../sql/text.ts';
 import { type Answer, BINARY, type Column, Fields, type Result, valuesIn } from './wire.ts';
 
 const TYPE = { float: 4, double: 5, null: 6, time: 11, bit: 16, json: 245, decimal: 246 } as const;

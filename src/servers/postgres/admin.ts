@@ -1,4 +1,5 @@
 import { UserError } from '../../plan/user-error.ts';
+import { shortened } from '../sql/text.ts';
 import type { Backend, Clock, Order } from './backend.ts';
 import type { Engine } from './engine.ts';
 import { type Column, errorFields, Fields, Framer, int16, int32, message, startupMessage, typeOf } from './wire.ts';
@@ -24,11 +25,6 @@ export class SqlError extends Error {
 }
 
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-
-export const shortened = (text: string, lengthMax = 300): string => {
-  const line = text.replace(/\s+/g, ' ').trim();
-  return line.length > lengthMax ? `${line.slice(0, lengthMax)}...` : line;
-};
 
 /** Opens a session of firedrill's own, outside the simulated network and without letting virtual time pass. */
 export function asAdmin<Result>(

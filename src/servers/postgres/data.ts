@@ -1,5 +1,5 @@
 import type { Access, Contents, SavedData, ServerData, Table } from '../data.ts';
-import { accessOf, type Relation } from './access.ts';
+import { accessOf, type Relation } from '../sql/access.ts';
 import { Admin, quoted } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';

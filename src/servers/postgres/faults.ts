@@ -1,5 +1,4 @@
-import { number } from '../../faults/kind.ts';
-import type { Stream } from '../../sim/random.ts';
+import { DELAY } from '../faults.ts';
 import { midMessageFaults } from '../mid-message.ts';
 import type { ServerFault } from '../server.ts';
 
@@ -23,15 +22,6 @@ export const FAULT = {
   tooManyConnections: 'postgres.too-many-connections',
   failover: 'postgres.failover',
 } as const;
-
-export const DELAY = {
-  params: [number('ms', 1, 1_000_000_000, 1_000)],
-  /** Every order of magnitude is equally likely, because the program's timeouts are not known. */
-  draw(random: Stream, faultMsMax: number) {
-    const ceilingMs = Math.ceil(faultMsMax / (1 << random.int(0, 7)));
-    return { ms: random.int(Math.ceil(ceilingMs / 2), ceilingMs) };
-  },
-};
 
 export const FAULTS: readonly ServerFault[] = [
   { kind: FAULT.resetBefore, words: 'the connection is reset before a statement runs', when: { point: POINT.before } },

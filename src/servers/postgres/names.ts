@@ -1,9 +1,9 @@
 import { UserError } from '../../plan/user-error.ts';
+import type { Script } from '../sql/sql-files.ts';
 import { type Admin, asAdmin, quoted } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
 import { runScript } from './scripts.ts';
-import type { Script } from './sql-files.ts';
 
 /** A copy of the database as `setup` and `migrate` have left it. Nobody may connect to it. */
 const TEMPLATE = 'firedrill_template';

@@ -1,7 +1,7 @@
 import type { StreamEnd } from '../../node/syscalls.ts';
 import type { Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
-import { shortened } from './admin.ts';
+import { shortened } from '../sql/text.ts';
 import type { Report } from './backend.ts';
 import { type Answer, errorText, type Statement, type Statements, textOf } from './statements.ts';
 import { Fields, typeOf } from './wire.ts';

@@ -2,7 +2,9 @@ import type { Site, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';
-import { asAdmin, type Row, SqlError, shortened } from './admin.ts';
+import type { Script } from '../sql/sql-files.ts';
+import { shortened } from '../sql/text.ts';
+import { asAdmin, type Row, SqlError } from './admin.ts';
 import { type Clock, type Report, SIGNAL, WRITTEN } from './backend.ts';
 import { PostgresData } from './data.ts';
 import type { Engine } from './engine.ts';
@@ -10,7 +12,6 @@ import { FAULT, POINT } from './faults.ts';
 import { Handshake } from './handshake.ts';
 import { ADMIN_DATABASE, type Names } from './names.ts';
 import { type Postmaster, Session } from './session.ts';
-import type { Script } from './sql-files.ts';
 import { textOf } from './statements.ts';
 import { fatalMessage, NO_BYTES, startupOptions } from './wire.ts';
 

@@ -1,8 +1,9 @@
 /** Runs SQL that sets a database up, one statement after the other as psql does, so that an error has its line. */
 import { UserError } from '../../plan/user-error.ts';
-import { type Admin, quoted, SqlError, shortened } from './admin.ts';
-import { DECLARED_ENCODING, type Script } from './sql-files.ts';
-import { type Piece, piecesOf } from './sql-text.ts';
+import { DECLARED_ENCODING, type Script } from '../sql/sql-files.ts';
+import { type Piece, shortened } from '../sql/text.ts';
+import { type Admin, quoted, SqlError } from './admin.ts';
+import { piecesOf } from './sql-text.ts';
 
 /** The commands of psql that change no data. pg_dump puts the first two around its output. */
 const HARMLESS_COMMAND =

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { UserError } from '../../plan/user-error.ts';
 import type { Server, ServerFault, ServerRun } from '../server.ts';
+import type { Script } from '../sql/sql-files.ts';
 import { type Admin, asAdmin, quoted, SqlError } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { DataFiles } from './data-files.ts';
@@ -10,7 +11,6 @@ import { ADMIN_DATABASE, create, existingLogins, type Login, Names, saveTemplate
 import { PostgresProcess } from './process.ts';
 import { assumedDatabase, runScript, sectionsOf } from './scripts.ts';
 import { connectionsMax, notSimulated, type Settings } from './settings.ts';
-import type { Script } from './sql-files.ts';
 
 const WARM_UP = 'EXPLAIN SELECT count(*) + 1 FROM pg_class JOIN pg_index ON indrelid = oid WHERE relname = now()::text';
 const ALTERED = "SELECT name, setting FROM pg_file_settings WHERE sourcefile LIKE '%/postgresql.auto.conf'";

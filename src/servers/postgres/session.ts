@@ -4,13 +4,13 @@ import type { Access } from '../data.ts';
 import { sendMessages } from '../mid-message.ts';
 import type { ServerHost } from '../server.ts';
 import { setProbing } from '../sockets.ts';
-import { shortened } from './admin.ts';
+import { classOf, shortened } from '../sql/text.ts';
 import type { Backend, Clock, Report } from './backend.ts';
 import { FAULT, POINT } from './faults.ts';
 import { leasesIn } from './leases.ts';
 import { Narrator } from './narrator.ts';
 import { asOnStandby, readOnlyStartup } from './standby.ts';
-import { classOf, type Statement, Statements, textOf } from './statements.ts';
+import { type Statement, Statements, textOf } from './statements.ts';
 import { Steering } from './steering.ts';
 import { errorFields, Framer, NO_BYTES, typeOf } from './wire.ts';
 

@@ -1,12 +1,5 @@
 /** Splits SQL into statements as psql does. A parser would not do: it rejects psql's commands and the data of COPY. */
-
-/** A statement, or a command of psql, by its place in the text. */
-export interface Piece {
-  readonly from: number;
-  readonly text: string;
-  /** The lines that follow `COPY ... FROM stdin`. */
-  readonly copyData: string;
-}
+import type { Piece } from '../sql/text.ts';
 
 /** Inside these a semicolon ends nothing: comments, strings, quoted names and dollar quotes. Then words and punctuation. */
 const TOKEN =

@@ -1,5 +1,5 @@
 import type { Us } from '../../sim/time.ts';
-import { shortened } from './admin.ts';
+import { shortened } from '../sql/text.ts';
 import { type Column, errorFields, Fields, typeOf } from './wire.ts';
 
 /** A statement that a client has sent. */
@@ -26,15 +26,6 @@ interface Prepared {
 
 const VALUE_LENGTH_MAX = 40;
 const COLUMNS_SHOWN = 6;
-const COMMENTS = /--.*|\/\*[\s\S]*?\*\//g;
-
-/** The verb and the first table, as in `UPDATE orders`. */
-export function classOf(sql: string): string {
-  const text = sql.slice(0, 2_000).replace(COMMENTS, ' ');
-  const verb = /[a-z]+/i.exec(text)?.[0].toUpperCase() ?? '';
-  const table = /\b(?:from|into|update)\s+(?:only\s+)?(?:"?\w+"?\.)?"?([a-z_]\w*)/i.exec(text)?.[1];
-  return table === undefined ? verb : `${verb} ${table.replace(/\d+/g, 'N')}`;
-}
 
 /** The SQL on one line, with its parameters in their places. */
 export function textOf({ sql, bind }: Statement): string {

@@ -1,6 +1,6 @@
 import type { Access, SteeredStatement } from '../data.ts';
 import type { ServerHost } from '../server.ts';
-import { kindOf, shapeOf } from './access.ts';
+import { kindOf, shapeOf } from '../sql/access.ts';
 import type { Report } from './backend.ts';
 import { type Answer, type Statement, type Statements, textOf } from './statements.ts';
 

@@ -1,18 +1,11 @@
-import type { Store } from '../store.ts';
+import { touchedBy } from '../sql/text.ts';
+import { type Store, statementsAndCommits } from '../store.ts';
 import { POINT } from './faults.ts';
 
 const CHATTER = /^(?:SELECT|SET|SHOW|BEGIN|START|COMMIT|ROLLBACK|DISCARD|LISTEN|SELECT pg_\w+|)$/;
-const SQL = /^\s*(?:(insert\s+into|update|delete\s+from)\s+|select\b.*?\bfrom\s+)(?:"?\w+"?\.)?"?(\w+)/is;
 
 export const POSTGRES_STORE: Store = {
   mixesSessions: false,
-  workAt(point, what) {
-    if (point === POINT.before) return { counted: ['statements'], changesData: false, isChatter: CHATTER.test(what) };
-    return point === POINT.committed ? { counted: ['commits'], changesData: true, isChatter: false } : undefined;
-  },
-  touched(text, outcome) {
-    const [, write, table] = SQL.exec(text) ?? [];
-    const writes = write !== undefined;
-    return table === undefined || (writes && /(^| )0$/.test(outcome)) ? undefined : { table, writes };
-  },
+  workAt: statementsAndCommits(POINT, CHATTER),
+  touched: touchedBy,
 };

@@ -1,4 +1,4 @@
-import { POSTGRES_STORE } from '../postgres/store.ts';
+import { touchedBy } from '../sql/text.ts';
 import type { Store } from '../store.ts';
 
 export const POINT = { statement: 'sqlite runs a statement', commit: 'sqlite has committed' } as const;
@@ -12,10 +12,10 @@ export const SQLITE_STORE: Store = {
     changesData: false,
     isChatter: false,
   }),
-  touched: (text, outcome) => POSTGRES_STORE.touched(inStandardSql(text), outcome),
+  touched: (text, outcome) => touchedBy(inStandardSql(text), outcome),
 };
 
-/** Without SQLite's own ways to quote a name and to settle a conflict, so that PostgreSQL's patterns find the tables. */
+/** Without SQLite's own ways to quote a name and to settle a conflict, so that the common patterns find the tables. */
 export function inStandardSql(sql: string): string {
   return sql
     .replace(/'[^']*'|`([^`]*)`|\[([^\]]*)\]/g, (whole, one, other) => (whole[0] === "'" ? whole : `"${one ?? other}"`))

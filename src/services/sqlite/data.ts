@@ -6,7 +6,7 @@ import type { Value } from '../../node/sqlite/codes.ts';
 import type { Connection } from '../../node/sqlite/connection.ts';
 import { Copy, PARTS } from '../../node/sqlite/copy.ts';
 import type { Access, Contents, SavedData, ServerData, Table } from '../../servers/data.ts';
-import { accessOf, type Relation } from '../../servers/postgres/access.ts';
+import { accessOf, type Relation } from '../../servers/sql/access.ts';
 import { inStandardSql } from '../../servers/sqlite/store.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { requireBuild } from './build.ts';

@@ -5,7 +5,7 @@ import type { Execution } from '../../node/sqlite/connection.ts';
 import type { RunningJob } from '../../node/sqlite/process.ts';
 import type { Syscalls } from '../../node/syscalls.ts';
 import type { SteeredStatement, Stop } from '../../servers/data.ts';
-import { kindOf, shapeOf } from '../../servers/postgres/access.ts';
+import { kindOf, shapeOf } from '../../servers/sql/access.ts';
 import { killInCall } from '../programs/call-faults.ts';
 import type { SqliteData } from './data.ts';
 import { Pauses } from './pauses.ts';
