@@ -1,8 +1,8 @@
+import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../kernel/calls.ts';
+import type { Owner } from '../kernel/owner.ts';
+import { addressOf, hostAt } from '../kernel/packet.ts';
 import { type Installation, Kernel } from '../node/kernel/kernel.ts';
-import type { Owner } from '../node/kernel/owner.ts';
-import { addressOf, hostAt } from '../node/kernel/packet.ts';
 import type { RunContext } from '../node/kernel/unit.ts';
-import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../node/syscalls.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { StopCause } from '../sim/host/journal.ts';

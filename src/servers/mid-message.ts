@@ -2,8 +2,9 @@
  * Faults in the middle of what a server sends. A client's parser must take a message in any pieces, and must forget half of
  * one when its connection breaks. Random splits and resets almost never meet the one byte or moment at which it does not.
  */
-import type { Connection } from '../node/kernel/connection.ts';
-import type { StreamEnd } from '../node/syscalls.ts';
+
+import type { StreamEnd } from '../kernel/calls.ts';
+import type { Connection } from '../kernel/connection.ts';
 import type { ServerFault, ServerHost } from './server.ts';
 import { writeMessages } from './sockets.ts';
 

@@ -1,5 +1,5 @@
 import type { ParamSpec } from '../faults/kind.ts';
-import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../node/syscalls.ts';
+import type { Address, Bound, Closable, FileCall, StreamEnd, StreamEvents } from '../kernel/calls.ts';
 import type { FaultPlan } from '../plan/plan.ts';
 import type { StopCause } from '../sim/host/journal.ts';
 import type { Stream } from '../sim/random.ts';

@@ -1,6 +1,7 @@
 /** What a server may ask of a connection beyond what a Node program can. Its ends are the kernel's own objects. */
-import type { Connection, Probing } from '../node/kernel/connection.ts';
-import type { StreamEnd } from '../node/syscalls.ts';
+
+import type { StreamEnd } from '../kernel/calls.ts';
+import type { Connection, Probing } from '../kernel/connection.ts';
 
 /** A write for each row of a large result would cost more than it finds. */
 const WRITES_MAX = 64;

@@ -35,7 +35,7 @@ const PACKAGES: readonly { readonly name: RegExp; readonly from: readonly RegExp
   {
     name: /^node:/,
     from: [
-      /^src\/(cli|node|servers|campaign(?!\/selfcheck\/)|services(?!\/oncall\/))\//,
+      /^src\/(cli|kernel|linux|node|servers|campaign(?!\/selfcheck\/)|services(?!\/oncall\/))\//,
       /^src\/report\/(tui\/|recording\/saved-odds)/,
       /^src\/scenarios\/(selection\/|runbook\/(published-steps|stand-ins))/,
       /^src\/scenarios\/format\/(load|files)/,

@@ -3,7 +3,7 @@ import { at, type Finding, literalName, type Source, walk } from './source.ts';
 
 /**
  * A mark proves that the real mechanism ran, so only the world may record one (R17): `reached` is defined in src/sim
- * alone, it is called as a method of a Host, and only code that a Host runs (src/cluster, src/node/kernel) calls it. A field of marks,
+ * alone, it is called as a method of a Host, and only code that a Host runs (the models and the kernels) calls it. A field of marks,
  * such as the list in a result, is data and stays free.
  */
 export function reachedFindings(source: Source): Finding[] {
@@ -16,7 +16,10 @@ export function reachedFindings(source: Source): Finding[] {
     if (defines(node)) refuse(node, 'a definition of reached()');
     if (node.type !== 'CallExpression') return;
     if (node.callee.type === 'Identifier' && node.callee.name === 'reached') refuse(node, 'a bare call of reached()');
-    if (node.callee.type !== 'MemberExpression' || /^src\/(cluster|platform\/host|node\/kernel)\//.test(source.path))
+    if (
+      node.callee.type !== 'MemberExpression' ||
+      /^src\/(cluster|kernel|linux|platform\/host|node\/kernel)\//.test(source.path)
+    )
       return;
     if (literalName(node.callee.property, node.callee.computed) === 'reached') {
       refuse(node, 'a call of reached() outside src/cluster');

@@ -1,6 +1,6 @@
+import type { StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { StreamEnd, StreamEvents } from '../syscalls.ts';
 
 /** Errors that faults cause. To die of one and be restarted is a way to handle it. */
 export const FROM_FAULTS =

@@ -1,5 +1,5 @@
+import type { Owner } from '../../kernel/owner.ts';
 import type { Channel } from '../processes.ts';
-import type { Owner } from './owner.ts';
 
 /** Runs an action a little later. Actions run in the order in which they were given. */
 export type Later = (action: () => void) => void;

@@ -1,12 +1,12 @@
+import type { Agenda } from '../../kernel/agenda.ts';
+import type { TurnClock } from '../../kernel/clock.ts';
+import type { Owner } from '../../kernel/owner.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { DOMAIN, mix3, scale } from '../../sim/mix.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Birth, Report } from '../processes.ts';
 import type { Syscalls } from '../syscalls.ts';
-import type { Agenda } from './agenda.ts';
 import { End, type Later } from './channels.ts';
-import type { TurnClock } from './clock.ts';
-import type { Owner } from './owner.ts';
 import { SharedSocket } from './shared-socket.ts';
 import type { Unit } from './unit.ts';
 

@@ -1,12 +1,12 @@
+import type { Agenda } from '../../kernel/agenda.ts';
+import type { TurnClock } from '../../kernel/clock.ts';
+import type { FileChanges } from '../../kernel/file-changes.ts';
+import type { CallWatcher, FileRequests } from '../../kernel/file-requests.ts';
+import type { Sockets } from '../../kernel/sockets.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import type { Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import type { Agenda } from './agenda.ts';
 import type { Children } from './children.ts';
-import type { TurnClock } from './clock.ts';
-import type { FileChanges } from './file-changes.ts';
-import type { CallWatcher, FileRequests } from './file-requests.ts';
-import type { Sockets } from './sockets.ts';
 import type { RunContext, Unit } from './unit.ts';
 
 /** What the run decides about a host's disk and name server. */

@@ -1,18 +1,18 @@
+import { Agenda } from '../../kernel/agenda.ts';
+import { type Pulse, TurnClock } from '../../kernel/clock.ts';
+import { FileChanges } from '../../kernel/file-changes.ts';
+import { FileRequests } from '../../kernel/file-requests.ts';
+import { Files } from '../../kernel/files.ts';
+import type { Inodes } from '../../kernel/inodes.ts';
+import type { Packet } from '../../kernel/packet.ts';
+import { Sockets } from '../../kernel/sockets.ts';
 import type { DiskOp, Message, Process } from '../../sim/api.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { SECOND, type Us } from '../../sim/time.ts';
 import type { World } from '../../sim/world.ts';
-import { Agenda } from './agenda.ts';
 import { Children } from './children.ts';
-import { type Pulse, TurnClock } from './clock.ts';
 import type { Conditions, Facilities } from './facilities.ts';
-import { FileChanges } from './file-changes.ts';
-import { FileRequests } from './file-requests.ts';
-import { Files } from './files.ts';
-import type { Inodes } from './inodes.ts';
-import type { Packet } from './packet.ts';
 import { Program } from './program.ts';
-import { Sockets } from './sockets.ts';
 import type { RunContext, Unit } from './unit.ts';
 
 /** From SIGTERM to SIGKILL, as `docker stop` has it. */

@@ -1,7 +1,7 @@
+import type { Agenda } from '../../kernel/agenda.ts';
 import type { Host } from '../../sim/api.ts';
 import { DOMAIN, mix1, mix2, mixString, scale } from '../../sim/mix.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { Agenda } from './agenda.ts';
 
 /** libuv's default. */
 const THREADS = 4;

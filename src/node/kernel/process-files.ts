@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import { type FileCall, type FileStatus, OPEN } from '../syscalls.ts';
-import type { FileRequests } from './file-requests.ts';
-import { newInode, statusOf } from './inodes.ts';
-import { type Overlay, PASSED } from './overlay.ts';
-import type { Owner } from './owner.ts';
+import { type FileCall, type FileStatus, OPEN } from '../../kernel/calls.ts';
+import type { FileRequests } from '../../kernel/file-requests.ts';
+import { newInode, statusOf } from '../../kernel/inodes.ts';
+import { type Overlay, PASSED } from '../../kernel/overlay.ts';
+import type { Owner } from '../../kernel/owner.ts';
 
 /** Node holds the descriptors below this one when a program starts. */
 const FIRST_FD = 17;

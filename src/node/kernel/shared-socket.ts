@@ -1,8 +1,8 @@
+import type { Address, Closable, StreamEnd, StreamEvents } from '../../kernel/calls.ts';
+import type { Connection } from '../../kernel/connection.ts';
+import type { Owner } from '../../kernel/owner.ts';
 import type { Us } from '../../sim/time.ts';
-import type { Address, Closable, StreamEnd, StreamEvents } from '../syscalls.ts';
 import type { Later } from './channels.ts';
-import type { Connection } from './connection.ts';
-import type { Owner } from './owner.ts';
 
 type Arrival = (events: StreamEvents) => void;
 

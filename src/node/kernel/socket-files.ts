@@ -1,7 +1,14 @@
-import { type Address, type Bound, type FileCall, OPEN, type StreamEnd, type StreamEvents } from '../syscalls.ts';
-import type { FileRequests } from './file-requests.ts';
-import type { Owner } from './owner.ts';
-import type { Sockets } from './sockets.ts';
+import {
+  type Address,
+  type Bound,
+  type FileCall,
+  OPEN,
+  type StreamEnd,
+  type StreamEvents,
+} from '../../kernel/calls.ts';
+import type { FileRequests } from '../../kernel/file-requests.ts';
+import type { Owner } from '../../kernel/owner.ts';
+import type { Sockets } from '../../kernel/sockets.ts';
 
 /** Listens on a Unix socket, whose file exists for as long as it is open. `path` is `at.path` with its links followed. */
 export function listenOnFile(

@@ -1,9 +1,10 @@
+import { HOME } from '../../kernel/calls.ts';
+import type { Owner } from '../../kernel/owner.ts';
 import { type Guest, type ProcessHost, SqliteProcess, type Started } from '../sqlite/process.ts';
 import type { WalIndex } from '../sqlite/wal-index.ts';
 import { type Build, buildFor, INSTALL } from '../sqlite/wasm.ts';
-import { HOME, type Syscalls } from '../syscalls.ts';
+import type { Syscalls } from '../syscalls.ts';
 import type { Facilities } from './facilities.ts';
-import type { Owner } from './owner.ts';
 import type { Pool } from './pool.ts';
 import type { Unit } from './unit.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
-import { HOME } from '../syscalls.ts';
+import { HOME } from '../../kernel/calls.ts';
 import { memo } from './memo.ts';
 
 /** Where packages and modules appear that are outside the project's folder. */

@@ -1,6 +1,6 @@
 import { Script } from 'node:vm';
 import type { AnyNode } from 'acorn';
-import { HOME } from '../syscalls.ts';
+import { HOME } from '../../kernel/calls.ts';
 import { Edits } from './edits.ts';
 import { library } from './libraries.ts';
 import type { Translated } from './translate.ts';

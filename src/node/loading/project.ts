@@ -1,18 +1,9 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
-import { HOME } from '../syscalls.ts';
+import { HOME } from '../../kernel/calls.ts';
+import type { Real } from '../../kernel/overlay.ts';
 import { memo } from './memo.ts';
 import { foldersFrom, isWithin, LINKED, Mounts } from './mounts.ts';
-
-/** A real file or folder that programs can see. */
-export interface Real {
-  /** Its path on the real machine; '' for a folder that only leads to linked packages. */
-  readonly path: string;
-  /** Its path for programs, with all links followed. */
-  readonly target: string;
-  readonly isFolder: boolean;
-  readonly size: number;
-}
 
 /** Secrets and the state of tools belong to one machine, so a run must not depend on them. */
 const PRIVATE =

@@ -1,6 +1,7 @@
 /** A database in files that exist only here. Looking at a copy takes no lock of the original, and leaves no mark in a run. */
+
+import { type FileCall, OPEN } from '../../kernel/calls.ts';
 import { DOMAIN, mix1 } from '../../sim/mix.ts';
-import { type FileCall, OPEN } from '../syscalls.ts';
 import { CODE, FLAG, isError, type Value } from './codes.ts';
 import { Connection, type Statement, UNOBSERVED } from './connection.ts';
 import { Engine } from './engine.ts';

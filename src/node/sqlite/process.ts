@@ -1,6 +1,7 @@
 /** SQLite in one simulated process. The drivers inside the process's `vm` context call it with plain values. */
+
+import type { FileCall } from '../../kernel/calls.ts';
 import { MS, type Us } from '../../sim/time.ts';
-import type { FileCall } from '../syscalls.ts';
 import { CODE, FLAG, isError, primary } from './codes.ts';
 import { Connection, type Execution, type Observer, type Opening } from './connection.ts';
 import { Engine } from './engine.ts';

@@ -1,6 +1,6 @@
 /** SQLite's interface to the operating system. It makes the calls that SQLite's own VFS for Linux makes. */
 import { posix } from 'node:path';
-import { type FileCall, type FileStatus, type LockMode, OPEN } from '../syscalls.ts';
+import { type FileCall, type FileStatus, type LockMode, OPEN } from '../../kernel/calls.ts';
 import { CODE, FLAG } from './codes.ts';
 import { WalIndex } from './wal-index.ts';
 import type { Callback, Instance } from './wasm.ts';

@@ -1,5 +1,5 @@
 /** Runs the commands of all clients on the real server, one at a time, and does the server's periodic jobs in virtual time. */
-import type { Closable } from '../../node/syscalls.ts';
+import type { Closable } from '../../kernel/calls.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
 import { type Aliases, opensStream } from './aliases.ts';

@@ -1,4 +1,4 @@
-import type { Closable } from '../../node/syscalls.ts';
+import type { Closable } from '../../kernel/calls.ts';
 import { MS } from '../../sim/time.ts';
 import type { ServerData } from '../data.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';

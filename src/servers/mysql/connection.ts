@@ -1,4 +1,4 @@
-import type { Site, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { Site, StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 import type { Us } from '../../sim/time.ts';
 import { sendMessages } from '../mid-message.ts';
 import type { ServerHost } from '../server.ts';

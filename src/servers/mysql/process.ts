@@ -1,4 +1,4 @@
-import type { Closable } from '../../node/syscalls.ts';
+import type { Closable } from '../../kernel/calls.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';
 import type { Script } from '../sql/sql-files.ts';

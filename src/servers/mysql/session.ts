@@ -1,4 +1,4 @@
-import type { Closable, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { Closable, StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
 import { kindOf } from '../sql/access.ts';

@@ -1,4 +1,4 @@
-import { hostAt } from '../../node/kernel/packet.ts';
+import { hostAt } from '../../kernel/packet.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';

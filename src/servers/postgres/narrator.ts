@@ -1,4 +1,4 @@
-import type { StreamEnd } from '../../node/syscalls.ts';
+import type { StreamEnd } from '../../kernel/calls.ts';
 import type { Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
 import { shortened } from '../sql/text.ts';

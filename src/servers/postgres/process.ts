@@ -1,4 +1,4 @@
-import type { Site, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { Site, StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { ServerHost, ServerProcess, SessionState } from '../server.ts';

@@ -1,4 +1,4 @@
-import type { Closable, Site, StreamEnd } from '../../node/syscalls.ts';
+import type { Closable, Site, StreamEnd } from '../../kernel/calls.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import type { Access } from '../data.ts';
 import { sendMessages } from '../mid-message.ts';

@@ -1,4 +1,4 @@
-import type { Closable } from '../../node/syscalls.ts';
+import type { Closable } from '../../kernel/calls.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import type { ServerHost } from '../server.ts';
 import type { Settings } from './config.ts';

@@ -1,4 +1,4 @@
-import type { StreamEnd } from '../../node/syscalls.ts';
+import type { StreamEnd } from '../../kernel/calls.ts';
 import { SECOND } from '../../sim/time.ts';
 import { sendMessages } from '../mid-message.ts';
 import type { ServerHost } from '../server.ts';

@@ -1,4 +1,4 @@
-import type { Site } from '../../node/syscalls.ts';
+import type { Site } from '../../kernel/calls.ts';
 import type { Us } from '../../sim/time.ts';
 import { type Command, endsConversation } from './commands.ts';
 import { endOfReply, INCOMPLETE, MALFORMED, readCommand } from './resp.ts';

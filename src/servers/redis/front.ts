@@ -1,4 +1,4 @@
-import type { Closable, Site, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { Closable, Site, StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { MS } from '../../sim/time.ts';

@@ -1,5 +1,5 @@
 /** A stand-in for a mail server. It keeps what it accepts, and shows it to journeys over HTTP. */
-import type { Closable, StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { Closable, StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 import { SECOND } from '../../sim/time.ts';
 import type { ServerData } from '../data.ts';
 import type { Server, ServerHost, ServerProcess, ServerRun, SessionState } from '../server.ts';

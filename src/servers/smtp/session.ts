@@ -1,4 +1,4 @@
-import type { StreamEnd, StreamEvents } from '../../node/syscalls.ts';
+import type { StreamEnd, StreamEvents } from '../../kernel/calls.ts';
 
 /** The simulated TLS has one line in each direction, and plain bytes after them. */
 const TLS_HELLO = 'FIREDRILL-TLS hello';

@@ -1,5 +1,5 @@
+import type { Closable } from '../../kernel/calls.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
-import type { Closable } from '../../node/syscalls.ts';
 import { type Exchange, latin1, statusIn } from './exchanges.ts';
 
 /** A client's request, sent once more from the client's host on a connection of its own. */

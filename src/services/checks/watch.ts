@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Packet } from '../../node/kernel/packet.ts';
+import type { Packet } from '../../kernel/packet.ts';
 import type { World } from '../../sim/world.ts';
 import type { SystemDefinition } from '../programs/definition.ts';
 import { Baseline, BuiltInChecks, type Checked } from './checks.ts';

@@ -1,5 +1,5 @@
+import type { Address, Closable } from '../../kernel/calls.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
-import type { Address, Closable } from '../../node/syscalls.ts';
 import { SECOND } from '../../sim/time.ts';
 import { latin1 } from '../checks/exchanges.ts';
 import { cookieHeader, pairOf, withCookies } from './cookies.ts';

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import type { Engine } from '../../engine/engine.ts';
+import { LOOPBACK } from '../../kernel/calls.ts';
+import { addressOf } from '../../kernel/packet.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
-import { addressOf } from '../../node/kernel/packet.ts';
-import { LOOPBACK } from '../../node/syscalls.ts';
 import type { ServerKernel } from '../../servers/host.ts';
 import { DOMAIN, mix2 } from '../../sim/mix.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';

@@ -1,7 +1,7 @@
 /** The hosts of a user's system, as the ordinary tools see them. */
 
 import type { IncidentLog } from '../../engine/operations.ts';
-import { addressOf } from '../../node/kernel/packet.ts';
+import { addressOf } from '../../kernel/packet.ts';
 import type { Certificate } from '../../platform/host/certificate.ts';
 import {
   type Caller,

@@ -1,10 +1,10 @@
 /** TCP connections of tools and exporters. They go over the simulated network, like those of the user's programs. */
 
 import type { Engine } from '../../engine/engine.ts';
+import { type Closable, LOOPBACK, type StreamEnd } from '../../kernel/calls.ts';
+import type { Owner } from '../../kernel/owner.ts';
+import { addressOf } from '../../kernel/packet.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
-import type { Owner } from '../../node/kernel/owner.ts';
-import { addressOf } from '../../node/kernel/packet.ts';
-import { type Closable, LOOPBACK, type StreamEnd } from '../../node/syscalls.ts';
 import { type Steps, until } from '../../platform/host/tool.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, type Us } from '../../sim/time.ts';

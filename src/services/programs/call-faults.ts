@@ -7,7 +7,7 @@ import type { System } from '../../engine/system.ts';
 import { choice, type FaultKind, number } from '../../faults/kind.ts';
 import { ownKind } from '../../faults/own-kind.ts';
 import type { Outcome, Strike } from '../../faults/strike.ts';
-import type { CallWatcher } from '../../node/kernel/file-requests.ts';
+import type { CallWatcher } from '../../kernel/file-requests.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
 import type { FaultPlan } from '../../plan/plan.ts';
 import { stream } from '../../sim/random.ts';

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { HOME } from '../../kernel/calls.ts';
 import type { Image } from '../../node/realm/image.ts';
-import { HOME } from '../../node/syscalls.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { Program } from './definition.ts';
 

@@ -1,5 +1,5 @@
+import { describePacket, type Packet, rebuff } from '../../kernel/packet.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
-import { describePacket, type Packet, rebuff } from '../../node/kernel/packet.ts';
 import type { World } from '../../sim/world.ts';
 
 /** Gives the world words for packets, and lets a host whose programs were killed still refuse connections. */

@@ -1,12 +1,12 @@
 import { posix } from 'node:path';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions } from '../../engine/system.ts';
-import { Inodes } from '../../node/kernel/inodes.ts';
+import { HOME } from '../../kernel/calls.ts';
+import { Inodes } from '../../kernel/inodes.ts';
 import { type Installation, Kernel } from '../../node/kernel/kernel.ts';
 import type { RunContext, Unit } from '../../node/kernel/unit.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { leaveRealm } from '../../node/realm/realm.ts';
-import { HOME } from '../../node/syscalls.ts';
 import { isNoSpace, UserError } from '../../plan/user-error.ts';
 import type { OutsideRun } from '../../servers/outside/run.ts';
 import { requireSpace } from '../../servers/space.ts';

@@ -4,7 +4,7 @@ import { UserError } from '../../plan/user-error.ts';
 import { CLIENT_FAULTS, DISK_ERRORS, LYING_FSYNC, USUAL_FAULTS } from '../definition.ts';
 import { PROGRAM_FAULT_KINDS } from '../programs/fault-kinds.ts';
 
-/** As many as `src/node/kernel/sockets.ts` tells apart. */
+/** As many as `src/kernel/sockets.ts` tells apart. */
 export const HOSTS_MAX = 64;
 
 export const milliseconds = z.int().min(0).max(1_000_000_000);

@@ -1,5 +1,5 @@
 import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
-import { addressOf } from '../../node/kernel/packet.ts';
+import { addressOf } from '../../kernel/packet.ts';
 import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
 import { type ProgramLine, programLines } from './story.ts';

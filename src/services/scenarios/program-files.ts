@@ -1,8 +1,8 @@
 import type { ProgramFiles } from '../../engine/reach.ts';
+import { type FileCall, type FileStatus, HOME, OPEN } from '../../kernel/calls.ts';
+import { Overlay } from '../../kernel/overlay.ts';
 import type { Installation } from '../../node/kernel/kernel.ts';
-import { Overlay } from '../../node/kernel/overlay.ts';
 import { ProcessFiles } from '../../node/kernel/process-files.ts';
-import { type FileCall, type FileStatus, HOME, OPEN } from '../../node/syscalls.ts';
 
 /** In the words of strerror(3). */
 const REASONS: Readonly<Record<string, string>> = {

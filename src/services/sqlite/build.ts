@@ -1,6 +1,6 @@
+import { HOME } from '../../kernel/calls.ts';
 import type { Image } from '../../node/realm/image.ts';
 import { type Build, buildFor, INSTALL } from '../../node/sqlite/wasm.ts';
-import { HOME } from '../../node/syscalls.ts';
 import { UserError } from '../../plan/user-error.ts';
 
 export function requireBuild({ project }: Image): Build {

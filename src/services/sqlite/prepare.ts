@@ -2,8 +2,8 @@
 import { posix } from 'node:path';
 import type { Engine } from '../../engine/engine.ts';
 import type { BuildOptions } from '../../engine/system.ts';
+import { HOME } from '../../kernel/calls.ts';
 import { Copy, PARTS, SqlError } from '../../node/sqlite/copy.ts';
-import { HOME } from '../../node/syscalls.ts';
 import { InputError } from '../../plan/input/diagnostics.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { Server } from '../../servers/server.ts';

@@ -1,14 +1,15 @@
 /** SQLite in one run: it follows the programs' connections for traces, checks and queries. */
 import { posix } from 'node:path';
 import type { Engine } from '../../engine/engine.ts';
+import { HOME } from '../../kernel/calls.ts';
+import type { Owner } from '../../kernel/owner.ts';
 import type { Installation } from '../../node/kernel/kernel.ts';
-import type { Owner } from '../../node/kernel/owner.ts';
 import { CAVEAT } from '../../node/sources.ts';
 import { CODE, isError, primary, type Value } from '../../node/sqlite/codes.ts';
 import type { Connection, Execution } from '../../node/sqlite/connection.ts';
 import { SqlError } from '../../node/sqlite/copy.ts';
 import type { ProcessWatcher } from '../../node/sqlite/process.ts';
-import { HOME, type Syscalls } from '../../node/syscalls.ts';
+import type { Syscalls } from '../../node/syscalls.ts';
 import { UserError } from '../../plan/user-error.ts';
 import type { SessionState } from '../../servers/server.ts';
 import { POINT } from '../../servers/sqlite/store.ts';

@@ -1,6 +1,6 @@
 import type { Engine } from '../../engine/engine.ts';
+import type { Owner } from '../../kernel/owner.ts';
 import type { Kernel } from '../../node/kernel/kernel.ts';
-import type { Owner } from '../../node/kernel/owner.ts';
 import type { Execution } from '../../node/sqlite/connection.ts';
 import type { RunningJob } from '../../node/sqlite/process.ts';
 import type { Syscalls } from '../../node/syscalls.ts';

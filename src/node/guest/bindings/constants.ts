@@ -1,5 +1,5 @@
+import { OPEN } from '../../../kernel/calls.ts';
 import type { Internal } from '../../outside.ts';
-import { OPEN } from '../../syscalls.ts';
 import { outside } from '../outside.ts';
 
 /** The numbers of Linux, whatever the real machine has. Each list counts from 1, and a dash stands for a gap. */

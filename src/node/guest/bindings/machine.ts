@@ -1,4 +1,4 @@
-import { HOME, LOOPBACK } from '../../syscalls.ts';
+import { HOME, LOOPBACK } from '../../../kernel/calls.ts';
 import { process } from '../library/library.ts';
 import { onReset } from '../library/variables.ts';
 import { outside } from '../outside.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { FileStatus } from '../../syscalls.ts';
+import type { FileStatus } from '../../../kernel/calls.ts';
 import { binding, process, required } from '../library/library.ts';
 import { monotonicUs } from '../runtime/clocks.ts';
 import { exitAtOnce, onSignal, print } from '../runtime/ending.ts';

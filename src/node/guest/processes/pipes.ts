@@ -1,6 +1,6 @@
+import type { StreamEnd, StreamEvents } from '../../../kernel/calls.ts';
 import type { Internal } from '../../outside.ts';
 import type { Channel } from '../../processes.ts';
-import type { StreamEnd, StreamEvents } from '../../syscalls.ts';
 import { binding } from '../library/library.ts';
 import { life } from '../runtime/life.ts';
 import { step } from '../runtime/loop.ts';

@@ -1,4 +1,5 @@
-import type { Closable, Syscalls } from '../../syscalls.ts';
+import type { Closable } from '../../../kernel/calls.ts';
+import type { Syscalls } from '../../syscalls.ts';
 
 /** Something that a program has open, such as a socket. */
 export interface Opened {

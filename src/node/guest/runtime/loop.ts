@@ -1,5 +1,5 @@
+import type { Closable } from '../../../kernel/calls.ts';
 import type { Internal } from '../../outside.ts';
-import type { Closable } from '../../syscalls.ts';
 import { process, required } from '../library/library.ts';
 import { outside } from '../outside.ts';
 import { noteWaits } from '../trace/waits.ts';

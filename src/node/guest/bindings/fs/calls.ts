@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
+import { type FileCall, type FileCalls, KILLED } from '../../../../kernel/calls.ts';
 import type { Internal } from '../../../outside.ts';
-import { type FileCall, type FileCalls, KILLED } from '../../../syscalls.ts';
 import { required } from '../../library/library.ts';
 import { endIfKilled } from '../../runtime/ending.ts';
 import { life } from '../../runtime/life.ts';

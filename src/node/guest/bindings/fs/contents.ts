@@ -1,5 +1,5 @@
+import { OPEN } from '../../../../kernel/calls.ts';
 import type { Internal } from '../../../outside.ts';
-import { OPEN } from '../../../syscalls.ts';
 import { required } from '../../library/library.ts';
 import { print } from '../../runtime/ending.ts';
 import { coded } from '../../runtime/errors.ts';

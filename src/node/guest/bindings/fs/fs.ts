@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
+import type { FileStatus } from '../../../../kernel/calls.ts';
 import type { Internal } from '../../../outside.ts';
-import type { FileStatus } from '../../../syscalls.ts';
 import { life } from '../../runtime/life.ts';
 import { Resource } from '../resources.ts';
 import { absolute, type Path, type Steps } from './calls.ts';

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
+import type { FileStatus } from '../../../../kernel/calls.ts';
+import { OPEN } from '../../../../kernel/calls.ts';
 import type { Internal } from '../../../outside.ts';
-import type { FileStatus } from '../../../syscalls.ts';
-import { OPEN } from '../../../syscalls.ts';
 import { required } from '../../library/library.ts';
 import { life } from '../../runtime/life.ts';
 import { buffers } from '../net/stream.ts';

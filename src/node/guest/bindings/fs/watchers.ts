@@ -1,4 +1,4 @@
-import type { Closable, FileStatus } from '../../../syscalls.ts';
+import type { Closable, FileStatus } from '../../../../kernel/calls.ts';
 import { life } from '../../runtime/life.ts';
 import { errno } from '../constants.ts';
 import { Handle, Resource } from '../resources.ts';

@@ -1,4 +1,4 @@
-import { type Address, LOOPBACK } from '../../../syscalls.ts';
+import { type Address, LOOPBACK } from '../../../../kernel/calls.ts';
 import { required } from '../../library/library.ts';
 import { refuse } from '../../runtime/errors.ts';
 import { life } from '../../runtime/life.ts';

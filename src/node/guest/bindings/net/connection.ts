@@ -1,4 +1,4 @@
-import type { Address, StreamEnd, StreamEvents } from '../../../syscalls.ts';
+import type { Address, StreamEnd, StreamEvents } from '../../../../kernel/calls.ts';
 import { life, NOWHERE, type Origin } from '../../runtime/life.ts';
 import { loop, step } from '../../runtime/loop.ts';
 import { note, originHere } from '../../runtime/sites.ts';

@@ -1,4 +1,4 @@
-import { LOOPBACK } from '../../../syscalls.ts';
+import { LOOPBACK } from '../../../../kernel/calls.ts';
 import { outside } from '../../outside.ts';
 import { adopting } from '../../runtime/adopt.ts';
 import { life } from '../../runtime/life.ts';

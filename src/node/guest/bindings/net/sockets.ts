@@ -1,4 +1,4 @@
-import type { Address, Bound } from '../../../syscalls.ts';
+import type { Address, Bound } from '../../../../kernel/calls.ts';
 import { type Callback, life, perLife } from '../../runtime/life.ts';
 import { unsupported } from '../../runtime/unsupported.ts';
 import { errno } from '../constants.ts';

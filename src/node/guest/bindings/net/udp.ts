@@ -1,4 +1,4 @@
-import { type Address, type DatagramPort, LOOPBACK } from '../../../syscalls.ts';
+import { type Address, type DatagramPort, LOOPBACK } from '../../../../kernel/calls.ts';
 import { life } from '../../runtime/life.ts';
 import { note } from '../../runtime/sites.ts';
 import { unsupported } from '../../runtime/unsupported.ts';

@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
-import type { Machine } from '../../sim/host/machine.ts';
-import { DOMAIN, mix2, mixString, scale } from '../../sim/mix.ts';
-import { SECOND } from '../../sim/time.ts';
-import type { World } from '../../sim/world.ts';
-import type { Closable, FileChange } from '../syscalls.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { DOMAIN, mix2, mixString, scale } from '../sim/mix.ts';
+import { SECOND } from '../sim/time.ts';
+import type { World } from '../sim/world.ts';
 import type { Agenda } from './agenda.ts';
+import type { Closable, FileChange } from './calls.ts';
 
 /** Linux writes a file back when it has been dirty for dirty_expire_centisecs, and looks every dirty_writeback_centisecs. */
 const WRITE_BACK_US = [30 * SECOND, 35 * SECOND] as const;

@@ -1,5 +1,5 @@
-import { scale } from '../../sim/mix.ts';
-import type { Site } from '../syscalls.ts';
+import { scale } from '../sim/mix.ts';
+import type { Site } from './calls.ts';
 import { NO_BYTES, NO_EDGES, NO_SITES, type Packet } from './packet.ts';
 
 /** libuv reads at most so much with one call. */

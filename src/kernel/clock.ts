@@ -1,6 +1,6 @@
-import type { Host } from '../../sim/api.ts';
-import { DOMAIN, mix2, scale } from '../../sim/mix.ts';
-import { MS, type Us } from '../../sim/time.ts';
+import type { Host } from '../sim/api.ts';
+import { DOMAIN, mix2, scale } from '../sim/mix.ts';
+import { MS, type Us } from '../sim/time.ts';
 
 /** A program that reads a clock more often than this in one turn is waiting for it. Each further reading takes 1 µs. */
 const FREE_READINGS = 1_000;

@@ -1,8 +1,8 @@
-import type { Host } from '../../sim/api.ts';
-import { DOMAIN, mix1, mix2, mix3, scale } from '../../sim/mix.ts';
-import { MS, SECOND, type Us } from '../../sim/time.ts';
-import type { Address, Closable, Site, StreamEnd, StreamEvents } from '../syscalls.ts';
+import type { Host } from '../sim/api.ts';
+import { DOMAIN, mix1, mix2, mix3, scale } from '../sim/mix.ts';
+import { MS, SECOND, type Us } from '../sim/time.ts';
 import type { Agenda } from './agenda.ts';
+import type { Address, Closable, Site, StreamEnd, StreamEvents } from './calls.ts';
 import { Inbox } from './inbox.ts';
 import type { Owner } from './owner.ts';
 import { type Flow, NO_BYTES, type Packet, packetOf } from './packet.ts';

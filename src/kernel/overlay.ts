@@ -1,7 +1,6 @@
 import { posix } from 'node:path';
-import { mixString } from '../../sim/mix.ts';
-import type { Project, Real } from '../loading/project.ts';
-import { type FileCall, OPEN } from '../syscalls.ts';
+import { mixString } from '../sim/mix.ts';
+import { type FileCall, OPEN } from './calls.ts';
 import type { Files } from './files.ts';
 import { newInode, statusOf } from './inodes.ts';
 
@@ -13,6 +12,23 @@ const WRITING = OPEN.O_WRONLY | OPEN.O_RDWR | OPEN.O_CREAT | OPEN.O_TRUNC;
 const CHANGING = /^(mkdir|symlink|link|chmod|chown|utime|unlink|rmdir|rename)$/;
 /** Above the numbers that the disk gives to open files. */
 const FIRST_NUMBER = 1_000_000_000;
+
+/** A real file or folder that programs can see. */
+export interface Real {
+  /** Its path on the real machine; '' for a folder that only leads to linked packages. */
+  readonly path: string;
+  /** Its path for programs, with all links followed. */
+  readonly target: string;
+  readonly isFolder: boolean;
+  readonly size: number;
+}
+
+/** The real files below a host's disk, by the paths that programs use. */
+export interface Project {
+  at(path: string): Real | null;
+  names(folder: string): readonly string[];
+  bytes(file: string): Uint8Array | null;
+}
 
 interface Opened {
   readonly path: string;

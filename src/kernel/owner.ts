@@ -1,4 +1,4 @@
-import type { Closable } from '../syscalls.ts';
+import type { Closable } from './calls.ts';
 
 /** A life of a program, to what it has opened. */
 export interface Owner {

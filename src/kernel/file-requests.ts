@@ -1,6 +1,6 @@
-import type { DiskOp } from '../../sim/api.ts';
-import type { Machine } from '../../sim/host/machine.ts';
-import { type Closable, type FileCall, KILLED, OPEN } from '../syscalls.ts';
+import type { DiskOp } from '../sim/api.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { type Closable, type FileCall, KILLED, OPEN } from './calls.ts';
 import { type Files, isFolder } from './files.ts';
 import { FileLocks } from './locks.ts';
 import type { Owner } from './owner.ts';

@@ -1,7 +1,7 @@
-import type { Disk } from '../../sim/disk/disk.ts';
-import type { Machine } from '../../sim/host/machine.ts';
-import { DOMAIN, mix3, mixString, scale } from '../../sim/mix.ts';
-import { type DiskStatus, type FileCalls, type FileStatus, HOME, OPEN } from '../syscalls.ts';
+import type { Disk } from '../sim/disk/disk.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import { DOMAIN, mix3, mixString, scale } from '../sim/mix.ts';
+import { type DiskStatus, type FileCalls, type FileStatus, HOME, OPEN } from './calls.ts';
 import type { FileChanges } from './file-changes.ts';
 import { type Inode, type Inodes, newInode, statusOf } from './inodes.ts';
 

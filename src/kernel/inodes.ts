@@ -1,4 +1,4 @@
-import type { FileStatus } from '../syscalls.ts';
+import type { FileStatus } from './calls.ts';
 
 export interface Inode {
   readonly ino: number;

@@ -1,6 +1,6 @@
-import type { Message } from '../../sim/api.ts';
-import { digestBytes } from '../../sim/disk/digest.ts';
-import { LOOPBACK, type Site } from '../syscalls.ts';
+import type { Message } from '../sim/api.ts';
+import { digestBytes } from '../sim/disk/digest.ts';
+import { LOOPBACK, type Site } from './calls.ts';
 
 /** The numbers enter keys and hashes. */
 const TAGS = { syn: 1, accept: 2, data: 3, fin: 4, ack: 5, reset: 6, probe: 7, datagram: 8 } as const;

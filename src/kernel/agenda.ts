@@ -1,6 +1,6 @@
-import type { Host } from '../../sim/api.ts';
-import type { Us } from '../../sim/time.ts';
-import type { Closable } from '../syscalls.ts';
+import type { Host } from '../sim/api.ts';
+import type { Us } from '../sim/time.ts';
+import type { Closable } from './calls.ts';
 import type { TurnClock } from './clock.ts';
 
 interface Entry extends Closable {

@@ -1,14 +1,7 @@
-import type { Machine } from '../../sim/host/machine.ts';
-import type { World } from '../../sim/world.ts';
-import {
-  type Address,
-  type Bound,
-  type DatagramPort,
-  LOOPBACK,
-  type StreamEnd,
-  type StreamEvents,
-} from '../syscalls.ts';
+import type { Machine } from '../sim/host/machine.ts';
+import type { World } from '../sim/world.ts';
 import type { Agenda } from './agenda.ts';
+import { type Address, type Bound, type DatagramPort, LOOPBACK, type StreamEnd, type StreamEvents } from './calls.ts';
 import type { TurnClock } from './clock.ts';
 import { Connection, type Wire } from './connection.ts';
 import type { Owner } from './owner.ts';

@@ -1,4 +1,4 @@
-import type { LockMode } from '../syscalls.ts';
+import type { LockMode } from './calls.ts';
 
 interface Lock {
   readonly fd: number;

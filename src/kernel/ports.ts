@@ -1,4 +1,4 @@
-import { LOOPBACK } from '../syscalls.ts';
+import { LOOPBACK } from './calls.ts';
 import type { Packet } from './packet.ts';
 
 export type Receiver = (from: number, packet: Packet) => void;
