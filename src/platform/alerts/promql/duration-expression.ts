@@ -1,4 +1,5 @@
-import { PromqlError } from './ast.ts';
+import { type ArithmeticOp, PromqlError } from './ast.ts';
+import { arithmetic } from './binary.ts';
 import { parseNumber } from './literals.ts';
 import type { TokenReader } from './token-reader.ts';
 
@@ -22,7 +23,7 @@ export function durationSeconds(reader: TokenReader, precedence: number | undefi
     const binds = BINDS.get(text);
     if (binds === undefined || binds < precedence) break;
     reader.step();
-    left = reckon(text, left, durationSeconds(reader, text === '^' ? binds : binds + 1));
+    left = arithmetic(text as ArithmeticOp)(left, durationSeconds(reader, text === '^' ? binds : binds + 1));
   }
   return left;
 }
@@ -58,21 +59,4 @@ function called(reader: TokenReader): number {
   const other = durationSeconds(reader, 1);
   reader.expectSign(')');
   return least ? Math.min(one, other) : Math.max(one, other);
-}
-
-function reckon(op: string, left: number, right: number): number {
-  switch (op) {
-    case '+':
-      return left + right;
-    case '-':
-      return left - right;
-    case '*':
-      return left * right;
-    case '/':
-      return left / right;
-    case '%':
-      return left % right;
-    default:
-      return left ** right;
-  }
 }

@@ -1,5 +1,5 @@
 import { notModelled } from '../language/leave.ts';
-import { ExpressionProblem } from '../text/integers.ts';
+import { compare, ExpressionProblem } from '../text/integers.ts';
 
 /** A decimal number: digits without their point, and how many of them stand behind it. */
 interface Decimal {
@@ -153,7 +153,7 @@ export class Calculator {
       case '||':
         return truth(one !== 0n || other !== 0n);
       default:
-        return truth(compares(operator, one, other));
+        return truth(compare(operator, one, other) === true);
     }
   }
 
@@ -174,23 +174,6 @@ export class Calculator {
       );
     const value = { digits: base.digits ** BigInt(exponent), scale: base.scale * exponent };
     return cut(value, Math.min(value.scale, Math.max(this.scale, base.scale)));
-  }
-}
-
-function compares(operator: string, one: bigint, other: bigint): boolean {
-  switch (operator) {
-    case '<':
-      return one < other;
-    case '>':
-      return one > other;
-    case '<=':
-      return one <= other;
-    case '>=':
-      return one >= other;
-    case '==':
-      return one === other;
-    default:
-      return one !== other;
   }
 }
 

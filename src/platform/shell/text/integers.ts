@@ -76,7 +76,7 @@ function power(base: bigint, exponent: bigint): bigint {
   return result;
 }
 
-function compare(operator: string, one: Integer, other: Integer): boolean | null {
+export function compare(operator: string, one: Integer, other: Integer): boolean | null {
   switch (operator) {
     case '<':
       return one < other;
