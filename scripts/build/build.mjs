@@ -5,6 +5,7 @@ import { chmodSync, cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSyn
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { bundleInk, withBundledInk } from './bundle-ink.mjs';
 import { withYoungClosures } from './young-closures.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -15,8 +16,9 @@ execFileSync(process.execPath, [`${root}node_modules/typescript/bin/tsc`, '-p', 
   cwd: root,
 });
 for (const file of globSync('dist/**/*.js', { cwd: root })) {
-  writeFileSync(root + file, withYoungClosures(file, readFileSync(root + file, 'utf8')));
+  writeFileSync(root + file, withBundledInk(file, withYoungClosures(file, readFileSync(root + file, 'utf8'))));
 }
+await bundleInk(root);
 // Only the exports need types. The other declarations would be a thousand more files in every installation.
 const typed = new Set(['firedrill', 'node', 'probes'].map((name) => join(root, `dist/library/${name}.d.ts`)));
 for (const file of typed) {
