@@ -2,7 +2,7 @@ import yargs, { type Argv } from 'yargs';
 import { nearest } from '../plan/nearest.ts';
 import { isUserError } from '../plan/user-error.ts';
 import type { ScenarioPlaces } from '../scenarios/selection/scenario-source.ts';
-import { COMMANDS, type Command, type CommandRow } from './command-table.ts';
+import { COMMAND_GROUPS, COMMANDS, type Command, type CommandRow } from './command-table.ts';
 import { isSet, list, SCENARIOS_OPTION, text } from './row.ts';
 
 /** What an argument list asks for. */
@@ -48,6 +48,7 @@ export async function readCommandLine(argv: readonly string[], version: string):
     .help('help')
     .alias('help', 'h')
     .version(version)
+    .example('$0 run quorum-loss', 'one incident, from the fault to the recovery')
     .example('$0 run', 'every scenario, safe and literal, with the default seed')
     .epilogue(EPILOGUE);
   for (const row of COMMANDS) addCommand(parser, row, (read) => (command = read));
@@ -58,7 +59,7 @@ export async function readCommandLine(argv: readonly string[], version: string):
     });
     const heard = (error: Error | undefined | null, _argv: unknown, output: string): void => {
       if (error) usage(mistakeText(error, argv));
-      else if (output !== '') settle({ kind: 'text', text: `${output}\n` });
+      else if (output !== '') settle({ kind: 'text', text: `${withGroups(output)}\n` });
       else if (command !== undefined) settle(command);
       else usage(mistakeText(new UsageMistake('no command was given'), argv));
     };
@@ -70,6 +71,16 @@ export async function readCommandLine(argv: readonly string[], version: string):
     }
   });
   return outcome;
+}
+
+/** yargs can group options but not commands, so its one list of commands is replaced. */
+function withGroups(help: string): string {
+  const width = Math.max(...COMMANDS.map(({ name }) => name.length));
+  const groups = COMMAND_GROUPS.map(([job, rows]) => {
+    const lines = rows.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}\n`);
+    return `${job}:\n${lines.join('')}\n`;
+  });
+  return help.replace(/^Commands:\n(.+\n)+\n/m, () => groups.join(''));
 }
 
 /** yargs takes `--json=1` for `--json=false` and says nothing: a check that was asked for would be left out. */
@@ -134,7 +145,7 @@ function placesOf({ scenarios, options }: CommandRow, values: Record<string, unk
   };
 }
 
-const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files', 'set', 'stub', 'env', 'header'];
+const LISTS: readonly string[] = ['_', 'scenario', 'id', 'workload', 'files', 'set', 'stub', 'env', 'header', 'words'];
 
 /** An option that is given twice arrives as a list. Only positionals and the options named here may be lists. */
 function single(values: Record<string, unknown>): Record<string, unknown> {

@@ -1,6 +1,7 @@
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
+import { INCIDENTS } from '../scenarios/selection/incidents.ts';
 import { DEFAULT_SEED } from '../scenarios/selection/select.ts';
 import type { InitOptions } from '../services/init/answers.ts';
 import type { RecordOptions } from '../services/record/record.ts';
@@ -90,13 +91,19 @@ export type CommandRow = Row<Command>;
 
 const LIST: CommandRow = {
   name: 'list',
-  usage: 'list',
-  summary: 'show the scenarios',
-  positionals: [],
+  usage: 'list [words..]',
+  summary: 'show the scenarios, or those on one topic',
+  positionals: [['words', 'only scenarios with all of these words in their id, system, title or essential faults']],
   options: [SCENARIOS_OPTION, JSON_FLAG],
-  examples: [['$0 list --json', 'list the id, variants, recovery target and coverage points of every scenario']],
+  examples: [
+    ['$0 list quorum', 'the scenarios about quorums'],
+    ['$0 list --json', 'list the id, variants, recovery target and coverage points of every scenario'],
+  ],
   notes: '',
-  read: (values) => ({ name: 'list', options: { json: isSet(values, 'json') } }),
+  read: (values) => {
+    const topic = list(values, 'words').join(' ');
+    return { name: 'list', options: { json: isSet(values, 'json'), ...(topic !== '' && { topic }) } };
+  },
 };
 
 const RUN: CommandRow = {
@@ -123,7 +130,7 @@ const RUN: CommandRow = {
       ['faults', 'resolve'],
     ),
     flag('check-determinism', 'run everything twice and compare the hashes; a difference exits 3'),
-    flag('table', 'print a row for each scenario and variant, also when more than 20 scenarios run'),
+    flag('table', 'print a row for each scenario and variant, also for a single run or more than 20 scenarios'),
     flag('controls', 'run the controls of literal variants again, instead of using their stored results'),
     flag('bundle', 'write a bundle for every failure, not only for unexpected ones'),
     value('reports', 'folder of the reports; bundles go into its subfolder runs (default: reports)'),
@@ -132,10 +139,12 @@ const RUN: CommandRow = {
   ],
   examples: [
     ['$0 run', 'every scenario and variant'],
+    ['$0 run quorum-loss', 'one incident, from the fault to the recovery'],
     ['$0 run scn1-a-systemd --variant safe --seed 7', 'one run'],
     ['$0 run --seeds 1..200 --jobs 2 --json', 'run many seeds, and print JSON'],
   ],
   notes: [
+    `The names ${[...INCIDENTS.keys()].join(', ')} each run the safe variant of a scenario of Kimberlite.`,
     `Without --seed or --seeds, all scenarios run with seed ${DEFAULT_SEED}, so that CI sees the same runs each time.`,
     'A single named scenario gets a random seed, which is printed first. A literal variant that fails only on some',
     'seeds uses its pinned seed. An expected failure exits with 0. To run randomly generated plans, name swarm as the',
@@ -316,30 +325,14 @@ function withConfig(row: CommandRow): CommandRow {
 }
 
 /** Every command, in the order of the help. */
-export const COMMANDS: readonly CommandRow[] = [
-  INIT,
-  RECORD,
-  EXPLORE,
-  ACCEPT,
-  LIST,
-  EXPLAIN,
-  LINT,
-  RUN,
-  DRILL,
-  FUZZ,
-  REPLAY,
-  TUI,
-  SHELL,
-  RUNBOOK,
-  REFERENCE,
-  WHY,
-  SHRINK,
-  REPORT,
-  GATE,
-  MUTANTS,
-  BENCH,
-  CHECK_HISTORY,
-  CORPUS,
-  BISECT,
-  WORKER,
-].map(withConfig);
+/** The commands by the job that they do, in the order of the help. */
+export const COMMAND_GROUPS: readonly (readonly [job: string, rows: readonly CommandRow[]])[] = [
+  ['Run incidents', [RUN, LIST, EXPLAIN]],
+  ['Understand a failure', [REPLAY, TUI, SHRINK, WHY, REPORT, BISECT]],
+  ['Fuzz at night, and gate a deploy', [FUZZ, WORKER, GATE, CORPUS, ACCEPT]],
+  ['Test your own system', [INIT, RECORD, EXPLORE, CHECK_HISTORY]],
+  ['Write runbooks and scenarios', [RUNBOOK, DRILL, SHELL, LINT, REFERENCE]],
+  ['Measure firedrill itself', [MUTANTS, BENCH]],
+];
+
+export const COMMANDS: readonly CommandRow[] = COMMAND_GROUPS.flatMap(([, rows]) => rows).map(withConfig);

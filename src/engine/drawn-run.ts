@@ -1,5 +1,5 @@
 import { SETTING_LABEL } from '../faults/script.ts';
-import type { Certificate, RunResult } from '../plan/result.ts';
+import type { Certificate, Course, RunResult } from '../plan/result.ts';
 import { coldRestart } from './cold-restart.ts';
 import type { Engine } from './engine.ts';
 import {
@@ -22,6 +22,7 @@ export interface Ending {
   readonly alerts: RunResult['alerts'];
   readonly commands: RunResult['commands'];
   readonly restsOn?: readonly string[];
+  readonly course?: Course;
 }
 
 /** A drawn plan: faults, then a healed core that must converge, then everybody, then the cold restart (R12, R10). */

@@ -165,6 +165,7 @@ function result(plan: RunPlan, engine: Engine, ending: Ending, coverage: boolean
     alerts: ending.alerts,
     commands: ending.commands,
     ...(verdict === 'passed' && ending.restsOn?.length ? { restsOn: ending.restsOn } : {}),
+    ...(ending.course && { course: ending.course }),
     certificates: ending.excused,
     alertToRecoveryUs: ending.alertToRecoveryUs,
     ...(plan.alerts === null || nemesis.firstFiredUs < 0 ? {} : { firstFaultUs: nemesis.firstFiredUs }),

@@ -45,6 +45,8 @@ export interface System {
   subject(profiles: string): string;
   /** What the properties that judge all of its runs come to, for `explain`. */
   readonly promise?: string;
+  /** What its main properties state about a run of this plan, by id. `run` prints these below a pass. */
+  invariants?(plan: RunPlan): Readonly<Record<string, string>>;
   /** The hosts of a plan's world, in their order. */
   hosts(plan: Pick<RunPlan, 'cluster'>): readonly HostEntry[];
   /** Other names by which a step may name its host. */

@@ -50,6 +50,16 @@ export interface AlertRecord {
   readonly resolvedUs: Us;
 }
 
+/** What `run` needs, beside the alerts and commands, to tell how a scenario went. */
+export interface Course {
+  /** The faults that took effect, in that order. */
+  readonly faults: readonly { readonly kind: string; readonly atUs: Us; readonly hosts: readonly number[] }[];
+  /** The moment from which the time to recovery counts. */
+  readonly beganUs: Us;
+  /** The ids of the properties that watched the run. */
+  readonly checked: readonly string[];
+}
+
 /** Everything that a run says of itself. Wall time is added outside. */
 export interface RunResult {
   readonly plan: RunPlan;
@@ -75,6 +85,8 @@ export interface RunResult {
   readonly commands: readonly CommandRecord[];
   /** Of a passed scenario of a user's system: the lines that failed and what the run assumed, in sentences. */
   readonly restsOn?: readonly string[];
+  /** Only a run of a scenario has it. */
+  readonly course?: Course;
   readonly certificates: readonly Certificate[];
   /** Virtual time from the first alert (or first fault) to recovery; -1: not recovered or not applicable. */
   readonly alertToRecoveryUs: Us;

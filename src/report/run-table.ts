@@ -22,7 +22,12 @@ const WORDS_COLUMN = 46;
  */
 export function runTable(runs: readonly JudgedRun[], paint: Painter, columns = Number.POSITIVE_INFINITY): string {
   const rows = groups(runs).map((group) => row(group, paint));
-  const parts = [fittedTable(HEAD, rows, columns), '', totalsText(runs, paint), ...explained(runs, paint)];
+  return `${fittedTable(HEAD, rows, columns)}\n\n${runVerdicts(runs, paint, columns)}`;
+}
+
+/** What follows the table, or the course of a single run. */
+export function runVerdicts(runs: readonly JudgedRun[], paint: Painter, columns: number): string {
+  const parts = [totalsText(runs, paint), ...explained(runs, paint)];
   const found = foundRuns(runs).map(
     ({ result, finding }) => `${result.plan.scenario}: ${finding.standing}, ${finding.class}. ${classText(finding)}`,
   );

@@ -71,7 +71,7 @@ describe('an argument list becomes options', () => {
 
 describe('a mistake is refused and says what to do', () => {
   it.each([
-    ['', /no command was given\n.*name one of these\n[\s\S]*firedrill fuzz/],
+    ['', /no command was given\n.*name one of these\n[\s\S]* {2}fuzz /],
     ['rnu', /did you mean run\?/],
     ['frobnicate', /no command frobnicate\n.*firedrill --help/],
     ['run --sede 3', /sede.*\n.*did you mean --seed\?.*firedrill run --help/],
@@ -131,7 +131,8 @@ describe('help', () => {
   it('of the whole command names the commands and the exit codes; the version is ours', async () => {
     const help = await read('--help');
     const text = help.kind === 'text' ? help.text : '';
-    for (const { name } of COMMANDS) expect(text).toContain(`firedrill ${name}`);
+    for (const { name } of COMMANDS) expect(text).toContain(`\n  ${name} `);
+    expect(text).toMatch(/^Run incidents:\n {2}run /m);
     expect(text).toContain('Exit codes: 0');
     expect(await read('--version')).toEqual({ kind: 'text', text: '1.2.3\n' });
   });

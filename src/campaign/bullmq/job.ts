@@ -86,6 +86,15 @@ const resultForm: z.ZodType<PlanlessResult> = z.strictObject({
   coverage: z.array(z.int()).exactOptional(),
   faultsFired: z.array(z.string()),
   faultsSuppressed: z.array(z.string()),
+  restsOn: z.array(z.string()).exactOptional(),
+  course: z
+    .strictObject({
+      faults: z.array(z.strictObject({ kind: z.string(), atUs: z.int(), hosts: z.array(z.int()) })),
+      beganUs: z.int(),
+      checked: z.array(z.string()),
+    })
+    .exactOptional(),
+  firstFaultUs: z.int().exactOptional(),
   alerts: z.array(
     z.strictObject({
       id: z.string(),

@@ -2,6 +2,7 @@ import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { scenarioPageText } from '../../report/scenario-page.ts';
+import { scenarioNamed } from '../../scenarios/selection/incidents.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { isPropertyId, propertyPage, propertyPageText } from './property-page.ts';
@@ -14,7 +15,7 @@ export interface ExplainOptions {
 
 /** Prints a rehearsal as a page that somebody on call can read. */
 export function explain({ scenario, json }: ExplainOptions, out: CommandOutput, pages: ScenarioPages): number {
-  const page = pages.page(scenario);
+  const page = pages.page(scenarioNamed(scenario, pages.ids));
   if (page === null && isPropertyId(scenario)) {
     const property = propertyPage(scenario);
     out.stdout(json ? `${JSON.stringify(property, null, 2)}\n` : propertyPageText(property));

@@ -1,18 +1,30 @@
+import { UserError } from '../../plan/user-error.ts';
 import { listTable } from '../../report/list-table.ts';
 import { plainTexts } from '../../report/plain-text.ts';
+import { INCIDENTS } from '../../scenarios/selection/incidents.ts';
+import { isAbout, scenarioRemedy } from '../../scenarios/selection/topics.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 
 export interface ListOptions {
   readonly json: boolean;
+  /** Only the scenarios that have all of these words. */
+  readonly topic?: string;
 }
 
 /** Prints the scenarios. Drawn plans are none; the text says how to run them. */
-export async function list({ json }: ListOptions, out: CommandOutput, engine: Pick<Engine, 'source'>): Promise<number> {
-  const entries = (await engine.source())
+export async function list(
+  { json, topic = '' }: ListOptions,
+  out: CommandOutput,
+  engine: Pick<Engine, 'source'>,
+): Promise<number> {
+  const all = (await engine.source())
     .list()
     .filter(({ variants, aside }) => !variants.includes('swarm') && aside !== true);
+  const entries = all.filter((entry) => isAbout(entry, topic));
+  if (topic !== '' && entries.length === 0)
+    throw new UserError(`no scenario is about ${topic}`, scenarioRemedy(topic, all));
   if (json) {
     const rows = entries.map(({ id, system, title, severity, variants, covers, mttrUs, mustReach }) => ({
       id,
@@ -27,7 +39,7 @@ export async function list({ json }: ListOptions, out: CommandOutput, engine: Pi
     out.stdout(`${JSON.stringify(rows, null, 2)}\n`);
   } else {
     out.stdout(
-      `${listTable(plainTexts(entries), columnsOf(out))}\n\ndrawn plans: firedrill run swarm --seeds 1..100\n`,
+      `${listTable(plainTexts(entries), columnsOf(out))}\n\nincidents by name: firedrill run ${[...INCIDENTS.keys()].join(' ')}\ndrawn plans: firedrill run swarm --seeds 1..100\n`,
     );
   }
   return EXIT.expected;

@@ -6,7 +6,7 @@ import { flag, isSet, JSON_FLAG, list, type Row, text, value } from '../row.ts';
 export const RECORD: Row<{ readonly name: 'record'; readonly options: RecordOptions }> = {
   name: 'record',
   usage: 'record',
-  summary: 'watch the command after -- use your service, and write journeys that replay in the simulation',
+  summary: 'watch the command after -- use your service, and write journeys that replay',
   positionals: [],
   options: [
     value('entry', 'the file that starts the service (default: the one that ran, or that of the config)'),

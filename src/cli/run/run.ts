@@ -9,9 +9,10 @@ import { sumsBySystem } from '../../report/class-sums.ts';
 import { type Divergence, divergenceLines } from '../../report/determinism.ts';
 import { painter } from '../../report/paint.ts';
 import { restsOnLines } from '../../report/rests-on.ts';
+import { runCourse } from '../../report/run-course.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { runSummary } from '../../report/run-summary.ts';
-import { runTable } from '../../report/run-table.ts';
+import { runTable, runVerdicts } from '../../report/run-table.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import {
@@ -77,7 +78,8 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   }
   const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
-  report(judged, divergences, { json: options.json, isBrief }, out);
+  const course = await courseText(runs, options, engine, columnsOf(out));
+  report(judged, divergences, { json: options.json, isBrief, course }, out);
   if (isBrief) {
     const { writeOwnReport } = await import('../report/of-runs.ts');
     const about = { name: 'run', title: `runs of ${scenarios.size} scenarios`, source: 'firedrill run' };
@@ -87,6 +89,22 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   }
   if (problem !== null) out.stderr(`firedrill run: ${problem}\n`);
   return exitOf(judged, divergences ?? [], problem !== null);
+}
+
+/** A single run of a scenario is shown step by step. Control runs and inconclusive runs keep their row of the table. */
+async function courseText(
+  runs: readonly PoolRun[],
+  options: RunCommandOptions,
+  engine: Engine,
+  columns: number,
+): Promise<string | null> {
+  if (runs.length !== 1 || options.json || options.table === true || options.without !== null) return null;
+  const { result } = runs[0]!;
+  if (result.course === undefined || result.verdict === 'inconclusive') return null;
+  const entries = options.planFile === null ? (await engine.source()).list() : [];
+  const entry = entries.find(({ id }) => id === result.plan.scenario);
+  const title = result.plan.variant === 'literal' ? entry?.literal?.title : entry?.title;
+  return runCourse(result, result.course, title ?? '', columns);
 }
 
 /** Plan files and runs under `--without` are not what a scenario describes, so they get no class. */
@@ -209,7 +227,7 @@ function againText(
 function report(
   judged: readonly JudgedRun[],
   divergences: readonly Divergence[] | null,
-  { json, isBrief }: { readonly json: boolean; readonly isBrief: boolean },
+  { json, isBrief, course }: { readonly json: boolean; readonly isBrief: boolean; readonly course: string | null },
   out: CommandOutput,
 ): void {
   if (json) {
@@ -224,7 +242,9 @@ function report(
     out.stdout(`${JSON.stringify(document, null, 2)}\n`);
     return;
   }
-  out.stdout((isBrief ? runSummary : runTable)(judged, painter(out.colour), columnsOf(out)), 'painted');
+  if (course !== null) out.stdout(`${course}\n\n`);
+  const layout = isBrief ? runSummary : runTable;
+  out.stdout((course === null ? layout : runVerdicts)(judged, painter(out.colour), columnsOf(out)), 'painted');
   for (const line of restsOnLines(judged)) out.stdout(`${line}\n`);
   for (const { bundle, expected } of judged) {
     if (bundle !== null && expected) out.stdout(`bundle: npx firedrill replay ${targetWords(bundle)}\n`);

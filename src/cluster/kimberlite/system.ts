@@ -29,6 +29,13 @@ export const KIMBERLITE: System = {
     `firedrill's model of Kimberlite, ${profiles}, at commit 221c1b3; not the shipped binary (docs/fidelity.md)`,
   promise:
     'nothing acknowledged is lost, nothing wrong is served, one leader at a time, and the rest of docs/internals/fault-model.md',
+  invariants: ({ faults }) => ({
+    'INV-COMMIT-LE-OP': faults.some(({ kind }) => kind === 'memory.corrupt')
+      ? 'commit_number ≤ op_number, or the replica with corrupted memory stopped itself'
+      : 'commit_number ≤ op_number on every replica',
+    'INV-DURABLE-ACK': 'no acknowledged write is lost without approval',
+    'INV-ONE-LEADER': 'no view has two leaders',
+  }),
   hosts: hostsOf,
   aliases: hostAliases,
   limits: planLimits,

@@ -40,6 +40,7 @@ function rehearse(engine: Engine, watcher: Watcher | null): Ending {
   const alertToRecoveryUs = engine.running && zeroUs >= 0 ? awaitRecovery(staged, zeroUs) : -1;
   if (engine.running) engine.tell({ kind: 'closed' });
   if (engine.running && engine.nemesis.firstFiredUs >= 0) awaitAlerts(staged, zeroUs);
+  const checked = [...new Set(engine.properties.map(({ id }) => id))].filter((id) => id.startsWith('INV-'));
   const ending = (pending: string, excused: Ending['excused'] = []): Ending => ({
     pending,
     excused,
@@ -47,6 +48,7 @@ function rehearse(engine: Engine, watcher: Watcher | null): Ending {
     alertToRecoveryUs,
     alerts: monitor.records(),
     commands: operator?.records ?? [],
+    course: { faults: engine.injected, beganUs: zeroUs, checked },
     ...(operations.restsOn && { restsOn: [...(operator?.overlooked ?? []), ...operations.restsOn()] }),
   });
   // A run in which the incident did not happen proves nothing, whatever its end would show (R17).

@@ -1,10 +1,11 @@
 import { profilesOf } from '../../cluster/registry/profiles.ts';
 import type { Expectation } from '../../plan/expected.ts';
-import { nearest } from '../../plan/nearest.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { planWithout, type Without } from '../../plan/without.ts';
+import { scenarioNamed } from './incidents.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
+import { scenarioRemedy } from './topics.ts';
 
 /** The seed of a run for which none was given: fixed, so that CI sees the same runs every time. */
 export const DEFAULT_SEED = 1;
@@ -54,7 +55,7 @@ export function selectJobs(selection: Selection, seeds: Seeds & { kind: 'range' 
   checkSelection(selection, source);
   const jobs: Job[] = [];
   for (const entry of selectEntries(selection, source.list())) {
-    for (const variant of variantsOf(entry, selection)) {
+    for (const variant of variantsToRun(entry, selection)) {
       for (let seed = seeds.from; seed <= seeds.to; seed++) {
         const plan = planWithout(planOf(source, entry.id, variant, seed, selection), selection.without);
         const expectation = expectationOf(selection.without, entry.healsAlone);
@@ -68,6 +69,14 @@ export function selectJobs(selection: Selection, seeds: Seeds & { kind: 'range' 
     }
   }
   return jobs;
+}
+
+/** The name of an incident stands for one run, with the procedure that works, unless a variant is asked for. */
+function variantsToRun(entry: ScenarioEntry, selection: Selection): readonly (Variant | 'swarm')[] {
+  const { scenarios, variant } = selection;
+  const isIncident = scenarios.length > 0 && !scenarios.some((name) => name === entry.id || name === entry.file);
+  const isSafeOnly = isIncident && variant === null && entry.variants.includes('safe');
+  return isSafeOnly ? ['safe'] : variantsOf(entry, selection);
 }
 
 /** A plan in another profile, where its scenario says how it ends there. */
@@ -125,7 +134,7 @@ export function expectationOf(without: Without | null, healsAlone: boolean): Exp
 
 /** The scenarios that a selection names; throws a `UserError` for a name that there is not. */
 export function selectEntries(
-  { scenarios, system }: Pick<Selection, 'scenarios' | 'system'>,
+  { scenarios: names, system }: Pick<Selection, 'scenarios' | 'system'>,
   entries: readonly ScenarioEntry[],
 ): readonly ScenarioEntry[] {
   const systems = [...new Set(entries.map((entry) => entry.system))];
@@ -136,9 +145,10 @@ export function selectEntries(
     );
   }
   const ids = entries.map(({ id }) => id);
+  const scenarios = names.map((name) => scenarioNamed(name, ids));
   for (const id of scenarios) {
     if (!ids.includes(id) && !entries.some(({ file }) => file === id))
-      throw new UserError(`there is no scenario ${id}`, scenarioRemedy(id, ids));
+      throw new UserError(`there is no scenario ${id}`, scenarioRemedy(id, entries));
   }
   const usual = entries.filter((entry) => entry.usual === true && (system === null || entry.system === system));
   const hasFiles = entries.some((entry) => entry.system === system && entry.file !== undefined);
@@ -149,13 +159,6 @@ export function selectEntries(
       ? !entry.variants.includes('swarm') && entry.aside !== true
       : scenarios.some((name) => name === entry.id || name === entry.file);
   return entries.filter((entry) => named(entry) && (system === null || entry.system === system));
-}
-
-function scenarioRemedy(id: string, ids: readonly string[]): string {
-  const meant = nearest(id, ids);
-  return meant === undefined
-    ? '`firedrill list` shows all scenarios; name your own by its path, or its folder with --scenarios'
-    : `did you mean ${meant}? firedrill list shows all`;
 }
 
 /** Without its repair a literal run fails anyway and shows nothing, so R17 speaks of safe variants only. */

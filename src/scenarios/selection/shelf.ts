@@ -14,6 +14,7 @@ import { scenarioFiles } from '../format/load.ts';
 import { readScenario } from '../format/read.ts';
 import type { Known } from '../format/relations.ts';
 import type { Scenario } from '../format/schema.ts';
+import { scenarioNamed } from './incidents.ts';
 import { alertIds, knownNames } from './known-names.ts';
 import { holdsPlan } from './plan-files.ts';
 import { shippedLoader } from './prebuilt.ts';
@@ -78,11 +79,12 @@ export function readShelf(places: ScenarioPlaces, tell: (text: string) => void):
 
 /** Those of our files that a command needs: reading all of them takes longer than most runs. */
 function shippedFiles(
-  { named = [], only = false, system }: ScenarioPlaces,
+  { named: names = [], only = false, system }: ScenarioPlaces,
   own: ReadonlyMap<string, Shelved>,
 ): string[] {
   const files = scenarioFiles(SCENARIO_ROOT).filter((file) => !own.has(parse(file).name));
   const ids = files.map((file) => parse(file).name);
+  const named = names.map((name) => scenarioNamed(name, [...own.keys()]));
   const exists = (name: string): boolean =>
     isScenarioPath(name) || own.has(name) || ids.includes(name) || systemDrawnAs(name) !== undefined;
   // A name that nobody has needs all of them: for the nearest one.

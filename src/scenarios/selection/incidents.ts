@@ -1,0 +1,12 @@
+/** The incidents that can be run by name, each with the scenario of Kimberlite that rehearses it. */
+export const INCIDENTS: ReadonlyMap<string, string> = new Map([
+  ['quorum-loss', 'ts1-cause3-quorum'],
+  ['clock-skew', 'scn3-clock'],
+  ['torn-writes', 'ts6-cause2-torn-write'],
+  ['disk-full', 'ts2-cause2-disk-full'],
+]);
+
+/** The scenario that a name stands for. A user's scenario that has the name of an incident keeps that name. */
+export function scenarioNamed(name: string, ids: readonly string[]): string {
+  return ids.includes(name) ? name : (INCIDENTS.get(name) ?? name);
+}
