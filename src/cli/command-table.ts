@@ -1,7 +1,7 @@
+import { INCIDENTS } from '../cluster/registry/incidents.ts';
 import type { Variant } from '../plan/plan.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { Without } from '../plan/without.ts';
-import { INCIDENTS } from '../scenarios/selection/incidents.ts';
 import { DEFAULT_SEED } from '../scenarios/selection/select.ts';
 import type { InitOptions } from '../services/init/answers.ts';
 import type { RecordOptions } from '../services/record/record.ts';
@@ -144,7 +144,7 @@ const RUN: CommandRow = {
     ['$0 run --seeds 1..200 --jobs 2 --json', 'run many seeds, and print JSON'],
   ],
   notes: [
-    `The names ${[...INCIDENTS.keys()].join(', ')} each run the safe variant of a scenario of Kimberlite.`,
+    `The names ${[...INCIDENTS.keys()].join(', ')} each run the safe variant of a scenario of the built-in log.`,
     `Without --seed or --seeds, all scenarios run with seed ${DEFAULT_SEED}, so that CI sees the same runs each time.`,
     'A single named scenario gets a random seed, which is printed first. A literal variant that fails only on some',
     'seeds uses its pinned seed. An expected failure exits with 0. To run randomly generated plans, name swarm as the',

@@ -124,5 +124,7 @@ export function runCourse(result: RunResult, course: Course, title: string, colu
     ...(omitted === 0 ? [] : [`${INDENT}(${omitted} more left out; firedrill tui shows all)`]),
     '',
     ...[...reachedLines(result), ...heldLines(result, course)].map(wrapped),
-  ].join('\n').trimEnd();
+  ]
+    .join('\n')
+    .trimEnd();
 }

@@ -81,7 +81,7 @@ describe('a mistake is refused and says what to do', () => {
     ['gate --policy p.yaml --json=', /--json takes no value/],
     ['fuzz --resume=yes', /--resume takes no value/],
     ['fuzz --engine bullmq', /--engine bullmq needs --redis/],
-    ['list extra', /extra/],
+    ['fuzz extra', /extra/],
     ['run --seed', /Not enough arguments following: seed/],
     ['run --seed -1', /seed/],
     ['run --seed 1.5', /--seed "1.5" is not a whole number/],

@@ -119,7 +119,7 @@ describe('what is ours', () => {
   it('dispatches help without loading anything else', async () => {
     const heard = listen();
     expect(await dispatch(['--help'], heard)).toBe(0);
-    expect(heard.out).toContain('firedrill check-history');
+    expect(heard.out).toContain('  check-history ');
   });
 
   it.each([

@@ -1,8 +1,8 @@
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { scenarioNamed } from '../../cluster/registry/incidents.ts';
 import { nearest } from '../../plan/nearest.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { scenarioPageText } from '../../report/scenario-page.ts';
-import { scenarioNamed } from '../../scenarios/selection/incidents.ts';
 import { EXIT } from '../exit-codes.ts';
 import { type CommandOutput, columnsOf } from '../terminal/output.ts';
 import { isPropertyId, propertyPage, propertyPageText } from './property-page.ts';

@@ -1,7 +1,7 @@
+import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { listTable } from '../../report/list-table.ts';
 import { plainTexts } from '../../report/plain-text.ts';
-import { INCIDENTS } from '../../scenarios/selection/incidents.ts';
 import { isAbout, scenarioRemedy } from '../../scenarios/selection/topics.ts';
 import type { Engine } from '../engine.ts';
 import { EXIT } from '../exit-codes.ts';

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { bundleOf, bundlePath, writeBundle } from '../../campaign/bundles/bundle.ts';
 import { Pool, type PoolRun, runPool } from '../../campaign/pool.ts';
+import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { isExpected } from '../../plan/expected.ts';
 import { refuseOwnInput } from '../../plan/input/write-file.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
@@ -13,6 +14,7 @@ import { runCourse } from '../../report/run-course.ts';
 import { type JudgedRun, RUNS_VERSION, runReport, totalsOf } from '../../report/run-report.ts';
 import { runSummary } from '../../report/run-summary.ts';
 import { runTable, runVerdicts } from '../../report/run-table.ts';
+import { subjectOf } from '../../report/subject.ts';
 import type { RunPlans } from '../../scenarios/controls/edits.ts';
 import { holdsPlan, readPlanFile, scenarioPathPlans } from '../../scenarios/selection/plan-files.ts';
 import {
@@ -79,6 +81,10 @@ export async function run(options: RunCommandOptions, out: CommandOutput, engine
   const { judged: plain, problem } = keepBundles(jobs, runs, options, engine);
   const judged = plain.map((each, index) => ({ ...each, ...described[index], isControl: options.without !== null }));
   const course = await courseText(runs, options, engine, columnsOf(out));
+  // The name of an incident does not say which system ran, and neither does the table.
+  if (course === null && !options.json && options.scenarios.some((name) => INCIDENTS.has(name))) {
+    out.stdout(`System: ${subjectOf(jobs.map(({ plan }) => plan))}\n`);
+  }
   report(judged, divergences, { json: options.json, isBrief, course }, out);
   if (isBrief) {
     const { writeOwnReport } = await import('../report/of-runs.ts');

@@ -1,9 +1,9 @@
+import { scenarioNamed } from '../../cluster/registry/incidents.ts';
 import { profilesOf } from '../../cluster/registry/profiles.ts';
 import type { Expectation } from '../../plan/expected.ts';
 import type { RunPlan, Variant } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { planWithout, type Without } from '../../plan/without.ts';
-import { scenarioNamed } from './incidents.ts';
 import type { ScenarioEntry, ScenarioSource } from './scenario-source.ts';
 import { scenarioRemedy } from './topics.ts';
 

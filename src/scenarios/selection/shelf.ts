@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { systemDrawnAs } from '../../cluster/registry/drawn.ts';
+import { scenarioNamed } from '../../cluster/registry/incidents.ts';
 import { findSystem, systemIds } from '../../cluster/registry/registry.ts';
 import { InputError, wholeFile } from '../../plan/input/diagnostics.ts';
 import { kindOfText } from '../../plan/input/file-kind.ts';
@@ -14,7 +15,6 @@ import { scenarioFiles } from '../format/load.ts';
 import { readScenario } from '../format/read.ts';
 import type { Known } from '../format/relations.ts';
 import type { Scenario } from '../format/schema.ts';
-import { scenarioNamed } from './incidents.ts';
 import { alertIds, knownNames } from './known-names.ts';
 import { holdsPlan } from './plan-files.ts';
 import { shippedLoader } from './prebuilt.ts';

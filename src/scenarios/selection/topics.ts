@@ -1,6 +1,7 @@
 /** Finds scenarios by what they are about, for `list` and for the error about an unknown name. */
+
+import { INCIDENTS } from '../../cluster/registry/incidents.ts';
 import { nearest } from '../../plan/nearest.ts';
-import { INCIDENTS } from './incidents.ts';
 import type { ScenarioEntry } from './scenario-source.ts';
 
 type Described = Pick<ScenarioEntry, 'id' | 'system' | 'title'> & Partial<Pick<ScenarioEntry, 'mustReach'>>;

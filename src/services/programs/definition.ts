@@ -90,7 +90,7 @@ export interface SystemDefinition extends Definition<Entry | Program | readonly 
   readonly episodes?: number;
   /**
    * Whether seven of eight seeds share a boot without faults. The default is true
-   * if the services load 400 files or more (docs/reference/snapshots.md).
+   * if the services load 400 files or more (docs/reference/speed.md).
    */
   readonly shareBoots?: boolean;
   /** Unsynced changes reach the disk after about 30 s, as on Linux. With `false` only fsync makes them durable, as in POSIX. */

@@ -1,4 +1,4 @@
-/** The incidents that can be run by name, each with the scenario of Kimberlite that rehearses it. */
+/** The incidents that can be run by name, each with the scenario of the built-in log that rehearses it. */
 export const INCIDENTS: ReadonlyMap<string, string> = new Map([
   ['quorum-loss', 'ts1-cause3-quorum'],
   ['clock-skew', 'scn3-clock'],
