@@ -9,6 +9,8 @@ export interface Row {
   /** Equal rows have equal texts. */
   readonly text: string;
   cells(): Readonly<Record<string, unknown>>;
+  /** When the server will remove it, if no cell says so. */
+  readonly expiresMs?: number;
 }
 
 /** A table, a collection, or the keys of one pattern. */
@@ -45,6 +47,8 @@ export interface ServerData {
   /** What is committed. */
   read(): Contents;
   save(): SavedData;
+  /** Lasts until the run ends. False if the server rejects the index. It is used to test a cure. */
+  addUniqueIndex?(table: string, columns: readonly string[]): boolean;
 }
 
 /** What a statement touches, as far as its text shows. Columns are written `table.column`. */
@@ -96,6 +100,8 @@ export interface SteeredStatement {
   leavesIdle: boolean;
   /** The server has answered it with an error. Only servers whose COMMIT can fail need to say so. */
   hasFailed?: boolean;
+  /** The server has ended it to break a deadlock. */
+  isDeadlocked?: boolean;
   /** Its answer in words, while a run is recorded. */
   outcome: string;
 }

@@ -1,7 +1,7 @@
 /** The collections of the real server. It is told of every write, so only collections that may have changed are read again. */
 import { type Contents, EXPIRES, type Row, type Table } from '../data.ts';
 import { type Doc, decode, doc, docOf, encode, listOf, opened, Raw, TYPE, type Value } from './bson.ts';
-import { AT_ONCE, type RealMongo } from './real.ts';
+import { AT_ONCE, MongoError, type RealMongo } from './real.ts';
 import { toJson } from './values.ts';
 
 /** Well below the server's limits for one command. */
@@ -145,6 +145,20 @@ export class Collections {
       this.documents.set(namespace, wanted);
     }
     this.written.clear();
+  }
+
+  addUniqueIndex(table: string, fields: readonly string[]): boolean {
+    const collection = [...this.catalog()].find(([namespace]) => this.tableOf(namespace) === table)?.[1];
+    if (collection === undefined) return false;
+    const index = { name: `${fields.join('_')}_unique`, key: new Map(fields.map((field) => [field, 1])), unique: true };
+    try {
+      this.changedSchema(false);
+      this.write(collection, { createIndexes: collection.name, indexes: [index] });
+      return true;
+    } catch (error) {
+      if (error instanceof MongoError) return false;
+      throw error;
+    }
   }
 
   /** Forgets which database came first in the last run. */

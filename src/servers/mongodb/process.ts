@@ -152,6 +152,7 @@ function dataOf({ engine, run: { collections }, connections }: MongoProcess): Se
       );
     },
     read: () => collections.contentsOf(collections.snapshot()),
+    addUniqueIndex: (table, fields) => collections.addUniqueIndex(table, fields),
     save() {
       const saved = collections.snapshot();
       const restore = (): void => {

@@ -1,9 +1,10 @@
 /** The tables as the search for races sees them. */
+import { isUserError } from '../../plan/user-error.ts';
 import type { Access, Contents, Row, SavedData, ServerData, Table } from '../data.ts';
 import { accessOf, type Relation } from '../sql/access.ts';
 import type { Entity } from './catalog.ts';
 import type { Content, Snapshot, Tables } from './tables.ts';
-import { plainOf } from './values.ts';
+import { plainOf, quoted } from './values.ts';
 import { type Result, valuesIn } from './wire.ts';
 
 /** Each table gets a range of this size for fresh keys, and each return to that range skips so many. */
@@ -16,6 +17,8 @@ interface Running {
   mainDatabase(): string;
   isAtRest(): boolean;
   restore(snapshot: Snapshot): void;
+  /** Runs a statement in the main database. */
+  run(sql: string): void;
 }
 
 export class MysqlData implements ServerData {
@@ -46,6 +49,16 @@ export class MysqlData implements ServerData {
       this.isFresh = keys === 'fresh';
     };
     return { contents: this.contentsOf(saved), restore };
+  }
+
+  addUniqueIndex(table: string, columns: readonly string[]): boolean {
+    try {
+      this.server.run(`ALTER TABLE ${table.split('.').map(quoted).join('.')} ADD UNIQUE (${columns.map(quoted)})`);
+      return true;
+    } catch (error) {
+      if (isUserError(error)) return false;
+      throw error;
+    }
   }
 
   /** By the catalog of the last reading. */

@@ -28,6 +28,7 @@ export class MysqlProcess implements ServerProcess, Front {
     this.data = new MysqlData({
       tables,
       mainDatabase: () => databases.main,
+      run: (text) => this.load({ name: 'a cure', text }, databases.main),
       isAtRest: () =>
         [...this.open.values()].every(({ isBusy, statements }) => !isBusy && statements.transaction === null),
       restore: (snapshot) => {

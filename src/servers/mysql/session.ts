@@ -357,7 +357,7 @@ export class Session {
     if (!isInTransaction) statements.transaction = null;
     if (isLost) return void this.close('reset');
     if (steered === undefined) return void this.reply(reply);
-    Object.assign(steered, { outcome, leavesIdle: !isInTransaction });
+    Object.assign(steered, { outcome, leavesIdle: !isInTransaction, isDeadlocked: error?.state === '40001' });
     host.stop({
       when: 'after',
       statement: steered,

@@ -1,6 +1,6 @@
 import type { Access, Contents, SavedData, ServerData, Table } from '../data.ts';
 import { accessOf, type Relation } from '../sql/access.ts';
-import { Admin, quoted } from './admin.ts';
+import { Admin, quoted, SqlError } from './admin.ts';
 import type { Clock } from './backend.ts';
 import type { Engine } from './engine.ts';
 import { startupMessage } from './wire.ts';
@@ -128,6 +128,18 @@ class Database {
     for (const each of changed) {
       each.table = contents.get(each.name) ?? { ...each.table, rows: [] };
       each.version = (last!['versions'] as string[])[this.stored.indexOf(each)]!;
+    }
+  }
+
+  addUniqueIndex(table: string, columns: readonly string[]): boolean {
+    const stored = this.stored.find(({ name }) => name === table);
+    if (stored === undefined) return false;
+    try {
+      this.admin.query(`CREATE UNIQUE INDEX ON ${stored.described.path} (${columns.map(quoted)})`);
+      return true;
+    } catch (error) {
+      if (error instanceof SqlError) return false;
+      throw error;
     }
   }
 
@@ -307,6 +319,10 @@ export class PostgresData implements ServerData {
       for (const [each, saved] of structures) each.restore(contents, saved, keys);
     };
     return { contents, restore };
+  }
+
+  addUniqueIndex(table: string, columns: readonly string[]): boolean {
+    return [...this.databases.values()].some((each) => each.addUniqueIndex(table, columns));
   }
 
   /** By the catalog of the last reading. */

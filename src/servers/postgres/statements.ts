@@ -16,6 +16,7 @@ export interface Answer {
   /** In words; '' unless the run is recorded. */
   readonly outcome: string;
   readonly isError: boolean;
+  readonly isDeadlock: boolean;
 }
 
 interface Prepared {
@@ -43,7 +44,7 @@ function valueText(value: Buffer | null, isBinary: boolean): string {
   if (value === null) return 'NULL';
   if (isBinary) return `(${value.length} bytes)`;
   const text = shortened(value.toString('utf8', 0, 4 * VALUE_LENGTH_MAX), VALUE_LENGTH_MAX);
-  return /^-?\d+(\.\d+)?$/.test(text) ? text : `'${text}'`;
+  return /^-?\d+(\.\d+)?$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`;
 }
 
 /** Follows both directions of one session, and pairs each statement with its answer. */
@@ -102,8 +103,10 @@ export class Statements {
   /** The backend has sent messages. Returns the statements that they answer. */
   received(messages: readonly Buffer[]): Answer[] {
     const answers: Answer[] = [];
-    const finish = (statement: Statement | undefined, isError = false): void => {
-      if (statement !== undefined) answers.push({ statement, outcome: this.outcomes.join('; '), isError });
+    const finish = (statement: Statement | undefined, error?: Buffer): void => {
+      const isError = error !== undefined;
+      const isDeadlock = isError && errorFields(error).get('C') === '40P01';
+      if (statement !== undefined) answers.push({ statement, outcome: this.outcomes.join('; '), isError, isDeadlock });
       this.outcomes = [];
     };
     for (const message of messages) {
@@ -121,7 +124,7 @@ export class Statements {
         finish(
           (head ? this.pending.shift() : this.parsed)?.statement ??
             (head === null ? (this.last ?? undefined) : undefined),
-          true,
+          message,
         );
         if (this.pending.includes(null)) this.pending.splice(0, this.pending.indexOf(null));
       } else if ('CIs'.includes(type) && head && head.statement.bind !== null) finish(this.pending.shift()?.statement);

@@ -49,6 +49,7 @@ export class Steering {
     if (this.running === null || last === undefined) return;
     this.running.outcome = last.outcome;
     this.running.hasFailed = last.isError;
+    this.running.isDeadlocked = last.isDeadlock;
   }
 
   /** A turn of the backend is over. A statement stops after its last turn, and before a commit of its own. */

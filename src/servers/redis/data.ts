@@ -51,7 +51,7 @@ function rowsOf({ db, name, dump, expiresMs }: Key, type: string, value: Reply |
       ...(expiresMs >= 0 && { [EXPIRES]: true }),
     };
     const id = [db === '0' ? '' : `db=${db}`, `key=${fromBytes(name)}`, member].filter(Boolean).join(' ');
-    return { id, text: JSON.stringify(cells), cells: () => cells };
+    return { id, text: JSON.stringify(cells), cells: () => cells, ...(expiresMs >= 0 && { expiresMs }) };
   };
   if (type === 'string') return [row('', { value: textOf(value) })];
   if (type === 'hash') return [row('', { field: Object.fromEntries(pairsOf(value)) })];

@@ -45,6 +45,10 @@ export interface Step {
   readonly usesCookies: boolean;
   /** Whether a user sends it again after a lost answer or a status from 500 on. */
   readonly isRetried: boolean;
+  /** What `@event` or `@no-event` says. Without them, the search for races infers whether it may arrive twice or late. */
+  readonly isEvent: boolean | undefined;
+  /** `@ordered`: as an event, it never arrives after a later one. */
+  readonly isOrdered: boolean;
 }
 
 /** A request with all its values. It can be sent any number of times. */

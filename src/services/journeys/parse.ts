@@ -101,6 +101,8 @@ function stepIn(source: Source, block: readonly Line[], index: number): Step[] {
       followsRedirects: !flags.has('no-redirect') && !expected.some((each) => each.startsWith('3')),
       usesCookies: !flags.has('no-cookie-jar'),
       isRetried: flags.has('retry') || hasKey || IDEMPOTENT.includes(method),
+      isEvent: flags.has('no-event') ? false : flags.has('event') || undefined,
+      isOrdered: flags.has('ordered'),
     },
   ];
 }

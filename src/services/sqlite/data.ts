@@ -4,7 +4,7 @@ import type { Installation } from '../../node/kernel/kernel.ts';
 import { indexesOf } from '../../node/kernel/sqlite.ts';
 import type { Value } from '../../node/sqlite/codes.ts';
 import type { Connection } from '../../node/sqlite/connection.ts';
-import { Copy, PARTS } from '../../node/sqlite/copy.ts';
+import { Copy, PARTS, SqlError } from '../../node/sqlite/copy.ts';
 import type { Access, Contents, SavedData, ServerData, Table } from '../../servers/data.ts';
 import { accessOf, type Relation } from '../../servers/sql/access.ts';
 import { inStandardSql } from '../../servers/sqlite/store.ts';
@@ -92,6 +92,25 @@ export class SqliteData implements ServerData {
       for (const [path] of this.readAll()) this.restore(path, saved.get(path), keys === 'fresh');
     };
     return { contents, restore };
+  }
+
+  addUniqueIndex(table: string, columns: readonly string[]): boolean {
+    for (const [path, reading] of this.readAll()) {
+      const bare = reading.relations.find(({ name }) => name === table)?.bare;
+      if (bare === undefined) continue;
+      const indexed = (copy: Copy): Uint8Array => {
+        copy.query(`CREATE UNIQUE INDEX ${quoted(`unique ${columns}`)} ON ${quoted(bare)} (${columns.map(quoted)})`);
+        return copy.finish();
+      };
+      try {
+        this.restorings++;
+        this.restore(path, { ...reading, parts: [this.withCopy(path, indexed)] }, false);
+        return true;
+      } catch (error) {
+        if (!(error instanceof SqlError)) throw error;
+      }
+    }
+    return false;
   }
 
   accessOf(shape: string): Access {
