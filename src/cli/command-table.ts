@@ -201,7 +201,7 @@ const REPLAY: CommandRow = {
     value('until', 'show it up to this virtual time'),
     value('node', 'only this host, by number'),
     value('kind', 'only these kinds, separated by commas, such as fault,crash or operator'),
-    value('history', 'write the client operations to this file, for check-history'),
+    value('history', 'write the client operations to this file, for check-history; as EDN if it ends in .edn'),
     JSON_FLAG,
   ],
   examples: [

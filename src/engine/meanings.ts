@@ -11,5 +11,6 @@ export const MEANINGS: Readonly<Record<string, string>> = {
   'INV-CHECK': 'a built-in check found that a service does not recover after the faults have ended',
   'INV-NO-RACE': 'two requests at once end in a way in which they never end one after the other',
   'INV-ALL-OR-NOTHING': 'an interrupted request stays half done, even after the client has retried it',
+  'INV-WORKLOAD': 'the answers to the operations of a workload contradict each other',
   'INV-AT-END': 'the check at the end of the run found something wrong',
 };

@@ -115,10 +115,12 @@ function namedProperty({ plan, findings }: Engine): string {
 }
 
 /** Why nothing was proved, in one line. Modelled bytes are the same on every machine, so they may stand in a result. */
-function pendingText({ budget, memory }: Engine, reason: InconclusiveReason | '', ending: Ending): string {
+function pendingText({ budget, memory, subject }: Engine, reason: InconclusiveReason | '', ending: Ending): string {
   switch (reason) {
     case 'vacuous':
       return ending.vacuous;
+    case 'out-of-budget':
+      return subject.undecided?.() === true && subject.drive !== undefined ? ending.vacuous : ending.pending;
     case 'out-of-model': {
       const [first] = budget.outOfModel;
       return `out of model: ${first?.label}: ${first?.reason}`;

@@ -130,6 +130,8 @@ export interface Shrinking {
 /** Model and operations as docs/reference/histories.md has them. */
 export interface History {
   readonly model: string;
+  /** The kind and the options of a user's workload. */
+  readonly workload?: object;
   /** Comes back to the system in {@link BuildOptions}. */
   readonly observer: Observer;
   operations(): readonly object[];

@@ -96,6 +96,8 @@ export class Budget {
   }
 
   private judge(hit: Hit): Verdict {
+    const refusal = this.surface.refusesDamage?.(hit.host, hit.file, hit.sector);
+    if (refusal !== undefined) return refusal === '' ? OK : refuse(refusal);
     const fault = this.faults.get(hit.label) ?? null;
     // Admitted as a whole before the disk was told.
     if (fault !== null && (chargeOf(fault) === 'loss' || forgets(fault))) return OK;

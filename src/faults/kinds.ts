@@ -157,7 +157,7 @@ export function validateParam(place: string, spec: ParamSpec, value: number | st
 export function validateZone(fault: FaultPlan, zones: readonly ZoneName[]): string | null {
   const spec = faultKind(fault.kind)?.params.find((known) => known.kind === 'zone');
   if (spec === undefined) return null;
-  const fit = zones.filter(({ holds }) => spec.holds.includes(holds));
+  const fit = zones.filter(({ holds }) => holds === 'anything' || spec.holds.includes(holds));
   const names = fit.map((zone) => (spec.takesWholes ? wholeOf(zone) : zone.name));
   const choices = [...new Set(spec.default === 'any' ? ['any', ...names] : names)];
   const place = `fault ${fault.label}`;

@@ -4,6 +4,9 @@ import type { ProtocolDefinition } from '../services/protocols/definition.ts';
 import type { Process } from '../sim/api.ts';
 
 export type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
+export type { ListStep, LogEntry, WorkloadInput } from '../engine/histories/workloads/attempt.ts';
+export type { WorkloadKind } from '../engine/histories/workloads/check.ts';
+export type { Isolation } from '../engine/histories/workloads/transactions.ts';
 export { type Checked, checkHistory, type KeyValueInput, keyValueModel } from '../services/check.ts';
 export {
   type DefinedSystem,
@@ -13,6 +16,8 @@ export {
   type Fault,
   type History,
   type Outcome,
+  type Property,
+  STORAGE_FAULTS,
   type Strike,
   USUAL_FAULTS,
   type World,
@@ -21,10 +26,11 @@ export { explore, replay } from '../services/explore.ts';
 export {
   type Context,
   message,
-  type Property,
+  type ProtocolAdapter,
   type ProtocolDefinition,
   type Start,
 } from '../services/protocols/definition.ts';
+export type { Call, Damage, NodeState, Workload } from '../services/replicated/definition.ts';
 export {
   type Explored,
   type ExploreOptions,

@@ -1,4 +1,5 @@
-/** What services may say about themselves. Outside a simulation these do nothing, and this file imports nothing. */
+/** What services may say about themselves. Outside a simulation these do nothing, and this file loads nothing. */
+import type { NodeState } from '../services/replicated/definition.ts';
 
 /** Marks a case that the tests must reach. `explore` fails if this call was made, but `fact` was never true in any run. */
 export const sometimes: (name: string, fact?: boolean) => void = () => {};
@@ -12,3 +13,6 @@ export const always: (name: string, fact: boolean, detail?: unknown) => void = (
  */
 export const operation: <Output>(input: unknown, perform: () => Promise<Output>) => Promise<Output> = (_, perform) =>
   perform();
+
+/** With `state: 'exposed'`, firedrill calls `read` after every event of this process. It must not change anything. */
+export const exposeState: (read: () => NodeState | null) => void = () => {};

@@ -1,10 +1,8 @@
 import { checkLinearizability } from '../engine/histories/search/linearizability.ts';
 import type { Operation, SequentialModel } from '../engine/histories/sequential-model.ts';
+import { STEPS_MAX } from '../engine/histories/workloads/linearizable.ts';
 import { UserError } from '../plan/user-error.ts';
 import type { History } from './definition.ts';
-
-/** A few seconds of search; a count, so that the verdict is the same everywhere (R21). */
-const STEPS_MAX = 5_000_000;
 
 /** `get` returns the value, or null if there is none. `cas` returns whether it set `to`. The result of `put` is not checked. */
 export type KeyValueInput = { readonly key?: string } & (

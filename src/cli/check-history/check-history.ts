@@ -26,7 +26,8 @@ import {
   type Words,
 } from '../../report/histories/words.ts';
 import type { TextOutput } from '../terminal/output.ts';
-import { readHistoryFile } from './read.ts';
+import { peekLines, readHistoryFile } from './read.ts';
+import { checkWorkloadFile, isWorkloadHeader } from './workloads.ts';
 
 export interface CheckHistoryOptions extends Partial<Reading> {
   readonly file: string;
@@ -61,7 +62,12 @@ const PREFIX_STEPS_MAX = 10_000_000;
 export function checkHistory(options: CheckHistoryOptions, out: TextOutput): number {
   let judged: Judged;
   try {
-    const history = readHistoryFile(options.file, { failedCas: options.failedCas ?? 'no-effect' });
+    const [first, lines] = peekLines(options.file);
+    if (isWorkloadHeader(first)) {
+      checkModel(options, { model: 'workload' });
+      return checkWorkloadFile(options.file, lines, options.json, out);
+    }
+    const history = readHistoryFile(options.file, { failedCas: options.failedCas ?? 'no-effect' }, lines);
     checkModel(options, history);
     const initial = initialOf(options, history);
     judged = { ...judge(options, history, initial ?? null), ...(initial === undefined ? {} : { initial }) };
@@ -97,7 +103,7 @@ function initialOf({ initial }: CheckHistoryOptions, history: RecordedHistory): 
   return value;
 }
 
-function checkModel({ file, model }: CheckHistoryOptions, history: RecordedHistory): void {
+function checkModel({ file, model }: CheckHistoryOptions, history: { readonly model: string }): void {
   if (model === undefined || (model === 'cas-register' ? 'register' : model) === history.model) return;
   throw new UserError(
     `${file}: this is a history of model ${history.model}, not ${model}`,

@@ -128,10 +128,11 @@ function places(strike: Strike, host: number, name: string): Place[] {
   const slot = strike.choice('slot') === 'newest' ? (zone.newestUnit?.(host) ?? null) : strike.number('slot');
   if (slot === null) return [];
   const newestBytes = strike.choice('slot') === 'newest' ? zone.newestBytes?.(host) : undefined;
+  const isWhole = zone.holds === 'files' || zone.holds === 'anything';
   const found: Place[] = [];
   for (const file of disk.files().filter((known) => known.startsWith(prefix))) {
-    const unitBytes = zone.holds === 'files' ? disk.fileSizeBytes(file) : zone.unitBytes;
-    const units = zone.holds === 'files' ? 1 : zone.units;
+    const unitBytes = isWhole ? disk.fileSizeBytes(file) : zone.unitBytes;
+    const units = isWhole ? 1 : zone.units;
     const perUnit = Math.max(1, Math.ceil(unitBytes / sectorBytes));
     const first = strike.draw(3, host) % units;
     for (let step = 0; step < units; step++) {
@@ -141,6 +142,7 @@ function places(strike: Strike, host: number, name: string): Place[] {
       if (place !== null) found.push(place);
     }
   }
+  if (zone.holds === 'anything') return [...found.splice(strike.draw(4, host) % found.length), ...found];
   // Of two checkpoint files either may be hit; of the other zones there is one file.
   return found.length === 2 && zone.holds === 'files' && strike.draw(4, host) % 2 === 1 ? found.reverse() : found;
 }

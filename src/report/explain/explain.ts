@@ -204,7 +204,8 @@ function headlineOf(
   const [wait] = best('wait');
   const repair = repairText(moments);
   const causes = defect === undefined ? faults : [defect.cause ?? ''];
-  const phrases = [...new Set([...causes, repair])].filter((phrase) => phrase !== '');
+  const phases = best('check').map(({ cause }) => cause ?? '');
+  const phrases = [...new Set([...causes, repair, ...phases])].filter((phrase) => phrase !== '');
   const what = `${sentence}${wait === undefined ? '' : `; ${wait.cause}`}`;
   if (phrases.length > 0) return `After ${listText(phrases)}, ${what}.`;
   return hasOtherFaults || moments.some(({ kind }) => kind === 'fault')

@@ -8,6 +8,7 @@ import { writeWhole } from '../../plan/input/write-file.ts';
 import type { RunPlan } from '../../plan/plan.ts';
 import { systemReason, UserError } from '../../plan/user-error.ts';
 import type { RunOptions, RunOutcome } from '../../scenarios/run.ts';
+import { historyEdn } from './history-edn.ts';
 
 /** Runs `plan` with a recorder beside the properties, which changes nothing, and writes what it heard to `path`. */
 export async function runAndWriteHistory(
@@ -19,7 +20,9 @@ export async function runAndWriteHistory(
   const history = systemOf(plan.system).history?.();
   if (history === undefined) throw new UserError(`system ${plan.system} keeps no history`, 'leave out --history');
   const outcome = await runPlan(plan, { ...options, observer: history.observer });
-  const text = historyText(history, plan, outcome.result.traceHash);
+  const text = path.endsWith('.edn')
+    ? historyEdn(history.operations())
+    : historyText(history, plan, outcome.result.traceHash);
   try {
     writeWhole(path, text);
   } catch (error) {
@@ -30,6 +33,12 @@ export async function runAndWriteHistory(
 
 function historyText(history: History, { scenario, variant, seed }: RunPlan, traceHash: string): string {
   const source = { scenario, variant, seed, traceHash };
-  const header = { format: HISTORY_FORMAT, version: HISTORY_VERSION, model: history.model, source };
+  const header = {
+    format: HISTORY_FORMAT,
+    version: HISTORY_VERSION,
+    model: history.model,
+    workload: history.workload,
+    source,
+  };
   return `${[header, ...history.operations()].map((each) => JSON.stringify(each)).join('\n')}\n`;
 }

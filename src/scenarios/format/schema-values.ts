@@ -68,10 +68,10 @@ export const params = z
 /** A JavaScript regular expression. */
 export const pattern = z.string().refine(isPattern, { error: 'is not a regular expression' });
 
-const ROLES = ['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'reacher'] as const;
+const ROLES = ['primary', 'backup', 'any-replica', 'all-replicas', 'in-line', 'reacher', 'majority'] as const;
 
 const NO_TARGET =
-  'is neither a role (primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher) nor a list of host numbers such as [0, 2]';
+  'is neither a role (primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority) nor a list of host numbers such as [0, 2]';
 
 export type TargetValue =
   | { readonly kind: 'group'; readonly group: string; readonly which: 'all' | 'any' }
@@ -85,7 +85,7 @@ export const target = z
       z
         .string()
         .regex(
-          /^(primary|any-replica|all-replicas|reacher|(backup|in-line)( \d)?|(all|any) [a-z][a-z0-9.-]*)$/,
+          /^(primary|any-replica|all-replicas|reacher|(backup|in-line|majority)( \d)?|(all|any) [a-z][a-z0-9.-]*)$/,
           NO_TARGET,
         ),
       z.array(z.int().min(0)).min(1).max(64),
@@ -93,7 +93,7 @@ export const target = z
     { error: NO_TARGET },
   )
   .describe(
-    'primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, a group (all standby, any client), or host numbers such as [0, 2]',
+    'primary, backup, backup 1, any-replica, all-replicas, in-line 1, reacher, majority, a group (all standby, any client), or host numbers such as [0, 2]',
   )
   .transform((value): TargetValue => {
     if (typeof value !== 'string') return { kind: 'hosts', hosts: value };

@@ -1,6 +1,7 @@
 import type { Checks, ClientRequest } from '../checks/definition.ts';
-import type { CLIENT_FAULTS, Definition, Outcome } from '../definition.ts';
+import type { CLIENT_FAULTS, Definition, Outcome, Property } from '../definition.ts';
 import type { ContainerSettings } from '../oncall/site.ts';
+import type { NodeState, StatusRequest, Workload } from '../replicated/definition.ts';
 import type { OutsideQueries, Queries, ServerPart } from '../servers/definition.ts';
 import type { SqliteOptions } from '../sqlite/options.ts';
 
@@ -59,6 +60,11 @@ export interface SystemOutcome extends Outcome, Queries, OutsideQueries {
 /** Hosts that each run one or several Node programs, or a real server. */
 export interface SystemDefinition extends Definition<Entry | Program | readonly (Entry | Program)[] | ServerPart> {
   atEnd?(outcome: SystemOutcome): unknown;
+  /** The adapter is a file that runs as a Node program, whatever the language of the services is. */
+  readonly workload?: Workload<Entry>;
+  /** A request for a node's status, or `exposed` for Node programs that call `exposeState`. */
+  readonly state?: StatusRequest | 'exposed';
+  readonly properties?: Readonly<Record<string, Property<NodeState> | false>>;
   /** `.http` files with requests that work. Several users play one of them in each run (docs/reference/journeys.md). */
   readonly journeys?: readonly Entry[];
   /** How many users play a journey at once. The default is 3. */

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
 import type { Engine } from '../../engine/engine.ts';
@@ -17,6 +17,8 @@ import { checkSetups } from '../journeys/setup.ts';
 import { joined, readJourneys, userHostsOf, withUserHosts } from '../journeys/system.ts';
 import { secondsOf, withInstances } from '../races/instances.ts';
 import { RACES, withTrials } from '../races/system.ts';
+import { clusterKeys, clusterRules, STATE_OF_PROGRAMS } from '../replicated/form.ts';
+import { withWorkloadHosts, workloadHostsOf } from '../replicated/hosts.ts';
 import type { Baseline } from '../run/draw.ts';
 import { withEpisodes } from '../run/episodes.ts';
 import { checkForm, formOf, milliseconds, START_TIME } from '../run/form.ts';
@@ -34,6 +36,7 @@ import type { Entry, Program, SystemDefinition } from './definition.ts';
 import { definitionWithout, NOTHING_WITHHELD, orFallingBack } from './fallbacks.ts';
 import { PROGRAM_FAULTS } from './faults.ts';
 import { givenFiles } from './files.ts';
+import { hosted } from './hosted.ts';
 import { inOneProcess } from './one-process.ts';
 import { episodesFor } from './repeating.ts';
 import { watchdog } from './runaway.ts';
@@ -66,6 +69,7 @@ const checked = (part: unknown) => (isServerPart(part) ? [{ entry: part.server }
 const OF_JOURNEYS = { journeys: z.array(ENTRY), users: z.int().min(1).max(20) };
 const FORM = formOf(z.preprocess(checked, z.array(PROGRAM).min(1).max(100)), {
   ...OF_JOURNEYS,
+  ...clusterKeys(ENTRY, STATE_OF_PROGRAMS),
   startTime: START_TIME,
   http: z.enum(['portable', 'node']),
   clientFaults: z.array(z.enum(CLIENT_FAULTS)),
@@ -95,11 +99,19 @@ function loadingOf({ substitutes = {}, exclude, keep, strictModules }: SystemDef
 
 const builderOf: Compile = async (definition) => (await partsFor('migration', definition, false)).builderFor(undefined);
 
+const DRIVER = new URL(`../replicated/driver${extname(import.meta.url)}`, import.meta.url);
+
+function withWorkload(given: SystemDefinition): SystemDefinition {
+  if (given?.workload === undefined) return given;
+  checkForm('defineSystem', FORM, { ...withGeneralFaults(given), outside: undefined });
+  return { ...withWorkloadHosts(given), episodes: 1, shareBoots: false };
+}
+
 export type Parts = Awaited<ReturnType<typeof partsFor>>;
 
 /** Checks a definition, compiles its programs and starts its servers. `hasUsers` adds the hosts of a journey's users. */
 export async function partsFor(name: string, given: SystemDefinition, hasUsers: boolean) {
-  const whole = withInstances(hasUsers ? withUserHosts(given) : given);
+  const whole = withInstances(hasUsers ? withUserHosts(given) : withWorkload(given));
   const outside =
     whole?.outside === undefined ? undefined : new (await import('../servers/outside.ts')).OutsideHosts(whole);
   const definition = outside?.definition ?? whole;
@@ -108,6 +120,7 @@ export async function partsFor(name: string, given: SystemDefinition, hasUsers: 
   // The form asks for a program on each host, and those of the users have none.
   const users = Object.fromEntries(names.map((host) => [host, 'none']));
   checkForm('defineSystem', FORM, hasUsers ? { ...general, clients: { ...general.clients, ...users } } : general);
+  checkForm('defineSystem', clusterRules(true), given);
   const { online } = watchdog();
   const loading = loadingOf(definition);
   const images = new Map<string, Promise<Image>>();
@@ -123,7 +136,10 @@ export async function partsFor(name: string, given: SystemDefinition, hasUsers: 
     return { ...program, ...own, upgrade, databases: await databasesOf(program, own, definition, builderOf) };
   };
   const programs = await Promise.all(
-    partsOf(definition).map(([, part]) => Promise.all(programsOf(part).map(compiled))),
+    partsOf(definition).map(async ([host, part]) => {
+      const own = await Promise.all(programsOf(part).map(compiled));
+      return workloadHostsOf(definition).includes(host) ? [hosted(own[0]!, 'workload', DRIVER)] : own;
+    }),
   );
   const hosts = outside?.served(programs) ?? programs;
   const servers = await prepareServers(definition);
@@ -158,7 +174,12 @@ async function systemOf(parts: Parts, journey?: Journey): Promise<System> {
     hosts.flat().flatMap(({ image, upgrade }) => [image, upgrade].flatMap((each) => each?.code.scripts() ?? []));
   const shown = { baseline: first!.baseline, passages };
   const faulty = withServers(
-    withBootSettings({ ...withSources(system, hosts), scripts, faults: PROGRAM_FAULTS, settings: NOTHING_WITHHELD }),
+    withBootSettings({
+      ...withSources(system, hosts),
+      scripts,
+      faults: [...PROGRAM_FAULTS, ...system.faults!],
+      settings: NOTHING_WITHHELD,
+    }),
     definition,
     servers,
     shown,

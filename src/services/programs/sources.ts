@@ -11,5 +11,5 @@ export function withSources(system: System, hosts: readonly (readonly { readonly
     const texts = images.map(({ project, path }) => project.text(posix.resolve(posix.dirname(path), file)));
     return texts.find((text) => text !== undefined);
   };
-  return { ...system, narrator: narratorWith(source) };
+  return { ...system, narrator: { ...system.narrator, ...narratorWith(source) } };
 }

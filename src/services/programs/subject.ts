@@ -18,6 +18,7 @@ import type { BuiltInChecks } from '../checks/checks.ts';
 import { watch } from '../checks/watch.ts';
 import { JourneyRun, type KnownJourney } from '../journeys/run.ts';
 import type { Steerable } from '../races/driver.ts';
+import { ClusterPrograms } from '../replicated/programs.ts';
 import { needsCodePoints } from '../run/branches.ts';
 import type { Baseline } from '../run/draw.ts';
 import { UserSubject } from '../run/subject.ts';
@@ -67,6 +68,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   private readonly steadyFromUs = new Map<Unit, number>();
   private readonly upgradeUs: number;
   private readonly checks: BuiltInChecks | undefined;
+  private clusterPrograms!: ClusterPrograms;
   /** Set in a trial of the search for races, which judges the run itself. */
   private deaths: string[] | undefined;
 
@@ -172,6 +174,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
       throw error;
     };
     super.start();
+    this.clusterPrograms = new ClusterPrograms(this.engine, this.cluster, this.kernels, this.definition);
     this.crashes.watch();
     for (const host of this.outside.keys()) this.machine(host).scheduleStart(0);
     if (this.upgrades.length > 0)
@@ -223,7 +226,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
     };
   }
 
-  onStop(machine: Machine, cause: StopCause): void {
+  override onStop(machine: Machine, cause: StopCause): void {
+    super.onStop(machine, cause);
     this.kernels[machine.id]?.halt(cause !== 'power-loss');
     this.realServers.stop(machine.id, this.keepsUnsynced ? 'crash' : cause);
   }
@@ -245,7 +249,8 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   }
 
   answer(host: number, question: string): string {
-    return JSON.stringify(this.outside.get(host)?.answer(JSON.parse(question)) ?? {});
+    const api = this.outside.get(host);
+    return JSON.stringify((api ? api.answer(JSON.parse(question)) : this.clusterPrograms.answer(host, question)) ?? {});
   }
 
   hadFault(host: number, fromUs: Us, untilUs: Us): boolean {
@@ -255,7 +260,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   crashed(host: number, unit: Unit, error: string, code: string, site: string): void {
     const isBorne = this.crashes.isBorne(code, error);
     if (!isBorne) this.deaths?.push(error);
-    if (this.deaths !== undefined) return;
+    if (this.deaths !== undefined || this.cluster.isExcused(host)) return;
     if ((isBorne || this.journeys?.isLearning) && unit.restart !== 'no') return;
     if (code === 'ENOENT') error += "; a host has only the project's folder, `files` and what programs wrote";
     this.engine.report('INV-NO-EXCEPTION', `crash at ${site || unit.image.name}`, {
@@ -267,6 +272,7 @@ export class ProgramsSubject extends UserSubject implements RunContext {
   failed(host: number, unit: Unit, code: number): void {
     this.steadyFromUs.set(unit, this.world.nowUs + this.kernels[host]!.restartUs(unit) + STEADY_US);
     if (unit.restart !== 'no' || !this.engine.running || this.deaths !== undefined) return;
+    if (this.cluster.isExcused(host)) return;
     this.engine.report('INV-RECOVERS', `${unit.image.name} exits with ${code}`, { on: this.machine(host).name });
   }
 

@@ -1,6 +1,7 @@
 import type { Host, Message, Process } from '../../sim/api.ts';
 import { mixString } from '../../sim/mix.ts';
-import type { Definition, World } from '../definition.ts';
+import type { Definition, Property } from '../definition.ts';
+import type { Call, NodeState, Workload } from '../replicated/definition.ts';
 
 /** The second argument of a function that starts a state machine. */
 export interface Context {
@@ -14,24 +15,21 @@ export interface Context {
   done(): void;
 }
 
-/** Creates the state machine for one process lifetime. It must take time, randomness and storage only from `host`. */
+/** Creates the state machine for one process lifetime. It must take timers, messages and storage only from `host`. */
 export type Start<Machine = Partial<Process>> = (host: Host, context: Context) => Machine;
 
-/** A condition on the state machines of the services that are up. It must not change them. */
-export interface Property<Service> {
-  /**
-   * `always`: after every event of a service. `eventually`: at some time within `timeoutMs` after faults and clients have
-   * ended. `sometimes`: after some event of at least one run, or else `explore` fails.
-   */
-  readonly when: 'always' | 'eventually' | 'sometimes';
-  holds(services: ReadonlyMap<string, Service>, world: World): boolean;
+/** The client of a workload. It must leave timer 63 to firedrill. */
+export interface ProtocolAdapter extends Partial<Process> {
+  perform(call: Call): void;
 }
 
 /** Hosts that each run a state machine. */
 export interface ProtocolDefinition<Service extends Partial<Process>> extends Definition<Start> {
   readonly services: Readonly<Record<string, Start<Service>>>;
-  /** The properties to check. A failure is reported under the property's key. */
-  readonly properties?: Readonly<Record<string, Property<Service>>>;
+  readonly workload?: Workload<Start<ProtocolAdapter>>;
+  /** Is called after every event of a node. It returns null while the node cannot say. */
+  state?(service: Service): NodeState | null;
+  readonly properties?: Readonly<Record<string, Property<Service> | false>>;
 }
 
 /** A message for `Host.send`. Its body must be JSON, and is copied. */

@@ -4,6 +4,9 @@ import { type Stream, stream } from '../../sim/random.ts';
 import { MS, type Us } from '../../sim/time.ts';
 import { type Definition, type Strike, USUAL_FAULTS } from '../definition.ts';
 import { hitsOf, PROGRAM_FAULT_KINDS, programFault } from '../programs/fault-kinds.ts';
+import { DATA_ZONE, isStorageFault } from '../replicated/damage.ts';
+import { ACTION } from '../replicated/hosts.ts';
+import { dueMark, isRole, ROLES } from '../replicated/roles.ts';
 
 /** How often a host reached a mark, and when. */
 export interface Reached {
@@ -32,6 +35,11 @@ const ALL_RECIPES: readonly AnyRecipe[] = [
   ...PROGRAM_FAULT_KINDS.map(({ kind, lasts }) => (lasts === 'instant' ? { kind, durationUs: 0 } : { kind })),
 ];
 
+const recipesOf = (names: readonly string[]): AnyRecipe[] => [
+  ...ALL_RECIPES.filter(({ kind }) => names.includes(kind)),
+  ...names.filter((kind) => kind.startsWith(ACTION)).map((kind) => ({ kind, durationUs: 0 })),
+];
+
 const STRIKE_MS = 1_000;
 
 export const endOf = ({ atMs, forMs = STRIKE_MS }: Strike): Us => (atMs + forMs) * MS;
@@ -43,18 +51,21 @@ const SIGSTOP = { jump: 1 };
 export function withStrikes(plan: RunPlan, { strikes = [], services, clients }: Definition<unknown>): RunPlan {
   if (strikes.length === 0) return plan;
   const draw = stream(plan.seed, 'strikes');
-  const faults = strikes.map(({ fault, host, atMs, forMs = STRIKE_MS }, index): FaultPlan => {
-    const recipe = draw.pick(ALL_RECIPES.filter(({ kind }) => kind === fault));
+  const faults = strikes.map(({ fault, host, atMs, after, forMs = STRIKE_MS }, index): FaultPlan => {
+    const recipe = draw.pick(recipesOf([fault]));
+    const id = Object.keys({ ...services, ...clients }).indexOf(host);
     const planned: FaultPlan = {
       label: `s${index + 1}`,
       kind: fault,
-      trigger: { kind: 'at', atUs: atMs * MS },
-      target: { kind: 'hosts', hosts: [Object.keys({ ...services, ...clients }).indexOf(host)] },
+      trigger: after
+        ? { kind: 'on', mark: dueMark(index), nth: 1, host: -1, delayUs: 0 }
+        : { kind: 'at', atUs: atMs * MS },
+      target: id < 0 && isRole(host) ? ROLES[host] : { kind: 'hosts', hosts: [id] },
       durationUs: recipe.durationUs === 0 ? 0 : forMs * MS,
       // As if it were the only service: a partition then cuts this host off, whatever shape was drawn.
       params: { ...paramsOf(draw, recipe, 1), ...(fault === 'process.pause' && SIGSTOP) },
     };
-    return Object.hasOwn(services, host) ? planned : onClient(planned);
+    return id < 0 || Object.hasOwn(services, host) ? planned : onClient(planned);
   });
   return {
     ...plan,
@@ -72,7 +83,6 @@ export function drawPlan(blank: RunPlan, definition: Faulty, baseline: Baseline)
   const draw = stream(blank.seed, 'library');
   const shuffled = draw.shuffle([...victims.keys()]);
   const chosen = shuffled.slice(0, draw.int(1, 5));
-  const recipesOf = (names: readonly string[]) => ALL_RECIPES.filter(({ kind }) => names.includes(kind));
   const count = draw.int(1, 6);
   const drawFault = (index: number, recipe: AnyRecipe, isEarly: boolean): FaultPlan => {
     const trigger = triggerOf(draw, baseline, isEarly);
@@ -175,7 +185,8 @@ function triggerOf(draw: Stream, { fromUs, untilUs, marks }: Baseline, isFirst: 
 function paramsOf(draw: Stream, recipe: AnyRecipe, services: number): FaultPlan['params'] {
   const own = programFault(recipe.kind);
   if (own !== undefined) return own.drawParams?.(draw) ?? {};
-  const { mode: _mode, zone: _zone, ...params } = drawParams(draw, recipe as KindRecipe);
+  const { mode: _mode, zone: _zone, slot: _slot, ...params } = drawParams(draw, recipe as KindRecipe);
+  if (isStorageFault(recipe.kind)) return { ...params, zone: DATA_ZONE.name };
   if (recipe.kind === 'process.crash') return { cause: 'oom-kill' };
   if (recipe.kind === 'net.partition' && (services < 3 || /clients|ring/.test(`${params['shape']}`)))
     return { shape: 'region' };

@@ -1,9 +1,13 @@
 import type { Engine } from '../../engine/engine.ts';
-import { NEVER_RETURNED, type Operation } from '../../engine/histories/sequential-model.ts';
+import { NEVER_RETURNED, type Operation, type SequentialModel } from '../../engine/histories/sequential-model.ts';
+import type { Attempt } from '../../engine/histories/workloads/attempt.ts';
+import { contradictionIn } from '../../engine/histories/workloads/linearizable.ts';
 import { isUserError, UserError } from '../../plan/user-error.ts';
 import type { Machine } from '../../sim/host/machine.ts';
-import { checkHistory } from '../check.ts';
+import { keyValueModel } from '../check.ts';
 import type { Definition, Fail, Outcome, World } from '../definition.ts';
+import type { NodeState } from '../replicated/definition.ts';
+import { noteAnomaly } from '../replicated/notes.ts';
 import { Exposure } from './exposure.ts';
 
 /** Real time for an async `atEnd`. It is below the time after which a campaign takes a worker for hung. */
@@ -12,12 +16,16 @@ const AT_END_MS = 15_000;
 /** What a run leaves for the user's checks, and the way from those to findings. */
 export class Evidence {
   readonly history: Operation<unknown, unknown>[] = [];
+  /** The same with all that is known of each operation, and with those that were not done. */
+  readonly attempts: Attempt<unknown>[] = [];
+  readonly nodes = new Map<string, NodeState>();
   readonly exposure = new Exposure();
   isUndecided = false;
   /** Why the run cannot go on, and has no verdict. */
   mistake: UserError | null = null;
   private readonly engine: Engine;
   private readonly lines: string[][] = [];
+  private readonly shown = new Map<Attempt<unknown>, Operation<unknown, unknown>>();
   private sequence = 0;
 
   constructor(engine: Engine) {
@@ -33,16 +41,37 @@ export class Evidence {
   }
 
   invoke(host: number, input: unknown): (output: unknown) => void {
-    const operation = { input, output: undefined as unknown, callSeq: this.sequence++, returnSeq: NEVER_RETURNED };
-    const span = { startUs: this.engine.world.nowUs, endUs: null as number | null };
-    this.history.push(operation);
-    this.exposure.note(operation, span);
-    return (output) => {
-      span.endUs = this.engine.world.nowUs;
-      operation.output = output ?? null;
-      operation.returnSeq = this.sequence++;
-      this.engine.returns(host);
+    const attempt = this.attempt(host, input);
+    return (output) => this.settle(attempt, 'ok', output);
+  }
+
+  /** Records the start of an operation. Its outcome is unknown until it is settled. */
+  attempt<Input>(client: number, input: Input, node?: string): Attempt<Input> {
+    const callUs = this.engine.world.nowUs;
+    const operation = { input, output: undefined, callSeq: this.sequence++, returnSeq: NEVER_RETURNED };
+    const attempt: Attempt<Input> = {
+      ...operation,
+      client,
+      ...(node && { node }),
+      callUs,
+      returnUs: null,
+      outcome: 'unknown',
     };
+    this.history.push(operation);
+    this.attempts.push(attempt);
+    this.shown.set(attempt, operation);
+    this.exposure.note(operation, { startUs: callUs, endUs: null });
+    return attempt;
+  }
+
+  settle(attempt: Attempt<unknown>, outcome: 'ok' | 'not-done', output: unknown = null): void {
+    const operation = this.shown.get(attempt)!;
+    const answer = { output, returnSeq: this.sequence++ };
+    Object.assign(operation, answer);
+    Object.assign(attempt, answer, { outcome, returnUs: this.engine.world.nowUs });
+    this.exposure.note(operation, { startUs: attempt.callUs, endUs: attempt.returnUs });
+    if (outcome === 'ok') this.engine.returns(attempt.client);
+    else this.history.splice(this.history.lastIndexOf(operation), 1);
   }
 
   abandon(mistake: UserError): void {
@@ -101,6 +130,7 @@ export class Evidence {
         return engine.world.nowUs;
       },
       history: this.history,
+      nodes: this.nodes,
       logs: (host) => this.logs(this.machine(host).id),
       durableBytes,
       durable: (host, file) => Buffer.from(durableBytes(host, file) ?? []).toString(),
@@ -130,10 +160,19 @@ export class Evidence {
             'the history is empty, so checking it proves nothing',
             "record the clients' requests with operation()",
           );
-        const checked = checkHistory(history, model);
-        this.isUndecided ||= checked.verdict === 'unknown';
-        if (checked.verdict === 'illegal')
-          fail('not linearizable', { input: checked.operation.input, output: checked.operation.output });
+        const found = contradictionIn(
+          (model ?? keyValueModel()) as SequentialModel<unknown, unknown, unknown>,
+          history,
+        );
+        this.isUndecided ||= found === 'too-large';
+        if (found === null || found === 'too-large') return;
+        const calls = [found.change, found.witness, found.blocked].map((index) => history[index ?? -1]?.callSeq);
+        noteAnomaly(
+          this.engine.world,
+          this.attempts.filter(({ callSeq }) => calls.includes(callSeq)),
+        );
+        const { input, output } = history[found.blocked]!;
+        fail('not linearizable', { input, output });
       },
     };
     let returned: unknown;

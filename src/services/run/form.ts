@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { START_WALL_MS } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
-import { CLIENT_FAULTS, DISK_ERRORS, LYING_FSYNC, USUAL_FAULTS } from '../definition.ts';
+import { CLIENT_FAULTS, DISK_ERRORS, STORAGE_FAULTS, USUAL_FAULTS } from '../definition.ts';
 import { PROGRAM_FAULT_KINDS } from '../programs/fault-kinds.ts';
+import { isRole } from '../replicated/roles.ts';
 
 /** As many as `src/kernel/sockets.ts` tells apart. */
 export const HOSTS_MAX = 64;
@@ -30,10 +31,10 @@ export function startMsOf(definition: object): number {
 export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
   const hosts = z.record(z.string(), part);
   const kinds = [
-    ...new Set([...USUAL_FAULTS, ...PROGRAM_FAULT_KINDS.map(({ kind }) => kind), ...DISK_ERRORS, LYING_FSYNC]),
+    ...new Set([...USUAL_FAULTS, ...PROGRAM_FAULT_KINDS.map(({ kind }) => kind), ...DISK_ERRORS, ...STORAGE_FAULTS]),
   ];
-  const fault = z.enum(
-    kinds,
+  const fault = z.custom<string>(
+    (kind) => kinds.some((each) => each === kind) || (typeof kind === 'string' && /^action\.\w+$/.test(kind)),
     `expected a fault of one of the system's servers or outside APIs, or one of ${kinds.join(', ')}`,
   );
   const optional = z.object({
@@ -43,7 +44,13 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     auditors: hosts,
     faults: z.array(fault),
     strikes: z.array(
-      z.strictObject({ fault, host: z.string(), atMs: milliseconds, forMs: milliseconds.min(1).optional() }),
+      z.strictObject({
+        fault,
+        host: z.string(),
+        atMs: milliseconds,
+        after: z.enum(['election', 'acknowledgement']).optional(),
+        forMs: milliseconds.min(1).optional(),
+      }),
     ),
     faultMsMax: milliseconds.min(1),
     durationMs: milliseconds,
@@ -57,6 +64,7 @@ export function formOf(part: z.ZodType, more: z.ZodRawShape): z.ZodType {
     .superRefine(({ services, clients, auditors, strikes = [] }, context) => {
       for (const { fault, host } of strikes) {
         const isClient = 'clientFaults' in more && Object.hasOwn(clients ?? {}, host);
+        if (isRole(host) && !Object.hasOwn(clients ?? {}, host)) continue;
         if (Object.hasOwn(services, host) || (isClient && CLIENT_FAULTS.some((each) => each === fault))) continue;
         context.addIssue(`strikes: ${host} is not a service${isClient ? `, and a client cannot suffer ${fault}` : ''}`);
       }

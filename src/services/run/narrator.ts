@@ -2,6 +2,8 @@ import type { FailedRun, Moment, Narrator } from '../../engine/narrator.ts';
 import { addressOf } from '../../kernel/packet.ts';
 import type { Finding } from '../../plan/result.ts';
 import { RECORD } from '../../sim/trace.ts';
+import { lastRestartCause, notedMoments } from '../replicated/notes.ts';
+import { READY } from '../replicated/states.ts';
 import { type ProgramLine, programLines } from './story.ts';
 import { suspectStatements } from './suspect-statements.ts';
 import { isAboutWaiting, waitMoments } from './waits.ts';
@@ -15,6 +17,11 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'INV-AT-END': 'the check at the end failed with "{site}"',
   'INV-CHECK': 'a built-in check failed with "{site}"',
   'INV-RECOVERS endless-loop': '{on} does not return to its event loop, and was stopped at {at}',
+  'INV-WORKLOAD': '{problem}',
+  'INV-RECOVERS no-progress': 'no write was acknowledged for {waitedUs}, although all faults had ended',
+  'INV-RECOVERS quorum-makes-no-progress': 'no write was acknowledged for {waitedUs}, although a quorum was healthy',
+  'INV-RECOVERS no-final-read': 'no node answered the final reads',
+  'INV-RECOVERS nodes converge': 'the nodes did not converge after all faults had ended: {pending}',
   'INV-ALWAYS': 'the assertion "{site}" failed',
   'INV-NO-EXCEPTION': '{on} crashed with {error}',
 };
@@ -44,6 +51,7 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const named = (text: string): string => text.replace(/\b10\.0\.\d+\.\d+\b/g, (address) => hostAt(run, address));
   const all = programLines(run.records).map((line) => ({ ...line, text: named(line.text) }));
   const lines = all.filter((line) => !isAboutWaiting(line) && !(run.plan.cluster.operated && SCRAPING.test(line.text)));
+  if (isOfCluster(run.finding)) return [...phaseMoments(run), ...nodeMoments(run, lines), ...notedMoments(run)];
   const numbers = numberClues(run.finding).filter((pattern) => lines.some(({ text }) => pattern.test(text)));
   const clues = cluesOf(run.finding, lines, numbers.length > 0);
   const isClue = (text: string): boolean =>
@@ -56,9 +64,6 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
   const poller = stuck.length > 0 ? waits.find(({ kind }) => kind === 'event')?.host : undefined;
   const isPoll = (place: number, host: number): boolean =>
     poller !== undefined && place > stuck[0]!.place && poller === (run.records[place]?.data?.client ?? host);
-  const phases = run.records.flatMap(({ kind, text }, place): Moment[] =>
-    kind === RECORD.operator ? [{ place, host: -1, kind: 'check', text, weight: 5 }] : [],
-  );
   const seen = new Map<string, number>();
   const said = lines.flatMap(({ place, host, site, text }): Moment[] => {
     const [, weight = 0] = WEIGHTS.find(([pattern]) => pattern.test(text)) ?? [];
@@ -75,7 +80,35 @@ function moments(run: FailedRun, source: Narrator['source']): Moment[] {
       count <= 2 ? { ...moment, weight: weight + 5, topic: `${place}` } : { ...moment, weight: weight + 1, topic },
     ];
   });
-  return [...phases, ...said, ...waits];
+  return [...phaseMoments(run), ...said, ...waits, ...notedMoments(run)];
+}
+
+function phaseMoments(run: FailedRun): Moment[] {
+  return run.records.flatMap(({ kind, text }, place): Moment[] => {
+    if (kind !== RECORD.operator) return [];
+    const cause = lastRestartCause(run, place);
+    return [{ place, host: -1, kind: 'check', text, weight: 5, ...(cause && { cause, weight: 10 }) }];
+  });
+}
+
+function isOfCluster({ property, site }: Finding): boolean {
+  return (
+    property === 'INV-WORKLOAD' || /no-(progress|final-read)$/.test(site) || Object.values<string>(READY).includes(site)
+  );
+}
+
+/** Nodes talk all the time. Only their trouble is shown, and where each first stored a value that the finding names. */
+function nodeMoments({ plan, finding }: FailedRun, lines: readonly ProgramLine[]): Moment[] {
+  const values = String(finding.args['problem']).match(/\bv\d{3,}\b/g) ?? [];
+  const seen = new Set<string>();
+  return lines.flatMap(({ place, host, site, text }): Moment[] => {
+    if (host >= plan.cluster.replicaCount) return [];
+    const moment = { place, host, kind: 'event', text, source: site.includes(':') ? site : '' } as const;
+    const value = /^(p?write|append)/.test(text) ? values.find((each) => text.includes(each)) : undefined;
+    if (value !== undefined && seen.size < seen.add(`${host} ${value}`).size) return [{ ...moment, weight: 7 }];
+    const isTrouble = /^(crashes: |exits with|is lost )|\b(EIO|ENOSPC|FATAL|panic)\b/.test(text);
+    return isTrouble ? [{ ...moment, weight: 6 }] : [];
+  });
 }
 
 function hostAt({ plan: { cluster }, nameOf }: FailedRun, address: string): string {

@@ -1,17 +1,22 @@
 import type { Engine } from '../../engine/engine.ts';
 import { heal } from '../../engine/liveness.ts';
-import type { ClientLook, Look } from '../../engine/look.ts';
+import type { ClientLook, Look, Screen } from '../../engine/look.ts';
 import type { Subject } from '../../engine/subject.ts';
 import type { BuildOptions } from '../../engine/system.ts';
 import type { Judging } from '../../engine/systems/run-to-end.ts';
 import { worldOf } from '../../engine/world-of.ts';
 import type { FaultSurface } from '../../faults/surface.ts';
 import type { Process } from '../../sim/api.ts';
+import type { StopCause } from '../../sim/host/journal.ts';
 import type { Machine } from '../../sim/host/machine.ts';
 import { MS, SECOND, type Us } from '../../sim/time.ts';
 import { RECORD } from '../../sim/trace.ts';
 import type { World } from '../../sim/world.ts';
 import { type Definition, USUAL_FAULTS, type World as View } from '../definition.ts';
+import { Cluster } from '../replicated/cluster.ts';
+import { DATA_ZONE } from '../replicated/damage.ts';
+import { feedHistory } from '../replicated/history.ts';
+import { LAST_RESTART } from '../replicated/notes.ts';
 import { errorsIn, type Observed } from '../work/first-run.ts';
 import { Meter, type ProgramHosts } from '../work/meter.ts';
 import { noWorkIn } from '../work/no-work.ts';
@@ -24,6 +29,7 @@ const RECOVERY_US = SECOND;
 const SLICE_US = 10 * MS;
 /** Of a mark that is reached all the time, the first times are enough to aim at. */
 const TIMES_MAX = 1_000;
+const SCREEN: Screen = { heads: { term: 'term', held: 'op', settled: 'commit' }, columns: [] };
 
 /** All hosts of a definition in the order of their numbers. */
 export function partsOf<Part>({ services, clients, auditors }: Definition<Part>): [name: string, part: Part][] {
@@ -39,6 +45,9 @@ export abstract class UserSubject implements Subject, Judging {
   readonly properties = [];
   readonly restUsMax: Us;
   readonly evidence: Evidence;
+  readonly screen?: Screen;
+  /** From the start of the run on. */
+  cluster!: Cluster;
   /** Of an async `atEnd`. */
   judging: Promise<void> | undefined;
   /** What the clients' work has shown, in a run without faults that is over. */
@@ -62,17 +71,19 @@ export abstract class UserSubject implements Subject, Judging {
     this.engine = engine;
     this.definition = definition;
     this.evidence = new Evidence(engine);
+    feedHistory(options.observer, this.evidence.attempts);
     this.view = this.evidence.view((file) => this.nameOnDisk(file));
     this.world = worldOf(engine.plan, options, hosts);
     this.servers = this.members = clientHosts.splice(0, Object.keys(definition.services).length);
     this.clients = clientHosts.slice(0, Object.keys(definition.clients ?? {}).length);
-    this.restUsMax = (definition.timeoutMs ?? 600_000) * MS;
+    this.restUsMax = (definition.timeoutMs ?? (definition.workload ? 60_000 : 600_000)) * MS;
+    if (definition.state !== undefined) this.screen = SCREEN;
     this.surface = {
       world: this.world,
       replicaHosts: this.servers,
       clientHosts,
       quorum: (this.servers.length >> 1) + 1,
-      zones: [],
+      zones: [DATA_ZONE],
       primaryHost: () => -1,
       corruptMemory: () => false,
       crashClient: (host) => this.machine(host).stop('crash'),
@@ -86,6 +97,13 @@ export abstract class UserSubject implements Subject, Judging {
   protected abstract nameOnDisk(file: string): string;
 
   start(): void {
+    this.cluster = new Cluster({
+      engine: this.engine,
+      evidence: this.evidence,
+      definition: this.definition,
+      waitFor: (isOver, untilUs) => this.waitFor(isOver, untilUs),
+      evaluate: (property) => property.holds(this.observed, this.view),
+    });
     this.meter = new Meter(this.engine, this.servers.length, this.clients, this.programHosts());
     if (this.definition.atEnd !== undefined) this.evidence.exposure.watch(this.engine);
     for (const { supervisor } of this.world.machines)
@@ -99,8 +117,9 @@ export abstract class UserSubject implements Subject, Judging {
     engine.finishSharedBoot();
     const hasWorked = this.work();
     this.endWork();
-    if (hasWorked && this.converges()) this.end();
+    if (hasWorked && this.cluster.recovers() && this.converges()) this.end();
     if (evidence.mistake !== null) throw evidence.mistake;
+    if (evidence.isUndecided) return 'the history is too large to check; use fewer clients or a shorter run';
     return engine.plan.faults.length > 0 && engine.nemesis.fired.length === 0
       ? 'no fault took effect before the clients had ended'
       : '';
@@ -108,10 +127,12 @@ export abstract class UserSubject implements Subject, Judging {
 
   /** Where this run was at work. */
   get baseline(): Baseline {
-    return { fromUs: HEAD_START_US, untilUs: this.workedUs, marks: [...this.marks.values()] };
+    const fromUs = Math.min(this.cluster.clients?.writes[0]?.callUs ?? HEAD_START_US, this.workedUs);
+    return { fromUs, untilUs: this.workedUs, marks: [...this.marks.values()] };
   }
 
   onMark(mark: string, host: number): void {
+    this.cluster?.onMark(mark, host);
     if (this.episode > 1) this.engine.nemesis.onMark(inEpisode(mark, this.episode), host);
     if (host < 0 || !this.isWorking || this.engine.plan.faults.length > 0) return;
     const key = `${host} ${mark}`;
@@ -120,8 +141,13 @@ export abstract class UserSubject implements Subject, Judging {
     if (++reached.count <= TIMES_MAX) reached.timesUs.push(this.world.nowUs);
   }
 
+  onStop(machine: Machine, _cause: StopCause): void {
+    this.cluster.states?.lose(machine, 'it is down');
+  }
+
   pending(hosts: readonly number[]): string {
     for (const host of hosts) {
+      if (this.cluster.isExcused(host) || this.cluster.clients?.on(host)) continue;
       const { name, isUp } = this.machine(host);
       const lack = isUp ? this.lacks(host) : 'is down';
       if (lack !== '') return `${name} ${lack}`;
@@ -137,6 +163,8 @@ export abstract class UserSubject implements Subject, Judging {
   probe(): void {}
 
   look(server: number): Look | null {
+    const { states, nodes } = this.cluster ?? {};
+    if (states !== undefined && nodes.includes(this.machine(server))) return states.look(this.machine(server));
     return this.machine(server).isUp
       ? { phase: 'normal', leads: false, role: 'service', term: 0, held: 0, settled: 0 }
       : null;
@@ -152,6 +180,11 @@ export abstract class UserSubject implements Subject, Judging {
 
   undecided(): boolean {
     return this.evidence.isUndecided;
+  }
+
+  /** What the definition's properties see. */
+  protected get observed(): ReadonlyMap<string, unknown> {
+    return this.view.nodes;
   }
 
   protected programHosts(): ProgramHosts | undefined {
@@ -181,7 +214,8 @@ export abstract class UserSubject implements Subject, Judging {
   private endWork(): void {
     const meter = this.meter!;
     meter.stop();
-    if (this.engine.plan.faults.length > 0) return;
+    // A workload has its own test of the run without faults, and followers turn its requests away all the time.
+    if (this.engine.plan.faults.length > 0 || this.cluster.clients !== undefined) return;
     const logs = this.world.machines.map(({ id }) => this.evidence.logs(id));
     this.observe = () => ({ noWork: noWorkIn(meter, this.definition), errors: errorsIn(meter, logs) });
   }
@@ -206,6 +240,7 @@ export abstract class UserSubject implements Subject, Judging {
     const { nemesis } = engine;
     const { durationMs = clients.length === 0 ? 10_000 : 0, strikes = [] } = this.definition;
     const firedBefore = nemesis.fired.length;
+    this.cluster.work();
     engine.advance(Math.max(beganUs + durationMs * MS, ...strikes.map(endOf)));
     // Faults run their time: cut short by shrinking, one would seem to end in the story while it still holds requests.
     const { faults, faultPhaseUs } = engine.plan;
@@ -213,6 +248,7 @@ export abstract class UserSubject implements Subject, Judging {
       ({ trigger, durationUs }) => (trigger.kind === 'at' ? trigger.atUs : beganUs + faultPhaseUs) + durationUs,
     );
     this.waitFor(() => this.pending(clients) === '', Math.max(beganUs + faultPhaseUs, ...ends));
+    if (engine.running) this.cluster.checkQuorum();
     if (engine.running && isLast) this.beforeHealing();
     if (engine.running && isLast) heal(engine);
     else if (engine.running) for (const { fault } of [...nemesis.inForce]) engine.mend(fault.label);
@@ -238,9 +274,17 @@ export abstract class UserSubject implements Subject, Judging {
 
   /** The hosts in `leftOff` are stopped like the others, but not started again. */
   protected restart(leftOff: readonly number[] = []): boolean {
+    if (this.definition.finalRestart !== false && !(this.restartServices(leftOff) && this.cluster.survives()))
+      return false;
+    const auditors = this.surface.clientHosts.slice(this.clients.length);
+    for (const host of auditors) this.machine(host).scheduleStart(0);
+    return this.demand(auditors, 'client-does-not-end');
+  }
+
+  private restartServices(leftOff: readonly number[]): boolean {
     const { world } = this;
     const losesPower = (this.definition.faults ?? USUAL_FAULTS).includes('host.power-loss');
-    const text = `at the end all services ${losesPower ? 'lose power' : 'are killed'} and start again`;
+    const text = `${LAST_RESTART}${losesPower ? 'lose power' : 'are killed'} and start again`;
     if (world.trace.recording) world.trace.record(world.nowUs, RECORD.operator, -1, 0, 0, 0, text);
     this.keepsUnsynced = !losesPower;
     for (const machine of this.servers.map((host) => this.machine(host))) {
@@ -248,10 +292,7 @@ export abstract class UserSubject implements Subject, Judging {
       machine.powerLoss('epilogue', 'mix');
       if (!leftOff.includes(machine.id)) machine.powerOn(HEAD_START_US);
     }
-    if (!this.recover(this.servers.filter((host) => !leftOff.includes(host)))) return false;
-    const auditors = this.surface.clientHosts.slice(this.clients.length);
-    for (const host of auditors) this.machine(host).scheduleStart(0);
-    return this.demand(auditors, 'client-does-not-end');
+    return this.recover(this.servers.filter((host) => !leftOff.includes(host)));
   }
 
   private powerOn(hosts: readonly number[]): boolean {
@@ -267,6 +308,8 @@ export abstract class UserSubject implements Subject, Judging {
     const { engine } = this;
     this.waitFor(() => this.pending(hosts) === '', this.world.nowUs + this.restUsMax);
     const pending = this.pending(hosts);
+    // A client may wait for a node that rightly refuses to start. What it has seen until then is still checked.
+    if (this.cluster.mayBeUnavailable) return engine.running;
     if (engine.running && pending !== '') engine.report('INV-RECOVERS', site, { pending });
     return engine.running && pending === '';
   }

@@ -9,6 +9,9 @@ import type { RunPlan } from '../../plan/plan.ts';
 import { UserError } from '../../plan/user-error.ts';
 import { HOUR } from '../../sim/time.ts';
 import type { Definition } from '../definition.ts';
+import { DATA_ZONE } from '../replicated/damage.ts';
+import { historyOf } from '../replicated/history.ts';
+import { actionKindsOf, forCluster } from '../replicated/plans.ts';
 import { judgedFirstRun } from '../work/first-run.ts';
 import { Aimed, type Traffic } from './aimed.ts';
 import { type Baseline, withStrikes } from './draw.ts';
@@ -59,13 +62,16 @@ export async function systemFrom(
     id,
     subject: () => `the code of ${id} on simulated hosts`,
     hosts: () => names.map((name, host) => ({ name, role: host < replicaCount ? 'replica' : 'client' })),
-    draw: (seed) => withStrikes(aimed.draw(blank(seed)), definition),
+    draw: (seed) => withStrikes(forCluster(aimed.draw(blank(seed)), definition, baseline!), definition),
     branch: (plan, point, draw) => aimed.branch(plan, point, draw),
+    faults: actionKindsOf(definition),
+    zones: [DATA_ZONE],
+    history: () => historyOf(definition.workload),
     guards: [],
     mutants: [],
     meanings: {},
     story: (plan, records) => storyLines(system, plan, records),
-    narrator: narratorWith(),
+    narrator: { ...narratorWith(), ...(definition.state !== undefined && { isReplicated: true }) },
     build(engine, options) {
       const { cluster } = engine.plan;
       // This also keeps shrinking from taking a client away, whose absence `atEnd` might take for the failure.

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { z } from 'zod';
 import type { Image } from '../../node/realm/image.ts';
@@ -8,13 +7,13 @@ import { OUTSIDE_FAULTS } from '../../servers/outside/faults.ts';
 import { OutsideRun } from '../../servers/outside/run.ts';
 import type { World } from '../../sim/world.ts';
 import type { OutsideApi, SystemDefinition } from '../programs/definition.ts';
+import { hosted } from '../programs/hosted.ts';
 import { checkForm } from '../run/form.ts';
 import { partsOf } from '../run/subject.ts';
 import type { Suffering } from './choices.ts';
 
-/** The program that serves a handler, and where an outside host has it. It is TypeScript until firedrill is built. */
+/** The program that serves a handler. */
 const SERVE = new URL(`../../servers/outside/serve${extname(import.meta.url)}`, import.meta.url);
-const SERVE_PATH = `/node_modules/firedrill-outside.m${extname(import.meta.url).slice(1)}`;
 
 const isEntry = (value: unknown): boolean => typeof value === 'string' || value instanceof URL;
 const apiOf = (part: unknown) => (isEntry(part) ? { entry: part } : part) as OutsideApi;
@@ -34,15 +33,6 @@ const API = z.strictObject(
   },
 );
 const FORM = z.object({ outside: z.record(z.string(), z.preprocess(apiOf, API)) });
-
-/** The image of the user's file, but it starts in firedrill's server. Traces show neither the server's lines nor its loading. */
-function servingImage(image: Image, source: Buffer): Image {
-  const serverText = source.toString();
-  const text: Image['project']['text'] = (path) => (path === SERVE_PATH ? serverText : image.project.text(path));
-  const locate: Image['locate'] = (script, ...place) => (script === SERVE_PATH ? null : image.locate(script, ...place));
-  const project = Object.create(image.project, { text: { value: text } });
-  return Object.create(image, { path: { value: SERVE_PATH }, project: { value: project }, locate: { value: locate } });
-}
 
 /** The outside APIs of a system. Their hosts are numbered after all others, where no general fault is aimed. */
 export class OutsideHosts {
@@ -65,24 +55,11 @@ export class OutsideHosts {
 
   /** The programs of all hosts. An outside host runs firedrill's server, which imports the user's file. */
   served<Compiled extends { readonly image: Image }>(programs: readonly Compiled[][]): Compiled[][] {
-    const source = readFileSync(SERVE);
     return programs.map((own, host) => {
       const api = this.apis.get(this.hosts.find((each) => each.host === host)?.name ?? '');
       if (api === undefined) return own;
-      const program = own[0]!;
-      const { image } = program;
       const ports = [...new Set(api.ports)].filter((port) => port !== 80 && port !== 443);
-      return [
-        {
-          ...program,
-          image: servingImage(image, source),
-          args: [image.path, ...ports.map(String)],
-          given: [
-            ['/node_modules', 'folder'],
-            [SERVE_PATH, source],
-          ],
-        },
-      ];
+      return [hosted(own[0]!, 'outside', SERVE, ports.map(String))];
     });
   }
 

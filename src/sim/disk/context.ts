@@ -15,6 +15,8 @@ export class DiskContext {
   readonly pool: SectorPool;
   /** Called when an injected fault really hit something; may be called several times for one label. */
   onFault: ((label: string) => void) | null;
+  /** Hears in words what a power loss takes, for explanations. */
+  onLoss: ((what: string) => void) | null = null;
   /**
    * The atlas (R1) is asked before a fault of class B or C hits; false keeps the disk healthy. `sector` is -1 where the
    * whole file or request is meant.

@@ -180,6 +180,7 @@ export class Directory {
     for (let index = 0; index < survivors; index++) this.commit(operations[index]!);
     for (let index = operations.length - 1; index >= survivors; index--) {
       const operation = operations[index]!;
+      this.context.onLoss?.(operationText(operation));
       if (operation.cut !== null) operation.file.restoreSectors(operation.cutFrom, operation.cut);
     }
     this.cached.clear();
@@ -218,4 +219,10 @@ export class Directory {
 
 function touches(operation: PendingOperation, name: string): boolean {
   return operation.name === name || operation.to === name;
+}
+
+function operationText({ kind, name, to, cut }: PendingOperation): string {
+  if (kind === 'rename') return `the rename of ${name} to ${to}`;
+  if (kind === 'resize') return cut === null ? `a write to ${name}` : `the truncation of ${name}`;
+  return `the ${kind === 'create' ? 'creation' : 'removal'} of ${name}`;
 }

@@ -96,6 +96,7 @@ function decide(
   if (decisions !== null) {
     fate = decisions.sector(core.nowUs, 'power-loss', label, host, file.name, sector.index, version, fate);
   }
+  if (fate !== 'written') context.onLoss?.(`${fate === 'torn' ? 'a part of ' : ''}a write to ${file.name}`);
   if (fate === 'written') commitBytes(context, file, sector, buffer, low, high, exact);
   else if (fate === 'torn') {
     if (options.mode === 'mix') tearBytes(context, file, sector, buffer, low, high, version, label);

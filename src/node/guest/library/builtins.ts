@@ -13,6 +13,19 @@ const probes = {
   always(name: string, fact: unknown, detail?: unknown): void {
     if (!fact) life.host.violated(name, JSON.stringify(detail) ?? '', here());
   },
+  exposeState(read: () => unknown): void {
+    const site = here();
+    let told = '';
+    life.afterTurn = () => {
+      let text: string;
+      try {
+        text = JSON.stringify({ exposed: true, state: read() });
+      } catch (error) {
+        text = JSON.stringify({ exposed: true, error: `exposeState at ${site} throws ${error}` });
+      }
+      if (text !== told) life.host.ask((told = text));
+    };
+  },
   ask: (question: string): string => life.host.ask(question),
   async operation(input: unknown, perform: () => unknown): Promise<unknown> {
     const end = life.host.invoke(JSON.stringify(input ?? null));

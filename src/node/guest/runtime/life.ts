@@ -42,6 +42,8 @@ export class Life {
   origin = NOWHERE;
   /** While a run is recorded: the promise whose job is running. */
   job: Job | undefined;
+  /** Tells the run what `exposeState` reads. */
+  afterTurn: (() => void) | undefined;
   /** What it holds of the real process, to be let go at its end. */
   readonly borrowed: Closable[] = [];
   readonly values = new Map<unknown, unknown>();

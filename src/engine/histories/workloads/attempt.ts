@@ -1,0 +1,88 @@
+/** The operations of the ready workloads, and what their checkers say about them. */
+import type { Operation } from '../sequential-model.ts';
+
+/** One step of a transaction on lists. */
+export type ListStep =
+  | { readonly op: 'append'; readonly key: string; readonly value: string }
+  | { readonly op: 'read'; readonly key: string };
+
+/** An entry of a log. Offsets grow, and may have gaps. */
+export interface LogEntry {
+  readonly offset: number;
+  readonly value: string;
+}
+
+/** An operation that a workload generates. No value is written twice in a run. */
+export type WorkloadInput =
+  | { readonly op: 'get'; readonly key: string }
+  | { readonly op: 'put'; readonly key: string; readonly value: string }
+  | { readonly op: 'cas'; readonly key: string; readonly from: string; readonly to: string }
+  | { readonly op: 'append'; readonly value: string }
+  | { readonly op: 'read'; readonly from: number }
+  | { readonly op: 'add'; readonly value: string }
+  | { readonly op: 'list' }
+  | { readonly op: 'acquire'; readonly owner: string }
+  | { readonly op: 'release'; readonly owner: string }
+  | { readonly op: 'transact'; readonly steps: readonly ListStep[] }
+  | { readonly op: 'action'; readonly name: string };
+
+export type InputOf<Op> = Extract<WorkloadInput, { readonly op: Op }>;
+
+/** An operation with its outcome. One that is `not-done` had no effect, and an `unknown` one may take effect at any time. */
+export interface Attempt<Input = WorkloadInput> extends Operation<Input, unknown> {
+  readonly client: number;
+  /** The node that was asked, where that is known. */
+  readonly node?: string;
+  readonly callUs: number;
+  outcome: 'ok' | 'not-done' | 'unknown';
+  output: unknown;
+  returnSeq: number;
+  returnUs: number | null;
+  /** A read of a node that has had its time to catch up. What it lacks is lost. */
+  isFinal?: boolean;
+}
+
+export interface Anomaly {
+  /** The same for all anomalies of a kind. */
+  readonly name: string;
+  readonly text: string;
+  /** The few operations that contradict each other. */
+  readonly attempts: readonly Attempt<unknown>[];
+}
+
+/** Null: the history is valid. `too-large`: the checker gave up. */
+export type Judgement = Anomaly | null | 'too-large';
+
+export function anomaly(name: string, text: string, ...attempts: (Attempt<unknown> | undefined)[]): Anomaly {
+  const shown = [...new Set(attempts)].filter((each) => each !== undefined);
+  return { name, text, attempts: shown.sort((one, other) => one.callSeq - other.callSeq) };
+}
+
+export function only<Op extends WorkloadInput['op']>(history: readonly Attempt[], op: Op): Attempt<InputOf<Op>>[] {
+  return history.filter((each): each is Attempt<InputOf<Op>> => each.input.op === op);
+}
+
+export function isOk({ outcome }: Attempt<unknown>): boolean {
+  return outcome === 'ok';
+}
+
+/** The anomaly of a read that returns a value although `write`, the only operation that writes it, cannot have done so. */
+export function unwritten(value: string, write: Attempt | undefined, read: Attempt): Anomaly | null {
+  if (write === undefined || write.callSeq > read.returnSeq)
+    return anomaly('invented', `a read returned ${JSON.stringify(value)}, which no client had written`, read);
+  if (write.outcome !== 'not-done') return null;
+  return anomaly('rejected write', `a read returned ${value}, whose write was reported as not done`, write, read);
+}
+
+/** Two operations of which the first was acknowledged before the second began, and yet has the higher rank. */
+export function inversion<Each extends Attempt>(
+  attempts: readonly Each[],
+  rankOf: (attempt: Each) => number,
+): [earlier: Each, later: Each] | null {
+  let lastCalled: Each | undefined;
+  for (const attempt of attempts.toSorted((one, other) => rankOf(one) - rankOf(other))) {
+    if (lastCalled !== undefined && attempt.returnSeq < lastCalled.callSeq) return [attempt, lastCalled];
+    if (lastCalled === undefined || attempt.callSeq > lastCalled.callSeq) lastCalled = attempt;
+  }
+  return null;
+}

@@ -1,0 +1,41 @@
+import { type Anomaly, type Attempt, anomaly, type InputOf, inversion, isOk, only } from './attempt.ts';
+
+type Grant = Attempt<InputOf<'acquire'>>;
+
+/**
+ * Checks a lock. An owner certainly holds it from the answer until it first asks to release it. A lease is counted from
+ * the request, because the owner cannot know when the server began to count.
+ */
+export function checkLock(history: readonly Attempt[], leaseMs = Infinity): Anomaly | null {
+  const releasedSeq = new Map<string, number>();
+  for (const { input, callSeq, outcome } of only(history, 'release').reverse())
+    if (outcome !== 'not-done') releasedSeq.set(input.owner, callSeq);
+  const holdsAt = ({ input, callUs }: Grant, moment: Grant): boolean =>
+    moment.returnSeq < (releasedSeq.get(input.owner) ?? Infinity) && moment.returnUs! < callUs + leaseMs * 1_000;
+  const grants = only(history, 'acquire').filter((each) => isOk(each) && each.output !== false);
+  let holder: Grant | undefined;
+  for (const grant of grants.sort((one, other) => one.returnSeq - other.returnSeq)) {
+    if (!holdsAt(grant, grant)) continue;
+    if (holder !== undefined && holdsAt(holder, grant))
+      return anomaly(
+        'two holders',
+        `${grant.input.owner} got the lock while ${holder.input.owner} held it`,
+        holder,
+        grant,
+      );
+    holder = grant;
+  }
+  return staleToken(grants.filter(({ output }) => typeof output === 'number'));
+}
+
+function staleToken(grants: readonly Grant[]): Anomaly | null {
+  const twins = [...Map.groupBy(grants, ({ output }) => output).values()].find(({ length }) => length > 1);
+  const [first, second] = twins ?? inversion(grants, ({ output }) => output as number) ?? [];
+  if (first === undefined || second === undefined) return null;
+  return anomaly(
+    'stale token',
+    `the fencing token ${second.output} was given out after ${first.output}`,
+    first,
+    second,
+  );
+}

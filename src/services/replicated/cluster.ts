@@ -1,0 +1,188 @@
+import type { Engine } from '../../engine/engine.ts';
+import { leaveNote, NOTE } from '../../engine/narrator.ts';
+import { ASKED, HELD } from '../../node/kernel/unit.ts';
+import type { Machine } from '../../sim/host/machine.ts';
+import { MS, SECOND, type Us } from '../../sim/time.ts';
+import type { Definition, Property } from '../definition.ts';
+import type { Evidence } from '../run/evidence.ts';
+import { Claims } from './claims.ts';
+import { WorkloadClients } from './clients.ts';
+import { DamageBudget, limitsDamage } from './damage.ts';
+import { clientNames, nodeHostsOf } from './hosts.ts';
+import { noteLosses } from './notes.ts';
+import { dueMark, MOMENTS } from './roles.ts';
+import { NodeStates, READY } from './states.ts';
+
+/** Begins the label of a fault that stays while a quorum must make progress, and the mark at which it begins. */
+export const LASTING = 'lasting-';
+export const QUORUM_HEALED = 'quorum-healed';
+
+/** Requests that are under way, and a leader's lease, may hide a stall at first. So progress is demanded several times. */
+const QUORUM_ROUNDS = 3;
+const ROUND_US = 2 * SECOND;
+
+interface Run {
+  readonly engine: Engine;
+  readonly evidence: Evidence;
+  readonly definition: Definition<unknown>;
+  waitFor(isOver: () => boolean, untilUs: Us): void;
+  evaluate(property: Property<unknown>): boolean;
+}
+
+/** What a workload, the nodes' states and damaged disks add to the phases of a run. Without them it does nothing. */
+export class Cluster {
+  readonly nodes: readonly Machine[];
+  readonly clients: WorkloadClients | undefined;
+  readonly states: NodeStates | undefined;
+  readonly claims: Claims;
+  readonly evidence: Evidence;
+  private readonly damage: DamageBudget | undefined;
+  private readonly run: Run;
+  private readonly engine: Engine;
+
+  /** To be made when the engine has its world, and before anything has started. */
+  constructor(run: Run) {
+    const { engine, evidence, definition } = run;
+    const { world, subject } = engine;
+    const { workload, state, properties = {} } = definition;
+    this.run = run;
+    this.evidence = evidence;
+    this.engine = engine;
+    this.nodes = nodeHostsOf(definition).flatMap((host) => (subject.isSpare?.(host) ? [] : world.machines[host]!));
+    const hasClients = workload !== undefined && world.machine(clientNames(workload)[0]!) !== null;
+    this.clients = hasClients ? new WorkloadClients(engine, evidence, workload, this.nodes) : undefined;
+    this.states = state === undefined ? undefined : new NodeStates(engine, evidence, this.nodes, properties);
+    this.claims = new Claims(engine, evidence, properties, run.evaluate);
+    this.damage = limitsDamage(definition) ? new DamageBudget(world, definition) : undefined;
+    for (const host of subject.servers) noteLosses(world, world.machines[host]!);
+    Object.assign(subject.surface, {
+      cluster: this,
+      primaryHost: () => this.states?.leader ?? -1,
+      ...(definition.nodes && { roleHosts: this.nodes.map(({ id }) => id) }),
+      ...(this.damage && { refusesDamage: this.damage.refuses.bind(this.damage) }),
+    });
+  }
+
+  /** Such a node may crash, refuse to start or stay behind. It still must not serve wrong data. */
+  isExcused(host: number): boolean {
+    return this.damage?.hosts.has(host) === true || this.states?.isRemoved(this.engine.world.machines[host]!) === true;
+  }
+
+  /** Whether the nodes without damage are no majority, so that nobody can demand an answer. */
+  get mayBeUnavailable(): boolean {
+    return 2 * (this.damage?.hosts.size ?? 0) >= this.nodes.length;
+  }
+
+  onMark(mark: string, host: number): void {
+    if (mark !== MOMENTS.election && mark !== MOMENTS.acknowledgement) return;
+    const { world, nemesis } = this.engine;
+    for (const [index, { after, atMs }] of (this.run.definition.strikes ?? []).entries())
+      if (after !== undefined && MOMENTS[after] === mark && world.nowUs >= atMs * MS)
+        nemesis.onMark(dueMark(index), host);
+  }
+
+  /** Begins an action of the adapter, unless another is under way. One that never succeeds fails the exploration. */
+  act(name: string, node: Machine): boolean {
+    const { world } = this.engine;
+    world.mark(`${ASKED}the action ${name} succeeds`, -1);
+    return this.clients?.act(name, node, () => world.mark(`${HELD}the action ${name} succeeds`, -1)) === true;
+  }
+
+  /** Lets the workload run for its time, which begins with the first acknowledged write. */
+  work(): void {
+    const { engine, clients } = this;
+    if (clients === undefined) return;
+    if (this.wait(() => clients.writes.length > 0))
+      engine.advance(engine.world.nowUs + (this.run.definition.durationMs ?? 10_000) * MS);
+    if (engine.running && engine.plan.faults.length === 0) clients.requireSuccess();
+    if (engine.running) clients.check();
+  }
+
+  /** Ends all faults but the lasting ones, which leave a quorum connected. That quorum must accept writes. */
+  checkQuorum(): void {
+    const { nemesis, plan, world } = this.engine;
+    const others = plan.faults.map(({ label }) => label).filter((label) => !label.startsWith(LASTING));
+    if (others.length === plan.faults.length || this.clients === undefined) return;
+    nemesis.callOff(others);
+    for (const label of others) this.engine.mend(label);
+    if (this.nodes.some(({ id }) => this.isExcused(id))) return;
+    leaveNote(world, `${NOTE.phase}heals only a quorum, which must be enough to accept writes`);
+    world.mark(QUORUM_HEALED, -1);
+    for (let round = 0; round < QUORUM_ROUNDS && this.engine.advance(world.nowUs + ROUND_US); round++)
+      this.demandWrite('quorum-makes-no-progress');
+  }
+
+  /** After the faults the system must accept writes, agree, and still have its data. Returns whether the run goes on. */
+  recovers(): boolean {
+    const { engine, claims } = this;
+    this.demandWrite('no-progress');
+    this.rest();
+    if (engine.running && engine.plan.faults.length === 0) this.states?.requireSeen();
+    this.converge();
+    if (!this.wait(() => claims.awaited() === undefined)) this.stall(claims.awaited()!, { holds: 'never' });
+    this.readBack();
+    return engine.running;
+  }
+
+  /** The same after the last restart. */
+  survives(): boolean {
+    const { kind } = this.run.definition.workload ?? {};
+    // A put would hide a lost one. A log, though, may show its old entries only when it has committed a new one.
+    const onlyGrows = kind === 'log' || kind === 'set';
+    if (!onlyGrows) this.readBack();
+    this.demandWrite('no-progress');
+    this.rest();
+    if (onlyGrows) this.readBack();
+    return this.engine.running;
+  }
+
+  private demandWrite(site: string): void {
+    const { clients } = this;
+    if (clients === undefined) return;
+    const sinceUs = this.engine.world.nowUs;
+    clients.isWorking = true;
+    if (!this.wait(() => (clients.writes.at(-1)?.callUs ?? -1) >= sinceUs))
+      this.stall(site, { waitedUs: this.engine.subject.restUsMax, last: clients.lastError });
+  }
+
+  private rest(): void {
+    const { clients } = this;
+    if (clients === undefined) return;
+    clients.isWorking = false;
+    this.wait(() => clients.isIdle);
+    if (this.engine.running) clients.check();
+  }
+
+  private converge(): void {
+    const { states } = this;
+    if (states === undefined) return;
+    const { committed } = states;
+    const pending = (): string =>
+      states.disagreement(
+        this.nodes.filter(({ id }) => !this.isExcused(id)),
+        committed,
+      );
+    if (!this.wait(() => pending() === '')) this.stall(READY.converge, { pending: pending() });
+  }
+
+  private readBack(): void {
+    const { clients, engine } = this;
+    if (clients === undefined || !engine.running) return;
+    const { restUsMax } = engine.subject;
+    clients.readAll(engine.world.nowUs + restUsMax, ({ id }) => this.isExcused(id));
+    if (!this.wait(() => clients.isIdle, 2 * restUsMax)) this.stall('no-final-read', { last: clients.lastError });
+    else if (engine.running) clients.check();
+  }
+
+  /** Wrong data is the graver finding, so it is looked for first. */
+  private stall(site: string, args: Record<string, number | string>): void {
+    if (this.engine.running) this.clients?.check();
+    if (this.engine.running && !this.mayBeUnavailable) this.engine.report('INV-RECOVERS', site, args);
+  }
+
+  /** Returns false if the time is over while the run goes on. */
+  private wait(isOver: () => boolean, forUs: Us = this.engine.subject.restUsMax): boolean {
+    this.run.waitFor(isOver, this.engine.world.nowUs + forUs);
+    return !this.engine.running || isOver();
+  }
+}

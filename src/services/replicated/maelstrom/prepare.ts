@@ -1,0 +1,44 @@
+import { dirname, extname } from 'node:path';
+import { z } from 'zod';
+import type { System } from '../../../engine/system.ts';
+import { preparePrograms } from '../../programs/prepare.ts';
+import { checkForm } from '../../run/form.ts';
+import type { MaelstromDefinition } from './definition.ts';
+
+/** The other keys are checked as those of the system. */
+const FORM = z.looseObject({
+  command: z.array(z.string()).min(1),
+  workload: z.enum(['lin-kv', 'kafka', 'txn-list-append']),
+  nodes: z.int().min(1).max(25).optional(),
+});
+
+const beside = (name: string): URL => new URL(`./${name}${extname(import.meta.url)}`, import.meta.url);
+
+/** `file` is the config or the test that has the definition. */
+export function prepareMaelstrom(name: string, definition: MaelstromDefinition, file = '.'): Promise<System> {
+  checkForm('defineMaelstrom', FORM, definition);
+  const {
+    command,
+    env = {},
+    workload,
+    nodes = 3,
+    clients = 3,
+    isolation = 'strict-serializable',
+    ...rest
+  } = definition;
+  const kinds = {
+    'lin-kv': { kind: 'key-value' },
+    kafka: { kind: 'log' },
+    'txn-list-append': { kind: 'transactions', isolation },
+  } as const;
+  const names = Array.from({ length: nodes }, (_, at) => `n${at}`);
+  const bridge = { entry: beside('bridge'), args: [names.join(), ...command], env };
+  return preparePrograms(name, {
+    root: dirname(file),
+    faults: ['net.partition'],
+    finalRestart: false,
+    ...rest,
+    services: Object.fromEntries(names.map((node) => [node, bridge])),
+    workload: { ...kinds[workload], clients, adapter: beside('adapter') },
+  });
+}
