@@ -40,6 +40,7 @@ const LONG = [
   'test/services/init/follow-ups.test.ts',
   'test/services/init/journey.test.ts',
   'test/services/sqlite/*.test.ts',
+  'test/services/replicated/programs.test.ts',
   'test/tutorial.test.ts',
 ];
 

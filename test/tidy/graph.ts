@@ -82,6 +82,9 @@ const BEGINS = [
   'src/services/record/hook/redis-dump.ts',
   'src/services/init/observer.ts',
   'src/servers/outside/serve.ts',
+  'src/services/replicated/driver.ts',
+  'src/services/replicated/maelstrom/adapter.ts',
+  'src/services/replicated/maelstrom/bridge.ts',
   'src/servers/outside/unreachable.ts',
 ];
 

@@ -78,9 +78,12 @@ export function importsOf(source: Source): Import[] {
       if (node.type !== 'ImportExpression' || source.path.startsWith('scripts/')) return;
       // And a user's own module has no place in them.
       if (
-        ['src/campaign/config.ts', 'src/servers/outside/serve.ts', 'src/services/init/observer.ts'].includes(
-          source.path,
-        )
+        [
+          'src/campaign/config.ts',
+          'src/servers/outside/serve.ts',
+          'src/services/replicated/driver.ts',
+          'src/services/init/observer.ts',
+        ].includes(source.path)
       )
         return;
       throw new Error(`${source.path}:${line} imports a computed name; write a switch over literal imports instead`);

@@ -25,9 +25,10 @@ import {
   REGISTER_WORDS,
   type Words,
 } from '../../report/histories/words.ts';
+import { isWorkloadHeader } from '../../services/replicated/history-file.ts';
 import type { TextOutput } from '../terminal/output.ts';
 import { peekLines, readHistoryFile } from './read.ts';
-import { checkWorkloadFile, isWorkloadHeader } from './workloads.ts';
+import { checkWorkloadFile } from './workloads.ts';
 
 export interface CheckHistoryOptions extends Partial<Reading> {
   readonly file: string;

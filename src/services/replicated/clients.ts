@@ -79,6 +79,12 @@ export class WorkloadClients {
     return [...this.errors.values()].at(-1) ?? 'no operation has failed';
   }
 
+  /** A kind of operation that has only ever failed. */
+  get broken(): string | undefined {
+    const works = (op: string): boolean => this.history.some((each) => each.input.op === op && isOk(each));
+    return operationsOf(this.workload).find((op) => this.errors.has(op) && !works(op));
+  }
+
   on(host: number): Client | undefined {
     return this.clients.find(({ machine }) => machine.id === host);
   }
@@ -131,8 +137,7 @@ export class WorkloadClients {
 
   /** For a run without faults. An operation that never works there would leave its checks without effect. */
   requireSuccess(): void {
-    const works = (op: string): boolean => this.history.some((each) => each.input.op === op && isOk(each));
-    const broken = operationsOf(this.workload).find((op) => this.errors.has(op) && !works(op));
+    const { broken } = this;
     if (broken === undefined && this.writes.length > 0) return;
     const why = this.errors.get(broken ?? '') ?? this.lastError;
     const remedy = 'check the port and the requests in the adapter, and that the nodes find each other';
@@ -163,7 +168,7 @@ export class WorkloadClients {
       this.evidence.settle(attempt, 'ok', structuredClone(output));
       if (this.script.isProgress(attempt)) {
         this.writes.push(attempt);
-        node.reached(MOMENTS.acknowledgement);
+        world.mark(MOMENTS.acknowledgement, node.id);
       }
     } else {
       if (result.outcome === 'not-done') this.evidence.settle(attempt, 'not-done');

@@ -94,8 +94,11 @@ export class Cluster {
     if (clients === undefined) return;
     if (this.wait(() => clients.writes.length > 0))
       engine.advance(engine.world.nowUs + (this.run.definition.durationMs ?? 10_000) * MS);
-    if (engine.running && engine.plan.faults.length === 0) clients.requireSuccess();
     if (engine.running) clients.check();
+    if (engine.plan.faults.length > 0) return;
+    // A rare operation may have failed only by chance, so it gets more time.
+    if (clients.writes.length > 0) this.wait(() => clients.broken === undefined);
+    if (engine.running) clients.requireSuccess();
   }
 
   /** Ends all faults but the lasting ones, which leave a quorum connected. That quorum must accept writes. */

@@ -136,7 +136,7 @@ export class NodeStates {
       if (error === undefined) return data as NodeState | null;
       problem = error.issues.map(({ path, message }) => [...path, message].join(': ')).join('; ');
     } catch (error) {
-      const place = /\n +at (?!.*services\/replicated\/).*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1];
+      const place = /\n +at (?!.*status-requests).*?([^/\\]+:\d+):\d+/.exec(Object(error).stack)?.[1];
       problem = `${error}${place === undefined ? '' : ` at ${place}`}`;
     }
     this.evidence.abandon(new UserError(`state of ${name} (seed ${this.engine.plan.seed}): ${problem}`, REMEDY));
@@ -156,7 +156,7 @@ export class NodeStates {
     if (role !== 'leader' || (before.role === 'leader' && before.term === term)) return;
     this.elected = [node, ...this.elected.filter((each) => each !== node)];
     leaveNote(this.engine.world, `${NODE_NOTE}leads${term === undefined ? '' : ` in term ${term}`}`, node.id);
-    node.reached(MOMENTS.election);
+    this.engine.world.mark(MOMENTS.election, node.id);
     if (term === undefined) return;
     const other = this.leaders.get(term) ?? node.name;
     if (other !== node.name) fail(READY.oneLeader, { term, other });

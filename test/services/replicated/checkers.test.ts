@@ -1,0 +1,121 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type { Attempt, ListStep } from '../../../src/engine/histories/workloads/attempt.ts';
+import { checkKeyValue } from '../../../src/engine/histories/workloads/linearizable.ts';
+import { checkTransactions } from '../../../src/engine/histories/workloads/transactions.ts';
+import { type DefinedSystem, explore, type Isolation, type WorkloadKind } from '../../../src/library/firedrill.ts';
+import { runAndWriteHistory } from '../../../src/report/recording/write-history.ts';
+import { runSeed, systemOf } from '../../../src/services/run/seeds.ts';
+import { runOn } from '../../../src/services/run/system.ts';
+import { folder } from '../../node/programs.ts';
+import { firedrill } from '../../support/firedrill.ts';
+import { sweep } from '../../support/sweep.ts';
+import { endings } from './runs.ts';
+import { LEASE_MS, storeSystem } from './stores.ts';
+
+const [KV, LOG, SET] = [{ kind: 'key-value' }, { kind: 'log' }, { kind: 'set' }] as const;
+const LOCK = { kind: 'lock', leaseMs: LEASE_MS } as const;
+const under = (isolation: Isolation): WorkloadKind => ({ kind: 'transactions', isolation });
+
+it.each<[WorkloadKind, string]>([
+  [KV, ''],
+  [{ kind: 'register' }, ''],
+  [LOG, ''],
+  [SET, ''],
+  [LOCK, ''],
+  [under('strict-serializable'), ''],
+  [under('serializable'), 'stale'],
+  [under('snapshot-isolation'), 'snapshot'],
+  [under('read-committed'), 'read committed'],
+])('%j accepts a store that keeps its promise', async (kind, mode) => {
+  expect(await endings(storeSystem(kind, mode), sweep(3, 500))).toEqual(['passed']);
+});
+
+it.each<[WorkloadKind, string, string]>([
+  [KV, 'stale', 'not linearizable'],
+  [KV, 'drops', 'not linearizable'],
+  [{ kind: 'register' }, 'blind cas', 'not linearizable'],
+  [KV, 'garbage', 'invented'],
+  [KV, 'denies', 'rejected write'],
+  [LOG, 'drops', 'lost'],
+  [LOG, 'truncates', 'lost'],
+  [LOG, 'skips', 'lost'],
+  [LOG, 'repeats', 'duplicated'],
+  [LOG, 'holds back', 'reordered'],
+  [LOG, 'garbage', 'invented'],
+  [LOG, 'swaps', 'diverged'],
+  [SET, 'evicts', 'lost'],
+  [SET, 'garbage', 'invented'],
+  [LOCK, 'expires early', 'two holders'],
+  [LOCK, 'anybody releases', 'two holders'],
+  [LOCK, 'forgets tokens', 'stale token'],
+  [under('read-committed'), 'dirty writes', 'G0'],
+  [under('read-committed'), 'denies', 'G1a'],
+  [under('read-committed'), 'dirty', 'G1b'],
+  [under('read-committed'), 'dirty reads', 'G1c'],
+  [under('read-committed'), 'blind', 'internal'],
+  [under('read-committed'), 'drops', 'lost'],
+  [under('snapshot-isolation'), 'read committed', 'G-single'],
+  [under('serializable'), 'snapshot', 'G2'],
+  [under('strict-serializable'), 'stale', 'G-single-realtime'],
+])('%j rejects the store "%s" with %s', async (kind, bug, anomaly) => {
+  expect(await endings(storeSystem(kind, bug), 30, anomaly)).toContain(anomaly);
+});
+
+const overlapping = (input: Attempt['input'], output: unknown): Attempt => ({
+  ...{ input, output, outcome: 'ok', client: 0 },
+  ...{ callSeq: 0, returnSeq: 1, callUs: 0, returnUs: 1 },
+});
+const transaction = (steps: ListStep[], ...lists: string[][]): Attempt => overlapping({ op: 'transact', steps }, lists);
+const append = (key: string, value: string): ListStep => ({ op: 'append', key, value });
+const BOTH: ListStep[] = ['x', 'y'].map((key) => ({ op: 'read', key }));
+
+it.each<[string, Attempt[]]>([
+  ['G-nonadjacent', [transaction(BOTH, ['1'], []), transaction(BOTH, [], ['2', '3'])]],
+  ['duplicated', [transaction(BOTH, ['1', '1'], [])]],
+  ['reordered', [transaction(BOTH, [], ['3'])]],
+  ['diverged', [transaction([append('x', '4')]), transaction(BOTH, ['1'], []), transaction(BOTH, ['4'], [])]],
+])('snapshot isolation forbids %s', (name, readers) => {
+  const writers = [transaction([append('x', '1')]), transaction([append('y', '2'), append('y', '3')])];
+  expect(checkTransactions([...writers, ...readers], 'snapshot-isolation')).toMatchObject({ name });
+});
+
+it('a history beyond the budget of the search has no verdict', () => {
+  const puts = ['a', 'b', 'c'].map((value) => overlapping({ op: 'put', key: 'k', value }, null));
+  expect([checkKeyValue(puts), checkKeyValue(puts, 1)]).toEqual([null, 'too-large']);
+});
+
+it('a failure shows the operations that contradict each other', async () => {
+  await expect(explore(storeSystem({ ...KV, cas: false }, 'stale'), { shrinkRuns: 0 })).rejects.toThrow(
+    /although (put k\d = v\d+) had been acknowledged before.*#\d \1 on store is acknowledged.*#\d get k\d on store returns/s,
+  );
+});
+
+async function exported(defined: DefinedSystem, name: string): Promise<string> {
+  const [system, file] = [await systemOf(defined), join(folder(), name)];
+  const { plan } = (await runSeed(system, 1, false)).result;
+  await runAndWriteHistory(file, plan, (same, options) => runOn(system, same, options), { recording: false });
+  return file;
+}
+
+it.each<[WorkloadKind, string, string]>([
+  [KV, 'blind cas', 'h.ndjson'],
+  [KV, 'blind cas', 'h.edn'],
+  [LOG, 'drops', 'h.ndjson'],
+  [SET, 'evicts', 'h.ndjson'],
+  [LOCK, 'forgets tokens', 'h.ndjson'],
+  [under('serializable'), 'dirty', 'h.ndjson'],
+])('check-history agrees with the run on %j with "%s" in %s', async (kind, bug, name) => {
+  expect(await firedrill('check-history', await exported(storeSystem(kind), name))).toMatchObject({ code: 0 });
+  expect(await firedrill('check-history', await exported(storeSystem(kind, bug), name))).toMatchObject({ code: 1 });
+});
+
+it('a malformed history is bad input with its line', async () => {
+  const file = await exported(storeSystem(LOG), 'h.ndjson');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"call":1,', '"call":"one",').replace('"call":0,', ''));
+  expect(await firedrill('check-history', file)).toMatchObject({
+    code: 64,
+    err: expect.stringMatching(/h.ndjson:2:.*call/),
+  });
+});
